@@ -26,8 +26,10 @@ test('the example of the README works', async () => {
   });
   a.setPeers([{ id: 'b', address: `127.0.0.1:${b.status.port}` }]);
 
-  await until(() => log.length === 2, 'both messages');
+  // On a busy machine, the first dial may time out. The log then has that, too.
+  const messages = () => log.filter((line) => line.startsWith('a: '));
+  await until(() => messages().length === 2, 'both messages');
   await b.stop();
   await until(() => log.includes('b is gone'), 'the end');
-  expect([...log.slice(0, 2)].sort()).toEqual(['a: 7 hello', 'a: timeoutNow']);
+  expect(messages().sort()).toEqual(['a: 7 hello', 'a: timeoutNow']);
 });

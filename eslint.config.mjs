@@ -55,6 +55,7 @@ export default [
       'libs/datatypes/src/**/*.ts',
       'libs/keyspace/src/**/*.ts',
       'libs/rdb/src/**/*.ts',
+      'libs/sharding/src/**/*.ts',
       'libs/commands/src/**/*.ts',
       'libs/state-machine/src/**/*.ts',
       'libs/resp-protocol/src/**/*.ts',

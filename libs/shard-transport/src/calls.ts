@@ -1,0 +1,59 @@
+import type { ShardStream } from '@kiwi/sharding';
+
+/** The largest message has all users of a cluster. */
+const messageBytesMax = 64 * 1024 * 1024;
+const lineFeed = 0x0a;
+
+export type CallHandler = (method: string, argument: unknown) => unknown;
+
+/** A call is a stream with one line of JSON in each direction. */
+export async function makeCall(
+  stream: ShardStream,
+  request: readonly [method: string, argument: unknown],
+  timeoutMs: number,
+): Promise<unknown> {
+  send(stream, request);
+  const { result, error } = await receive<{ result?: unknown; error?: string }>(stream, timeoutMs);
+  if (error !== undefined) throw new Error(error);
+  return result;
+}
+
+export async function answerCall(stream: ShardStream, handle: CallHandler): Promise<void> {
+  try {
+    const [method, argument] = await receive<[string, unknown]>(stream, 60_000);
+    send(stream, { result: await handle(method, argument) });
+  } catch (error) {
+    send(stream, { error: (error as Error).message });
+  }
+  stream.end();
+}
+
+function send(stream: ShardStream, message: unknown): void {
+  stream.write(Buffer.from(`${JSON.stringify(message)}\n`));
+}
+
+async function receive<T>(stream: ShardStream, timeoutMs: number): Promise<T> {
+  const chunks: Uint8Array[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    await new Promise<void>((resolve, reject) => {
+      let bytes = 0;
+      timer = setTimeout(() => reject(new Error('it did not answer in time')), timeoutMs);
+      stream.listen({
+        data: (chunk) => {
+          chunks.push(chunk);
+          bytes += chunk.length;
+          if (bytes > messageBytesMax) reject(new Error('its message is too large'));
+          else if (chunk.at(-1) === lineFeed) resolve();
+        },
+        closed: () => reject(new Error('the connection was lost')),
+      });
+    });
+  } catch (error) {
+    stream.abort();
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
+  return JSON.parse(Buffer.concat(chunks).toString()) as T;
+}

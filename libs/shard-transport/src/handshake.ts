@@ -1,0 +1,88 @@
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Socket } from 'node:net';
+
+/** The first bytes of a link. The very first tells it from the other protocols on a port. */
+const linkPreface = '\x01kiwi-shards/1 ';
+
+const lineBytesMax = 1024;
+
+export interface LinkIdentity {
+  /** Empty while it is unknown. */
+  readonly clusterId: string;
+  readonly shardCount: number;
+  /** The shard of this process. */
+  readonly shard: number;
+  /** Two processes must have one in common. */
+  readonly secrets: readonly string[];
+}
+
+/**
+ * Each side sends a greeting with a nonce, and then an HMAC over both greetings for each of its
+ * secrets. So the secret never crosses the network, and a recorded handshake is useless.
+ *
+ * @param dialedShard the shard that this side wants to reach; null on the side that was dialed
+ * @throws Error that says why the other side is not a process of this cluster
+ */
+export async function shakeHands(
+  socket: Socket,
+  own: LinkIdentity,
+  dialedShard: number | null,
+): Promise<void> {
+  const nonce = randomBytes(16).toString('hex');
+  const greeting = `${linkPreface}${nonce} ${own.shard} ${own.shardCount} ${own.clusterId}`;
+  socket.write(`${greeting}\n`, 'latin1');
+  const answer = await readLine(socket);
+  checkGreeting(answer, own, dialedShard);
+  const isDialing = dialedShard !== null;
+  const both = isDialing ? `${greeting}\n${answer}` : `${answer}\n${greeting}`;
+  const proofsOf = (byDialer: boolean) =>
+    own.secrets.map((key) => createHmac('sha256', key).update(`${byDialer} ${both}`).digest('hex'));
+  const prove = () => socket.write(`${proofsOf(isDialing).join(' ')}\n`);
+  // The dialer proves first, so that a stranger gets nothing to guess the secret from.
+  if (isDialing) prove();
+  const given = (await readLine(socket)).split(' ');
+  if (!proofsOf(!isDialing).some((proof) => given.some((one) => isSame(one, proof)))) {
+    socket.write('\n');
+    throw new Error('it has another cluster.secret');
+  }
+  if (!isDialing) prove();
+}
+
+function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | null): void {
+  if (!line.startsWith(linkPreface)) throw new Error('it is not a Kiwi with shards');
+  const [, shard, count, clusterId = ''] = line.slice(linkPreface.length).split(' ');
+  if (Number(count) !== own.shardCount) {
+    throw new Error(`it has ${Number(count)} shards, not ${own.shardCount}`);
+  }
+  if (dialedShard !== null && Number(shard) !== dialedShard) {
+    throw new Error(`this is its port for shard ${Number(shard)}, not for shard ${dialedShard}`);
+  }
+  if (clusterId !== '' && own.clusterId !== '' && clusterId !== own.clusterId) {
+    throw new Error('it belongs to another cluster');
+  }
+}
+
+function isSame(one: string, other: string): boolean {
+  if (one.length !== other.length) return false;
+  return timingSafeEqual(Buffer.from(one, 'latin1'), Buffer.from(other, 'latin1'));
+}
+
+/** Leaves the socket paused, with everything after the line. */
+function readLine(socket: Socket): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let line = '';
+    const onClose = () => reject(socket.errored ?? new Error('it closed the connection'));
+    const onData = (chunk: Buffer): void => {
+      const end = chunk.indexOf('\n');
+      line += chunk.toString('latin1', 0, end < 0 ? chunk.length : end);
+      if (line.length > lineBytesMax) socket.destroy(new Error('its greeting is too long'));
+      else if (end >= 0) {
+        socket.off('data', onData).off('close', onClose).pause();
+        socket.unshift(chunk.subarray(end + 1));
+        resolve(line);
+      }
+    };
+    if (socket.destroyed) onClose();
+    else socket.on('data', onData).on('close', onClose).resume();
+  });
+}

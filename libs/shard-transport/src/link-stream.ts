@@ -1,0 +1,147 @@
+import type { ShardStream, StreamListener } from '@kiwi/sharding';
+import { frameHeader, frameKind } from './frames.ts';
+
+/** How much a stream may have in flight. So a large value never delays other streams for long. */
+const windowBytes = 1024 * 1024;
+const creditBytesMin = windowBytes / 4;
+
+/** What a stream needs of its link. */
+export interface StreamCarrier {
+  send(frames: string): void;
+  /** Calls `flush` at the end of this turn of the event loop. */
+  flushSoon(stream: LinkStream): void;
+  forget(id: number): void;
+}
+
+const nobody: StreamListener = { data: () => undefined, closed: () => undefined };
+
+/** One of the streams that share a link. Each has its own flow control. */
+export class LinkStream implements ShardStream {
+  unsentBytes = 0;
+  readonly #id: number;
+  readonly #carrier: StreamCarrier;
+  readonly #unsent: (string | Buffer)[] = [];
+  #listener = nobody;
+  #state: 'open' | 'ending' | 'closed' = 'open';
+  /** How much this side may still send. */
+  #credit = windowBytes;
+  /** Received bytes for which the other side has no new credit yet. */
+  #owed = 0;
+  #isPaused = false;
+  #isFlushDue = false;
+  #owesDrain = false;
+
+  constructor(id: number, carrier: StreamCarrier) {
+    this.#id = id;
+    this.#carrier = carrier;
+  }
+
+  listen(listener: StreamListener): void {
+    this.#listener = listener;
+  }
+
+  write(bytes: string | Buffer): void {
+    if (this.#state !== 'open' || bytes.length === 0) return;
+    const last = this.#unsent.at(-1);
+    const isJoinable = typeof last === 'string' && last.length + bytes.length <= creditBytesMin;
+    if (isJoinable && typeof bytes === 'string')
+      this.#unsent[this.#unsent.length - 1] = last + bytes;
+    else this.#unsent.push(bytes);
+    this.unsentBytes += bytes.length;
+    if (this.unsentBytes >= creditBytesMin) this.#owesDrain = true;
+    this.#flushSoon();
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#giveCredit();
+  }
+
+  requestEnd(): void {
+    this.#signal(frameKind.requestEnd);
+  }
+
+  end(): void {
+    if (this.#state !== 'open') return;
+    this.#state = 'ending';
+    this.#listener = nobody;
+    this.#flushSoon();
+  }
+
+  abort(): void {
+    this.#listener = nobody;
+    this.#signal(frameKind.abort);
+    this.closed(false);
+  }
+
+  /** Sends as much as the credit allows. */
+  flush(): void {
+    this.#isFlushDue = false;
+    while (this.#unsent.length > 0 && this.#credit > 0) {
+      const body = this.#take(this.#credit);
+      this.#credit -= body.length;
+      this.unsentBytes -= body.length;
+      this.#carrier.send(frameHeader(frameKind.data, this.#id, body.length) + body);
+    }
+    if (this.unsentBytes > 0) return;
+    if (this.#state === 'ending') {
+      this.#signal(frameKind.end);
+      this.closed(true);
+    } else if (this.#owesDrain) {
+      this.#owesDrain = false;
+      this.#listener.drained?.();
+    }
+  }
+
+  received(bytes: Buffer): void {
+    this.#owed += bytes.length;
+    this.#listener.data(bytes);
+    this.#giveCredit();
+  }
+
+  signalled(kind: number, amount: number): void {
+    if (kind === frameKind.credit) {
+      this.#credit += amount;
+      this.#flushSoon();
+    } else if (kind === frameKind.requestEnd) this.#listener.endRequested?.();
+    else this.closed(kind === frameKind.end);
+  }
+
+  closed(isOrderly: boolean): void {
+    const listener = this.#listener;
+    this.#state = 'closed';
+    this.#listener = nobody;
+    this.#unsent.length = this.unsentBytes = 0;
+    this.#carrier.forget(this.#id);
+    listener.closed(isOrderly);
+  }
+
+  #take(bytesMax: number): string {
+    const part = this.#unsent[0] as string | Buffer;
+    const isText = typeof part === 'string';
+    if (part.length <= bytesMax) this.#unsent.shift();
+    else this.#unsent[0] = isText ? part.slice(bytesMax) : part.subarray(bytesMax);
+    if (isText) return part.length <= bytesMax ? part : part.slice(0, bytesMax);
+    return part.toString('latin1', 0, bytesMax);
+  }
+
+  #giveCredit(): void {
+    if (this.#isPaused || this.#owed < creditBytesMin) return;
+    this.#signal(frameKind.credit, this.#owed);
+    this.#owed = 0;
+  }
+
+  #signal(kind: number, amount = 0): void {
+    if (this.#state !== 'closed') this.#carrier.send(frameHeader(kind, this.#id, amount));
+  }
+
+  #flushSoon(): void {
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#carrier.flushSoon(this);
+  }
+}

@@ -1,0 +1,165 @@
+import { connect as connectPlain, isIP } from 'node:net';
+import type { Socket } from 'node:net';
+import { connect as connectEncrypted } from 'node:tls';
+import type { SecureContext } from 'node:tls';
+import type { ShardStream } from '@kiwi/sharding';
+import { answerCall, makeCall } from './calls.ts';
+import type { CallHandler } from './calls.ts';
+import { shakeHands } from './handshake.ts';
+import type { LinkIdentity } from './handshake.ts';
+import { Link } from './link.ts';
+
+const pingIntervalMs = 500;
+/** Silence is counted in pings, so that a pause of this process does not count. */
+const silentPingsMax = 6;
+/** No cable can break within a machine. A silent process there is most likely busy. */
+const silentLocalPingsMax = 40;
+/** How long a process counts as unreachable after its link has failed. */
+const failureMs = 5_000;
+
+/** The process of a shard on a machine. */
+export interface LinkAddress {
+  readonly host: string;
+  readonly port: number;
+  readonly shard: number;
+  /** Whether it runs on this machine. */
+  readonly isLocal: boolean;
+}
+
+export interface ShardTransportOptions {
+  /** Called for each handshake. */
+  readonly identity: () => LinkIdentity;
+  /** Null for connections without TLS. */
+  readonly secureContext: () => SecureContext | null;
+  /** Receives the streams that other processes open. */
+  readonly onSession: (stream: ShardStream) => void;
+  readonly onCall: CallHandler;
+  /** Called when a link fails for another reason than the last time. */
+  readonly onFailure: (address: LinkAddress, reason: string) => void;
+}
+
+/** Streams and calls between the processes of a cluster. A link is dialed when it is needed. */
+export class ShardTransport {
+  readonly #options: ShardTransportOptions;
+  readonly #links = new Map<string, Link>();
+  readonly #failures = new Map<string, { readonly reason: string; readonly atMs: number }>();
+  readonly #sockets = new Set<Socket>();
+
+  constructor(options: ShardTransportOptions) {
+    this.#options = options;
+  }
+
+  open(address: LinkAddress): ShardStream {
+    return this.#linkTo(address).open('session');
+  }
+
+  /** Rejects with the error of the handler, or with the reason why there is no answer. */
+  async call(
+    address: LinkAddress,
+    method: string,
+    argument: unknown,
+    timeoutMs: number,
+  ): Promise<unknown> {
+    try {
+      return await makeCall(this.#linkTo(address).open('call'), [method, argument], timeoutMs);
+    } catch (error) {
+      const failure = this.#failures.get(keyOf(address));
+      if (failure === undefined) throw error;
+      throw new Error(`${address.host}:${address.port} cannot be used: ${failure.reason}`);
+    }
+  }
+
+  /** Whether the last link to a process has failed a short time ago. */
+  hasFailed(address: LinkAddress): boolean {
+    return performance.now() - (this.#failures.get(keyOf(address))?.atMs ?? -Infinity) < failureMs;
+  }
+
+  /** Takes over a connection that begins with the byte 1. */
+  attach(socket: Socket): void {
+    const link = this.#newLink();
+    void this.#run(link, socket, null).then(() => link.lost());
+  }
+
+  stop(): void {
+    for (const socket of this.#sockets) socket.destroySoon();
+  }
+
+  #linkTo(address: LinkAddress): Link {
+    const key = keyOf(address);
+    const known = this.#links.get(key);
+    if (known !== undefined) return known;
+    const link = this.#newLink();
+    this.#links.set(key, link);
+    if (address.isLocal && address.shard === this.#options.identity().shard) this.#loopBack(link);
+    else void this.#dial(link, address);
+    return link;
+  }
+
+  #newLink(): Link {
+    return new Link((stream, purpose) => {
+      if (purpose === 'session') this.#options.onSession(stream);
+      else void answerCall(stream, this.#options.onCall);
+    });
+  }
+
+  /** A process needs no socket to talk to itself. */
+  #loopBack(link: Link): void {
+    const other = this.#newLink();
+    const deliverTo = (receiver: Link) => (frames: string) =>
+      queueMicrotask(() => receiver.received(Buffer.from(frames, 'latin1')));
+    link.connected(deliverTo(other));
+    other.connected(deliverTo(link));
+  }
+
+  async #dial(link: Link, address: LinkAddress): Promise<void> {
+    const { host, port } = address;
+    const secureContext = this.#options.secureContext();
+    const name = isIP(host) === 0 ? { servername: host } : {};
+    const socket =
+      secureContext === null
+        ? connectPlain({ host, port })
+        : connectEncrypted({ host, port, secureContext, ...name });
+    const reason = await this.#run(link, socket, address);
+    const key = keyOf(address);
+    if (this.#failures.get(key)?.reason !== reason) this.#options.onFailure(address, reason);
+    this.#failures.set(key, { reason, atMs: performance.now() });
+    this.#links.delete(key);
+    link.lost();
+  }
+
+  /** Carries a link until the connection ends. Resolves with the reason. */
+  async #run(link: Link, socket: Socket, dialed: LinkAddress | null): Promise<string> {
+    this.#sockets.add(socket);
+    const closed = new Promise((resolve) => socket.once('close', resolve));
+    socket.on('error', () => undefined).on('end', () => socket.destroy());
+    socket.setNoDelay(true);
+    const pingsMax = dialed?.isLocal === false ? silentPingsMax : silentLocalPingsMax;
+    let silentPings = 0;
+    const pings = setInterval(() => {
+      if (++silentPings > pingsMax) socket.destroy(new Error('it does not answer'));
+      else link.ping();
+    }, pingIntervalMs);
+    try {
+      await shakeHands(socket, this.#options.identity(), dialed?.shard ?? null);
+      if (dialed !== null) this.#failures.delete(keyOf(dialed));
+      link.connected((frames) => socket.write(frames, 'latin1'));
+      socket.on('data', (chunk: Buffer) => {
+        silentPings = 0;
+        link.received(chunk);
+      });
+      socket.resume();
+      await closed;
+      return socket.errored?.message ?? 'it closed the connection';
+    } catch (error) {
+      return (error as Error).message;
+    } finally {
+      clearInterval(pings);
+      this.#sockets.delete(socket);
+      socket.destroySoon();
+    }
+  }
+}
+
+function keyOf({ host, port, shard }: LinkAddress): string {
+  return `${host} ${port} ${shard}`;
+}

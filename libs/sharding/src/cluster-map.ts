@@ -1,0 +1,102 @@
+import { machineOf } from './member-id.ts';
+
+/** A machine. Its process for shard `i` listens on each port plus `i`. */
+export interface Machine {
+  readonly id: number;
+  /** Where the other machines connect. */
+  readonly host: string;
+  readonly port: number;
+  /** Where clients connect. */
+  readonly clientHost: string;
+  readonly clientPort: number;
+  /** Machines with the same zone may fail together. Empty: it shares a zone with no other. */
+  readonly zone: string;
+  /** Whether it is to be emptied and removed. */
+  readonly isLeaving: boolean;
+  /** Increases with each change. */
+  readonly version: number;
+}
+
+export interface ShardMember {
+  readonly id: number;
+  readonly isVoter: boolean;
+  /** `steady`: it has been up for a while, and keeps up with the log. */
+  readonly health: 'steady' | 'up' | 'down';
+}
+
+/** A shard as its leader describes it. It names only committed memberships. */
+export interface ShardRecord {
+  readonly term: number;
+  /** Increases with each change within a term. */
+  readonly version: number;
+  /** Null before the first election. */
+  readonly leader: number | null;
+  /** By id. */
+  readonly members: readonly ShardMember[];
+  /** The last removed member of each machine. */
+  readonly removed: readonly number[];
+}
+
+/**
+ * Which machines there are, and where the shards are. It spreads by gossip and may be out of date.
+ * That never affects the data, because the Raft group of a shard alone decides about its members.
+ */
+export interface ClusterMap {
+  /** The id of shard 0's Raft group. Empty until that has one. */
+  readonly clusterId: string;
+  /** How many voters a shard should have. */
+  readonly replicas: number;
+  /** By id. Empty on a machine that has not been added to a cluster yet. */
+  readonly machines: readonly Machine[];
+  readonly shards: readonly ShardRecord[];
+}
+
+/** The newer of each record. Returns `own` itself if `other` has no news or is another cluster's. */
+export function mergeMaps(own: ClusterMap, other: ClusterMap): ClusterMap {
+  const clusterId = own.clusterId || other.clusterId;
+  if (other.clusterId !== '' && other.clusterId !== clusterId) return own;
+  if (other.shards.length !== own.shards.length || other.machines.length === 0) return own;
+  if (own.machines.length === 0) return other;
+  const named = clusterId === own.clusterId ? own : { ...own, clusterId };
+  return other.shards.reduce(
+    (map, record, shard) => withShard(map, shard, record),
+    other.machines.reduce(withMachine, named),
+  );
+}
+
+/** Returns `map` itself unless the record is newer. */
+export function withShard(map: ClusterMap, shard: number, record: ShardRecord): ClusterMap {
+  const known = map.shards[shard] as ShardRecord;
+  const isNewer = (record.term - known.term || record.version - known.version) > 0;
+  return isNewer ? { ...map, shards: map.shards.with(shard, record) } : map;
+}
+
+/** Returns `map` itself unless the record is newer. */
+export function withMachine(map: ClusterMap, machine: Machine): ClusterMap {
+  const known = map.machines.find(({ id }) => id === machine.id);
+  if (known !== undefined && !supersedes(machine, known)) return map;
+  const machines = [...map.machines.filter((one) => one !== known), machine];
+  return { ...map, machines: machines.sort((a, b) => a.id - b.id) };
+}
+
+/** Of two concurrent changes, every machine keeps the same one. */
+function supersedes(one: Machine, other: Machine): boolean {
+  if (one.version !== other.version) return one.version > other.version;
+  return JSON.stringify(one) > JSON.stringify(other);
+}
+
+/** The machines on which a shard has its voters. */
+export function votersOf({ members }: ShardRecord): number[] {
+  return members.filter(({ isVoter }) => isVoter).map(({ id }) => machineOf(id));
+}
+
+/** Whether a machine was to be removed and has no members left. */
+export function isGone({ shards }: ClusterMap, machine: Machine): boolean {
+  const isThere = ({ id }: ShardMember) => machineOf(id) === machine.id;
+  return machine.isLeaving && !shards.some(({ members }) => members.some(isThere));
+}
+
+/** The machines that belong to the cluster. */
+export function machinesOf(map: ClusterMap): Machine[] {
+  return map.machines.filter((machine) => !isGone(map, machine));
+}

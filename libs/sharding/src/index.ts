@@ -1,0 +1,11 @@
+export { isGone, machinesOf, mergeMaps, votersOf, withMachine, withShard } from './cluster-map.ts';
+export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
+export { nextHandOver } from './leaders.ts';
+export { machineIdMax, machineOf, memberIdOn, newestPerMachine } from './member-id.ts';
+export { foundingMap, plannedMoves, strandedShards } from './placement.ts';
+export type { Move } from './placement.ts';
+export { nextStep, obstacleOf } from './rebalancing.ts';
+export type { RebalancingStep } from './rebalancing.ts';
+export type { ShardStream, StreamListener } from './shard-stream.ts';
+export { allShards, shardOfSlot, shardsMax, slotsOf } from './slots.ts';
+export type { Shard, SlotRange } from './slots.ts';

@@ -1,0 +1,130 @@
+import { votersOf } from './cluster-map.ts';
+import type { ClusterMap, Machine, ShardRecord } from './cluster-map.ts';
+import { allShards } from './slots.ts';
+
+/** A voter of a shard goes to another machine. */
+export interface Move {
+  readonly shard: number;
+  /** Null: the shard has too few voters and gains one. */
+  readonly from: number | null;
+  readonly to: number;
+}
+
+/** Which machines have the voters of each shard, and which moves would improve that. */
+export class Placement {
+  /** For each shard. */
+  readonly voters: (readonly number[])[];
+  readonly #replicas: number;
+  readonly #machines: ReadonlyMap<number, Machine>;
+  readonly #loads = new Map<number, number>();
+
+  constructor({ replicas, machines, shards }: ClusterMap) {
+    this.#replicas = replicas;
+    this.#machines = new Map(machines.map((machine) => [machine.id, machine]));
+    this.voters = shards.map(votersOf);
+    for (const machine of this.voters.flat()) this.#count(machine, 1);
+  }
+
+  /** The most useful move of one of these shards to one of these machines, or null. */
+  bestMove(
+    shards: readonly number[] = allShards(this.voters.length),
+    targets: readonly number[] = [...this.#machines.keys()],
+  ): Move | null {
+    let [best, bestGain]: [Move | null, number] = [null, 0];
+    for (const shard of shards) {
+      for (const from of [null, ...(this.voters[shard] ?? [])]) {
+        for (const to of targets) {
+          const gain = this.#gainOf({ shard, from, to });
+          if (gain > bestGain) [best, bestGain] = [{ shard, from, to }, gain];
+        }
+      }
+    }
+    return best;
+  }
+
+  apply({ shard, from, to }: Move): void {
+    this.voters[shard] = [...(this.voters[shard] ?? []).filter((one) => one !== from), to];
+    if (from !== null) this.#count(from, -1);
+    this.#count(to, 1);
+  }
+
+  /** Applies moves until none is useful, and returns them. */
+  improve(): Move[] {
+    const moves: Move[] = [];
+    for (let move = this.bestMove(); move !== null; move = this.bestMove()) {
+      this.apply(move);
+      moves.push(move);
+    }
+    return moves;
+  }
+
+  /**
+   * Above 0 for a useful move. Missing voters come first, then misplaced ones, then uneven loads.
+   * No useful move undoes another, so rebalancing ends.
+   */
+  #gainOf({ shard, from, to }: Move): number {
+    const voters = this.voters[shard] ?? [];
+    const staying = voters.filter((machine) => machine !== from);
+    if (voters.includes(to) || !this.#fits(to, staying)) return 0;
+    const aboveAnyLoad = this.voters.length + 1;
+    const load = this.#loadOf(to);
+    if (from === null) return voters.length < this.#replicas ? 3 * aboveAnyLoad - load : 0;
+    return this.#fits(from, staying) ? this.#loadOf(from) - load - 1 : 2 * aboveAnyLoad - load;
+  }
+
+  /** Whether a machine may have a voter of a shard whose other voters are on `others`. */
+  #fits(id: number, others: readonly number[]): boolean {
+    const machine = this.#machines.get(id);
+    if (machine === undefined || machine.isLeaving) return false;
+    const { zone } = machine;
+    return zone === '' || others.every((other) => this.#machines.get(other)?.zone !== zone);
+  }
+
+  #loadOf(machine: number): number {
+    return this.#loads.get(machine) ?? 0;
+  }
+
+  #count(machine: number, voters: number): void {
+    this.#loads.set(machine, this.#loadOf(machine) + voters);
+  }
+}
+
+/** The map of a new cluster. Every founder computes the same one from its configuration. */
+export function foundingMap(
+  machines: readonly Machine[],
+  shardCount: number,
+  replicas: number,
+): ClusterMap {
+  const shards = allShards(shardCount).map(() => foundingRecord([]));
+  const empty = { clusterId: '', replicas, machines, shards };
+  const placement = new Placement(empty);
+  for (const shard of allShards(shardCount)) {
+    for (let voter = 0; voter < replicas; voter++) {
+      const move = placement.bestMove([shard]);
+      if (move !== null) placement.apply(move);
+    }
+  }
+  placement.improve();
+  return { ...empty, shards: placement.voters.map(foundingRecord) };
+}
+
+function foundingRecord(machines: readonly number[]): ShardRecord {
+  const ids = machines.toSorted((a, b) => a - b);
+  const members = ids.map((id) => ({ id, isVoter: true, health: 'up' as const }));
+  return { term: 0, version: 0, leader: null, members, removed: [] };
+}
+
+/** Everything that rebalancing would do. */
+export function plannedMoves(map: ClusterMap): Move[] {
+  return new Placement(map).improve();
+}
+
+/** The shards that would stay on a leaving machine, because no other machine may take them. */
+export function strandedShards(map: ClusterMap): number[] {
+  const placement = new Placement(map);
+  placement.improve();
+  const leaving = map.machines.filter(({ isLeaving }) => isLeaving);
+  return allShards(map.shards.length).filter((shard) =>
+    leaving.some(({ id }) => placement.voters[shard]?.includes(id)),
+  );
+}

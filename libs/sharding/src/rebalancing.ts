@@ -1,0 +1,54 @@
+import type { ClusterMap, ShardMember, ShardRecord } from './cluster-map.ts';
+import { machineOf, memberIdOn } from './member-id.ts';
+import { Placement } from './placement.ts';
+
+/**
+ * One change of a shard's members. A move takes three:
+ *
+ * 1. `add`: the new member joins as a learner and receives the data.
+ * 2. `promote`: it becomes a voter, and the replaced voter becomes a learner, in one joint change.
+ * 3. `remove`: the replaced member leaves.
+ */
+export interface RebalancingStep {
+  readonly shard: number;
+  readonly type: 'add' | 'promote' | 'remove';
+  readonly member: number;
+  /** The voter that a promotion replaces, or null. */
+  readonly replaced: number | null;
+  /** The members for which the step was planned. */
+  readonly basis: readonly ShardMember[];
+}
+
+/**
+ * What to do next, or null when the cluster is balanced. It depends only on the map, so any machine
+ * can continue a rebalancing that was interrupted.
+ */
+export function nextStep(map: ClusterMap): RebalancingStep | null {
+  const placement = new Placement(map);
+  for (const [shard, { members: basis }] of map.shards.entries()) {
+    const member = basis.find(({ isVoter }) => !isVoter)?.id;
+    if (member === undefined) continue;
+    const move = placement.bestMove([shard], [machineOf(member)]);
+    const replaced = basis.find(({ id }) => machineOf(id) === move?.from)?.id ?? null;
+    return { shard, type: move === null ? 'remove' : 'promote', member, replaced, basis };
+  }
+  const move = placement.bestMove();
+  if (move === null) return null;
+  const { members: basis, removed } = map.shards[move.shard] as ShardRecord;
+  const member = memberIdOn(move.to, removed);
+  return { shard: move.shard, type: 'add', member, replaced: null, basis };
+}
+
+/** Why a leader with these members must not take a step now. Null when it may. */
+export function obstacleOf(step: RebalancingStep, members: readonly ShardMember[]): string | null {
+  if (rolesOf(members) !== rolesOf(step.basis)) return 'its members have just changed';
+  if (step.type !== 'promote') return null;
+  const health = members.find(({ id }) => id === step.member)?.health;
+  if (health === 'steady') return null;
+  const machine = `machine ${machineOf(step.member)}`;
+  return health === 'up' ? `${machine} is catching up` : `${machine} does not answer`;
+}
+
+function rolesOf(members: readonly ShardMember[]): string {
+  return members.map(({ id, isVoter }) => `${id} ${isVoter}`).join();
+}

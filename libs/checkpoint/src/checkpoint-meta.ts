@@ -7,6 +7,7 @@ import type {
   BatchOrigin,
   StoredEffectStream,
   StoredFollowing,
+  StoredReceipts,
   StoredScript,
   StoredWaiter,
   StoredWatch,
@@ -53,6 +54,8 @@ export interface CheckpointMeta {
   readonly effects?: StoredEffectStream | null;
   /** See `Following.state`. Null or missing when the cluster follows no Redis. */
   readonly following?: StoredFollowing | null;
+  /** See `Receipts.stored`. Only shards have them. */
+  readonly receipts?: StoredReceipts | null;
 }
 
 /** Small and rarely read, so JSON. */
@@ -68,6 +71,7 @@ export function encodeCheckpointMeta({
   clusterId = '',
   effects = null,
   following = null,
+  receipts = null,
 }: CheckpointMeta): Uint8Array {
   const { index, term, membership } = snapshot;
   const text = JSON.stringify({
@@ -91,6 +95,7 @@ export function encodeCheckpointMeta({
     ...(clusterId !== '' && { clusterId }),
     ...(effects !== null && { effects }),
     ...(following !== null && { following }),
+    ...(receipts !== null && { receipts }),
   });
   return Buffer.from(text);
 }
@@ -149,12 +154,25 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     clusterId,
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
+    ...('receipts' in value && { receipts: decodeReceipts(value['receipts']) }),
   };
 }
 
 /** The advice for an unknown format. */
 export function runAnother(release: string): string {
   return `Kiwi ${release} wrote it: run that release, or a newer one.`;
+}
+
+function decodeReceipts(value: unknown): StoredReceipts {
+  const { senders, dropped } = isObject(value) ? value : {};
+  const isReceipt = (one: unknown) =>
+    Array.isArray(one) && one.length === 3 && one.every(Number.isFinite);
+  const isSender = (one: unknown) =>
+    Array.isArray(one) && typeof one[0] === 'string' && isReceipt(one[1]);
+  if (!Array.isArray(senders) || !senders.every(isSender) || !isReceipt(dropped)) {
+    throw corrupt('has no valid receipts');
+  }
+  return value as StoredReceipts;
 }
 
 function decodeEffects(value: unknown): StoredEffectStream | null {

@@ -54,7 +54,7 @@ export interface CheckpointStoreOptions {
     Partial<
       Pick<
         KiwiStateMachine,
-        'scripts' | 'users' | 'cluster' | 'effects' | 'restoreEffects' | 'followed'
+        'scripts' | 'users' | 'cluster' | 'effects' | 'restoreEffects' | 'followed' | 'receipts'
       >
     >;
   /** Monotonic milliseconds. */
@@ -147,6 +147,7 @@ export class CheckpointStore implements SnapshotStore {
       clusterId: stateMachine.cluster?.id ?? '',
       effects: stateMachine.effects?.stored() ?? null,
       following: stateMachine.followed?.state ?? null,
+      receipts: stateMachine.receipts?.stored() ?? null,
     });
     this.status.saveBegun();
     const writing = this.#write(cut, uploads, meta, snapshot.index);
@@ -336,6 +337,7 @@ export class CheckpointStore implements SnapshotStore {
     this.#options.stateMachine.cluster?.replaceWith(meta.clusterId ?? '');
     this.#options.stateMachine.followed?.following.replaceWith(meta.following ?? null);
     this.#options.stateMachine.restoreEffects?.(meta.effects ?? null);
+    this.#options.stateMachine.receipts?.replaceWith(meta.receipts ?? null);
     this.#uploadPages.committed(uploads);
   }
 

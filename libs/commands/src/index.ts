@@ -43,3 +43,4 @@ export type {
 export { withoutReplicatedLimit } from './stream/replicated-trim.ts';
 export { allKeys, oneKey } from './table/key-specs.ts';
 export { waitTimeoutOf } from './table/wait-timeout.ts';
+export { copyOf } from './generic/keys/copy.ts';

@@ -284,6 +284,32 @@ export class Executor {
     else observer.end(command, args, reply);
   }
 
+  /** Runs a command from the handler of a logged one. If it pauses, so does the outer command. */
+  runWithin(
+    command: DataCommand,
+    args: readonly string[],
+    db: number,
+    reply: RewindableReply,
+  ): void {
+    const refusal = this.refusalOf?.(command) ?? null;
+    if (refusal !== null) return reply.error(refusal);
+    const context = this.#context;
+    context.db = this.#keyspace.databases[db] as CommandContext['db'];
+    const mark = reply.mark();
+    // A script has no effects of its own, and must not begin them again after a pause.
+    const effects = command.runsScript === true ? null : this.#effects;
+    effects?.begin(command, args);
+    try {
+      command.handler(context, args, reply);
+      effects?.end(command, args, context.db);
+    } catch (error) {
+      if (error === commandPaused) throw error;
+      effects?.failed();
+      reply.rewind(mark);
+      reply.error(this.#errorLine(command, error));
+    }
+  }
+
   /**
    * Runs a logged command that may wait, on any node.
    * @param reply null on nodes other than the client's

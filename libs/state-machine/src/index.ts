@@ -19,7 +19,7 @@ export { entryTimeMs } from './entry/entry-time.ts';
 export type { Rest } from './entry/entry-queue.ts';
 export { encodeScriptEntry } from './entry/script-entry.ts';
 export type { ScriptOrder } from './entry/script-entry.ts';
-export { logFeatures } from './log-features.ts';
+export { logFeatures, logFeaturesOfShards } from './log-features.ts';
 export type { LogFeature } from './log-features.ts';
 export { ClusterIdentity } from './cluster-identity.ts';
 export { EffectStream } from './effects/effect-stream.ts';
@@ -78,3 +78,15 @@ export { Watches } from './sessions/watches.ts';
 export { Waiters } from './sessions/waiters.ts';
 export type { StoredWaiter, Waiter } from './sessions/waiters.ts';
 export type { Incarnation, StoredWatch, StoredWatchedKey } from './sessions/watches.ts';
+export {
+  commonSlot,
+  isSlotOf,
+  noSlot,
+  severalSlots,
+  slotOfCall,
+  slotsOfCall,
+} from './shards/call-slot.ts';
+export { onceArguments } from './shards/once-frame.ts';
+export { retryWindowMs } from './shards/receipts.ts';
+export type { StoredReceipts, Ticket } from './shards/receipts.ts';
+export { describedUser, userDescribedBy } from './users/described-user.ts';

@@ -34,6 +34,8 @@ import type { ReadyKey, StoredWaiter, Waiter } from './sessions/waiters.ts';
 import { UserCommands } from './users/user-commands.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation, StoredWatch } from './sessions/watches.ts';
+import { onceCommand } from './shards/once-command.ts';
+import { Receipts } from './shards/receipts.ts';
 
 /**
  * The batches created by this node, whose clients it must answer. It keeps the parsed commands in
@@ -106,6 +108,10 @@ export class KiwiStateMachine implements StateMachine {
   readonly followed: FollowedData;
   /** The logged command REPLICAOF. */
   readonly replicaOf: DataCommand;
+  /** Of the writes that other machines have forwarded to this shard. */
+  readonly receipts = new Receipts();
+  /** The logged command around such a write. */
+  readonly once: DataCommand = onceCommand(this);
   /** The logged commands about users. */
   readonly userCommands: UserCommands;
   readonly #keyspace: Keyspace;
@@ -157,7 +163,7 @@ export class KiwiStateMachine implements StateMachine {
       endOwnStream: () => this.restoreEffects(null),
     });
     this.replicaOf = replicaOf(this.followed);
-    const system = new CommandTable([this.replicaOf]);
+    const system = new CommandTable([this.replicaOf, this.once]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
   }
 

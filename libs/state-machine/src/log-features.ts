@@ -22,3 +22,6 @@ export const logFeatures = [
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];
+
+/** Every release with shards supports these. So a member of a shard need not announce them. */
+export const logFeaturesOfShards = logFeatures.slice(0, logFeatures.indexOf('following') + 1);

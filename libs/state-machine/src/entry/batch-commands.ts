@@ -9,6 +9,7 @@ import { batchHeaderBytes, setCommandCount } from './batch-header.ts';
 import { isClockEntry } from './clock-entry.ts';
 import { selectFrame } from './frame-check.ts';
 import { FrameScanner } from './frame-scanner.ts';
+import { withoutTicket } from '../shards/once-frame.ts';
 
 /** A command in a log entry. */
 export interface BatchCommand {
@@ -55,7 +56,11 @@ export function batchCommands(entry: Buffer): readonly BatchCommand[] {
         groupPosition = begin;
         if (name === execFrame) groupLeft = Number(args[2]);
       } else {
-        if (!isSessionFrame(name)) found.push({ args, argumentCount, db, position: begin });
+        if (!isSessionFrame(name)) {
+          const call = withoutTicket(args);
+          const count = argumentCount - (args.length - call.length);
+          found.push({ args: call, argumentCount: count, db, position: begin });
+        }
         if (--groupLeft <= 0) groupPosition = null;
       }
       position = {

@@ -5,10 +5,12 @@ import type { CommandContext, CommandInfo, CommandTable, DataCommand } from '@ki
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
+import type { Shard } from '@kiwi/sharding';
 import { readOnlyReplica } from '../following/followed-data.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import { workOf } from './command-work.ts';
+import { refusalInShard } from '../shards/call-slot.ts';
 
 /** Commands whose replies differ from node to node, so a replicated script cannot use them. */
 const nodeSpecific = new Set(['object|freq', 'object|idletime']);
@@ -29,6 +31,8 @@ export interface ScriptCallObserver {
 export interface ScriptCommandsOptions {
   readonly context: CommandContext;
   readonly commands: CommandTable;
+  /** Null without shards. */
+  readonly shard: Shard | null;
   readonly isReadOnly: boolean;
   /**
    * Whether memory is full. Until its first write, the script may then only call commands that need
@@ -93,7 +97,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   /** The error line if a known command must not run, else null. */
   #refusalOf(command: CommandInfo, args: readonly string[]): string | null {
-    const { isReadOnly, isMemoryFull, isReplica } = this.#options;
+    const { isReadOnly, isMemoryFull, isReplica, shard } = this.#options;
     const { flags } = command;
     if (!checkArity(command, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
@@ -107,7 +111,7 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReplica && flags.includes('write')) return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && flags.includes('denyoom')) return outOfMemory;
-    return null;
+    return shard === null ? null : refusalInShard(shard, command, args);
   }
 
   /** Why the script's user may not run a command, as an error line. Null if it is allowed. */

@@ -5,6 +5,7 @@ import type { CommandContext, CommandTable, DataCommand } from '@kiwi/commands';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { imageBytes, ScriptSyntaxError, ScriptVm, sha1 } from '@kiwi/scripting';
 import type { CompiledScript, ScriptCall, WasmModule } from '@kiwi/scripting';
+import type { Shard } from '@kiwi/sharding';
 import { commandPaused } from '../executor.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
@@ -19,6 +20,7 @@ import { ScriptControl } from './script-control.ts';
 import { ScriptStore } from './script-store.ts';
 import { ScriptWork } from './script-work.ts';
 import type { StoredScript } from './script-store.ts';
+import { userDescribedBy } from '../users/described-user.ts';
 
 /** The release whose replies Kiwi's commands follow. */
 const redisVersion = '7.2.4';
@@ -34,6 +36,8 @@ export interface ScriptEngineOptions {
   readonly lua: () => WasmModule;
   /** All commands of the server, for `redis.call`. */
   readonly commands: () => CommandTable;
+  /** Scripts may use only the keys of this shard. Default: all keys. */
+  readonly shard?: Shard | null;
   /** Called for messages of `redis.log`, on every node that runs the script. */
   readonly onLog?: (level: number, text: string) => void;
 }
@@ -129,7 +133,7 @@ export class ScriptEngine {
    * nothing.
    */
   runAs(name: string, run: () => void): void {
-    this.#user = this.users?.find(name) ?? new User(name);
+    this.#user = userDescribedBy(name) ?? this.users?.find(name) ?? new User(name);
     try {
       run();
     } finally {
@@ -238,6 +242,7 @@ export class ScriptEngine {
     const host = new ScriptCommandsHost({
       context,
       commands: this.#options.commands(),
+      shard: this.#options.shard ?? null,
       isReadOnly: writesNothing,
       isMemoryFull,
       isReplica: this.isReplica,

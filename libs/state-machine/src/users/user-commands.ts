@@ -2,6 +2,7 @@ import type { StoredUser, Users } from '@kiwi/access-control';
 import { CommandError, CommandTable, containerOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
+import { withoutTicket } from '../shards/once-frame.ts';
 
 const logged = {
   group: 'server',
@@ -24,6 +25,8 @@ const calledAt = 3;
  *     ACL DELUSER <name>...
  *     ACL REPLACE <users as JSON>     replaces all users
  *     ACL RUNAS <name> <call>...      runs a script with the permissions of this user
+ *
+ * With shards, RUNAS has a `describedUser` instead of the name.
  */
 export class UserCommands {
   readonly setUser: DataCommand;
@@ -90,7 +93,8 @@ export class UserCommands {
   }
 }
 
-/** The call inside the arguments of `runAs`. Other arguments are returned unchanged. */
-export function calledAsUser(args: readonly string[]): readonly string[] {
+/** The call inside `runAs` or `ONCE`. Other arguments are returned unchanged. */
+export function calledAsUser(logged: readonly string[]): readonly string[] {
+  const args = withoutTicket(logged);
   return args[0] === 'ACL' && args[1] === 'RUNAS' ? args.slice(calledAt) : args;
 }

@@ -24,7 +24,7 @@ function copyOptions(keyspace: Keyspace, db: Database, args: readonly string[]):
 }
 
 /** A copy that shares no mutable part with the original. */
-function copyOf(value: ReadonlyValue): Value {
+export function copyOf(value: ReadonlyValue): Value {
   return typeof value === 'object' ? value.clone() : value;
 }
 

@@ -1,0 +1,75 @@
+import { keysOf } from '@kiwi/commands';
+import type { CommandInfo } from '@kiwi/commands';
+import { keySlot } from '@kiwi/keyspace';
+import { shardOfSlot } from '@kiwi/sharding';
+import type { Shard } from '@kiwi/sharding';
+
+/** A call names no key. */
+export const noSlot = -1;
+/** The keys of a call are in different slots. */
+export const severalSlots = -2;
+
+/** Commands that read or change whole databases, which are spread over all shards. */
+const wholeDatabaseCommands = new Set([
+  ...['dbsize', 'keys', 'randomkey', 'scan'],
+  ...['flushall', 'flushdb', 'swapdb'],
+]);
+
+/** The slot of all keys of a call, {@link noSlot} or {@link severalSlots}. */
+export function slotOfCall(command: CommandInfo, args: readonly string[]): number {
+  const { keys } = command;
+  const spec = keys[0];
+  if (spec === undefined) return noSlot;
+  if (keys.length === 1 && spec.type === 'range' && spec.first === spec.last) {
+    const key = args[spec.first];
+    return key === undefined ? noSlot : keySlot(key);
+  }
+  return slotsOfCall(command, args).reduce(commonSlot, noSlot);
+}
+
+/** The slot of each key of a call. A pattern of SORT may stand for {@link severalSlots}. */
+export function slotsOfCall(command: CommandInfo, args: readonly string[]): number[] {
+  const slots = keysOf(command, args).map(keySlot);
+  const isSort = command.name === 'sort' || command.name === 'sort_ro';
+  return isSort ? [...slots, ...sortPatterns(args).map(slotOfPattern)] : slots;
+}
+
+/** The slot of two calls together. */
+export function commonSlot(one: number, other: number): number {
+  if (one === noSlot || one === other) return other;
+  return other === noSlot ? one : severalSlots;
+}
+
+export function isSlotOf({ index, count }: Shard, slot: number): boolean {
+  return slot >= 0 && shardOfSlot(slot, count) === index;
+}
+
+/** Why a script must not make a call in this shard, as an error line. Null if it may. */
+export function refusalInShard(
+  shard: Shard,
+  command: CommandInfo,
+  args: readonly string[],
+): string | null {
+  if (wholeDatabaseCommands.has(command.name)) {
+    return `CROSSSLOT A script runs in one shard, and '${command.name}' needs all of them`;
+  }
+  if (command.group === 'pubsub') return null;
+  if (slotsOfCall(command, args).every((slot) => isSlotOf(shard, slot))) return null;
+  return 'ERR Script attempted to access a non local key in a cluster node. Pass a key to the script, and give all its keys the same {hash tag}';
+}
+
+/** The patterns of BY and GET that name other keys. */
+function sortPatterns(args: readonly string[]): string[] {
+  const patterns: string[] = [];
+  for (let i = 2; i < args.length; i++) {
+    const option = args[i]?.toLowerCase();
+    if (option === 'store') i++;
+    else if (option === 'by' || option === 'get') patterns.push(args[++i] ?? '');
+  }
+  return patterns.filter((pattern) => pattern.includes('*'));
+}
+
+/** Only a hash tag before the `*` fixes the slot. */
+function slotOfPattern(pattern: string): number {
+  return /^[^{*]*\{[^}*]+\}/.test(pattern) ? keySlot(pattern) : severalSlots;
+}

@@ -1,0 +1,68 @@
+import { CommandError } from '@kiwi/commands';
+import type { CommandContext, DataCommand } from '@kiwi/commands';
+import { ReplyEncoder } from '@kiwi/resp-protocol';
+import type { KiwiStateMachine } from '../kiwi-state-machine.ts';
+import { readOnce } from './once-frame.ts';
+import type { OnceRequest } from './once-frame.ts';
+
+const replyLost = new CommandError(
+  'INDETERMINATE The command may have taken effect on a machine that was lost, and its reply is gone',
+);
+
+/**
+ * The logged command `ONCE`. Every node keeps the reply of the calls in it, so that any of them can
+ * answer a retry. Its own reply is a bulk string that contains theirs.
+ */
+export function onceCommand(machine: KiwiStateMachine): DataCommand {
+  return {
+    name: 'once',
+    arity: -2,
+    group: 'server',
+    flags: ['noscript'],
+    categories: [],
+    keys: [],
+    since: '7.2.0',
+    summary: 'Runs a write that was forwarded from another machine, unless it has run before.',
+    complexity: 'Depends on the write.',
+    isLogged: true,
+    runsScript: true,
+    handler: (context, args, reply) => {
+      const { receipts, watches } = machine;
+      const request = readOnce(args);
+      const { ticket, serialSeen, transaction } = request;
+      const isUnchanged =
+        transaction === null ||
+        transaction.watcher === null ||
+        watches.release(transaction, transaction.watcher);
+      if (!receipts.isNew(ticket, serialSeen, context.nowMs)) {
+        const known = receipts.replyTo(ticket);
+        if (known === undefined) throw replyLost;
+        return reply.bulk(known);
+      }
+      const inner = new ReplyEncoder();
+      inner.protocol = request.protocol;
+      if (isUnchanged) run(machine, request, context, inner);
+      else inner.nullArray();
+      const output = inner.take();
+      const text = typeof output === 'string' ? output : output.join('');
+      receipts.add(ticket, text, context.nowMs);
+      reply.bulk(text);
+    },
+  };
+}
+
+function run(
+  { commands, executor }: KiwiStateMachine,
+  { calls, transaction }: OnceRequest,
+  context: CommandContext,
+  reply: ReplyEncoder,
+): void {
+  const steps = calls.map((args) => ({ command: commands.commandOf(args), args }));
+  if (transaction !== null) {
+    reply.array(steps.length);
+    executor.beginTransaction();
+  }
+  const db = context.db.index;
+  for (const { command, args } of steps) executor.runWithin(command, args, db, reply);
+  if (transaction !== null) executor.endTransaction();
+}

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { dataCommands } from '@kiwi/commands';
 import type { Logger } from '@kiwi/kernel';
@@ -6,7 +7,7 @@ import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Replica } from '@kiwi/replica';
 import { AccessControl } from './access/access-control.ts';
 import { AccessLog } from './access/access-log.ts';
-import { CatchUp } from './access/catch-up.ts';
+import { CatchUp, reachReadPoint } from './access/catch-up.ts';
 import { protectedModeText } from './access/own-machine.ts';
 import type { UserFile } from './access/user-file.ts';
 import { ClientPause } from './client-pause.ts';
@@ -43,11 +44,20 @@ import { SentinelMaster } from './sentinel/sentinel-master.ts';
 import { SessionRegistry } from './session/session-registry.ts';
 import { Session } from './session/session.ts';
 import type { ServerSettings } from './settings.ts';
+import type { ShardNetwork } from './shards/shard-network.ts';
+import { ShardSessions } from './shards/shard-sessions.ts';
 
 export interface RedisServerOptions {
   readonly replica: Replica;
   readonly keyspace: Keyspace;
   readonly node: NodeView;
+  /** In a cluster with several shards. */
+  readonly shards?: ShardNetwork | null;
+  /**
+   * The server of this process whose shard has moved away. This one shares everything about
+   * clients with it, and gets them by its `handOver`. Both must have the same `settings`.
+   */
+  readonly predecessor?: ServerContext | null;
   /** Without it there are no checkpoints, and SAVE is rejected. */
   readonly persistence?: PersistenceView;
   /** The other nodes, for PUBLISH. Default: none. */
@@ -79,19 +89,27 @@ export interface RedisServerOptions {
   readonly onShutdown?: (options: ShutdownOptions) => void;
 }
 
+const atEndOfTurn = (task: () => void) => void setImmediate(task);
+
+/** How long a new client waits for the first copy of the users, and how often it looks. */
+const usersWaitMs = 5_000;
+const usersLookMs = 50;
+const shuttingDown = 'UNBLOCKED this node is shutting down';
 const idleSweepMs = 1_000;
 const switchNoticeMs = 2_000;
 
 /** The Redis protocol of a node: accepts connections and runs their sessions. */
 export class RedisServer {
   readonly context: ServerContext;
+  readonly shardSessions: ShardSessions;
   readonly #follower: RedisFollower;
   #sweep: NodeJS.Timeout | null = null;
 
   constructor(options: RedisServerOptions) {
-    const startedMs = options.wallClock();
+    const { shards = null, predecessor } = options;
+    const startedMs = predecessor?.startedMs ?? options.wallClock();
     options.replica.stateMachine.executor.useEncodingLimits(options.settings);
-    const sessions = new SessionRegistry();
+    const sessions = predecessor?.sessions ?? new SessionRegistry();
     const backlog = new Backlog();
     const memory = new ServerMemory(options.keyspace, options.replica, sessions, backlog);
     options.replica.memory.limit(options.settings, () => memory.otherBytes, options.memoryCapacity);
@@ -102,7 +120,7 @@ export class RedisServer {
       [...dataCommands, ...(options.replica.stateMachine.scripts?.commands ?? [])],
       sessionCommands,
     );
-    const statistics = new ServerStatistics();
+    const statistics = predecessor?.statistics ?? new ServerStatistics();
     const slowLog = new SlowLog(wallClock, () => settings.slowLogLengthMax);
     const latency = new LatencyMonitor(wallClock);
     const now = options.now ?? (() => performance.now());
@@ -113,8 +131,9 @@ export class RedisServer {
     options.replica.stateMachine.scripts?.observe(
       new ScriptCalls({ replica: options.replica, commands, settings, statistics, now }),
     );
-    const atEndOfTurn = (task: () => void) => void setImmediate(task);
-    const pubsub = new PubSub(options.pubSubPeers ?? noPubSubPeers, atEndOfTurn, options.logger);
+    const peers = options.pubSubPeers ?? noPubSubPeers;
+    predecessor?.pubsub.connect(peers, options.logger);
+    const pubsub = predecessor?.pubsub ?? new PubSub(peers, atEndOfTurn, options.logger);
     const tracking = new TrackingTable(options.keyspace, settings, queueMicrotask);
     options.replica.stateMachine.onPublished = (publication) => {
       if (persistence.loading === null) pubsub.deliver(publication);
@@ -128,7 +147,8 @@ export class RedisServer {
     });
     options.replica.onLeader(() => sentinelMaster.leaderChanged());
     const { stateMachine } = options.replica;
-    stateMachine.users.onChanged = () => {
+    const users = shards?.users.copy ?? stateMachine.users;
+    users.onChanged = () => {
       for (const session of sessions) session.access.usersChanged();
     };
     if (stateMachine.scripts !== null) {
@@ -142,6 +162,7 @@ export class RedisServer {
       replica: options.replica,
       keyspace: options.keyspace,
       node: options.node,
+      shards,
       persistence,
       shutdown: new ServerShutdown({
         persistence,
@@ -154,18 +175,19 @@ export class RedisServer {
       startedMs,
       commands,
       sessions,
-      newcomers: new Newcomers({ settings, sessions, statistics, wallClock }),
-      setParameters: new Set(),
+      newcomers:
+        predecessor?.newcomers ?? new Newcomers({ settings, sessions, statistics, wallClock }),
+      setParameters: predecessor?.setParameters ?? new Set(),
       configFile: options.configFile ?? null,
       access: new AccessControl({
-        users: stateMachine.users,
+        users,
         commands: commands.table,
         settings,
         log: new AccessLog(wallClock, () => settings.aclLogLengthMax),
       }),
       catchUp: new CatchUp(
-        options.replica,
-        () => options.node.isMember && persistence.loading === null,
+        () => shards?.users.refresh() ?? reachReadPoint(options.replica),
+        () => shards?.users.areKnown ?? (options.node.isMember && persistence.loading === null),
         () => {
           for (const session of sessions) session.access.caughtUp();
         },
@@ -175,8 +197,8 @@ export class RedisServer {
       sentinelMaster,
       notifications: new KeyspaceNotifications(options.keyspace, pubsub, persistence, settings),
       tracking,
-      monitors: new Monitors(wallClock),
-      pause: new ClientPause(wallClock),
+      monitors: predecessor?.monitors ?? new Monitors(wallClock),
+      pause: predecessor?.pause ?? new ClientPause(wallClock),
       followers: new Followers({
         replica: options.replica,
         backlog,
@@ -195,7 +217,9 @@ export class RedisServer {
       memory,
       onAuthenticationFailed: options.onAuthenticationFailed ?? (() => undefined),
     };
+    this.shardSessions = new ShardSessions(this.context);
     this.#follower = new RedisFollower({
+      shards,
       replica: options.replica,
       logger: options.logger.child({ component: 'following' }),
       settings,
@@ -223,7 +247,8 @@ export class RedisServer {
    * allow half-open sockets, because a client may end its side first.
    */
   attach(socket: Socket, unixSocket: string | null = null): void {
-    const { access, statistics, settings, newcomers } = this.context;
+    const { access, statistics, settings, newcomers, shards } = this.context;
+    if (shards?.users.areKnown === false) return void this.#attachLater(socket, unixSocket, shards);
     statistics.connectionsReceived++;
     const hasPlace = newcomers.leave(socket);
     if (unixSocket === null && !access.admits(socket.remoteAddress)) {
@@ -239,6 +264,26 @@ export class RedisServer {
     new Session(this.context, socket, unixSocket);
   }
 
+  /** Nobody can be admitted before this process has learned the users from shard 0. */
+  async #attachLater(
+    socket: Socket,
+    unixSocket: string | null,
+    { users }: ShardNetwork,
+  ): Promise<void> {
+    socket.on('error', () => socket.destroy());
+    for (let ms = 0; ms < usersWaitMs && !users.areKnown; ms += usersLookMs)
+      await pause(usersLookMs);
+    if (socket.destroyed) return;
+    if (users.areKnown) this.attach(socket, unixSocket);
+    else this.context.newcomers.refuse(socket, 'LOADING This node has not reached shard 0 yet');
+  }
+
+  /** Stops, and leaves the connections to a server that has this one as its `predecessor`. */
+  handOver(successor: RedisServer): void {
+    this.#stopTimers();
+    for (const session of this.context.sessions) session.moveTo(successor.context);
+  }
+
   /** Records how long it took to make log entries durable, for LATENCY. */
   logWritten(ms: number): void {
     const { latency, settings } = this.context;
@@ -248,17 +293,23 @@ export class RedisServer {
 
   /** Answers all received commands and closes all connections. */
   async stop(timeoutMs: number): Promise<void> {
-    if (this.#sweep !== null) clearInterval(this.#sweep);
-    this.#follower.stop();
+    this.#stopTimers();
     const { sessions, replica } = this.context;
     this.context.pause.unpause();
-    replica.waiting.unblockAll('UNBLOCKED this node is shutting down');
-    for (const session of sessions) session.end();
-    const deadline = Date.now() + timeoutMs;
-    while (sessions.size > 0 && Date.now() < deadline) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
+    this.shardSessions.close();
+    replica.waiting.unblockAll(shuttingDown);
+    for (const session of sessions) {
+      session.router?.unblock((reply) => reply.error(shuttingDown));
+      session.end();
     }
+    const deadline = Date.now() + timeoutMs;
+    while (sessions.size > 0 && Date.now() < deadline) await pause(5);
     for (const session of sessions) session.destroy();
+  }
+
+  #stopTimers(): void {
+    if (this.#sweep !== null) clearInterval(this.#sweep);
+    this.#follower.stop();
   }
 
   #closeIdle(): void {

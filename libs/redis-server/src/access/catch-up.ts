@@ -33,6 +33,13 @@ class EmptyRead implements ReplicaClient {
   }
 }
 
+/** Resolves with null when this node has applied all writes up to now, or with an error line. */
+export function reachReadPoint(replica: Pick<Replica, 'transaction'>): Promise<string | null> {
+  return new Promise((resolve) => {
+    replica.transaction(new EmptyRead(resolve), { steps: [], watcher: null });
+  });
+}
+
 /**
  * Brings this node up to date with the cluster's users. It may lag behind other nodes, above all
  * when it has just started.
@@ -41,20 +48,17 @@ export class CatchUp {
   /** Whether this node has caught up since its start. */
   isDone = false;
   #isRunning = false;
-  readonly #replica: Pick<Replica, 'transaction'>;
+  readonly #read: () => Promise<string | null>;
   readonly #isPossible: () => boolean;
   readonly #onDone: () => void;
 
   /**
+   * @param read resolves with null when this node has the present users, or with an error line
    * @param isPossible whether the node is a member and has loaded its data
    * @param onDone called once
    */
-  constructor(
-    replica: Pick<Replica, 'transaction'>,
-    isPossible: () => boolean,
-    onDone: () => void,
-  ) {
-    this.#replica = replica;
+  constructor(read: () => Promise<string | null>, isPossible: () => boolean, onDone: () => void) {
+    this.#read = read;
     this.#isPossible = isPossible;
     this.#onDone = onDone;
   }
@@ -71,9 +75,7 @@ export class CatchUp {
    * with an error line.
    */
   async run(): Promise<string | null> {
-    const failure = await new Promise<string | null>((resolve) => {
-      this.#replica.transaction(new EmptyRead(resolve), { steps: [], watcher: null });
-    });
+    const failure = await this.#read();
     if (failure === null && !this.isDone) {
       this.isDone = true;
       this.#onDone();

@@ -42,6 +42,13 @@ export class SessionAccess {
     this.#update();
   }
 
+  /** For a guest, whose client has logged in at another process. */
+  actAs(user: User): void {
+    this.#user = user;
+    this.#hasLoggedIn = true;
+    this.#update();
+  }
+
   /** The node knows the present users from now on. */
   caughtUp(): void {
     this.#isProvisional = false;
@@ -118,7 +125,7 @@ export class SessionAccess {
     const session = this.#session;
     if (session.blocked === null || session.closed) return;
     const refusal = this.refusalOf(session.blocked, this.blockedArgs);
-    if (refusal !== null) session.context.replica.unblock(session, (reply) => reply.error(refusal));
+    if (refusal !== null) session.endBlock((reply) => reply.error(refusal));
   }
 
   #update(): void {

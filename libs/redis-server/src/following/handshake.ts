@@ -28,7 +28,7 @@ export async function startReplication(
   if (!greeting.startsWith('+')) throw new Error(greeting.slice(1));
   // Older releases do not know all of these, and can do without.
   await connection.ask('REPLCONF', 'listening-port', String(port));
-  await connection.ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2');
+  await connection.ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'all-shards');
   const wanted = position === null ? ['?', '-1'] : [position.replicationId, nextAfter(position)];
   return continuationOf(await connection.ask('PSYNC', ...wanted), position);
 }

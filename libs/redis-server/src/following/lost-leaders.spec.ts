@@ -27,6 +27,7 @@ describeWithRedis('Members that lose their leader', () => {
     followers = cluster.nodes.map(
       ({ replica }) =>
         new RedisFollower({
+          shards: null,
           ...{ replica, logger: silentLogger, settings: defaultSettings, tls: () => ({}) },
         }),
     );

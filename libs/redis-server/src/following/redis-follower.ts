@@ -8,12 +8,15 @@ import type { StoredFollowing } from '@kiwi/state-machine';
 import { LastingFault } from './lasting-fault.ts';
 import { SourceLink } from './source-link.ts';
 import type { FollowerSettings } from './source-link.ts';
+import type { ShardNetwork } from '../shards/shard-network.ts';
 
 const lookMs = 100;
 const retryMs = 1_000;
 
 export interface RedisFollowerOptions {
   readonly replica: Replica;
+  /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
+  readonly shards: ShardNetwork | null;
   readonly logger: Logger;
   /** Read at each new connection. */
   readonly settings: FollowerSettings;
@@ -95,12 +98,12 @@ export class RedisFollower {
 
   async #link(attempt: Attempt): Promise<never> {
     const { end, link } = attempt;
-    const { replica, logger, settings, tls } = this.#options;
+    const { settings, tls } = this.#options;
     const state = this.#state;
     if (state === null || link === null || state.link !== link) {
       throw new Error('another node has taken over');
     }
-    const options = { replica, logger, settings, tls: settings.tlsReplication ? tls() : null };
+    const options = { ...this.#options, tls: settings.tlsReplication ? tls() : null };
     return new SourceLink(options, link, end.signal).run(state);
   }
 

@@ -5,7 +5,9 @@ import type { FollowedStep } from '@kiwi/replica';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { encodePublish } from '@kiwi/state-machine';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
+import type { Shard } from '@kiwi/sharding';
 import { LastingFault } from './lasting-fault.ts';
+import { shareOf } from '../shards/replication/followed-share.ts';
 
 /** Redis also replicates commands that have no effect on data. */
 const ignored = new Set(['ping', 'replconf', 'script']);
@@ -13,8 +15,11 @@ const ignored = new Set(['ping', 'replconf', 'script']);
 /** Turns commands that a Redis replicates into steps for the log. */
 export class SourceCommands {
   readonly #commands: KiwiStateMachine['commands'];
+  readonly #shard: Shard | null;
 
-  constructor(commands: KiwiStateMachine['commands']) {
+  /** @param shard keeps only what concerns this shard */
+  constructor(commands: KiwiStateMachine['commands'], shard: Shard | null = null) {
+    this.#shard = shard;
     this.#commands = commands;
   }
 
@@ -27,11 +32,16 @@ export class SourceCommands {
     const name = (received[0] ?? '').toLowerCase();
     if (ignored.has(name)) return null;
     if (!(db < databaseCount)) throw new LastingFault(`it uses database ${db}, and Kiwi has 16`);
-    if (name === 'publish' || name === 'spublish') return publication(received, db);
+    if (name === 'publish' || name === 'spublish') {
+      // Subscribers listen to all shards, so one of them is enough.
+      return (this.#shard?.index ?? 0) === 0 ? publication(received, db) : null;
+    }
     const written = asWritten(received);
     const command = this.#find(written);
     if (!command.flags.includes('write') && command.isLogged !== true) return null;
-    const args = command.portableArgs?.(written) ?? written;
+    const share = this.#shard === null ? written : shareOf(this.#shard, command, written);
+    if (share === null) return null;
+    const args = command.portableArgs?.(share) ?? share;
     return { command, args, db, frame: args === received && frame ? frame : encodeCommand(args) };
   }
 

@@ -1,5 +1,5 @@
 import { connect as connectPlain, isIP } from 'node:net';
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { connect as connectEncrypted } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { encodeCommand } from '@kiwi/resp-protocol';
@@ -20,11 +20,11 @@ export interface SourceAddress {
 
 /** A connection to a Redis that sends lines first, then data. It is read only as fast as used. */
 export class SourceConnection {
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #chunks: AsyncIterator<Buffer>;
   #unread: Buffer | null = null;
 
-  private constructor(socket: Socket) {
+  constructor(socket: Duplex) {
     this.#socket = socket;
     this.#chunks = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
   }

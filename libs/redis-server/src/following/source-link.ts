@@ -13,6 +13,8 @@ import { PieceQueue } from './piece-queue.ts';
 import type { PieceQueueOptions } from './piece-queue.ts';
 import { SourceCommands } from './source-commands.ts';
 import { SourceConnection } from './source-connection.ts';
+import type { ShardNetwork } from '../shards/shard-network.ts';
+import { mergedStreamId } from '../shards/replication/merged-stream.ts';
 
 const pieceBytes = 256 * 1024;
 /** As in Redis. It also keeps the connection alive. */
@@ -25,6 +27,8 @@ export type FollowerSettings = Pick<
 
 export interface SourceLinkOptions {
   readonly replica: Replica;
+  /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
+  readonly shards: ShardNetwork | null;
   readonly logger: Logger;
   readonly settings: FollowerSettings;
   /** Null for a connection without TLS. */
@@ -44,7 +48,7 @@ export class SourceLink {
   /** @param id the link in the replicated state */
   constructor(options: SourceLinkOptions, id: string, signal: AbortSignal) {
     this.#options = options;
-    this.#commands = new SourceCommands(options.replica.stateMachine.commands);
+    this.#commands = new SourceCommands(options.replica.stateMachine.commands, options.shards);
     this.#id = id;
     this.#signal = signal;
   }
@@ -70,6 +74,10 @@ export class SourceLink {
 
   async #loadAll(connection: SourceConnection, replicationId: string): Promise<number> {
     const { followed, stateMachine } = this.#options.replica;
+    const { shards } = this.#options;
+    if (shards !== null && replicationId === mergedStreamId(shards)) {
+      throw new LastingFault('it belongs to this cluster');
+    }
     await followed.change(followingArguments.resync(this.#id, replicationId));
     const { state } = stateMachine.followed;
     if (state?.link === this.#id && state.data !== 'partial') {

@@ -42,6 +42,14 @@ export function detectProtocol(start: Buffer): Protocol | null {
 /** Receives a paused connection whose first bytes were put back. */
 export type ConnectionHandler = (socket: Socket) => void;
 
+/** The handlers of a port. */
+export interface PortHandlers extends Readonly<Record<Protocol, ConnectionHandler>> {
+  /** For links between the processes of shards, if this port accepts them. */
+  readonly link?: ConnectionHandler | undefined;
+}
+
+/** The first byte of such a link. */
+const linkStart = 0x01;
 /** The first byte of a TLS handshake (RFC 8446, section 5.1). */
 const tlsHandshake = 0x16;
 /**
@@ -54,16 +62,12 @@ const tlsRefusal = '-ERR This port does not speak TLS\r\n';
  * Until its protocol is known, a connection is one of the `newcomers`.
  */
 export class PortMultiplexer {
-  readonly #handlers: Readonly<Record<Protocol, ConnectionHandler>>;
+  readonly #handlers: PortHandlers;
   readonly #newcomers: Newcomers;
   readonly #tls: ConnectionHandler | null;
 
   /** @param tls receives connections that begin with a TLS handshake; null refuses them */
-  constructor(
-    handlers: Readonly<Record<Protocol, ConnectionHandler>>,
-    newcomers: Newcomers,
-    tls: ConnectionHandler | null = null,
-  ) {
+  constructor(handlers: PortHandlers, newcomers: Newcomers, tls: ConnectionHandler | null = null) {
     this.#handlers = handlers;
     this.#newcomers = newcomers;
     this.#tls = tls;
@@ -85,7 +89,8 @@ export class PortMultiplexer {
         socket.end(tlsRefusal);
         return;
       }
-      const protocol = isTls ? null : detectProtocol(received);
+      const isLink = received[0] === linkStart && this.#handlers.link !== undefined;
+      const protocol = isTls ? null : isLink ? 'link' : detectProtocol(received);
       if (!isTls && protocol === null) {
         if (isFirst) this.#newcomers.hasBegun(socket);
         return;
@@ -101,7 +106,7 @@ export class PortMultiplexer {
       // within the limit.
       if (protocol !== 'resp') this.#newcomers.leave(socket);
       if (protocol === null) this.#tls?.(socket);
-      else this.#handlers[protocol](socket);
+      else this.#handlers[protocol]?.(socket);
     };
     socket.on('data', onData);
     socket.on('error', onError);

@@ -25,7 +25,7 @@ export class PubSub {
   readonly channels = new Subscriptions<Subscriber>();
   readonly patterns = new Subscriptions<Subscriber>();
   readonly shardChannels = new Subscriptions<Subscriber>();
-  readonly #peers: PubSubPeers;
+  #peers: PubSubPeers;
   readonly #atEndOfTurn: (task: () => void) => void;
   #unsent: Published[] = [];
   #unsentBytes = 0;
@@ -33,6 +33,12 @@ export class PubSub {
   constructor(peers: PubSubPeers, atEndOfTurn: (task: () => void) => void, logger: Logger) {
     this.#peers = peers;
     this.#atEndOfTurn = atEndOfTurn;
+    this.connect(peers, logger);
+  }
+
+  /** Exchanges messages with these nodes from now on. */
+  connect(peers: PubSubPeers, logger: Logger): void {
+    this.#peers = peers;
     peers.onMessage((payload) => {
       try {
         for (const published of decodePublished(payload)) this.deliver(published);

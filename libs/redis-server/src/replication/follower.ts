@@ -20,9 +20,11 @@ export class Follower {
   position: number | null = null;
   /** Whether it has all data and receives the stream. */
   isOnline = false;
+  /** Not null while it gets the merged stream of all shards instead. It ends that. */
+  merging: AbortController | null = null;
   readonly #session: Session;
   readonly #backlog: Backlog;
-  #hasRoom: () => void = () => undefined;
+  readonly #waitingForRoom: (() => void)[] = [];
 
   constructor(session: Session, backlog: Backlog) {
     this.#session = session;
@@ -61,15 +63,20 @@ export class Follower {
   async sendFile(file: FullSync): Promise<void> {
     this.#session.sendBytes(Buffer.from(`$${file.bytes}\r\n`));
     for await (const piece of file.read()) {
-      while (!this.#accepts()) await new Promise<void>((resolve) => (this.#hasRoom = resolve));
+      await this.send(piece);
       if (this.#session.closed) return;
-      this.#session.sendBytes(piece);
     }
+  }
+
+  /** Sends bytes as soon as the connection accepts more. */
+  async send(bytes: Buffer): Promise<void> {
+    while (!this.#accepts()) await new Promise<void>((wake) => this.#waitingForRoom.push(wake));
+    this.#session.sendBytes(bytes);
   }
 
   /** The connection accepts more, or is closed. */
   drained(): void {
-    this.#hasRoom();
+    for (const wake of this.#waitingForRoom.splice(0)) wake();
     this.sendStream();
   }
 

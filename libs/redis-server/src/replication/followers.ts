@@ -105,7 +105,8 @@ export class Followers {
   }
 
   remove(session: Session): void {
-    this.#followers.get(session)?.drained();
+    session.follower?.merging?.abort();
+    session.follower?.drained();
     this.#followers.delete(session);
   }
 

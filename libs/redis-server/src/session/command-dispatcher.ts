@@ -14,6 +14,7 @@ import { executeSessionCommand } from './execute-session-command.ts';
 import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
 import { notAMember, outOfMemory } from './session-transactions.ts';
+import { here } from '../shards/routing/route.ts';
 
 // Redis's exact texts, because clients compare them.
 const notAuthenticated = 'NOAUTH Authentication required.';
@@ -41,16 +42,17 @@ export class CommandDispatcher {
   /**
    * Runs or submits a command, queues it between MULTI and EXEC, or rejects it.
    * @param args the first one is the name
-   * @returns false when CLIENT PAUSE holds the command, so that it must be dispatched again
+   * @returns false when the command must wait, and be dispatched again
    */
   dispatch(args: string[]): boolean {
     const session = this.#session;
-    const { context } = session;
+    const { context, router } = session;
     let command = context.commands.find(args[0] as string);
     if (command !== undefined && command.subcommands !== null && args.length > 1) {
       command = command.subcommands.get((args[1] as string).toLowerCase());
     }
     if (command === undefined) {
+      if (session.guest?.handle(args) === true) return true;
       if (isHttpLine(args[0] as string)) {
         session.abort();
         return true;
@@ -60,7 +62,20 @@ export class CommandDispatcher {
       return true;
     }
     session.lastCommand = command.info.name;
-    const refusal = this.#refusalOf(command, args);
+    let refusal = this.#refusalOfClient(command, args);
+    const route = router === null || refusal !== null ? here : router.routeOf(command, args);
+    if (route === here) refusal ??= this.#refusalOfNode(command, args);
+    else if (typeof route === 'string') {
+      command.rejectedCalls++;
+      // As in Redis Cluster, EXEC has the same error as a single command.
+      if (command.info.name === 'exec') session.transactions.reset();
+      session.transactions.failed();
+      session.refuse(route);
+      return true;
+    } else if (router?.keepsOrder(route) === false) {
+      session.barrier = 'shards';
+      return false;
+    }
     if (refusal !== null) {
       command.rejectedCalls++;
       this.#reject(command, refusal);
@@ -74,7 +89,11 @@ export class CommandDispatcher {
       this.#parser.inline = true;
     }
     if (session.transactions.isOpen && command.session?.runsInTransaction !== true) {
-      session.transactions.queue(command, args, this.#parser);
+      session.transactions.queue(command, args, this.#parser, route === here);
+      return true;
+    }
+    if (route !== here) {
+      router?.send(route, command, args, this.#parser);
       return true;
     }
     if (command.data === null) this.#runSession(command, args);
@@ -88,10 +107,10 @@ export class CommandDispatcher {
     return true;
   }
 
-  /** An error line that says why a known command may not run, or null. */
-  #refusalOf(command: RegisteredCommand, args: readonly string[]): string | null {
+  /** An error line that says why this client may not run a known command, or null. */
+  #refusalOfClient(command: RegisteredCommand, args: readonly string[]): string | null {
     const session = this.#session;
-    const { context, transactions, subscriptions, access } = session;
+    const { transactions, subscriptions, access } = session;
     if (!checkArity(command.info, args.length)) return wrongArity(command.info);
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
     if (command.noMulti && transactions.isOpen) return notInTransaction;
@@ -102,6 +121,13 @@ export class CommandDispatcher {
     if (subscriptions.isActive && session.inSubscribedMode) {
       if (command.session?.inSubscribedMode !== true) return notWhenSubscribed(command);
     }
+    return null;
+  }
+
+  /** An error line that says why this node cannot run a command now, or null. */
+  #refusalOfNode(command: RegisteredCommand, args: readonly string[]): string | null {
+    const session = this.#session;
+    const { context } = session;
     if (context.persistence.loading !== null && !command.whileLoading) return loadingError;
     if (context.replica.longScripts.running !== null && !command.whileBusy) {
       const busyError = context.replica.busyErrorFor(session);
@@ -149,7 +175,8 @@ export class CommandDispatcher {
    * Rejects a command when it arrives. If it belongs to a transaction, the whole transaction fails.
    */
   #reject(command: RegisteredCommand, line: string): void {
-    const { transactions } = this.#session;
+    const { transactions, guest } = this.#session;
+    guest?.takeTicket();
     if (command.info.name === 'exec') {
       transactions.refuseExec(line);
       return;
@@ -169,7 +196,9 @@ export class CommandDispatcher {
       }
     }
     const logged = session.access.isFree ? null : loggedCallOf(session, command, args);
-    if (logged !== null) this.#submit(logged, command.write);
+    const ticket = session.guest?.takeTicket() ?? null;
+    if (ticket !== null) session.guest?.writeOnce(ticket, [logged?.args ?? args]);
+    else if (logged !== null) this.#submit(logged, command.write);
     else if (command.blocking && command.data?.mayBlock?.(args) !== false)
       this.#block(command, args);
     else if (command.write) this.#writeOrRead(command, args);
@@ -209,13 +238,11 @@ export class CommandDispatcher {
     session.answer(() => executeSessionCommand(session, command, args));
   }
 
-  /** Submits a command that may wait. Later commands of the client wait, too. */
+  /** Submits a command that may wait. */
   #block(command: RegisteredCommand, args: string[]): void {
     const session = this.#session;
     if (command.data === null) return;
-    session.barrier = 'blockingCommand';
-    session.blocked = command;
-    session.access.blockedArgs = args;
+    session.block(command, args);
     const frame = ownFrame(args, this.#parser);
     session.context.replica.blocking(session, command.data, args, session.db, frame);
   }

@@ -1,5 +1,6 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { DataCommand } from '@kiwi/commands';
+import { describedUser } from '@kiwi/state-machine';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import type { Session } from './session.ts';
 
@@ -29,6 +30,8 @@ export function loggedCallOf(
   if (session.access.isFree || !runsScript(command)) return null;
   // Every node must know the user whose permissions apply to the script.
   const { runAs } = session.context.replica.stateMachine.userCommands;
-  const call = ['ACL', 'RUNAS', session.access.user.name, ...args];
+  const { user } = session.access;
+  const caller = session.context.shards === null ? user.name : describedUser(user);
+  const call = ['ACL', 'RUNAS', caller, ...args];
   return { command: runAs, args: call, frame: encodeCommand(call) };
 }

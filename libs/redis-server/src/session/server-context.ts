@@ -25,6 +25,7 @@ import type { Rates } from '../statistics/rates.ts';
 import type { SlowLog } from '../statistics/slow-log.ts';
 import type { TrackingTable } from '../tracking/tracking-table.ts';
 import type { SessionRegistry } from './session-registry.ts';
+import type { ShardNetwork } from '../shards/shard-network.ts';
 
 /** What all sessions of a server share. */
 export interface ServerContext {
@@ -56,6 +57,8 @@ export interface ServerContext {
   readonly latency: LatencyMonitor;
   readonly observer: CommandObserver;
   readonly memory: ServerMemory;
+  /** Null in a cluster with one shard. */
+  readonly shards: ShardNetwork | null;
   readonly node: NodeView;
   readonly persistence: PersistenceView;
   readonly shutdown: ServerShutdown;

@@ -32,7 +32,7 @@ export class SessionInput {
   readonly #pendingLimit: PendingLimit;
   readonly #dispatcher: CommandDispatcher;
   readonly #gate: InputGate;
-  /** A command held by CLIENT PAUSE. The parser still has its frame. */
+  /** A command that had to wait. The parser still has its frame. */
   #held: string[] | null = null;
   /** Whether reading from the socket is paused. */
   #paused = false;
@@ -101,7 +101,7 @@ export class SessionInput {
         : this.#dispatcher.dispatch(args);
     this.#held = isDispatched ? null : args;
     if (isDispatched) this.#pendingLimit.dispatched++;
-    else session.barrier = 'clientPause';
+    else session.barrier ??= 'clientPause';
     return true;
   }
 

@@ -6,7 +6,8 @@ import type { Subscriber } from '../pubsub/pubsub.ts';
 import type { Session } from './session.ts';
 
 /** The kinds of subscriptions, as named in messages to clients. */
-export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
+export const subscriptionKinds = ['channel', 'pattern', 'shard'] as const;
+export type SubscriptionKind = (typeof subscriptionKinds)[number];
 
 /** Maximum number of channels and patterns per connection, and maximum size of their names. */
 const subscriptionsMax = 2 ** 20;
@@ -46,25 +47,27 @@ export class SessionSubscriptions implements Subscriber {
     return this.#kinds[kind].names.size;
   }
 
+  namesOf(kind: SubscriptionKind): ReadonlySet<string> {
+    return this.#kinds[kind].names;
+  }
+
   /** The names of all subscriptions. */
   channelNames(): readonly { readonly name: string; readonly isPattern: boolean }[] {
-    return (['channel', 'pattern', 'shard'] as const).flatMap((kind) =>
+    return subscriptionKinds.flatMap((kind) =>
       Array.from(this.#kinds[kind].names, (name) => ({ name, isPattern: kind === 'pattern' })),
     );
   }
 
   /** Subscribes to these names, with one reply for each. */
   subscribe(kind: SubscriptionKind, names: readonly string[]): void {
-    const { names: own, all, subscribe } = this.#kinds[kind];
+    const { names: own, subscribe } = this.#kinds[kind];
     const { reply } = this.#session;
     for (const name of names) {
       if (!own.has(name) && own.size >= subscriptionsMax) {
         reply.error(`ERR a connection may have ${subscriptionsMax} subscriptions at most`);
         continue;
       }
-      own.add(name);
-      all.add(name, this);
-      this.isActive = true;
+      this.add(kind, name);
       this.#tell(kind, subscribe, name);
     }
   }
@@ -77,7 +80,7 @@ export class SessionSubscriptions implements Subscriber {
     const { names: own, unsubscribe } = this.#kinds[kind];
     const ended = names.length === 0 ? [...own] : names;
     for (const name of ended) {
-      this.#remove(kind, name);
+      this.remove(kind, name);
       this.#tell(kind, unsubscribe, name);
     }
     if (ended.length === 0) this.#tell(kind, unsubscribe, null);
@@ -85,16 +88,27 @@ export class SessionSubscriptions implements Subscriber {
 
   /** Ends all subscriptions without a reply. */
   clear(): void {
-    for (const kind of ['channel', 'pattern', 'shard'] as const) {
-      for (const name of [...this.#kinds[kind].names]) this.#remove(kind, name);
+    for (const kind of subscriptionKinds) {
+      for (const name of [...this.#kinds[kind].names]) this.remove(kind, name);
     }
   }
 
   deliver(message: PubSubMessage): void {
+    // Then a guest on another machine brings the messages of this shard.
+    if (this.#session.router?.network.isServing === false) return;
     this.#session.push(message.encoded(this.#session.reply.protocol));
   }
 
-  #remove(kind: SubscriptionKind, name: string): void {
+  /** Without a reply. */
+  add(kind: SubscriptionKind, name: string): void {
+    const { names, all } = this.#kinds[kind];
+    names.add(name);
+    all.add(name, this);
+    this.isActive = true;
+  }
+
+  /** Without a reply. */
+  remove(kind: SubscriptionKind, name: string): void {
     const { names, all } = this.#kinds[kind];
     if (!names.delete(name)) return;
     all.remove(name, this);

@@ -8,7 +8,6 @@ import { loggedCallOf } from './logged-call.ts';
 import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
 import { TransactionQueue } from './transaction-queue.ts';
-import type { QueuedCommand } from './transaction-queue.ts';
 
 /** Maximum number of watched keys per connection. */
 const watchedKeysMax = 2 ** 20;
@@ -42,6 +41,11 @@ export class SessionTransactions {
   /** Whether a transaction is open, so that commands are queued. */
   get isOpen(): boolean {
     return this.#queue !== null;
+  }
+
+  /** Null outside a transaction. */
+  get queued(): TransactionQueue | null {
+    return this.#queue;
   }
 
   /** Number of queued commands, or -1 outside a transaction. */
@@ -86,6 +90,7 @@ export class SessionTransactions {
   execute(): void {
     const session = this.#session;
     const queue = this.#queue;
+    const ticket = session.guest?.takeTicket() ?? null;
     if (queue === null) {
       session.refuse('ERR EXEC without MULTI');
       return;
@@ -98,10 +103,18 @@ export class SessionTransactions {
     }
     const watcher = this.#watcher;
     this.#queue = this.#watcher = null;
+    session.router?.transactions.unwatch();
     for (const { command, args } of queue.commands) {
       command.calls++;
       session.context.statistics.commandsProcessed++;
       if (session.context.monitors.isActive) session.show(command, args);
+    }
+    if (ticket !== null) {
+      const calls = queue.commands.map(
+        ({ command, args }) => loggedCallOf(session, command, args)?.args ?? args,
+      );
+      session.guest?.writeOnce(ticket, calls, { watcher });
+      return;
     }
     const steps = queue.steps(session.db, {
       refuse: ({ command, args }) => this.#refusalInTransaction(command, args),
@@ -138,11 +151,18 @@ export class SessionTransactions {
     this.#watchedKeys += keys.length;
     this.#watcher ??= replica.nextWatcher();
     replica.watch(session, this.#watcher, session.db, keys);
+    session.router?.transactions.watching(keys);
   }
 
-  /** Rejects EXEC itself, which ends the transaction, if any. */
+  /** Makes the next EXEC fail as if a watched key had changed: no node knows the new watcher. */
+  breakWatch(): void {
+    this.releaseWatch();
+    this.#watcher = this.#session.context.replica.nextWatcher();
+  }
+
+  /** UNWATCH. */
   unwatch(): void {
-    this.#releaseWatch();
+    this.releaseWatch();
     this.#confirm();
   }
 
@@ -159,13 +179,23 @@ export class SessionTransactions {
     if (this.#queue !== null) this.#queue.failed = true;
   }
 
-  /** Queues a command for EXEC, or rejects it. `parser` holds its frame. */
-  queue(command: RegisteredCommand, args: readonly string[], parser: RequestParser): void {
+  /**
+   * Queues a command for EXEC, or rejects it. `parser` holds its frame.
+   * @param isForThisNode false if it runs in another shard
+   */
+  queue(
+    command: RegisteredCommand,
+    args: readonly string[],
+    parser: RequestParser,
+    isForThisNode: boolean,
+  ): void {
     const session = this.#session;
     const queue = this.#queue as TransactionQueue;
     const frame = command.data === null ? noFrame : ownFrame(args, parser);
     const queued = { command, args, frame };
-    const refusal = this.#refusalToQueue(queue, queued);
+    const refusal =
+      (isForThisNode ? this.#refusalToQueue(command) : null) ??
+      (queue.hasRoom(queued) ? null : 'ERR the transaction is too large');
     if (refusal !== null) {
       this.failed();
       session.refuse(refusal);
@@ -178,7 +208,7 @@ export class SessionTransactions {
   /** Drops queued commands and watched keys, because the connection ends or is reset. */
   reset(): void {
     this.#queue = null;
-    this.#releaseWatch();
+    this.releaseWatch();
   }
 
   /** The user may have lost permissions since the command was queued. */
@@ -188,12 +218,10 @@ export class SessionTransactions {
     return line === null ? null : () => reply.error(line);
   }
 
-  #refusalToQueue(queue: TransactionQueue, queued: QueuedCommand): string | null {
-    const { command } = queued;
+  #refusalToQueue(command: RegisteredCommand): string | null {
     if (this.#session.context.replica.memory.isFull) return outOfMemory;
     const suspension = command.write ? this.#session.context.replica.suspension : null;
-    if (suspension !== null) return suspension.writeRefusal;
-    return queue.hasRoom(queued) ? null : 'ERR the transaction is too large';
+    return suspension?.writeRefusal ?? null;
   }
 
   /** An error line that says why EXEC must not run, or null. */
@@ -216,7 +244,8 @@ export class SessionTransactions {
     return abortedBecause(suspension.writeRefusal);
   }
 
-  #releaseWatch(): void {
+  releaseWatch(): void {
+    this.#session.router?.transactions.unwatch();
     if (this.#watcher !== null) this.#session.context.replica.unwatch(this.#watcher);
     this.#watcher = null;
   }

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Operation, ReplicaClient } from '@kiwi/replica';
 import { RequestParser } from '@kiwi/resp-protocol';
+import type { RewindableReply } from '@kiwi/state-machine';
 import { SessionAccess } from '../access/session-access.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import type { Barrier } from './input-gate.ts';
@@ -16,6 +17,9 @@ import type { Follower } from '../replication/follower.ts';
 import type { Caller, SuspendedCall } from '../statistics/caller.ts';
 import type { SessionTracking } from '../tracking/session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
+import type { Guest } from '../shards/guest/guest.ts';
+import { encodeNotice, guestNotice } from '../shards/guest/guest-protocol.ts';
+import { SessionRouter } from '../shards/routing/session-router.ts';
 
 /** How CLIENT UNBLOCK ends a wait: like a time-out, or with an error. */
 export type UnblockReason = 'timeout' | 'error';
@@ -29,9 +33,13 @@ const lastReplyMs = 10_000;
  */
 export class Session implements ReplicaClient, Caller {
   readonly id: number;
-  readonly context: ServerContext;
+  context: ServerContext;
+  /** With shards: takes the commands of a client to their shards. */
+  readonly router: SessionRouter | null = null;
+  /** Not null if the client is connected to the process of another shard. */
+  readonly guest: Guest | null;
   readonly reply: SessionReply;
-  readonly address: string;
+  address: string;
   readonly localAddress: string;
   readonly unixSocket: string | null;
   readonly createdMs: number;
@@ -80,8 +88,16 @@ export class Session implements ReplicaClient, Caller {
   #closed = false;
 
   /** @param unixSocket the path of the Unix socket; null for TCP */
-  constructor(context: ServerContext, socket: Socket, unixSocket: string | null = null) {
+  constructor(
+    context: ServerContext,
+    socket: Socket,
+    unixSocket: string | null = null,
+    guest: Guest | null = null,
+  ) {
     this.context = context;
+    this.guest = guest;
+    if (context.shards !== null && guest === null)
+      this.router = new SessionRouter(this, context.shards);
     this.id = context.sessions.nextId();
     this.reply = new SessionReply(this, context.statistics);
     this.#socket = socket;
@@ -103,8 +119,13 @@ export class Session implements ReplicaClient, Caller {
     socket.on('error', () => socket.destroy());
     socket.on('end', () => this.#input.ended());
     socket.on('close', () => this.#socketClosed());
-    context.sessions.add(this);
+    if (guest === null) context.sessions.add(this);
     socket.resume();
+  }
+
+  /** Commands without a reply, in this process or in other shards. */
+  get unanswered(): number {
+    return this.router === null ? this.pending : this.pending + this.router.channels.order.length;
   }
 
   /** Bytes received but not run. */
@@ -123,7 +144,7 @@ export class Session implements ReplicaClient, Caller {
 
   /** Whether it is a Redis replica that has the data or waits for them. */
   get isReplica(): boolean {
-    return this.follower !== null && this.follower.position !== null;
+    return this.follower !== null && (this.follower.position ?? this.follower.merging) !== null;
   }
 
   /** Whether a blocking command has no reply yet. */
@@ -155,12 +176,13 @@ export class Session implements ReplicaClient, Caller {
    */
   get awaitsSomething(): boolean {
     const isListening = this.subscriptions.isActive || this.isMonitor || this.isReplica;
-    return this.pending > 0 || this.waitsForClient || isListening;
+    return this.unanswered > 0 || this.waitsForClient || isListening;
   }
 
   /** Clients that have not logged in may only send small requests. */
   authenticationChanged(hasLoggedIn: boolean): void {
     this.#parser.authenticated = hasLoggedIn;
+    if (this.router !== null) this.router.channels.stateVersion++;
   }
 
   /**
@@ -179,6 +201,21 @@ export class Session implements ReplicaClient, Caller {
     this.transactions.reset();
     this.subscriptions.clear();
     this.context.tracking.stop(this);
+    this.router?.channels.close();
+  }
+
+  /** Continues with the successor of its server; see `RedisServerOptions.predecessor`. */
+  moveTo(context: ServerContext): void {
+    if (this.pending > 0 || this.context.followers.includes(this)) return this.abort();
+    const options = this.tracking?.options;
+    this.context.tracking.stop(this);
+    this.context = context;
+    if (options !== undefined) context.tracking.start(this, options);
+  }
+
+  /** Sends the completed replies and messages now. */
+  flush(): void {
+    this.#output.flush();
   }
 
   /** Starts sending the commands of all clients to this connection. */
@@ -214,8 +251,10 @@ export class Session implements ReplicaClient, Caller {
   }
 
   /** Sends something that is not a reply, after the completed replies. */
-  push(encoded: string): void {
-    if (!this.#closed) this.#output.push(encoded);
+  push(encoded: string, noticeKind: string = guestNotice.message): void {
+    if (this.#closed) return;
+    if (this.guest !== null) this.#output.push(encodeNotice(noticeKind, encoded));
+    else (this.router?.heldMessages ?? this.#output).push(encoded);
   }
 
   /** Sends a part of the stream to a replica at once. */
@@ -270,6 +309,18 @@ export class Session implements ReplicaClient, Caller {
     });
   }
 
+  /** A command may wait for keys. Later commands of the client wait, too. */
+  block(command: RegisteredCommand, args: readonly string[]): void {
+    this.barrier = 'blockingCommand';
+    this.blocked = command;
+    this.access.blockedArgs = args;
+  }
+
+  /** Ends the wait for keys with this reply. Returns false when there is none. */
+  endBlock(ending: (reply: RewindableReply) => void): boolean {
+    return this.router?.unblock(ending) === true || this.context.replica.unblock(this, ending);
+  }
+
   /** Ends a wait that is not in the log. Returns false when there is none. */
   unblock(reason: UnblockReason): boolean {
     const unblock = this.#unblock;
@@ -291,10 +342,15 @@ export class Session implements ReplicaClient, Caller {
       this.reply.discard();
       return;
     }
-    if (this.blocked !== null && this.pending === 0) this.#unblocked(this.blocked);
+    if (this.router !== null) {
+      this.router.channels.order.deliver();
+      if (this.barrier === 'shards' && this.unanswered === 0) this.barrier = null;
+    }
+    if (this.blocked !== null && this.unanswered === 0) this.#unblocked(this.blocked);
     this.endSkipping();
     // Output first: unread output must be counted before more commands run.
     this.#output.flush();
+    this.router?.channels.resume();
     this.#takePostponed();
     if (this.#input.isWaiting) this.#input.process();
     this.#finishIfClosing();
@@ -302,12 +358,14 @@ export class Session implements ReplicaClient, Caller {
 
   /** The reply to be dropped is complete. */
   endSkipping(): void {
-    if (this.replyMode !== 'skipping' || this.pending > 0 || this.barrier === 'laterReply') return;
+    if (this.replyMode !== 'skipping' || this.unanswered > 0 || this.barrier === 'laterReply')
+      return;
     this.setReplyMode('on');
   }
 
   /** Whether this node serves a command itself in mode `redirect`. */
   servedHere(command: RegisteredCommand): boolean {
+    if (this.guest !== null || this.router?.forwardsAll === true) return true;
     return this.context.replica.isLeader || (this.readOnly && !command.write);
   }
 
@@ -328,7 +386,9 @@ export class Session implements ReplicaClient, Caller {
 
   /** Writes a reply as soon as the earlier ones are written. */
   answer(write: () => void): void {
-    if (this.pending === 0) write();
+    const order = this.router?.channels.order;
+    if (order !== undefined && order.length > 0) order.add(write);
+    else if (this.pending === 0) write();
     else this.context.replica.local(this, write);
   }
 
@@ -359,6 +419,7 @@ export class Session implements ReplicaClient, Caller {
     this.#output.pump();
     if (!this.#output.hasRoom) return;
     this.follower?.drained();
+    this.router?.channels.resume();
     this.#takePostponed();
     if (this.#output.isDraining) {
       this.#output.isDraining = false;
@@ -368,7 +429,8 @@ export class Session implements ReplicaClient, Caller {
   }
 
   #finishIfClosing(): void {
-    if (!this.#closing || this.#closed || this.barrier === 'laterReply' || this.pending > 0) return;
+    if (!this.#closing || this.#closed || this.barrier === 'laterReply' || this.unanswered > 0)
+      return;
     this.#output.flush();
     if (this.#socket.timeout !== lastReplyMs) {
       // A client that never reads its last replies must not keep the connection forever.
@@ -395,6 +457,7 @@ export class Session implements ReplicaClient, Caller {
     this.context.followers.remove(this);
     this.context.tracking.stop(this);
     if (this.isBlocked) this.context.replica.unblock(this, () => undefined);
+    this.router?.channels.close();
     this.context.sessions.remove(this);
   }
 }

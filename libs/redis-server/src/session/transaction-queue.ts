@@ -66,6 +66,13 @@ export class TransactionQueue {
     return this.commands.some(({ command }) => command.session?.barrier === true);
   }
 
+  /** The selected database after the transaction, if `db` is selected before it. */
+  databaseAfter(db: number): number {
+    return this.commands
+      .filter(({ command }) => command.info.name === 'select')
+      .reduce((current, { args }) => selectedDatabase(args[1], current), db);
+  }
+
   /**
    * The steps of the transaction, each with its database. SELECT applies to the steps after it.
    */

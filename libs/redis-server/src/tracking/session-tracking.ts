@@ -5,6 +5,7 @@ import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { Session } from '../session/session.ts';
 import type { TrackingOptions } from './tracking-options.ts';
 import type { TrackingTable } from './tracking-table.ts';
+import { guestNotice } from '../shards/guest/guest-protocol.ts';
 
 /** The channel for invalidations in RESP2. */
 const invalidationChannel = '__redis__:invalidate';
@@ -46,6 +47,9 @@ export class SessionTracking implements ReadTracker {
 
   /** Notifies the client that these keys have changed. Null means that any key may have changed. */
   invalidate(keys: readonly string[] | null): void {
+    if (this.#session.guest !== null) {
+      return this.#session.push(JSON.stringify(keys), guestNotice.invalidation);
+    }
     const target = this.#target();
     if (target === null) return;
     const { protocol } = target.reply;

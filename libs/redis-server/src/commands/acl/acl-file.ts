@@ -47,10 +47,10 @@ export const aclSave: SessionCommand = {
   complexity: 'O(N) where N is the number of users',
   tips: allNodes,
   run({ context, reply }) {
-    const { userFile, replica, logger, settings } = context;
+    const { userFile, replica, logger, settings, shards } = context;
     if (userFile === null) throw noFile;
     try {
-      userFile.write(formatUserFile(replica.stateMachine.users.all));
+      userFile.write(formatUserFile((shards?.users.copy ?? replica.stateMachine.users).all));
       reply.ok();
     } catch (error) {
       logger.error('acl_file_not_written', { file: settings.aclFile, error });

@@ -1,9 +1,12 @@
+import { machineOf } from '@kiwi/sharding';
 import type { MemberView } from '../../node-view.ts';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { clusterAdminCommand, clusterCommand } from './cluster-command.ts';
 import { clusterNodeId } from './node-id.ts';
 import { nodeLine } from './topology.ts';
+import { groupsOf } from './group-view.ts';
+import { processId } from '../../shards/shard-topology.ts';
 
 const nondeterministic = ['nondeterministic_output'];
 
@@ -19,19 +22,20 @@ function replicasCommand(
     complexity: 'O(N) where N is the number of replicas',
     tips: nondeterministic,
     run(session, args) {
-      const { node } = session.context;
       const member = findMember(session, args[2] as string);
       if (member === undefined) {
         session.reply.error(`ERR Unknown node ${args[2]}`);
         return;
       }
-      if (member.id !== node.leader) {
+      const group = groupsOf(session).find(({ leader }) => leader === member.id);
+      if (group === undefined) {
         session.reply.error('ERR The specified node is not a master');
         return;
       }
-      const followers = node.members.filter(({ id }) => id !== node.leader);
+      const followers = group.members.filter(({ id }) => id !== member.id);
       session.reply.array(followers.length);
-      for (const follower of followers) session.reply.bulk(nodeLine(node, follower));
+      for (const follower of followers)
+        session.reply.bulk(nodeLine(session.context, group, follower));
     },
   };
 }
@@ -67,7 +71,7 @@ export const clusterLinks: SessionCommand = {
   tips: nondeterministic,
   run(session) {
     const { reply, context } = session;
-    const { node } = context;
+    const { node, shards } = context;
     const links = node.members.filter(({ id, reachable }) => id !== node.nodeId && reachable);
     reply.array(links.length);
     for (const { id, reachableSinceMs, unsentBytes } of links) {
@@ -75,7 +79,7 @@ export const clusterLinks: SessionCommand = {
       reply.bulk('direction');
       reply.bulk('to');
       reply.bulk('node');
-      reply.bulk(clusterNodeId(id));
+      reply.bulk(clusterNodeId(shards === null ? id : processId(shards.index, machineOf(+id))));
       reply.bulk('create-time');
       reply.integer(Math.round(reachableSinceMs ?? 0));
       reply.bulk('events');
@@ -88,7 +92,9 @@ export const clusterLinks: SessionCommand = {
   },
 };
 
-function findMember({ context }: Session, clusterId: string): MemberView | undefined {
+function findMember(session: Session, clusterId: string): MemberView | undefined {
   const wanted = clusterId.toLowerCase();
-  return context.node.members.find(({ id }) => clusterNodeId(id) === wanted);
+  return groupsOf(session)
+    .flatMap(({ members }) => members)
+    .find(({ id }) => clusterNodeId(id) === wanted);
 }

@@ -10,7 +10,8 @@ import {
 } from './cluster-members.ts';
 import { clusterCountKeysInSlot, clusterGetKeysInSlot, clusterKeySlot } from './cluster-slots.ts';
 import { clusterNodeId, clusterShardId } from './node-id.ts';
-import { infoText, nodesText, writeShards, writeSlots } from './topology.ts';
+import { infoText, nodesText, writeGroups, writeShard, writeSlots } from './topology.ts';
+import { ownIdOf } from './group-view.ts';
 
 const perNode = 'O(N) where N is the total number of Cluster nodes';
 const nondeterministic = ['nondeterministic_output'];
@@ -21,7 +22,8 @@ const nondeterministic = ['nondeterministic_output'];
  * answer, so that cluster clients can still use such a node.
  */
 function listNodes(session: Session): void {
-  if (session.context.node.clustered) session.reply.verbatim('txt', nodesText(session));
+  const { node, shards } = session.context;
+  if (node.clustered || shards !== null) session.reply.verbatim('txt', nodesText(session));
   else session.reply.error('ERR This instance has cluster support disabled');
 }
 
@@ -30,23 +32,23 @@ const info: SessionCommand = {
   name: 'cluster|info',
   summary: 'Returns whether there is a leader, and the size and term of the cluster.',
   tips: nondeterministic,
-  run: (session) => session.reply.verbatim('txt', infoText(session.context)),
+  run: (session) => session.reply.verbatim('txt', infoText(session)),
 };
 
 const myId: SessionCommand = {
   ...clusterCommand,
   name: 'cluster|myid',
   summary: 'Returns the id of this node for cluster clients.',
-  run: (session) => session.reply.bulk(clusterNodeId(session.context.node.nodeId)),
+  run: (session) => session.reply.bulk(clusterNodeId(ownIdOf(session.context))),
 };
 
 const myShardId: SessionCommand = {
   ...clusterCommand,
   name: 'cluster|myshardid',
   since: '7.2.0',
-  summary: 'Returns the id of the shard. All members form one shard.',
+  summary: 'Returns the id of the shard of this node.',
   tips: nondeterministic,
-  run: (session) => session.reply.bulk(clusterShardId),
+  run: (session) => session.reply.bulk(clusterShardId(session.context.shards?.index ?? 0)),
 };
 
 const nodes: SessionCommand = {
@@ -63,10 +65,10 @@ const shards: SessionCommand = {
   name: 'cluster|shards',
   flags: ['loading', 'stale'],
   since: '7.0.0',
-  summary: 'Describes the one shard that all members form.',
+  summary: 'Describes the shards and their members.',
   complexity: perNode,
   tips: nondeterministic,
-  run: writeShards,
+  run: (session) => writeGroups(session, writeShard),
 };
 
 const slots: SessionCommand = {
@@ -81,7 +83,19 @@ const slots: SessionCommand = {
   summary: 'Returns the nodes that serve the slots, the leader first.',
   complexity: perNode,
   tips: nondeterministic,
-  run: writeSlots,
+  run: (session) => writeGroups(session, writeSlots),
+};
+
+const forward: SessionCommand = {
+  ...clusterCommand,
+  name: 'cluster|forward',
+  since: '7.2.0',
+  summary: 'Serves all shards on this connection instead of answering MOVED.',
+  run({ router, reply }) {
+    if (router === null) return reply.error('ERR This cluster has only one shard');
+    router.forwardsAll = true;
+    reply.ok();
+  },
 };
 
 const help = helpCommand('cluster', 'cluster', [
@@ -89,6 +103,8 @@ const help = helpCommand('cluster', 'cluster', [
   '    Return 1 if this node receives no messages from the member, otherwise 0.',
   'COUNTKEYSINSLOT <slot>',
   '    Count the keys of the slot.',
+  'FORWARD',
+  '    Serve all shards on this connection instead of answering MOVED.',
   'GETKEYSINSLOT <slot> <count>',
   '    Return keys of the slot.',
   'INFO',
@@ -100,7 +116,7 @@ const help = helpCommand('cluster', 'cluster', [
   'MYID',
   '    Return the id of this node.',
   'MYSHARDID',
-  '    Return the id of the shard, which is the same for all nodes.',
+  '    Return the id of the shard of this node.',
   'NODES',
   '    Describe the members.',
   'REPLICAS <node-id>',
@@ -108,13 +124,10 @@ const help = helpCommand('cluster', 'cluster', [
   'SLOTS',
   '    Return the nodes that serve the slots, the leader first.',
   'SHARDS',
-  '    Describe the one shard.',
+  '    Describe the shards.',
 ]);
 
-/**
- * Kiwi's members form one group that holds all slots. Raft's view of the cluster answers the
- * queries of cluster clients.
- */
+/** Raft's view of the cluster answers the queries of cluster clients. */
 export const cluster: SessionCommand = {
   name: 'cluster',
   arity: -2,
@@ -133,6 +146,7 @@ export const cluster: SessionCommand = {
     clusterLinks,
     clusterReplicas,
     clusterSlaves,
+    forward,
     help,
     info,
     myId,

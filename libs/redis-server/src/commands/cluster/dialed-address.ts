@@ -12,10 +12,15 @@ const mappedPrefix = /^::ffff:(?=\d+\.)/;
  */
 export function reachableBy(session: Session, member: MemberView): MemberView {
   if (member.id !== session.context.node.nodeId) return member;
-  const host = unspecifiedHosts.has(member.host) ? dialedHost(session) : member.host;
+  const host = reachableHost(session, member.host);
   // Port 0 in the configuration means that the operating system has chosen the port.
   const port = member.port === 0 ? session.context.settings.port : member.port;
   return { ...member, host, port };
+}
+
+/** A host of this machine to which this client can connect. */
+export function reachableHost(session: Session, host: string): string {
+  return unspecifiedHosts.has(host) ? dialedHost(session) : host;
 }
 
 function dialedHost({ localAddress, unixSocket }: Session): string {

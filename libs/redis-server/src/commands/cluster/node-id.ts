@@ -8,5 +8,8 @@ export function clusterNodeId(id: string): string {
   return createHash('sha1').update(`kiwi-node-${id}`).digest('hex');
 }
 
-/** The single shard that all members form. */
-export const clusterShardId = createHash('sha1').update('kiwi-shard').digest('hex');
+/** The same for a shard. */
+export function clusterShardId(index: number): string {
+  const name = index === 0 ? 'kiwi-shard' : `kiwi-shard-${index}`;
+  return createHash('sha1').update(name).digest('hex');
+}

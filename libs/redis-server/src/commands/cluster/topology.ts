@@ -1,30 +1,29 @@
-import type { MemberView, NodeView } from '../../node-view.ts';
+import type { MemberView } from '../../node-view.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { Session } from '../../session/session.ts';
 import { redisMode } from '../server/server-info.ts';
-import { reachableBy } from './dialed-address.ts';
+import { viewsOf } from '../../shards/shard-topology.ts';
+import { groupsOf, ownIdOf } from './group-view.ts';
+import type { GroupView } from './group-view.ts';
 import { clusterNodeId } from './node-id.ts';
 
-/** Kiwi has one group for all slots: a single range, with the leader as its master. */
 export const lastSlot = 16383;
 
-/** The members as cluster clients expect them: the leader first. */
-export function membersLeaderFirst(session: Session): readonly MemberView[] {
-  const { node } = session.context;
-  const isLeader = (member: MemberView): number => (member.id === node.leader ? 0 : 1);
-  return node.members
-    .map((member) => reachableBy(session, member))
-    .sort((a, b) => isLeader(a) - isLeader(b));
+/** Writes an array with an element for each shard. */
+export function writeGroups(
+  session: Session,
+  write: (session: Session, group: GroupView) => void,
+): void {
+  const groups = groupsOf(session);
+  session.reply.array(groups.length);
+  for (const group of groups) write(session, group);
 }
 
-/** CLUSTER SLOTS: one range, followed by host, port, id and (empty) metadata of each member. */
-export function writeSlots(session: Session): void {
-  const { reply } = session;
-  const members = membersLeaderFirst(session);
-  reply.array(1);
+/** For CLUSTER SLOTS: a range, followed by host, port, id and (empty) metadata of each member. */
+export function writeSlots({ reply }: Session, { slots, members }: GroupView): void {
   reply.array(2 + members.length);
-  reply.integer(0);
-  reply.integer(lastSlot);
+  reply.integer(slots.first);
+  reply.integer(slots.last);
   for (const member of members) {
     reply.array(4);
     reply.bulk(member.host);
@@ -34,17 +33,16 @@ export function writeSlots(session: Session): void {
   }
 }
 
-/** CLUSTER SHARDS: one shard with all members. */
-export function writeShards(session: Session): void {
-  const { reply, context } = session;
-  const { node } = context;
-  const members = membersLeaderFirst(session);
-  reply.array(1);
+/** For CLUSTER SHARDS. */
+export function writeShard(
+  { reply, context: { node } }: Session,
+  { slots, leader, members }: GroupView,
+): void {
   reply.map(2);
   reply.bulk('slots');
   reply.array(2);
-  reply.integer(0);
-  reply.integer(lastSlot);
+  reply.integer(slots.first);
+  reply.integer(slots.last);
   reply.bulk('nodes');
   reply.array(members.length);
   for (const member of members) {
@@ -58,7 +56,7 @@ export function writeShards(session: Session): void {
     reply.bulk('endpoint');
     reply.bulk(member.host);
     reply.bulk('role');
-    reply.bulk(member.id === node.leader ? 'master' : 'replica');
+    reply.bulk(member.id === leader ? 'master' : 'replica');
     reply.bulk('replication-offset');
     reply.integer(member.ackedIndex ?? node.appliedIndex);
     reply.bulk('health');
@@ -66,42 +64,59 @@ export function writeShards(session: Session): void {
   }
 }
 
-/** CLUSTER NODES: a line per member. */
+/** CLUSTER NODES: a line per member. A process that only forwards is a master without slots. */
 export function nodesText(session: Session): string {
-  return membersLeaderFirst(session)
-    .map((member) => `${nodeLine(session.context.node, member)}\n`)
-    .join('');
+  const { context } = session;
+  const lines = groupsOf(session).flatMap((group) =>
+    group.members.map((member) => `${nodeLine(context, group, member)}\n`),
+  );
+  const { shards } = context;
+  if (shards !== null && !lines.some((line) => line.includes(' myself,'))) {
+    for (const { id, host, port } of viewsOf(
+      session,
+      shards.map,
+      shards.index,
+      shards.machine,
+      true,
+    )) {
+      lines.push(`${clusterNodeId(id)} ${host}:${port}@${port} myself,master - 0 0 0 connected\n`);
+    }
+  }
+  return lines.join('');
 }
 
 /** A line of CLUSTER NODES. The configuration epoch is the Raft term. */
-export function nodeLine(node: NodeView, member: MemberView): string {
-  const leads = member.id === node.leader;
-  const flags = `${member.id === node.nodeId ? 'myself,' : ''}${leads ? 'master' : 'slave'}${
+export function nodeLine(context: ServerContext, group: GroupView, member: MemberView): string {
+  const leads = member.id === group.leader;
+  const flags = `${member.id === ownIdOf(context) ? 'myself,' : ''}${leads ? 'master' : 'slave'}${
     member.reachable ? '' : ',fail'
   }`;
-  const master = leads || node.leader === null ? '-' : clusterNodeId(node.leader);
+  const master = leads || group.leader === null ? '-' : clusterNodeId(group.leader);
   const link = member.reachable ? 'connected' : 'disconnected';
-  const slots = leads ? ` 0-${lastSlot}` : '';
+  const slots = leads ? ` ${group.slots.first}-${group.slots.last}` : '';
   const address = `${member.host}:${member.port}@${member.port}`;
   const heard = member.contactMs ?? 0;
-  return `${clusterNodeId(member.id)} ${address} ${flags} ${master} 0 ${heard} ${node.term} ${link}${slots}`;
+  return `${clusterNodeId(member.id)} ${address} ${flags} ${master} 0 ${heard} ${group.term} ${link}${slots}`;
 }
 
 /** CLUSTER INFO. */
-export function infoText(context: ServerContext): string {
-  const { node } = context;
-  const ok = node.leader !== null;
+export function infoText(session: Session): string {
+  const { context } = session;
+  const groups = groupsOf(session);
+  const failed = groups
+    .filter(({ leader }) => leader === null)
+    .reduce((sum, { slots }) => sum + slots.last - slots.first + 1, 0);
   const fields: readonly (readonly [string, string | number])[] = [
     ['cluster_enabled', redisMode(context) === 'cluster' ? 1 : 0],
-    ['cluster_state', ok ? 'ok' : 'fail'],
+    ['cluster_state', failed === 0 ? 'ok' : 'fail'],
     ['cluster_slots_assigned', lastSlot + 1],
-    ['cluster_slots_ok', ok ? lastSlot + 1 : 0],
+    ['cluster_slots_ok', lastSlot + 1 - failed],
     ['cluster_slots_pfail', 0],
-    ['cluster_slots_fail', ok ? 0 : lastSlot + 1],
-    ['cluster_known_nodes', node.members.length],
-    ['cluster_size', 1],
-    ['cluster_current_epoch', node.term],
-    ['cluster_my_epoch', node.term],
+    ['cluster_slots_fail', failed],
+    ['cluster_known_nodes', groups.flatMap(({ members }) => members).length],
+    ['cluster_size', groups.length],
+    ['cluster_current_epoch', Math.max(...groups.map(({ term }) => term))],
+    ['cluster_my_epoch', context.node.term],
   ];
   return fields.map(([name, value]) => `${name}:${value}\r\n`).join('');
 }

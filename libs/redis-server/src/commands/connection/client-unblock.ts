@@ -54,9 +54,10 @@ export const clientUnblock: SessionCommand = {
     const { replica } = session.context;
     if (session.transactions.isRunning) {
       const isEnding =
-        blocked?.unblock(reason) === true ||
-        (blocked !== undefined && replica.unblock(blocked, endings[reason]));
+        blocked?.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;
       session.reply.integer(isEnding ? 1 : 0);
+    } else if (blocked?.router?.unblock(endings[reason]) === true) {
+      session.answer(() => session.reply.integer(1));
     } else if (blocked?.isBlocked === true) replica.unblockFor(session, blocked, endings[reason]);
     else session.answer(() => session.reply.integer(blocked?.unblock(reason) === true ? 1 : 0));
   },

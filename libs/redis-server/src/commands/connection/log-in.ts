@@ -25,12 +25,12 @@ export function logIn(
   goOn: () => void,
 ): void {
   const { context, reply, transactions } = session;
-  const { catchUp, node, persistence } = context;
+  const { catchUp, node, persistence, shards } = context;
   const name = credentials.name ?? 'default';
   const find = () => context.access.authenticate(name, credentials.password);
   const user = find();
   const isSure = user !== null && (catchUp.isDone || !user.account.needsNoPassword);
-  if (isSure || !node.isMember || transactions.isRunning) {
+  if (isSure || (shards === null && !node.isMember) || transactions.isRunning) {
     decide(session, credentials, command, goOn);
   } else if (persistence.loading !== null) {
     if (user === null) reply.error(loadingError);

@@ -139,6 +139,7 @@ function sleep({ reply }: Session, text: string): void {
 
 function fill(session: Session, args: readonly string[]): void {
   const { reply, context } = session;
+  if (context.shards !== null) return reply.error('ERR DEBUG POPULATE does not work with shards');
   const [count, valueBytes] = [args[0], args[2] ?? '0'].map((text = '') =>
     /^\d{1,9}$/.test(text) ? Number(text) : NaN,
   ) as [number, number];

@@ -46,6 +46,7 @@ function setOption(session: Session, name: string, value: string): void {
       return;
     case 'capa':
       if (value.toLowerCase() === 'psync2') follower.knowsNewIds = true;
+      if (value === 'all-shards' && session.router !== null) session.router.forwardsAll = true;
       return;
     case 'rdb-only':
       follower.wantsOnlyData = integerArgument(value) === 1;

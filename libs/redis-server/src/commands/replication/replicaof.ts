@@ -1,6 +1,7 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
+import { groupsOf } from '../cluster/group-view.ts';
 
 const invalidPort = 'ERR Invalid master port';
 const ownMember = 'ERR A cluster cannot follow itself: this is the address of one of its members';
@@ -9,9 +10,10 @@ const isEnd = ([, host = '', port = '']: readonly string[]): boolean =>
   /^no$/i.test(host) && /^one$/i.test(port);
 
 /** Why the cluster cannot follow this address, as an error line, or null. */
-function faultOf({ context }: Session, [, host = '', port = '']: readonly string[]): string | null {
+function faultOf(session: Session, [, host = '', port = '']: readonly string[]): string | null {
   if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) return invalidPort;
-  const isMember = context.node.members.some((one) => one.host === host && one.port === +port);
+  const members = groupsOf(session).flatMap((group) => group.members);
+  const isMember = members.some((one) => one.host === host && one.port === +port);
   return isMember ? ownMember : null;
 }
 

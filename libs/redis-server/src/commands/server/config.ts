@@ -22,7 +22,7 @@ const get: SessionCommand = {
   complexity: perParameter,
   run(session, args) {
     const patterns = args.slice(2).map((pattern) => pattern.toLowerCase());
-    const found = parametersOf(session).filter((parameter) =>
+    const found = parametersOf(session.context).filter((parameter) =>
       patterns.some((pattern) => globMatch(pattern, parameter.name, true)),
     );
     session.reply.map(found.length);
@@ -44,26 +44,30 @@ const set: SessionCommand = {
   complexity: perParameter,
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(session, args) {
-    const changes = parseChanges(args, parametersOf(session), session.context);
-    if (typeof changes === 'string') {
-      session.reply.error(changes);
-      return;
-    }
-    Object.assign(session.context.settings, changes);
-    session.context.notifications.refresh();
-    session.context.replica.memory.refresh();
-    session.context.tracking.evict();
-    for (const text of namesOf(args)) {
-      const name = text.toLowerCase();
-      if (settableParameters.includes(name)) session.context.setParameters.add(name);
-    }
+    const refusal = setParameters(session.context, args);
+    if (refusal !== null) return session.reply.error(refusal);
     logChange(session, args);
     session.reply.ok();
   },
 };
 
-function parametersOf(session: Session): readonly ConfigParameter[] {
-  return [...configParameters, ...raftParameters(session.context)];
+/** Makes the changes of a call of CONFIG SET. Returns an error line or null. */
+export function setParameters(context: ServerContext, args: readonly string[]): string | null {
+  const changes = parseChanges(args, parametersOf(context), context);
+  if (typeof changes === 'string') return changes;
+  Object.assign(context.settings, changes);
+  context.notifications.refresh();
+  context.replica.memory.refresh();
+  context.tracking.evict();
+  for (const text of namesOf(args)) {
+    const name = text.toLowerCase();
+    if (settableParameters.includes(name)) context.setParameters.add(name);
+  }
+  return null;
+}
+
+function parametersOf(context: ServerContext): readonly ConfigParameter[] {
+  return [...configParameters, ...raftParameters(context)];
 }
 
 /** Returns all changes or an error line, because nothing may be set unless everything is valid. */

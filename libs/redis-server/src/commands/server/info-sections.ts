@@ -24,6 +24,7 @@ function raft(context: ServerContext): InfoFields {
   const { node, persistence } = context;
   return [
     ['raft_node_id', node.nodeId],
+    ...shardFields(context),
     ['raft_state', node.isMember ? 'up' : 'uninitialized'],
     ['raft_role', node.role],
     ['raft_is_voting', flag(isVoter(node, node.nodeId))],
@@ -42,6 +43,15 @@ function raft(context: ServerContext): InfoFields {
       `host=${member.host},port=${member.port},role=${member.role},reachable=${flag(member.reachable)}`,
     ]),
   ];
+}
+
+function shardFields({ shards }: ServerContext): InfoFields {
+  return shards === null
+    ? []
+    : [
+        ['raft_shard', shards.index],
+        ['raft_num_shards', shards.count],
+      ];
 }
 
 function isVoter(node: NodeView, id: string): boolean {

@@ -30,7 +30,8 @@ export function serverFields(context: ServerContext): InfoFields {
 
 /** In mode `proxy`, every node behaves like a standalone server. */
 export function redisMode(context: ServerContext): 'cluster' | 'standalone' {
-  const isCluster = context.settings.mode === 'redirect' && context.node.clustered;
+  const { settings, node, shards } = context;
+  const isCluster = settings.mode === 'redirect' && (node.clustered || shards !== null);
   return isCluster ? 'cluster' : 'standalone';
 }
 

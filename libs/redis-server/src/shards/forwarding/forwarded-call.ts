@@ -1,0 +1,37 @@
+import type { RawReply } from './reply-splitter.ts';
+
+/**
+ * What happens to a call whose member is lost before it has answered. A `read` is repeated. A
+ * `write` is repeated if it has a ticket. The outcome of anything else is unknown.
+ */
+export type CallKind = 'read' | 'write' | 'unrepeatable';
+
+/** A command or a transaction on its way to a shard. */
+export class ForwardedCall {
+  readonly kind: CallKind;
+  readonly request: string | Buffer;
+  /** How many replies come before the one that counts. */
+  leadingReplies = 0;
+  /** Whether CLIENT CACHING came before it. */
+  isCachingGiven = false;
+  /** For a transaction: the `ShardChannel.epoch` in which its keys were watched. */
+  watchEpoch: number | null = null;
+  /** The number of its ticket, or 0 without one. */
+  sequence = 0;
+  /** Since when no member accepts it, in monotonic ms. */
+  strandedSinceMs: number | null = null;
+  /** When a member was lost that may have executed it. */
+  inDoubtSinceMs: number | null = null;
+  /** Its reply if it is not executed where it is now. Null: it goes to another member. */
+  replyIfDropped: string | null = null;
+  /** Whether the client gets its reply, and what it gets right after that. */
+  isOrdered = false;
+  followers: (() => void)[] | null = null;
+  reply: RawReply | null = null;
+  onReply: ((reply: RawReply) => void) | null = null;
+
+  constructor(kind: CallKind, request: string | Buffer) {
+    this.kind = kind;
+    this.request = request;
+  }
+}

@@ -1,0 +1,68 @@
+import type { Session } from '../../session/session.ts';
+import type { ForwardedCall } from './forwarded-call.ts';
+import { Queue } from './queue.ts';
+
+/** Limits for what one client has on its way to shards. Further input waits. */
+const callsMax = 8192;
+const requestBytesMax = 16 * 1024 * 1024;
+
+/** Writes the replies of several shards in the order of the client's commands. */
+export class ReplyOrder {
+  readonly #session: Session;
+  /** A function writes something of this process in its turn. */
+  readonly #waiting = new Queue<ForwardedCall | (() => void)>();
+  #requestBytes = 0;
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  get length(): number {
+    return this.#waiting.length;
+  }
+
+  get isFull(): boolean {
+    return this.length >= callsMax || this.#requestBytes >= requestBytesMax;
+  }
+
+  /** Whether the client gets another reply before the one to this call. */
+  isBehind(call: ForwardedCall): boolean {
+    return call.isOrdered && this.#waiting.at(0) !== call;
+  }
+
+  add(next: ForwardedCall | (() => void)): void {
+    this.#waiting.push(next);
+    if (typeof next === 'function') return;
+    next.isOrdered = true;
+    this.#requestBytes += next.request.length;
+  }
+
+  /** Runs an action once every reply that has arrived so far is written. */
+  afterReceived(action: () => void): void {
+    for (let position = this.length - 1; position >= 0; position--) {
+      const call = this.#waiting.at(position);
+      if (typeof call !== 'object' || call.reply === null) continue;
+      (call.followers ??= []).push(action);
+      return;
+    }
+    action();
+  }
+
+  /** Writes the replies whose turn has come. Commands that run in this process came before them. */
+  deliver(): void {
+    const { reply: output, pending } = this.#session;
+    while (pending === 0 && this.length > 0) {
+      const next = this.#waiting.at(0) as ForwardedCall | (() => void);
+      if (typeof next === 'function') next();
+      else {
+        const { reply, request } = next;
+        if (reply === null) return;
+        if (typeof reply === 'string') output.raw(reply);
+        else for (const piece of reply) output.raw(piece);
+        this.#requestBytes -= request.length;
+        next.followers?.forEach((action) => action());
+      }
+      this.#waiting.shift();
+    }
+  }
+}

@@ -1,0 +1,165 @@
+import { encodeCommand } from '@kiwi/resp-protocol';
+import { allShards } from '@kiwi/sharding';
+import { subscriptionKinds } from '../../session/session-subscriptions.ts';
+import type { Session } from '../../session/session.ts';
+import { guestNotice, guestRequest } from '../guest/guest-protocol.ts';
+import type { ShardNetwork } from '../shard-network.ts';
+import { ForwardedCall } from './forwarded-call.ts';
+import type { CallKind } from './forwarded-call.ts';
+import { stateRequest } from './guest-state.ts';
+import { ReplyOrder } from './reply-order.ts';
+import { textOf } from './reply-splitter.ts';
+import type { RawReply } from './reply-splitter.ts';
+import { ShardChannel } from './shard-channel.ts';
+import type { ChannelOwner } from './shard-channel.ts';
+
+/** Replies wait this long for the rest of their pipeline, so that they leave in one write. */
+const gatherMs = 10;
+const gatheredBytesMax = 16 * 1024;
+/** Shards wait while the client has more unread output than this. */
+const unreadBytesMax = 4 * 1024 * 1024;
+
+/**
+ * The channels of one client, one for each shard that it uses. A client that listens to messages
+ * has a guest in every shard, because they may come from any of them.
+ */
+export class SessionChannels implements ChannelOwner {
+  readonly order: ReplyOrder;
+  stateVersion = 0;
+  /** The shard whose guest watches keys for the client, or null. */
+  watchingShard: number | null = null;
+  readonly #session: Session;
+  readonly #network: ShardNetwork;
+  readonly #channels: ShardChannel[] = [];
+  readonly #paused = new Set<ShardChannel>();
+  #gathering: NodeJS.Timeout | null = null;
+
+  constructor(session: Session, network: ShardNetwork) {
+    this.#session = session;
+    this.#network = network;
+    this.order = new ReplyOrder(session);
+  }
+
+  /** Whether the client waits for messages, whatever it has read. */
+  get isListening(): boolean {
+    const { subscriptions, isMonitor, tracking } = this.#session;
+    return subscriptions.isActive || isMonitor || (tracking?.options.prefixes ?? null) !== null;
+  }
+
+  /** The shards whose messages reach the client through a guest. */
+  get distantShards(): number[] {
+    return allShards(this.#network.count).filter((shard) => this.#isDistant(shard));
+  }
+
+  to(shard: number): ShardChannel {
+    return (this.#channels[shard] ??= new ShardChannel(shard, this.#network, this));
+  }
+
+  /** Sends a call whose reply the client gets. */
+  forward(shard: number, call: ForwardedCall): void {
+    const { tracking } = this.#session;
+    if (tracking !== null) {
+      call.isCachingGiven = tracking.isCachingGiven;
+      tracking.ended();
+    }
+    this.order.add(call);
+    this.to(shard).send(call);
+  }
+
+  /** Sends a call in the client's name, and returns the encoded reply. */
+  async ask(shard: number, kind: CallKind, args: readonly string[]): Promise<string> {
+    const call = new ForwardedCall(kind, encodeCommand(args));
+    const reply = new Promise<RawReply>((resolve) => (call.onReply = resolve));
+    this.to(shard).send(call);
+    return textOf(await reply);
+  }
+
+  replaceGuests(): void {
+    this.#channels.forEach((channel) => channel.replaceGuest());
+  }
+
+  /** This process has begun or ceased to serve its shard. */
+  servingChanged(): void {
+    const { index } = this.#network;
+    this.#channels[index]?.replaceGuest();
+    if (this.needsGuest(index)) this.to(index).connect();
+  }
+
+  close(): void {
+    this.#channels.forEach((channel) => channel.close());
+  }
+
+  /** Lets the shards go on whose replies the client can take by now. */
+  resume(): void {
+    if (this.#paused.size > 0) for (const channel of this.#paused) this.#throttle(channel);
+  }
+
+  stateFor(shard: number): string {
+    return stateRequest(this.#session, this.#isDistant(shard));
+  }
+
+  subscriptionsFor(shard: number): readonly Buffer[] {
+    const { subscriptions } = this.#session;
+    if (!subscriptions.isActive || !this.#isDistant(shard)) return [];
+    return subscriptionKinds.map((kind) =>
+      encodeCommand([guestRequest.subscribe, kind, ...subscriptions.namesOf(kind)]),
+    );
+  }
+
+  needsGuest(shard: number): boolean {
+    return shard === this.watchingShard || (this.isListening && this.#isDistant(shard));
+  }
+
+  notice(shard: number, notice: string): void {
+    const session = this.#session;
+    if (notice[0] === guestNotice.invalidation) {
+      this.#invalidate(JSON.parse(notice.slice(1)) as string[] | null);
+    } else if (!this.#isDistant(shard)) return;
+    else if (notice[1] === '+') session.push(notice.slice(1));
+    else if (session.subscriptions.isActive) {
+      // The guest may not know about the client's last HELLO.
+      session.push((session.reply.protocol === 3 ? '>' : '*') + notice.slice(2));
+    }
+  }
+
+  progressed(channel: ShardChannel): void {
+    const session = this.#session;
+    this.order.deliver();
+    this.resume();
+    this.#throttle(channel);
+    if (this.order.length === 0 || session.reply.length > gatheredBytesMax) this.#settle();
+    else if (session.reply.length > 0) {
+      this.#gathering ??= setTimeout(() => this.#settle(), gatherMs);
+    }
+  }
+
+  guestLost(): void {
+    if (this.#session.tracking !== null) this.#invalidate(null);
+  }
+
+  #settle(): void {
+    if (this.#gathering !== null) clearTimeout(this.#gathering);
+    this.#gathering = null;
+    this.#session.settled();
+  }
+
+  /** An invalidation must not overtake a reply that it concerns. */
+  #invalidate(keys: readonly string[] | null): void {
+    this.order.afterReceived(() => this.#session.tracking?.invalidate(keys));
+  }
+
+  /** Replies that the client cannot get yet stay in their shard, apart from the first megabyte. */
+  #throttle(channel: ShardChannel): void {
+    const { awaited } = channel;
+    const isPaused =
+      awaited !== undefined &&
+      (this.order.isBehind(awaited) || this.#session.outputBufferBytes > unreadBytesMax);
+    channel.setPaused(isPaused);
+    if (isPaused) this.#paused.add(channel);
+    else this.#paused.delete(channel);
+  }
+
+  #isDistant(shard: number): boolean {
+    return shard !== this.#network.index || !this.#network.isServing;
+  }
+}

@@ -1,0 +1,60 @@
+import { encodeCommand } from '@kiwi/resp-protocol';
+import type { TrackingOptions } from '../../tracking/tracking-options.ts';
+
+/**
+ * A client's commands for another shard run in a session there, its guest. The stream between the
+ * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
+ * them. Only `begin` and `confirm` have a reply.
+ */
+export const guestRequest = {
+  /** `GuestState` as JSON. */
+  state: '@state',
+  /** The kind of subscription, then names. */
+  subscribe: '@subscribe',
+  unsubscribe: '@unsubscribe',
+  /** The fields of the `Ticket` for the next write. */
+  ticket: '@ticket',
+  /** As CLIENT CACHING, MULTI and UNWATCH, whatever the user may do. */
+  caching: '@caching',
+  begin: '@begin',
+  unwatch: '@unwatch',
+  /** An earlier guest watched keys, so the next transaction must fail. */
+  watchLost: '@watchLost',
+  confirm: '@confirm',
+} as const;
+
+/** What a guest takes over from the client's connection. */
+export interface GuestState {
+  readonly address: string;
+  readonly name: string;
+  /** See `describedUser`. */
+  readonly user: string;
+  readonly db: number;
+  readonly protocol: 2 | 3;
+  readonly readOnly: boolean;
+  readonly noTouch: boolean;
+  readonly isMonitor: boolean;
+  readonly tracking: TrackingOptions | null;
+}
+
+/**
+ * What a guest sends besides replies. A notice has the form of a bulk string, with `@` for `$`. Its
+ * first character is its kind.
+ */
+export const guestNotice = {
+  /** The shard is served here. */
+  welcome: 'w',
+  /** Bytes for a subscriber or monitor. */
+  message: 'm',
+  /** Keys that have changed, or null for all, as JSON. */
+  invalidation: 'i',
+} as const;
+
+export function encodeNotice(kind: string, content = ''): string {
+  return `@${content.length + 1}\r\n${kind}${content}\r\n`;
+}
+
+/** A short request as a byte string. */
+export function encodeRequest(...args: readonly string[]): string {
+  return encodeCommand(args).toString('latin1');
+}

@@ -1,0 +1,115 @@
+import type { Socket } from 'node:net';
+import type { User } from '@kiwi/access-control';
+import { encodeCommand } from '@kiwi/resp-protocol';
+import type { ShardStream } from '@kiwi/sharding';
+import { onceArguments, userDescribedBy } from '@kiwi/state-machine';
+import type { Ticket } from '@kiwi/state-machine';
+import type { ServerContext } from '../../session/server-context.ts';
+import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
+import { Session } from '../../session/session.ts';
+import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
+import type { GuestState } from './guest-protocol.ts';
+import { GuestSocket } from './guest-socket.ts';
+
+/** The session in this shard of a client that is connected to another process. */
+export class Guest {
+  readonly session: Session;
+  /** For the next write. Null when its sender will never repeat it. */
+  ticket: Ticket | null = null;
+
+  constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
+    const socket = new GuestSocket(stream, () => this.dismiss()).once('close', onClosed);
+    this.session = new Session(context, socket as unknown as Socket, null, this);
+    this.session.authenticationChanged(true);
+    stream.write(encodeNotice(guestNotice.welcome));
+  }
+
+  /**
+   * Answers what has begun and ends the stream. What has no reply by then was not executed, and
+   * goes to another member. Call it again while the guest is there: a wait may not have begun yet.
+   */
+  dismiss(): void {
+    const { session } = this;
+    if (session.isBlocked) session.context.replica.unblock(session, () => undefined);
+    session.unblock('timeout');
+    session.end();
+  }
+
+  /** Handles a `guestRequest`. Returns false for anything else. */
+  handle([name, first = '', ...rest]: readonly string[]): boolean {
+    const { session } = this;
+    switch (name) {
+      case guestRequest.ticket: {
+        const [sequence = 0, firstAwaited = 0, retry] = rest.map(Number);
+        this.ticket = { sender: first, sequence, firstAwaited, isRetry: retry === 1 };
+        return true;
+      }
+      case guestRequest.state:
+        this.#assume(JSON.parse(first) as GuestState);
+        return true;
+      case guestRequest.subscribe:
+        for (const one of rest) session.subscriptions.add(first as SubscriptionKind, one);
+        return true;
+      case guestRequest.unsubscribe:
+        for (const one of rest) session.subscriptions.remove(first as SubscriptionKind, one);
+        return true;
+      case guestRequest.caching:
+        session.answer(() => {
+          if (session.tracking !== null) session.tracking.isCachingGiven = true;
+        });
+        return true;
+      case guestRequest.begin:
+        session.transactions.begin();
+        return true;
+      case guestRequest.unwatch:
+        session.transactions.reset();
+        return true;
+      case guestRequest.watchLost:
+        session.transactions.breakWatch();
+        return true;
+      case guestRequest.confirm:
+        session.answer(() => session.reply.ok());
+        return true;
+      default:
+        return false;
+    }
+  }
+
+  /** Returns the ticket of the present command, if it has one. */
+  takeTicket(): Ticket | null {
+    const { ticket } = this;
+    this.ticket = null;
+    return ticket;
+  }
+
+  /** Submits a write or a transaction so that it runs only once, whichever members submit it. */
+  writeOnce(
+    ticket: Ticket,
+    calls: readonly (readonly string[])[],
+    transaction: { readonly watcher: number | null } | null = null,
+  ): void {
+    const { session } = this;
+    const { replica } = session.context;
+    const { node, incarnation, stateMachine } = replica;
+    const args = onceArguments({
+      ticket,
+      calls,
+      serialSeen: stateMachine.receipts.serial,
+      protocol: session.reply.protocol,
+      transaction: transaction && { node, incarnation, ...transaction },
+    });
+    const frame = encodeCommand(args);
+    replica.write(session, stateMachine.once, args, session.db, frame, 0, frame.length);
+  }
+
+  #assume({ user, protocol, tracking, isMonitor, ...state }: GuestState): void {
+    const { session } = this;
+    const { address, name, db, readOnly, noTouch } = state;
+    Object.assign(session, { address, name, db, readOnly, noTouch });
+    session.reply.protocol = protocol;
+    session.access.actAs(userDescribedBy(user) as User);
+    if (isMonitor) session.monitor();
+    if (tracking === null) session.context.tracking.stop(session);
+    else session.context.tracking.start(session, tracking);
+  }
+}

@@ -1,0 +1,70 @@
+import { createHash } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { allShards } from '@kiwi/sharding';
+import type { ShardNetwork } from '../shard-network.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning/spanning-call.ts';
+import { rdbEndBytes, ShardFeed } from './shard-feed.ts';
+
+const signOfLifeMs = 1_000;
+/** A checksum of zero means that there is none. */
+const rdbEnd = Buffer.alloc(rdbEndBytes).fill(0xff, 0, 1);
+
+/** The replication id of the merged stream. A cluster recognises itself by it. */
+export function mergedStreamId({ map }: ShardNetwork): string {
+  return createHash('sha1').update(`kiwi-shards-${map.clusterId}`).digest('hex');
+}
+
+/**
+ * SYNC and PSYNC with shards: one RDB file with the keys of all shards, and then their writes as
+ * they arrive. That order is not repeatable, so a replica that connects again gets all data again.
+ */
+export const sendMergedStream: SpanningCommand = async (call) => {
+  const { session } = call;
+  const follower = session.context.followers.of(session);
+  if (follower.merging === null) {
+    const end = (follower.merging = new AbortController());
+    setMaxListeners(0, end.signal);
+    send(call, end.signal).catch((error: unknown) => {
+      if (session.closed) return;
+      session.context.logger.info('replica_disconnected', { client: session.address, error });
+      session.end();
+      end.abort();
+    });
+  }
+  return '';
+};
+
+async function send(call: SpanningCall, signal: AbortSignal): Promise<void> {
+  const { session, router, command } = call;
+  const follower = session.context.followers.of(session);
+  const feeds = await openFeeds(call, signal);
+  const { head } = feeds[0] as ShardFeed;
+  const bytes = feeds.reduce((sum, { keyBytes }) => sum + keyBytes, head.length + rdbEndBytes);
+  const position = `+FULLRESYNC ${mergedStreamId(router.network)} 0\r\n`;
+  await follower.send(Buffer.from(`${command.info.name === 'psync' ? position : ''}$${bytes}\r\n`));
+  await follower.send(head);
+  for (const feed of feeds) for await (const piece of feed.keys()) await follower.send(piece);
+  await follower.send(rdbEnd);
+  await Promise.all(
+    feeds.map(async (feed) => {
+      for await (const piece of feed.writes()) await follower.send(piece);
+    }),
+  );
+}
+
+async function openFeeds(
+  { session, router: { network } }: SpanningCall,
+  signal: AbortSignal,
+): Promise<ShardFeed[]> {
+  const signs = setInterval(() => session.sendBytes(Buffer.from('\n')), signOfLifeMs);
+  try {
+    const open = (shard: number) => ShardFeed.open(session, network, shard, signal);
+    return await Promise.all(allShards(network.count).map(open));
+  } catch (error) {
+    // With this error, replicas try again later.
+    session.refuse(`NOMASTERLINK ${(error as Error).message}`);
+    throw error;
+  } finally {
+    clearInterval(signs);
+  }
+}

@@ -1,0 +1,176 @@
+import { encodeCommand, ReplyEncoder } from '@kiwi/resp-protocol';
+import type { RequestParser } from '@kiwi/resp-protocol';
+import { allShards, shardOfSlot } from '@kiwi/sharding';
+import { noSlot, severalSlots, slotOfCall } from '@kiwi/state-machine';
+import type { RewindableReply } from '@kiwi/state-machine';
+import type { RegisteredCommand } from '../../commands/command-registry.ts';
+import { ownFrame } from '../../session/command-frame.ts';
+import type { Session } from '../../session/session.ts';
+import { ForwardedCall } from '../forwarding/forwarded-call.ts';
+import { textOf } from '../forwarding/reply-splitter.ts';
+import { SessionChannels } from '../forwarding/session-channels.ts';
+import type { ShardNetwork } from '../shard-network.ts';
+import { movedTo } from '../shard-topology.ts';
+import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts';
+import { crossSlot, here, later, spanning } from './route.ts';
+import type { Route } from './route.ts';
+import { TransactionRouter } from './transaction-router.ts';
+
+/** Longer frames are forwarded as buffers, because a string has a maximum length. */
+const textFrameBytesMax = 64 * 1024;
+/**
+ * After a command for another shard, this many of the own shard go through a channel, too. A
+ * pipeline would otherwise have to wait each time it changes between the two ways.
+ */
+const detours = 64;
+
+/** Connection commands that neither depend on earlier commands nor matter to guests. */
+const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
+/** Connection commands that only a member can answer. That of any shard will do. */
+const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
+
+/** Decides in which shard each command of a client runs, and sends it there. */
+export class SessionRouter {
+  readonly network: ShardNetwork;
+  readonly channels: SessionChannels;
+  readonly transactions: TransactionRouter;
+  /** Set by CLUSTER FORWARD: the client is served as in mode `proxy`. */
+  forwardsAll = false;
+  /** Not null while messages wait for the confirmation of a subscription. */
+  heldMessages: string[] | null = null;
+  readonly #session: Session;
+  #detoursLeft = 0;
+  #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
+
+  constructor(session: Session, network: ShardNetwork) {
+    this.#session = session;
+    this.network = network;
+    this.channels = new SessionChannels(session, network);
+    this.transactions = new TransactionRouter(session, this);
+  }
+
+  /** Whether the client finds the shards itself, as with Redis Cluster. */
+  get redirects(): boolean {
+    return this.#session.context.settings.mode === 'redirect' && !this.forwardsAll;
+  }
+
+  routeOf(command: RegisteredCommand, args: readonly string[]): Route {
+    if (command.data === null || command.info.keys.length === 0) {
+      return this.#routeWithoutKeys(command, args);
+    }
+    const route = this.routeOfSlot(slotOfCall(command.info, args), !command.blocking);
+    // A command that waits for a key must not have earlier ones waiting behind it.
+    return command.blocking && route !== here ? this.whenAnswered(route) : route;
+  }
+
+  /** @param mayDetour whether a guest in this process may run it in the client's place */
+  routeOfSlot(slot: number, mayDetour: boolean): Route {
+    if (slot === severalSlots) return crossSlot;
+    const session = this.#session;
+    const { index, count, isServing, map } = this.network;
+    const shard = slot === noSlot ? index : shardOfSlot(slot, count);
+    if (shard !== index || !isServing) {
+      this.#detoursLeft = detours;
+      if (slot === noSlot || !this.redirects) return shard;
+      this.#detoursLeft = 0;
+      return movedTo(session, map, slot);
+    }
+    const isNext = this.channels.order.length === 0;
+    if (isNext && this.#detoursLeft === 0) return here;
+    if (mayDetour && session.pending === 0 && session.tracking === null) {
+      // A single command needs no detour.
+      if (isNext && session.queryBufferBytes === 0) return here;
+      this.#detoursLeft = Math.max(0, this.#detoursLeft - 1);
+      return shard;
+    }
+    return isNext ? here : later;
+  }
+
+  /** The route once all earlier commands have their replies. */
+  whenAnswered(route: Route): Route {
+    return this.#session.unanswered > 0 ? later : route;
+  }
+
+  /** Whether a command may take this route while earlier ones run in this process. */
+  keepsOrder(route: Route): boolean {
+    return route !== later && (route !== this.network.index || this.#session.pending === 0);
+  }
+
+  /** Sends a command on a route that leads away from here. `parser` holds its frame. */
+  send(route: number, command: RegisteredCommand, args: string[], parser: RequestParser): void {
+    const { data, info } = command;
+    if (route === spanning) runSpanning(this.#session, this, command, args);
+    else if (data === null) {
+      if (info.name === 'exec') this.transactions.forward(route);
+      else if (info.name === 'watch') this.transactions.watchIn(route, args);
+      else {
+        const kind = info.name.endsWith('publish') ? 'unrepeatable' : 'read';
+        this.channels.forward(route, new ForwardedCall(kind, frameOf(args, parser)));
+      }
+    } else if (command.blocking && data.mayBlock?.(args) !== false) {
+      this.#block(route, command, args);
+    } else {
+      const kind = command.write ? 'write' : 'read';
+      this.channels.forward(route, new ForwardedCall(kind, frameOf(args, parser)));
+    }
+  }
+
+  /** Ends a wait in another process with this reply. Returns false when there is none. */
+  unblock(ending: (reply: RewindableReply) => void): boolean {
+    if (this.#blocked === null) return false;
+    const reply = new ReplyEncoder();
+    reply.protocol = this.#session.reply.protocol;
+    ending(reply);
+    this.#blocked.call.replyIfDropped = textOf(reply.take());
+    this.channels.to(this.#blocked.shard).replaceGuest();
+    return true;
+  }
+
+  /** Moves a command that waits in this process to another member. */
+  moveBlocked(): void {
+    const session = this.#session;
+    const { blocked, access, context } = session;
+    if (blocked === null || this.#blocked !== null) return;
+    context.replica.unblock(session, (reply) => {
+      // The client may be gone, or may have been answered meanwhile.
+      if (reply === session.reply) this.#block(this.network.index, blocked, access.blockedArgs);
+    });
+  }
+
+  #block(shard: number, command: RegisteredCommand, args: readonly string[]): void {
+    const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
+    call.onReply = () => (this.#blocked = null);
+    this.#blocked = { shard, call };
+    this.#session.block(command, args);
+    this.channels.forward(shard, call);
+  }
+
+  #routeWithoutKeys(command: RegisteredCommand, args: readonly string[]): Route {
+    const { name } = command.info;
+    const { isOpen } = this.#session.transactions;
+    const { index, count, isServing } = this.network;
+    if (name === 'exec') return this.transactions.routeOfExec();
+    if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
+    if (independent.has(name)) return here;
+    if (spanningCommandOf(name, this.redirects) !== undefined) {
+      if (!isOpen) return this.whenAnswered(spanning);
+      if (name === 'info') return here;
+      return `CROSSSLOT A transaction runs in one shard, and '${name}' needs all of them. Send it outside MULTI`;
+    }
+    if (command.data !== null) return this.routeOfSlot(noSlot, false);
+    if (ofMembers.test(name)) {
+      if (isServing) return this.channels.order.length === 0 ? here : later;
+      const near = allShards(count).find((shard) => this.network.isNear(shard));
+      return this.whenAnswered(near ?? index);
+    }
+    if (isOpen && name !== 'reset' && name !== 'quit') return here;
+    this.channels.stateVersion++;
+    return this.whenAnswered(here);
+  }
+}
+
+function frameOf(args: readonly string[], parser: RequestParser): string | Buffer {
+  const { inline, frame, frameStart, frameEnd } = parser;
+  if (inline || frameEnd - frameStart > textFrameBytesMax) return ownFrame(args, parser);
+  return frame.toString('latin1', frameStart, frameEnd);
+}

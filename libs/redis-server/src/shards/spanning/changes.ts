@@ -1,0 +1,37 @@
+import { askAll, isError, runHere } from './spanning-call.ts';
+import type { SpanningCommand } from './spanning-call.ts';
+
+/** A shard has what the command asks for already, from another client or an earlier attempt. */
+const doneBefore = /^-ERR (?:Library .*(?:already exists|not found)|Background .* in progress)/;
+
+/** Each shard makes the change in its own log. So it is not atomic, and may succeed in part. */
+export const changeAll: SpanningCommand = async (call) => {
+  const replies = await askAll(call, call.command.data === null ? 'unrepeatable' : 'write');
+  const success = replies.find((reply) => !isError(reply));
+  if (success === undefined) {
+    return replies.find((reply) => reply.startsWith('-INDETERMINATE')) ?? (replies[0] as string);
+  }
+  const failed = replies.findIndex((reply) => isError(reply) && !doneBefore.test(reply));
+  if (failed < 0) return success;
+  return `-INDETERMINATE The command took effect in some shards, but shard ${failed} answered: ${replies[failed]?.slice(1)}`;
+};
+
+/** SCRIPT KILL and FUNCTION KILL answer for the shard in which something runs. */
+export const kill: SpanningCommand = async (call) => {
+  const replies = await askAll(call, 'unrepeatable');
+  const busy = replies.filter((reply) => !reply.startsWith('-NOTBUSY'));
+  return busy.find((reply) => !isError(reply)) ?? busy[0] ?? (replies[0] as string);
+};
+
+export const changeUsers: SpanningCommand = async ({ router, args }) => {
+  const reply = await router.channels.ask(0, 'unrepeatable', args);
+  if (!isError(reply)) await router.network.users.refreshEverywhere();
+  return reply;
+};
+
+export const configSet: SpanningCommand = async (call) => {
+  const reply = runHere(call);
+  if (isError(reply)) return reply;
+  const failure = await call.router.network.spreadParameters(call.args);
+  return failure === null ? reply : `-${failure}\r\n`;
+};

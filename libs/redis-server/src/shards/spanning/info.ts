@@ -1,0 +1,61 @@
+import { ReplyEncoder } from '@kiwi/resp-protocol';
+import { allShards } from '@kiwi/sharding';
+import { contentOf, textOf } from '../forwarding/reply-splitter.ts';
+import { isError, runHere, unlessLate } from './spanning-call.ts';
+import type { SpanningCommand } from './spanning-call.ts';
+
+const keyspaceSection = /# Keyspace\r\n(?:.+\r\n)*/;
+const replicationSection = /# Replication\r\n(?:.+\r\n)*/;
+
+/**
+ * INFO describes this process, but the keys of all shards. While the cluster follows a Redis, the
+ * replication section is that of the shard that is furthest behind. Clients send INFO to see
+ * whether a server is ready, so a missing shard is no error.
+ */
+export const info: SpanningCommand = async (call) => {
+  const { session, router } = call;
+  const own = runHere(call);
+  if (!keyspaceSection.test(own) && !replicationSection.test(own)) return own;
+  const replies = await Promise.all(
+    allShards(router.network.count).map((shard) =>
+      unlessLate(router.channels.ask(shard, 'read', ['INFO', 'keyspace', 'replication'])),
+    ),
+  );
+  const texts = replies.filter((reply): reply is string => reply !== null && !isError(reply));
+  const missing = replies.length - texts.length;
+  const text = contentOf(own)
+    .replace(/^txt:/, '')
+    .replace(keyspaceSection, () => keyspaceOf(texts, missing))
+    .replace(replicationSection, (section) => furthestBehind(texts, missing) ?? section);
+  const reply = new ReplyEncoder();
+  reply.protocol = session.reply.protocol;
+  reply.verbatim('txt', text);
+  return textOf(reply.take());
+};
+
+function keyspaceOf(texts: readonly string[], missing: number): string {
+  const databases: { keys: number; expires: number; ttlSum: number }[] = [];
+  for (const line of texts.join('').matchAll(/^db(\d+):keys=(\d+),expires=(\d+),avg_ttl=(\d+)/gm)) {
+    const [, db = 0, keys = 0, expires = 0, ttl = 0] = line.map(Number);
+    const sum = (databases[db] ??= { keys: 0, expires: 0, ttlSum: 0 });
+    sum.keys += keys;
+    sum.expires += expires;
+    sum.ttlSum += ttl * expires;
+  }
+  const lines = databases.map(
+    ({ keys, expires, ttlSum }, db) =>
+      `db${db}:keys=${keys},expires=${expires},avg_ttl=${Math.round(ttlSum / (expires || 1))}\r\n`,
+  );
+  return `# Keyspace\r\n${lines.join('')}${missing > 0 ? `missing_shards:${missing}\r\n` : ''}`;
+}
+
+function furthestBehind(texts: readonly string[], missing: number): string | undefined {
+  const isUp = 'master_link_status:up';
+  const offsetOf = (section: string) =>
+    section.includes(isUp) ? Number(/slave_repl_offset:(\d+)/.exec(section)?.[1]) : -1;
+  const [last] = texts
+    .map((text) => replicationSection.exec(text)?.[0] ?? '')
+    .filter((section) => section.includes('master_sync_in_progress'))
+    .sort((a, b) => offsetOf(a) - offsetOf(b));
+  return missing > 0 ? last?.replace(isUp, 'master_link_status:down') : last;
+}

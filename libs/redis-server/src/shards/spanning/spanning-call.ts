@@ -1,0 +1,48 @@
+import { allShards } from '@kiwi/sharding';
+import type { RegisteredCommand } from '../../commands/command-registry.ts';
+import type { SessionCommand } from '../../commands/session-command.ts';
+import { executeSessionCommand } from '../../session/execute-session-command.ts';
+import type { Session } from '../../session/session.ts';
+import type { CallKind } from '../forwarding/forwarded-call.ts';
+import { textOf } from '../forwarding/reply-splitter.ts';
+import type { SessionRouter } from '../routing/session-router.ts';
+
+/** How long a command that can do without a shard waits for it. */
+const patienceMs = 2_000;
+
+/** A command that concerns several shards. The client has no other command in flight. */
+export interface SpanningCall {
+  readonly session: Session;
+  readonly router: SessionRouter;
+  readonly command: RegisteredCommand;
+  readonly args: readonly string[];
+}
+
+/** Resolves with the encoded reply. */
+export type SpanningCommand = (call: SpanningCall) => Promise<string>;
+
+export const isError = (reply: string): boolean => reply.startsWith('-');
+
+/** The encoded reply of each shard to the command. */
+export function askAll({ router, args }: SpanningCall, kind: CallKind): Promise<string[]> {
+  const shards = allShards(router.network.count);
+  return Promise.all(shards.map((shard) => router.channels.ask(shard, kind, args)));
+}
+
+/** Runs a connection command in this process, and returns its reply instead of sending it. */
+export function runHere({ session, command, args }: SpanningCall): string {
+  const { statistics, monitors } = session.context;
+  executeSessionCommand(session, command.session as SessionCommand, args);
+  command.calls++;
+  statistics.commandsProcessed++;
+  if (monitors.isActive) session.show(command, args);
+  return textOf(session.reply.take());
+}
+
+/** Null when the reply takes too long. */
+export function unlessLate(reply: Promise<string>): Promise<string | null> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, patienceMs, null);
+    reply.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}

@@ -1,0 +1,78 @@
+import type { RegisteredCommand } from '../../commands/command-registry.ts';
+import type { Session } from '../../session/session.ts';
+import { sendMergedStream } from '../replication/merged-stream.ts';
+import type { SessionRouter } from '../routing/session-router.ts';
+import { changeAll, changeUsers, configSet, kill } from './changes.ts';
+import { info } from './info.ts';
+import { listen, subscribe, unsubscribe } from './listening.ts';
+import { dbSize, keys, randomKey, scan, smallest } from './reads.ts';
+import type { SpanningCommand } from './spanning-call.ts';
+
+const table = (commands: Record<string, SpanningCommand>) => new Map(Object.entries(commands));
+
+const always = table({
+  'acl|deluser': changeUsers,
+  'acl|load': changeUsers,
+  'acl|setuser': changeUsers,
+  'client|tracking': listen,
+  'config|set': configSet,
+  monitor: listen,
+  psubscribe: subscribe('pattern'),
+  punsubscribe: unsubscribe('pattern'),
+  replicaof: changeAll,
+  slaveof: changeAll,
+  ssubscribe: subscribe('shard'),
+  subscribe: subscribe('channel'),
+  sunsubscribe: unsubscribe('shard'),
+  swapdb: changeAll,
+  unsubscribe: unsubscribe('channel'),
+});
+
+/** Cluster clients send these to every shard themselves, and combine the replies. */
+const unlessRedirecting = table({
+  bgrewriteaof: changeAll,
+  bgsave: changeAll,
+  dbsize: dbSize,
+  flushall: changeAll,
+  flushdb: changeAll,
+  'function|delete': changeAll,
+  'function|flush': changeAll,
+  'function|kill': kill,
+  'function|load': changeAll,
+  'function|restore': changeAll,
+  info,
+  keys,
+  psync: sendMergedStream,
+  randomkey: randomKey,
+  save: changeAll,
+  scan,
+  'script|exists': smallest,
+  'script|flush': changeAll,
+  'script|kill': kill,
+  'script|load': changeAll,
+  sync: sendMergedStream,
+  wait: smallest,
+  waitaof: smallest,
+});
+
+/** How a command covers all shards. Undefined if it runs in one. */
+export function spanningCommandOf(name: string, redirects: boolean): SpanningCommand | undefined {
+  return always.get(name) ?? (redirects ? undefined : unlessRedirecting.get(name));
+}
+
+export function runSpanning(
+  session: Session,
+  router: SessionRouter,
+  command: RegisteredCommand,
+  args: readonly string[],
+): void {
+  const { name } = command.info;
+  const run = spanningCommandOf(name, false) as SpanningCommand;
+  session.flush();
+  const written = run({ session, router, command, args }).then(
+    (reply) => () => session.reply.raw(reply),
+    (error: Error) => () => session.reply.error(`ERR ${error.message}`),
+  );
+  const unblock = name.startsWith('wait') ? () => router.channels.replaceGuests() : null;
+  session.replyLater(written, { unblock });
+}

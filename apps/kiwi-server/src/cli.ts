@@ -16,9 +16,9 @@ import { checkPlatform } from './platform.ts';
 import { release } from './release.ts';
 import { reportReady } from './service-manager.ts';
 import { onHangUp, stopSignal } from './signals.ts';
-
-/** Maximum time for a graceful stop before the process ends anyway. */
-const stopTimeoutMs = 15_000;
+import { stopServer } from './stop-server.ts';
+import { checkShardCount } from './shards/machine/machine-file.ts';
+import { Supervisor } from './shards/machine/supervisor.ts';
 
 /** Executes `kiwi serve` and ends the process. */
 export async function runCli(argv: readonly string[]): Promise<void> {
@@ -55,6 +55,10 @@ async function perform(argv: readonly string[]): Promise<void> {
     const { restoreCommand } = await import('./restore/restore-command.ts');
     return restoreCommand(argv.slice(1));
   }
+  if (argv[0] === 'shard-process' && process.send !== undefined) {
+    const { runShard } = await import('./shards/process/run-shard.ts');
+    return runShard();
+  }
   const { action, configFile } = parseCommandLine(argv, process.env);
   switch (action) {
     case 'help':
@@ -82,8 +86,10 @@ async function perform(argv: readonly string[]): Promise<void> {
       const configuration = await loadConfiguration(configFile, argv);
       hidePassword(configuration);
       const logger = createLogger(configuration.log);
-      onHangUp(() => void reloadLogSettings(logger, configFile, argv));
-      await run(configuration, logger).finally(() => logger.close());
+      const supervisor =
+        configuration.cluster.shards > 1 ? await Supervisor.open(configuration, logger) : null;
+      onHangUp(() => void reloadLogSettings(logger, supervisor, configFile, argv));
+      await (supervisor?.run() ?? run(configuration, logger)).finally(() => logger.close());
     }
   }
 }
@@ -107,6 +113,7 @@ function hidePassword({ settings }: Configuration): void {
  */
 async function run(configuration: Configuration, logger: RootLogger): Promise<void> {
   const signal = stopSignal();
+  await checkShardCount(configuration);
   for (;;) {
     const loading = new LoadingWatch();
     const starting = KiwiServer.start(configuration, logger);
@@ -126,16 +133,9 @@ async function run(configuration: Configuration, logger: RootLogger): Promise<vo
       founded,
       loading.exceeded,
     ]);
-    if (reason !== null) return stop(server, reason);
+    if (reason !== null) return stopServer(server, reason);
     await server.stop('founded a cluster');
   }
-}
-
-async function stop(server: KiwiServer, reason: string | Error): Promise<void> {
-  const overdue = setTimeout(() => process.exit(1), stopTimeoutMs);
-  overdue.unref();
-  await server.stop(typeof reason === 'string' ? reason : reason.message);
-  if (typeof reason !== 'string') throw reason;
 }
 
 /**
@@ -144,12 +144,14 @@ async function stop(server: KiwiServer, reason: string | Error): Promise<void> {
  */
 async function reloadLogSettings(
   logger: RootLogger,
+  supervisor: Supervisor | null,
   configFile: string | null,
   argv: readonly string[],
 ): Promise<void> {
   try {
     const { level, format } = (await loadConfiguration(configFile, argv)).log;
     Object.assign(logger, { level, format });
+    supervisor?.useLogSettings({ level, format });
     logger.info('log_settings_reloaded', { configFile, level, format });
   } catch (error) {
     logger.warn('log_settings_kept', { error });

@@ -57,6 +57,8 @@ export interface NodeStatus {
   readonly nodeId: number;
   /** The address for peers and clients: `host:port`. */
   readonly address: string;
+  /** In a cluster with shards: which of them this process is for, and on which machine. */
+  readonly shard?: { readonly index: number; readonly count: number; readonly machine: number };
   /** Kiwi's version. */
   readonly version: string;
   /** `standalone`: a cluster with one node that was not configured as a cluster. */

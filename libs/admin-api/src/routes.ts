@@ -43,7 +43,9 @@ const ownRoutes: readonly Route[] = [
     summary: 'Adds the node at an address: {"address": "host:port", "node_id": optional}.',
     handle: async (port, _reply, body) => {
       const added = await port.cluster.execute(readJoin(body));
-      return { node_id: added?.nodeId, address: added?.address, role: 'learner', becomes: 'voter' };
+      const node = { node_id: added?.nodeId, address: added?.address };
+      if (port.status().shard !== undefined) return { ...node, next: 'rebalance' };
+      return { ...node, role: 'learner', becomes: 'voter' };
     },
   },
   {
@@ -53,6 +55,7 @@ const ownRoutes: readonly Route[] = [
     handle: async (port, _reply, body) => {
       const request = readLeave(body);
       await port.cluster.execute(request);
+      if (port.status().shard !== undefined) return { node_id: request.nodeId, next: 'rebalance' };
       return { node_id: request.nodeId, removed: true };
     },
   },

@@ -25,6 +25,13 @@ export function statusJson(
     address: status.address,
     version: status.version,
     mode: status.mode,
+    ...(status.shard && {
+      shard: {
+        index: status.shard.index,
+        count: status.shard.count,
+        machine: status.shard.machine,
+      },
+    }),
     role: snakeCase(status.role),
     term: status.term,
     leader_id: status.leaderId,

@@ -8,3 +8,4 @@ export type { RestorePlan } from './restore/backup-reader.ts';
 export type { BackupTarget } from './target/backup-target.ts';
 export { openTarget } from './target/open-target.ts';
 export type { StoreAccess } from './target/open-target.ts';
+export { readShardCount, shardTarget } from './target/shard-target.ts';

@@ -5,6 +5,7 @@ export const commandSummaries = {
   doctor: 'Finds problems of a cluster and says how to solve them.',
   add: 'Adds a node to a cluster.',
   remove: 'Removes a member from a cluster.',
+  rebalance: 'Spreads the shards over the machines of a cluster.',
   transfer: 'Hands leadership to another member.',
   backup: 'Completes the backup of a cluster.',
   completion: 'Prints a script that completes commands in bash, zsh or fish.',

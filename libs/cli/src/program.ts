@@ -7,6 +7,7 @@ import { makeBackup } from './commands/backup.ts';
 import { addMember, removeMember, transferLeadership } from './commands/change-members.ts';
 import { runDoctor } from './commands/doctor.ts';
 import { listMembers } from './commands/list-members.ts';
+import { rebalance } from './commands/rebalance.ts';
 import { showStatus } from './commands/status.ts';
 import { completionScript, shells } from './completion/completion-script.ts';
 import type { CompletedCommand, Shell } from './completion/completion-script.ts';
@@ -75,6 +76,12 @@ export async function runCommand(
     .action(async (id: string, options: Options) =>
       removeMember(await target(options), id, options.json === true, stdout),
     );
+  clusterCommand('rebalance')
+    .option('--dry-run', 'move nothing; show what would move')
+    .action(async (options: Options & { readonly dryRun?: boolean }) => {
+      const how = { isDryRun: options.dryRun === true, isJson: options.json === true };
+      await rebalance(await target(options), how, { stdout, stderr });
+    });
   clusterCommand('transfer')
     .argument('[id]', 'the id of the new leader; default: the most up-to-date voter')
     .action(async (id: string | undefined, options: Options) =>

@@ -89,6 +89,12 @@ export interface ClusterConfiguration {
   readonly join: readonly string[];
   /** The address of a node that joins a cluster; null for an initial member. */
   readonly joinsAs: MemberAddress | null;
+  /** With more than one, `nodeId`, `members` and `joinsAs` describe machines. */
+  readonly shards: number;
+  /** How many voters each shard of a new cluster has. */
+  readonly replicas: number;
+  /** The zones of machines, by id. */
+  readonly zones: Readonly<Record<number, string>>;
   /** As configured. This node keeps its data in {@link Configuration.dataDirectory}. */
   readonly dataDir: string;
   /** As configured: secrets of the cluster, separated by blanks. Empty = none. */

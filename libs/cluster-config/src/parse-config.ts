@@ -22,6 +22,7 @@ import { faultsError, formatFault } from './validation/fault.ts';
 import { checkJoin } from './validation/joining.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { Findings } from './validation/findings.ts';
+import { checkShards, zonesOf } from './validation/shards.ts';
 
 /** The sources of a configuration, weakest first. */
 export interface ConfigurationSources {
@@ -61,6 +62,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   const joinsAs = checkJoin(merged, members);
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
   if (own !== null) checkOwnPort(merged, own);
+  checkShards(merged, members);
   if (announcesNobody(merged)) {
     const text = 'clients cannot connect to that, so the node announces the address it knows';
     findings.notice(merged.quote('cluster.announce_host'), null, text);
@@ -115,6 +117,9 @@ function configurationOf(
       members: enabled ? members : [],
       join: joinsAs === null ? [] : merged.list('cluster.join'),
       joinsAs,
+      shards: merged.integer('cluster.shards'),
+      replicas: merged.integer('cluster.replicas'),
+      zones: zonesOf(merged),
       dataDir,
       secret: merged.string('cluster.secret'),
       secretFile: merged.string('cluster.secret_file'),

@@ -31,8 +31,11 @@ const featuresMax = 1_000;
  */
 export class Announcements {
   readonly #others = new Map<string, Announcement>();
+  readonly #assumedFeatures: readonly string[];
 
-  constructor(transport: PeerMessages, own: Announced) {
+  /** @param assumedFeatures of a node that has not connected since this node started */
+  constructor(transport: PeerMessages, own: Announced, assumedFeatures: readonly string[] = []) {
+    this.#assumedFeatures = assumedFeatures;
     const payload = Buffer.from(JSON.stringify({ ...own, logFeatures }));
     transport.onPeerState((peer, state) => {
       if (state === 'connected') transport.sendPeer(peer, peerMessageKind.announced, payload);
@@ -50,11 +53,9 @@ export class Announcements {
     return this.#others.get(id) ?? null;
   }
 
-  /**
-   * The log features that a node supports. Empty if it has not connected since this node started.
-   */
+  /** The log features that a node supports. */
   logFeaturesOf(id: string): readonly string[] {
-    return this.#others.get(id)?.logFeatures ?? [];
+    return this.#others.get(id)?.logFeatures ?? this.#assumedFeatures;
   }
 }
 

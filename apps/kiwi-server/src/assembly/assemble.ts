@@ -1,6 +1,7 @@
 import { randomInt, randomUUID } from 'node:crypto';
+import { resolve } from 'node:path';
 import { ClusterAdmin, GrpcRemoteNodes, adminService, createAdminApi } from '@kiwi/admin-api';
-import type { AdminApi } from '@kiwi/admin-api';
+import type { AdminApi, AdminPort } from '@kiwi/admin-api';
 import type { Backup } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { Configuration } from '@kiwi/cluster-config';
@@ -15,9 +16,9 @@ import type { Member } from '@kiwi/raft-core';
 import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
 import { RedisServer } from '@kiwi/redis-server';
 import { Replica } from '@kiwi/replica';
-import { memoryCapacity, memoryFacts } from '../limits/memory-capacity.ts';
+import { memoryCapacity, memoryFacts, shardCapacity } from '../limits/memory-capacity.ts';
 import { stateMemory } from '../limits/state-memory.ts';
-import { ScriptEngine } from '@kiwi/state-machine';
+import { logFeaturesOfShards, ScriptEngine } from '@kiwi/state-machine';
 import { loadLua } from '@kiwi/scripting/node';
 import { Exposure } from '../access/exposure.ts';
 import { FailedLogins } from '../access/failed-logins.ts';
@@ -57,6 +58,8 @@ import { ReturningMember } from './returning-member.ts';
 import { RewritableConfig } from './rewritable-config.ts';
 import { serverSettings } from './server-settings.ts';
 import { ShutdownRequest } from './shutdown-request.ts';
+import type { ShardNode } from '../shards/process/shard-node.ts';
+import { shardRoutes } from '../shards/process/shard-routes.ts';
 
 /**
  * Maximum clock drift that lease reads tolerate, as documented for `read_mode`. Quartz clocks are
@@ -96,14 +99,21 @@ export interface NodeParts {
   readonly returning: ReturningMember;
   readonly audit: AuditLog;
   readonly backlogFile: BacklogFile;
+  /** Null in a cluster with one shard. */
+  readonly shard: ShardNode | null;
 }
 
-/** Creates and connects the parts of a node, without starting them. */
+/**
+ * Creates and connects the parts of a node, without starting them.
+ * @param predecessor the parts whose clients these take over, or null
+ */
 export async function assemble(
   configuration: Configuration,
   data: NodeData,
   founding: Founding,
   logger: Logger,
+  shard: ShardNode | null,
+  predecessor: NodeParts | null,
 ): Promise<NodeParts> {
   const { cluster, server, raft: raftLimits } = configuration;
   const nodeId = String(cluster.nodeId);
@@ -113,13 +123,15 @@ export async function assemble(
   const failedLogins = new FailedLogins(audit, () => systemClock.now());
   const metrics = new ServerMetrics();
   const shutdown = new ShutdownRequest();
-  const memory = memoryCapacity(memoryFacts());
+  const memory =
+    shard === null ? memoryCapacity(memoryFacts()) : shardCapacity(memoryFacts(), shard);
   const keyspace = new Keyspace(randomInt(2 ** 32));
 
   const certificates =
-    configuration.tls.certificate === ''
+    predecessor?.certificates ??
+    (configuration.tls.certificate === ''
       ? null
-      : await Certificates.open(configuration.tls, logger.child({ component: 'tls' }));
+      : await Certificates.open(configuration.tls, logger.child({ component: 'tls' })));
   const credentials = memberCredentials(
     configuration.tls.members && certificates !== null ? () => certificates.context : null,
   );
@@ -148,10 +160,15 @@ export async function assemble(
     host: cluster.announceHost === '' ? self.host : cluster.announceHost,
     port: cluster.announcePort === 0 ? server.port : cluster.announcePort,
   };
-  const announcements = new Announcements(transport, announced);
+  const announcements = new Announcements(
+    transport,
+    announced,
+    shard === null ? [] : logFeaturesOfShards,
+  );
   const scriptLog = logger.child({ component: 'script' });
   const scripts = new ScriptEngine({
     lua: loadLua,
+    shard,
     commands: () => redis.context.commands.table,
     onLog: (level, text) => scriptLog[scriptLogLevels[level] ?? 'info'](text),
   });
@@ -231,6 +248,7 @@ export async function assemble(
       checkpoints: data.checkpoints,
       cluster: replica.stateMachine.cluster,
     },
+    shard,
     logger.child({ component: 'backup' }),
   );
   const persistence = new PersistenceReport({
@@ -254,6 +272,10 @@ export async function assemble(
     remote,
     found: () => founding.found(raft),
   });
+  const control: AdminPort['cluster'] = {
+    execute: (request) =>
+      shard?.admin.execute(request, clusterAdmin) ?? clusterAdmin.execute(request),
+  };
   const view = new ClusterView(raft, self);
   const joiner = new ClusterJoiner({
     raft,
@@ -278,9 +300,16 @@ export async function assemble(
     save: () => persistence.save(),
   });
   const backlogFile = new BacklogFile(configuration.dataDirectory);
-  const settings = serverSettings(configuration);
-  settings.protectedMode = await isProtected(configuration, data.isNew && !data.isBeginningAnew);
+  const isNew = shard !== null || (data.isNew && !data.isBeginningAnew);
+  const protectedMode = await isProtected(configuration, isNew);
+  const settings =
+    predecessor?.redis.context.settings ??
+    Object.assign(serverSettings(configuration), { protectedMode });
+  // The successor of a member has another directory.
+  Object.assign(settings, { dataDirectory: resolve(configuration.dataDirectory) });
   const redis = new RedisServer({
+    shards: shard,
+    predecessor: predecessor?.redis.context ?? null,
     pubSubPeers: pubSubPeers(transport),
     replica,
     keyspace,
@@ -298,7 +327,7 @@ export async function assemble(
       raft,
       view,
       health,
-      cluster: clusterControl(clusterAdmin, joiner),
+      cluster: clusterControl(control, joiner),
       raftParameters: raftParameters(configuration, address),
       announced,
       announcements,
@@ -324,11 +353,16 @@ export async function assemble(
     clustered: cluster.enabled,
     raft,
     view,
-    cluster: clusterAdmin,
+    cluster: control,
+    shard,
     health,
     persistence,
     backup,
-    metrics: new KiwiMetrics({ source: metrics, version: release }),
+    metrics: new KiwiMetrics({
+      source: metrics,
+      version: release,
+      labels: shard === null ? {} : { shard: shard.index },
+    }),
     clocks: replica.clocks,
     joinRefusal: () => joiner.refusal,
   });
@@ -361,7 +395,7 @@ export async function assemble(
   const admin = await createAdminApi({
     logger: logger.child({ component: 'admin' }),
     port: adminView,
-    routes: console.routes,
+    routes: [...console.routes, ...(shard === null ? [] : shardRoutes(shard.peers))],
     access,
     hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
   });
@@ -382,6 +416,7 @@ export async function assemble(
     returning,
     audit,
     backlogFile,
+    shard,
   };
 }
 

@@ -35,6 +35,6 @@ export function startupLines(configuration: Configuration, port: number): readon
 }
 
 /** Clients cannot connect to "all interfaces", but the loopback is one of them. */
-function reachableHost(binding: string): string {
+export function reachableHost(binding: string): string {
   return binding === '0.0.0.0' ? '127.0.0.1' : binding === '::' ? '::1' : binding;
 }

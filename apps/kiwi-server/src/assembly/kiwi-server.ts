@@ -12,6 +12,7 @@ import { isDamage } from './damage.ts';
 import { openData } from './open-data.ts';
 import { rebuildFromPeers, withAdvice } from './rebuild-from-peers.ts';
 import { withTimeout } from './with-timeout.ts';
+import type { ShardNode } from '../shards/process/shard-node.ts';
 
 /** Time for pending replies when the node stops. */
 const drainTimeoutMs = 5_000;
@@ -48,10 +49,11 @@ export class KiwiServer {
     parts: NodeParts,
     founding: Founding,
     logger: Logger,
+    ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' })),
   ) {
     this.#configuration = configuration;
     this.#parts = parts;
-    this.#ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' }));
+    this.#ports = ports;
     this.#logger = logger;
     this.founded = founding.requested;
     this.shutdown = parts.shutdown.requested;
@@ -66,24 +68,33 @@ export class KiwiServer {
    *
    * @throws KiwiError when it cannot start
    */
-  static async start(configuration: Configuration, logger: Logger): Promise<KiwiServer> {
+  static async start(
+    configuration: Configuration,
+    logger: Logger,
+    shard: ShardNode | null = null,
+  ): Promise<KiwiServer> {
     try {
-      return await KiwiServer.#startOnce(configuration, logger);
+      return await KiwiServer.#startOnce(configuration, logger, shard);
     } catch (error) {
       if (!isDamage(error)) throw error;
       if (!configuration.cluster.recoverFromPeers)
         throw withAdvice(error, adviceFor(configuration));
       await rebuildFromPeers(configuration, error, logger);
-      return KiwiServer.#startOnce(configuration, logger);
+      return KiwiServer.#startOnce(configuration, logger, shard);
     }
   }
 
-  static async #startOnce(configuration: Configuration, logger: Logger): Promise<KiwiServer> {
+  static async #startOnce(
+    configuration: Configuration,
+    logger: Logger,
+    shard: ShardNode | null,
+  ): Promise<KiwiServer> {
     const data = await openData(configuration, logger);
     let server: KiwiServer | null = null;
     try {
       const founding = await Founding.open(configuration.dataDirectory);
-      const parts = await assemble(configuration, data, founding, logger);
+      const parts = await assemble(configuration, data, founding, logger, shard, null);
+      shard?.use(parts);
       server = new KiwiServer(configuration, parts, founding, logger);
       await server.#start(data.isBeginningAnew);
       return server;
@@ -95,37 +106,68 @@ export class KiwiServer {
     }
   }
 
+  /**
+   * Replaces this member, which its shard has removed, by one without data. The ports and the
+   * clients' connections stay open.
+   */
+  async replaceBy(configuration: Configuration): Promise<KiwiServer> {
+    const [old, logger] = [this.#parts, this.#logger];
+    const data = await openData(configuration, logger);
+    const founding = await Founding.open(configuration.dataDirectory);
+    const parts = await assemble(configuration, data, founding, logger, old.shard, old);
+    const successor = new KiwiServer(configuration, parts, founding, logger, this.#ports);
+    await successor.#startParts();
+    await successor.loaded;
+    old.redis.handOver(parts.redis);
+    parts.shard?.use(parts);
+    this.#ports.serve(parts);
+    await this.#stopServices(0);
+    await this.#stopConsensus();
+    // What the two share may still refer to the old data.
+    old.redis.context.keyspace.flushAll();
+    return successor;
+  }
+
   /** Accepts no more connections, answers received commands, and closes the data. */
   async stop(reason: string): Promise<void> {
-    const { redis, replica, raft, admin, console, transport } = this.#parts;
-    const { peerWatch, joiner, returning, audit } = this.#parts;
-    const { persistence, shutdown, certificates, secrets, backlogFile } = this.#parts;
+    const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#parts;
     this.#logger.info('stopping', { reason });
     const closed = this.#ports.close();
     await redis.stop(drainTimeoutMs);
-    await replica.stop(drainTimeoutMs);
-    console.stop();
-    await admin.close();
-    peerWatch.stop();
-    joiner.stop();
-    returning.stop();
-    await this.#completeBackup();
+    await this.#stopServices(drainTimeoutMs);
     await this.#handOver();
     if (shutdown.save) await this.#checkpoint();
-    persistence.stop();
-    await raft.stop();
+    await this.#stopConsensus();
     const backlog = redis.context.followers.save();
     if (backlog !== null) {
       await backlogFile.save(backlog).catch((error: unknown) => {
         this.#logger.warn('replication_backlog_not_saved', { error });
       });
     }
-    await transport.stop();
+    shard?.transport.stop();
     certificates?.stop();
-    secrets.stop();
     this.#ports.cut();
     await closed;
     audit.record('node_stopped', { nodeId: String(this.#configuration.cluster.nodeId), reason });
+  }
+
+  async #stopServices(drainMs: number): Promise<void> {
+    const { replica, console, admin, peerWatch, joiner, returning } = this.#parts;
+    await replica.stop(drainMs);
+    console.stop();
+    await admin.close();
+    peerWatch.stop();
+    joiner.stop();
+    returning.stop();
+    await this.#completeBackup();
+  }
+
+  async #stopConsensus(): Promise<void> {
+    const { persistence, raft, transport, secrets } = this.#parts;
+    persistence.stop();
+    await raft.stop();
+    await transport.stop();
+    secrets.stop();
   }
 
   /** The next leader continues the backup, but a standalone node has none. */
@@ -172,23 +214,30 @@ export class KiwiServer {
   }
 
   async #start(isBeginningAnew: boolean): Promise<void> {
-    const { redis, replica, raft, joiner, returning, audit, persistence, backup } = this.#parts;
+    const { redis, replica, joiner, audit, shard } = this.#parts;
     const { server, cluster } = this.#configuration;
     const { maxclients } = redis.context.settings;
     const memory = replica.memory.capacity;
     reportLimits(this.#logger, this.#configuration, { maxclients, memory });
     const port = await this.#ports.open();
+    await this.#startParts();
+    void this.loaded.then(() => reportProtection(this.#configuration, redis.context, this.#logger));
+    const address = `${server.binding}:${port}`;
+    audit.record('node_started', { nodeId: String(cluster.nodeId), version: release, address });
+    // With shards, the machine as a whole says what it serves, and joins a cluster.
+    if (shard !== null) return;
+    for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
+    // Otherwise the node is already a member and will hear from the leader.
+    if (!isBeginningAnew) joiner.start(cluster.join);
+  }
+
+  async #startParts(): Promise<void> {
+    const { redis, raft, backup, persistence, returning } = this.#parts;
     redis.start();
     await raft.start();
     backup?.start();
     this.loaded = persistence.started();
-    void this.loaded.then(() => reportProtection(this.#configuration, redis.context, this.#logger));
-    const address = `${server.binding}:${port}`;
-    audit.record('node_started', { nodeId: String(cluster.nodeId), version: release, address });
-    for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
-    // Otherwise the node is already a member and will hear from the leader.
-    if (!isBeginningAnew) joiner.start(cluster.join);
-    if (cluster.enabled) returning.start();
+    if (this.#configuration.cluster.enabled) returning.start();
   }
 }
 

@@ -1,6 +1,7 @@
-import { Backup, openTarget } from '@kiwi/backup';
+import { Backup, openTarget, shardTarget } from '@kiwi/backup';
 import type { BackupConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
+import type { Shard } from '@kiwi/sharding';
 import { release } from '../release.ts';
 import { NodeSource } from './node-source.ts';
 
@@ -12,13 +13,18 @@ import { NodeSource } from './node-source.ts';
 export function nodeBackup(
   configuration: BackupConfiguration,
   parts: ConstructorParameters<typeof NodeSource>[0],
+  shard: Shard | null,
   logger: Logger,
 ): Backup | null {
   const { target, intervalMs, keepDays } = configuration;
   if (target === '') return null;
   return new Backup({
     source: new NodeSource(parts),
-    target: openTarget(target, configuration, process.env),
+    target: shardTarget(
+      openTarget(target, configuration, process.env),
+      shard?.index ?? 0,
+      shard?.count ?? 1,
+    ),
     intervalMs,
     keepDays,
     release,

@@ -44,3 +44,20 @@ export function memoryCapacity(facts: MemoryFacts): NodeCapacity {
     unsentBytesMax: Math.min(unsentBytesMax, heapBytes * unsentShare),
   };
 }
+
+/** The capacity of a shard. The shards on a machine share its memory, and their number changes. */
+export function shardCapacity(
+  facts: MemoryFacts,
+  shard: { readonly count: number; readonly localShards: number },
+): NodeCapacity {
+  const machine = memoryCapacity({
+    ...facts,
+    memoryBytes: facts.memoryBytes - shard.count * processBytes,
+  });
+  return {
+    ...machine,
+    get totalBytes() {
+      return machine.totalBytes / shard.localShards;
+    },
+  };
+}

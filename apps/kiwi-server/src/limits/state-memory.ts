@@ -8,13 +8,13 @@ const bytesPerCheckpointByte = 1.5;
 /** Decides whether this node can hold a peer's state in addition to its own while loading it. */
 export function stateMemory(
   keyspace: Pick<Keyspace, 'heapBytes' | 'memoryBytes'>,
-  { heapBytes, totalBytes }: MemoryCapacity,
+  capacity: MemoryCapacity,
 ): StateMemory {
   return {
     // The part on the heap is not known in advance, so assume all of it.
     hasRoomFor: (bytes) =>
-      keyspace.heapBytes + bytes <= heapBytes &&
-      keyspace.memoryBytes + bytes * bytesPerCheckpointByte <= totalBytes,
+      keyspace.heapBytes + bytes <= capacity.heapBytes &&
+      keyspace.memoryBytes + bytes * bytesPerCheckpointByte <= capacity.totalBytes,
     stateLost: (error) => {
       // Nothing catches this error, so the process ends.
       setImmediate(() => {

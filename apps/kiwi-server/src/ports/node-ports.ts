@@ -4,7 +4,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { PortMultiplexer } from '@kiwi/redis-server';
-import type { ConnectionHandler, Protocol, RedisServer } from '@kiwi/redis-server';
+import type { ConnectionHandler, PortHandlers, Protocol, RedisServer } from '@kiwi/redis-server';
 import { ownMember } from '../assembly/members.ts';
 import { spareConnections } from '../limits/open-files.ts';
 import type { Certificates } from '../tls/certificates.ts';
@@ -12,6 +12,7 @@ import { tlsHandshakes } from '../tls/tls-handshakes.ts';
 import { listen, listenUnix } from './listen.ts';
 import type { Listener } from './listen.ts';
 import { refuseGrpc, refuseHttp, refuseResp } from './refusals.ts';
+import type { ShardNode } from '../shards/process/shard-node.ts';
 
 /** The parts that serve connections. */
 export interface ServedParts {
@@ -20,6 +21,8 @@ export interface ServedParts {
   readonly admin: AdminApi;
   /** Null without TLS. */
   readonly certificates: Certificates | null;
+  /** Null in a cluster with one shard. */
+  readonly shard: ShardNode | null;
 }
 
 type Handlers = Readonly<Record<Protocol, ConnectionHandler>>;
@@ -27,7 +30,7 @@ type Handlers = Readonly<Record<Protocol, ConnectionHandler>>;
 /** The ports of a node, and which protocols each of them serves. */
 export class NodePorts {
   readonly #configuration: Configuration;
-  readonly #parts: ServedParts;
+  #parts: ServedParts;
   readonly #logger: Logger;
   readonly #listeners: Listener[] = [];
   /** Number of connections on all ports. */
@@ -46,18 +49,17 @@ export class NodePorts {
   async open(): Promise<number> {
     const { server } = this.#configuration;
     const { binding, raftPort, adminPort, unixSocket } = server;
-    const { redis, transport, admin } = this.#parts;
-    const resp: ConnectionHandler = (socket) => redis.attach(socket);
-    const grpc: ConnectionHandler = (socket) => transport.server.attach(socket);
-    const http: ConnectionHandler = (socket) => admin.attach(socket);
+    const resp: ConnectionHandler = (socket) => this.#parts.redis.attach(socket);
+    const grpc: ConnectionHandler = (socket) => this.#parts.transport.server.attach(socket);
+    const http: ConnectionHandler = (socket) => this.#parts.admin.attach(socket);
     const main = await this.#listen(binding, server.port, {
       resp,
       grpc: this.#hasOwnGrpcPort ? refuseGrpc : grpc,
       http: adminPort === 0 ? http : refuseHttp('HTTP has a port of its own: server.admin_port.'),
     });
-    redis.context.settings.port = main.port;
+    this.#parts.redis.context.settings.port = main.port;
     if (unixSocket !== '') {
-      const accept = this.#limited((socket) => redis.attach(socket, unixSocket));
+      const accept = this.#limited((socket) => this.#parts.redis.attach(socket, unixSocket));
       this.#listeners.push(await listenUnix(unixSocket, server.unixSocketPermissions, accept));
     }
     if (raftPort !== 0) {
@@ -85,6 +87,11 @@ export class NodePorts {
     await Promise.all(this.#listeners.map((listener) => listener.close()));
   }
 
+  /** New connections go to these parts from now on. */
+  serve(parts: ServedParts): void {
+    this.#parts = parts;
+  }
+
   /** Closes the remaining connections. */
   cut(): void {
     for (const listener of this.#listeners) listener.cut();
@@ -101,7 +108,7 @@ export class NodePorts {
     const { newcomers } = this.#parts.redis.context;
     const { clients } = this.#configuration.tls;
     const multiplexer = new PortMultiplexer(
-      clients === 'required' ? this.#encryptedOnly(handlers) : handlers,
+      this.#withLinks(clients === 'required' ? this.#encryptedOnly(handlers) : handlers),
       newcomers,
       this.#tls(handlers),
     );
@@ -109,6 +116,13 @@ export class NodePorts {
     const listener = await listen(host, port, accept);
     this.#listeners.push(listener);
     return listener;
+  }
+
+  /** The processes of other shards connect where members do. */
+  #withLinks(handlers: Handlers): PortHandlers {
+    const { shard } = this.#parts;
+    if (shard === null || handlers.grpc === refuseGrpc) return handlers;
+    return { ...handlers, link: (socket) => shard.transport.attach(socket) };
   }
 
   /** For plain connections while clients need TLS. */
@@ -133,7 +147,7 @@ export class NodePorts {
             http: refuseHttp('This node serves no clients over TLS.'),
           }
         : handlers;
-    const inner = new PortMultiplexer(served, redis.context.newcomers);
+    const inner = new PortMultiplexer(this.#withLinks(served), redis.context.newcomers);
     return tlsHandshakes(certificates, clientCertificates, this.#logger, (socket) =>
       inner.accept(socket),
     );

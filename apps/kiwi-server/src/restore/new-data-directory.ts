@@ -1,14 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { KiwiError } from '@kiwi/kernel';
 import { SegmentLogStorage } from '@kiwi/log-storage';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 import { markProtected } from '../access/protected-mode.ts';
 import { ClusterIdFile } from '../assembly/cluster-id.ts';
 import { syncDirectory } from '../assembly/sync-directory.ts';
-import { release } from '../release.ts';
 import { transferError } from '../transfer/transfer-error.ts';
 
 /** Where the content is prepared, in the directory itself because that may be a mounted volume. */
@@ -20,11 +18,12 @@ const content = ['protected', 'cluster-id', 'checkpoint', 'log'] as const;
 export class NewDataDirectory {
   readonly path: string;
   readonly clusterId = randomUUID();
-  readonly #unfinished: string;
+  /** Everything in it is removed in the end. */
+  readonly unfinished: string;
 
   private constructor(path: string) {
     this.path = path;
-    this.#unfinished = join(path, unfinished);
+    this.unfinished = join(path, unfinished);
   }
 
   /** @throws KiwiError when there is something already */
@@ -40,7 +39,7 @@ export class NewDataDirectory {
         throw transferError(`${path} is not empty. Restore into a new directory.`);
       }
       await created.abandon();
-      await mkdir(created.#unfinished, { mode: 0o700 });
+      await mkdir(created.unfinished, { mode: 0o700 });
     } catch (error) {
       if (error instanceof KiwiError) throw error;
       throw transferError(`${path} cannot be used: ${(error as Error).message}`, error);
@@ -50,16 +49,12 @@ export class NewDataDirectory {
 
   /** Where the checkpoint of the backup belongs. */
   get checkpointDirectory(): string {
-    return join(this.#unfinished, 'checkpoint');
-  }
-
-  openCheckpoint(): Promise<CheckpointStorage> {
-    return CheckpointStorage.open({ directory: this.checkpointDirectory, release });
+    return join(this.unfinished, 'checkpoint');
   }
 
   /** Call it when the checkpoint with this description is complete and closed. */
   async finish(snapshot: SnapshotMeta): Promise<void> {
-    const log = new SegmentLogStorage({ directory: join(this.#unfinished, 'log') });
+    const log = new SegmentLogStorage({ directory: join(this.unfinished, 'log') });
     await log.open();
     try {
       const { index, term } = snapshot;
@@ -72,16 +67,21 @@ export class NewDataDirectory {
     } finally {
       await log.close();
     }
-    await (await ClusterIdFile.open(this.#unfinished)).note(this.clusterId);
-    await markProtected(this.#unfinished);
-    await syncDirectory(this.#unfinished);
-    for (const name of content) await rename(join(this.#unfinished, name), join(this.path, name));
+    await (await ClusterIdFile.open(this.unfinished)).note(this.clusterId);
+    await markProtected(this.unfinished);
+    await this.moveIntoPlace(content);
+  }
+
+  /** Makes these parts of `unfinished` the content of the directory, in this order. */
+  async moveIntoPlace(names: readonly string[]): Promise<void> {
+    await syncDirectory(this.unfinished);
+    for (const name of names) await rename(join(this.unfinished, name), join(this.path, name));
     await this.abandon();
     await syncDirectory(this.path);
   }
 
   /** Removes what is not finished. */
   async abandon(): Promise<void> {
-    await rm(this.#unfinished, { recursive: true, force: true });
+    await rm(this.unfinished, { recursive: true, force: true });
   }
 }

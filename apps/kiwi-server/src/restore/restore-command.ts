@@ -1,15 +1,19 @@
-import type { NewMember } from '@kiwi/raft-core';
+import { resolve } from 'node:path';
+import { parseMember } from '@kiwi/cluster-config';
+import type { MemberAddress } from '@kiwi/cluster-config';
+import { shardsMax } from '@kiwi/sharding';
 import { parseOptions } from '../transfer/parse-options.ts';
 import { transferError } from '../transfer/transfer-error.ts';
 import { findCommands, isDestructive } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
-import { locate, textOf } from './locate.ts';
-import type { Route } from './locate.ts';
-import { NewDataDirectory } from './new-data-directory.ts';
+import { textOf } from './locate.ts';
+import { locateShards } from './locate-shards.ts';
+import type { LocatedShard } from './locate-shards.ts';
+import { restoreGroup } from './restore-group.ts';
+import { restoreMachines } from './restore-machines.ts';
+import type { NewCluster } from './restore-machines.ts';
 import { restorePointOf } from './restore-point.ts';
-import { openSource } from './restore-source.ts';
-import type { RestoreSource } from './restore-source.ts';
-import { RestoredState } from './restored-state.ts';
+import { openSources } from './restore-source.ts';
 
 const help = `Usage: kiwi restore BACKUP --data-dir DIRECTORY [options]
 
@@ -26,6 +30,9 @@ Options:
                         begins with these words counts. Or a position that --dry-run names
   --members LIST        the members of the new cluster: 1:10.0.0.1:7379,2:10.0.0.2:7379,… Give each
                         of them a copy of the directory. Default: node 1, which others can join
+  --shards NUMBER       the shards of the new cluster. Default: as many as the backup has. With
+                        several, each member needs only its own folder of the directory
+  --replicas NUMBER     on how many members each of several shards is. Default: 3
   --dry-run             write nothing; show what would be restored, and large deletions to undo
   --endpoint URL, --region NAME
                         where the S3-compatible store is; default: AWS_ENDPOINT_URL, AWS_REGION
@@ -50,7 +57,7 @@ export async function restoreCommand(argv: readonly string[]): Promise<void> {
     throw transferError('restore needs one backup. See kiwi restore --help.');
   }
   const point = restorePointOf(values.at, values.before);
-  const members = membersOf(values.members);
+  const machines = membersOf(values.members);
   const { endpoint = '', region = '' } = values;
   const access = { endpoint, region, accessKey: '', secretKey: '' };
   const isDryRun = values['dry-run'] === true;
@@ -58,66 +65,64 @@ export async function restoreCommand(argv: readonly string[]): Promise<void> {
   if (directory === '' && !isDryRun) {
     throw transferError('restore needs --data-dir, the new data directory.');
   }
-  const source = await openSource(from, access);
+  const sources = await openSources(from, access);
   try {
-    const route = await locate(source, point);
-    await (isDryRun ? showPlan(source, route) : restore(source, route, directory, members));
+    const cluster = {
+      machines,
+      isStandalone: values.members === undefined,
+      shards: countOf('--shards', values.shards ?? String(sources.length), shardsMax),
+      replicas: countOf('--replicas', values.replicas, 9),
+    };
+    const shards = await locateShards(sources, point);
+    if (!isDryRun) return await restore(shards, directory, cluster);
+    for (const [i, shard] of shards.entries())
+      await showPlan(shard, shards.length === 1 ? null : i);
   } finally {
-    await source.close?.();
+    for (const source of sources) await source.close?.();
   }
 }
 
 async function restore(
-  source: RestoreSource,
-  route: Route,
+  shards: readonly LocatedShard[],
   path: string,
-  members: readonly NewMember[],
+  cluster: NewCluster,
 ): Promise<void> {
   const startMs = performance.now();
-  const directory = await NewDataDirectory.create(path);
   let progress = 'checkpoint: 0 MiB';
   const timer = setInterval(() => process.stderr.write(`${progress}\n`), progressMs);
-  try {
-    let bytes = 0;
-    await source.fetchCheckpoint(route.checkpoint, directory.checkpointDirectory, (more) => {
-      bytes += more;
-      progress = `checkpoint: ${Math.round(bytes / 1024 / 1024)} MiB`;
-    });
-    const files = await directory.openCheckpoint();
-    const state = new RestoredState(files);
-    await state.replay(source, route, () => {
-      progress = `log: up to ${textOf(state.timeMs)}`;
-    });
-    const { keys, index, timeMs } = state;
-    const snapshot = await state.saveFor(directory.clusterId, members);
-    await files.close();
-    await directory.finish(snapshot);
-    const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    process.stdout.write(
-      `Restored ${keys} keys as of ${textOf(timeMs)} (log entry ${index}) in ${seconds} s.\n` +
-        `${directory.path} belongs to the new cluster ${directory.clusterId}.\n` +
-        (source.remark === undefined ? '' : `${source.remark}\n`),
-    );
-  } catch (error) {
-    await directory.abandon();
-    throw error;
-  } finally {
-    clearInterval(timer);
-  }
+  const job = { shards, onProgress: (text: string) => (progress = text) };
+  const members = cluster.machines.map(({ id, address }) => ({ id: String(id), address }));
+  const restoring =
+    cluster.shards === 1
+      ? restoreGroup(job, { index: 0, count: 1 }, path, members)
+      : restoreMachines(job, path, cluster);
+  const { keys, timeMs, index, clusterId } = await restoring.finally(() => clearInterval(timer));
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  const entry = index === null ? '' : ` (log entry ${index})`;
+  const remark = shards[0]?.source.remark;
+  process.stdout.write(
+    `Restored ${keys} keys as of ${textOf(timeMs)}${entry} in ${seconds} s.\n` +
+      `${resolve(path)} belongs to the new cluster ${clusterId}.\n` +
+      (cluster.shards === 1 ? '' : `Start it with --shards ${cluster.shards}.\n`) +
+      (remark === undefined ? '' : `${remark}\n`),
+  );
 }
 
-async function showPlan(source: RestoreSource, route: Route): Promise<void> {
+/** @param shard null when there is only one */
+async function showPlan({ source, route }: LocatedShard, shard: number | null): Promise<void> {
+  const prefix = shard === null ? '' : `${shard}/`;
+  const owner = shard === null ? `the cluster ${source.clusterId}` : `shard ${shard}`;
   const { checkpoint, log, command } = route;
   const last = log.at(-1);
   const lines = [
-    `Data of the cluster ${source.clusterId}, from ${textOf(source.catalog.checkpoints[0]?.timeMs ?? 0)}`,
+    `Data of ${owner}, from ${textOf(source.catalog.checkpoints[0]?.timeMs ?? 0)}`,
     `Checkpoint: ${textOf(checkpoint.timeMs)}`,
     `Log after it: ${last === undefined ? 'none' : `up to ${textOf(last.timeMs)}`}`,
-    ...(command === null ? [] : [`Undone from here on: ${rowOf(command)}`]),
+    ...(command === null ? [] : [`Undone from here on: ${prefix}${rowOf(command)}`]),
   ];
   const deletions: string[] = [];
   for await (const found of findCommands(source, log, isDestructive)) {
-    deletions.push(`  ${rowOf(found)}`);
+    deletions.push(`  ${prefix}${rowOf(found)}`);
     if (deletions.length === deletionsMax) break;
   }
   if (deletions.length > 0) lines.push('Large deletions; --before with a position undoes one:');
@@ -131,15 +136,17 @@ function rowOf({ index, position, timeMs, db, args, argumentCount }: FoundComman
 }
 
 /** The address of a single member is corrected when it starts. */
-const soleMember = { id: '1', address: '127.0.0.1:7379' };
-
-function membersOf(text: string | undefined): readonly NewMember[] {
-  if (text === undefined) return [soleMember];
+function membersOf(text = '1:127.0.0.1:7379'): readonly MemberAddress[] {
   return text.split(',').map((entry) => {
-    const [, id, address] = /^\s*(\d+):(\S+:\d+)\s*$/.exec(entry) ?? [];
-    if (id !== undefined && address !== undefined) return { id, address };
+    const member = parseMember(entry.trim());
+    if (typeof member !== 'string') return member;
     throw transferError(`--members ${entry}: use id:host:port, such as 1:10.0.0.1:7379.`);
   });
+}
+
+function countOf(flag: string, text: string, max: number): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+  throw transferError(`${flag} ${text}: use a number from 1 to ${max}.`);
 }
 
 function optionsOf(argv: readonly string[]) {
@@ -151,6 +158,8 @@ function optionsOf(argv: readonly string[]) {
       at: { type: 'string' },
       before: { type: 'string' },
       members: { type: 'string' },
+      shards: { type: 'string' },
+      replicas: { type: 'string', default: '3' },
       'dry-run': { type: 'boolean' },
       endpoint: { type: 'string' },
       region: { type: 'string' },

@@ -8,7 +8,12 @@ export type RestorePoint =
   /** Just before the last command that begins with these words. */
   | { readonly type: 'command'; readonly words: readonly string[] }
   /** Before a command as the list of `--dry-run` names it: its entry, and how many precede it. */
-  | { readonly type: 'position'; readonly index: number; readonly commandCount: number };
+  | {
+      readonly type: 'position';
+      readonly index: number;
+      readonly commandCount: number;
+      readonly shard?: number;
+    };
 
 /** @throws KiwiError when the options do not name one moment */
 export function restorePointOf(at: string | undefined, before: string | undefined): RestorePoint {
@@ -20,9 +25,15 @@ export function restorePointOf(at: string | undefined, before: string | undefine
   const words = before.split(/\s+/).filter((word) => word !== '');
   const [first = ''] = words;
   if (first === '') throw transferError('--before needs a command, such as FLUSHALL.');
-  const position = /^(\d+):(\d+)$/.exec(first);
+  const position = /^(?:(\d+)\/)?(\d+):(\d+)$/.exec(first);
   if (position === null) return { type: 'command', words };
-  return { type: 'position', index: Number(position[1]), commandCount: Number(position[2]) };
+  const shard = position[1] === undefined ? {} : { shard: Number(position[1]) };
+  return {
+    type: 'position',
+    index: Number(position[2]),
+    commandCount: Number(position[3]),
+    ...shard,
+  };
 }
 
 /**

@@ -1,8 +1,13 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BackupReader, openTarget } from '@kiwi/backup';
+import { BackupReader, openTarget, readShardCount, shardTarget } from '@kiwi/backup';
 import type { StoreAccess } from '@kiwi/backup';
+import { allShards, votersOf } from '@kiwi/sharding';
 import { NodeDataReader } from './node-data-reader.ts';
+import { readMachineFile } from '../shards/machine/machine-file.ts';
+import type { MachineFile } from '../shards/machine/machine-file.ts';
+import { memberDirectory, storedMemberIds } from '../shards/machine/member-directory.ts';
+import { transferError } from '../transfer/transfer-error.ts';
 
 /** Where the data of a restore come from. */
 export type RestoreSource = Pick<
@@ -14,15 +19,35 @@ export type RestoreSource = Pick<
   close?(): Promise<void>;
 };
 
-/** Opens a backup, or the data directory of a stopped node. */
-export async function openSource(text: string, access: StoreAccess): Promise<RestoreSource> {
+/** Opens a backup, or the data directory of a stopped node. Returns a source for each shard. */
+export async function openSources(text: string, access: StoreAccess): Promise<RestoreSource[]> {
   const isThere = (path: string) =>
     stat(path).then(
       (found) => found.isDirectory(),
       () => false,
     );
   if ((await isThere(join(text, 'checkpoint'))) && (await isThere(join(text, 'log')))) {
-    return NodeDataReader.open(text);
+    return [await NodeDataReader.open(text)];
   }
-  return BackupReader.open(openTarget(text, access, process.env));
+  const machine = await readMachineFile(text);
+  if (machine !== null) return openMachine(text, machine);
+  const target = openTarget(text, access, process.env);
+  const count = (await readShardCount(target)) ?? 1;
+  return Promise.all(allShards(count).map((i) => BackupReader.open(shardTarget(target, i, count))));
+}
+
+async function openMachine(
+  directory: string,
+  { machine, map }: MachineFile,
+): Promise<RestoreSource[]> {
+  const missing = map.shards.findIndex((record) => !votersOf(record).includes(machine));
+  if (missing >= 0) {
+    throw transferError(`${directory} has no copy of shard ${missing}. Restore a backup instead.`);
+  }
+  return Promise.all(
+    map.shards.map(async (_, shard) => {
+      const id = Math.max(...(await storedMemberIds(directory, shard)));
+      return NodeDataReader.open(memberDirectory(directory, shard, id));
+    }),
+  );
 }

@@ -1,13 +1,15 @@
 import { randomInt } from 'node:crypto';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import { CommandTable, dataCommands } from '@kiwi/commands';
-import { Keyspace } from '@kiwi/keyspace';
+import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
+import { Keyspace, slotCount } from '@kiwi/keyspace';
+import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { foundingSnapshot, systemClock } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
 import { sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
 import { encodeScriptEntry, KiwiStateMachine, ScriptEngine } from '@kiwi/state-machine';
+import type { Shard, SlotRange } from '@kiwi/sharding';
 import { release } from '../release.ts';
 import { transferError } from '../transfer/transfer-error.ts';
 import type { Route } from './locate.ts';
@@ -21,9 +23,10 @@ export class RestoredState {
   #index = 0;
   #term = 0;
 
-  constructor(files: CheckpointStorage) {
+  /** @param shard that the backup is of; null if its cluster had only one */
+  constructor(files: CheckpointStorage, shard: Shard | null = null) {
     const { keyspace } = this;
-    const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, commands: () => all });
+    const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, shard, commands: () => all });
     const logged = [...dataCommands, ...scripts.commands];
     const all = new CommandTable([...logged, ...sessionCommands]);
     this.#stateMachine = new KiwiStateMachine({
@@ -74,6 +77,38 @@ export class RestoredState {
       if (wanted.length < entries.length) break;
     }
     this.#finishScript();
+    if (this.#stateMachine.followed.state?.data === 'partial') {
+      throw transferError(
+        'At this moment, the cluster was receiving all data from the Redis that it followed, and ' +
+          'had only some of them. Restore another moment.',
+      );
+    }
+  }
+
+  /** Deletes the keys of all other slots. */
+  keepSlots({ first, last }: SlotRange): void {
+    for (const database of this.keyspace.databases) {
+      for (let slot = 0; slot < slotCount; slot++) {
+        if (slot >= first && slot <= last) continue;
+        for (const key of [...database.keysOfSlot(slot)]) database.delete(key);
+      }
+    }
+  }
+
+  /** Adds the keys that another state has in these slots. */
+  copySlots(other: RestoredState, { first, last }: SlotRange): void {
+    for (const from of other.keyspace.databases) {
+      const to = this.keyspace.databases[from.index] as Database;
+      for (let slot = first; slot <= last; slot++) {
+        for (const key of from.keysOfSlot(slot)) {
+          // A large value knows its pages in the other checkpoint. A copy does not.
+          const value = copyOf(from.peek(key) as ReadonlyValue);
+          const deadlineMs = from.deadline(key);
+          if (deadlineMs === null) to.put(key, value);
+          else to.putUntil(key, value, deadlineMs);
+        }
+      }
+    }
   }
 
   /** Lets a script end that had paused at this moment, because half of it must never be seen. */
@@ -97,12 +132,7 @@ export class RestoredState {
    */
   async saveFor(clusterId: string, members: readonly NewMember[]): Promise<SnapshotMeta> {
     const { scripts, users, cluster, followed } = this.#stateMachine;
-    if (followed.state?.data === 'partial') {
-      throw transferError(
-        'At this moment, the cluster was receiving all data from the Redis that it followed, and ' +
-          'had only some of them. Restore another moment.',
-      );
-    }
+    this.#stateMachine.receipts.replaceWith(null);
     followed.following.replaceWith(null);
     this.#stateMachine.restoreEffects(null);
     const [storedScripts, storedUsers] = [scripts?.list() ?? [], users.list()];

@@ -1,9 +1,10 @@
 import { stat } from 'node:fs/promises';
+import type { Redis } from 'ioredis';
 import { stopSignal } from '../signals.ts';
 import { copyCheckpoint } from './checkpoint-copy.ts';
 import { connectRedis } from './redis-connection.ts';
 import { kiwiAddress, nodeOptions, nodeOptionsHelp } from './kiwi-address.ts';
-import type { ServerAddress } from './server-address.ts';
+import { downloadRdb } from './download-rdb.ts';
 import { parseOptions } from './parse-options.ts';
 import { transferError } from './transfer-error.ts';
 import { writeRdbFile } from './write-rdb-file.ts';
@@ -11,7 +12,8 @@ import { writeRdbFile } from './write-rdb-file.ts';
 const help = `Usage: kiwi export FILE [options]
 
 Writes all data of a running Kiwi to an RDB file, which Redis 7.0 and later load. The file shows the
-data at one moment. Run it on the machine of any node of the cluster.
+data at one moment. Run it on the machine of any node of the cluster. With shards, it runs anywhere,
+and each shard has its own moment.
 
 Options:
 ${nodeOptionsHelp}
@@ -35,47 +37,55 @@ export async function exportCommand(argv: readonly string[]): Promise<void> {
     throw transferError('export needs one file. See kiwi export --help.');
   }
   const startMs = performance.now();
-  const directory = await saveCheckpoint(await kiwiAddress(values), values['data-dir']);
-  const { checkpoint, remove } = await copyCheckpoint(directory);
+  const address = await kiwiAddress(values);
+  const redis = await connectRedis(address, 'REDISCLI_AUTH');
   let written = 0;
   let stoppedBy: string | null = null;
   void stopSignal().then((signal) => (stoppedBy = signal));
+  const onKeys = (count: number): void => {
+    written = count;
+    if (stoppedBy !== null) throw transferError(`Stopped by ${stoppedBy}. No file was written.`);
+  };
   const progress = setInterval(() => process.stderr.write(`${written} keys\n`), progressMs);
   try {
-    const { keys, bytes, index } = await writeRdbFile(checkpoint, file, (count) => {
-      written = count;
-      if (stoppedBy !== null) throw transferError(`Stopped by ${stoppedBy}. No file was written.`);
-    });
+    const result = (await hasShards(redis))
+      ? await downloadRdb({ ...address, password: redis.options.password || null }, file, onKeys)
+      : await convertCheckpoint(await saveCheckpoint(redis, values['data-dir']), file, onKeys);
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+    const moment = 'index' in result ? `, as of log index ${result.index}` : '';
     process.stdout.write(
-      `Exported ${keys} keys to ${file} (${bytes} bytes) in ${seconds} s, as of log index ${index}.\n`,
+      `Exported ${result.keys} keys to ${file} (${result.bytes} bytes) in ${seconds} s${moment}.\n`,
     );
   } finally {
     clearInterval(progress);
-    await remove();
+    redis.disconnect();
   }
 }
 
+async function hasShards(redis: Redis): Promise<boolean> {
+  return (await redis.info('raft')).includes('raft_num_shards:');
+}
+
+async function convertCheckpoint(directory: string, file: string, onKeys: (keys: number) => void) {
+  const { checkpoint, remove } = await copyCheckpoint(directory);
+  return writeRdbFile(checkpoint, file, onKeys).finally(remove);
+}
+
 /** Lets the node save what is acknowledged by now. Returns its data directory. */
-async function saveCheckpoint(address: ServerAddress, dataDirectory?: string): Promise<string> {
-  const redis = await connectRedis(address, 'REDISCLI_AUTH');
-  try {
-    // A read waits until this node has applied everything that the cluster has acknowledged.
-    await redis.dbsize();
-    await redis.save();
-    const directory = dataDirectory ?? ((await redis.config('GET', 'dir')) as string[])[1] ?? '';
-    const isThere = await stat(directory).then(
-      (found) => found.isDirectory(),
-      () => false,
-    );
-    if (isThere) return directory;
-    throw transferError(
-      `The data directory of ${address.host}:${address.port} is not on this machine (${directory}). ` +
-        'Run the export where the node runs, or name the directory by --data-dir.',
-    );
-  } finally {
-    redis.disconnect();
-  }
+async function saveCheckpoint(redis: Redis, dataDirectory?: string): Promise<string> {
+  // A read waits until this node has applied everything that the cluster has acknowledged.
+  await redis.dbsize();
+  await redis.save();
+  const directory = dataDirectory ?? ((await redis.config('GET', 'dir')) as string[])[1] ?? '';
+  const isThere = await stat(directory).then(
+    (found) => found.isDirectory(),
+    () => false,
+  );
+  if (isThere) return directory;
+  throw transferError(
+    `The data directory of ${redis.options.host}:${redis.options.port} is not on this machine (${directory}). ` +
+      'Run the export where the node runs, or name the directory by --data-dir.',
+  );
 }
 
 function optionsOf(argv: readonly string[]) {

@@ -101,5 +101,7 @@ async function signIn(address: ServerAddress): Promise<LineConnection> {
   }
   const reply = await connection.ask('PING');
   if (reply !== '+PONG') throw transferError(`Kiwi cannot be used: ${reply.slice(1)}`);
+  // Shards in mode `redirect` need it. Every other server may refuse it.
+  await connection.ask('CLUSTER', 'FORWARD');
   return connection;
 }

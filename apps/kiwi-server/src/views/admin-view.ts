@@ -1,12 +1,5 @@
 import { ClusterError } from '@kiwi/admin-api';
-import type {
-  AdminPort,
-  BackupAnswer,
-  ClusterAdmin,
-  Condition,
-  MemberStatus,
-  NodeStatus,
-} from '@kiwi/admin-api';
+import type { AdminPort, BackupAnswer, Condition, MemberStatus, NodeStatus } from '@kiwi/admin-api';
 import type { Backup } from '@kiwi/backup';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { KiwiError } from '@kiwi/kernel';
@@ -18,12 +11,14 @@ import { silenceMs } from '../assembly/peer-health.ts';
 import { release } from '../release.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { PersistenceReport } from './persistence-report.ts';
+import type { ShardNode } from '../shards/process/shard-node.ts';
 
 const readinessTimeoutMs = 1_000;
 
 /** The status that the admin API returns, read from Raft and the peers' health on request. */
 export class AdminView implements AdminPort {
-  readonly cluster: ClusterAdmin;
+  readonly cluster: AdminPort['cluster'];
+  readonly #shard: ShardNode | null;
   readonly #nodeId: number;
   readonly #clustered: boolean;
   readonly #raft: RaftNode;
@@ -41,7 +36,9 @@ export class AdminView implements AdminPort {
     clustered: boolean;
     raft: RaftNode;
     view: ClusterView;
-    cluster: ClusterAdmin;
+    cluster: AdminPort['cluster'];
+    /** Null in a cluster with one shard. */
+    shard: ShardNode | null;
     health: PeerHealthMonitor;
     persistence: PersistenceReport;
     /** Null without a backup. */
@@ -56,6 +53,7 @@ export class AdminView implements AdminPort {
     this.#raft = options.raft;
     this.#view = options.view;
     this.cluster = options.cluster;
+    this.#shard = options.shard;
     this.#health = options.health;
     this.#persistence = options.persistence;
     this.#backup = options.backup;
@@ -84,6 +82,7 @@ export class AdminView implements AdminPort {
       nodeId: this.#nodeId,
       address: this.#view.self.address,
       version: release,
+      ...(this.#shard !== null && { shard: this.#shard }),
       mode: this.#clustered || this.#view.members.length > 1 ? 'cluster' : 'standalone',
       role: raft.role,
       term: raft.term,
@@ -138,6 +137,8 @@ export class AdminView implements AdminPort {
   async ready(): Promise<Condition> {
     const { loading } = this.#persistence;
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
+    const ofShard = this.#shard?.readiness() ?? null;
+    if (ofShard !== null) return ofShard;
     if (!this.#view.isMember) {
       const refusal = this.#joinRefusal();
       const { absence } = this.#view;

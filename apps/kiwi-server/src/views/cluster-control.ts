@@ -1,9 +1,9 @@
-import type { ClusterAdmin } from '@kiwi/admin-api';
+import type { AdminPort } from '@kiwi/admin-api';
 import type { ClusterControl } from '@kiwi/redis-server';
 import type { ClusterJoiner } from '../assembly/cluster-joiner.ts';
 
 /** Implements the changes that the RAFT commands make to the cluster. */
-export function clusterControl(admin: ClusterAdmin, joiner: ClusterJoiner): ClusterControl {
+export function clusterControl(admin: AdminPort['cluster'], joiner: ClusterJoiner): ClusterControl {
   return {
     async addNode(nodeId, address) {
       const added = await admin.execute({ type: 'addMember', nodeId, address, promote: true });

@@ -7,6 +7,12 @@ import type { Target } from '../node/target.ts';
 /** The server waits up to 10 s for elections and other changes. */
 const changeTimeoutMs = 30_000;
 
+interface Change {
+  readonly node_id: number;
+  /** With shards, the change takes effect by rebalancing. */
+  readonly next?: 'rebalance';
+}
+
 /** Adds the node at an address. It votes once it has the log. */
 export async function addMember(
   target: Target,
@@ -15,8 +21,11 @@ export async function addMember(
   output: Output,
 ): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
-  const added = await client.post<{ node_id: number }>('/cluster/join', { address });
-  const text = `Member ${added.node_id} (${address}) was added. It votes once it has the log.`;
+  const added = await client.post<Change>('/cluster/join', { address });
+  const text =
+    added.next === 'rebalance'
+      ? `Machine ${added.node_id} (${address}) was added. "kiwi rebalance" moves shards to it.`
+      : `Member ${added.node_id} (${address}) was added. It votes once it has the log.`;
   print(output, isJson, added, () => text);
 }
 
@@ -27,8 +36,12 @@ export async function removeMember(
   output: Output,
 ): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
-  const removed = await client.post('/cluster/leave', { node_id: nodeIdOf(id) });
-  print(output, isJson, removed, () => `Member ${id} was removed. You can stop it now.`);
+  const removed = await client.post<Change>('/cluster/leave', { node_id: nodeIdOf(id) });
+  print(output, isJson, removed, () =>
+    removed.next === 'rebalance'
+      ? `Machine ${id} is leaving. Keep it running until "kiwi rebalance" has emptied it.`
+      : `Member ${id} was removed. You can stop it now.`,
+  );
 }
 
 /** Hands leadership to a member, or to the most up-to-date one. */

@@ -4,10 +4,17 @@ import type { Finding } from '../doctor/finding.ts';
 import { print } from '../output.ts';
 import type { Output } from '../output.ts';
 import type { Target } from '../node/target.ts';
+import { examineShards } from '../doctor/shard-rules.ts';
+import { findShards } from '../shards/shard-layout.ts';
+import { viewShards } from '../shards/shard-views.ts';
 
 /** Says what is wrong with a cluster. Returns the exit code: 0 when nothing is. */
 export async function runDoctor(target: Target, isJson: boolean, output: Output): Promise<number> {
-  const findings = examine(await viewCluster(target), Date.now());
+  const sharded = await findShards(target);
+  const findings =
+    sharded === null
+      ? examine(await viewCluster(target), Date.now())
+      : examineShards(sharded.layout, await viewShards(sharded), Date.now());
   print(output, isJson, findings, () =>
     findings.length === 0 ? 'Nothing is wrong.' : findings.map(describe).join('\n\n'),
   );

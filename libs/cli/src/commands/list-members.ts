@@ -3,6 +3,8 @@ import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
 import { print, table } from '../output.ts';
 import type { Output } from '../output.ts';
+import { machineTable } from '../shards/machine-table.ts';
+import { findShards } from '../shards/shard-layout.ts';
 
 interface ListedMember {
   readonly node_id: number;
@@ -14,6 +16,8 @@ interface ListedMember {
 }
 
 export async function listMembers(target: Target, isJson: boolean, output: Output): Promise<void> {
+  const layout = (await findShards(target))?.layout;
+  if (layout !== undefined) return print(output, isJson, layout, () => machineTable(layout));
   const view = await viewCluster(target);
   const members = view.members.map((one) => listed(view, one));
   const rows = members.map(({ node_id, address, role, voter, version }) => [

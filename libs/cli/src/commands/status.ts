@@ -5,15 +5,36 @@ import type { ClusterView, MemberView, Metrics } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
 import { print, table } from '../output.ts';
 import type { Output } from '../output.ts';
+import { machineTable } from '../shards/machine-table.ts';
+import { findShards } from '../shards/shard-layout.ts';
+import type { ShardedCluster } from '../shards/shard-layout.ts';
+import { viewShards } from '../shards/shard-views.ts';
 
 const mebibyte = 1024 * 1024;
 
 /** Shows the cluster at a glance. */
 export async function showStatus(target: Target, isJson: boolean, output: Output): Promise<void> {
+  const sharded = await findShards(target);
+  if (sharded !== null) return showShards(sharded, isJson, output);
   const view = await viewCluster(target);
   const backup = backupStateOf(view);
   print(output, isJson, statusJson(view, backup), () =>
     [headline(view), '', table(rowsOf(view)), '', `Backup: ${backupText(backup)}`].join('\n'),
+  );
+}
+
+async function showShards(cluster: ShardedCluster, isJson: boolean, output: Output): Promise<void> {
+  const { layout } = cluster;
+  const views = await viewShards(cluster);
+  const shards = views.map((view) => view && statusJson(view, backupStateOf(view)));
+  const sections = layout.shards.map(({ shard, slots }) => {
+    const title = `Shard ${shard}, slots ${slots.first}-${slots.last}`;
+    const view = views[shard];
+    if (!view) return `${title}: no voter answers`;
+    return `${title}; backup: ${backupText(backupStateOf(view))}\n${table(rowsOf(view))}`;
+  });
+  print(output, isJson, { machines: layout.machines, shards }, () =>
+    [machineTable(layout), ...sections].join('\n\n'),
   );
 }
 

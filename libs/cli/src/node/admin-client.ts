@@ -19,6 +19,8 @@ export interface NodeStatus {
   readonly address: string;
   readonly version: string;
   readonly mode: string;
+  /** Only in a cluster with shards. */
+  readonly shard?: { readonly index: number; readonly count: number; readonly machine: number };
   readonly role: string;
   readonly term: number;
   readonly leader_id: number | null;
@@ -45,8 +47,12 @@ export class AdminClient {
     this.#timeoutMs = timeoutMs;
   }
 
-  async status(): Promise<NodeStatus> {
-    return acceptedJson<NodeStatus>(await this.#send('/cluster/status'));
+  status(): Promise<NodeStatus> {
+    return this.get('/cluster/status');
+  }
+
+  async get<T>(path: string): Promise<T> {
+    return acceptedJson<T>(await this.#send(path));
   }
 
   /** Also resolves when the node is not ready. */

@@ -8,6 +8,8 @@ export interface KiwiMetricsOptions {
   readonly source: MetricsSource;
   /** Release, shown in `kiwi_build_info`. */
   readonly version: string;
+  /** Added to every metric. */
+  readonly labels?: Readonly<Record<string, string | number>>;
   /** Also expose CPU, memory, garbage collection and event loop of the process. Default: true. */
   readonly processMetrics?: boolean;
 }
@@ -28,6 +30,7 @@ export class KiwiMetrics {
 
   constructor(options: KiwiMetricsOptions) {
     this.#source = options.source;
+    this.#registry.setDefaultLabels(options.labels ?? {});
     for (const definition of metricTable) {
       switch (definition.type) {
         case 'gauge':

@@ -1,3 +1,4 @@
+import { shardsMax } from '@kiwi/sharding';
 import { nodeIdMax } from '../../member-address.ts';
 import { hostText } from '../host-pattern.ts';
 import type { Setting } from '../setting.ts';
@@ -48,6 +49,39 @@ export const clusterSettings: readonly Setting[] = [
       'waits until somebody adds it (POST /cluster/join, RAFT.NODE ADD). The members connect to ' +
       'cluster.announce_host (default: server.binding) and to server.raft_port, ' +
       'cluster.announce_port or server.port.',
+  },
+  {
+    section: 'cluster',
+    key: 'shards',
+    type: 'integer',
+    default: 1,
+    min: 1,
+    max: shardsMax,
+    shortFlag: 'shards',
+    doc:
+      'Into how many shards a new cluster divides its keys, the same on every machine. Each shard ' +
+      'has its own process, which listens on every port plus the number of the shard. With more ' +
+      'than one, the keys of a command must share a hash slot. It cannot be changed later.',
+  },
+  {
+    section: 'cluster',
+    key: 'replicas',
+    type: 'integer',
+    default: 3,
+    min: 1,
+    max: 9,
+    doc:
+      'On how many machines a new cluster keeps each shard, if it has that many. With one shard, ' +
+      'every member has all data instead.',
+  },
+  {
+    section: 'cluster',
+    key: 'zones',
+    type: 'list',
+    default: [],
+    doc:
+      'For a cluster with shards: which machines may fail together. Each entry is "id:zone", ' +
+      'such as "1:rack-a". A shard has at most one voter in a zone.',
   },
   {
     section: 'cluster',

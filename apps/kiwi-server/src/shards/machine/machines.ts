@@ -1,0 +1,42 @@
+import { formatAddress } from '@kiwi/cluster-config';
+import type { Configuration, MemberAddress } from '@kiwi/cluster-config';
+import type { Machine } from '@kiwi/sharding';
+import { reachableHost } from '../../assembly/banner.ts';
+import { ownMember } from '../../assembly/members.ts';
+
+type Place = Pick<Machine, 'id' | 'host' | 'port'>;
+
+/** A machine of which only the address for members is known. It corrects the rest itself. */
+export function machineAt({ id, host, port }: Place, zone = ''): Machine {
+  return { id, host, port, clientHost: host, clientPort: port, zone, isLeaving: false, version: 0 };
+}
+
+/** This machine according to its configuration. */
+export function ownMachine(configuration: Configuration): Machine {
+  const { cluster, server } = configuration;
+  const member = ownMember(configuration);
+  const place = cluster.enabled ? member : { id: member.id, ...localAddress(configuration) };
+  return {
+    ...machineAt(place, cluster.zones[member.id]),
+    clientHost: cluster.announceHost || member.host,
+    clientPort: cluster.announcePort || server.port,
+  };
+}
+
+/** Where the processes of this machine reach that of shard 0. */
+export function localAddress({ server }: Configuration): { host: string; port: number } {
+  const binding = server.raftPort === 0 ? server.binding : server.raftBinding || server.binding;
+  return { host: reachableHost(binding), port: server.raftPort || server.port };
+}
+
+/** None for a machine that joins a cluster. */
+export function foundingMachines(configuration: Configuration): Machine[] {
+  const { enabled, members, zones } = configuration.cluster;
+  if (!enabled) return [ownMachine(configuration)];
+  return members.map((member) => machineAt(member, zones[member.id]));
+}
+
+/** The member of a shard on a machine. */
+export function memberOn({ id, host, port }: Place, shard: number): MemberAddress {
+  return { id, host, port: port + shard, address: formatAddress(host, port + shard) };
+}

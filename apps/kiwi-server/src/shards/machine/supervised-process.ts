@@ -1,0 +1,79 @@
+import { fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import type { Logger } from '@kiwi/kernel';
+import { availableMemoryBytes } from '../../limits/available-memory.ts';
+import { engineEnvironment, engineFlags } from '../../limits/engine-flags.ts';
+import { configuredHeapBytes } from '../../limits/heap-limit.ts';
+import type { ProcessMessage, SupervisorMessage } from './process-messages.ts';
+
+/** The delay before a restart doubles while the process keeps ending early. */
+const restartMinMs = 100;
+const restartMaxMs = 10_000;
+
+/** The process of one shard, as its supervisor sees it. It is started again when it ends. */
+export class SupervisedProcess {
+  /** Resolves with whether the first run got as far as listening. If not, there is no second. */
+  readonly started: Promise<boolean>;
+  readonly #shard: number;
+  readonly #logger: Logger;
+  readonly #onMessage: (message: ProcessMessage) => void;
+  #settleStart: (isListening: boolean) => void = () => undefined;
+  #child: ChildProcess | null = null;
+  #isGreeted = false;
+  #hasListened = false;
+  #isStopping = false;
+  #restartMs = restartMinMs;
+  #ended: Promise<void> = Promise.resolve();
+
+  constructor(shard: number, logger: Logger, onMessage: (message: ProcessMessage) => void) {
+    this.#shard = shard;
+    this.#logger = logger;
+    this.#onMessage = onMessage;
+    this.started = new Promise((resolve) => (this.#settleStart = resolve));
+    this.#start();
+  }
+
+  /** A message to a process that is not running is dropped. Its next start tells it everything. */
+  send(message: SupervisorMessage): void {
+    if (this.#isGreeted) this.#child?.send(message, () => undefined);
+  }
+
+  stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#child?.kill('SIGTERM');
+    return this.#ended;
+  }
+
+  #start(): void {
+    if (this.#isStopping) return;
+    const flags = configuredHeapBytes() === null ? engineFlags(availableMemoryBytes()) : [];
+    const child = fork(process.argv[1] as string, ['shard-process', String(this.#shard)], {
+      execArgv: [...process.execArgv, ...flags],
+      env: { ...engineEnvironment, ...process.env },
+      serialization: 'advanced',
+    });
+    this.#child = child;
+    const startedMs = performance.now();
+    child.on('message', (message: ProcessMessage) => {
+      this.#isGreeted = true;
+      this.#hasListened ||= message.type === 'listening';
+      if (this.#hasListened) this.#settleStart(true);
+      this.#onMessage(message);
+    });
+    this.#ended = new Promise<string>((resolve) => {
+      child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
+      child.on('error', ({ message }) => resolve(message));
+    }).then((reason) => this.#restart(reason, performance.now() - startedMs));
+  }
+
+  #restart(reason: string, ranMs: number): void {
+    this.#child = null;
+    this.#isGreeted = false;
+    this.#settleStart(false);
+    if (this.#isStopping || !this.#hasListened) return;
+    const restartInMs = ranMs > restartMaxMs ? restartMinMs : this.#restartMs;
+    this.#restartMs = Math.min(2 * restartInMs, restartMaxMs);
+    this.#logger.error('shard_process_ended', { shard: this.#shard, reason, restartInMs });
+    setTimeout(() => this.#start(), restartInMs);
+  }
+}

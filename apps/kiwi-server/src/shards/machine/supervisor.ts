@@ -1,0 +1,125 @@
+import { randomBytes } from 'node:crypto';
+import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
+import { ConfigError } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
+import { allShards, mergeMaps } from '@kiwi/sharding';
+import type { ClusterMap } from '@kiwi/sharding';
+import { startupLines } from '../../assembly/banner.ts';
+import { reportReady } from '../../service-manager.ts';
+import { stopSignal } from '../../signals.ts';
+import { openMachineFile, writeMachineFile } from './machine-file.ts';
+import type { MachineFile } from './machine-file.ts';
+import type { ProcessMessage } from './process-messages.ts';
+import { SupervisedProcess } from './supervised-process.ts';
+
+/** News that arrive within this time are passed on and saved together. */
+const gatherMs = 10;
+
+/**
+ * `kiwi serve` with shards: runs one process for each, and passes the cluster map between them. No
+ * command of a client goes through it.
+ */
+export class Supervisor {
+  readonly #logger: Logger;
+  readonly #parameters = new Map<string, string>();
+  #configuration: Configuration;
+  #file: MachineFile;
+  #processes: readonly SupervisedProcess[] = [];
+  #requestShutdown: (reason: string) => void = () => undefined;
+  #isNewsDue = false;
+  #saved: Promise<void> = Promise.resolve();
+
+  private constructor(configuration: Configuration, file: MachineFile, logger: Logger) {
+    this.#configuration = withSecret(configuration);
+    this.#file = file;
+    this.#logger = logger;
+  }
+
+  /** @throws StorageError when the data directory does not fit the configuration */
+  static async open(configuration: Configuration, logger: Logger): Promise<Supervisor> {
+    return new Supervisor(configuration, await openMachineFile(configuration), logger);
+  }
+
+  /** Serves until a signal or SHUTDOWN arrives. @throws KiwiError when a shard cannot start */
+  async run(): Promise<void> {
+    const shutdown = new Promise<string>((resolve) => (this.#requestShutdown = resolve));
+    const stopped = Promise.race([stopSignal(), shutdown]);
+    this.#processes = allShards(this.#configuration.cluster.shards).map(
+      (shard) =>
+        new SupervisedProcess(shard, this.#logger, (message) => this.#received(shard, message)),
+    );
+    try {
+      await Promise.race([stopped, this.#started()]);
+      this.#logger.info('stopping', { reason: await stopped });
+    } finally {
+      await Promise.all(this.#processes.map((one) => one.stop()));
+      await this.#saved;
+    }
+  }
+
+  useLogSettings(log: LogConfiguration): void {
+    this.#configuration = { ...this.#configuration, log };
+    for (const one of this.#processes) one.send({ type: 'log', log });
+  }
+
+  async #started(): Promise<void> {
+    await Promise.all(
+      this.#processes.map(async ({ started }, shard) => {
+        if (await started) return;
+        const text = `shard ${shard} could not start; its reason is printed above`;
+        throw new ConfigError('KIWI_SHARD_NOT_STARTED', text);
+      }),
+    );
+    const { port } = this.#configuration.server;
+    const count = this.#processes.length;
+    for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
+    this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
+    reportReady(this.#logger);
+  }
+
+  #received(shard: number, message: ProcessMessage): void {
+    if (message.type === 'hello') {
+      this.#processes[shard]?.send({
+        type: 'start',
+        shard,
+        configuration: this.#configuration,
+        argv: process.argv.slice(2),
+        file: this.#file,
+        parameters: [...this.#parameters].flat(),
+      });
+    } else if (message.type === 'map') this.#learn(message.map);
+    else if (message.type === 'shutdown') this.#requestShutdown('SHUTDOWN');
+    else if (message.type === 'parameters') {
+      for (let i = 0; i < message.parameters.length; i += 2) {
+        const [name = '', value = ''] = message.parameters.slice(i);
+        this.#parameters.set(name.toLowerCase(), value);
+      }
+    }
+  }
+
+  #learn(news: ClusterMap): void {
+    const map = mergeMaps(this.#file.map, news);
+    if (map === this.#file.map) return;
+    this.#file = { ...this.#file, map };
+    if (!this.#isNewsDue) setTimeout(() => this.#passOn(), gatherMs);
+    this.#isNewsDue = true;
+  }
+
+  #passOn(): void {
+    this.#isNewsDue = false;
+    const file = this.#file;
+    for (const one of this.#processes) one.send({ type: 'map', map: file.map });
+    this.#saved = this.#saved
+      .then(async () => {
+        if (file === this.#file) await writeMachineFile(this.#configuration.dataDirectory, file);
+      })
+      .catch((error: unknown) => this.#logger.warn('cluster_map_not_saved', { error }));
+  }
+}
+
+/** The processes of a standalone machine need a secret too, but nobody else needs to know it. */
+function withSecret(configuration: Configuration): Configuration {
+  const { cluster } = configuration;
+  if (cluster.secret !== '' || cluster.secretFile !== '') return configuration;
+  return { ...configuration, cluster: { ...cluster, secret: randomBytes(24).toString('hex') } };
+}

@@ -1,0 +1,95 @@
+import { rm } from 'node:fs/promises';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Logger } from '@kiwi/kernel';
+import { createLogger } from '@kiwi/observability';
+import { KiwiServer } from '../../assembly/kiwi-server.ts';
+import { LoadingWatch } from '../../limits/loading-watch.ts';
+import { onHangUp, stopSignal } from '../../signals.ts';
+import { stopServer } from '../../stop-server.ts';
+import { memberDirectory, storedMemberIds } from '../machine/member-directory.ts';
+import type {
+  ProcessMessage,
+  StartMessage,
+  SupervisorMessage,
+} from '../machine/process-messages.ts';
+import { Gossip } from './gossip.ts';
+import { memberConfiguration } from './member-configuration.ts';
+import { ShardNode } from './shard-node.ts';
+
+const tickMs = 100;
+
+/** The process of one shard, which a `Supervisor` has started. */
+export async function runShard(): Promise<void> {
+  // Nobody could stop this process without its supervisor. Acknowledged data is on the disk.
+  process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
+  onHangUp(() => undefined);
+  tellSupervisor({ type: 'hello' });
+  await new Promise((resolve) => {
+    process.once('message', (start: StartMessage) => resolve(runAs(start)));
+  });
+}
+
+function tellSupervisor(message: ProcessMessage): void {
+  process.send?.(message, undefined, {}, () => undefined);
+}
+
+async function runAs(start: StartMessage): Promise<void> {
+  // CONFIG REWRITE checks its result together with the flags.
+  process.argv.splice(2, Infinity, ...start.argv);
+  const root = createLogger(start.configuration.log);
+  const logger = root.child({ shard: start.shard });
+  const node = new ShardNode(start, tellSupervisor, logger);
+  let isFromSupervisor = false;
+  node.peers.onNews(() => isFromSupervisor || tellSupervisor({ type: 'map', map: node.map }));
+  process.on('message', (message: SupervisorMessage) => {
+    isFromSupervisor = true;
+    if (message.type === 'map') node.peers.learn(message.map);
+    else if (message.type === 'log') Object.assign(root, message.log);
+    isFromSupervisor = false;
+  });
+  await serve(start, node, logger).finally(() => root.close());
+}
+
+/** Serves until a signal arrives or the node fails. A removed member makes room for a new one. */
+async function serve(start: StartMessage, node: ShardNode, logger: Logger): Promise<void> {
+  const { shard, configuration } = start;
+  const signal = stopSignal();
+  const loading = new LoadingWatch();
+  const stored = await storedMemberIds(configuration.dataDirectory, shard);
+  const nextMember = () =>
+    memberConfiguration(start, node.map, Math.max(node.dueMemberId, ...stored));
+  const starting = KiwiServer.start(nextMember(), logger, node);
+  const first = await Promise.race([signal, loading.exceeded, starting]);
+  if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
+  void first.loaded.then(() => loading.stop());
+  setInterval(() => node.tick(), tickMs);
+  void node.users.keepFresh();
+  if (shard === 0) new Gossip(node.peers, configuration.cluster.join, logger).start();
+  tellSupervisor({ type: 'listening' });
+  for (let server = first; ; server = await server.replaceBy(nextMember())) {
+    await deleteFormerMembers(start, logger);
+    void server.shutdown.then(() => tellSupervisor({ type: 'shutdown' }));
+    const reason = await Promise.race([signal, server.failed, loading.exceeded, removal(node)]);
+    if (reason !== null) return stopServer(server, reason);
+  }
+}
+
+/** Resolves when the member is removed, and its clients have moved on or had the time for it. */
+async function removal(node: ShardNode): Promise<null> {
+  while (!node.isRemoved) await pause(tickMs);
+  for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
+    await pause(tickMs);
+  return null;
+}
+
+async function deleteFormerMembers(
+  { configuration, shard }: StartMessage,
+  logger: Logger,
+): Promise<void> {
+  const { dataDirectory } = configuration;
+  const ids = await storedMemberIds(dataDirectory, shard);
+  for (const member of ids.filter((id) => id < Math.max(...ids))) {
+    await rm(memberDirectory(dataDirectory, shard, member), { recursive: true, force: true });
+    logger.info('shard_data_deleted', { member });
+  }
+}

@@ -1,0 +1,71 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { User, Users } from '@kiwi/access-control';
+import { reachReadPoint } from '@kiwi/redis-server';
+import type { SharedUsers } from '@kiwi/redis-server';
+import type { Replica } from '@kiwi/replica';
+import type { UsersAnswer } from './shard-calls.ts';
+import type { ShardPeers } from './shard-peers.ts';
+
+/** A process that has missed the notice of a change finds it within this time. */
+const refreshMs = 1_000;
+const firstRefreshMs = 100;
+
+/** This process's copy of the users that shard 0 keeps. */
+export class UsersCopy implements SharedUsers {
+  readonly copy = new Users();
+  readonly #peers: ShardPeers;
+  #index = 0;
+  #digest = '';
+
+  constructor(peers: ShardPeers) {
+    this.#peers = peers;
+    // Nobody may do anything until the real users are known.
+    this.copy.set(new User('default'));
+  }
+
+  get areKnown(): boolean {
+    return this.#digest !== '';
+  }
+
+  async keepFresh(): Promise<never> {
+    for (;;) {
+      await this.refresh();
+      await pause(this.areKnown ? refreshMs : firstRefreshMs);
+    }
+  }
+
+  async refresh(): Promise<string | null> {
+    for (const voter of this.#peers.votersOf(0)) {
+      const answer = await this.#peers.call(voter, 'readUsers', this.#digest).catch(() => null);
+      if (answer === null) continue;
+      const { index, digest, users } = answer;
+      if (index < this.#index) return null;
+      // Another answer has changed the copy meanwhile.
+      if (users === null && digest !== this.#digest) return this.refresh();
+      [this.#index, this.#digest] = [index, digest];
+      if (users !== null) this.copy.replaceWith(users);
+      return null;
+    }
+    return 'CLUSTERDOWN Shard 0, which keeps the users, does not answer';
+  }
+
+  async refreshEverywhere(): Promise<void> {
+    const peers = this.#peers;
+    await Promise.allSettled(peers.processes.map((one) => peers.call(one, 'refreshUsers', null)));
+  }
+}
+
+const digests = new WeakMap<Users, string>();
+
+/** Answers `readUsers` on a voter of shard 0. The read is linearizable. */
+export async function readUsers(replica: Replica, knownDigest: string): Promise<UsersAnswer> {
+  const failure = await reachReadPoint(replica);
+  if (failure !== null) throw new Error(failure);
+  const { users, appliedIndex: index } = replica.stateMachine;
+  const digest =
+    digests.get(users) ?? createHash('sha256').update(JSON.stringify(users.list())).digest('hex');
+  digests.set(users, digest);
+  users.onChanged = () => digests.delete(users);
+  return { index, digest, users: digest === knownDigest ? null : users.list() };
+}

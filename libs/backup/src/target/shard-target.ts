@@ -1,0 +1,48 @@
+import { damagedError, foreignError } from '../errors.ts';
+import { checkFormat, formatVersion, parseObject, readClaim } from '../format/claim.ts';
+import { claimPath } from '../format/names.ts';
+import type { BackupTarget } from './backup-target.ts';
+
+const countPath = 'backup-shards.json';
+
+/** The number of shards of the backup in a place. Null when there is no backup. */
+export async function readShardCount(target: BackupTarget): Promise<number | null> {
+  if ((await readClaim(target)) !== null) return 1;
+  const bytes = await target.read(countPath);
+  if (bytes === null) return null;
+  const { format, shards } = parseObject(countPath, bytes);
+  checkFormat(countPath, format);
+  if (typeof shards === 'number' && Number.isInteger(shards) && shards > 1) return shards;
+  throw damagedError(countPath, 'does not say how many shards there are');
+}
+
+/**
+ * The place for one of `count` shards. With several, each has a complete backup in a folder of its
+ * own. Clusters with different numbers of shards cannot share a place.
+ */
+export function shardTarget(target: BackupTarget, index: number, count: number): BackupTarget {
+  const folder = count === 1 ? '' : `shard-${index}/`;
+  return {
+    name: count === 1 ? target.name : `${target.name}/shard-${index}`,
+    read: (path) => target.read(folder + path),
+    list: (path) => target.list(folder + path),
+    remove: (path) => target.remove(folder + path),
+    async write(path, bytes) {
+      if (path === claimPath) await claimShardCount(target, count);
+      await target.write(folder + path, bytes);
+    },
+  };
+}
+
+async function claimShardCount(target: BackupTarget, shards: number): Promise<void> {
+  const stored = await readShardCount(target);
+  if (stored === null && shards > 1) {
+    const text = JSON.stringify({ format: formatVersion, shards });
+    await target.write(countPath, Buffer.from(`${text}\n`));
+  } else if (stored !== null && stored !== shards) {
+    throw foreignError(
+      target.name,
+      `holds the backup of a cluster with cluster.shards = ${stored}`,
+    );
+  }
+}

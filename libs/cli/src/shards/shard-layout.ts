@@ -1,0 +1,71 @@
+import { AdminClient } from '../node/admin-client.ts';
+import type { NodeStatus } from '../node/admin-client.ts';
+import { firstToAnswer } from '../node/first-to-answer.ts';
+import { memberTargets } from '../node/member-targets.ts';
+import type { Target } from '../node/target.ts';
+
+/** The answer of `GET /cluster/shards`. */
+export interface ShardLayout {
+  readonly replicas: number;
+  readonly machines: readonly {
+    readonly id: number;
+    readonly address: string;
+    readonly zone: string;
+    readonly is_leaving: boolean;
+  }[];
+  readonly shards: readonly {
+    readonly shard: number;
+    readonly slots: { readonly first: number; readonly last: number };
+    readonly leader: number | null;
+    readonly members: readonly { readonly machine: number; readonly role: string }[];
+  }[];
+  readonly moves: readonly ShardMove[];
+}
+
+export interface ShardMove {
+  readonly shard: number;
+  readonly from: number | null;
+  readonly to: number;
+}
+
+/** A cluster with shards, as one of its processes describes it. */
+export interface ShardedCluster {
+  readonly target: Target;
+  readonly asked: NodeStatus;
+  readonly layout: ShardLayout;
+}
+
+/** Null for a cluster with one shard. */
+export async function findShards(target: Target): Promise<ShardedCluster | null> {
+  const client = new AdminClient(target, 5_000);
+  const asked = await client.status();
+  if (asked.shard === undefined) return null;
+  return { target, asked, layout: await client.get<ShardLayout>('/cluster/shards') };
+}
+
+/** A voter of a shard that answers. @throws UnreachableError when none does */
+export function findVoter(
+  { target, asked, layout }: ShardedCluster,
+  shard: number,
+): Promise<Target> {
+  const voters = layout.shards[shard]?.members.filter(({ role }) => role === 'voter') ?? [];
+  const distance = shard - (asked.shard?.index ?? 0);
+  // The process of this shard on the machine that was asked.
+  const sibling = { ...target, origin: shifted(target.origin, distance) };
+  const ofSibling = { ...asked, address: shifted(asked.address, distance) };
+  const [first = sibling, ...others] = layout.machines
+    .filter(({ id }) => voters.some(({ machine }) => machine === id))
+    .flatMap(({ id, address }) =>
+      id === asked.shard?.machine
+        ? [sibling]
+        : memberTargets(sibling, ofSibling, shifted(address, shard)),
+    );
+  return firstToAnswer(
+    [first, ...others],
+    (status) => status.shard?.index === shard && status.members.length > 0,
+  );
+}
+
+function shifted(address: string, ports: number): string {
+  return address.replace(/\d+$/, (port) => String(Number(port) + ports));
+}

@@ -6,12 +6,13 @@ import { createServer } from 'node:net';
  */
 const [lowest, highest] = [10_000, 32_000];
 
-/** Random ports on 127.0.0.1 that are currently free. */
-export async function freePorts(count) {
+/** Random ports on 127.0.0.1 that are currently free. Each is the first of `span` free ones. */
+export async function freePorts(count, span = 1) {
   const ports = new Set();
   while (ports.size < count) {
     const port = lowest + Math.floor(Math.random() * (highest - lowest));
-    if (await isFree(port)) ports.add(port);
+    const areFree = await Promise.all(Array.from({ length: span }, (_, i) => isFree(port + i)));
+    if (areFree.every(Boolean)) ports.add(port);
   }
   return [...ports];
 }

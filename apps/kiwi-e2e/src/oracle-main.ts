@@ -22,6 +22,7 @@ try {
   const { coverage } = run;
   for (const name of coverage.unreachedCommands()) console.log(`never exercised: ${name}`);
   for (const option of coverage.unusedOptions()) console.log(`never exercised: ${option}`);
+  if (run.crossSlot !== null) console.log(String(run.crossSlot));
   console.log(`commands=${commands} cases=${cases} differences=${differences}`);
   process.exitCode = differences === 0 ? 0 : 1;
 } finally {

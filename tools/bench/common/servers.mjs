@@ -44,10 +44,15 @@ export async function startRedis(directory) {
 }
 
 /** Starts a single Kiwi node. */
-export async function startOneNode(directory) {
-  const [port] = await freePorts(1);
+export async function startOneNode(directory, shards = 1) {
+  const [port] = await freePorts(1, shards);
   const data = join(directory, 'data');
-  const flags = [`--server-port=${port}`, `--cluster-data-dir=${data}`, '--log-level=warn'];
+  const flags = [
+    `--server-port=${port}`,
+    `--cluster-data-dir=${data}`,
+    `--shards=${shards}`,
+    '--log-level=warn',
+  ];
   const server = spawnLogged(directory, (stdio) =>
     startNode(flags, { stdio, env: plainEnvironment() }),
   );

@@ -38,7 +38,7 @@ export async function crashRound(
   const wrongReplies: string[] = [];
   const before = countWrites(pool);
   const popped = countPopped(queues);
-  const ports = cluster.nodes.map((node) => node.port);
+  const ports = cluster.nodes.flatMap((node) => node.ports);
   const context = { ports, pool, fault: (text: string) => void wrongReplies.push(text) };
   const writers = Array.from({ length: writerCount }, () => new Writer(context, dice.fork()));
   const loads = queues.map((queue) => new QueueLoad(ports, queue, dice.fork()));

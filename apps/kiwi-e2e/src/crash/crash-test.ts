@@ -126,7 +126,7 @@ export class CrashTest {
     const flags = [...crashServerFlags, ...this.#options.serverFlags];
     const cluster = await KiwiCluster.prepared(size, flags);
     this.#checkpoints.watch(cluster);
-    const pool = new GroupPool(groupCount);
+    const pool = new GroupPool(groupCount, cluster.node(0).ports.length > 1);
     const queues = Array.from({ length: queueCount }, (_, i) => new QueueLedger(`queue:${i + 1}`));
     const world = { cluster, pool, queues, rounds: 0 };
     this.#worlds.set(size, world);

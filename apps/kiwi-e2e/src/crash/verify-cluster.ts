@@ -7,6 +7,7 @@ import type { DatabaseDump } from './digest/node-dump.ts';
 import { ListContent } from './model/contents/list-content.ts';
 import { describeValue } from './model/stored-value.ts';
 import type { Expectations } from './workload/expectations.ts';
+import { keyOfShard } from '../shards/key-of-shard.ts';
 
 /** Keys written by the check itself. They belong to no group. */
 const barrierPrefix = 'barrier:';
@@ -29,7 +30,11 @@ export async function verifyCluster(
   cluster: KiwiCluster,
   { pool, queues }: Expectations,
 ): Promise<Verdict> {
-  for (const node of cluster.nodes) await passBarrier(node.port);
+  for (const { ports } of cluster.nodes) {
+    for (const [shard, port] of ports.entries()) {
+      await passBarrier(port, keyOfShard(shard, ports.length, `${barrierPrefix}${port}`));
+    }
+  }
   const lost: string[] = [];
   const divergent: string[] = [];
   let keys = 0;
@@ -67,13 +72,13 @@ export async function verifyCluster(
  * node forwards commands in order. Once it is answered, no command that clients sent to this run of
  * the node is in flight.
  */
-async function passBarrier(port: number): Promise<void> {
+async function passBarrier(port: number, key: string): Promise<void> {
   await waitUntil(
     `a write through the node on port ${port} is taken`,
     async () => {
       const client = await RespClient.connect({ port });
       try {
-        const reply = await client.command('SET', `${barrierPrefix}${port}`, 'passed');
+        const reply = await client.command('SET', key, 'passed');
         return reply.type === 'simple';
       } finally {
         await client.close();

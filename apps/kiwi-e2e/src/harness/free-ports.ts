@@ -7,14 +7,26 @@ import { createServer } from 'node:net';
  */
 const [lowest, highest] = [22_000, 32_000];
 
-/** Random ports on 127.0.0.1 that are currently free. */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>();
-  while (ports.size < count) {
-    const port = lowest + Math.floor(Math.random() * (highest - lowest));
-    if (await isFree(port)) ports.add(port);
+/**
+ * Jest's workers take their ports from different parts of the range. The port of a killed node is
+ * free, but will be needed again.
+ */
+const partSize = (highest - lowest) / 4;
+const partStart = lowest + (Number(process.env['JEST_WORKER_ID'] ?? 0) % 4) * partSize;
+/** Ports are given out in turn, so that none is given twice before its node has started. */
+let next = Math.floor(Math.random() * partSize);
+
+/** Ports on 127.0.0.1 that are currently free. Each is the first of `span` free ones. */
+export async function freePorts(count: number, span = 1): Promise<number[]> {
+  const ports: number[] = [];
+  while (ports.length < count) {
+    if (next + span > partSize) next = 0;
+    const port = partStart + next;
+    next += span;
+    const areFree = await Promise.all(Array.from({ length: span }, (_, i) => isFree(port + i)));
+    if (areFree.every(Boolean)) ports.push(port);
   }
-  return [...ports];
+  return ports;
 }
 
 /** Whether the port on 127.0.0.1 is free. */

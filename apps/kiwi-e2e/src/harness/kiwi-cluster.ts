@@ -2,11 +2,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
-import { KiwiProcess } from './kiwi-process.ts';
+import { KiwiProcess, shardCountOf } from './kiwi-process.ts';
 import { waitUntil } from './wait-until.ts';
 
 /** Long enough for a machine that is busy with other tests. */
 const launchTimeoutMs = 60_000;
+
+/** Runs the suites that were written for one shard with several. */
+export const testShards = Number(process.env['TEST_SHARDS'] ?? 1);
+export const secretFlag = '--cluster-secret=the-secret-of-the-tests';
 
 /** A cluster whose nodes run in their own processes, with data in a temporary directory. */
 export class KiwiCluster {
@@ -32,9 +36,10 @@ export class KiwiCluster {
   }
 
   /** A cluster whose processes are not started yet. */
-  static async prepared(count: number, flags: readonly string[] = []): Promise<KiwiCluster> {
+  static async prepared(count: number, given: readonly string[] = []): Promise<KiwiCluster> {
+    const flags = testShards > 1 ? [`--shards=${testShards}`, secretFlag, ...given] : given;
     const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));
-    const ports = await freePorts(count);
+    const ports = await freePorts(count, shardCountOf(flags));
     const members = ports.map((port, i) => `${i + 1}:127.0.0.1:${port}`).join(',');
     const nodes = ports.map((port, i) => {
       const own =

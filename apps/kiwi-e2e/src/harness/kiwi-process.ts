@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { startChild } from './child-process.ts';
 import type { RunningProgram } from './child-process.ts';
 import { waitUntil } from './wait-until.ts';
@@ -19,9 +19,15 @@ export interface ProcessLimits {
   readonly heapMebibytes?: number;
 }
 
+export function shardCountOf(flags: readonly string[]): number {
+  return Number(flags.find((flag) => flag.startsWith('--shards='))?.split('=')[1] ?? 1);
+}
+
 /** A Kiwi server in its own process, on 127.0.0.1. */
 export class KiwiProcess {
   readonly port: number;
+  /** One for each shard. */
+  readonly ports: readonly number[];
   readonly #flags: readonly string[];
   #child: RunningProgram | null = null;
   #output = '';
@@ -30,6 +36,7 @@ export class KiwiProcess {
 
   constructor(port: number, flags: readonly string[]) {
     this.port = port;
+    this.ports = Array.from({ length: shardCountOf(flags) }, (_, shard) => port + shard);
     this.#flags = flags;
   }
 
@@ -72,7 +79,9 @@ export class KiwiProcess {
     };
     child.stdout.on('data', keep);
     child.stderr.on('data', keep);
-    this.#exit = new Promise((resolve) => child.once('exit', (code) => resolve(code)));
+    // The output closes when the processes of all shards have ended, too.
+    const end = this.ports.length === 1 ? 'exit' : 'close';
+    this.#exit = new Promise((resolve) => child.once(end, (code: number | null) => resolve(code)));
     this.#child = child;
   }
 
@@ -87,9 +96,12 @@ export class KiwiProcess {
     const what = (): string => `node on port ${this.port} is ready\n${this.#output}`;
     const isReady = async (): Promise<boolean> => {
       if (!this.running) throw new Error(`the process ended:\n${this.#output}`);
-      const response = await fetch(`http://127.0.0.1:${this.port}/readyz`);
-      await response.arrayBuffer();
-      return response.status === 200;
+      for (const port of this.ports) {
+        const response = await fetch(`http://127.0.0.1:${port}/readyz`);
+        await response.arrayBuffer();
+        if (response.status !== 200) return false;
+      }
+      return true;
     };
     await waitUntil(what, isReady, timeoutMs);
   }
@@ -101,7 +113,22 @@ export class KiwiProcess {
 
   /** Sends a signal without waiting, if the process is running. */
   signal(name: NodeJS.Signals): void {
+    // A supervisor cannot pass these on.
+    const shards = ['SIGKILL', 'SIGSTOP', 'SIGCONT'].includes(name) ? this.#shardPids() : [];
+    for (const pid of shards) {
+      try {
+        process.kill(pid, name);
+      } catch {
+        // It has just ended.
+      }
+    }
     this.#child?.kill(name);
+  }
+
+  #shardPids(): number[] {
+    if (this.ports.length === 1 || !this.running) return [];
+    const children = readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8');
+    return children.split(' ').filter(Boolean).map(Number);
   }
 
   /** Closes the reading end of the process's output, so that its next line breaks the pipe. */
@@ -112,7 +139,7 @@ export class KiwiProcess {
 
   /** kill -9. */
   async kill(): Promise<void> {
-    this.#child?.kill('SIGKILL');
+    this.signal('SIGKILL');
     await this.#exit;
   }
 

@@ -10,14 +10,18 @@ export interface ProgramResult {
 export function runProgram(
   program: string,
   args: readonly string[],
-  options: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv } = {},
+  options: {
+    readonly cwd?: string;
+    readonly env?: NodeJS.ProcessEnv;
+    readonly timeoutMs?: number;
+  } = {},
 ): Promise<ProgramResult> {
   return new Promise((resolve) => {
     execFile(
       program,
       [...args],
       {
-        timeout: 20_000,
+        timeout: options.timeoutMs ?? 20_000,
         env: { ...process.env, NODE_OPTIONS: '', ...options.env },
         cwd: options.cwd,
       },

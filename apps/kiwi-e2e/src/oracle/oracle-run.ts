@@ -7,10 +7,11 @@ import {
 } from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { KiwiCluster, testShards } from '../harness/kiwi-cluster.ts';
 import { handWrittenCases, randomCase } from './oracle-cases.ts';
 import type { OracleOptions } from './oracle-options.ts';
 import { OracleTarget } from './oracle-target.ts';
+import { CrossSlotFilter } from './cross-slot-filter.ts';
 
 /** The run ends after this many cases with differences. */
 const differencesMax = 20;
@@ -34,6 +35,8 @@ interface Job {
  */
 export class OracleRun {
   readonly coverage = new OptionCoverage([...dataCommands, ...sessionCommands]);
+  /** Null with one shard. */
+  readonly crossSlot = testShards > 1 ? new CrossSlotFilter() : null;
   readonly #options: OracleOptions;
   readonly #log: (line: string) => void;
   readonly #clusters: KiwiCluster[] = [];
@@ -52,12 +55,14 @@ export class OracleRun {
     this.#release = (await OracleServer.installedVersion()) ?? followedRelease;
     const [alone, three] = await Promise.all([KiwiCluster.start(1), KiwiCluster.start(3)]);
     this.#clusters.push(alone, three);
-    const follower = async () => (await three.followers())[0]?.port ?? 0;
+    // Each case uses the port of another shard.
+    const shard = () => this.#cases % testShards;
+    const follower = async () => ((await three.followers())[0]?.port ?? 0) + shard();
     const observer = (args: readonly string[], reply: string) => {
       if (!reply.startsWith('-')) this.coverage.record(args);
     };
     this.#targets = [
-      new OracleTarget('standalone', async () => alone.node(0).port, observer),
+      new OracleTarget('standalone', async () => alone.node(0).port + shard(), observer),
       new OracleTarget('follower', follower, observer),
     ];
     for (const target of this.#targets) await target.start();
@@ -86,8 +91,8 @@ export class OracleRun {
     for (const { script, protocol } of jobs) {
       if (this.#differences >= differencesMax) return;
       this.#cases++;
-      const [first] = await target.run(script, protocol);
-      if (first === undefined) continue;
+      const [first] = await target.run(this.crossSlot?.without(script) ?? script, protocol);
+      if (first === undefined || this.crossSlot?.explains(first) === true) continue;
       this.#differences++;
       this.#log(`${target.name}, RESP${protocol}, ${script.name}: ${describeMismatch(first)}`);
     }

@@ -17,11 +17,12 @@ export class GroupPool {
   readonly all: readonly WritableGroup[];
   readonly #free: WritableGroup[];
 
-  /** `count` groups in all. */
-  constructor(count: number) {
+  /** `count` groups in all. With shards, the keys of a group share a slot. */
+  constructor(count: number, isSharded = false) {
     this.all = Array.from({ length: count }, (_, i): WritableGroup => {
       const isScratch = i === 0;
-      const prefix = isScratch ? 'scratch:' : `g${i}:`;
+      const name = isScratch ? 'scratch' : `g${i}`;
+      const prefix = isSharded ? `{${name}}:` : `${name}:`;
       const group = new KeyGroup(prefix, isScratch ? scratchDatabase : 0);
       const source = new OperationSource(prefix);
       return { group, draw: (dice) => drawOperation(source, dice, isScratch) };

@@ -16,6 +16,8 @@ export interface WriterContext {
   readonly pool: GroupPool;
   /** Called for every wrong reply. */
   readonly fault: (description: string) => void;
+  /** Called for every error that is no fault: the command was not executed, or nobody knows. */
+  readonly refused?: (line: string) => void;
 }
 
 /**
@@ -91,8 +93,10 @@ export class Writer {
 
   #answered({ group }: WritableGroup, operation: Operation, reply: Reply): void {
     const text = replyText(reply);
-    if (reply.type === 'error' && notExecuted.test(reply.line)) return;
-    if (reply.type === 'error' && reply.line.startsWith('INDETERMINATE ')) group.lose(operation);
+    const line = reply.type === 'error' ? reply.line : '';
+    const isUnknown = line.startsWith('INDETERMINATE ');
+    if (isUnknown) group.lose(operation);
+    if (isUnknown || notExecuted.test(line)) this.#context.refused?.(line);
     else {
       const wrong = group.acknowledge(operation, text);
       if (wrong !== null) this.#context.fault(wrong);

@@ -1,0 +1,39 @@
+import { freePorts } from '../harness/free-ports.ts';
+import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { KiwiProcess, shardCountOf } from '../harness/kiwi-process.ts';
+import { runProgram } from '../harness/run-program.ts';
+import { serverProgram } from '../harness/server-program.ts';
+
+export interface Layout {
+  readonly machines: readonly { readonly id: number }[];
+  readonly shards: readonly {
+    readonly term: number;
+    readonly leader: number | null;
+    readonly members: readonly { readonly machine: number; readonly health: string }[];
+  }[];
+}
+
+export async function layoutOf({ port }: KiwiProcess): Promise<Layout> {
+  return (await (await fetch(`http://127.0.0.1:${port}/cluster/shards`)).json()) as Layout;
+}
+
+/** Starts a machine that is not part of the cluster yet. */
+export async function launchMachine(
+  cluster: KiwiCluster,
+  id: number,
+  flags: readonly string[],
+): Promise<KiwiProcess> {
+  const [port = 0] = await freePorts(1, shardCountOf(flags));
+  const own = [`--port=${port}`, `--node-id=${id}`, `--data-dir=${cluster.directory}`];
+  const machine = new KiwiProcess(port, ['--cluster-enabled=true', ...own, ...flags]);
+  machine.launch();
+  return machine;
+}
+
+/** Runs a command of `kiwi` against a machine, and returns its output. Throws when it fails. */
+export async function operate({ port }: KiwiProcess, ...command: string[]): Promise<string> {
+  const args = [serverProgram, ...command, `--address=127.0.0.1:${port}`];
+  const { code, output } = await runProgram(process.execPath, args, { timeoutMs: 600_000 });
+  if (code !== 0) throw new Error(`kiwi ${command.join(' ')}: ${output}`);
+  return output;
+}

@@ -1,0 +1,87 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
+import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { waitUntil } from '../harness/wait-until.ts';
+import { Connections } from './connections.ts';
+import { keyOfShard } from './key-of-shard.ts';
+import { launchMachine, operate } from './machines.ts';
+
+const flags = [
+  '--shards=2',
+  secretFlag,
+  '--cluster-replicas=1',
+  '--server-request-timeout-ms=20000',
+];
+const [counter = '', queue = ''] = ['counter', 'queue'].map((name) => keyOfShard(0, 2, name));
+const connections = new Connections();
+let cluster: KiwiCluster;
+let first: KiwiProcess;
+let second: KiwiProcess;
+
+beforeAll(async () => {
+  cluster = await KiwiCluster.start(1, flags);
+  first = cluster.node(0);
+  second = await launchMachine(cluster, 2, [...flags, `--cluster-join=127.0.0.1:${first.port}`]);
+  await second.ready(60_000);
+}, 120_000);
+afterAll(async () => {
+  await connections.closeAll();
+  await second.kill();
+  await cluster.destroy();
+});
+
+it('kiwi doctor and a dry run say that a new machine has nothing yet', async () => {
+  await expect(operate(second, 'doctor')).rejects.toThrow('Run "kiwi rebalance"');
+  expect(await operate(second, 'rebalance', '--dry-run')).toBe(
+    'Shard 0: from machine 1 to machine 2\n',
+  );
+});
+
+it('connections keep their state while their shard leaves and returns', async () => {
+  const open = (shard = 0) => connections.open(first.port + shard);
+  const [client, watcher, subscriber] = [await open(), await open(), await open()];
+  const waiters = [await open(0), await open(1)];
+  await subscriber('SUBSCRIBE', 'news');
+  const across = async (move: () => Promise<unknown>, count: number) => {
+    await watcher('WATCH', counter);
+    const popped = waiters.map((waiter) => waiter('BLPOP', queue, '0'));
+    await move();
+    expect(await client('INCR', counter)).toBe(count);
+    expect(await watcher.pipeline(['MULTI'], ['INCR', counter], ['EXEC'])).toEqual([
+      'OK',
+      'QUEUED',
+      null,
+    ]);
+    await client('RPUSH', queue, 'job', 'job');
+    expect(await Promise.all(popped)).toEqual([
+      [queue, 'job'],
+      [queue, 'job'],
+    ]);
+    await client('EVAL', "redis.call('PUBLISH', 'news', ARGV[1])", '1', counter, `${count}`);
+    expect(await subscriber.receive()).toEqual(['message', 'news', `${count}`]);
+  };
+
+  await across(async () => {
+    await operate(first, 'rebalance');
+    await waitUntil('the data is deleted', () => first.output.includes('shard_data_deleted'));
+    expect(readdirSync(join(cluster.directory, 'shard-0'))).toEqual(['member-1001']);
+  }, 1);
+  await across(async () => {
+    await operate(first, 'remove', '2');
+    expect(await operate(first, 'rebalance')).toContain('Machine 2 was removed');
+    expect(await second.stop()).toBe(0);
+  }, 2);
+}, 120_000);
+
+it('the last machine cannot be removed', async () => {
+  await expect(operate(first, 'remove', '1')).rejects.toThrow('add one first');
+});
+
+it('a shard that has returned survives kill -9', async () => {
+  await first.kill();
+  await first.start();
+  expect(await (await connections.open(first.port + 1))('GET', counter)).toBe('2');
+  expect(await operate(first, 'status')).toMatch(/Shard 0, slots 0-8191.*\n.*\n1001 /);
+});

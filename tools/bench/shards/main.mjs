@@ -1,0 +1,92 @@
+// Processor time per command with one shard and with several: npm run bench -- shards.
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { buildServer } from '../../cluster/kiwi-node.mjs';
+import { renderTable } from '../common/report.mjs';
+import { startOneNode } from '../common/servers.mjs';
+import { median } from '../common/statistics.mjs';
+import { requestsOf, runLoad } from './load.mjs';
+
+const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [--depths 1,16]
+
+Measures the processor time of all server processes per command, on one machine. Each process has
+50 clients. A cluster client sends each command to its shard. A forwarded command goes to any other.
+`;
+const { values } = parseArgs({
+  options: {
+    shards: { type: 'string', default: '4' },
+    rounds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '2' },
+    depths: { type: 'string', default: '1,16' },
+    help: { type: 'boolean' },
+  },
+});
+const [shards, rounds, seconds] = [values.shards, values.rounds, values.seconds].map(Number);
+const depths = values.depths.split(',').map(Number);
+if (values.help || ![shards - 1, rounds, seconds, ...depths].every((value) => value > 0)) {
+  process.stdout.write(help);
+  process.exit(values.help ? 0 : 1);
+}
+
+buildServer();
+const { keySlot } = await import('@kiwi/keyspace');
+const { allShards, shardOfSlot } = await import('@kiwi/sharding');
+const keys = Array.from({ length: 100_000 }, (_, i) => `key:${String(i).padStart(12, '0')}`);
+const directory = mkdtempSync(join(tmpdir(), 'kiwi-bench-'));
+process.on('SIGINT', () => process.exit(130));
+const servers = [
+  await startOneNode(join(directory, 'one')),
+  await startOneNode(join(directory, 'several'), shards),
+];
+try {
+  for (const server of servers) await server.ready();
+  const [[single], [first]] = await Promise.all(servers.map(({ targets }) => targets.one()));
+  const spread = (isOwn) =>
+    allShards(shards).map((shard) => ({
+      port: first + shard,
+      keys: keys.filter((key) => (shardOfSlot(keySlot(key), shards) === shard) === isOwn),
+    }));
+  const ways = [[{ port: single, keys }], spread(true), spread(false)];
+  const rows = [['Command, pipeline', 'One shard', 'Cluster client', 'Forwarded']];
+  for (const way of ways) await runLoad(loadsOf(way, 'SET', 100), 0);
+  for (const command of ['SET', 'GET']) {
+    for (const depth of depths)
+      rows.push([`${command}, ${depth}`, ...(await compare(ways, command, depth))]);
+  }
+  process.stdout.write(
+    `Medians of ${rounds} rounds with ${shards} shards, and ratios to one shard.\n\n${renderTable(rows)}\n`,
+  );
+} finally {
+  await Promise.all(servers.map((server) => server.stop()));
+  rmSync(directory, { recursive: true });
+}
+
+function loadsOf(way, command, depth) {
+  return way.map(({ port, keys }) => ({ port, ...requestsOf(command, keys, depth) }));
+}
+
+/** The ways take turns. The first round only warms them up. */
+async function compare(ways, command, depth) {
+  const loads = ways.map((way) => loadsOf(way, command, depth));
+  const costs = ways.map(() => []);
+  for (let round = 0; round <= rounds; round++) {
+    for (const [i, load] of loads.entries()) {
+      const before = processorSeconds(load);
+      const commands = depth * (await runLoad(load, seconds));
+      if (round > 0) costs[i].push((1e6 * (processorSeconds(load) - before)) / commands);
+    }
+  }
+  return costs.map((own, i) => {
+    const ratio = median(own.map((cost, round) => cost / costs[0][round]));
+    return `${median(own).toFixed(1)} µs${i === 0 ? '' : ` (${ratio.toFixed(2)})`}`;
+  });
+}
+
+function processorSeconds(load) {
+  const texts = load.map(({ port }) => execFileSync('redis-cli', ['-p', `${port}`, 'INFO', 'cpu']));
+  const fields = [...texts.join('').matchAll(/^used_cpu_(?:sys|user):(\S+)/gm)];
+  return fields.reduce((sum, [, value]) => sum + Number(value), 0);
+}

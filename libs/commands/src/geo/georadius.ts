@@ -11,7 +11,8 @@ const sources: KeySpec = { type: 'range', first: 1, last: 1, step: 1, flags: ['R
 
 function target(keyword: string, startFrom: number): KeySpec {
   const flags = ['OW', 'update'] as const;
-  return { type: 'keyword', keyword, startFrom, last: 0, step: 1, limit: 0, flags };
+  const options = { from: startFrom, values: { STORE: 1, STOREDIST: 1 } };
+  return { type: 'keyword', keyword, startFrom, options, last: 0, step: 1, limit: 0, flags };
 }
 
 const unit = 'unit(M | KM | FT | MI)';

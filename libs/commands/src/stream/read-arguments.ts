@@ -38,6 +38,7 @@ export function streamKeys(startFrom: number): readonly KeySpec[] {
       type: 'keyword',
       keyword: 'STREAMS',
       startFrom,
+      options: { from: 1, values: { GROUP: 2 } },
       last: -1,
       step: 1,
       limit: 2,

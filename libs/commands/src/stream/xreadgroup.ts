@@ -74,6 +74,19 @@ function isReady({ stream, group, after }: Source): boolean {
   return stream.length > 0 && compareStreamIds(stream.lastEntryId, group.lastId) > 0;
 }
 
+/** A stream that is named again has only the new entries that its earlier mentions leave. */
+function readySources(all: readonly Source[], count: number): Source[] {
+  const claimed = new Map<string, number>();
+  return all.filter(isReady).filter(({ key, stream, group, after }) => {
+    if (after !== null) return true;
+    const taken = claimed.get(key) ?? 0;
+    claimed.set(key, taken + count);
+    if (taken === 0) return true;
+    const start = streamIdAfter(group.lastId) ?? streamIdMax;
+    return stream.entries(start, streamIdMax).countUpTo(taken + 1) > taken;
+  });
+}
+
 /** Delivers entries that no consumer of the group has received yet. Returns their ids. */
 function writeNew(
   { stream, group, consumer }: Source,
@@ -156,7 +169,7 @@ export const xreadgroup: DataCommand = {
   handler: ({ db, nowMs, blocking, effects }, args, reply) => {
     const request = readArguments(args, 'xreadgroup');
     const all = sourcesOf(db, request, nowMs);
-    const sources = all.filter(isReady);
+    const sources = readySources(all, request.count);
     const delivered = new Map<Source, readonly StreamId[]>();
     const report = () => effects?.replace(...effectsOf(all, delivered));
     if (sources.length === 0) {

@@ -2,6 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { firstKeyOf, keyArguments, keysOf } from './command-keys.ts';
 import type { CommandInfo, KeySpec } from './command.ts';
 import { allKeys, oneKey } from './key-specs.ts';
+import { dataCommands } from '../data-commands.ts';
+import { CommandTable } from './command-table.ts';
 
 const withKeys = (...keys: KeySpec[]): CommandInfo => ({
   name: 'test',
@@ -76,5 +78,18 @@ describe('keyArguments', () => {
     });
     expect(keyArguments(command, ['set', 'a', 'GET'])).toEqual([{ key: 'a', flags: ['RW'] }]);
     expect(keyArguments(command, ['set', 'a'])).toEqual([{ key: 'a', flags: ['OW'] }]);
+  });
+});
+
+describe('permissions and shards rely on the keys that a command really uses', () => {
+  it.each([
+    ['PFMERGE target', ['target']],
+    ['GEORADIUS k 0 0 1 km STORE allowed STORE real', ['k', 'real']],
+    ['GEORADIUS k 0 0 1 km STORE storedist STOREDIST real', ['k', 'storedist', 'real']],
+    ['XREADGROUP COUNT 1 GROUP g streams STREAMS real >', ['real']],
+    ['SORT k STORE allowed STORE real', ['k', 'real']],
+  ])('%s', (line, keys) => {
+    const args = line.split(' ');
+    expect(keysOf(new CommandTable(dataCommands).resolve(args) as CommandInfo, args)).toEqual(keys);
   });
 });

@@ -14,6 +14,8 @@ export function keyArguments(command: CommandInfo, args: readonly string[]): Key
   const keys: KeyArgument[] = [];
   for (const spec of command.keys) {
     const positions = positionsOf(spec, args);
+    // Keys after the first may be optional, such as the sources of PFMERGE.
+    if (positions === null && spec.type === 'range' && keys.length > 0) continue;
     if (positions === null) return null;
     const flags = spec.type === 'range' && spec.flagsOf ? spec.flagsOf(args) : spec.flags;
     const step = spec.type === 'unknown' ? 1 : spec.step;
@@ -79,12 +81,17 @@ function countedRangeOf(
 }
 
 function rangeBehindKeyword(
-  { keyword, startFrom, last, limit }: KeySpec & { type: 'keyword' },
+  { keyword, startFrom, options, last, limit }: KeySpec & { type: 'keyword' },
   args: readonly string[],
 ): Positions | null {
-  let first = startFrom;
-  while (first < args.length && args[first]?.toUpperCase() !== keyword) first++;
-  first++;
+  let first = args.length;
+  for (let at = options?.from ?? startFrom; at < args.length; at++) {
+    const word = (args[at] as string).toUpperCase();
+    // An option with one key may be repeated, and the last one counts.
+    if (word === keyword) first = at + 1;
+    if (word === keyword && last < 0) break;
+    at += options?.values[word] ?? 0;
+  }
   if (first >= args.length) return noPositions;
   if (last >= 0) return { first, last: first + last };
   const share = limit === 0 ? args.length - first : Math.floor((args.length - first) / limit);

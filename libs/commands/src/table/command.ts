@@ -79,6 +79,11 @@ export type KeySpec =
       readonly type: 'keyword';
       readonly keyword: string;
       readonly startFrom: number;
+      /** Where the options begin, and how many values follow them. A value is never the keyword. */
+      readonly options?: {
+        readonly from: number;
+        readonly values: Readonly<Record<string, number>>;
+      };
       readonly last: number;
       readonly step: number;
       readonly limit: number;

@@ -111,7 +111,8 @@ export const setCases: readonly Script[] = [
       SRANDMEMBER text
       SRANDMEMBER text 1
       SRANDMEMBER text x
-      DEL s n
+      DEL s
+      DEL n
     `,
   ),
   script(

@@ -144,6 +144,10 @@ export const streamGroupCases: readonly Script[] = [
       XREADGROUP GROUP g c STREAMS s t 0 >
       XREADGROUP GROUP g c STREAMS t s 0 0
       XREADGROUP GROUP g c STREAMS t t > >
+      XADD twice 1 a 1
+      XADD twice 2 a 1
+      XGROUP CREATE twice g 0
+      XREADGROUP GROUP g c COUNT 1 STREAMS twice twice twice > > >
       SET str v
       XREADGROUP GROUP g a STREAMS str >
       XACK str g 1-0

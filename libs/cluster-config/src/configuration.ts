@@ -93,8 +93,8 @@ export interface ClusterConfiguration {
   readonly shards: number;
   /** How many voters each shard of a new cluster has. */
   readonly replicas: number;
-  /** The zones of machines, by id. */
-  readonly zones: Readonly<Record<number, string>>;
+  /** The machines that have a zone. */
+  readonly zones: readonly { readonly id: number; readonly zone: string }[];
   /** As configured. This node keeps its data in {@link Configuration.dataDirectory}. */
   readonly dataDir: string;
   /** As configured: secrets of the cluster, separated by blanks. Empty = none. */

@@ -162,6 +162,9 @@ describe('An empty configuration', () => {
       secret: '',
       secretFile: '',
       secretRequired: true,
+      shards: 1,
+      replicas: 3,
+      zones: [],
     });
     expect(configuration.raft).toEqual({
       entryBytesMax: 1_048_576,
@@ -205,6 +208,9 @@ describe('The file of a three-node cluster', () => {
       secret: '',
       secretFile: '',
       secretRequired: true,
+      shards: 1,
+      replicas: 3,
+      zones: [],
     });
     expect(dataDirectory).toBe('raft_data/node-1');
   });

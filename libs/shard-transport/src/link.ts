@@ -7,6 +7,7 @@ export type StreamPurpose = 'session' | 'call';
 
 /** More output than this does not wait for the end of the turn. */
 const outputBytesMax = 1024 * 1024;
+const moreTurnsMax = 3;
 
 /**
  * Many streams over one connection. What they write in one turn of the event loop leaves in one
@@ -82,12 +83,20 @@ export class Link implements StreamCarrier {
   #schedule(): void {
     if (this.#isFlushDue || this.#write === null) return;
     this.#isFlushDue = true;
-    setImmediate(() => {
-      for (const stream of this.#unflushed) stream.flush();
-      this.#unflushed = [];
-      this.#isFlushDue = false;
-      this.#writeOutput();
-    });
+    setImmediate(() => this.#flush(0, 1));
+  }
+
+  /** Waits another turn while more streams join, because a turn is cheaper than a write. */
+  #flush(turns: number, streamsBefore: number): void {
+    const streams = this.#unflushed.length;
+    if (streams > streamsBefore && turns < moreTurnsMax) {
+      setImmediate(() => this.#flush(turns + 1, streams));
+      return;
+    }
+    for (const stream of this.#unflushed) stream.flush();
+    this.#unflushed = [];
+    this.#isFlushDue = false;
+    this.#writeOutput();
   }
 
   #writeOutput(): void {

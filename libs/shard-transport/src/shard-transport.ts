@@ -133,7 +133,8 @@ export class ShardTransport {
     const closed = new Promise((resolve) => socket.once('close', resolve));
     socket.on('error', () => undefined).on('end', () => socket.destroy());
     socket.setNoDelay(true);
-    const pingsMax = dialed?.isLocal === false ? silentPingsMax : silentLocalPingsMax;
+    const isLocal = dialed?.isLocal ?? socket.remoteAddress === socket.localAddress;
+    const pingsMax = isLocal ? silentLocalPingsMax : silentPingsMax;
     let silentPings = 0;
     const pings = setInterval(() => {
       if (++silentPings > pingsMax) socket.destroy(new Error('it does not answer'));

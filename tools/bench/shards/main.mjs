@@ -14,6 +14,8 @@ const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [-
 
 Measures the processor time of all server processes per command, on one machine. Each process has
 50 clients. A cluster client sends each command to its shard. A forwarded command goes to any other.
+The baseline is as many separate nodes with one shard each, because processes that compete for few
+cores need more time per command, with shards or without.
 `;
 const { values } = parseArgs({
   options: {
@@ -37,27 +39,33 @@ const { allShards, shardOfSlot } = await import('@kiwi/sharding');
 const keys = Array.from({ length: 100_000 }, (_, i) => `key:${String(i).padStart(12, '0')}`);
 const directory = mkdtempSync(join(tmpdir(), 'kiwi-bench-'));
 process.on('SIGINT', () => process.exit(130));
-const servers = [
-  await startOneNode(join(directory, 'one')),
-  await startOneNode(join(directory, 'several'), shards),
-];
+const servers = [];
 try {
-  for (const server of servers) await server.ready();
-  const [[single], [first]] = await Promise.all(servers.map(({ targets }) => targets.one()));
+  const ports = [];
+  for (const [i, count] of [shards, 1, ...allShards(shards).fill(1)].entries()) {
+    const server = await startOneNode(join(directory, `server-${i}`), count);
+    servers.push(server);
+    await server.ready();
+    ports.push(...(await server.targets.one()));
+  }
+  const [first, single, ...separate] = ports;
   const spread = (isOwn) =>
     allShards(shards).map((shard) => ({
       port: first + shard,
       keys: keys.filter((key) => (shardOfSlot(keySlot(key), shards) === shard) === isOwn),
     }));
-  const ways = [[{ port: single, keys }], spread(true), spread(false)];
-  const rows = [['Command, pipeline', 'One shard', 'Cluster client', 'Forwarded']];
+  const baseline = spread(true).map((load, i) => ({ ...load, port: separate[i] }));
+  const ways = [baseline, spread(true), spread(false), [{ port: single, keys }]];
+  const rows = [
+    ['Command, pipeline', 'Separate nodes', 'Cluster client', 'Forwarded', 'One node alone'],
+  ];
   for (const way of ways) await runLoad(loadsOf(way, 'SET', 100), 0);
   for (const command of ['SET', 'GET']) {
     for (const depth of depths)
       rows.push([`${command}, ${depth}`, ...(await compare(ways, command, depth))]);
   }
   process.stdout.write(
-    `Medians of ${rounds} rounds with ${shards} shards, and ratios to one shard.\n\n${renderTable(rows)}\n`,
+    `Medians of ${rounds} rounds with ${shards} shards, and ratios to separate nodes.\n\n${renderTable(rows)}\n`,
   );
 } finally {
   await Promise.all(servers.map((server) => server.stop()));

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
@@ -173,6 +174,16 @@ describe('all shards are covered by', () => {
     expect(await client('EVAL', `return redis.call('SET', '${third}', 1)`, '1', other)).toEqual(
       error(/non local key/),
     );
+  });
+
+  it('a script that the connection has sent with EVAL, until SCRIPT FLUSH', async () => {
+    const sha = createHash('sha1').update('return 5').digest('hex');
+    const calls = [...keys, ...keys].map((key) => ['EVALSHA', sha, '1', key]);
+    expect(await client.pipeline(['EVAL', 'return 5', '1', other], ...calls)).toEqual(
+      Array(7).fill(5),
+    );
+    await client('SCRIPT', 'FLUSH');
+    expect(await client.pipeline(...calls)).toEqual(Array(6).fill(error(/^NOSCRIPT/)));
   });
 
   it('subscriptions, which get each message once', async () => {

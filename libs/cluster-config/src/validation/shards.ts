@@ -1,15 +1,15 @@
 import { machineIdMax } from '@kiwi/sharding';
 import type { MemberAddress } from '../member-address.ts';
 import type { MergedSettings } from './merged-settings.ts';
+import type { ClusterConfiguration } from '../configuration.ts';
 
 const [shards, zones] = ['cluster.shards', 'cluster.zones'];
 const zoneSyntax = /^(\d+):\s*(\S.{0,63})$/;
 const portMax = 65_535;
 
-/** The zones of machines, by id. */
-export function zonesOf(merged: MergedSettings): Readonly<Record<number, string>> {
+export function zonesOf(merged: MergedSettings): ClusterConfiguration['zones'] {
   const entries = merged.list(zones).map((text) => zoneSyntax.exec(text) ?? []);
-  return Object.fromEntries(entries.map(([, id, zone = '']) => [Number(id), zone]));
+  return entries.map(([, id, zone = '']) => ({ id: Number(id), zone }));
 }
 
 /** Checks what a cluster with shards needs. Reports faults to `merged`. */
@@ -63,9 +63,9 @@ function checkMachines(
     if (port + count - 1 > portMax) refuse(`ports up to ${portMax + 1 - count}`);
     if (members.slice(0, i).some(isNear)) refuse(`ports at least ${count} apart on one host`);
   }
-  const zoneOf = zonesOf(merged);
+  const zoneOf = new Map(zonesOf(merged).map(({ id, zone }) => [id, zone]));
   const needed = Math.min(members.length, merged.integer('cluster.replicas'));
-  if (new Set(members.map(({ id }) => zoneOf[id] ?? id)).size < needed) {
+  if (new Set(members.map(({ id }) => zoneOf.get(id) ?? id)).size < needed) {
     merged.refuse(zones, `at least ${needed} zones, one for each copy of a shard`);
   }
 }

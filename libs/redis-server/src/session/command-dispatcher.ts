@@ -82,7 +82,9 @@ export class CommandDispatcher {
       return true;
     }
     if (context.pause.isActive && context.pause.holds(session, command)) return false;
-    const portable = command.data?.portableArgs?.(args) ?? null;
+    const evaluation = router?.withScript(command, args, route) ?? null;
+    if (evaluation !== null) command = context.commands.find(evaluation[0] as string) ?? command;
+    const portable = evaluation ?? command.data?.portableArgs?.(args) ?? null;
     if (portable !== null) {
       args = portable;
       // As for an inline command, the frame must be encoded from the arguments.

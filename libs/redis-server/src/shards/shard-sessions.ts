@@ -44,6 +44,10 @@ export class ShardSessions {
   tick(): void {
     const isServing = this.#context.shards?.isServing === true;
     for (const guest of this.#guests) if (!isServing || guest.session.isEnding) guest.dismiss();
-    if (!isServing) for (const { router } of this.#context.sessions) router?.moveBlocked();
+    for (const session of this.#context.sessions) {
+      if (!isServing) session.router?.moveBlocked();
+      // A slow shard must not hold back the replies that came before its own.
+      if (session.pending === 0 && session.reply.length > 0) session.settled();
+    }
   }
 }

@@ -26,6 +26,7 @@ export const retryWindowMs = 30_000;
 /** These limits are part of the replicated behaviour. */
 const keptMs = 4 * retryWindowMs;
 const sendersMax = 50_000;
+const sweepEvery = 256;
 /** Of the replies that this node keeps. */
 const replyBytesMax = 64 * 1024 * 1024;
 
@@ -62,7 +63,7 @@ export class Receipts {
 
   add(ticket: Ticket, reply: string, nowMs: number): void {
     const { sender, sequence, firstAwaited } = ticket;
-    if (!this.#senders.delete(sender)) this.#dropOld(nowMs);
+    if (!this.#senders.delete(sender) || this.serial % sweepEvery === 0) this.#dropOld(nowMs);
     this.#senders.set(sender, [sequence, ++this.serial, nowMs]);
     this.#dropReplies(sender, firstAwaited);
     if (this.#replyBytes + reply.length > replyBytesMax) return;

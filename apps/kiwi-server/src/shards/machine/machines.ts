@@ -7,7 +7,11 @@ import { ownMember } from '../../assembly/members.ts';
 type Place = Pick<Machine, 'id' | 'host' | 'port'>;
 
 /** A machine of which only the address for members is known. It corrects the rest itself. */
-export function machineAt({ id, host, port }: Place, zone = ''): Machine {
+export function machineAt(
+  { id, host, port }: Place,
+  zones: Configuration['cluster']['zones'] = [],
+): Machine {
+  const zone = zones.findLast((one) => one.id === id)?.zone ?? '';
   return { id, host, port, clientHost: host, clientPort: port, zone, isLeaving: false, version: 0 };
 }
 
@@ -17,7 +21,7 @@ export function ownMachine(configuration: Configuration): Machine {
   const member = ownMember(configuration);
   const place = cluster.enabled ? member : { id: member.id, ...localAddress(configuration) };
   return {
-    ...machineAt(place, cluster.zones[member.id]),
+    ...machineAt(place, cluster.zones),
     clientHost: cluster.announceHost || member.host,
     clientPort: cluster.announcePort || server.port,
   };
@@ -33,7 +37,7 @@ export function localAddress({ server }: Configuration): { host: string; port: n
 export function foundingMachines(configuration: Configuration): Machine[] {
   const { enabled, members, zones } = configuration.cluster;
   if (!enabled) return [ownMachine(configuration)];
-  return members.map((member) => machineAt(member, zones[member.id]));
+  return members.map((member) => machineAt(member, zones));
 }
 
 /** The member of a shard on a machine. */

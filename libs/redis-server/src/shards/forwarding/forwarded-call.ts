@@ -24,9 +24,12 @@ export class ForwardedCall {
   inDoubtSinceMs: number | null = null;
   /** Its reply if it is not executed where it is now. Null: it goes to another member. */
   replyIfDropped: string | null = null;
-  /** Whether the client gets its reply, and what it gets right after that. */
+  /** Whether the client gets its reply. */
   isOrdered = false;
-  followers: (() => void)[] | null = null;
+  /** Whether the client had sent nothing after it. */
+  endsPipeline = false;
+  /** What the client gets right after its reply. */
+  afterReply: (() => void)[] | null = null;
   reply: RawReply | null = null;
   onReply: ((reply: RawReply) => void) | null = null;
 

@@ -34,6 +34,7 @@ export class ReplyOrder {
     this.#waiting.push(next);
     if (typeof next === 'function') return;
     next.isOrdered = true;
+    next.endsPipeline = this.#session.queryBufferBytes === 0;
     this.#requestBytes += next.request.length;
   }
 
@@ -42,27 +43,33 @@ export class ReplyOrder {
     for (let position = this.length - 1; position >= 0; position--) {
       const call = this.#waiting.at(position);
       if (typeof call !== 'object' || call.reply === null) continue;
-      (call.followers ??= []).push(action);
+      (call.afterReply ??= []).push(action);
       return;
     }
     action();
   }
 
-  /** Writes the replies whose turn has come. Commands that run in this process came before them. */
-  deliver(): void {
+  /**
+   * Writes the replies whose turn has come. Commands that run in this process came before them.
+   * Returns whether the client may be waiting for no more than these.
+   */
+  deliver(): boolean {
+    let hasPipelineEnded = false;
     const { reply: output, pending } = this.#session;
     while (pending === 0 && this.length > 0) {
       const next = this.#waiting.at(0) as ForwardedCall | (() => void);
       if (typeof next === 'function') next();
       else {
         const { reply, request } = next;
-        if (reply === null) return;
+        if (reply === null) break;
+        hasPipelineEnded ||= next.endsPipeline;
         if (typeof reply === 'string') output.raw(reply);
         else for (const piece of reply) output.raw(piece);
         this.#requestBytes -= request.length;
-        next.followers?.forEach((action) => action());
+        next.afterReply?.forEach((action) => action());
       }
       this.#waiting.shift();
     }
+    return hasPipelineEnded || this.length === 0;
   }
 }

@@ -13,9 +13,13 @@ import type { RawReply } from './reply-splitter.ts';
 import { ShardChannel } from './shard-channel.ts';
 import type { ChannelOwner } from './shard-channel.ts';
 
-/** Replies wait this long for the rest of their pipeline, so that they leave in one write. */
-const gatherMs = 10;
+/**
+ * Up to this size, replies wait for the rest of their pipeline, so that they leave in one write.
+ * `ShardSessions.tick` ends a long wait.
+ */
 const gatheredBytesMax = 16 * 1024;
+/** Most pipelines have smaller replies, and need no flow control. */
+const unthrottledBytesMax = 64 * 1024;
 /** Shards wait while the client has more unread output than this. */
 const unreadBytesMax = 4 * 1024 * 1024;
 
@@ -32,7 +36,6 @@ export class SessionChannels implements ChannelOwner {
   readonly #network: ShardNetwork;
   readonly #channels: ShardChannel[] = [];
   readonly #paused = new Set<ShardChannel>();
-  #gathering: NodeJS.Timeout | null = null;
 
   constructor(session: Session, network: ShardNetwork) {
     this.#session = session;
@@ -124,23 +127,14 @@ export class SessionChannels implements ChannelOwner {
 
   progressed(channel: ShardChannel): void {
     const session = this.#session;
-    this.order.deliver();
+    const hasPipelineEnded = this.order.deliver();
     this.resume();
-    this.#throttle(channel);
-    if (this.order.length === 0 || session.reply.length > gatheredBytesMax) this.#settle();
-    else if (session.reply.length > 0) {
-      this.#gathering ??= setTimeout(() => this.#settle(), gatherMs);
-    }
+    if (channel.receivedBytes > unthrottledBytesMax) this.#throttle(channel);
+    if (hasPipelineEnded || session.reply.length > gatheredBytesMax) session.settled();
   }
 
   guestLost(): void {
     if (this.#session.tracking !== null) this.#invalidate(null);
-  }
-
-  #settle(): void {
-    if (this.#gathering !== null) clearTimeout(this.#gathering);
-    this.#gathering = null;
-    this.#session.settled();
   }
 
   /** An invalidation must not overtake a reply that it concerns. */

@@ -12,6 +12,8 @@ import type { RawReply } from './reply-splitter.ts';
 const retryStepMs = 10;
 const retryMsMax = 250;
 
+type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs'>;
+
 /** The client's side of a channel. */
 export interface ChannelOwner {
   /** Increases whenever `stateFor` may have changed. */
@@ -36,8 +38,10 @@ export interface ChannelOwner {
 export class ShardChannel {
   /** Increases with each guest. */
   epoch = 0;
+  /** What has arrived since the channel was last idle. */
+  receivedBytes = 0;
   readonly #shard: number;
-  readonly #network: ShardNetwork;
+  readonly #network: Members;
   readonly #owner: ChannelOwner;
   /** The calls without a reply. The present guest has received the first `#sent` of them. */
   readonly #calls = new Queue<ForwardedCall>();
@@ -54,7 +58,7 @@ export class ShardChannel {
   #lastSequence = 0;
   #answeredSequence = 0;
 
-  constructor(shard: number, network: ShardNetwork, owner: ChannelOwner) {
+  constructor(shard: number, network: Members, owner: ChannelOwner) {
     this.#shard = shard;
     this.#network = network;
     this.#owner = owner;
@@ -67,6 +71,7 @@ export class ShardChannel {
 
   send(call: ForwardedCall): void {
     if (this.#isRemote && this.#hasShorterPath()) this.#dropGuest();
+    if (this.#calls.length === 0) this.receivedBytes = 0;
     this.#calls.push(call);
     this.connect();
   }
@@ -131,6 +136,7 @@ export class ShardChannel {
     const splitter = new ReplySplitter((reply) => this.#received(reply));
     stream.listen({
       data: (bytes) => {
+        this.receivedBytes += bytes.length;
         splitter.feed(bytes.toString('latin1'));
         if (this.#sent < this.#calls.length) this.connect();
         this.#owner.progressed(this);

@@ -15,6 +15,7 @@ import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts
 import { crossSlot, here, later, spanning } from './route.ts';
 import type { Route } from './route.ts';
 import { TransactionRouter } from './transaction-router.ts';
+import { SentScripts } from './sent-scripts.ts';
 
 /** Longer frames are forwarded as buffers, because a string has a maximum length. */
 const textFrameBytesMax = 64 * 1024;
@@ -39,6 +40,7 @@ export class SessionRouter {
   /** Not null while messages wait for the confirmation of a subscription. */
   heldMessages: string[] | null = null;
   readonly #session: Session;
+  #scripts: SentScripts | null = null;
   #detoursLeft = 0;
   #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
 
@@ -94,6 +96,13 @@ export class SessionRouter {
   /** Whether a command may take this route while earlier ones run in this process. */
   keepsOrder(route: Route): boolean {
     return route !== later && (route !== this.network.index || this.#session.pending === 0);
+  }
+
+  /** An EVAL to run instead of an EVALSHA whose shard may lack the script, or null. */
+  withScript({ info }: RegisteredCommand, args: readonly string[], route: number): string[] | null {
+    if (info.group !== 'scripting' || this.redirects) return null;
+    this.#scripts ??= new SentScripts();
+    return this.#scripts.replacementOf(info.name, args, route, !this.#session.transactions.isOpen);
   }
 
   /** Sends a command on a route that leads away from here. `parser` holds its frame. */

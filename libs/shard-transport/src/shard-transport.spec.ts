@@ -1,0 +1,102 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import type { ShardStream } from '@kiwi/sharding';
+import type { LinkIdentity } from './handshake.ts';
+import { ShardTransport } from './shard-transport.ts';
+import type { LinkAddress } from './shard-transport.ts';
+
+const transports: ShardTransport[] = [];
+let server: Server;
+let address: LinkAddress;
+let onSession: (stream: ShardStream) => void;
+
+function transportOf(identity: Partial<LinkIdentity> = {}): ShardTransport {
+  const transport = new ShardTransport({
+    identity: () => ({ clusterId: 'c', shardCount: 2, shard: 0, secrets: ['s'], ...identity }),
+    secureContext: () => null,
+    onSession: (stream) => onSession(stream),
+    onCall: (method, argument) =>
+      method === 'echo' ? argument : Promise.reject(new Error(method)),
+    onFailure: () => undefined,
+  });
+  transports.push(transport);
+  return transport;
+}
+
+const echo = (from: ShardTransport, value: unknown, to = address) =>
+  from.call(to, 'echo', value, 30_000);
+
+function outcomeOf(stream: ShardStream): Promise<{ bytes: number; isOrderly: boolean }> {
+  let bytes = 0;
+  return new Promise((resolve) =>
+    stream.listen({
+      data: ({ length }) => (bytes += length),
+      closed: (isOrderly) => resolve({ bytes, isOrderly }),
+    }),
+  );
+}
+
+beforeEach(async () => {
+  const dialed = transportOf({ shard: 1 });
+  server = createServer((socket) => dialed.attach(socket)).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  address = {
+    host: '127.0.0.1',
+    port: (server.address() as AddressInfo).port,
+    shard: 1,
+    isLocal: true,
+  };
+});
+afterEach(() => {
+  for (const transport of transports.splice(0)) transport.stop();
+  server.close();
+});
+
+it('a call returns the result or the error of its handler', async () => {
+  const transport = transportOf({ secrets: ['new', 's'] });
+  expect(await echo(transport, { text: 'ü\n' })).toEqual({ text: 'ü\n' });
+  await expect(transport.call(address, 'broken', null, 30_000)).rejects.toThrow('broken');
+});
+
+it.each([
+  [{ secrets: ['wrong'] }, 'another cluster.secret'],
+  [{ secrets: [] }, 'another cluster.secret'],
+  [{ clusterId: 'other' }, 'belongs to another cluster'],
+  [{ shardCount: 3 }, 'has 2 shards, not 3'],
+])('a process with %j is refused, and learns why', async (identity, reason) => {
+  await expect(echo(transportOf(identity), 1)).rejects.toThrow(reason);
+});
+
+it('the port of another shard is not used', async () => {
+  const wrong = { ...address, shard: 0, isLocal: false };
+  await expect(echo(transportOf(), 1, wrong)).rejects.toThrow('its port for shard 1');
+});
+
+it('a paused stream holds back its sender, but no other stream', async () => {
+  const bytes = 5 * 1024 * 1024;
+  const senders: ShardStream[] = [];
+  onSession = (stream) => {
+    senders.push(stream);
+    stream.write(Buffer.alloc(bytes));
+    stream.end();
+  };
+  const transport = transportOf();
+  const stream = transport.open(address);
+  const outcome = outcomeOf(stream);
+  stream.pause();
+  for (let i = 0; i < 10; i++) await echo(transport, i);
+  expect(senders[0]?.unsentBytes).toBe(bytes - 1024 * 1024);
+  stream.resume();
+  expect(await outcome).toEqual({ bytes, isOrderly: true });
+});
+
+it('a lost connection leaves a stream in doubt, and one that never came about does not', async () => {
+  onSession = () => transports[0]?.stop();
+  expect(await outcomeOf(transportOf().open(address))).toEqual({ bytes: 0, isOrderly: false });
+  expect(await outcomeOf(transportOf({ secrets: [] }).open(address))).toEqual({
+    bytes: 0,
+    isOrderly: true,
+  });
+});

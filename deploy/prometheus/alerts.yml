@@ -4,7 +4,7 @@ groups:
   - name: kiwi
     rules:
       - alert: KiwiNoLeader
-        expr: max by (job) (kiwi_raft_has_leader) == 0
+        expr: max by (job, shard) (kiwi_raft_has_leader) == 0
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -55,8 +55,8 @@ groups:
 
       - alert: KiwiMemberLags
         expr: >-
-          max by (job, peer) (kiwi_raft_peer_lag_entries) > 10000
-          and max by (job, peer) (deriv(kiwi_raft_peer_lag_entries[5m])) >= 0
+          max by (job, shard, peer) (kiwi_raft_peer_lag_entries) > 10000
+          and max by (job, shard, peer) (deriv(kiwi_raft_peer_lag_entries[5m])) >= 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -64,7 +64,7 @@ groups:
           description: Its disk or network is slower than the writes.
 
       - alert: KiwiLeaderChangesOften
-        expr: max by (job) (increase(kiwi_raft_leader_changes_total[15m])) > 4
+        expr: max by (job, shard) (increase(kiwi_raft_leader_changes_total[15m])) > 4
         labels: { severity: warning }
         annotations:
           summary: The leader changed {{ $value | humanize }} times in 15 minutes.

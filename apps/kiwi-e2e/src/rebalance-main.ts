@@ -18,10 +18,13 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 
 console.log(`seed=${values.seed}`);
 const options = { shards: 4, added: 3, seed: Number(values.seed) };
-const { acknowledged, kills, errors, lost, divergent } = await rebalanceTest(options, console.log);
+const { acknowledged, kills, lostWatches, errors, lost, divergent } = await rebalanceTest(
+  options,
+  console.log,
+);
 const faults = new Set([...errors, ...lost, ...divergent]);
 for (const fault of [...faults].slice(0, 30)) console.log(fault);
 console.log(
-  `acknowledged=${acknowledged} kills=${kills} errors=${errors.length} lost=${lost.length} divergent=${divergent.length}`,
+  `acknowledged=${acknowledged} kills=${kills} lost_watches=${lostWatches} errors=${errors.length} lost=${lost.length} divergent=${divergent.length}`,
 );
 process.exitCode = faults.size === 0 ? 0 : 1;

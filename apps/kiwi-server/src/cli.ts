@@ -9,7 +9,6 @@ import type { Configuration } from '@kiwi/cluster-config';
 import { KiwiError } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
-import { KiwiServer } from './assembly/kiwi-server.ts';
 import { loadConfiguration } from './load-configuration.ts';
 import { LoadingWatch } from './limits/loading-watch.ts';
 import { checkPlatform } from './platform.ts';
@@ -114,6 +113,8 @@ function hidePassword({ settings }: Configuration): void {
 async function run(configuration: Configuration, logger: RootLogger): Promise<void> {
   const signal = stopSignal();
   await checkShardCount(configuration);
+  // A supervisor and the other commands start sooner without it.
+  const { KiwiServer } = await import('./assembly/kiwi-server.ts');
   for (;;) {
     const loading = new LoadingWatch();
     const starting = KiwiServer.start(configuration, logger);

@@ -39,7 +39,12 @@ export async function crashRound(
   const before = countWrites(pool);
   const popped = countPopped(queues);
   const ports = cluster.nodes.flatMap((node) => node.ports);
-  const context = { ports, pool, fault: (text: string) => void wrongReplies.push(text) };
+  const context = {
+    ports,
+    pool,
+    fault: (text: string) => void wrongReplies.push(text),
+    ...(ports.length > cluster.nodes.length && { watchLost: () => undefined }),
+  };
   const writers = Array.from({ length: writerCount }, () => new Writer(context, dice.fork()));
   const loads = queues.map((queue) => new QueueLoad(ports, queue, dice.fork()));
   const nemesis = new Nemesis(cluster, dice);

@@ -19,6 +19,8 @@ export interface RebalanceOptions {
 export interface RebalanceResult {
   readonly acknowledged: number;
   readonly kills: number;
+  /** Transactions that did not run, because their member left between WATCH and EXEC. */
+  readonly lostWatches: number;
   /** Errors and broken connections that clients saw. */
   readonly errors: readonly string[];
   readonly lost: readonly string[];
@@ -55,11 +57,13 @@ export async function rebalanceTest(
     }
     const victims = machines.filter((_, i) => i !== 0 && i !== 3);
     const ports = machines.flatMap((one) => (victims.includes(one) ? [] : one.ports));
+    let lostWatches = 0;
     const context = {
       ports,
       pool,
       fault: (text: string) => lost.push(text),
       refused: (line: string) => errors.push(line),
+      watchLost: () => lostWatches++,
     };
     for (let i = 0; i < 5; i++) writers.push(new Writer(context, dice.fork()));
 
@@ -79,6 +83,7 @@ export async function rebalanceTest(
     return {
       acknowledged,
       kills,
+      lostWatches,
       errors,
       lost: [...lost, ...verdict.lost],
       divergent: verdict.divergent,

@@ -141,7 +141,7 @@ export async function assemble(
     credentials,
     clusterId: clusterId.id,
     secrets: () => secrets.current,
-    accepts: (peer) => raft.listensTo(peer),
+    accepts: (peer) => raft.listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
     id: nodeId,
     address,
     logger: logger.child({ component: 'transport' }),

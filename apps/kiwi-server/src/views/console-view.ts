@@ -85,7 +85,7 @@ export class ConsoleView implements ConsolePort {
 
   cluster(): ClusterKnowledge {
     const { admin } = this.#options;
-    const { term, leaderId, mode } = admin.status();
+    const { term, leaderId, mode, shard } = admin.status();
     const members = admin.members().map((member) => ({
       id: member.nodeId,
       address: member.address,
@@ -95,7 +95,7 @@ export class ConsoleView implements ConsolePort {
       isSelf: member.isSelf,
       roundTripMs: member.roundTripMs,
     }));
-    return { term, leaderId, mode, members };
+    return { term, leaderId, mode, members, ...(shard && { shard: shard.index }) };
   }
 
   session(name: string): ConsoleSession {

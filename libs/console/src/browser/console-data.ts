@@ -81,6 +81,8 @@ export interface ConsoleUpdate {
   readonly term: number;
   readonly leaderId: number | null;
   readonly mode: 'standalone' | 'cluster';
+  /** In a cluster with shards: the one that this page shows. */
+  readonly shard?: number;
   readonly members: readonly ConsoleMember[];
   /** New points by node id. */
   readonly points: Readonly<Record<string, readonly LoadPoint[]>>;

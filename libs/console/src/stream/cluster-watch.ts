@@ -8,6 +8,7 @@ export interface ClusterKnowledge {
   readonly term: number;
   readonly leaderId: number | null;
   readonly mode: ConsoleUpdate['mode'];
+  readonly shard?: number;
   readonly members: readonly Omit<ConsoleUpdate['members'][number], 'state'>[];
 }
 

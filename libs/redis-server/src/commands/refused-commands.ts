@@ -2,8 +2,8 @@ const modules = 'Kiwi loads no modules';
 const replication =
   'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/operations.md)';
 const migration =
-  'all members of a Kiwi cluster have all keys; use DUMP and RESTORE to copy a key to another server';
-const slots = 'every member of a Kiwi cluster has all slots';
+  'keys do not move within a Kiwi cluster; use DUMP and RESTORE to copy a key to another server';
+const slots = 'the slots of a Kiwi cluster follow from cluster.shards (docs/shards.md)';
 const epochs = 'the epoch of a Kiwi cluster is the term of Raft, which only elections raise';
 const failover = 'use FAILOVER or RAFT.TRANSFER_LEADER to move leadership';
 const masters = 'the only master is the leader, which the members elect';

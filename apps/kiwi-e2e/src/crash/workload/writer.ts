@@ -18,6 +18,11 @@ export interface WriterContext {
   readonly fault: (description: string) => void;
   /** Called for every error that is no fault: the command was not executed, or nobody knows. */
   readonly refused?: (line: string) => void;
+  /**
+   * With shards, EXEC fails like a conflict when the member that watched its keys is gone. Without
+   * this listener, that is a wrong reply.
+   */
+  readonly watchLost?: () => void;
 }
 
 /**
@@ -93,6 +98,9 @@ export class Writer {
 
   #answered({ group }: WritableGroup, operation: Operation, reply: Reply): void {
     const text = replyText(reply);
+    const { watchLost } = this.#context;
+    const isConflict = reply.type === 'null' && operation.commands[0]?.[0] === 'WATCH';
+    if (isConflict && watchLost !== undefined) return watchLost();
     const line = reply.type === 'error' ? reply.line : '';
     const isUnknown = line.startsWith('INDETERMINATE ');
     if (isUnknown) group.lose(operation);

@@ -2,7 +2,9 @@ import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
+import type { Configuration } from '@kiwi/cluster-config';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
+import { assertNoDataLost } from '../../assembly/lost-data.ts';
 import { LoadingWatch } from '../../limits/loading-watch.ts';
 import { onHangUp, stopSignal } from '../../signals.ts';
 import { stopServer } from '../../stop-server.ts';
@@ -65,12 +67,34 @@ async function serve(start: StartMessage, node: ShardNode, logger: Logger): Prom
   setInterval(() => node.tick(), tickMs);
   void node.users.keepFresh();
   if (shard === 0) new Gossip(node.peers, configuration.cluster.join, logger).start();
+  const failed = Promise.race([loading.exceeded, watchForLostData(node, nextMember, logger)]);
   tellSupervisor({ type: 'listening' });
   for (let server = first; ; server = await server.replaceBy(nextMember())) {
     await deleteFormerMembers(start, logger);
     void server.shutdown.then(() => tellSupervisor({ type: 'shutdown' }));
-    const reason = await Promise.race([signal, server.failed, loading.exceeded, removal(node)]);
+    const reason = await Promise.race([signal, server.failed, failed, removal(node)]);
     if (reason !== null) return stopServer(server, reason);
+  }
+}
+
+/**
+ * A node without data asks the others at its start whether it should have some. A machine that has
+ * lost its disk has lost the list of machines too, so it asks again when it learns of more.
+ */
+async function watchForLostData(
+  node: ShardNode,
+  member: () => Configuration,
+  logger: Logger,
+): Promise<Error> {
+  for (; ; await pause(tickMs)) {
+    const { machines } = node.map;
+    try {
+      const isDue = machines.length > node.askedMachines.length && !node.hasData;
+      if (isDue) await assertNoDataLost(member(), logger);
+    } catch (error) {
+      if (!node.hasData) return error as Error;
+    }
+    node.askedMachines = machines;
   }
 }
 

@@ -4,7 +4,7 @@ import { setParameters } from '@kiwi/redis-server';
 import type { ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
 import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
-import type { ClusterMap, ShardStream } from '@kiwi/sharding';
+import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
 import type { NodeParts } from '../../assembly/assemble.ts';
 import type { ProcessMessage, StartMessage } from '../machine/process-messages.ts';
 import { MachineAdmin } from './machine-admin.ts';
@@ -29,6 +29,8 @@ export class ShardNode implements ShardNetwork {
   isServing = false;
   /** How many shards have a member on this machine, and so share its memory. At least one. */
   localShards = 1;
+  /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
+  askedMachines: readonly Machine[];
   readonly #logger: Logger;
   readonly #tellSupervisor: (message: ProcessMessage) => void;
   #firstParameters: readonly string[];
@@ -43,6 +45,7 @@ export class ShardNode implements ShardNetwork {
     this.index = shard;
     this.count = configuration.cluster.shards;
     this.machine = file.machine;
+    this.askedMachines = file.map.machines;
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
     this.#logger = logger;
     this.#tellSupervisor = tellSupervisor;
@@ -87,6 +90,15 @@ export class ShardNode implements ShardNetwork {
   /** Whether no client depends on the present member. */
   get isIdle(): boolean {
     return !this.isServing && this.#parts.redis.shardSessions.isIdle;
+  }
+
+  get hasData(): boolean {
+    return this.#parts.raft.status.lastIndex > 0;
+  }
+
+  /** Whether Raft may hear from a member. One that has lost its disk must not vote again. */
+  listensTo(member: number): boolean {
+    return this.askedMachines.some(({ id }) => id === machineOf(member)) || this.hasData;
   }
 
   /** Call it before these parts get any connection. */

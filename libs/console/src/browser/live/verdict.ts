@@ -11,7 +11,19 @@ export interface Verdict {
 const nearlyFull = 0.9;
 
 /** Whether the cluster is well, in one line, and what follows from it. */
-export function verdictOf({ members, leaderId, mode }: ConsoleUpdate): Verdict {
+export function verdictOf(update: ConsoleUpdate): Verdict {
+  const { shard, members } = update;
+  const verdict = verdictOfGroup(update);
+  if (shard === undefined) return verdict;
+  if (members.length > 0) return { ...verdict, title: `Shard ${shard}: ${verdict.title}` };
+  return {
+    level: 'well',
+    title: `Shard ${shard} is not on this machine`,
+    detail: 'This port forwards commands. “kiwi members” says where the shard is.',
+  };
+}
+
+function verdictOfGroup({ members, leaderId, mode }: ConsoleUpdate): Verdict {
   const voters = members.filter(({ role }) => role === 'voter');
   const up = voters.filter(isUp);
   const majority = Math.floor(voters.length / 2) + 1;

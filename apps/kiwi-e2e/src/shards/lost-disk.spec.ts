@@ -1,0 +1,38 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { ask } from '../harness/ask.ts';
+import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
+import { waitUntil } from '../harness/wait-until.ts';
+import { keyOfShard } from './key-of-shard.ts';
+import { launchMachine, operate } from './machines.ts';
+
+it('a machine that has lost its disk, and with it the list of machines, is rebuilt', async () => {
+  // Only the leader that saw the data can reveal their loss, so there must be no election.
+  const calm = ['--cluster-election-timeout-min-ms=3000', '--cluster-election-timeout-max-ms=4000'];
+  const flags = ['--shards=2', secretFlag, '--enable-debug-command=yes', ...calm];
+  const cluster = await KiwiCluster.start(2, flags);
+  const first = cluster.node(0);
+  const areSpread = async () => !/ -$/m.test(await operate(first, 'members'));
+  await waitUntil('each founder leads a shard', areSpread, 60_000);
+  const third = await launchMachine(cluster, 3, [...flags, '--cluster-join=']);
+  await waitUntil('it is added', () => operate(first, 'add', `127.0.0.1:${third.port}`), 60_000);
+  await operate(first, 'rebalance');
+  for (const shard of [0, 1]) await ask(third, 'SET', keyOfShard(shard, 2, 'key'), 'v');
+
+  await third.kill();
+  await rm(join(cluster.directory, 'node-3'), { recursive: true });
+  third.launch(['--recover-from-peers']);
+  for (const shard of [0, 1]) {
+    const digestOf = ({ port }: { port: number }) => ask({ port: port + shard }, 'DEBUG', 'DIGEST');
+    const expected = await digestOf(first);
+    await waitUntil(
+      () => third.output,
+      async () => (await digestOf(third)) === expected,
+      60_000,
+    );
+  }
+  expect(third.output.match(/recovery_started/g)).toHaveLength(2);
+  await third.kill();
+  await cluster.destroy();
+}, 240_000);

@@ -1,0 +1,47 @@
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { freePorts } from '../harness/free-ports.ts';
+import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { isInstalled, runKiwi } from '../harness/run-program.ts';
+import { CertificateAuthority } from '../security/certificate-authority.ts';
+import { Connections } from './connections.ts';
+import { keyOfShard } from './key-of-shard.ts';
+
+const itWithOpenssl = isInstalled('openssl') ? it : it.skip;
+
+itWithOpenssl('shards work with a password, and with TLS on a port for members', async () => {
+  const cluster = await KiwiCluster.prepared(1, ['--shards=2', '--requirepass=secret']);
+  const authority = new CertificateAuthority(cluster.directory);
+  const { certificate, key } = authority.issue('node');
+  const [raftPort] = await freePorts(1, 2);
+  const node = cluster.node(0);
+  node.launch([
+    ...[
+      `--tls-certificate=${certificate}`,
+      `--tls-key=${key}`,
+      `--tls-ca=${authority.certificate}`,
+    ],
+    ...[
+      '--tls-members=true',
+      '--tls-client-certificates=required',
+      `--server-raft-port=${raftPort}`,
+    ],
+  ]);
+  await node.ready(50_000);
+  const connections = new Connections();
+  const client = await connections.open(node.port + 1);
+  const write = ['INCR', keyOfShard(0, 2, 'key')];
+  expect(await client.pipeline(write, ['AUTH', 'secret'], write)).toEqual([
+    { line: 'NOAUTH Authentication required.' },
+    'OK',
+    1,
+  ]);
+  const refusal = await runKiwi('rebalance', `--address=127.0.0.1:${node.port}`);
+  expect(refusal.output).toContain('This needs a password');
+  const address = `--address=redis://:secret@127.0.0.1:${node.port}`;
+  expect((await runKiwi('export', join(cluster.directory, 'all.rdb'), address)).output).toContain(
+    'Exported 1 keys',
+  );
+  await connections.closeAll();
+  await cluster.destroy();
+});

@@ -51,7 +51,7 @@ export interface ClusterMap {
   readonly shards: readonly ShardRecord[];
 }
 
-/** The newer of each record. Returns `own` itself if `other` has no news or is another cluster's. */
+/** The newer of each record. Returns `own` if `other` has no news or is another cluster's. */
 export function mergeMaps(own: ClusterMap, other: ClusterMap): ClusterMap {
   const clusterId = own.clusterId || other.clusterId;
   if (other.clusterId !== '' && other.clusterId !== clusterId) return own;

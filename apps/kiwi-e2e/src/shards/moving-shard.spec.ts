@@ -15,6 +15,8 @@ const flags = [
   '--server-request-timeout-ms=20000',
 ];
 const [counter = '', queue = ''] = ['counter', 'queue'].map((name) => keyOfShard(0, 2, name));
+/** It pauses several times. */
+const slowIncrement = "local n = redis.call('INCR', KEYS[1]) for i = 1, 3e7 do end return n";
 const connections = new Connections();
 let cluster: KiwiCluster;
 let first: KiwiProcess;
@@ -48,7 +50,7 @@ it('connections keep their state while their shard leaves and returns', async ()
     await watcher('WATCH', counter);
     const popped = waiters.map((waiter) => waiter('BLPOP', queue, '0'));
     await move();
-    expect(await client('INCR', counter)).toBe(count);
+    expect(await client('EVAL', slowIncrement, '1', counter)).toBe(count);
     expect(await watcher.pipeline(['MULTI'], ['INCR', counter], ['EXEC'])).toEqual([
       'OK',
       'QUEUED',

@@ -17,7 +17,7 @@ export interface ShardNetwork extends Shard {
   /** Whether a healthy voter of a shard runs on this machine. */
   isNear(shard: number): boolean;
   readonly users: SharedUsers;
-  /** Repeats a successful CONFIG SET in the other processes. Resolves with an error line or null. */
+  /** Repeats a successful CONFIG SET in all processes. Resolves with an error line or null. */
   spreadParameters(args: readonly string[]): Promise<string | null>;
 }
 

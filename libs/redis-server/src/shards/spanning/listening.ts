@@ -49,7 +49,7 @@ async function tellGuests(
   await Promise.all(confirmations);
 }
 
-/** No message may come before the confirmation. Released messages leave after this turn's replies. */
+/** No message may come before the confirmation. Released ones leave after this turn's replies. */
 async function holdingMessages(
   { session, router }: SpanningCall,
   work: Promise<void>,

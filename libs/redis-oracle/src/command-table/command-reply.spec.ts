@@ -173,7 +173,13 @@ describeWithRedis('compared with redis-server 7.2', () => {
       it('COMMAND GETKEYSANDFLAGS of random calls is the same', async () => {
         const calls = randomCommands(protocol, 3000).filter(({ length }) => length > 1);
         const theirs = await Promise.all(
-          calls.map((call) => subject.raw(['COMMAND', 'GETKEYSANDFLAGS', ...call])),
+          calls.map(async (call) => {
+            const asked = ['COMMAND', 'GETKEYSANDFLAGS', ...call];
+            if (call.length > 2 || call[0]?.toLowerCase() !== 'pfmerge') return subject.raw(asked);
+            // Redis 7.2 finds the target only if there is a source. Kiwi and Redis 8.8 always do.
+            const both = await subject.raw([...asked, 'source']);
+            return `*1${both.slice(2, both.lastIndexOf('*2\r\n$6\r\nsource'))}`;
+          }),
         );
         const ours = calls.map((call) =>
           raw(protocol, (reply) => writeCommandKeys(dataTable, call, true, reply)),

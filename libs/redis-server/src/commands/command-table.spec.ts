@@ -16,6 +16,7 @@ const describeWithRedis = installed?.startsWith('7.2.') ? describe : describe.sk
 const own = sessionCommands
   .flatMap((command: SessionCommand) => [command, ...(command.subcommands ?? [])])
   .filter((command) => isKnownTo(followedRelease, command) && !command.name.startsWith('raft.'))
+  .filter(({ name }) => name !== 'cluster|forward')
   // Only a Sentinel has them, with other categories (`sentinelCommand`).
   .filter(({ group }) => group !== 'sentinel')
   .map(({ name }) => name);

@@ -40,6 +40,15 @@ const rule = fc.oneof(
   },
 );
 
+/**
+ * Redis 7.2 checks no key of a PFMERGE without sources. Kiwi must answer as if the target were also
+ * the source, which it is.
+ */
+function withSource(call: readonly string[]): readonly string[] {
+  const isAlone = call.length === 5 && call[1] === 'DRYRUN' && /^pfmerge$/i.test(call[3] ?? '');
+  return isAlone ? [...call, ...call.slice(4)] : call;
+}
+
 (installed === null ? describe.skip : describe)('random rules', () => {
   let oracle: OracleServer;
   let server: MemoryServer;
@@ -62,7 +71,9 @@ const rule = fc.oneof(
   async function compare(calls: readonly (readonly string[])[]): Promise<void> {
     const replies = await Promise.all(
       [theirs, ours].map(async (client) => {
-        const pending = calls.map((call) => client.raw(call));
+        const pending = calls.map((call) =>
+          client.raw(client === theirs ? withSource(call) : call),
+        );
         return (await Promise.all(pending)).map((reply) => reply.toString('latin1'));
       }),
     );

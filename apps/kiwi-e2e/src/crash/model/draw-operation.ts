@@ -25,6 +25,8 @@ const single: readonly Recipe[] = [
 /** The operations for groups that share their database, and for those with their own. */
 const shared: readonly Recipe[] = withTransactions(single);
 const alone: readonly Recipe[] = withTransactions([...single, flushRecipe]);
+/** With shards, a transaction cannot contain FLUSHDB. */
+const aloneWithShards: readonly Recipe[] = [...shared, flushRecipe];
 
 /**
  * Draws an operation on the keys of a group. FLUSHDB is only included when the group has its own
@@ -34,8 +36,10 @@ export function drawOperation(
   source: OperationSource,
   dice: SeededRandom,
   ownsDatabase: boolean,
+  isSharded: boolean,
 ): Operation {
-  return dice.weighted(ownsDatabase ? alone : shared).make(source, dice);
+  const withFlush = isSharded ? aloneWithShards : alone;
+  return dice.weighted(ownsDatabase ? withFlush : shared).make(source, dice);
 }
 
 function withTransactions(recipes: readonly Recipe[]): readonly Recipe[] {

@@ -25,7 +25,7 @@ export class GroupPool {
       const prefix = isSharded ? `{${name}}:` : `${name}:`;
       const group = new KeyGroup(prefix, isScratch ? scratchDatabase : 0);
       const source = new OperationSource(prefix);
-      return { group, draw: (dice) => drawOperation(source, dice, isScratch) };
+      return { group, draw: (dice) => drawOperation(source, dice, isScratch, isSharded) };
     });
     this.#free = [...this.all];
   }

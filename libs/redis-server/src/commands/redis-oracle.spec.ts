@@ -119,8 +119,9 @@ describeWithRedis('compared with redis-server', () => {
     ['allkeys-lfu', 'FREQ', '100'],
   ])('with %s, RESTORE sets %s, and clients with NO-TOUCH keep it', async (policy, ...option) => {
     const look = ['OBJECT', option[0] === 'FREQ' ? 'FREQ' : 'IDLETIME', 'copy'];
-    // Redis records no access while the child process of an earlier BGSAVE runs.
-    await until(async () => (await infoField(redis, 'rdb_bgsave_in_progress')) === '0');
+    // Redis records no access while it has a child process. BGSAVE and appendonly start one each.
+    const hasChild = /^(?:rdb_bgsave|aof_rewrite)_(?:in_progress|scheduled):1/m;
+    await until(async () => !hasChild.test(String(plainReply(await redis.command('INFO')))));
     for (const client of [kiwi, redis]) {
       const ask = async (...args: string[]) => plainReply(await client.command(...args));
       await ask('CONFIG', 'SET', 'maxmemory-policy', policy);

@@ -106,8 +106,6 @@ export class IncomingPeers {
 
   #acceptControl(call: ServerDuplexStream<FrameBatch<RaftFrame>, FrameBatch<RaftFrame>>): void {
     let goodbye: number | null = null;
-    // A peer pings as soon as its dial has succeeded. Before that, it may give up and dial again.
-    let isEstablished = false;
     let id: NodeId = '';
     const stream = this.#newStream<RaftFrame>(call, true, {
       accepted: (hello) => {
@@ -118,7 +116,6 @@ export class IncomingPeers {
         this.#events.arrived(id);
       },
       frame: (frame) => {
-        isEstablished = true;
         if (frame.ping !== undefined) {
           stream.writer.offer({ pong: frame.ping }, frameOverheadBytes);
         } else if (frame.bye !== undefined) {
@@ -131,8 +128,7 @@ export class IncomingPeers {
         const peer = this.#peers.get(id);
         if (this.#isStopped || peer?.control !== stream) return;
         peer.control = null;
-        const isFinal = goodbye === null || goodbye === byeReason.stopping;
-        if (isEstablished && isFinal) this.#events.closedByPeer(id);
+        if (goodbye === null || goodbye === byeReason.stopping) this.#events.closedByPeer(id);
         this.#forgetIfGone(id);
       },
     });

@@ -24,13 +24,18 @@ async function run(...args: string[]): Promise<unknown> {
 }
 
 async function info(field: string): Promise<string> {
-  const text = String(await run('INFO', 'everything'));
+  return fieldOf(String(await run('INFO', 'everything')), field);
+}
+
+function fieldOf(text: string, field: string): string {
   return new RegExp(`^${field}:(.*)\r$`, 'm').exec(text)?.[1] ?? '';
 }
 
 /** The part of the used memory that counts towards `maxmemory`. */
 async function counted(): Promise<number> {
-  return Number(await info('used_memory')) - Number(await info('mem_not_counted_for_evict'));
+  // From one reply, because both include the log, which is measured ten times a second.
+  const text = String(await run('INFO', 'memory'));
+  return Number(fieldOf(text, 'used_memory')) - Number(fieldOf(text, 'mem_not_counted_for_evict'));
 }
 
 async function fill(count: number, ...options: string[]): Promise<void> {

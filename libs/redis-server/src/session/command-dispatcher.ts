@@ -189,6 +189,7 @@ export class CommandDispatcher {
 
   #runData(command: RegisteredCommand, args: string[]): void {
     const session = this.#session;
+    const ticket = session.guest?.takeTicket() ?? null;
     if (session.context.monitors.isActive) session.show(command, args);
     if (session.context.replica.longScripts.running !== null) {
       const steering = steeringOf(command);
@@ -198,7 +199,6 @@ export class CommandDispatcher {
       }
     }
     const logged = session.access.isFree ? null : loggedCallOf(session, command, args);
-    const ticket = session.guest?.takeTicket() ?? null;
     if (ticket !== null) session.guest?.writeOnce(ticket, [logged?.args ?? args]);
     else if (logged !== null) this.#submit(logged, command.write);
     else if (command.blocking && command.data?.mayBlock?.(args) !== false)

@@ -6,15 +6,15 @@ import type {
   ServiceDefinition,
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { ReflectionService } from '@grpc/reflection';
 import { NetworkError, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/raft-core';
 import { service as healthService } from 'grpc-health-check';
 import { unrefClock } from '@kiwi/raft-core';
-import { describeServices, serviceNameOf } from './file-descriptors.ts';
+import { serviceNameOf } from './file-descriptors.ts';
 import { ServingStatus } from './serving-status.ts';
 import type { ReadinessProbe } from './serving-status.ts';
+import { addReflection } from './lazy-reflection.ts';
 
 /** How long a connection may stay open without a call. */
 const idleMsMax = 60_000;
@@ -83,7 +83,12 @@ export class GrpcServer {
   async start(listen: { readonly host: string; readonly port: number } | null): Promise<void> {
     this.#state = 'started';
     this.#status.addTo(this.#server);
-    if (this.#hasReflection) this.#addReflection();
+    if (this.#hasReflection) {
+      addReflection(this.#server, [
+        ...this.#services,
+        healthService as unknown as ServiceDefinition,
+      ]);
+    }
     if (listen !== null) {
       const listener = await this.#listen(listen.host, listen.port);
       this.#listenerClosed = new Promise((resolve) => listener.once('close', resolve));
@@ -145,14 +150,6 @@ export class GrpcServer {
       (socket) => new Promise((resolve) => socket.once('close', resolve)),
     );
     await Promise.all([this.#listenerClosed, ...closing]);
-  }
-
-  #addReflection(): void {
-    const listed = [...this.#services, healthService as unknown as ServiceDefinition];
-    const reflection = new ReflectionService(describeServices(listed), {
-      services: listed.map(serviceNameOf),
-    });
-    reflection.addToServer(this.#server);
   }
 
   #listen(host: string, port: number): Promise<NetServer> {

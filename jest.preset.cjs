@@ -5,7 +5,7 @@ useTemporaryFolder();
 
 module.exports = {
   cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
-  testEnvironment: 'node',
+  testEnvironment: require.resolve('./tools/jest/environment.cjs'),
   // Only ends tests that hang. Tests of speed measure the time themselves.
   testTimeout: 60_000,
   // Import sibling libs from their TypeScript sources, never from dist/.
@@ -17,7 +17,8 @@ module.exports = {
       require.resolve('./tools/jest/transform.cjs'),
       {
         swcrc: false,
-        sourceMaps: 'inline',
+        // Inline maps would triple the text that V8 scans for every spec.
+        sourceMaps: true,
         module: { type: 'es6' },
         jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
       },

@@ -6,6 +6,8 @@ import { build } from 'esbuild';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
+export const otherProjects = Object.keys(manifest.dependencies);
+
 /** Libraries read their version from their own package.json, which is not in the package. */
 export const inlineVersions = {
   name: 'inline-versions',
@@ -45,7 +47,7 @@ export async function bundleServer(folder) {
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    external: Object.keys(manifest.dependencies),
+    external: otherProjects,
     plugins: [inlineVersions],
     logLevel: 'warning',
   });

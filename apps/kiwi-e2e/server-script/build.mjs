@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { copyConsole, inlineVersions } from '../../../tools/package/bundle.mjs';
+import { freePorts } from '../../../tools/cluster/free-ports.mjs';
+import { copyConsole, inlineVersions, otherProjects } from '../../../tools/package/bundle.mjs';
 
 const server = fileURLToPath(new URL('../../kiwi-server/dist/', import.meta.url));
 
@@ -39,7 +40,7 @@ export async function buildServerScript(folder) {
     entryPoints: { kiwi: join(server, 'main.js') },
     format: 'esm',
     splitting: true,
-    packages: 'external',
+    external: otherProjects,
     plugins: [inlineVersions, separateCli],
   });
   await build({
@@ -50,20 +51,34 @@ export async function buildServerScript(folder) {
     // Finds its WebAssembly file with `resolve`.
     external: ['wasmoon-lua5.1'],
     define: { 'import.meta.url': 'scriptUrl' },
-    banner: { js: "const scriptUrl = require('node:url').pathToFileURL(__filename).href;" },
+    banner: {
+      js: `(function (exports, require, module, __filename, __dirname) {
+        const scriptUrl = require('node:url').pathToFileURL(__filename).href;`,
+    },
+    footer: { js: '})' },
+    minifyWhitespace: true,
+    lineLimit: 200,
+    legalComments: 'none',
     plugins: [inlineVersions, keepFolders],
     logLevel: 'error',
   });
   copyFileSync(new URL('load.cjs', import.meta.url), join(folder, 'cli.cjs'));
   const program = join(folder, 'kiwi.js');
-  await startOnce(program);
+  await startOnce(program, 1);
+  await startOnce(program, 2);
   return program;
 }
 
 /** Starts a node and stops it when it serves. */
-async function startOnce(program) {
+async function startOnce(program, shards) {
   const data = mkdtempSync(join(tmpdir(), 'kiwi-e2e-'));
-  const flags = ['--port=0', '--binding=127.0.0.1', `--cluster-data-dir=${data}`];
+  const [port] = await freePorts(1, shards);
+  const flags = [
+    `--port=${port}`,
+    `--shards=${shards}`,
+    '--binding=127.0.0.1',
+    `--cluster-data-dir=${data}`,
+  ];
   const node = spawn(process.execPath, [program, '--cluster-enabled=false', ...flags], {
     env: { ...process.env, NODE_OPTIONS: '' },
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -72,7 +87,7 @@ async function startOnce(program) {
   let output = '';
   node.stdout.on('data', (chunk) => {
     output += chunk;
-    if (output.includes('leader_changed')) node.kill('SIGTERM');
+    if (!node.killed && output.split('leader_changed').length > shards) node.kill('SIGTERM');
   });
   const code = await new Promise((resolve) => node.once('exit', resolve));
   rmSync(data, { recursive: true, force: true });

@@ -1,12 +1,13 @@
 // Runs `server.cjs` with the compiled code that V8 stored in an earlier run.
 const { existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
+const { cachedDataVersionTag } = require('node:v8');
 const { Script, constants } = require('node:vm');
 
 const filename = join(__dirname, 'server.cjs');
-const storedCode = `${filename}.code`;
-const parameters = 'exports, require, module, __filename, __dirname';
-const script = new Script(`(function (${parameters}) {${readFileSync(filename, 'utf8')}\n})`, {
+// V8 rejects code that it compiled with other flags, and shards have their own.
+const storedCode = `${filename}.${cachedDataVersionTag()}.code`;
+const script = new Script(readFileSync(filename, 'utf8'), {
   filename,
   cachedData: existsSync(storedCode) ? readFileSync(storedCode) : undefined,
   importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,

@@ -70,7 +70,8 @@ export class KiwiProcess {
     const command = [process.execPath, ...heap, '--enable-source-maps', serverProgram, ...flags];
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
     const child = startChild(command[0] as string, command.slice(1), {
-      env: { ...process.env, NODE_OPTIONS: '' },
+      // Node.js would parse the certificates of this machine at every start.
+      env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: undefined },
     });
     const keep = (chunk: Buffer): void => {
       const text = chunk.toString();

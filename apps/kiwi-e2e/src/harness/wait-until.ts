@@ -8,14 +8,15 @@ export async function waitUntil<T>(
 ): Promise<T> {
   const deadline = Date.now() + timeoutMs;
   let lastError: unknown = null;
-  while (Date.now() < deadline) {
+  // The pause grows, because each question takes processor time from the servers.
+  for (let pauseMs = 20; Date.now() < deadline; pauseMs = Math.min(pauseMs + 5, 100)) {
     try {
       const value = await condition();
       if (value !== null && value !== false) return value;
     } catch (error) {
       lastError = error;
     }
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await sleep(pauseMs);
   }
   throw new Error(
     `not within ${timeoutMs} ms: ${typeof what === 'string' ? what : what()}${lastError === null ? '' : ` (${describe(lastError)})`}`,

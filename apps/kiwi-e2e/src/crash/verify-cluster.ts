@@ -1,4 +1,3 @@
-import { RespClient } from '@kiwi/resp-protocol/testing';
 import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { differingKeys, digestOf } from './digest/compare-dumps.ts';
@@ -8,6 +7,7 @@ import { ListContent } from './model/contents/list-content.ts';
 import { describeValue } from './model/stored-value.ts';
 import type { Expectations } from './workload/expectations.ts';
 import { keyOfShard } from '../shards/key-of-shard.ts';
+import { connectForAll } from '../shards/slot-leaders.ts';
 
 /** Keys written by the check itself. They belong to no group. */
 const barrierPrefix = 'barrier:';
@@ -76,7 +76,7 @@ async function passBarrier(port: number, key: string): Promise<void> {
   await waitUntil(
     `a write through the node on port ${port} is taken`,
     async () => {
-      const client = await RespClient.connect({ port });
+      const client = await connectForAll(port);
       try {
         const reply = await client.command('SET', key, 'passed');
         return reply.type === 'simple';

@@ -10,6 +10,8 @@ const launchTimeoutMs = 60_000;
 
 /** Runs the suites that were written for one shard with several. */
 export const testShards = Number(process.env['TEST_SHARDS'] ?? 1);
+/** The oracle and the crash test then go to the leader of each slot, in mode `redirect`. */
+export const testsClusterClient = process.env['TEST_CLIENT'] === 'cluster';
 export const secretFlag = '--cluster-secret=the-secret-of-the-tests';
 
 /** A cluster whose nodes run in their own processes, with data in a temporary directory. */
@@ -37,7 +39,11 @@ export class KiwiCluster {
 
   /** A cluster whose processes are not started yet. */
   static async prepared(count: number, given: readonly string[] = []): Promise<KiwiCluster> {
-    const flags = testShards > 1 ? [`--shards=${testShards}`, secretFlag, ...given] : given;
+    const flags = [
+      ...(testShards > 1 ? [`--shards=${testShards}`, secretFlag] : []),
+      ...(testsClusterClient ? ['--server-mode=redirect'] : []),
+      ...given,
+    ];
     const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));
     const ports = await freePorts(count, shardCountOf(flags));
     const members = ports.map((port, i) => `${i + 1}:127.0.0.1:${port}`).join(',');

@@ -10,6 +10,8 @@ import {
 } from '@kiwi/redis-oracle';
 import type { Mismatch, Script, Subject } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { testsClusterClient } from '../harness/kiwi-cluster.ts';
+import { ClusterSubject } from './cluster-subject.ts';
 
 /**
  * Maximum number of keys per database whose values are compared. Of all others, only the names are
@@ -49,7 +51,10 @@ export class OracleTarget {
    */
   async run(script: Script, protocol: 2 | 3): Promise<Mismatch[]> {
     if (this.#redis === null) throw new Error('not started');
-    const kiwi = await connect(await this.#port(), protocol);
+    const kiwi = await (testsClusterClient ? connectCluster : connect)(
+      await this.#port(),
+      protocol,
+    );
     const redis = await connect(this.#redis.port, protocol, this.#redis.release);
     try {
       const expected = this.#observed(redis.subject);
@@ -96,6 +101,12 @@ async function connect(port: number, protocol: 2 | 3, release?: string) {
   const subject = new ClientSubject(client, release);
   await subject.useProtocol(protocol);
   return { client, subject };
+}
+
+async function connectCluster(port: number, protocol: 2 | 3) {
+  const subject = await ClusterSubject.connect(port);
+  await subject.raw(['HELLO', String(protocol)]);
+  return { client: subject, subject };
 }
 
 function endsConnection({ commands }: Script): boolean {

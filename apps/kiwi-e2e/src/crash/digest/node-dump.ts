@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { PlainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { readerOf } from '../model/contents/readers.ts';
 import type { KeyValues } from '../model/stored-value.ts';
+import { connectForAll } from '../../shards/slot-leaders.ts';
 
 /** Small, because values may be large. */
 const keysPerPipeline = 200;
@@ -26,7 +27,7 @@ export async function dumpDatabase(
   database: number,
   expected: Iterable<string>,
 ): Promise<DatabaseDump> {
-  const client = await RespClient.connect({ port });
+  const client = await connectForAll(port);
   try {
     await ask(client, [['SELECT', String(database)]]);
     const listed = await scan(client);

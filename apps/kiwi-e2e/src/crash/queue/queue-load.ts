@@ -1,8 +1,8 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import { RespClient } from '@kiwi/resp-protocol/testing';
-import type { Reply } from '@kiwi/resp-protocol/testing';
+import type { Reply, RespClient } from '@kiwi/resp-protocol/testing';
 import { sleep } from '../../harness/wait-until.ts';
 import type { QueueLedger } from './queue-ledger.ts';
+import { connectFor } from '../../shards/slot-leaders.ts';
 
 const consumers = 2;
 /** Time-out of a pop in seconds, so short that some pops time out. */
@@ -59,7 +59,7 @@ export class QueueLoad {
   async #run(goesOn: () => boolean, step: (client: RespClient) => Promise<boolean>): Promise<void> {
     while (goesOn()) {
       const port = this.#dice.pick(this.#ports);
-      const client = await RespClient.connect({ port }).catch(() => null);
+      const client = await connectFor(this.#ledger.key, port).catch(() => null);
       if (client === null) {
         await sleep(pauseMs);
         continue;

@@ -1,14 +1,15 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import { RespClient } from '@kiwi/resp-protocol/testing';
-import type { Reply } from '@kiwi/resp-protocol/testing';
+import type { Reply, RespClient } from '@kiwi/resp-protocol/testing';
 import { replyText } from '../model/operation.ts';
 import type { Operation } from '../model/operation.ts';
 import { sleep } from '../../harness/wait-until.ts';
 import type { GroupPool, WritableGroup } from './group-pool.ts';
+import type { KeyGroup } from '../model/key-group.ts';
+import { connectFor } from '../../shards/slot-leaders.ts';
 
 const depths = [1, 4, 16, 32, 64];
 /** Errors that mean that the command was not executed. */
-const notExecuted = /^(CLUSTERDOWN|TRYAGAIN|LOADING|MISCONF|EXECABORT) /;
+const notExecuted = /^(CLUSTERDOWN|TRYAGAIN|LOADING|MISCONF|EXECABORT|MOVED) /;
 const retryMs = 20;
 
 export interface WriterContext {
@@ -68,7 +69,7 @@ export class Writer {
 
   /** Writes a group through one node for a while. */
   async #write(taken: WritableGroup): Promise<void> {
-    const client = await connected(this.#dice.pick(this.#context.ports), taken.group.database);
+    const client = await connected(this.#dice.pick(this.#context.ports), taken.group);
     if (client === null) return sleep(retryMs);
     this.#client = client;
     const depth = this.#dice.pick(depths);
@@ -120,9 +121,9 @@ function lastReply(client: RespClient, commands: Operation['commands']): Promise
   return replies.at(-1) as Promise<Reply>;
 }
 
-async function connected(port: number, database: number): Promise<RespClient | null> {
+async function connected(port: number, { prefix, database }: KeyGroup): Promise<RespClient | null> {
   try {
-    const client = await RespClient.connect({ port });
+    const client = await connectFor(prefix, port);
     const reply = await client.command('SELECT', String(database));
     if (reply.type === 'simple') return client;
     await client.close();

@@ -1,4 +1,4 @@
-import type { CommandInfo, DataCommand } from '@kiwi/commands';
+import type { CommandInfo } from '@kiwi/commands';
 import type { Replica } from '@kiwi/replica';
 import type { ScriptCallObserver } from '@kiwi/state-machine';
 import type { CommandRegistry, RegisteredCommand } from '../commands/command-registry.ts';
@@ -39,7 +39,7 @@ export class ScriptCalls implements ScriptCallObserver {
     return true;
   }
 
-  end(info: CommandInfo, args: readonly string[], isFailed: boolean): void {
+  end(_info: CommandInfo, args: readonly string[], isFailed: boolean): void {
     const { replica, settings, now } = this.#options;
     const command = this.#command;
     if (command === null) return;
@@ -47,6 +47,6 @@ export class ScriptCalls implements ScriptCallObserver {
       command.timing.record((now() - this.#startedMs) * 1000, settings.latencyTracking);
     }
     if (isFailed) command.timing.failedCalls++;
-    else if ('handler' in info) replica.running?.tracking?.remember(info as DataCommand, args);
+    else if (command.data !== null) replica.running?.tracking?.remember(command.data, args);
   }
 }

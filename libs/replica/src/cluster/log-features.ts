@@ -32,10 +32,9 @@ export class LogFeatures {
   isSupported(feature: LogFeature): boolean {
     const { members, outgoing } = this.#host.membership();
     // Asked for each call of a script, so it allocates no list of the others.
-    return (
-      members.every(({ id }) => this.#supports(id, feature)) &&
-      outgoing.every((id) => this.#supports(id, feature))
-    );
+    for (const { id } of members) if (!this.#supports(id, feature)) return false;
+    for (const id of outgoing) if (!this.#supports(id, feature)) return false;
+    return true;
   }
 
   /** The members that are not known to support a feature. */

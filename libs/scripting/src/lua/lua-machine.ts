@@ -93,7 +93,8 @@ export class LuaMachine {
         (status) => (status === creditUsed ? chargeCredit() : onOutOfMemory()),
       ),
     );
-    const api = instance.exports as unknown as LuaApi;
+    // V8 keeps the exports in a hash table. The fields of a prototype become constants in its code.
+    const api = Object.create({ ...instance.exports }) as LuaApi;
     this.api = api;
     this.#functions = functions;
     this.memory = new LuaMemory(api.memory);

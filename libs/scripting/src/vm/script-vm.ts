@@ -1,7 +1,7 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { baseFunctions, compileChunk } from '../libraries/base-library.ts';
 import { bitLibrary } from '../libraries/bit-library.ts';
-import { JsonLibrary } from '../libraries/json-library.ts';
+import { JsonLibrary } from '../libraries/json/json-library.ts';
 import { MathLibrary } from '../libraries/math-library.ts';
 import { MsgpackLibrary } from '../libraries/msgpack-library.ts';
 import { RedisLibrary } from '../libraries/redis-library.ts';

@@ -1,42 +1,64 @@
+const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+// EVAL hashes its script in every call, so the calls share these.
+const schedule = new Int32Array(80);
+const hash = new Int32Array(5);
+const initialHash = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0);
+
 /** SHA-1 (FIPS 180-4) of a byte string, in hexadecimal. Scripts are named by it. */
 export function sha1(text: string): string {
-  const words = padded(text);
-  const hash = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0);
-  const schedule = new Int32Array(80);
-  for (let block = 0; block < words.length; block += 16) {
-    schedule.set(words.subarray(block, block + 16));
-    for (let t = 16; t < 80; t++) {
-      const mixed =
-        at(schedule, t - 3) ^ at(schedule, t - 8) ^ at(schedule, t - 14) ^ at(schedule, t - 16);
-      schedule[t] = rotated(mixed, 1);
+  const { length } = text;
+  const lastBlock = (length + 8) & ~63;
+  hash.set(initialHash);
+  for (let block = 0; block <= lastBlock; block += 64) {
+    for (let t = 0; t < 16; t++) schedule[t] = wordAt(text, block + 4 * t);
+    if (block === lastBlock) {
+      schedule[14] = length >>> 29;
+      schedule[15] = length << 3;
     }
-    let [a, b, c, d, e] = hash as unknown as [number, number, number, number, number];
-    for (let t = 0; t < 80; t++) {
-      const next = (rotated(a, 5) + mixedOf(t, b, c, d) + e + at(schedule, t)) | 0;
-      [a, b, c, d, e] = [next, a, rotated(b, 30), c, d];
-    }
-    [a, b, c, d, e].forEach((value, i) => (hash[i] = at(hash, i) + value));
+    compress();
   }
-  return [...hash].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('');
+  let hex = '';
+  for (let i = 0; i < 20; i++) hex += hexBytes[(at(hash, i >> 2) >>> (24 - 8 * (i & 3))) & 255];
+  return hex;
 }
 
-function padded(text: string): Int32Array {
-  const { length } = text;
-  const words = new Int32Array(((length + 8) >> 6) * 16 + 16);
-  for (let i = 0; i < length; i++) {
-    words[i >> 2] = at(words, i >> 2) | (text.charCodeAt(i) << (24 - 8 * (i & 3)));
+/** Four bytes of the text. A set bit and zeros follow its end. */
+function wordAt(text: string, start: number): number {
+  let word = 0;
+  for (let i = start; i < start + 4; i++) {
+    word = (word << 8) | (i < text.length ? text.charCodeAt(i) : i === text.length ? 0x80 : 0);
   }
-  words[length >> 2] = at(words, length >> 2) | (0x80 << (24 - 8 * (length & 3)));
-  words[words.length - 2] = Math.floor(length / 2 ** 29);
-  words[words.length - 1] = length << 3;
-  return words;
+  return word;
+}
+
+/** Adds the block at the start of the schedule to the hash. */
+function compress(): void {
+  for (let t = 16; t < 80; t++) {
+    const mixed =
+      at(schedule, t - 3) ^ at(schedule, t - 8) ^ at(schedule, t - 14) ^ at(schedule, t - 16);
+    schedule[t] = rotated(mixed, 1);
+  }
+  let a = at(hash, 0);
+  let b = at(hash, 1);
+  let c = at(hash, 2);
+  let d = at(hash, 3);
+  let e = at(hash, 4);
+  for (let t = 0; t < 80; t++) {
+    const next = (rotated(a, 5) + mixedOf(t, b, c, d) + e + at(schedule, t)) | 0;
+    e = d;
+    d = c;
+    c = rotated(b, 30);
+    b = a;
+    a = next;
+  }
+  [a, b, c, d, e].forEach((value, i) => (hash[i] = at(hash, i) + value));
 }
 
 function mixedOf(t: number, b: number, c: number, d: number): number {
-  if (t < 20) return ((b & c) | (~b & d)) + 0x5a827999;
-  if (t < 40) return (b ^ c ^ d) + 0x6ed9eba1;
-  if (t < 60) return ((b & c) | (b & d) | (c & d)) + 0x8f1bbcdc;
-  return (b ^ c ^ d) + 0xca62c1d6;
+  if (t < 20) return (((b & c) | (~b & d)) + 0x5a827999) | 0;
+  if (t < 40) return ((b ^ c ^ d) + 0x6ed9eba1) | 0;
+  if (t < 60) return (((b & c) | (b & d) | (c & d)) + 0x8f1bbcdc) | 0;
+  return ((b ^ c ^ d) + 0xca62c1d6) | 0;
 }
 
 function at(words: Int32Array, index: number): number {

@@ -28,16 +28,16 @@ export function writeResult(
   depth = 0,
 ): void {
   const { machine } = context;
-  const { api } = machine;
+  const { api, stack } = machine;
   context.charge(1);
   if (depth > depthMax || api.lua_checkstack(state, 4) === 0) {
     reply.error('ERR reached lua stack limit');
     api.lua_settop(state, -2);
     return;
   }
-  switch (api.lua_type(state, -1)) {
+  switch (stack.lastType(state)) {
     case luaType.string:
-      reply.bulk(machine.text(state, -1) as string);
+      reply.bulk(stack.lastText(state));
       break;
     case luaType.number:
       reply.integer(toInt64(api.lua_tonumber(state, -1)));

@@ -12,7 +12,11 @@ const unitsPerKey = 50;
 const hyperLogLogUnits = 4_000;
 
 /** The cost of a command without its arguments and its reply. */
-type Work = (context: CommandContext, args: readonly string[], command: CommandInfo) => number;
+export type Work = (
+  context: CommandContext,
+  args: readonly string[],
+  command: CommandInfo,
+) => number;
 
 /** Units for each element of all values that a command reads. */
 const all =

@@ -1,7 +1,7 @@
 import { denialText } from '@kiwi/access-control';
 import type { AccessCheck, Denial, User } from '@kiwi/access-control';
 import { checkArity, CommandError, defaultEncodingLimits } from '@kiwi/commands';
-import type { CommandContext, CommandInfo, CommandTable, DataCommand } from '@kiwi/commands';
+import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
@@ -9,11 +9,8 @@ import type { Shard } from '@kiwi/sharding';
 import { readOnlyReplica } from '../following/followed-data.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
-import { workOf } from './command-work.ts';
+import type { CallableCommand, CallableCommands } from './callable-commands.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
-
-/** Commands whose replies differ from node to node, so a replicated script cannot use them. */
-const nodeSpecific = new Set(['object|freq', 'object|idletime']);
 
 const notAllowed = 'ERR This Redis command is not allowed from script';
 export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
@@ -30,7 +27,7 @@ export interface ScriptCallObserver {
 
 export interface ScriptCommandsOptions {
   readonly context: CommandContext;
-  readonly commands: CommandTable;
+  readonly commands: CallableCommands;
   /** Null without shards. */
   readonly shard: Shard | null;
   readonly isReadOnly: boolean;
@@ -60,11 +57,16 @@ export class ScriptCommandsHost implements ScriptHost {
 
   constructor(options: ScriptCommandsOptions) {
     this.#options = options;
+    const { db, keyspace, nowMs, random, effects = null } = options.context;
     // OBJECT ENCODING uses this node's limits, and commands never block inside a script.
     this.#context = {
-      ...options.context,
+      db,
+      keyspace,
+      nowMs,
+      random,
       encodingLimits: defaultEncodingLimits,
       blocking: null,
+      effects,
     };
   }
 
@@ -88,7 +90,7 @@ export class ScriptCommandsHost implements ScriptHost {
     const { commands, user, access } = this.#options;
     const command = commands.resolve(args);
     if (command === undefined) return null;
-    return user === null || access.denialOf(user, command, args) === null;
+    return user === null || access.denialOf(user, command.info, args) === null;
   }
 
   log(level: number, text: string): void {
@@ -96,22 +98,22 @@ export class ScriptCommandsHost implements ScriptHost {
   }
 
   /** The error line if a known command must not run, else null. */
-  #refusalOf(command: CommandInfo, args: readonly string[]): string | null {
+  #refusalOf(command: CallableCommand, args: readonly string[]): string | null {
     const { isReadOnly, isMemoryFull, isReplica, shard } = this.#options;
-    const { flags } = command;
-    if (!checkArity(command, args.length)) {
+    const { info } = command;
+    if (!checkArity(info, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
     }
-    if (flags.includes('noscript') || nodeSpecific.has(command.name)) return notAllowed;
-    const denial = this.#denialOf(command, args);
+    if (command.isForbidden) return notAllowed;
+    const denial = this.#denialOf(info, args);
     if (denial !== null) return denial;
-    if (isReadOnly && (flags.includes('write') || flags.includes('may_replicate'))) {
+    if (isReadOnly && command.hasEffects) {
       return 'ERR Write commands are not allowed from read-only scripts.';
     }
-    if (isReplica && flags.includes('write')) return readOnlyReplica;
+    if (isReplica && command.isWrite) return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
-    if (isMemoryFull && !this.#hasWritten && flags.includes('denyoom')) return outOfMemory;
-    return shard === null ? null : refusalInShard(shard, command, args);
+    if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
+    return shard === null ? null : refusalInShard(shard, info, args);
   }
 
   /** Why the script's user may not run a command, as an error line. Null if it is allowed. */
@@ -124,22 +126,22 @@ export class ScriptCommandsHost implements ScriptHost {
     return `ERR ACL failure in script: ${denialText(denial, user, command)}`;
   }
 
-  #run(command: CommandInfo, args: readonly string[], reply: ScriptReply): void {
+  #run(command: CallableCommand, args: readonly string[], reply: ScriptReply): void {
     const { observer } = this.#options;
-    const work = workOf(command);
-    if (work !== null) reply.charge(work(this.#context, args, command));
+    const { info, data, work } = command;
+    if (work !== null) reply.charge(work(this.#context, args, info));
     const { lookups } = this.#context.keyspace;
     const { weight } = lookups;
-    const isCounted = observer?.begin(command) === true;
-    if (isCounted) lookups.weight = command.flags.includes('readonly') ? 1 : 0;
+    const isCounted = observer?.begin(info) === true;
+    if (isCounted) lookups.weight = command.isRead ? 1 : 0;
     try {
-      if (!('handler' in command)) this.#runSessionCommand(command.name, args, reply);
-      else if (command.flags.includes('write')) this.#write(command as DataCommand, args, reply);
-      else this.#handle(command as DataCommand, args, reply);
+      if (data === null) this.#runSessionCommand(info.name, args, reply);
+      else if (command.isWrite) this.#write(data, args, reply);
+      else this.#handle(data, args, reply);
     } finally {
       lookups.weight = weight;
     }
-    if (isCounted) observer?.end(command, args, reply.errorLine !== null);
+    if (isCounted) observer?.end(info, args, reply.errorLine !== null);
   }
 
   /**

@@ -3,18 +3,19 @@ import type { Denial, Users } from '@kiwi/access-control';
 import { CommandError, integerArgument } from '@kiwi/commands';
 import type { CommandContext, CommandTable, DataCommand } from '@kiwi/commands';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { imageBytes, ScriptSyntaxError, ScriptVm, sha1 } from '@kiwi/scripting';
-import type { CompiledScript, ScriptCall, WasmModule } from '@kiwi/scripting';
+import { ScriptVm, sha1 } from '@kiwi/scripting';
+import type { ScriptCall, WasmModule } from '@kiwi/scripting';
 import type { Shard } from '@kiwi/sharding';
 import { commandPaused } from '../executor.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
+import { CallableCommands } from './callable-commands.ts';
+import { CompiledScripts } from './compiled-scripts.ts';
 import { functionCommands } from './function-commands.ts';
 import { FunctionStore } from './function-store.ts';
 import { onlyReads } from './only-reads.ts';
 import { outOfMemory, ScriptCommandsHost } from './script-commands-host.ts';
 import type { ScriptCallObserver } from './script-commands-host.ts';
-import { parseScriptHeader } from './script-header.ts';
 import { scriptCommands } from './script-commands.ts';
 import { ScriptControl } from './script-control.ts';
 import { ScriptStore } from './script-store.ts';
@@ -27,9 +28,6 @@ const redisVersion = '7.2.4';
 
 /** The number of scripts of which a node remembers whether they can only read. */
 const readingMax = 10_000;
-
-/** Memory limit for compiled scripts. An evicted script is compiled again when needed. */
-const compiledBytesMax = 32 * 1024 * 1024;
 
 export interface ScriptEngineOptions {
   /** Lua, from `loadLua` of `@kiwi/scripting/node`. Called when the first script runs. */
@@ -90,10 +88,8 @@ export class ScriptEngine {
   readonly #deny = (denial: Denial): void => this.onDenied(denial);
   readonly #access: AccessCheck;
   readonly #options: ScriptEngineOptions;
-  readonly #compiled = new Map<string, CompiledScript>();
-  #compiledBytes = 0;
-  /** The SHA-1 of the script that was used last. */
-  #lastUsed = '';
+  readonly #callable: CallableCommands;
+  readonly #compiled = new CompiledScripts(() => this.#machine());
   /** Whether scripts can only read, by SHA-1. */
   readonly #reading = new Map<string, boolean>();
   #vm: ScriptVm | null = null;
@@ -102,6 +98,7 @@ export class ScriptEngine {
 
   constructor(options: ScriptEngineOptions) {
     this.#options = options;
+    this.#callable = new CallableCommands(options.commands);
     this.#access = new AccessCheck(options.commands);
     this.commands = [...scriptCommands(this), ...functionCommands(this)];
   }
@@ -151,14 +148,18 @@ export class ScriptEngine {
   evaluate(request: ScriptRequest): void {
     if (this.control.continue(request.reply)) return;
     const source = request.args[1] as string;
-    this.#run(request, sha1(source), source);
+    this.#run(request, this.#compiled.shaOf(source), source);
   }
 
   /** EVALSHA: the first argument is the SHA-1 of a script. */
   evaluateKnown(request: ScriptRequest): void {
     if (this.control.continue(request.reply)) return;
-    const sha = (request.args[1] as string).toLowerCase();
-    const source = this.store.find(sha);
+    let sha = request.args[1] as string;
+    let source = this.store.find(sha);
+    if (source === undefined) {
+      sha = sha.toLowerCase();
+      source = this.store.find(sha);
+    }
     if (source === undefined) {
       throw new CommandError('NOSCRIPT No matching script. Please use EVAL.');
     }
@@ -166,7 +167,8 @@ export class ScriptEngine {
   }
 
   /** Whether a call of EVALSHA needs no log entry, because its script can only read. */
-  needsNoLog([, sha = '']: readonly string[]): boolean {
+  needsNoLog(args: readonly string[]): boolean {
+    const sha = args[1] ?? '';
     const source = this.store.find(sha);
     if (source === undefined || this.store.needsUse(sha)) return false;
     let isReading = this.#reading.get(sha);
@@ -196,16 +198,16 @@ export class ScriptEngine {
 
   /** SCRIPT LOAD. Returns the SHA-1. */
   load(source: string): string {
-    this.#compile(sha1(source), source);
+    this.#compiled.get(sha1(source), source);
     return this.store.load(source);
   }
 
   #run(request: ScriptRequest, sha: string, source: string): void {
     const keyCount = keyCountOf(request.args);
-    const script = this.#compile(sha, source);
+    const script = this.#compiled.get(sha, source);
     // A read runs on one node only, so it must not change replicated state.
     if (!request.isReadOnly) this.store.used(sha, source);
-    const call = this.#callOf(request, keyCount, parseScriptHeader(source).flags, sha);
+    const call = this.#callOf(request, keyCount, script.flags, sha);
     this.#ran(request, call, null, this.#machine().run(script, call, request.reply));
   }
 
@@ -241,7 +243,7 @@ export class ScriptEngine {
     const seed = context.random() * 2 ** 32;
     const host = new ScriptCommandsHost({
       context,
-      commands: this.#options.commands(),
+      commands: this.#callable,
       shard: this.#options.shard ?? null,
       isReadOnly: writesNothing,
       isMemoryFull,
@@ -257,43 +259,12 @@ export class ScriptEngine {
     const keys = args.slice(3, 3 + keyCount);
     const limits = this.work.limitsOf(this.isLogged(), () => this.mayMoveToLog(args));
     if (limits === null) throw commandPaused;
-    return { keys, args: args.slice(3 + keyCount), host, ...limits, seed, name };
+    const { budget, pauseAfter = budget } = limits;
+    return { keys, args: args.slice(3 + keyCount), host, budget, pauseAfter, seed, name };
   }
 
   #machine(): ScriptVm {
     return (this.#vm ??= new ScriptVm({ module: this.#options.lua(), redisVersion }));
-  }
-
-  #compile(sha: string, source: string): CompiledScript {
-    const known = this.#compiled.get(sha);
-    const isLast = sha === this.#lastUsed;
-    this.#lastUsed = sha;
-    if (known !== undefined) {
-      if (isLast) return known;
-      // Keep the map in the order of last use.
-      this.#compiled.delete(sha);
-      this.#compiled.set(sha, known);
-      return known;
-    }
-    const { code } = parseScriptHeader(source);
-    const compiled = this.#compileCode(code);
-    this.#compiled.set(sha, compiled);
-    this.#compiledBytes += imageBytes(compiled.image);
-    for (const [oldest, { image }] of this.#compiled) {
-      if (this.#compiledBytes <= compiledBytesMax || oldest === sha) break;
-      this.#compiled.delete(oldest);
-      this.#compiledBytes -= imageBytes(image);
-    }
-    return compiled;
-  }
-
-  #compileCode(code: string): CompiledScript {
-    try {
-      return this.#machine().compile(code);
-    } catch (error) {
-      if (!(error instanceof ScriptSyntaxError)) throw error;
-      throw new CommandError(`ERR Error compiling script (new function): ${error.message}`);
-    }
   }
 }
 

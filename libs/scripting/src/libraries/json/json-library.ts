@@ -1,0 +1,123 @@
+import { luaType } from '../../lua/lua-api.ts';
+import type { LuaStatePointer } from '../../lua/lua-api.ts';
+import type { LuaContext, LuaLibrary } from '../../vm/lua-context.ts';
+import { badArgument, numberArgument } from '../library-arguments.ts';
+import { JsonDecoder } from './json-decoder.ts';
+import { JsonEncoder } from './json-encoder.ts';
+import { defaults } from './json-settings.ts';
+import type { JsonSettings } from './json-settings.ts';
+
+/** The global `cjson` (lua-cjson 2.1). Its settings last until the end of the script. */
+export class JsonLibrary implements LuaLibrary {
+  readonly name = 'cjson';
+  readonly constants = { _NAME: 'cjson', _VERSION: '2.1.0', null: null };
+  readonly #context: LuaContext;
+/** Null until the script uses the library. Most scripts do not. */
+#own: JsonSettings | null = null;
+
+  constructor(context: LuaContext) {
+    this.#context = context;
+  }
+
+  reset(): void {
+    this.#own = null;
+}
+
+get #settings(): JsonSettings {
+return (this.#own ??= { ...defaults });
+  }
+
+  readonly functions = {
+    encode: (state: LuaStatePointer) => new JsonEncoder(this.#context, this.#settings).encode(state),
+    decode: (state: LuaStatePointer) => new JsonDecoder(this.#context, this.#settings).decode(state),
+    new: (state: LuaStatePointer) => this.#instance(state),
+    encode_max_depth: (state: LuaStatePointer) =>
+      this.#integerSetting(state, 'encode_max_depth', 'encodeDepth', 1, 2 ** 31 - 1),
+    decode_max_depth: (state: LuaStatePointer) =>
+      this.#integerSetting(state, 'decode_max_depth', 'decodeDepth', 1, 2 ** 31 - 1),
+    encode_number_precision: (state: LuaStatePointer) =>
+      this.#integerSetting(state, 'encode_number_precision', 'numberPrecision', 1, 14),
+    encode_keep_buffer: (state: LuaStatePointer) => {
+      const { api } = this.#context.machine;
+      if (api.lua_gettop(state) > 0) {
+        this.#settings.keepsBuffer = api.lua_toboolean(state, 1) === 1;
+      }
+      api.lua_pushboolean(state, Number(this.#settings.keepsBuffer));
+      return 1;
+    },
+    encode_sparse_array: (state: LuaStatePointer) => this.#sparseSettings(state),
+    encode_invalid_numbers: (state: LuaStatePointer) => {
+      const { machine } = this.#context;
+      const { api } = machine;
+      if (api.lua_gettop(state) > 0) {
+        const isNull = machine.isString(state, 1) && machine.text(state, 1) === 'null';
+        this.#settings.encodesInvalidNumbers = isNull ? 'null' : api.lua_toboolean(state, 1) === 1;
+      }
+      const value = this.#settings.encodesInvalidNumbers;
+      if (value === 'null') machine.pushText(state, value);
+      else api.lua_pushboolean(state, Number(value));
+      return 1;
+    },
+    decode_invalid_numbers: (state: LuaStatePointer) => {
+      const { api } = this.#context.machine;
+      if (api.lua_gettop(state) > 0) {
+        this.#settings.decodesInvalidNumbers = api.lua_toboolean(state, 1) === 1;
+      }
+      api.lua_pushboolean(state, Number(this.#settings.decodesInvalidNumbers));
+      return 1;
+    },
+  };
+
+  /** `cjson.new()`: the same functions in a table of their own. */
+  #instance(state: LuaStatePointer): number {
+    const { machine } = this.#context;
+    machine.api.lua_createtable(state, 0, 0);
+    for (const [name, host] of Object.entries(this.functions)) {
+      machine.pushFunction(state, host);
+      machine.setField(state, name);
+    }
+    machine.api.lua_pushlightuserdata(state, 0);
+    machine.setField(state, 'null');
+    return 1;
+  }
+
+  #integerSetting(
+    state: LuaStatePointer,
+    name: string,
+    key: 'encodeDepth' | 'decodeDepth' | 'numberPrecision',
+    min: number,
+    max: number,
+  ): number {
+    const { api } = this.#context.machine;
+    if (api.lua_gettop(state) > 0 && api.lua_type(state, 1) !== luaType.nil) {
+      const value = Math.trunc(numberArgument(this.#context, state, 1, name));
+      if (value < min || value > max) {
+        const reason = `expected integer between ${min} and ${max}`;
+        badArgument(this.#context, state, 1, name, reason);
+      }
+      this.#settings[key] = value;
+    }
+    api.lua_pushnumber(state, this.#settings[key]);
+    return 1;
+  }
+
+  #sparseSettings(state: LuaStatePointer): number {
+    const { api } = this.#context.machine;
+    const settings = this.#settings;
+    const name = 'encode_sparse_array';
+    if (api.lua_type(state, 1) > luaType.nil) {
+      settings.convertsSparse = api.lua_toboolean(state, 1) === 1;
+    }
+    if (api.lua_type(state, 2) > luaType.nil) {
+      settings.sparseRatio = Math.trunc(numberArgument(this.#context, state, 2, name));
+    }
+    if (api.lua_type(state, 3) > luaType.nil) {
+      settings.sparseSafe = Math.trunc(numberArgument(this.#context, state, 3, name));
+    }
+    api.lua_pushboolean(state, Number(settings.convertsSparse));
+    api.lua_pushnumber(state, settings.sparseRatio);
+    api.lua_pushnumber(state, settings.sparseSafe);
+    return 3;
+  }
+
+}

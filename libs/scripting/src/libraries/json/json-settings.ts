@@ -1,0 +1,27 @@
+export interface JsonSettings {
+  encodeDepth: number;
+  decodeDepth: number;
+  numberPrecision: number;
+  /** Whether a sparse array becomes an object instead of an error. */
+  convertsSparse: boolean;
+  sparseRatio: number;
+  sparseSafe: number;
+  keepsBuffer: boolean;
+  encodesInvalidNumbers: boolean | 'null';
+  decodesInvalidNumbers: boolean;
+}
+
+export const defaults: JsonSettings = {
+  encodeDepth: 1000,
+  decodeDepth: 1000,
+  numberPrecision: 14,
+  convertsSparse: false,
+  sparseRatio: 2,
+  sparseSafe: 10,
+  keepsBuffer: true,
+  encodesInvalidNumbers: false,
+  decodesInvalidNumbers: true,
+};
+
+/** Deeper structures would need more of V8's stack than there is for certain. */
+export const depthCeiling = 1000;

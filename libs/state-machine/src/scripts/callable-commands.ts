@@ -1,0 +1,62 @@
+import type { CommandInfo, CommandTable, DataCommand } from '@kiwi/commands';
+import { workOf } from './command-work.ts';
+import type { Work } from './command-work.ts';
+
+/** Commands whose replies differ from node to node, so a replicated script cannot use them. */
+const nodeSpecific = new Set(['object|freq', 'object|idletime']);
+
+/** What `redis.call` must know about a command, worked out once instead of in every call. */
+export interface CallableCommand {
+  readonly info: CommandInfo;
+  /** Null for a command of the connection. */
+  readonly data: DataCommand | null;
+  readonly work: Work | null;
+  readonly isForbidden: boolean;
+  readonly isRead: boolean;
+  readonly isWrite: boolean;
+  /** Whether it writes or publishes. */
+  readonly hasEffects: boolean;
+  readonly needsMemory: boolean;
+}
+
+/** The commands of a server as scripts see them. */
+export class CallableCommands {
+  readonly #table: () => CommandTable;
+  /** By the names in lower and upper case that scripts have used. */
+  readonly #known = new Map<string, CallableCommand>();
+
+  constructor(table: () => CommandTable) {
+    this.#table = table;
+  }
+
+  resolve(args: readonly string[]): CallableCommand | undefined {
+    return this.#known.get(args[0] as string) ?? this.#learn(args);
+  }
+
+  #learn(args: readonly string[]): CallableCommand | undefined {
+    const info = this.#table().resolve(args);
+    if (info === undefined) return undefined;
+    const known = this.#known.get(info.name);
+    if (known !== undefined) return known;
+    const command = describe(info);
+    // The name of a container does not say which subcommand runs.
+    if (info.subcommands === undefined) {
+      this.#known.set(info.name, command).set(info.name.toUpperCase(), command);
+    }
+    return command;
+  }
+}
+
+function describe(info: CommandInfo): CallableCommand {
+  const { flags } = info;
+  return {
+    info,
+    data: 'handler' in info ? (info as DataCommand) : null,
+    work: workOf(info),
+    isForbidden: flags.includes('noscript') || nodeSpecific.has(info.name),
+    isRead: flags.includes('readonly'),
+    isWrite: flags.includes('write'),
+    hasEffects: flags.includes('write') || flags.includes('may_replicate'),
+    needsMemory: flags.includes('denyoom'),
+  };
+}

@@ -1,0 +1,77 @@
+import { CommandError } from '@kiwi/commands';
+import { imageBytes, ScriptSyntaxError, sha1 } from '@kiwi/scripting';
+import type { CompiledScript, ScriptVm } from '@kiwi/scripting';
+import { parseScriptHeader } from './script-header.ts';
+
+/** Memory limit for compiled scripts. An evicted script is compiled again when needed. */
+const bytesMax = 32 * 1024 * 1024;
+/** V8 hashes longer strings only by their length, so a map of them could become a list. */
+const indexedLengthMax = 16_383;
+
+export interface ReadyScript extends CompiledScript {
+  readonly source: string;
+  /** Null when the script declares none. */
+  readonly flags: readonly string[] | null;
+  /** Whether it was used since eviction last passed it. */
+  isUsed: boolean;
+}
+
+/** This node's cache of compiled scripts. It only affects speed. */
+export class CompiledScripts {
+  readonly #vm: () => ScriptVm;
+  readonly #bySha = new Map<string, ReadyScript>();
+  readonly #shaBySource = new Map<string, string>();
+  #bytes = 0;
+
+  constructor(vm: () => ScriptVm) {
+    this.#vm = vm;
+  }
+
+  /** Many clients send their script with every call. Finding it is faster than hashing it. */
+  shaOf(source: string): string {
+    return this.#shaBySource.get(source) ?? sha1(source);
+  }
+
+  /** @throws CommandError for a script that does not compile */
+  get(sha: string, source: string): ReadyScript {
+    const known = this.#bySha.get(sha);
+    if (known !== undefined) {
+      known.isUsed = true;
+      return known;
+    }
+    const script = this.#compile(source);
+    this.#bytes += bytesOf(script);
+    this.#evict();
+    this.#bySha.set(sha, script);
+    if (source.length <= indexedLengthMax) this.#shaBySource.set(source, sha);
+    return script;
+  }
+
+  #compile(source: string): ReadyScript {
+    const { code, flags } = parseScriptHeader(source);
+    try {
+      return { image: this.#vm().compile(code).image, source, flags, isUsed: false };
+    } catch (error) {
+      if (!(error instanceof ScriptSyntaxError)) throw error;
+      throw new CommandError(`ERR Error compiling script (new function): ${error.message}`);
+    }
+  }
+
+  /** Second chance: a used script moves to the end, so that a call need not reorder the map. */
+  #evict(): void {
+    for (const [sha, script] of this.#bySha) {
+      if (this.#bytes <= bytesMax) return;
+      this.#bySha.delete(sha);
+      if (script.isUsed) this.#bySha.set(sha, script);
+      else {
+        this.#bytes -= bytesOf(script);
+        this.#shaBySource.delete(script.source);
+      }
+      script.isUsed = false;
+    }
+  }
+}
+
+function bytesOf({ image, source }: ReadyScript): number {
+  return imageBytes(image) + source.length;
+}

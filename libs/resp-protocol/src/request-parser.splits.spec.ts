@@ -21,6 +21,8 @@ function outcome(
       at += size;
       for (let args = parser.next(); args !== null; args = parser.next()) {
         const frame = parser.frame.toString('latin1', parser.frameStart, parser.frameEnd);
+        if (parser.frameText() !== frame)
+          throw new Error('the text of a frame differs from its bytes');
         seen.push(JSON.stringify([args, frame, parser.inline]));
       }
     }

@@ -29,6 +29,9 @@ const joinBytesMin = 256;
 /** Shared by all connections, because they use the same few names. */
 const commandNames = new CommandNameCache();
 
+/** The text of a frame keeps up to this much of its pipeline in memory. */
+const textAheadBytes = 2 * 1024;
+
 const noBytes = Buffer.alloc(0);
 
 /**
@@ -93,6 +96,8 @@ export class RequestParser {
   private argIndex = 0;
   private argCount = 0;
   private bulkLength = pending;
+  /** What `frameText` has converted last. */
+  private converted: { bytes: Buffer; start: number; text: string } | null = null;
 
   constructor(limits: Partial<RequestLimits> = {}) {
     this.limits = { ...defaultRequestLimits, ...limits };
@@ -161,6 +166,7 @@ export class RequestParser {
       this.pull(Math.max(this.missing(), this.end - this.start, joinBytesMin));
     }
     this.frame = noBytes;
+    this.converted = null;
     if (this.start === this.end) {
       this.buffer = noBytes;
       this.start = this.at = this.end = 0;
@@ -170,6 +176,22 @@ export class RequestParser {
       this.join(0, this.missing());
     }
     return null;
+  }
+
+  /** The last frame as a byte string, for proxies. One conversion serves many frames of a chunk. */
+  frameText(): string {
+    const { frame, frameStart, frameEnd } = this;
+    let known = this.converted;
+    if (
+      known?.bytes !== frame ||
+      frameStart < known.start ||
+      frameEnd > known.start + known.text.length
+    ) {
+      const end = frame === this.buffer ? Math.min(this.end, frameEnd + textAheadBytes) : frameEnd;
+      known = { bytes: frame, start: frameStart, text: byteString(frame, frameStart, end) };
+      this.converted = known;
+    }
+    return known.text.slice(frameStart - known.start, frameEnd - known.start);
   }
 
   /** The cursor is at the first byte of a command, or after the last byte received. */

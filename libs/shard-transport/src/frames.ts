@@ -18,11 +18,13 @@ const headerBytes = 10;
 /** As a byte string (latin1). */
 export function frameHeader(kind: number, stream: number, length: number): string {
   const high = Math.floor(stream / 2 ** 24);
-  return String.fromCharCode(kind) + threeBytes(stream) + threeBytes(high) + threeBytes(length);
-}
-
-function threeBytes(value: number): string {
-  return String.fromCharCode(value & 255, (value >> 8) & 255, (value >> 16) & 255);
+  // prettier-ignore
+  return String.fromCharCode(
+    kind,
+    stream & 255, (stream >> 8) & 255, (stream >> 16) & 255,
+    high & 255, (high >> 8) & 255, (high >> 16) & 255,
+    length & 255, (length >> 8) & 255, (length >> 16) & 255,
+  );
 }
 
 export interface FrameListener {

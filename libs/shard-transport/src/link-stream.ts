@@ -21,6 +21,8 @@ export class LinkStream implements ShardStream {
   readonly #id: number;
   readonly #carrier: StreamCarrier;
   readonly #unsent: (string | Buffer)[] = [];
+  /** Short writes that come after `#unsent`. Usually they are all there is. */
+  #tail = '';
   #listener = nobody;
   #state: 'open' | 'ending' | 'closed' = 'open';
   /** How much this side may still send. */
@@ -42,11 +44,13 @@ export class LinkStream implements ShardStream {
 
   write(bytes: string | Buffer): void {
     if (this.#state !== 'open' || bytes.length === 0) return;
-    const last = this.#unsent.at(-1);
-    const isJoinable = typeof last === 'string' && last.length + bytes.length <= creditBytesMin;
-    if (isJoinable && typeof bytes === 'string')
-      this.#unsent[this.#unsent.length - 1] = last + bytes;
-    else this.#unsent.push(bytes);
+    const isShort = typeof bytes === 'string' && this.#tail.length + bytes.length <= creditBytesMin;
+    if (isShort) this.#tail += bytes;
+    else {
+      if (this.#tail !== '') this.#unsent.push(this.#tail);
+      this.#tail = '';
+      this.#unsent.push(bytes);
+    }
     this.unsentBytes += bytes.length;
     if (this.unsentBytes >= creditBytesMin) this.#owesDrain = true;
     this.#flushSoon();
@@ -81,7 +85,7 @@ export class LinkStream implements ShardStream {
   /** Sends as much as the credit allows. */
   flush(): void {
     this.#isFlushDue = false;
-    while (this.#unsent.length > 0 && this.#credit > 0) {
+    while (this.unsentBytes > 0 && this.#credit > 0) {
       const body = this.#take(this.#credit);
       this.#credit -= body.length;
       this.unsentBytes -= body.length;
@@ -116,11 +120,18 @@ export class LinkStream implements ShardStream {
     this.#state = 'closed';
     this.#listener = nobody;
     this.#unsent.length = this.unsentBytes = 0;
+    this.#tail = '';
     this.#carrier.forget(this.#id);
     listener.closed(isOrderly);
   }
 
   #take(bytesMax: number): string {
+    if (this.#unsent.length === 0) {
+      const tail = this.#tail;
+      const fits = tail.length <= bytesMax;
+      this.#tail = fits ? '' : tail.slice(bytesMax);
+      return fits ? tail : tail.slice(0, bytesMax);
+    }
     const part = this.#unsent[0] as string | Buffer;
     const isText = typeof part === 'string';
     if (part.length <= bytesMax) this.#unsent.shift();

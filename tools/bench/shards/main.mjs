@@ -14,8 +14,9 @@ const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [-
 
 Measures the processor time of all server processes per command, on one machine. Each process has
 50 clients. A cluster client sends each command to its shard. A forwarded command goes to any other.
-The baseline is as many separate nodes with one shard each, because processes that compete for few
-cores need more time per command, with shards or without.
+
+Processes that compete for few cores need more time per command, with shards or without. So one
+shard under load is compared with one node, and all shards under load with as many separate nodes.
 `;
 const { values } = parseArgs({
   options: {
@@ -42,30 +43,35 @@ process.on('SIGINT', () => process.exit(130));
 const servers = [];
 try {
   const ports = [];
-  for (const [i, count] of [shards, 1, ...allShards(shards).fill(1)].entries()) {
+  for (const [i, count] of [shards, ...allShards(shards).fill(1)].entries()) {
     const server = await startOneNode(join(directory, `server-${i}`), count);
     servers.push(server);
     await server.ready();
     ports.push(...(await server.targets.one()));
   }
-  const [first, single, ...separate] = ports;
+  const [first, ...separate] = ports;
   const spread = (isOwn) =>
     allShards(shards).map((shard) => ({
       port: first + shard,
       keys: keys.filter((key) => (shardOfSlot(keySlot(key), shards) === shard) === isOwn),
     }));
   const baseline = spread(true).map((load, i) => ({ ...load, port: separate[i] }));
-  const ways = [baseline, spread(true), spread(false), [{ port: single, keys }]];
+  const alone = [baseline.slice(0, 1), spread(true).slice(0, 1)];
+  const together = [baseline, spread(true), spread(false)];
   const rows = [
-    ['Command, pipeline', 'Separate nodes', 'Cluster client', 'Forwarded', 'One node alone'],
+    ['Command, pipeline', 'One node', 'One shard', 'All nodes', 'All shards', 'Forwarded'],
   ];
-  for (const way of ways) await runLoad(loadsOf(way, 'SET', 100), 0);
+  for (const way of together) await runLoad(loadsOf(way, 'SET', 100), 0);
   for (const command of ['SET', 'GET']) {
-    for (const depth of depths)
-      rows.push([`${command}, ${depth}`, ...(await compare(ways, command, depth))]);
+    for (const depth of depths) {
+      const row = [`${command}, ${depth}`];
+      for (const ways of [together, alone])
+        row.splice(1, 0, ...(await compare(ways, command, depth)));
+      rows.push(row);
+    }
   }
   process.stdout.write(
-    `Medians of ${rounds} rounds with ${shards} shards, and ratios to separate nodes.\n\n${renderTable(rows)}\n`,
+    `Medians of ${rounds} rounds with ${shards} shards, and ratios to nodes without shards.\n\n${renderTable(rows)}\n`,
   );
 } finally {
   await Promise.all(servers.map((server) => server.stop()));
@@ -76,12 +82,13 @@ function loadsOf(way, command, depth) {
   return way.map(({ port, keys }) => ({ port, ...requestsOf(command, keys, depth) }));
 }
 
-/** The ways take turns. The first round only warms them up. */
+/** The ways take turns. The order alternates. The first rounds only warm them up. */
 async function compare(ways, command, depth) {
   const loads = ways.map((way) => loadsOf(way, command, depth));
   const costs = ways.map(() => []);
-  for (let round = 0; round <= rounds; round++) {
-    for (const [i, load] of loads.entries()) {
+  for (let round = -2; round <= rounds; round++) {
+    const turns = [...loads.entries()];
+    for (const [i, load] of round % 2 === 0 ? turns : turns.reverse()) {
       const before = processorSeconds(load);
       const commands = depth * (await runLoad(load, seconds));
       if (round > 0) costs[i].push((1e6 * (processorSeconds(load) - before)) / commands);

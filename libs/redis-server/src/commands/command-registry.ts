@@ -55,6 +55,11 @@ export class RegisteredCommand {
             ]),
           );
   }
+
+  /** Whether this call may wait. XREAD, for one, waits only with BLOCK. */
+  mayBlock(args: readonly string[]): boolean {
+    return this.blocking && this.data?.mayBlock?.(args) !== false;
+  }
 }
 
 /** All commands of the server by name. Names are case-insensitive. */

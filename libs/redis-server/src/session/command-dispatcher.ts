@@ -201,8 +201,7 @@ export class CommandDispatcher {
     const logged = session.access.isFree ? null : loggedCallOf(session, command, args);
     if (ticket !== null) session.guest?.writeOnce(ticket, [logged?.args ?? args]);
     else if (logged !== null) this.#submit(logged, command.write);
-    else if (command.blocking && command.data?.mayBlock?.(args) !== false)
-      this.#block(command, args);
+    else if (command.mayBlock(args)) this.#block(command, args);
     else if (command.write) this.#writeOrRead(command, args);
     else if (command.data !== null) this.#read(command.data, args);
   }

@@ -1,32 +1,53 @@
-/** First in, first out. `Array.shift` moves all elements of a long array. */
+/** Powers of two. */
+const capacityMin = 16;
+const idleCapacityMax = 256;
+
+/** First in, first out, in a ring. A steady pipeline reuses it, and allocates nothing. */
 export class Queue<T> {
-  #items: (T | undefined)[] = [];
+  #ring = emptyRing<T>(capacityMin);
   #head = 0;
+  #length = 0;
 
   get length(): number {
-    return this.#items.length - this.#head;
+    return this.#length;
   }
 
   at(position: number): T | undefined {
-    return this.#items[this.#head + position];
+    return position < this.#length ? this.#ring[this.#indexOf(position)] : undefined;
   }
 
   push(item: T): void {
-    this.#items.push(item);
+    if (this.#length === this.#ring.length) this.#grow();
+    this.#ring[this.#indexOf(this.#length++)] = item;
   }
 
   /** The queue must not be empty. */
   shift(): T {
-    const item = this.#items[this.#head] as T;
-    this.#items[this.#head++] = undefined;
-    if (this.#head >= 256 && this.#head >= this.length) {
-      this.#items = this.#items.slice(this.#head);
-      this.#head = 0;
-    }
+    const item = this.#ring[this.#head] as T;
+    this.#ring[this.#head] = undefined;
+    this.#head = this.#indexOf(1);
+    if (--this.#length > 0) return item;
+    this.#head = 0;
+    if (this.#ring.length > idleCapacityMax) this.#ring = emptyRing(capacityMin);
     return item;
   }
 
   takeAll(): T[] {
-    return this.#items.splice(this.#head) as T[];
+    return Array.from({ length: this.#length }, () => this.shift());
   }
+
+  #indexOf(position: number): number {
+    return (this.#head + position) & (this.#ring.length - 1);
+  }
+
+  #grow(): void {
+    const ring = emptyRing<T>(2 * this.#length);
+    for (let i = 0; i < this.#length; i++) ring[i] = this.at(i);
+    this.#ring = ring;
+    this.#head = 0;
+  }
+}
+
+function emptyRing<T>(capacity: number): (T | undefined)[] {
+  return new Array<T | undefined>(capacity).fill(undefined);
 }

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { byteString } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { retryWindowMs } from '@kiwi/state-machine';
 import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
@@ -137,7 +138,7 @@ export class ShardChannel {
     stream.listen({
       data: (bytes) => {
         this.receivedBytes += bytes.length;
-        splitter.feed(bytes.toString('latin1'));
+        splitter.feed(byteString(bytes, 0, bytes.length));
         if (this.#sent < this.#calls.length) this.connect();
         this.#owner.progressed(this);
       },

@@ -116,7 +116,7 @@ export class SessionRouter {
         const kind = info.name.endsWith('publish') ? 'unrepeatable' : 'read';
         this.channels.forward(route, new ForwardedCall(kind, frameOf(args, parser)));
       }
-    } else if (command.blocking && data.mayBlock?.(args) !== false) {
+    } else if (command.mayBlock(args)) {
       this.#block(route, command, args);
     } else {
       const kind = command.write ? 'write' : 'read';
@@ -179,7 +179,7 @@ export class SessionRouter {
 }
 
 function frameOf(args: readonly string[], parser: RequestParser): string | Buffer {
-  const { inline, frame, frameStart, frameEnd } = parser;
+  const { inline, frameStart, frameEnd } = parser;
   if (inline || frameEnd - frameStart > textFrameBytesMax) return ownFrame(args, parser);
-  return frame.toString('latin1', frameStart, frameEnd);
+  return parser.frameText();
 }

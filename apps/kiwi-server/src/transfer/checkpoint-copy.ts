@@ -7,6 +7,7 @@ import { transferError } from './transfer-error.ts';
 
 /** The node may replace its checkpoint while the files are linked. */
 const attemptsMax = 10;
+const folderPrefix = '.kiwi-export-';
 
 /** A node's newest checkpoint, which stays readable while the node makes others. */
 export interface CheckpointCopy {
@@ -26,7 +27,7 @@ export async function copyCheckpoint(
 ): Promise<CheckpointCopy> {
   const source = join(dataDirectory, 'checkpoint');
   for (let attempt = 1; ; attempt++) {
-    const directory = await mkdtemp(join(target, 'export-'));
+    const directory = await mkdtemp(join(target, folderPrefix));
     const remove = () => rm(directory, { recursive: true, force: true });
     try {
       const names = await readdir(source);
@@ -52,5 +53,14 @@ export async function copyCheckpoint(
         error,
       );
     }
+  }
+}
+
+/** Removes the copies that killed exports have left. They would keep old files on the disk. */
+export async function removeCopies(dataDirectory: string): Promise<void> {
+  for (const name of await readdir(dataDirectory)) {
+    if (!name.startsWith(folderPrefix)) continue;
+    // The export may have run as another user. Its folder must not keep the node from starting.
+    await rm(join(dataDirectory, name), { recursive: true }).catch(() => undefined);
   }
 }

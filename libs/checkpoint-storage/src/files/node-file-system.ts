@@ -27,10 +27,7 @@ export const nodeFileSystem: FileSystem = {
   create: async (path) => new NodeWritableFile(await open(path, 'wx')),
   open: async (path) => new NodeReadableFile(await open(path, 'r')),
   rename: (from, to) => rename(from, to),
-  remove: async (path) => {
-    await shrink(path);
-    await unlink(path);
-  },
+  remove: removeInSteps,
   syncDirectory,
 };
 
@@ -39,17 +36,20 @@ const shrinkBytes = 8 * 1024 * 1024;
 const shrinkPauseMs = 8;
 
 /**
- * Truncates a file step by step. A file system that reports unused blocks to the disk at once (ext4
+ * Removes a file step by step. A file system that reports unused blocks to the disk at once (ext4
  * mounted with `discard`) keeps the disk busy for 20 to 30 ms per 100 MB, and every `fdatasync`
  * waits.
  */
-async function shrink(path: string): Promise<void> {
+async function removeInSteps(path: string): Promise<void> {
   const handle = await open(path, 'r+');
   try {
-    let { size } = await handle.stat();
-    while (size > shrinkBytes) {
-      size -= shrinkBytes;
-      await handle.truncate(size);
+    // First, so that nobody can link the file after its names were counted.
+    await unlink(path);
+    const { size, nlink } = await handle.stat();
+    // Whoever has another name for the file still needs its content.
+    if (nlink > 0) return;
+    for (let left = size - shrinkBytes; left > 0; left -= shrinkBytes) {
+      await handle.truncate(left);
       await pause(shrinkPauseMs);
     }
   } finally {

@@ -74,5 +74,5 @@ function describeMachine() {
 
 /** A hint for users who mistyped an option. */
 function hint(error) {
-  return error.code?.startsWith('ERR_PARSE_ARGS') ? '\n--help lists the options.' : '';
+  return String(error.code).startsWith('ERR_PARSE_ARGS') ? '\n--help lists the options.' : '';
 }

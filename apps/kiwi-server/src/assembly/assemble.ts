@@ -319,7 +319,7 @@ export async function assemble(
       configFile: new RewritableConfig(settings.configFile, process.env, process.argv.slice(2)),
     }),
     persistence,
-    fullSync: () => fullSyncs.create(),
+    fullSync: (isUrgent) => fullSyncs.create(isUrgent),
     savedBacklog: await backlogFile.load(),
     onShutdown: ({ save }) => shutdown.request(save),
     node: new RedisNodeView({

@@ -5,9 +5,11 @@ import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import type { FullSync } from '@kiwi/redis-server';
 import { configuredHeapBytes } from '../limits/heap-limit.ts';
+import { removeCopies } from './checkpoint-copy.ts';
 import type { WrittenFullSync } from './full-sync-command.ts';
 
 const pieceBytes = 256 * 1024;
+const urgencyCheckMs = 100;
 
 export interface FullSyncFilesOptions {
   readonly dataDirectory: string;
@@ -33,21 +35,22 @@ export class FullSyncFiles {
   static async open(options: FullSyncFilesOptions): Promise<FullSyncFiles> {
     const files = new FullSyncFiles(options);
     await files.#clear();
+    await removeCopies(options.dataDirectory);
     return files;
   }
 
-  async create(): Promise<FullSync> {
-    this.#writing ??= this.#write().finally(() => (this.#writing = null));
+  async create(isUrgent: () => boolean): Promise<FullSync> {
+    this.#writing ??= this.#write(isUrgent).finally(() => (this.#writing = null));
     return (await this.#writing).use();
   }
 
-  async #write(): Promise<SharedFile> {
+  async #write(isUrgent: () => boolean): Promise<SharedFile> {
     const { dataDirectory, save } = this.#options;
     await save();
     await mkdir(this.#directory);
     try {
       const path = join(this.#directory, 'dump.rdb');
-      const { position, bytes } = await convert(dataDirectory, path);
+      const { position, bytes } = await convert(dataDirectory, path, isUrgent);
       // The open file stays readable without its name.
       return new SharedFile(await open(path, 'r'), bytes, position);
     } finally {
@@ -100,12 +103,20 @@ class SharedFile {
  * Runs `fullSyncCommand` in a process of its own, with a lower priority. The pipe to it closes when
  * this process ends, however that happens.
  */
-function convert(dataDirectory: string, path: string): Promise<WrittenFullSync> {
+function convert(
+  dataDirectory: string,
+  path: string,
+  isUrgent: () => boolean,
+): Promise<WrittenFullSync> {
   const heap = Math.ceil((configuredHeapBytes() ?? 2 ** 32) / 2 ** 20);
   const program = [`--max-old-space-size=${heap}`, process.argv[1] as string];
   const child = spawn(process.execPath, [...program, 'full-sync', dataDirectory, path], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
+  // The process may have ended, which `close` reports.
+  child.stdin.on('error', () => undefined);
+  const urging = setInterval(() => isUrgent() && child.stdin.write('!'), urgencyCheckMs);
+  child.on('close', () => clearInterval(urging));
   return new Promise((resolve, reject) => {
     let output = '';
     let errors = '';

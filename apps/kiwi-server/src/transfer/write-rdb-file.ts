@@ -1,10 +1,10 @@
 import { open, rename, rm } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { KeyReader, LargeValue, largeValueOfPage } from '@kiwi/keyspace';
 import type { StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
+import { Pace } from './pace.ts';
 import { PageSpool } from './page-spool.ts';
 import { transferError } from './transfer-error.ts';
 
@@ -26,6 +26,7 @@ export async function writeRdbFile(
   checkpoint: CheckpointStorage,
   path: string,
   onKeys: (keys: number) => void,
+  pace = new Pace(),
 ): Promise<WrittenFile> {
   const { current } = checkpoint;
   if (current === null) throw transferError('The node has no checkpoint yet.');
@@ -40,12 +41,16 @@ export async function writeRdbFile(
     const writer = new RdbFileWriter();
     writer.aux('kiwi-log-index', String(snapshot.index));
     for (const { kind, source } of scripts) if (kind === 'library') writer.function(source);
+    const writePiece = async () => {
+      await file.appendFile(writer.take());
+      await pace.rest();
+    };
     const keys = await writeKeys(
       checkpoint,
       new KeyReader(current.header),
       spool,
       writer,
-      file,
+      writePiece,
       onKeys,
     );
     await file.appendFile(writer.end());
@@ -68,14 +73,14 @@ async function writeKeys(
   reader: KeyReader,
   spool: PageSpool,
   writer: RdbFileWriter,
-  file: FileHandle,
+  writePiece: () => Promise<void>,
   onKeys: (keys: number) => void,
 ): Promise<number> {
   const large: (StoredKey & { readonly value: LargeValue })[] = [];
   let keys = 0;
-  const flush = async (bytesMin: number) => {
+  const flush = async () => {
     onKeys(keys);
-    if (writer.length >= bytesMin) await file.appendFile(writer.take());
+    if (writer.length >= pieceBytes) await writePiece();
   };
   for await (const pages of checkpoint.pages()) {
     await spool.add(pages);
@@ -90,7 +95,7 @@ async function writeKeys(
           keys++;
         }
       }
-      await flush(pieceBytes);
+      await flush();
     }
   }
   reader.end();
@@ -98,8 +103,8 @@ async function writeKeys(
     const whole = reader.readLargeValue(value, await spool.pagesOf(value.id));
     writer.key(database, key, whole, deadlineMs);
     keys++;
-    await flush(pieceBytes);
+    await flush();
   }
-  await flush(0);
+  onKeys(keys);
   return keys;
 }

@@ -5,6 +5,8 @@ import { baseVersion } from '../values/rdb-types.ts';
 import { writeValue } from '../values/write-value.ts';
 import { opcodes } from './opcodes.ts';
 
+const expectedBytesMax = 4 * 1024 * 1024;
+
 /**
  * Writes an RDB file that Redis 7.0 and later load. A hash with field deadlines needs Redis 7.4.
  *
@@ -68,7 +70,8 @@ export class RdbFileWriter {
   take(): Buffer {
     const written = this.#writer.take();
     this.#checksum.add(written);
-    this.#writer = new RdbWriter();
+    // The next piece is probably about as large.
+    this.#writer = new RdbWriter(Math.min(Math.ceil(1.125 * written.length), expectedBytesMax));
     return written;
   }
 

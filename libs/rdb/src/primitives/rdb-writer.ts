@@ -2,16 +2,22 @@ import { parseInt64 } from '@kiwi/datatypes';
 
 /** Longest decimal form of a 32-bit integer. */
 const int32Characters = 11;
+/** Below this length, a loop is faster than a call of Buffer's method. */
+const longTextBytes = 32;
 
 /** Redis's "special" encodings of strings. */
 export const stringEncodings = { int8: 0xc0, int16: 0xc1, int32: 0xc2, lzf: 0xc3 } as const;
 
 /** Writes the primitives of Redis's RDB format into memory. */
 export class RdbWriter {
-  #buffer = Buffer.allocUnsafe(256);
+  #buffer: Buffer;
   #length = 0;
   /** The key of the next value, for a file. */
   key: string | null = null;
+
+  constructor(expectedBytes = 256) {
+    this.#buffer = Buffer.allocUnsafe(expectedBytes);
+  }
 
   get length(): number {
     return this.#length;
@@ -32,8 +38,13 @@ export class RdbWriter {
 
   /** Raw bytes. */
   bytes(text: string): void {
-    this.#reserve(text.length);
-    this.#length += this.#buffer.write(text, this.#length, 'latin1');
+    const { length } = text;
+    this.#reserve(length);
+    const buffer = this.#buffer;
+    const at = this.#length;
+    if (length >= longTextBytes) buffer.write(text, at, 'latin1');
+    else for (let i = 0; i < length; i++) buffer[at + i] = text.charCodeAt(i);
+    this.#length = at + length;
   }
 
   uint16(value: number): void {

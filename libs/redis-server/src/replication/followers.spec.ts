@@ -62,6 +62,21 @@ it('a replica gets all data, then every change, and continues where it was', asy
   expect(counts).toContain('sync_full:2\r\nsync_partial_ok:1\r\nsync_partial_err:1\r\n');
 });
 
+it('the file becomes urgent long before the changes behind it reach the limit', async () => {
+  const urgencies: boolean[] = [];
+  await start({
+    writeDump: async (isUrgent) => {
+      for (const kilobytes of [200, 100]) {
+        await client.command('SET', 'key', 'v'.repeat(kilobytes * 1024));
+        urgencies.push(isUrgent());
+      }
+    },
+  });
+  await client.command('CONFIG', 'SET', 'client-output-buffer-limit', 'slave 1mb 0 0');
+  await follow('SYNC')(/all data/);
+  expect(urgencies).toEqual([false, true]);
+});
+
 it('a replica that does not read is disconnected at the limit', async () => {
   await start();
   await client.command('CONFIG', 'SET', 'client-output-buffer-limit', 'slave 30mb 0 0');

@@ -17,6 +17,9 @@ const signOfLifeMs = 1_000;
 /** A replica that has confirmed nothing for this time is considered dead, as in Redis. */
 const silenceMaxMs = 60_000;
 
+/** With more changes waiting for it, the file of a full sync is written at full speed. */
+const patientBytesMax = 64 * 1024 * 1024;
+
 const trimEveryBytes = 64 * 1024;
 /** For a client that wants the data but not the stream. */
 const noId = '0'.repeat(40);
@@ -164,7 +167,7 @@ export class Followers {
   ): Promise<void> {
     const { fullSync, replica, logger, statistics } = this.#options;
     if (fullSync === null) throw new Error('this server keeps no checkpoints');
-    const file = await fullSync();
+    const file = await fullSync(() => this.#isFileUrgent());
     try {
       const { position, bytes } = file;
       if (!follower.wantsOnlyData) {
@@ -181,6 +184,13 @@ export class Followers {
     } finally {
       file.release();
     }
+  }
+
+  /** Changes pile up while a replica waits for its file, and end it at its output limit. */
+  #isFileUrgent(): boolean {
+    const { hardBytes, softBytes } = this.#options.settings.outputLimits.slave;
+    const limits = [hardBytes / 4, softBytes, patientBytesMax].filter((bytes) => bytes > 0);
+    return this.all.some((one) => !one.isOnline && one.unsentBytes > Math.min(...limits));
   }
 
   #canContinue({ id, offset }: Continuation): boolean {

@@ -10,5 +10,8 @@ export interface FullSync {
   release(): void;
 }
 
-/** Writes a file with the present data. Rejects with an error whose `message` gives the reason. */
-export type FullSyncSource = () => Promise<FullSync>;
+/**
+ * Writes a file with the present data. Rejects with an error whose `message` gives the reason.
+ * @param isUrgent whether the file now matters more than the speed of clients
+ */
+export type FullSyncSource = (isUrgent: () => boolean) => Promise<FullSync>;

@@ -51,6 +51,12 @@ export class OutputQueue {
     this.pump();
   }
 
+  /** As `write`, usually without a copy. */
+  writeBytes(bytes: Buffer): void {
+    if (this.isEmpty) this.#socket.write(bytes);
+    else this.write(bytes.toString('latin1'));
+  }
+
   /** Passes on what the socket accepts now. Call it when the socket's buffer is empty. */
   pump(): void {
     while (this.#queuedBytes > 0 && this.#socket.writableLength < windowBytes) {

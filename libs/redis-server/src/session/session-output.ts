@@ -80,6 +80,14 @@ export class SessionOutput {
     if (unsent > unsentBytesMax) this.isDraining = true;
   }
 
+  /** Sends bytes after everything that is complete. They must not change afterwards. */
+  sendBytes(bytes: Buffer): void {
+    this.flush();
+    this.#session.context.statistics.bytesOut += bytes.length;
+    this.#queue.writeBytes(bytes);
+    if (this.#queue.bytes > 0) this.checkLimit();
+  }
+
   /** Closes the connection if its unread output exceeds the limit. */
   checkLimit(): void {
     const session = this.#session;

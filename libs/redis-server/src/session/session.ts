@@ -259,9 +259,7 @@ export class Session implements ReplicaClient, Caller {
 
   /** Sends a part of the stream to a replica at once. */
   sendBytes(bytes: Buffer): void {
-    if (this.#closed) return;
-    this.#output.push(bytes.toString('latin1'));
-    this.#output.flush();
+    if (!this.#closed) this.#output.sendBytes(bytes);
   }
 
   /** Answers all received commands and closes the connection. */

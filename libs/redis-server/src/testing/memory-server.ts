@@ -25,6 +25,8 @@ export interface MemoryServerOptions {
   readonly persistence?: PersistenceView;
   readonly onShutdown?: (options: ShutdownOptions) => void;
   readonly userFile?: UserFile;
+  /** Stands for the time that writing `dump` takes. */
+  readonly writeDump?: (isUrgent: () => boolean) => Promise<void>;
   /** Stands for the data that a Redis replica gets first. Default: replicas cannot begin. */
   readonly dump?: string;
 }
@@ -88,7 +90,11 @@ export class MemoryServer {
       wallClock: Date.now,
       ...(options.persistence !== undefined && { persistence: options.persistence }),
       ...(options.dump !== undefined && {
-        fullSync: () => Promise.resolve(fullSyncOf(replica, options.dump ?? '')),
+        fullSync: async (isUrgent) => {
+          const file = fullSyncOf(replica, options.dump ?? '');
+          await options.writeDump?.(isUrgent);
+          return file;
+        },
       }),
       ...(options.userFile !== undefined && { userFile: options.userFile }),
       ...(options.onShutdown !== undefined && { onShutdown: options.onShutdown }),

@@ -26,8 +26,8 @@ export class GuestSocket extends EventEmitter {
     return this.#stream.unsentBytes;
   }
 
-  write(text: string): void {
-    this.#stream.write(text);
+  write(bytes: string | Buffer): void {
+    this.#stream.write(bytes);
   }
 
   pause(): void {

@@ -1,3 +1,4 @@
+const { availableParallelism } = require('node:os');
 const { cacheDirectory, testTimeout } = require('./jest.preset.cjs');
 
 module.exports = {
@@ -5,8 +6,8 @@ module.exports = {
   cacheDirectory,
   testTimeout,
   testSequencer: '<rootDir>/tools/jest/long-first.cjs',
-  // By default, Jest leaves one core idle. Many specs wait for disks and timers, so use all cores.
-  maxWorkers: '100%',
+  // Many specs wait for timers. With one worker per core, a fifth of the time would be idle.
+  maxWorkers: availableParallelism() + 1,
   // A worker keeps the modules of every spec. Collecting a large heap pauses it for seconds.
   workerIdleMemoryLimit: '600MB',
 };

@@ -17,7 +17,7 @@ const crossSlot = '-CROSSSLOT A cluster client sends a transaction to one shard\
 const table = new CommandTable([...dataCommands, ...sessionCommands]);
 
 /**
- * A cluster client that keeps the bytes of replies, which the client libraries do not. It sends each
+ * A cluster client that keeps the bytes of replies, which client libraries do not. It sends each
  * command to the leader of its slot, one after the other.
  */
 export class ClusterSubject implements Subject {

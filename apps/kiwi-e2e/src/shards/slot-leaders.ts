@@ -25,7 +25,7 @@ export function leaderOf<T extends SlotLeader>(leaders: readonly T[], slot: numb
   return leader;
 }
 
-/** A plain client stays at the port that it was given. A cluster client goes to the key's leader. */
+/** A plain client stays at the given port. A cluster client goes to the key's leader. */
 export async function connectFor(key: string, port: number): Promise<RespClient> {
   if (!testsClusterClient) return RespClient.connect({ port });
   return RespClient.connect({ port: leaderOf(await slotLeaders(port), keySlot(key)).port });

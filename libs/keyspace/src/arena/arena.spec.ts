@@ -2,6 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { Arena, blockBytes, blockOffset, sizeClassFor, slabBlocksShift } from './arena.ts';
 
+/** Bytes that equal themselves shifted by one are all alike. */
+const isFilled = (bytes: Buffer, mark: number): boolean =>
+  bytes[0] === mark && bytes.subarray(1).equals(bytes.subarray(0, -1));
+
 describe('Arena', () => {
   it('returns blocks that do not overlap, and counts their bytes', () => {
     const action = fc.record({ sizeClass: fc.nat(15), isRelease: fc.boolean(), which: fc.nat() });
@@ -18,7 +22,7 @@ describe('Arena', () => {
           if (isRelease && used.length > 0) {
             const [taken] = used.splice(which % used.length, 1);
             if (taken === undefined) return;
-            expect(stretch(taken).every((byte) => byte === taken.mark)).toBe(true);
+            expect(isFilled(stretch(taken), taken.mark)).toBe(true);
             arena.release(taken.block, taken.sizeClass);
           } else {
             const taken = { block: arena.allocate(sizeClass), sizeClass, mark: i };

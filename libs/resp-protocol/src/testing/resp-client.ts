@@ -1,6 +1,7 @@
 import { Queue } from './queue.ts';
 import { ReplyDecoder } from '../reply-decoder.ts';
 import type { Reply } from '../reply.ts';
+import { encodeCommand } from '../encode-command.ts';
 
 type Socket = import('node:net').Socket;
 
@@ -167,6 +168,7 @@ export class RespClient {
 }
 
 function encodeArguments(args: readonly Argument[]): Buffer {
+  if (args.every((arg) => typeof arg === 'string')) return encodeCommand(args);
   const parts: Buffer[] = [Buffer.from(`*${args.length}\r\n`)];
   for (const arg of args) {
     const bytes = typeof arg === 'string' ? Buffer.from(arg, 'latin1') : arg;

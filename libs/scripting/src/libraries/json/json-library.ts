@@ -12,8 +12,8 @@ export class JsonLibrary implements LuaLibrary {
   readonly name = 'cjson';
   readonly constants = { _NAME: 'cjson', _VERSION: '2.1.0', null: null };
   readonly #context: LuaContext;
-/** Null until the script uses the library. Most scripts do not. */
-#own: JsonSettings | null = null;
+  /** Null until the script uses the library. Most scripts do not. */
+  #own: JsonSettings | null = null;
 
   constructor(context: LuaContext) {
     this.#context = context;
@@ -21,15 +21,17 @@ export class JsonLibrary implements LuaLibrary {
 
   reset(): void {
     this.#own = null;
-}
+  }
 
-get #settings(): JsonSettings {
-return (this.#own ??= { ...defaults });
+  get #settings(): JsonSettings {
+    return (this.#own ??= { ...defaults });
   }
 
   readonly functions = {
-    encode: (state: LuaStatePointer) => new JsonEncoder(this.#context, this.#settings).encode(state),
-    decode: (state: LuaStatePointer) => new JsonDecoder(this.#context, this.#settings).decode(state),
+    encode: (state: LuaStatePointer) =>
+      new JsonEncoder(this.#context, this.#settings).encode(state),
+    decode: (state: LuaStatePointer) =>
+      new JsonDecoder(this.#context, this.#settings).decode(state),
     new: (state: LuaStatePointer) => this.#instance(state),
     encode_max_depth: (state: LuaStatePointer) =>
       this.#integerSetting(state, 'encode_max_depth', 'encodeDepth', 1, 2 ** 31 - 1),
@@ -119,5 +121,4 @@ return (this.#own ??= { ...defaults });
     api.lua_pushnumber(state, settings.sparseSafe);
     return 3;
   }
-
 }

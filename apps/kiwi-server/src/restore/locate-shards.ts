@@ -35,6 +35,8 @@ async function pointsOf(
   point: RestorePoint,
 ): Promise<RestorePoint[]> {
   if (point.type === 'end' || point.type === 'time') return sources.map(() => point);
+  if (point.type === 'entry')
+    throw transferError('Each shard has its own log, so --to needs a time.');
   const [shard, undone] = await undoneCommand(sources, point);
   const [name = ''] = undone.args;
   return Promise.all(

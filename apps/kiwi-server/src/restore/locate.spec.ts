@@ -1,6 +1,8 @@
 import { expect, it } from '@jest/globals';
+import type { Entry } from '@kiwi/raft-core';
 import { locate, textOf } from './locate.ts';
 import type { RestoreSource } from './restore-source.ts';
+import { restorePointOf } from './restore-point.ts';
 
 /** Each entry is from the millisecond of its index. */
 const piece = (firstIndex: number, lastIndex: number) => ({
@@ -46,4 +48,17 @@ it.each([
   await expect(locate(sourceOf(catalog), { type: 'time', timeMs })).rejects.toThrow(
     `the entries from 21 on are missing. You can restore everything before them by --at "${textOf(20)}".`,
   );
+});
+
+it('--to with a number includes this entry, and refuses one that the backup lacks', async () => {
+  const routeTo = (to: string) => locate(sourceOf(gap), restorePointOf({ to }));
+  const { checkpoint, cut } = await routeTo('15');
+  const entries = [14, 15, 16].map((index) => ({ index }) as Entry);
+  expect([checkpoint, ...cut(entries)].map(({ index }) => index)).toEqual([10, 14, 15]);
+  await expect(routeTo('25')).rejects.toThrow('the entries from 21 on are missing');
+  await expect(routeTo('41')).rejects.toThrow('The backup ends before entry 41.');
+});
+
+it('--to with a time includes the whole second', () => {
+  expect(restorePointOf({ to: '1970-01-01T00:00:05Z' })).toEqual({ type: 'time', timeMs: 5999 });
 });

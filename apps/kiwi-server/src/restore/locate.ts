@@ -36,6 +36,7 @@ export async function locate(source: RestoreSource, point: RestorePoint): Promis
       },
     );
   }
+  if (point.type === 'entry') return routeToEntry(source, point.index);
   const command = await commandAt(source, point);
   const { index, position } = command;
   const cut: Cut = (entries) =>
@@ -52,6 +53,16 @@ export async function locate(source: RestoreSource, point: RestorePoint): Promis
     cut,
   );
   return { ...route, command };
+}
+
+function routeToEntry(source: RestoreSource, index: LogIndex): Route {
+  if (!hasMore(source, index - 1)) throw transferError(`The backup ends before entry ${index}.`);
+  return routeTo(
+    source,
+    (checkpoint) => checkpoint.index <= index,
+    (last) => last.lastIndex >= index,
+    (entries) => entries.filter((entry) => entry.index <= index),
+  );
 }
 
 async function commandAt(

@@ -26,6 +26,7 @@ Options:
   --data-dir DIRECTORY  the new data directory
   --at TIME             as of this time: "2026-12-18 14:03:20" (time of this machine), or with a
                         zone: 2026-12-18T14:03:20Z. Default: the end of the backup
+  --to TIME|INDEX       as --at, but a number means this entry of the log, which is included
   --before COMMAND      undo a command and all after it: FLUSHALL, "DEL users". The last one that
                         begins with these words counts. Or a position that --dry-run names
   --members LIST        the members of the new cluster: 1:10.0.0.1:7379,2:10.0.0.2:7379,… Give each
@@ -56,7 +57,7 @@ export async function restoreCommand(argv: readonly string[]): Promise<void> {
   if (from === undefined || rest.length > 0) {
     throw transferError('restore needs one backup. See kiwi restore --help.');
   }
-  const point = restorePointOf(values.at, values.before);
+  const point = restorePointOf(values);
   const machines = membersOf(values.members);
   const { endpoint = '', region = '' } = values;
   const access = { endpoint, region, accessKey: '', secretKey: '' };
@@ -155,6 +156,7 @@ function optionsOf(argv: readonly string[]) {
     allowPositionals: true,
     options: {
       'data-dir': { type: 'string' },
+      to: { type: 'string' },
       at: { type: 'string' },
       before: { type: 'string' },
       members: { type: 'string' },

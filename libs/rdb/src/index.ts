@@ -1,4 +1,4 @@
-export { decodeValue, payloadOf } from './file/decode-value.ts';
+export { decodeValue, isStream, payloadOf } from './file/decode-value.ts';
 export { RdbFileWriter } from './file/rdb-file-writer.ts';
 export { RdbParser } from './file/rdb-parser.ts';
 export type {

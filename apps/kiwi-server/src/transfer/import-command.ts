@@ -4,8 +4,12 @@ import { LineConnection } from './line-connection.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { stopSignal } from '../signals.ts';
 import { kiwiAddress, nodeOptions, nodeOptionsHelp } from './kiwi-address.ts';
+import { isServerUrl } from './server-address.ts';
 import type { ServerAddress } from './server-address.ts';
+import { FollowedRedisSource } from './sources/followed-redis-source.ts';
+import type { ImportSource } from './sources/import-source.ts';
 import { openSource } from './sources/open-source.ts';
+import { resumedSource } from './sources/resumed-source.ts';
 import { parseOptions } from './parse-options.ts';
 import { transferError } from './transfer-error.ts';
 
@@ -21,7 +25,10 @@ SOURCE is one of:
 
 Options:
 ${nodeOptionsHelp}
-  --replace             overwrite keys that exist; also repeats an interrupted import
+  --replace             overwrite keys that exist
+  --resume POSITION     continue the interrupted import of an RDB file at the position it printed
+  --follow              go on copying the keys that change on a running server, until Ctrl-C;
+                        includes --replace
   --rate KEYS           load at most this many keys per second
   --help                print this text
 
@@ -45,34 +52,52 @@ export async function importCommand(argv: readonly string[]): Promise<void> {
   }
   const rate = values.rate === undefined ? Infinity : Number(values.rate);
   if (!(rate > 0)) throw transferError(`--rate ${values.rate}: must be a number above 0`);
-  const isReplacing = values.replace === true;
+  const isFollowing = values.follow === true;
+  const isReplacing = values.replace === true || isFollowing;
+  if (isFollowing && !isServerUrl(from))
+    throw transferError('--follow needs a running server: redis://host:6379');
 
-  const source = await openSource(from);
+  const whole = await (isFollowing ? FollowedRedisSource.open(from) : openSource(from));
+  const source: ImportSource =
+    values.resume === undefined ? whole : resumedSource(whole, values.resume);
   const connection = await signIn(await kiwiAddress(values));
   const summary = new ImportSummary();
   const startMs = performance.now();
   const seconds = () => (performance.now() - startMs) / 1000;
   let stoppedBy: string | null = null;
-  void stopSignal().then((signal) => (stoppedBy = signal));
+  void stopSignal().then((signal) => {
+    if (source.finish?.() !== true) stoppedBy = signal;
+  });
+  const position = () => (source.canResume === true ? summary.position : null);
   const progress = setInterval(() => {
     const perSecond = Math.round(summary.imported / seconds());
-    process.stderr.write(`${source.progress()}, ${summary.imported} keys, ${perSecond}/s\n`);
+    const place = position() === null ? '' : `, position ${position()}`;
+    process.stderr.write(
+      `${source.progress()}, ${summary.imported} keys, ${perSecond}/s${place}\n`,
+    );
   }, progressMs);
   try {
     await restoreKeys(source.batches, connection, {
-      ...{ isReplacing, rate, summary },
+      ...{ isReplacing, isFollowing, rate, summary },
       stoppedBy: () => stoppedBy,
     });
   } catch (error) {
     process.stdout.write(summary.text(seconds()));
-    process.stderr.write('The import is incomplete. Repeat it with --replace.\n');
+    process.stderr.write(`The import is incomplete. ${adviceFor(isFollowing, position())}\n`);
     throw error;
   } finally {
     clearInterval(progress);
     connection.close();
+    source.close?.();
   }
   process.stdout.write(summary.text(seconds()));
   if (summary.skipped > 0) throw transferError(`${summary.skipped} items were not imported.`);
+}
+
+function adviceFor(isFollowing: boolean, position: number | null): string {
+  // A new import would not learn which keys were deleted in between.
+  if (isFollowing) return 'Delete the imported keys, and repeat it.';
+  return position === null ? 'Repeat it with --replace.' : `Continue it with --resume ${position}.`;
 }
 
 function optionsOf(argv: readonly string[]) {
@@ -82,6 +107,8 @@ function optionsOf(argv: readonly string[]) {
     options: {
       ...nodeOptions,
       replace: { type: 'boolean' },
+      resume: { type: 'string' },
+      follow: { type: 'boolean' },
       rate: { type: 'string' },
       help: { type: 'boolean', short: 'h' },
     },

@@ -11,6 +11,8 @@ export class ImportSummary {
   imported = 0;
   /** Keys whose deadline has passed. Nothing is lost with them. */
   expired = 0;
+  /** The offset of the last key up to which Kiwi has answered all. Null before the first. */
+  position: number | null = null;
   readonly #skipped = new Map<string, Skipped>();
 
   get skipped(): number {

@@ -1,14 +1,17 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { writeFunctionPayload } from '@kiwi/rdb';
-import type { RdbKey, RdbRecord } from '@kiwi/rdb';
+import type { RdbKey } from '@kiwi/rdb';
 import type { ImportSummary } from './import-summary.ts';
 import { keyFrame } from './key-frame.ts';
 import type { LineConnection } from './line-connection.ts';
+import type { Deletion, ImportRecord } from './sources/import-source.ts';
 import { transferError } from './transfer-error.ts';
 
 export interface RestoreOptions {
   /** Replace keys that exist. */
   readonly isReplacing: boolean;
+  /** Whether a key may come again, with a newer state. */
+  readonly isFollowing: boolean;
   /** Keys per second; Infinity for no limit. */
   readonly rate: number;
   readonly summary: ImportSummary;
@@ -27,7 +30,7 @@ const reasons: readonly (readonly [start: string, reason: string])[] = [
 
 /** Creates the keys and functions of a source in a running Kiwi. */
 export async function restoreKeys(
-  batches: AsyncIterable<Iterable<RdbRecord>>,
+  batches: AsyncIterable<Iterable<ImportRecord>>,
   connection: LineConnection,
   options: RestoreOptions,
 ): Promise<void> {
@@ -37,10 +40,12 @@ export async function restoreKeys(
       // Most keys only fill a buffer. A promise for each would take as long as the rest.
       const waiting = restorer.restore(record);
       if (waiting !== null) await waiting;
-      if (restorer.isStopped) return restorer.finish();
+      if (restorer.isStopped) return restorer.settle();
     }
+    // The next change may be far away, and a fault must not wait for it.
+    if (options.isFollowing) await restorer.settle();
   }
-  await restorer.finish();
+  await restorer.settle();
 }
 
 class Restorer {
@@ -62,8 +67,9 @@ class Restorer {
   }
 
   /** Returns null if the next record can follow at once. */
-  restore(record: RdbRecord): Promise<void> | null {
+  restore(record: ImportRecord): Promise<void> | null {
     if (record.kind === 'key') return this.#restoreKey(record);
+    if (record.kind === 'deletion') return this.#delete(record);
     if (record.kind === 'function') return this.#restoreFunction(record.source);
     if (record.kind === 'module') {
       const owner = record.key === null ? 'data without a key' : nameOf(record.key);
@@ -72,8 +78,8 @@ class Restorer {
     return null;
   }
 
-  /** Waits for the remaining replies. Throws if something prevented the rest. */
-  async finish(): Promise<void> {
+  /** Waits for all replies. Throws if something prevented the rest. */
+  async settle(): Promise<void> {
     await this.#connection.settled();
     if (this.#refusal !== null) throw transferError(`The server refused ${this.#refusal}`);
     const signal = this.#options.stoppedBy();
@@ -81,11 +87,11 @@ class Restorer {
   }
 
   #restoreKey(record: RdbKey): Promise<void> | null {
-    const { key, deadlineMs } = record;
+    const { key, deadlineMs, offset } = record;
     const { summary, isReplacing, rate } = this.#options;
     if (deadlineMs !== null && deadlineMs <= Date.now()) {
       summary.expired++;
-      return null;
+      return this.#options.isFollowing ? this.#delete(record) : null;
     }
     if (record.database !== this.#database) {
       return this.#select(record.database).then(() => this.#restoreKey(record) ?? undefined);
@@ -98,10 +104,18 @@ class Restorer {
     this.#connection.sendFrame(frame, (line) => {
       if (line === '+OK') summary.imported++;
       else this.#refuse(line, nameOf(key));
+      if (this.#refusal === null) summary.position = offset;
     });
     this.#sent++;
     if (rate !== Infinity) return this.#keepRate(rate);
     return this.#connection.isFull ? this.#connection.drained() : null;
+  }
+
+  async #delete({ database, key }: Deletion | RdbKey): Promise<void> {
+    if (database !== this.#database) await this.#select(database);
+    await this.#connection.send(['DEL', key], (line) => {
+      if (line.startsWith('-')) this.#refuse(line, nameOf(key));
+    });
   }
 
   #restoreFunction(source: string): Promise<void> {

@@ -51,3 +51,12 @@ function versionOf(type: number): number {
   if (type > rdbTypes.streamListpacks3) return fieldDeadlinesVersion;
   return type >= rdbTypes.setListpack ? setListpackVersion : baseVersion;
 }
+
+const streamTypes = new Set<number>(
+  Object.entries(rdbTypes).flatMap(([name, type]) => (name.startsWith('stream') ? [type] : [])),
+);
+
+/** Whether a key holds a stream, without decoding it. */
+export function isStream({ type }: RdbKey): boolean {
+  return streamTypes.has(type);
+}

@@ -12,6 +12,7 @@ export async function rdbFileSource(name: string): Promise<ImportSource> {
   const parser = new RdbParser();
   return {
     batches: batchesOf(name, size, parser),
+    canResume: true,
     progress: () => `${Math.floor((100 * parser.offset) / Math.max(1, size))} %`,
   };
 }

@@ -87,6 +87,9 @@ export class RespClient {
   /** Sends one command. Resolves with the exact bytes of its reply. */
   raw(args: readonly Argument[]): Promise<Buffer> {
     const bytes = this.#await<Buffer>((resolve) => (_, decoder) => resolve(decoder.lastBytes()));
+    // The commands of a pipeline leave in one system call.
+    this.#socket.cork();
+    process.nextTick(() => this.#socket.uncork());
     this.write(encodeArguments(args));
     return bytes;
   }
@@ -125,6 +128,7 @@ export class RespClient {
 
   /** Ends the connection; resolves once it is closed. */
   close(): Promise<void> {
+    while (this.#socket.writableCorked > 0) this.#socket.uncork();
     this.#socket.destroy();
     return this.closed;
   }

@@ -2,11 +2,12 @@ import { parseArgs } from 'node:util';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { KiwiCluster } from './harness/kiwi-cluster.ts';
 import { FollowTest } from './migration/follow-test.ts';
+import { runReplicaTest } from './migration/replica-test.ts';
 
 /**
  * A cluster that follows a busy redis-server while its leaders are killed:
  * `nx run kiwi-e2e:follow -- [--kills=10] [--writes-per-second=5000] [--seed=N]`. Ends with status
- * 1 if data differ, or were copied in full more than once.
+ * 1 if data differ, or were copied in full more than once. With `--reverse`, Redis follows.
  */
 const { values } = parseArgs({
   // `nx run kiwi-e2e:follow -- --kills=3` may pass on the separator.
@@ -14,6 +15,7 @@ const { values } = parseArgs({
   options: {
     kills: { type: 'string', default: '10' },
     'writes-per-second': { type: 'string', default: '5000' },
+    reverse: { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
   },
 });
@@ -37,7 +39,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.on(signal, () => void stop().then(() => process.exit(130)));
 }
 try {
-  const result = await new FollowTest(cluster, redis, options).run((line) => console.log(line));
+  const result = values.reverse
+    ? await runReplicaTest(cluster, redis, options)
+    : await new FollowTest(cluster, redis, options).run((line) => console.log(line));
   console.log(
     Object.entries(result)
       .map(([name, value]) => `${name}=${value}`)

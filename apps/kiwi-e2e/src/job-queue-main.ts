@@ -38,7 +38,7 @@ try {
       .map(([name, value]) => `${name}=${value}`)
       .join(' '),
   );
-  process.exitCode = result.completed >= result.expected && result.failed === 0 ? 0 : 1;
+  process.exitCode = result.completed === result.expected && result.failed === 0 ? 0 : 1;
 } finally {
   await cluster.destroy();
 }

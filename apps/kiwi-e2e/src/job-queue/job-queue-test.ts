@@ -87,7 +87,10 @@ export class JobQueueTest {
     return result;
   }
 
-  /** Adds jobs of all kinds, and returns their number. */
+  /**
+   * Adds jobs of all kinds, and returns their number. They have their own ids, because ioredis
+   * repeats a command whose node dies. A job that was added twice could hide a lost one.
+   */
   async #add(jobs: number, queue: Queue, limited: Queue): Promise<number> {
     const flows = new FlowProducer({ connection: this.#connect(2) });
     await queue.upsertJobScheduler('tick', { every: 100, limit: repeatedRuns }, { name: 'tick' });
@@ -98,14 +101,28 @@ export class JobQueueTest {
         names.map((n) => ({
           name: 'job',
           data: { n },
-          opts: n % 3 === 0 ? { delay: n % 2000 } : n % 3 === 1 ? { priority: 1 + (n % 10) } : {},
+          opts: { jobId: `job-${n}`, ...[{ delay: n % 2000 }, { priority: 1 + (n % 10) }][n % 3] },
         })),
       );
-      await limited.addBulk(names.slice(0, 10).map((n) => ({ name: 'limited', data: { n } })));
+      await limited.addBulk(
+        names
+          .slice(0, 10)
+          .map((n) => ({ name: 'limited', data: { n }, opts: { jobId: `limited-${n}` } })),
+      );
       const children = Array.from({ length: childrenPerFlow }, (_, n) => {
-        return { name: 'child', queueName: 'jobs', data: { n } };
+        return {
+          name: 'child',
+          queueName: 'jobs',
+          data: { n },
+          opts: { jobId: `child-${i}-${n}` },
+        };
       });
-      await flows.add({ name: 'parent', queueName: 'jobs', children });
+      await flows.add({
+        name: 'parent',
+        queueName: 'jobs',
+        children,
+        opts: { jobId: `parent-${i}` },
+      });
       added += addedAtOnce + 10 + childrenPerFlow + 1;
     }
     await flows.close();

@@ -1,19 +1,16 @@
-import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
+import type { OracleServer } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { ask } from '../harness/ask.ts';
 import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
+import { waitUntil } from '../harness/wait-until.ts';
+import { removeDeadlines, writeRandomly } from './random-load.ts';
+import type { LoadOptions } from './random-load.ts';
 
-const commandsPerStep = 50;
-/** Blocking commands would stop the load, and FLUSHALL would leave nothing to compare. */
-const leftOut = /^(b[lrz]|flush)/i;
 const linkTimeoutMs = 60_000;
 
-export interface FollowOptions {
-  /** How often the leader of the cluster is killed. */
+export interface FollowOptions extends LoadOptions {
+  /** How often the node that is linked to Redis is killed. */
   readonly kills: number;
-  readonly writesPerSecond: number;
-  readonly seed: number;
 }
 
 export interface FollowResult {
@@ -46,7 +43,7 @@ export class FollowTest {
     const source = await RespClient.connect({ port: this.#redis.port });
     const started = Date.now();
     let isOver = false;
-    const loading = this.#load(() => isOver);
+    const loading = writeRandomly(this.#redis.port, this.#options, () => isOver);
     try {
       await ask(this.#cluster.node(0), 'REPLICAOF', '127.0.0.1', String(this.#redis.port));
       await this.#linked(source);
@@ -84,39 +81,8 @@ export class FollowTest {
     await waitUntil('the leader follows Redis', isLinked, linkTimeoutMs);
   }
 
-  /** Writes random data, and counts in transactions, until `stop` returns true. */
-  async #load(stop: () => boolean): Promise<number> {
-    const { writesPerSecond, seed } = this.#options;
-    const client = await RespClient.connect({ port: this.#redis.port });
-    const writes = randomWrites(seed, 200_000).filter(({ args }) => !leftOut.test(args[0] ?? ''));
-    const started = Date.now();
-    let sent = 0;
-    for (let at = 0; !stop(); at = (at + commandsPerStep) % writes.length) {
-      await client.pipeline([
-        ...writes
-          .slice(at, at + commandsPerStep)
-          .flatMap(({ db, args }) => [['SELECT', String(db)], args]),
-        ['SELECT', '9'],
-        ['MULTI'],
-        ['INCR', 'steps'],
-        ['RPUSH', 'list', String(sent)],
-        ['EXEC'],
-      ]);
-      sent += commandsPerStep;
-      const aheadMs = (sent / writesPerSecond) * 1000 - (Date.now() - started);
-      if (aheadMs > 0) await sleep(aheadMs);
-    }
-    await client.close();
-    return sent;
-  }
-
   async #divergentNodes(source: RespClient): Promise<number> {
-    // Nothing may expire while the data are compared.
-    for (const db of ['0', '1', '2']) {
-      await source.command('SELECT', db);
-      const keys = plainReply(await source.command('KEYS', '*')) as string[];
-      await source.pipeline(keys.map((key) => ['PERSIST', key]));
-    }
+    await removeDeadlines(source);
     const isApplied = async () => plainReply(await source.command('WAIT', '1', '1000')) === 1;
     await waitUntil('the cluster has applied everything', isApplied, linkTimeoutMs);
     const expected = plainReply(await source.command('DEBUG', 'DIGEST'));

@@ -1,0 +1,55 @@
+import { randomWrites } from '@kiwi/redis-oracle';
+import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { sleep } from '../harness/wait-until.ts';
+
+const commandsPerStep = 200;
+/** Blocking commands would stop the load, and FLUSHALL would leave nothing to compare. */
+const leftOut = /^(b[lrz]|flush)/i;
+const script = `redis.call('SADD', KEYS[1], ARGV[1], math.random(1000))
+  redis.call('SET', 'brief:' .. redis.call('SPOP', KEYS[1]), 'v', 'PX', 50)`;
+
+export interface LoadOptions {
+  readonly writesPerSecond: number;
+  readonly seed: number;
+}
+
+/** Sends random writes, transactions and scripts until `stop` returns true. Counts the writes. */
+export async function writeRandomly(
+  port: number,
+  { writesPerSecond, seed }: LoadOptions,
+  stop: () => boolean,
+): Promise<number> {
+  const client = await RespClient.connect({ port });
+  const writes = randomWrites(seed, 200_000).filter(({ args }) => !leftOut.test(args[0] ?? ''));
+  const started = Date.now();
+  let sent = 0;
+  for (let at = 0; !stop(); at = (at + commandsPerStep) % writes.length) {
+    // By database, because in Kiwi a SELECT waits for the writes before it.
+    const step = writes.slice(at, at + commandsPerStep).sort((a, b) => a.db - b.db);
+    await client.pipeline([
+      ...step.flatMap(({ db, args }, i) =>
+        db === step[i - 1]?.db ? [args] : [['SELECT', String(db)], args],
+      ),
+      ['SELECT', '9'],
+      ['MULTI'],
+      ['INCR', 'steps'],
+      ['RPUSH', 'list', String(sent)],
+      ['EXEC'],
+      ['EVAL', script, '1', 'set', String(sent)],
+    ]);
+    sent += commandsPerStep;
+    const aheadMs = (sent / writesPerSecond) * 1000 - (Date.now() - started);
+    if (aheadMs > 0) await sleep(aheadMs);
+  }
+  await client.close();
+  return sent;
+}
+
+/** Nothing may expire while the data are compared. */
+export async function removeDeadlines(source: RespClient): Promise<void> {
+  for (const db of ['0', '1', '2', '9']) {
+    await source.command('SELECT', db);
+    const keys = plainReply(await source.command('KEYS', '*')) as string[];
+    await source.pipeline(keys.map((key) => ['PERSIST', key]));
+  }
+}

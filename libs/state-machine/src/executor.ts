@@ -6,6 +6,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
 import type { ScriptWork } from './scripts/script-work.ts';
+import { likelyFirstKey } from './first-key.ts';
 
 /** A reply that can be truncated to the start of a command's output. */
 export interface RewindableReply extends ReplySink {
@@ -197,7 +198,7 @@ export class Executor {
    * so that the data of their first keys is loaded from memory in parallel. It only affects speed.
    */
   expect(db: number, args: readonly string[]): void {
-    const key = args[args[0] === 'EVALSHA' ? 3 : 1];
+    const key = likelyFirstKey(args);
     if (key !== undefined) this.#keyspace.databases[db]?.expect(key);
   }
 

@@ -83,7 +83,10 @@ export async function importCommand(argv: readonly string[]): Promise<void> {
     });
   } catch (error) {
     process.stdout.write(summary.text(seconds()));
-    process.stderr.write(`The import is incomplete. ${adviceFor(isFollowing, position())}\n`);
+    // A resumed import that has loaded nothing leaves the earlier advice valid.
+    if (values.resume === undefined || position() !== null) {
+      process.stderr.write(`The import is incomplete. ${adviceFor(isFollowing, position())}\n`);
+    }
     throw error;
   } finally {
     clearInterval(progress);

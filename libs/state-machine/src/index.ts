@@ -13,8 +13,8 @@ export {
 } from './entry/batch-header.ts';
 export type { BatchHeader, BatchOrigin } from './entry/batch-header.ts';
 export { encodeClockEntry, isClockEntry } from './entry/clock-entry.ts';
-export { batchBefore, batchCommands } from './entry/batch-commands.ts';
-export type { BatchCommand, BatchPosition } from './entry/batch-commands.ts';
+export { batchBefore, batchContent, uploadedCommands } from './entry/batch-commands.ts';
+export type { BatchCommand, BatchPosition, UploadPart } from './entry/batch-commands.ts';
 export { entryTimeMs } from './entry/entry-time.ts';
 export type { Rest } from './entry/entry-queue.ts';
 export { encodeScriptEntry } from './entry/script-entry.ts';

@@ -90,3 +90,31 @@ it('after the loss of a majority, the data of a survivor begin a new cluster', a
   await restored.launch();
   expect(await ask(restored.node(0), 'DEBUG', 'DIGEST')).toBe(digest);
 }, 240_000);
+
+it('a deletion of several megabytes is listed and undone, alone or in a transaction', async () => {
+  const cluster = await KiwiCluster.start(1, [`--backup-target=${place}`]);
+  clusters.push(cluster);
+  const { port } = cluster.node(0);
+  const backUp = () => runKiwi('backup', '--address', `127.0.0.1:${port}`);
+  await backUp();
+  const missing = Array.from({ length: 6000 }, (_, i) => String(i).padEnd(1000, '.'));
+  const client = await RespClient.connect({ port });
+  await client.pipeline([
+    ['SELECT', '3'],
+    ['DEL', 'earlier'],
+    ['MSET', 'a', '1', 'b', '2', 'c', '3'],
+    ['DEL', 'a', ...missing],
+    ...[['MULTI'], ['GETDEL', 'b'], ['UNLINK', 'c', ...missing], ['EXEC']],
+  ]);
+  await client.close();
+  await backUp();
+
+  const { output } = await runKiwi('restore', place, '--dry-run');
+  expect(output).toMatch(/db 3 {2}UNLINK c .*\n.*db 3 {2}DEL a .*\(6001 arguments\)\n/);
+  const [, position = ''] = /(\d+:\d+) .*UNLINK/.exec(output) ?? [];
+  const undo = async (command: string) =>
+    (await runKiwi('restore', place, '--before', command, '--data-dir', join(folder, command)))
+      .output;
+  expect(await undo('DEL')).toContain('Restored 3 keys');
+  expect(await undo(position)).toContain('Restored 2 keys');
+}, 240_000);

@@ -1,5 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
+import { encodeCommand } from '@kiwi/resp-protocol';
+import { BatchBuilder, encodePart, encodeUploaded } from '@kiwi/state-machine';
 import { locate, textOf } from './locate.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { restorePointOf } from './restore-point.ts';
@@ -61,4 +63,48 @@ it('--to with a number includes this entry, and refuses one that the backup lack
 
 it('--to with a time includes the whole second', () => {
   expect(restorePointOf({ to: '1970-01-01T00:00:05Z' })).toEqual({ type: 'time', timeMs: 5999 });
+});
+
+/** A backup with the entries from 11 on, each in a piece of its own. */
+function sourceWith(
+  batches: readonly (readonly [sequence: number, frame: Buffer])[],
+): RestoreSource {
+  const entries = batches.map(([sequence, frame], i) => {
+    const builder = new BatchBuilder();
+    builder.add(0, frame, 0, frame.length);
+    const data: Uint8Array = builder.build({ node: 1, incarnation: 1, sequence }, 0);
+    return { index: 11 + i, data } as Entry;
+  });
+  const log = entries.map(({ index }) => piece(index, index));
+  return {
+    ...sourceOf({ checkpoints: [checkpoint(10)], log }),
+    plan: () => ({ checkpoint: checkpoint(10), log }),
+    entriesOf: async ({ firstIndex }) => entries.filter(({ index }) => index === firstIndex),
+  };
+}
+
+const undoneIndex = async (source: RestoreSource, before: string) =>
+  (await locate(source, restorePointOf({ before }))).command?.index;
+
+it.each(['FLUSHALL', '13:0'])(
+  '--before %s undoes the first copy of a resent batch',
+  async (before) => {
+    const flush = encodeCommand(['FLUSHALL']);
+    const source = sourceWith([1, 2, 2].map((sequence) => [sequence, flush]));
+    expect(await undoneIndex(source, before)).toBe(12);
+  },
+);
+
+it.each(['DEL', '14:0'])('--before %s finds a command in parts where it ran', async (before) => {
+  const large = encodeCommand(['DEL', 'large']);
+  const frames = [
+    encodePart(1, large, 0, 6),
+    encodeCommand(['DEL', 'small']),
+    encodePart(1, large, 6, 100),
+    encodeUploaded(1),
+    // This one lacks a part, so it never ran.
+    encodePart(2, large, 0, 6),
+    encodeUploaded(2),
+  ];
+  expect(await undoneIndex(sourceWith(frames.map((frame, i) => [i + 1, frame])), before)).toBe(14);
 });

@@ -2,7 +2,7 @@ import type { RestorePlan, StoredCheckpoint, StoredLogPiece } from '@kiwi/backup
 import type { Entry, LogIndex } from '@kiwi/raft-core';
 import { batchBefore, entryTimeMs } from '@kiwi/state-machine';
 import { transferError } from '../transfer/transfer-error.ts';
-import { beginsWith, bufferOf, findCommands } from './find-commands.ts';
+import { bufferOf, findCommands, firstCopyOf, lastCommand } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import type { RestorePoint } from './restore-point.ts';
 import type { RestoreSource } from './restore-source.ts';
@@ -37,7 +37,7 @@ export async function locate(source: RestoreSource, point: RestorePoint): Promis
     );
   }
   if (point.type === 'entry') return routeToEntry(source, point.index);
-  const command = await commandAt(source, point);
+  const command = await firstCopyOf(source, await commandAt(source, point));
   const { index, position } = command;
   const cut: Cut = (entries) =>
     entries
@@ -71,7 +71,8 @@ async function commandAt(
 ): Promise<FoundCommand> {
   const { log } = source.catalog;
   if (point.type === 'command') {
-    for await (const command of findCommands(source, log, beginsWith(point.words))) return command;
+    const command = await lastCommand(source, point.words);
+    if (command !== null) return command;
     throw transferError(`The stored log has no command ${point.words.join(' ')}.`);
   }
   const { index, commandCount } = point;

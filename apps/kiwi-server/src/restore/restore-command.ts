@@ -45,6 +45,8 @@ The keys for the store come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 const progressMs = 1000;
 /** How many large deletions are listed. */
 const deletionsMax = 20;
+/** The search for them begins this long before the checkpoint, which may be seconds old. */
+const deletionsSinceMs = 3_600_000;
 
 /** Executes `kiwi restore`. */
 export async function restoreCommand(argv: readonly string[]): Promise<void> {
@@ -121,12 +123,20 @@ async function showPlan({ source, route }: LocatedShard, shard: number | null): 
     `Log after it: ${last === undefined ? 'none' : `up to ${textOf(last.timeMs)}`}`,
     ...(command === null ? [] : [`Undone from here on: ${prefix}${rowOf(command)}`]),
   ];
+  const sinceMs = checkpoint.timeMs - deletionsSinceMs;
+  const earlier = source.catalog.log.filter(
+    ({ lastIndex, timeMs }) => lastIndex <= checkpoint.index && timeMs >= sinceMs,
+  );
   const deletions: string[] = [];
-  for await (const found of findCommands(source, log, isDestructive)) {
+  for await (const found of findCommands(source, [...earlier, ...log], isDestructive)) {
     deletions.push(`  ${prefix}${rowOf(found)}`);
     if (deletions.length === deletionsMax) break;
   }
-  if (deletions.length > 0) lines.push('Large deletions; --before with a position undoes one:');
+  lines.push(
+    deletions.length > 0
+      ? `Large deletions since ${textOf(sinceMs)}; --before with a position undoes one:`
+      : `No large deletions since ${textOf(sinceMs)}; --at searches from an earlier time.`,
+  );
   process.stdout.write(`${[...lines, ...deletions].join('\n')}\n`);
 }
 

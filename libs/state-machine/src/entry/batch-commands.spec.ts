@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { encodeBlock, encodePart, transactionFrames } from '../sessions/session-frames.ts';
-import { batchBefore, batchCommands } from './batch-commands.ts';
+import { batchBefore, batchContent } from './batch-commands.ts';
 import { BatchBuilder } from './batch-builder.ts';
 import { readBatchHeader } from './batch-header.ts';
 
+const batchCommands = (entry: Buffer) => batchContent(entry).commands;
 const command = (...args: string[]) => encodeCommand(args);
 
 function batchOf(frames: readonly (readonly [db: number, frame: Buffer])[]): Buffer {

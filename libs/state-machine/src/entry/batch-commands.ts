@@ -4,8 +4,9 @@ import {
   fullFrame,
   isSessionFrame,
   partFrame,
+  uploadedFrame,
 } from '../sessions/session-frames.ts';
-import { batchHeaderBytes, setCommandCount } from './batch-header.ts';
+import { batchHeaderBytes, readBatchHeader, setCommandCount } from './batch-header.ts';
 import { isClockEntry } from './clock-entry.ts';
 import { selectFrame } from './frame-check.ts';
 import { FrameScanner } from './frame-scanner.ts';
@@ -30,16 +31,47 @@ export interface BatchPosition {
   readonly end: number;
 }
 
+/** A part of a large command or transaction; see `Uploads`. */
+export interface UploadPart {
+  /** Unique in the log. */
+  readonly upload: string;
+  readonly totalBytes: number;
+  readonly offset: number;
+  readonly bytes: Buffer;
+}
+
+/** Where the commands of an upload run. */
+export type UploadEnd = Pick<UploadPart, 'upload'> & Pick<BatchCommand, 'db' | 'position'>;
+
+export interface BatchContent {
+  /** Without those that are logged in parts. */
+  readonly commands: BatchCommand[];
+  readonly uploadParts: UploadPart[];
+  readonly uploadEnds: UploadEnd[];
+}
+
 /**
- * The commands of clients in a log entry. Those of several megabytes, which are logged in parts,
- * are left out.
+ * What clients have sent in a log entry.
  *
  * @throws EntryFormatError when the entry cannot be read
  */
-export function batchCommands(entry: Buffer): readonly BatchCommand[] {
-  const found: BatchCommand[] = [];
-  if (isClockEntry(entry)) return found;
-  let db = 0;
+export function batchContent(entry: Buffer): BatchContent {
+  if (entry.length <= batchHeaderBytes || isClockEntry(entry)) return noContent();
+  const { node, incarnation } = readBatchHeader(entry);
+  return contentOf(entry.subarray(batchHeaderBytes), 0, `${node}/${incarnation}`);
+}
+
+/** The commands in the joined parts of an upload. */
+export function uploadedCommands(frames: Buffer, { db, position }: UploadEnd): BatchCommand[] {
+  return contentOf(frames, db, '').commands.map((command) => ({ ...command, position }));
+}
+
+function noContent(): BatchContent {
+  return { commands: [], uploadParts: [], uploadEnds: [] };
+}
+
+function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
+  const found = noContent();
   let position: BatchPosition = { commandCount: 0, end: 0 };
   /** Where the current transaction, or the mark before a command, began. */
   let groupPosition: BatchPosition | null = null;
@@ -59,7 +91,16 @@ export function batchCommands(entry: Buffer): readonly BatchCommand[] {
         if (!isSessionFrame(name)) {
           const call = withoutTicket(args);
           const count = argumentCount - (args.length - call.length);
-          found.push({ args: call, argumentCount: count, db, position: begin });
+          found.commands.push({ args: call, argumentCount: count, db, position: begin });
+        } else if (name === uploadedFrame) {
+          found.uploadEnds.push({ upload: `${origin}/${args[1]}`, db, position: begin });
+        } else if (name === partFrame) {
+          found.uploadParts.push({
+            upload: `${origin}/${args[1]}`,
+            totalBytes: Number(args[2]),
+            offset: Number(args[3]),
+            bytes: frames.subarray(end, end + rawBytes),
+          });
         }
         if (--groupLeft <= 0) groupPosition = null;
       }
@@ -70,7 +111,7 @@ export function batchCommands(entry: Buffer): readonly BatchCommand[] {
       return rawBytes;
     },
   });
-  scanner.feed(entry.subarray(batchHeaderBytes));
+  scanner.feed(frames);
   return found;
 }
 

@@ -21,7 +21,11 @@ describeWithRedis('Members that lose their leader', () => {
   let followers: readonly RedisFollower[];
 
   beforeEach(async () => {
-    redis = await OracleServer.start({ 'repl-diskless-sync-delay': '0' });
+    // The load fills the default backlog of 1 MB within a slow election.
+    redis = await OracleServer.start({
+      'repl-diskless-sync-delay': '0',
+      'repl-backlog-size': '64mb',
+    });
     source = await RespClient.connect({ port: redis.port });
     cluster = await MemoryCluster.start(3);
     followers = cluster.nodes.map(
@@ -43,6 +47,11 @@ describeWithRedis('Members that lose their leader', () => {
   const linkedLeader = (except: MemoryNode | null) =>
     cluster.nodes.find(
       (node) => node !== except && node.replica.isLeader && stateOf(node)?.isLinked === true,
+    );
+
+  const infoField = async (name: string) =>
+    Number(
+      new RegExp(`${name}:(\\d+)`).exec(String(plainReply(await source.command('INFO'))))?.[1],
     );
 
   /** Writes random data without deadlines, and counts, until `stop` returns true. */
@@ -78,16 +87,15 @@ describeWithRedis('Members that lose their leader', () => {
       // The former leader does not know that it is one no longer, and still receives data.
       cluster.isolate(leader);
       await until(() => linkedLeader(leader) !== undefined);
+      // The new leader inherits `isLinked`. Only newer data show that it has connected.
+      const offset = await infoField('master_repl_offset');
+      await until(() => cluster.nodes.some((node) => (stateOf(node)?.offset ?? 0) > offset));
       cluster.heal();
     }
     isOver = true;
     const rounds = await loading;
-    const offset = async () =>
-      Number(
-        /master_repl_offset:(\d+)/.exec(String(plainReply(await source.command('INFO'))))?.[1],
-      );
     const haveAll = async () => {
-      const last = await offset();
+      const last = await infoField('master_repl_offset');
       return cluster.nodes.every((node) => stateOf(node)?.offset === last);
     };
     await until(haveAll);
@@ -96,6 +104,7 @@ describeWithRedis('Members that lose their leader', () => {
       ...[digest, digest, digest],
     ]);
     expect(String(first.keyspace.databases[9]?.peek('rounds'))).toBe(String(rounds));
-    expect(String(plainReply(await source.command('INFO', 'stats')))).toMatch(/sync_full:1\r/);
+    expect(await infoField('sync_full')).toBe(1);
+    expect(await infoField('sync_partial_ok')).toBeGreaterThanOrEqual(failovers);
   }, 60_000);
 });

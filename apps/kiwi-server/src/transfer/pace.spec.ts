@@ -24,8 +24,8 @@ it('work runs at full speed while the machine has cores to spare', async () => {
 });
 
 it('work goes on slowly on a busy machine', async () => {
-  expect(await shareOfTime(0)).toBeCloseTo(0.2);
-  expect(await shareOfTime(0.5)).toBeCloseTo(0.2);
+  expect(await shareOfTime(0)).toBeCloseTo(0.125);
+  expect(await shareOfTime(0.5)).toBeCloseTo(0.125);
 });
 
 it('urgent work does not rest', async () => {

@@ -2,7 +2,7 @@ import { cpus } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The part of a core that the work takes while the machine has none to spare. */
-const shareWhileBusy = 0.2;
+const shareWhileBusy = 0.125;
 /** The system counts idle time in steps of 10 ms, so a shorter look would say little. */
 const windowMs = 200;
 /** More than one, because at full speed the work pushes others aside and hides their need. */

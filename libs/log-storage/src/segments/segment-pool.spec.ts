@@ -6,6 +6,9 @@ import type { Entry } from '@kiwi/raft-core';
 import { NodeSegmentDisk } from './node-segment-disk.ts';
 import type { SegmentFile } from './segment-disk.ts';
 import { SegmentLogStorage } from './segment-log-storage.ts';
+import { SegmentPool } from './segment-pool.ts';
+import { nameOfSegment } from './segment.ts';
+import type { Segment } from './segment.ts';
 
 /** Counts the bytes with which files are filled before their use. */
 class CountingDisk extends NodeSegmentDisk {
@@ -50,5 +53,17 @@ describe('The next segment', () => {
   it('is not filled when frames are long, because every byte would be written twice', async () => {
     // The first segment is created before there are any frames.
     expect(await filledFor(30, 300_000)).toBeLessThan(1_100_000);
+  });
+
+  it('reuses a file, also after smaller ones have filled the pool', async () => {
+    const disk = new CountingDisk(directory);
+    const pool = new SegmentPool(disk, [], 8192);
+    for (const [i, capacity] of [2048, 4096, 8192, 8192, 8192].entries()) {
+      const { file, number } = await pool.take(i + 1, capacity);
+      await file.close();
+      await pool.release([{ name: nameOfSegment(number), capacity } as Segment]);
+    }
+    expect(disk.filledBytes).toBe(2048 + 4096 + 8192);
+    expect(await disk.list()).toHaveLength(1);
   });
 });

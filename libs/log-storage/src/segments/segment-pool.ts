@@ -40,7 +40,9 @@ export function isSpare(name: string): boolean {
 export class SegmentPool {
   readonly #disk: SegmentDisk;
   readonly #spareBytesMax: number;
-  readonly #spares: SpareFile[];
+  #spares: SpareFile[];
+  /** Of the newest segment. Smaller files would fill the pool without ever being reused. */
+  #wantedCapacity = 0;
   #prepared: Promise<PreparedFile> | null = null;
 
   /** @param spareBytesMax maximum total size of used-up files that are kept */
@@ -82,10 +84,14 @@ export class SegmentPool {
    * name and look like damage.
    */
   async release(segments: readonly Segment[]): Promise<void> {
+    const isUseful = ({ capacity }: SpareFile) => capacity >= this.#wantedCapacity;
+    const outgrown = this.#spares.filter((spare) => !isUseful(spare));
+    this.#spares = this.#spares.filter(isUseful);
+    for (const { name } of outgrown) await this.#disk.remove(name);
     const spares: SpareFile[] = [];
     let keptBytes = this.#spares.reduce((sum, spare) => sum + spare.capacity, 0);
     for (const { name, capacity } of segments) {
-      if (keptBytes + capacity > this.#spareBytesMax) {
+      if (capacity < this.#wantedCapacity || keptBytes + capacity > this.#spareBytesMax) {
         await this.#disk.remove(name);
         continue;
       }
@@ -106,6 +112,7 @@ export class SegmentPool {
   }
 
   async #make(number: number, capacity: number, isBulk: boolean): Promise<PreparedFile> {
+    this.#wantedCapacity = capacity;
     const at = this.#spares.findIndex((spare) => spare.capacity >= capacity);
     const spare = at < 0 ? undefined : this.#spares.splice(at, 1)[0];
     if (spare !== undefined) return this.#clear(number, spare);

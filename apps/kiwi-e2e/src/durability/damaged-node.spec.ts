@@ -47,6 +47,8 @@ describe('a standalone node', () => {
     cluster = await KiwiCluster.start(1, smallLimits);
     const node = cluster.node(0);
     await writeSample(node, 'a');
+    // The node rightly ignores damage to a checkpoint that it has not finished.
+    await command(node, 'SAVE');
     await node.kill();
     const [{ inflict, says }] = damages as readonly [Damage];
     await inflict(cluster.directory);

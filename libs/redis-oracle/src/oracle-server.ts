@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { RespClient } from '@kiwi/resp-protocol/testing';
+import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { followedRelease, isAmong, orderOf } from './releases.ts';
 import { ClientSubject } from './subject.ts';
 
@@ -80,6 +80,7 @@ export class OracleServer {
     const child = spawn(program, args, { stdio: 'ignore' });
     const server = new OracleServer(port, release, child, folder);
     await server.#waitUntilUp();
+    await server.#waitUntilLoaded();
     return server;
   }
 
@@ -101,6 +102,13 @@ export class OracleServer {
       await ended;
     }
     await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /** A server accepts connections while it still reads its file. */
+  async #waitUntilLoaded(): Promise<void> {
+    const client = this.#clients.at(-1) as RespClient;
+    const info = async () => String(plainReply(await client.command('INFO', 'persistence')));
+    while (/^loading:1/m.test(await info())) await pause(attemptPauseMs);
   }
 
   async #waitUntilUp(): Promise<void> {

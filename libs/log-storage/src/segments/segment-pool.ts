@@ -90,8 +90,9 @@ export class SegmentPool {
     for (const { name } of outgrown) await this.#disk.remove(name);
     const spares: SpareFile[] = [];
     let keptBytes = this.#spares.reduce((sum, spare) => sum + spare.capacity, 0);
-    for (const { name, capacity } of segments) {
-      if (capacity < this.#wantedCapacity || keptBytes + capacity > this.#spareBytesMax) {
+    for (const segment of segments) {
+      const { name, capacity } = segment;
+      if (!isUseful(segment) || keptBytes + capacity > this.#spareBytesMax) {
         await this.#disk.remove(name);
         continue;
       }

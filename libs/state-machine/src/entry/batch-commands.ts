@@ -7,7 +7,6 @@ import {
   uploadedFrame,
 } from '../sessions/session-frames.ts';
 import { batchHeaderBytes, readBatchHeader, setCommandCount } from './batch-header.ts';
-import { isClockEntry } from './clock-entry.ts';
 import { selectFrame } from './frame-check.ts';
 import { FrameScanner } from './frame-scanner.ts';
 import { withoutTicket } from '../shards/once-frame.ts';
@@ -56,7 +55,8 @@ export interface BatchContent {
  * @throws EntryFormatError when the entry cannot be read
  */
 export function batchContent(entry: Buffer): BatchContent {
-  if (entry.length <= batchHeaderBytes || isClockEntry(entry)) return noContent();
+  // Entries that set the clock or steer a script are only a header.
+  if (entry.length <= batchHeaderBytes) return noContent();
   const { node, incarnation } = readBatchHeader(entry);
   return contentOf(entry.subarray(batchHeaderBytes), 0, `${node}/${incarnation}`);
 }

@@ -1,5 +1,5 @@
 import { transferError } from '../transfer/transfer-error.ts';
-import { findCommands, lastCommand } from './find-commands.ts';
+import { findCommands, firstCopyOf, lastCommand } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import { locate } from './locate.ts';
 import type { Route } from './locate.ts';
@@ -61,7 +61,8 @@ async function undoneCommand(
   }
   let last: [number, FoundCommand] | null = null;
   for (const [shard, source] of sources.entries()) {
-    const found = await lastCommand(source, point.words);
+    const copy = await lastCommand(source, point.words);
+    const found = copy && (await firstCopyOf(source, copy));
     if (found && (last === null || found.timeMs > last[1].timeMs)) last = [shard, found];
   }
   if (last === null) throw transferError(`The stored log has no command ${point.words.join(' ')}.`);

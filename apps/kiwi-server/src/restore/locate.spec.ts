@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { BatchBuilder, encodePart, encodeUploaded } from '@kiwi/state-machine';
+import { BatchBuilder, encodePart, encodeUploaded, stampBatch } from '@kiwi/state-machine';
+import { locateShards } from './locate-shards.ts';
 import { locate, textOf } from './locate.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { restorePointOf } from './restore-point.ts';
@@ -72,8 +73,9 @@ function sourceWith(
   const entries = batches.map(([sequence, frame], i) => {
     const builder = new BatchBuilder();
     builder.add(0, frame, 0, frame.length);
-    const data: Uint8Array = builder.build({ node: 1, incarnation: 1, sequence }, 0);
-    return { index: 11 + i, data } as Entry;
+    const data = builder.build({ node: 1, incarnation: 1, sequence }, 0);
+    stampBatch(data, 11 + i, 0);
+    return { index: 11 + i, data: data as Uint8Array } as Entry;
   });
   const log = entries.map(({ index }) => piece(index, index));
   return {
@@ -94,6 +96,15 @@ it.each(['FLUSHALL', '13:0'])(
     expect(await undoneIndex(source, before)).toBe(12);
   },
 );
+
+it('--before cuts the other shards at the time of the first copy', async () => {
+  const [del, set] = [encodeCommand(['DEL', 'k']), encodeCommand(['SET', 'other', '1'])];
+  const resent = sourceWith([1, 2, 2].map((sequence) => [sequence, del]));
+  const other = sourceWith([1, 2, 3].map((sequence) => [sequence, set]));
+  const [, shard] = await locateShards([resent, other], restorePointOf({ before: 'DEL k' }));
+  const entries = await Promise.all(other.catalog.log.map((one) => other.entriesOf(one)));
+  expect(shard?.route.cut(entries.flat()).map(({ index }) => index)).toEqual([11]);
+});
 
 it.each(['DEL', '14:0'])('--before %s finds a command in parts where it ran', async (before) => {
   const large = encodeCommand(['DEL', 'large']);

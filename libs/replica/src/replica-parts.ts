@@ -13,9 +13,9 @@ import { Housekeeping } from './housekeeping.ts';
 import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
 import { WriteLane } from './lanes/write-lane.ts';
-import { announcePressure } from './memory/announce-pressure.ts';
 import { evictThroughLog } from './memory/logged-eviction.ts';
 import { MemoryGuard } from './memory/memory-guard.ts';
+import { sendMemoryReport } from './memory/memory-report.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
 import { FollowedLog } from './operations/followed-log.ts';
 import { LargeCommands } from './operations/large-commands.ts';
@@ -112,6 +112,6 @@ function memoryOf(parts: Foundation & { readonly log: LogSubmitter }): MemoryGua
     isLeader: () => consensus.isLeader,
     isFollowing: () => stateMachine.followed.isFollowing,
     evict: (keys, isVolatile, done) => evictThroughLog(parts, keys, isVolatile, done),
-    announce: (pressure) => announcePressure(parts, pressure),
+    announce: (report) => sendMemoryReport(parts, report),
   });
 }

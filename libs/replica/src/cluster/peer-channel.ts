@@ -16,7 +16,7 @@ export const peerMessageKind = {
   published: 3,
   /** The address at which clients reach the sender. Not for the replica. */
   announced: 4,
-  /** From the leader: one byte, a `MemoryPressure`. */
+  /** From or to the leader: a `MemoryReport`. */
   memory: 5,
   /**
    * Asks the leader on how many other nodes the log is durable up to an index. Two float64: the

@@ -3,7 +3,8 @@ import type { Turn } from '../batching/turn.ts';
 import type { Clocks } from '../clock/clocks.ts';
 import type { LeaderLink } from '../lanes/leader-link.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
-import type { MemoryGuard, MemoryPressure } from '../memory/memory-guard.ts';
+import type { MemoryGuard } from '../memory/memory-guard.ts';
+import { decodeMemoryReport } from '../memory/memory-report.ts';
 import type { LongScripts } from '../scripts/long-scripts.ts';
 import type { Consensus } from './consensus.ts';
 import { peerMessageKind } from './peer-channel.ts';
@@ -33,9 +34,9 @@ export function receivePeerMessage(
     // The appended entry needs the same work at the end of the turn as a local one.
     turn.schedule();
   } else if (kind === peerMessageKind.memory) {
-    const pressure = (payload[0] ?? 0) as MemoryPressure;
+    const { pressure, capacity } = decodeMemoryReport(payload);
     if (from === consensus.leader) memory.told(pressure);
-    else memory.memberTold(from, pressure);
+    else memory.memberTold(from, capacity);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();
   else if (kind === peerMessageKind.progressQuestion) progress.questioned(from, payload);
   else if (kind === peerMessageKind.progressAnswer) progress.answered(payload);

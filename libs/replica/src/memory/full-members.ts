@@ -1,4 +1,6 @@
+import type { Keyspace } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
+import type { MemoryCapacity } from './memory-limits.ts';
 
 /** How long a member's report stays valid. */
 const validMs = 3_000;
@@ -8,18 +10,33 @@ const validMs = 3_000;
  * one sets the limit.
  */
 export class FullMembers {
-  readonly #untilMs = new Map<NodeId, number>();
+  readonly #reports = new Map<NodeId, MemoryCapacity & { readonly untilMs: number }>();
 
-  told(member: NodeId, isFull: boolean, nowMs: number): void {
-    if (isFull) this.#untilMs.set(member, nowMs + validMs);
-    else this.#untilMs.delete(member);
+  /** @param capacity null when the member has room again */
+  told(member: NodeId, capacity: MemoryCapacity | null, nowMs: number): void {
+    if (capacity === null) this.#reports.delete(member);
+    else this.#reports.set(member, { ...capacity, untilMs: nowMs + validMs });
   }
 
   isAny(nowMs: number): boolean {
-    if (this.#untilMs.size === 0) return false;
-    for (const [member, untilMs] of this.#untilMs) {
-      if (untilMs < nowMs) this.#untilMs.delete(member);
+    if (this.#reports.size === 0) return false;
+    for (const [member, { untilMs }] of this.#reports) {
+      if (untilMs < nowMs) this.#reports.delete(member);
     }
-    return this.#untilMs.size > 0;
+    return this.#reports.size > 0;
+  }
+
+  /**
+   * By how much the leader's keyspace is too large for a member. A member reports only much later
+   * that it has room again, so eviction must not continue until then.
+   */
+  excessOf({ heapBytes, memoryBytes }: Keyspace): { bytes: number; onHeap: boolean } {
+    let bytes = 0;
+    for (const capacity of this.#reports.values()) {
+      if (heapBytes > capacity.heapBytes)
+        return { bytes: heapBytes - capacity.heapBytes, onHeap: true };
+      bytes = Math.max(bytes, memoryBytes - capacity.totalBytes);
+    }
+    return { bytes, onHeap: false };
   }
 }

@@ -5,6 +5,7 @@ import { EvictionChoice } from './eviction-choice.ts';
 import { FullMembers } from './full-members.ts';
 import { MemoryLimits, unlimitedCapacity } from './memory-limits.ts';
 import type { MemoryCapacity, MemoryLimit, MemorySettings } from './memory-limits.ts';
+import type { MemoryReport } from './memory-report.ts';
 
 /**
  * What the leader's memory usage means for clients of all nodes. The numbers are sent to other
@@ -34,7 +35,7 @@ export interface MemoryGuardHost {
   /** Deletes keys through a log entry. Calls back when the entry has been applied or lost. */
   evict(keys: ReadonlyMap<number, readonly string[]>, isVolatile: boolean, done: () => void): void;
   /** Informs all other nodes. */
-  announce(pressure: MemoryPressure): void;
+  announce(report: MemoryReport): void;
 }
 
 /**
@@ -43,11 +44,6 @@ export interface MemoryGuardHost {
  */
 const slackBytesMin = 1 << 20;
 const slackShare = 1 / 32;
-/**
- * How much one entry evicts because another member is full. This node does not know how much that
- * member needs.
- */
-const evictedForMemberBytes = 1 << 20;
 /**
  * Nodes repeat their reports, because messages may be lost. The leader's report expires if it is
  * not repeated.
@@ -177,11 +173,10 @@ export class MemoryGuard {
     const { settings, isFreeable } = this.#limits;
     this.#countExceeded(ownExcess > 0);
     const isMemberFull = this.#fullMembers.isAny(this.#host.now());
-    const excess = Math.max(ownExcess, isMemberFull ? evictedForMemberBytes : 0);
-    if (excess === 0) this.#become(memoryPressure.none);
+    if (ownExcess === 0 && !isMemberFull) this.#become(memoryPressure.none);
     else if (isFollowing || settings.maxmemoryPolicy === 'noeviction' || !isFreeable) {
       this.#become(memoryPressure.full);
-    } else if (!this.#isEvicting) this.#evict(excess);
+    } else if (!this.#isEvicting) this.#evict(ownExcess);
   }
 
   /** The leader reports its memory pressure. */
@@ -191,9 +186,9 @@ export class MemoryGuard {
     this.#toldMs = this.#host.now();
   }
 
-  /** Another member, which is not the leader, reports its memory pressure. */
-  memberTold(member: NodeId, pressure: MemoryPressure): void {
-    this.#fullMembers.told(member, pressure === memoryPressure.full, this.#host.now());
+  /** Another member, which is not the leader, reports its capacity while it is full. */
+  memberTold(member: NodeId, capacity: MemoryCapacity | null): void {
+    this.#fullMembers.told(member, capacity, this.#host.now());
   }
 
   /** The leader has changed or is unknown, so the last leader's report no longer counts. */
@@ -210,14 +205,22 @@ export class MemoryGuard {
    */
   #tellLeader(): void {
     const isFull = this.#limits.excess(false) > 0;
-    if (isFull) this.#repeat(memoryPressure.full);
-    else if (this.#isFullMember) this.#announce(memoryPressure.none);
+    const pressure = isFull ? memoryPressure.full : memoryPressure.none;
+    if (isFull !== this.#isFullMember) this.#announce(pressure);
+    else if (isFull) this.#repeat(pressure);
     this.#isFullMember = isFull;
   }
 
-  #evict(excess: number): void {
+  #evict(ownExcess: number): void {
     const { settings, exceeded } = this.#limits;
-    const keys = this.#choice.choose(excess, exceeded === 'heap', settings);
+    const members = this.#fullMembers.excessOf(this.#host.keyspace);
+    const excess = Math.max(ownExcess, members.bytes);
+    if (excess === 0) {
+      this.#become(memoryPressure.none);
+      return;
+    }
+    const onHeap = excess === ownExcess ? exceeded === 'heap' : members.onHeap;
+    const keys = this.#choice.choose(excess, onHeap, settings);
     if (keys.size === 0) {
       this.#become(memoryPressure.full);
       return;
@@ -251,7 +254,11 @@ export class MemoryGuard {
 
   #announce(pressure: MemoryPressure): void {
     this.#announcedMs = this.#host.now();
-    this.#host.announce(pressure);
+    const isFullMember = pressure === memoryPressure.full && !this.#host.isLeader();
+    this.#host.announce({
+      pressure,
+      capacity: isFullMember ? this.#limits.keyspaceCapacity : null,
+    });
   }
 
   #countExceeded(isExceeded: boolean): void {

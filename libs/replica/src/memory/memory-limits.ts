@@ -64,6 +64,11 @@ export class MemoryLimits {
     return emptyBytes + this.#keyspace.contentBytes;
   }
 
+  /** The capacity that remains for the keyspace. */
+  get keyspaceCapacity(): MemoryCapacity {
+    return { ...this.capacity, totalBytes: this.capacity.totalBytes - this.otherBytes };
+  }
+
   /** Whether deleting keys can help against the exceeded limit. */
   get isFreeable(): boolean {
     return this.exceeded !== 'maxmemory' || this.settings.maxmemoryBytes >= emptyBytes;

@@ -1,0 +1,51 @@
+import type { Consensus } from '../cluster/consensus.ts';
+import { peerMessageKind } from '../cluster/peer-channel.ts';
+import type { PeerChannel } from '../cluster/peer-channel.ts';
+import type { MemoryPressure } from './memory-guard.ts';
+import type { MemoryCapacity } from './memory-limits.ts';
+
+export interface MemoryReport {
+  readonly pressure: MemoryPressure;
+  /** From a full member that is not the leader: how large a keyspace it can hold. */
+  readonly capacity: MemoryCapacity | null;
+}
+
+/** One byte for the pressure, and two doubles. */
+const lengthWithCapacity = 17;
+
+export interface MemoryReportHost {
+  readonly consensus: Consensus;
+  readonly peers: PeerChannel;
+}
+
+/** Reports this node's memory pressure to the nodes that it concerns. */
+export function sendMemoryReport(
+  { consensus, peers }: MemoryReportHost,
+  report: MemoryReport,
+): void {
+  // Only the leader knows its peers. For any other node, only the leader matters.
+  const ids = consensus.raft.status.peers.map(({ id }) => id);
+  const { leader, isLeader } = consensus;
+  for (const id of isLeader || leader === null ? ids : [leader]) {
+    peers.send(id, peerMessageKind.memory, encodeMemoryReport(report));
+  }
+}
+
+function encodeMemoryReport({ pressure, capacity }: MemoryReport): Uint8Array {
+  if (capacity === null) return Uint8Array.of(pressure);
+  const bytes = Buffer.alloc(lengthWithCapacity);
+  bytes[0] = pressure;
+  bytes.writeDoubleLE(capacity.heapBytes, 1);
+  bytes.writeDoubleLE(capacity.totalBytes, 9);
+  return bytes;
+}
+
+export function decodeMemoryReport(payload: Uint8Array): MemoryReport {
+  const pressure = (payload[0] ?? 0) as MemoryPressure;
+  if (payload.length < lengthWithCapacity) return { pressure, capacity: null };
+  const bytes = Buffer.from(payload);
+  return {
+    pressure,
+    capacity: { heapBytes: bytes.readDoubleLE(1), totalBytes: bytes.readDoubleLE(9) },
+  };
+}

@@ -3,7 +3,7 @@ import { CommandTable, dataCommands } from '@kiwi/commands';
 import { Keyspace } from '@kiwi/keyspace';
 import { MemoryLogStorage, MemoryNetwork, RaftNode, systemClock } from '@kiwi/raft-core';
 import { Replica, noPeers } from './index.ts';
-import { TestClient } from './testing/memory-cluster.ts';
+import { TestClient } from './testing/test-client.ts';
 
 describe('the example of the README', () => {
   it('runs', async () => {

@@ -9,8 +9,6 @@ const start = async (count: number, limits: Partial<ReplicaLimits> = {}): Promis
 };
 afterEach(() => cluster.stop());
 
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 describe('a single replica', () => {
   it('answers writes and reads in the order in which they were submitted', async () => {
     await start(1);
@@ -61,7 +59,7 @@ describe('a single replica', () => {
               expected += `+MARK ${turn}\r\n`;
             }
           }
-          if ((turn + i) % 3 === 0) await sleep(0);
+          if ((turn + i) % 3 === 0) await cluster.sleep(0);
         }
         expect(await client.answers()).toBe(expected);
       }),
@@ -84,7 +82,7 @@ describe('a single replica', () => {
       mixed.submit(...command);
     }
     expect(mixed.pendingInLog).toBe(3);
-    await new Promise((resolve) => setImmediate(resolve));
+    await cluster.sleep(0);
     expect(await mixed.answers()).toBe('$-1\r\n+PING\r\n$-1\r\n+OK\r\n$1\r\n1\r\n+OK\r\n');
     expect(mixed.pendingInLog).toBe(0);
     expect(readPoints).not.toHaveBeenCalled();
@@ -98,19 +96,19 @@ describe('a single replica', () => {
   });
 
   it('answers a read as soon as the earlier write of its client is applied, and unblocks the next ones', async () => {
-    cluster = await MemoryCluster.start(1, { batchesInFlightMax: 1 }, 5);
+    cluster = await MemoryCluster.start(1, { batchesInFlightMax: 1 }, { diskWriteMs: 5 });
     const client = cluster.client(await cluster.leader());
-    const startedMs = performance.now();
+    const startedMs = cluster.clock.now();
     for (let i = 0; i < 20; i++) {
       client.submit('SET', 'a', String(i));
-      await new Promise((resolve) => setImmediate(resolve));
+      await cluster.sleep(0);
       expect(client.pendingInLog).toBe(1);
       client.submit('GET', 'a');
       const text = String(i);
       expect(await client.answers()).toBe(`+OK\r\n$${text.length}\r\n${text}\r\n`);
       expect(client.pendingInLog).toBe(0);
     }
-    expect(performance.now() - startedMs).toBeLessThan(1000);
+    expect(cluster.clock.now() - startedMs).toBeLessThan(1000);
   });
 
   it('expires keys through the log, and answers reads only with what the log will confirm', async () => {
@@ -132,7 +130,7 @@ describe('a single replica', () => {
     const leader = await cluster.leader();
     await cluster.client(leader).run('SET', 'a', '1', 'PX', '50');
     cluster.wallClocks[0] = 1_800_000_000_060;
-    await sleep(300);
+    await cluster.sleep(300);
     expect(leader.keyspace.databases[0]?.size).toBe(0);
     expect(leader.replica.statistics.expiredKeys).toBe(1);
   });
@@ -150,11 +148,11 @@ describe('a stopped replica', () => {
       return readIndex();
     };
     cluster.client(node).submit('GET', 'a');
-    await sleep(50);
+    await cluster.sleep(50);
     expect(asked).toBeGreaterThan(0);
     await cluster.crash(node);
     asked = 0;
-    await sleep(100);
+    await cluster.sleep(100);
     expect(asked).toBeLessThan(2);
   });
 });
@@ -223,11 +221,11 @@ describe('replicas of a cluster', () => {
     const client = cluster.client(await cluster.follower());
     cluster.peers.full = () => true;
     client.submit('INCR', 'n');
-    await sleep(50);
+    await cluster.sleep(50);
     cluster.peers.full = () => false;
-    const startedMs = performance.now();
+    const startedMs = cluster.clock.now();
     expect(await client.answers()).toBe(':1\r\n');
-    expect(performance.now() - startedMs).toBeLessThan(1_000);
+    expect(cluster.clock.now() - startedMs).toBeLessThan(1_000);
   }, 30_000);
 
   it('continue when a peer sends an unknown message', async () => {
@@ -237,7 +235,7 @@ describe('replicas of a cluster', () => {
     for (const bytes of [0, 10, 48, 100]) {
       peer.send(leader.id, peerMessageKind.batch, new Uint8Array(bytes).fill(7));
     }
-    await sleep(50);
+    await cluster.sleep(50);
     expect(await cluster.client(leader).run('INCR', 'n')).toBe(':1\r\n');
     expect(leader.raft.status.failed).toBeNull();
   });
@@ -258,10 +256,10 @@ describe('replicas of a cluster', () => {
         }
       }),
     );
-    await sleep(100);
+    await cluster.sleep(100);
     await cluster.crash(leader);
     await cluster.leader();
-    await sleep(200);
+    await cluster.sleep(200);
     stop = true;
     await load;
     const total = await clients[0]?.run('GET', 'n');
@@ -280,7 +278,7 @@ describe('replicas of a cluster', () => {
     expect(await client.answers()).toMatch(
       /^-INDETERMINATE [^\r]*\r\n-CLUSTERDOWN [^\r]*\r\n\+MARK\r\n$/,
     );
-    while (leader.replica.isLeader) await sleep(10);
+    while (leader.replica.isLeader) await cluster.sleep(10);
     expect(await client.run('SET', 'a', '3')).toMatch(/^-CLUSTERDOWN /);
   }, 30_000);
 });

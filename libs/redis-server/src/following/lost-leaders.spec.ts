@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
+import { systemClock } from '@kiwi/raft-core';
 import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { MemoryCluster } from '@kiwi/replica/testing';
 import type { MemoryNode } from '@kiwi/replica/testing';
@@ -27,7 +28,7 @@ describeWithRedis('Members that lose their leader', () => {
       'repl-backlog-size': '64mb',
     });
     source = await RespClient.connect({ port: redis.port });
-    cluster = await MemoryCluster.start(3);
+    cluster = await MemoryCluster.start(3, {}, { clock: systemClock });
     followers = cluster.nodes.map(
       ({ replica }) =>
         new RedisFollower({

@@ -178,7 +178,7 @@ describe('commands of immediately successive turns', () => {
         const answers: Promise<string>[] = [];
         for (const count of perTurn) {
           for (let i = 0; i < count; i++) answers.push(cluster.client(leader).run('INCR', 'n'));
-          await new Promise((resolve) => setImmediate(resolve));
+          await cluster.sleep(0);
         }
         await Promise.all(answers);
       }
@@ -194,8 +194,7 @@ describe('commands of immediately successive turns', () => {
   }
 
   test('share a batch in a cluster', async () => {
-    // On a very busy machine, the half millisecond may already have passed.
-    expect(await batchesOf(3, 2, 2)).toBeLessThan(rounds * 2);
+    expect(await batchesOf(3, 2, 2)).toBe(rounds);
   });
 
   test('do not share a batch on a single node', async () => {

@@ -8,15 +8,11 @@ const yearMs = 365 * 86_400_000;
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
-}
-
 /** Steps the clocks of all nodes. Resolves when they have noticed each other's change. */
 async function step(ms: number): Promise<void> {
   const formerMs = cluster.nodes.map(({ replica }) => replica.clocks.now());
   cluster.wallClocks.forEach((clockMs, i) => (cluster.wallClocks[i] = clockMs + ms));
-  await until(() =>
+  await cluster.until(() =>
     cluster.nodes.every(
       ({ replica }, i) => Math.abs(replica.clocks.now() - (formerMs[i] as number)) > 1000,
     ),
@@ -45,7 +41,7 @@ describe('a clock that was a year ahead and is right again', () => {
     await cluster.client(leader).run('SET', 'a', '1');
     await step(-yearMs);
     expect(leader.keyspace.clock.appliedMs).toBeGreaterThan(leader.replica.clocks.now());
-    await until(() => leader.replica.clocks.logAheadMs === 0);
+    await cluster.until(() => leader.replica.clocks.logAheadMs === 0);
     expect(leader.replica.clocks.warnings).toEqual([]);
   });
 
@@ -76,7 +72,7 @@ describe('a log whose clock is ahead', () => {
     await step(yearMs);
     await client.run('SET', 'a', '1');
     await step(-yearMs);
-    await until(() => leader.replica.clocks.warnings.length > 0);
+    await cluster.until(() => leader.replica.clocks.warnings.length > 0);
     expect(await client.run('INCR', 'n')).toBe(':1\r\n');
     expect(leader.replica.clocks.warnings).toEqual([
       expect.stringMatching(
@@ -84,7 +80,7 @@ describe('a log whose clock is ahead', () => {
       ),
     ]);
     cluster.earlierReleases.clear();
-    await until(() => leader.replica.clocks.logAheadMs === 0);
+    await cluster.until(() => leader.replica.clocks.logAheadMs === 0);
     await client.run('SET', 't', '1', 'PX', '2000');
     expect(await client.run('PTTL', 't')).toMatch(/^:(1\d{3}|2000)\r\n$/);
   });
@@ -100,7 +96,7 @@ describe('a batch that asks for a timestamp in the year 2100', () => {
     const batch = new BatchBuilder().build(origin, Date.UTC(2100, 0));
     const { lastIndex } = leader.raft.status;
     cluster.peers.channel('9').send(leader.id, peerMessageKind.batch, batch);
-    await until(() => leader.raft.status.appliedIndex > lastIndex);
+    await cluster.until(() => leader.raft.status.appliedIndex > lastIndex);
     expect(await client.run('PTTL', 'session')).toBe(':100000\r\n');
   });
 });
@@ -110,7 +106,7 @@ describe('a single wrong clock in a cluster of three', () => {
     cluster = await MemoryCluster.start(3);
     const leader = await cluster.leader();
     const client = cluster.client(leader);
-    await until(() => leader.replica.clocks.offsetMs !== null);
+    await cluster.until(() => leader.replica.clocks.offsetMs !== null);
     await client.run('SET', 'session', '1', 'PX', '100000');
     cluster.wallClocks[cluster.nodes.indexOf(leader)] = 1_800_000_000_000 + yearMs;
     await client.run('SET', 'a', '1');

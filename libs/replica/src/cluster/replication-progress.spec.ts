@@ -10,7 +10,7 @@ async function askUntil(node: MemoryNode, count: number): Promise<void> {
   let known = progress.known(stateMachine.appliedIndex);
   while (known < count) {
     const question = progress.ask(stateMachine.appliedIndex, (answer) => (known = answer));
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await cluster.sleep(10);
     question.forget();
     known = Math.max(known, progress.known(stateMachine.appliedIndex));
   }
@@ -53,7 +53,7 @@ describe('the number of other nodes on which the log is durable', () => {
       answers++;
       expect(count).toBe(1);
     });
-    while (answers === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (answers === 0) await cluster.sleep(5);
     progress.answered(new Uint8Array(3));
     expect(leader.replica.progress.known(leader.replica.stateMachine.appliedIndex)).toBe(1);
     expect(answers).toBe(1);

@@ -4,8 +4,6 @@ import { MemoryCluster } from '../testing/memory-cluster.ts';
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
 
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 describe('a read that may be slightly stale', () => {
   it('on a follower never misses what was acknowledged before that', async () => {
     cluster = await MemoryCluster.start(3);
@@ -16,11 +14,11 @@ describe('a read that may be slightly stale', () => {
       expect(await writer.run('INCR', 'n')).toBe(`:${n}\r\n`);
       const read = /\r\n(\d+)/.exec(await reader.recent(1000, 'GET', 'n'))?.[1];
       if (Number(read ?? 0) < n) older++;
-      await sleep(n % 7);
-      const atMs = performance.now();
-      await sleep(12);
+      await cluster.sleep(n % 7);
+      const atMs = cluster.clock.now();
+      await cluster.sleep(12);
       // The read must include everything acknowledged up to `atMs`.
-      const maxAgeMs = Math.floor(performance.now() - atMs) - 1;
+      const maxAgeMs = Math.floor(cluster.clock.now() - atMs) - 1;
       expect(await reader.recent(maxAgeMs, 'GET', 'n')).toBe(`$${String(n).length}\r\n${n}\r\n`);
     }
     // Otherwise no read was answered from the local state.
@@ -35,7 +33,7 @@ describe('a read that may be slightly stale', () => {
     await client.run('GET', 'k');
     for (const node of [...cluster.nodes]) if (node !== follower) await cluster.crash(node);
     expect(await client.recent(60_000, 'GET', 'k')).toBe('$1\r\nv\r\n');
-    await sleep(20);
+    await cluster.sleep(20);
     expect(await client.recent(10, 'GET', 'k')).toMatch(/^-CLUSTERDOWN /);
   });
 

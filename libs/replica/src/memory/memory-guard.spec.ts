@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import type { MemoryNode, TestClient } from '../testing/memory-cluster.ts';
+import type { MemoryNode } from '../testing/memory-cluster.ts';
+import type { TestClient } from '../testing/test-client.ts';
 import { emptyBytes, unlimitedCapacity } from './memory-limits.ts';
 import type { MemoryCapacity, MemorySettings } from './memory-limits.ts';
 
@@ -44,14 +45,10 @@ async function fill(client: TestClient, count: number, ...options: string[]): Pr
   await client.answers();
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 5));
-}
-
 /** Waits until all nodes have applied the whole log. */
 async function settled(): Promise<void> {
   const applied = () => cluster.nodes.map(({ raft }) => raft.status.appliedIndex);
-  await until(() => new Set(applied()).size === 1);
+  await cluster.until(() => new Set(applied()).size === 1);
 }
 
 const keysOf = ({ keyspace }: MemoryNode): string[] => [...(keyspace.databases[0]?.keys() ?? [])];
@@ -63,9 +60,9 @@ describe('a memory limit', () => {
     await fill(client, 100);
     expect(leader.replica.memory.isFull).toBe(false);
     await fill(client, 1000);
-    await until(() => cluster.nodes.every(({ replica }) => replica.memory.isFull));
+    await cluster.until(() => cluster.nodes.every(({ replica }) => replica.memory.isFull));
     await client.run('FLUSHALL');
-    await until(() => cluster.nodes.every(({ replica }) => !replica.memory.isFull));
+    await cluster.until(() => cluster.nodes.every(({ replica }) => !replica.memory.isFull));
     expect(follower?.replica.statistics.evictedKeys).toBe(0);
   });
 
@@ -75,10 +72,10 @@ describe('a memory limit', () => {
     let lost = 0;
     cluster.peers.drop = (_from, _to, kind) => kind === peerMessageKind.memory && lost++ < 4;
     await fill(client, 1000);
-    await until(() => followers.every(({ replica }) => replica.memory.isFull));
+    await cluster.until(() => followers.every(({ replica }) => replica.memory.isFull));
     expect(lost).toBeGreaterThan(4);
     await cluster.crash(leader);
-    await until(() => followers.every(({ replica }) => !replica.memory.isFull));
+    await cluster.until(() => followers.every(({ replica }) => !replica.memory.isFull));
   });
 
   it('with eviction deletes the same keys on all nodes, and no more than necessary', async () => {
@@ -86,7 +83,7 @@ describe('a memory limit', () => {
       maxmemoryPolicy: 'allkeys-random',
     });
     await fill(client, 3000);
-    await until(() => leader.replica.memory.countedBytes <= maxmemoryBytes);
+    await cluster.until(() => leader.replica.memory.countedBytes <= maxmemoryBytes);
     await settled();
     const keys = cluster.nodes.map(keysOf);
     expect(keys[1]).toEqual(keys[0]);
@@ -108,7 +105,7 @@ describe('a memory limit', () => {
       for (let j = i; j < i + 50; j++) client.submit('SET', keyOf('cold', j), 'x'.repeat(1000));
       await client.answers();
     }
-    await until(() => leader.replica.memory.countedBytes <= maxmemoryBytes);
+    await cluster.until(() => leader.replica.memory.countedBytes <= maxmemoryBytes);
     const kept = keysOf(leader).filter((key) => /key:1?\d$/.test(key));
     expect(kept.length).toBeGreaterThan(15);
   });
@@ -118,7 +115,7 @@ describe('a memory limit', () => {
     await fill(client, 100, 'EX', '1000');
     for (let i = 0; i < 1000; i++) client.submit('SET', keyOf('stays', i), 'x'.repeat(1000));
     await client.answers();
-    await until(() => leader.replica.memory.isFull);
+    await cluster.until(() => leader.replica.memory.isFull);
     expect(keysOf(leader)).toHaveLength(1000);
     expect(leader.replica.statistics.evictedKeys).toBe(100);
   });
@@ -131,7 +128,7 @@ describe('a memory limit', () => {
     const maxmemoryPolicy = 'allkeys-lru';
     const maxmemoryBytes = emptyBytes - 1;
     leader.replica.memory.limit({ ...unlimited, maxmemoryPolicy, maxmemoryBytes }, () => 0);
-    await until(() => leader.replica.memory.isFull);
+    await cluster.until(() => leader.replica.memory.isFull);
     expect(keysOf(leader)).toHaveLength(100);
   });
 
@@ -164,7 +161,7 @@ describe('the capacity of a node', () => {
     expect(memory.isFull).toBe(false);
     for (let i = 0; i < 50; i++) client.submit('SET', keyOf('large', i), large);
     await client.answers();
-    await until(() => memory.isFull);
+    await cluster.until(() => memory.isFull);
     expect(memory.exceededLimit).toBe('heap');
     bound(leader, { totalBytes: 1_000_000 });
     expect(memory.exceededLimit).toBe('memory');
@@ -180,7 +177,7 @@ describe('the capacity of a node', () => {
     for (let i = 0; i < 100; i++) client.submit('SET', keyOf('large', i), large);
     await client.answers();
     bound(leader, { heapBytes: 500_000 }, { ...unlimited, maxmemoryPolicy: 'allkeys-random' });
-    await until(() => leader.keyspace.heapBytes <= 500_000);
+    await cluster.until(() => leader.keyspace.heapBytes <= 500_000);
     const left = keysOf(leader);
     expect(left.filter((key) => key.includes('key:'))).toHaveLength(100);
     expect(left.length).toBeGreaterThan(130);
@@ -194,23 +191,49 @@ describe('the capacity of a node', () => {
     await fill(client, 1000);
     await settled();
     bound(small, { totalBytes: 1_000_000 });
-    await until(() => cluster.nodes.every(({ replica }) => replica.memory.isFull));
+    await cluster.until(() => cluster.nodes.every(({ replica }) => replica.memory.isFull));
     expect(leader.replica.memory.exceededLimit).toBeNull();
     expect(small.replica.memory.exceededLimit).toBe('memory');
     await client.run('FLUSHALL');
-    await until(() => cluster.nodes.every(({ replica }) => !replica.memory.isFull));
+    await cluster.until(() => cluster.nodes.every(({ replica }) => !replica.memory.isFull));
   });
 
-  it('makes the leader evict until the smallest member has room', async () => {
-    cluster = await MemoryCluster.start(3);
-    const leader = await cluster.leader();
-    const [small] = cluster.nodes.filter((node) => node !== leader) as [MemoryNode];
-    bound(leader, {}, { ...unlimited, maxmemoryPolicy: 'allkeys-random' });
-    await fill(cluster.client(leader), 3000);
-    await settled();
-    const before = small.replica.memory.usedBytes;
-    bound(small, { totalBytes: before - 100_000 });
-    await until(() => small.replica.memory.usedBytes <= before - 100_000);
-    expect(keysOf(leader).length).toBeGreaterThan(1000);
+  describe('that is not the leader', () => {
+    const evicting: MemorySettings = { ...unlimited, maxmemoryPolicy: 'allkeys-random' };
+
+    /** Three nodes with 3,000 keys of about 1 KB. */
+    async function filled(): Promise<[leader: MemoryNode, small: MemoryNode]> {
+      cluster = await MemoryCluster.start(3);
+      const leader = await cluster.leader();
+      bound(leader, {}, evicting);
+      await fill(cluster.client(leader), 3000);
+      await settled();
+      return [leader, await cluster.follower()];
+    }
+
+    it.each(['arrive', 'are lost'])(
+      'makes the leader evict only what does not fit, when later reports %s',
+      async (reports) => {
+        const [leader, small] = await filled();
+        const totalBytes = small.replica.memory.usedBytes - 100_000;
+        bound(small, { totalBytes });
+        cluster.peers.drop = () => reports === 'are lost';
+        await cluster.sleep(5000);
+        expect(small.replica.memory.usedBytes).toBeLessThanOrEqual(totalBytes);
+        expect(keysOf(leader).length).toBeGreaterThan(2850);
+        expect(leader.replica.memory.isFull).toBe(false);
+      },
+    );
+
+    it('makes the leader evict only keys that free the exhausted memory', async () => {
+      const [leader, small] = await filled();
+      const client = cluster.client(leader);
+      for (let i = 0; i < 100; i++) await client.run('SET', keyOf('large', i), large);
+      await settled();
+      const heapBytes = small.keyspace.heapBytes - 100_000;
+      bound(small, { heapBytes });
+      await cluster.until(() => small.keyspace.heapBytes <= heapBytes);
+      expect(keysOf(leader).filter((key) => key.includes('key:'))).toHaveLength(3000);
+    });
   });
 });

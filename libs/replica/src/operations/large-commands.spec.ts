@@ -1,11 +1,12 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { ReplicaLimits } from '../replica-options.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import type { MemoryNode, TestClient } from '../testing/memory-cluster.ts';
+import type { MemoryNode } from '../testing/memory-cluster.ts';
+import type { TestClient } from '../testing/test-client.ts';
 
 let cluster: MemoryCluster;
 const start = async (count: number, limits: Partial<ReplicaLimits> = {}): Promise<void> => {
-  cluster = await MemoryCluster.start(count, limits, 1);
+  cluster = await MemoryCluster.start(count, limits, { diskWriteMs: 1 });
 };
 afterEach(() => cluster.stop());
 
@@ -30,7 +31,7 @@ async function countWhile(client: TestClient, large: Promise<unknown>): Promise<
 async function untilApplied(nodes: readonly MemoryNode[]): Promise<void> {
   const latest = Math.max(...nodes.map(({ raft }) => raft.status.commitIndex));
   while (nodes.some(({ raft }) => raft.status.appliedIndex < latest)) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await cluster.sleep(5);
   }
 }
 
@@ -65,7 +66,7 @@ describe('a large command', () => {
       cluster.client(node).run('APPEND', 'large', letter.repeat(3_000_000)),
     );
     while (node.replica.stateMachine.uploads.list().length < 3) {
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      await cluster.sleep(1);
     }
     await cluster.crash(leader);
     const replies = await Promise.all(appends);
@@ -112,7 +113,7 @@ describe('a large command', () => {
     await cluster.leader();
     expect(await client.run('EXISTS', 'large')).toBe(':0\r\n');
     while (cluster.nodes.some(({ replica }) => replica.stateMachine.uploads.totalBytes > 0)) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await cluster.sleep(5);
     }
   });
 });

@@ -5,7 +5,8 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { encodePublish } from '@kiwi/state-machine';
 import { snapshotOf } from '@kiwi/keyspace/testing';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import type { MemoryNode, TestClient } from '../testing/memory-cluster.ts';
+import type { MemoryNode } from '../testing/memory-cluster.ts';
+import type { TestClient } from '../testing/test-client.ts';
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
@@ -15,7 +16,7 @@ const conflict = '*-1\r\n';
 /** Waits until all nodes have applied the same entries. */
 async function settledNodes(): Promise<readonly MemoryNode[]> {
   const applied = () => cluster.nodes.map(({ replica }) => replica.stateMachine.appliedIndex);
-  while (new Set(applied()).size > 1) await new Promise((resolve) => setTimeout(resolve, 5));
+  while (new Set(applied()).size > 1) await cluster.sleep(5);
   return cluster.nodes;
 }
 
@@ -92,7 +93,7 @@ describe('transactions', () => {
     let sent = 0;
     cluster.peers.drop = () => ++sent % 15 === 0;
     const counting = followers.map((node) => increment(cluster.client(node), node, 10));
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    await cluster.sleep(100);
     await cluster.crash(leader);
     await Promise.all(counting);
     const [node] = followers as [MemoryNode];
@@ -157,7 +158,7 @@ describe('transactions', () => {
     expect(await client.exec(watcher, ['SET', 'a', '1'])).toMatch(/^-CLUSTERDOWN/);
     cluster.peers.full = () => false;
     while (node.replica.stateMachine.watches.list().length > 0) {
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await cluster.sleep(20);
     }
     await expectSameState();
   });

@@ -1,112 +1,29 @@
-import { CommandTable, dataCommands } from '@kiwi/commands';
-import type { DataCommand } from '@kiwi/commands';
+import { SeededRandom } from '@kiwi/kernel/testing';
 import { Keyspace } from '@kiwi/keyspace';
-import { MemoryLogStorage, MemoryNetwork, RaftNode, systemClock } from '@kiwi/raft-core';
-import type { LogWrite, NodeId } from '@kiwi/raft-core';
-import { ReplyEncoder, encodeCommand } from '@kiwi/resp-protocol';
+import { MemoryLogStorage, MemoryNetwork, RaftNode } from '@kiwi/raft-core';
+import type { Clock, LogWrite, NodeId } from '@kiwi/raft-core';
 import { logFeatures } from '@kiwi/state-machine';
 import type { PeerChannel } from '../cluster/peer-channel.ts';
-import type { ReplicaClient } from '../operations/client.ts';
 import type { ReplicaLimits } from '../replica-options.ts';
 import { Replica } from '../replica.ts';
+import { TestClient, table } from './test-client.ts';
+import { VirtualClock } from './virtual-clock.ts';
 
-const table = new CommandTable(dataCommands);
-
-/** A client without a socket. Its replies are collected in `output`. */
-export class TestClient implements ReplicaClient {
-  readonly reply = new ReplyEncoder();
-  pending = 0;
-  pendingInLog = 0;
-  settling = false;
-  isHeldBack = false;
-  /** Whether its connection is closed. */
-  closed = false;
-  output = '';
-  readonly #replica: Replica;
-  #onSettled: () => void = () => undefined;
-
-  constructor(replica: Replica) {
-    this.#replica = replica;
-  }
-
-  /** Submits a command as a session would. */
-  submit(...args: readonly string[]): void {
-    const command = table.find(args[0] as string) as DataCommand | undefined;
-    if (command === undefined) this.#replica.local(this, () => this.reply.simple(args.join(' ')));
-    else if (command.flags.includes('write')) {
-      const frame = encodeCommand([...args]);
-      this.#replica.write(this, command, [...args], 0, frame, 0, frame.length);
-    } else this.#replica.read(this, command, [...args], 0);
-  }
-
-  /** Submits a logged command that is not in the table of clients. */
-  submitted(command: DataCommand, ...args: readonly string[]): Promise<string> {
-    const frame = encodeCommand(args);
-    this.#replica.write(this, command, args, 0, frame, 0, frame.length);
-    return this.answers();
-  }
-
-  /** Submits a read that may be up to `maxAgeMs` old. */
-  recent(maxAgeMs: number, ...args: readonly string[]): Promise<string> {
-    const command = table.find(args[0] as string) as DataCommand;
-    this.#replica.readRecent(this, command, [...args], 0, maxAgeMs);
-    return this.answers();
-  }
-
-  /** Submits a command that may wait, as a session would. */
-  block(...args: readonly string[]): Promise<string> {
-    const command = table.find(args[0] as string) as DataCommand;
-    this.#replica.blocking(this, command, args, 0, encodeCommand([...args]));
-    return this.answers();
-  }
-
-  /** Submits WATCH as a session would. */
-  watch(watcher: number, ...keys: readonly string[]): Promise<string> {
-    this.#replica.watch(this, watcher, 0, keys);
-    return this.answers();
-  }
-
-  /** Submits MULTI/EXEC with these commands. */
-  exec(watcher: number | null, ...commands: readonly string[][]): Promise<string> {
-    const steps = commands.map((args) => {
-      const command = table.find(args[0] as string) as DataCommand;
-      const isLogged = command.flags.includes('write');
-      return { command, args, db: 0, isLogged, frame: encodeCommand(args) };
-    });
-    this.#replica.transaction(this, { steps, watcher });
-    return this.answers();
-  }
-
-  settled(): void {
-    const output = this.reply.take();
-    this.output += typeof output === 'string' ? output : output.join('');
-    this.#onSettled();
-  }
-
-  /** Waits until nothing is pending. Returns all replies since the last call. */
-  async answers(): Promise<string> {
-    while (this.pending > 0 || this.settling) {
-      await new Promise<void>((resolve) => (this.#onSettled = resolve));
-    }
-    const output = this.output;
-    this.output = '';
-    return output;
-  }
-
-  async run(...args: readonly string[]): Promise<string> {
-    this.submit(...args);
-    return this.answers();
-  }
-}
+const seed = Number(process.env['REPLICA_SEED'] ?? 1);
 
 type MessageHandler = (from: NodeId, kind: number, payload: Uint8Array) => void;
 
 /** Delivers messages between replicas in one process. `drop` decides which ones are lost. */
 class MemoryPeers {
+  readonly #clock: Clock;
   readonly #handlers = new Map<NodeId, MessageHandler>();
   drop: (from: NodeId, to: NodeId, kind: number) => boolean = () => false;
   /** Whether the queue to a peer is full. */
   full: (from: NodeId, to: NodeId) => boolean = () => false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   channel(id: NodeId): PeerChannel {
     return {
@@ -114,7 +31,7 @@ class MemoryPeers {
         if (this.full(id, to)) return false;
         if (this.drop(id, to, kind)) return true;
         const copy = Uint8Array.from(payload);
-        setImmediate(() => this.#handlers.get(to)?.(id, kind, copy));
+        this.#clock.schedule(0, () => this.#handlers.get(to)?.(id, kind, copy));
         return true;
       },
       onMessage: (handler) => void this.#handlers.set(id, handler),
@@ -135,15 +52,15 @@ class MemoryDisk extends MemoryLogStorage {
    */
   fault: Error | null = null;
   #failed: Error | null = null;
-  readonly #writeMs: number;
+  readonly #delay: (() => Promise<void>) | null;
 
-  constructor(writeMs: number) {
+  constructor(delay: (() => Promise<void>) | null) {
     super();
-    this.#writeMs = writeMs;
+    this.#delay = delay;
   }
 
   override async write(write: LogWrite): Promise<void> {
-    if (this.#writeMs > 0) await new Promise((resolve) => setTimeout(resolve, this.#writeMs));
+    if (this.#delay !== null) await this.#delay();
     this.#failed ??= this.fault;
     if (this.#failed !== null) throw this.#failed;
     return super.write(write);
@@ -163,11 +80,18 @@ export interface MemoryNode {
   readonly disk: MemoryDisk;
 }
 
-/** Replicas of several nodes in one process, with logs in memory. */
+interface Surroundings {
+  readonly diskWriteMs?: number;
+  /** Specs that talk to other processes need the system's clock. Default: virtual time. */
+  readonly clock?: Clock;
+}
+
+/** Replicas of several nodes in one process, with logs in memory. A seed always runs the same. */
 export class MemoryCluster {
   readonly nodes: MemoryNode[] = [];
-  readonly peers = new MemoryPeers();
-  readonly #network = new MemoryNetwork();
+  readonly clock: Clock;
+  readonly peers: MemoryPeers;
+  readonly #network: MemoryNetwork;
   /**
    * Unix ms of each node's wall clock at the start. Tests may change it. In clusters with several
    * nodes the clocks run, because the nodes compare them.
@@ -176,14 +100,21 @@ export class MemoryCluster {
   /** Nodes of a release without log features. */
   readonly earlierReleases = new Set<NodeId>();
 
+  private constructor(clock: Clock) {
+    this.clock = clock;
+    this.peers = new MemoryPeers(clock);
+    this.#network = new MemoryNetwork(clock);
+  }
+
   static async start(
     count: number,
     limits: Partial<ReplicaLimits> = {},
-    diskWriteMs = 0,
+    { diskWriteMs = 0, clock = new VirtualClock() }: Surroundings = {},
   ): Promise<MemoryCluster> {
-    const cluster = new MemoryCluster();
-    const startedMs = performance.now();
-    const elapsedMs = (): number => (count === 1 ? 0 : performance.now() - startedMs);
+    const cluster = new MemoryCluster(clock);
+    const random = new SeededRandom(seed);
+    const startedMs = clock.now();
+    const elapsedMs = (): number => (count === 1 ? 0 : clock.now() - startedMs);
     const network = cluster.#network;
     const ids = Array.from({ length: count }, (_, i) => String(i + 1));
     const members = ids.map((id) => ({ id, address: id, role: 'voter' as const }));
@@ -197,16 +128,18 @@ export class MemoryCluster {
         commands: table,
         peers: cluster.peers.channel(id),
         logFeaturesOf: (member) => (cluster.earlierReleases.has(member) ? [] : logFeatures),
-        clock: systemClock,
+        clock,
         wallClock: () => (cluster.wallClocks[i] as number) + elapsedMs(),
-        random: Math.random,
-        atEndOfTurn: (task) => void setImmediate(task),
+        random: () => random.next(),
+        atEndOfTurn: (task) => void clock.schedule(0, task),
         limits,
       });
-      const disk = new MemoryDisk(diskWriteMs);
+      const disk = new MemoryDisk(diskWriteMs > 0 ? () => cluster.sleep(diskWriteMs) : null);
       const raft = new RaftNode({
         id,
         members,
+        clock,
+        random,
         storage: disk,
         storageRetryMs: 50,
         transport: network.transport(id),
@@ -228,13 +161,22 @@ export class MemoryCluster {
     return new TestClient(node.replica);
   }
 
+  /** A delay of 0 waits for the next turn. */
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.clock.schedule(ms, resolve));
+  }
+
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) await this.sleep(2);
+  }
+
   /** Waits until all running nodes know the same leader, and returns it. */
   async leader(): Promise<MemoryNode> {
     for (;;) {
       const leaders = new Set(this.nodes.map((node) => node.replica.leader));
       const leader = this.nodes.find((node) => node.replica.isLeader);
       if (leaders.size === 1 && leader !== undefined) return leader;
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await this.sleep(5);
     }
   }
 
@@ -262,9 +204,7 @@ export class MemoryCluster {
 
   /** Waits until no node knows a leader. */
   async leaderLost(): Promise<void> {
-    while (this.nodes.some(({ replica }) => replica.leader !== null)) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
+    await this.until(() => this.nodes.every(({ replica }) => replica.leader === null));
   }
 
   /** Stops a node at once, as a crash would. */

@@ -9,17 +9,15 @@ afterEach(() => cluster.stop());
 const popped = (element: string) => `*2\r\n$1\r\nk\r\n$${element.length}\r\n${element}\r\n`;
 const nothing = '*-1\r\n';
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 5));
-}
-
 /** Waits until all nodes have `count` waiting commands. */
 const waiting = (count: number) =>
-  until(() => cluster.nodes.every(({ replica }) => replica.stateMachine.waiters.size === count));
+  cluster.until(() =>
+    cluster.nodes.every(({ replica }) => replica.stateMachine.waiters.size === count),
+  );
 
 async function expectSameState(): Promise<void> {
   const applied = () => cluster.nodes.map(({ replica }) => replica.stateMachine.appliedIndex);
-  await until(() => new Set(applied()).size === 1);
+  await cluster.until(() => new Set(applied()).size === 1);
   const states = cluster.nodes.map(({ keyspace, replica }) => ({
     keys: snapshotOf(keyspace),
     waiters: replica.stateMachine.waiters.list(),
@@ -142,7 +140,7 @@ describe('waiting commands', () => {
     await pusher.run('RPUSH', 'k', 'a', 'b');
     expect(await pusher.run('LLEN', 'k')).toBe(':1\r\n');
     cluster.peers.drop = () => false;
-    while ((await pusher.run('LLEN', 'k')) !== ':2\r\n') await until(() => true);
+    while ((await pusher.run('LLEN', 'k')) !== ':2\r\n') await cluster.until(() => true);
     expect(await pusher.run('LINDEX', 'k', '-1')).toBe('$1\r\nb\r\n');
     await expectSameState();
   });

@@ -1,16 +1,15 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import type { MemoryNode, TestClient } from '../testing/memory-cluster.ts';
+import type { MemoryNode } from '../testing/memory-cluster.ts';
+import type { TestClient } from '../testing/test-client.ts';
 
 const requestTimeoutMs = 800;
 const waitGraceMs = 200;
-/** Housekeeping runs only ten times a second, and the machine may be busy. */
-const toleranceMs = 500;
+/** Housekeeping runs ten times a second. One run notes an arrival, and a later one ends it. */
+const toleranceMs = 200;
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
-
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 async function start(): Promise<MemoryNode> {
   cluster = await MemoryCluster.start(3, { requestTimeoutMs, waitGraceMs });
@@ -19,21 +18,20 @@ async function start(): Promise<MemoryNode> {
 
 /** The reply, and the milliseconds it took. */
 async function timed(reply: Promise<string>): Promise<{ reply: string; ms: number }> {
-  const startedMs = performance.now();
-  return { reply: await reply, ms: performance.now() - startedMs };
+  const startedMs = cluster.clock.now();
+  return { reply: await reply, ms: cluster.clock.now() - startedMs };
 }
 
-const waiters = (count: number) => async (): Promise<void> => {
-  while (cluster.nodes.some(({ replica }) => replica.stateMachine.waiters.size !== count)) {
-    await sleep(5);
-  }
-};
+const waiters = (count: number): Promise<void> =>
+  cluster.until(() =>
+    cluster.nodes.every(({ replica }) => replica.stateMachine.waiters.size === count),
+  );
 
 /** The content of a list after the cluster has recovered and no command waits any more. */
 async function listAfterwards(client: TestClient, key: string): Promise<string> {
   cluster.heal();
   await cluster.leader();
-  await waiters(0)();
+  await waiters(0);
   return client.run('LRANGE', key, '0', '-1');
 }
 
@@ -41,10 +39,10 @@ const list = (...elements: string[]): string =>
   `*${elements.length}\r\n${elements.map((one) => `$${one.length}\r\n${one}\r\n`).join('')}`;
 
 describe('waiting commands, without a majority', () => {
-  it('are answered soon after their time-out if they already waited, and take nothing later', async () => {
+  it('are answered soon after their time-out if they already waited, and then end their wait', async () => {
     const node = await start();
     const reply = timed(cluster.client(node).block('BLPOP', 'k', '0.3'));
-    await waiters(1)();
+    await waiters(1);
     cluster.cutAllLinks();
     const answer = await reply;
     expect(answer.reply).toMatch(/^-INDETERMINATE /);
@@ -52,9 +50,25 @@ describe('waiting commands, without a majority', () => {
     expect(answer.ms).toBeLessThan(300 + waitGraceMs + toleranceMs);
 
     cluster.heal();
+    await waiters(0);
     const pusher = cluster.client(await cluster.leader());
-    expect(await pusher.run('RPUSH', 'k', 'a', 'b')).toMatch(/^:/);
-    expect(await listAfterwards(pusher, 'k')).toBe(list('a', 'b'));
+    expect(await pusher.run('RPUSH', 'k', 'a', 'b')).toBe(':2\r\n');
+    expect(await pusher.run('LRANGE', 'k', '0', '-1')).toBe(list('a', 'b'));
+  });
+
+  it('put back an element whose push reaches the log before the end of their wait', async () => {
+    const node = await start();
+    const pusher = cluster.client(await cluster.leader());
+    const reply = cluster.client(node).block('BLPOP', 'k', '0.3');
+    await waiters(1);
+    cluster.isolate(node);
+    expect(await reply).toMatch(/^-INDETERMINATE /);
+    await pusher.run('RPUSH', 'k', 'a', 'b');
+    expect(await pusher.run('LRANGE', 'k', '0', '-1')).toBe(list('b'));
+
+    cluster.heal();
+    await cluster.sleep(5000);
+    expect(await pusher.run('LRANGE', 'k', '0', '-1')).toBe(list('a', 'b'));
   });
 
   it('are not executed when they arrived without a known leader', async () => {
@@ -85,15 +99,15 @@ describe('waiting commands, without a majority', () => {
     await cluster.leader();
     // The element was taken, and the next entry put it back.
     const whole = list('a', 'b', 'c');
-    while ((await client.run('LRANGE', 'k', '0', '-1')) !== whole) await sleep(5);
-    await sleep(100);
+    while ((await client.run('LRANGE', 'k', '0', '-1')) !== whole) await cluster.sleep(5);
+    await cluster.sleep(100);
     expect(await client.run('LRANGE', 'k', '0', '-1')).toBe(whole);
   });
 
   it('that only read are reported as not executed', async () => {
     const node = await start();
     const reply = timed(cluster.client(node).block('XREAD', 'BLOCK', '100', 'STREAMS', 's', '$'));
-    await waiters(1)();
+    await waiters(1);
     cluster.cutAllLinks();
     const late = timed(cluster.client(node).block('XREAD', 'BLOCK', '100', 'STREAMS', 's', '$'));
     for (const answer of [await reply, await late]) {
@@ -105,10 +119,10 @@ describe('waiting commands, without a majority', () => {
   it('without a time-out continue when there is a majority again', async () => {
     const node = await start();
     const reply = cluster.client(node).block('BLPOP', 'k', '0');
-    await waiters(1)();
+    await waiters(1);
     cluster.cutAllLinks();
     await cluster.leaderLost();
-    await sleep(requestTimeoutMs + 200);
+    await cluster.sleep(requestTimeoutMs + 200);
     cluster.heal();
     await cluster.client(await cluster.leader()).run('RPUSH', 'k', 'a');
     expect(await reply).toBe(list('k', 'a'));
@@ -123,7 +137,7 @@ describe('the time-out of a request, without a leader', () => {
     const replies: Promise<{ reply: string; ms: number }>[] = [];
     for (let i = 0; i < 6; i++) {
       replies.push(timed(cluster.client(node).run('SET', `k${i}`, '1')));
-      await sleep(150);
+      await cluster.sleep(150);
     }
     for (const { reply, ms } of await Promise.all(replies)) {
       expect(reply).toMatch(/^-CLUSTERDOWN /);
@@ -147,7 +161,7 @@ describe('the time-out of a request, without a leader', () => {
     ];
     const refused = early.run('SET', 'early', '1');
     same.submit('SET', 'same', '1');
-    await sleep(requestTimeoutMs - 300);
+    await cluster.sleep(requestTimeoutMs - 300);
     late.submit('GET', 'late');
     late.submit('SET', 'late', '2');
     late.submit('GET', 'late');
@@ -172,7 +186,7 @@ describe('the time-out of a request, without a leader', () => {
     cluster.heal();
     expect(await client.run('EXISTS', 'k')).toBe(':0\r\n');
     while (cluster.nodes.some(({ replica }) => replica.stateMachine.watches.list().length > 0)) {
-      await sleep(5);
+      await cluster.sleep(5);
     }
   });
 });

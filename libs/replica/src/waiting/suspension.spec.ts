@@ -11,7 +11,7 @@ const refusal =
   "Writes are refused until it can; see the server's log.\r\n";
 
 const until = async (condition: () => boolean): Promise<void> => {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2));
+  while (!condition()) await cluster.sleep(2);
 };
 
 /** Fills the disk of a node. Resolves when the node has noticed. */
@@ -34,12 +34,12 @@ describe('a single node whose disk is full', () => {
     const client = cluster.client(node);
     await client.run('SET', 'a', '1');
     await fill(node);
-    const startedMs = performance.now();
+    const startedMs = cluster.clock.now();
     expect(await client.run('SET', 'a', '2')).toBe(refusal);
     expect(await client.run('GET', 'a')).toBe('$1\r\n1\r\n');
     for (const command of [['PING'], ['SET', 'a', '3'], ['GET', 'a']]) client.submit(...command);
     expect(await client.answers()).toBe(`+PING\r\n${refusal}$1\r\n1\r\n`);
-    expect(performance.now() - startedMs).toBeLessThan(1000);
+    expect(cluster.clock.now() - startedMs).toBeLessThan(1000);
     await free(node);
     expect(await client.run('SET', 'a', '4')).toBe('+OK\r\n');
     expect(await client.run('GET', 'a')).toBe('$1\r\n4\r\n');

@@ -71,7 +71,11 @@ export class KiwiProcess {
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
     const child = startChild(command[0] as string, command.slice(1), {
       // Node.js would parse the certificates of this machine at every start.
-      env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: undefined },
+      env: {
+        ...process.env,
+        NODE_OPTIONS: process.env['TEST_NODE_OPTIONS'],
+        NODE_EXTRA_CA_CERTS: undefined,
+      },
     });
     const keep = (chunk: Buffer): void => {
       const text = chunk.toString();

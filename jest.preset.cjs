@@ -10,6 +10,10 @@ module.exports = {
   testTimeout: 60_000,
   // Import sibling libs from their TypeScript sources, never from dist/.
   testEnvironmentOptions: { customExportConditions: ['@kiwi/source', 'node', 'node-addons'] },
+  moduleNameMapper: {
+    '^fast-check$': require.resolve('./tools/jest/seeded-fast-check.cjs'),
+    '^unseeded-fast-check$': require.resolve('fast-check'),
+  },
   testMatch: ['<rootDir>/src/**/*.spec.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   transform: {

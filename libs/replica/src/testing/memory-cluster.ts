@@ -9,7 +9,7 @@ import { Replica } from '../replica.ts';
 import { TestClient, table } from './test-client.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-const seed = Number(process.env['REPLICA_SEED'] ?? 1);
+const seed = Number(process.env['TEST_SEED'] ?? 1);
 
 type MessageHandler = (from: NodeId, kind: number, payload: Uint8Array) => void;
 

@@ -1,6 +1,5 @@
 // Writes as fast as possible until it is killed or the disk fails. Reports each acknowledged write
 // on standard output. Usage: writing-process.mjs <directory> <bytes per entry> <name of the engine>
-import { writeSync } from 'node:fs';
 import { logEngines } from '../log-engines.ts';
 
 const [directory, entryBytes, engine] = [process.argv[2], Number(process.argv[3]), process.argv[4]];
@@ -12,6 +11,9 @@ const storage = create({ directory });
 const { lastIndex } = await storage.open();
 let index = lastIndex;
 
+/** Waits while the pipe is full. `writeSync` would throw, which looks like a failed disk. */
+const report = (line) => new Promise((resolve) => process.stdout.write(`${line}\n`, resolve));
+
 async function lane() {
   for (;;) {
     const entries = Array.from({ length: entriesPerWrite }, () => {
@@ -21,7 +23,7 @@ async function lane() {
     const last = index;
     const hardState = { term: 1, votedFor: 'n1', commitIndex: last };
     await storage.write({ hardState, reset: null, truncateFrom: null, entries });
-    writeSync(1, `acknowledged ${last}\n`);
+    await report(`acknowledged ${last}`);
   }
 }
 
@@ -32,10 +34,10 @@ async function codeOf(write) {
   );
 }
 
-writeSync(1, 'ready\n');
+await report('ready');
 const first = await codeOf(Promise.all(Array.from({ length: writesInFlight }, lane)));
 const hardState = { term: 2, votedFor: null, commitIndex: 0 };
 const later = await codeOf(
   storage.write({ hardState, reset: null, truncateFrom: null, entries: [] }),
 );
-writeSync(1, `failed ${first} ${later}\n`);
+await report(`failed ${first} ${later}`);

@@ -1,8 +1,9 @@
-import { garbage, luaType } from '../lua/lua-api.ts';
+import { garbage, luaType, typeNames } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
+import { readOnlyError } from '../lua/read-only-tables.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
 import type { LuaContext } from '../vm/lua-context.ts';
-import { raiseWithoutPlace, typeNames } from '../vm/protected-tables.ts';
+import { requireTable } from './library-arguments.ts';
 
 /** Passes all results of a call on. */
 const allResults = -1;
@@ -68,6 +69,26 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
       return 1;
     },
 
+    setmetatable(state) {
+      const { machine } = context;
+      const { api } = machine;
+      requireTable(context, state, 1, 'setmetatable');
+      const type = api.lua_type(state, 2);
+      if (type !== luaType.nil && type !== luaType.table) {
+        fail(state, "bad argument #2 to 'setmetatable' (nil or table expected)");
+      }
+      if (machine.isReadOnly(state, 1)) machine.raiseWithoutPlace(state, readOnlyError);
+      if (api.lua_getmetatable(state, 1) !== 0) {
+        machine.getField(state, -1, '__metatable');
+        if (api.lua_type(state, -1) !== luaType.nil) {
+          fail(state, 'cannot change a protected metatable');
+        }
+      }
+      api.lua_settop(state, 2);
+      api.lua_setmetatable(state, 1);
+      return 1;
+    },
+
     tonumber(state) {
       const { machine } = context;
       const { api } = machine;
@@ -125,7 +146,7 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
         const type = api.lua_type(state, -1);
         const piece = type === luaType.nil ? '' : machine.text(state, -1);
         if (piece === null)
-          raiseWithoutPlace(context, state, 'reader function must return a string');
+          machine.raiseWithoutPlace(state, 'reader function must return a string');
         if (piece === '') break;
         pieces.push(piece as string);
         api.lua_settop(state, -2);

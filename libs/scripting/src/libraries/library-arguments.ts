@@ -1,7 +1,6 @@
-import { luaType } from '../lua/lua-api.ts';
+import { luaType, typeNames } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext } from '../vm/lua-context.ts';
-import { typeNames } from '../vm/protected-tables.ts';
 
 /** Raises `bad argument #n to 'name' (...)`, as Lua's own libraries do. */
 export function badArgument(

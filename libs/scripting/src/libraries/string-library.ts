@@ -1,7 +1,6 @@
-import { globalsIndex, luaType } from '../lua/lua-api.ts';
+import { globalsIndex, luaType, typeNames } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext, LuaLibrary } from '../vm/lua-context.ts';
-import { typeNames } from '../vm/protected-tables.ts';
 import { compilePattern, PatternError, specialCharacters } from './pattern/compile-pattern.ts';
 import type { CompiledPattern } from './pattern/compile-pattern.ts';
 import { isPosition, isUnfinished, Matcher } from './pattern/matcher.ts';

@@ -90,6 +90,19 @@ export const luaType = {
   thread: 8,
 } as const;
 
+/** Names of types in Lua's messages, by the result of `lua_type`. */
+export const typeNames = [
+  'nil',
+  'boolean',
+  'userdata',
+  'number',
+  'string',
+  'table',
+  'function',
+  'userdata',
+  'thread',
+];
+
 /** Pseudo-indexes of `lua.h`. */
 export const registryIndex = -10000;
 export const globalsIndex = -10002;

@@ -6,12 +6,13 @@ import { webAssembly } from '../wasm/web-assembly.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
 import { countMask, garbage, luaType } from './lua-api.ts';
 import type { LuaApi, LuaStatePointer } from './lua-api.ts';
-import { stateOffsets } from './lua-layout.ts';
+import { markedAt, readOnlyErrorAddress, stateOffsets } from './lua-layout.ts';
 import { LuaMemory } from './lua-memory.ts';
 import { firstVariable } from './lua-module.ts';
 import { LuaStack } from './lua-stack.ts';
 import type { MemoryImage } from './memory-image.ts';
 import { creditUsed } from './metering.ts';
+import { readOnlyError, readOnlyMark } from './read-only-tables.ts';
 import { runtimeImports } from './runtime-imports.ts';
 
 /** Memory for a script, in bytes. */
@@ -99,6 +100,7 @@ export class LuaMachine {
     this.#functions = functions;
     this.memory = new LuaMemory(api.memory);
     this.stack = new LuaStack(this.memory);
+    this.memory.writeText(readOnlyErrorAddress, readOnlyError);
     api.emscripten_stack_init();
     api.__wasm_call_ctors();
     this.#stackTop = api.stackSave();
@@ -312,6 +314,36 @@ export class LuaMachine {
     this.api.lua_concat(state, 2);
     this.api.lua_error(state);
     throw new Error('lua_error returned');
+  }
+
+  /** Raises an error whose message has no position. */
+  raiseWithoutPlace(state: LuaStatePointer, message: string): never {
+    this.pushText(state, message);
+    this.api.lua_error(state);
+    throw new Error('lua_error returned');
+  }
+
+  isReadOnly(state: LuaStatePointer, index: number): boolean {
+    const marks = this.bytes[this.api.lua_topointer(state, index) + markedAt] as number;
+    return (marks & readOnlyMark) !== 0;
+  }
+
+  /** Whether each write to the table at `index` raises an error, also one of the host. */
+  setReadOnly(state: LuaStatePointer, index: number, isReadOnly: boolean): void {
+    const at = this.api.lua_topointer(state, index) + markedAt;
+    const others = (this.bytes[at] as number) & ~readOnlyMark;
+    this.bytes[at] = isReadOnly ? others | readOnlyMark : others;
+  }
+
+  /** Like {@link setField}, for a table at `index` that is read-only. */
+  setProtectedField(state: LuaStatePointer, index: number, name: string): void {
+    const { api } = this;
+    this.setReadOnly(state, index, false);
+    api.lua_pushvalue(state, index);
+    api.lua_insert(state, -2);
+    this.setField(state, name);
+    this.setReadOnly(state, -1, true);
+    api.lua_settop(state, -2);
   }
 
   isString(state: LuaStatePointer, index: number): boolean {

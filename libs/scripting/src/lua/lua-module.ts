@@ -1,6 +1,9 @@
-import { meterLua } from './metering.ts';
+import { insertCode } from '../wasm/insert-code.ts';
 import { webAssembly } from '../wasm/web-assembly.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
+import { importedFunctions } from './lua-layout.ts';
+import { metering } from './metering.ts';
+import { readOnlyChecks } from './read-only-tables.ts';
 
 /**
  * The compiled Lua 5.1 of `wasmoon-lua5.1`, checked and corrected.
@@ -40,7 +43,8 @@ export function compileLua(file: Uint8Array): WasmModule {
   const positions = positionsOf(sampledHash, bytes);
   if (positions.length !== 1) throw new Error('liblua5.1.wasm: the string hash was not found');
   bytes[(positions[0] as number) + shiftOffset] = fullHashShift;
-  return new webAssembly.Module(meterLua(bytes));
+  const insertions = new Map([...metering, ...readOnlyChecks]);
+  return new webAssembly.Module(insertCode(bytes, importedFunctions, insertions));
 }
 
 function positionsOf(pattern: readonly number[], bytes: Uint8Array): number[] {

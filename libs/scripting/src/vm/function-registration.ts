@@ -1,4 +1,4 @@
-import { luaType, registryIndex } from '../lua/lua-api.ts';
+import { globalsIndex, luaType, registryIndex } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
 import type { LuaContext } from './lua-context.ts';
@@ -48,12 +48,10 @@ export class FunctionRegistration {
     api.lua_pushvalue(state, -2);
     api.lua_rawset(state, registryIndex);
     api.lua_settop(state, -2);
-    machine.getField(state, 1, 'redis');
-    api.lua_getmetatable(state, -1);
-    machine.getField(state, -1, '__index');
+    machine.getField(state, globalsIndex, 'redis');
     machine.pushFunction(state, this.#register);
-    machine.setField(state, 'register_function');
-    api.lua_settop(state, -4);
+    machine.setProtectedField(state, -2, 'register_function');
+    api.lua_settop(state, -2);
   }
 
   endLoading(): void {

@@ -17,9 +17,9 @@ import type { WasmModule } from '../wasm/web-assembly.ts';
 import { DeferredReply } from './deferred-reply.ts';
 import { FunctionRegistration } from './function-registration.ts';
 import type { FunctionInfo } from './function-registration.ts';
+import { protectGlobals, raiseUndefinedGlobal, removeForbiddenGlobals } from './globals.ts';
 import { functionsOf, installLibrary } from './lua-context.ts';
 import type { LuaContext, LuaLibrary } from './lua-context.ts';
-import { ProtectedTables } from './protected-tables.ts';
 import { describeError, placeOf, readError } from './script-error.ts';
 import {
   BudgetSpent,
@@ -31,13 +31,12 @@ import {
 } from './work-budget.ts';
 import { writeResult } from './write-result.ts';
 
-/** Positions on the main stack of every image. */
-const globalsAt = 1;
-const errorHandlerAt = 2;
+/** Position on the main stack of every image. */
+const errorHandlerAt = 1;
 /** Positions in the image of a script. The script itself is on top. */
-const scriptAt = 3;
-const keysAt = 4;
-const argumentsAt = 5;
+const scriptAt = 2;
+const keysAt = 3;
+const argumentsAt = 4;
 /** The tables `KEYS` and `ARGV` of an image have room for this number of texts. */
 const preparedTexts = 4;
 
@@ -128,15 +127,15 @@ export class ScriptVm {
       ...[redis, json, math, string, new MsgpackLibrary(context), new StructLibrary(context)],
       ...[tableLibrary(context), bitLibrary(context)],
     ];
-    const tables = new ProtectedTables(context);
-    const globals = { ...baseFunctions(context), ...tables.globals };
+    const globals = baseFunctions(context);
+    const onUndefined = (state: number): never => raiseUndefinedGlobal(context.machine, state);
     const onError = (state: number): number => describeError(context.machine, state);
     this.#budget.start(Infinity);
     const machine = new LuaMachine(
       module,
       [
         ...[...libraries.flatMap(functionsOf), ...string.hidden, ...Object.values(globals)],
-        ...[...tables.functions, ...registration.functions, onError],
+        ...[...registration.functions, onUndefined, onError],
       ],
       {
         interval: workInterval,
@@ -155,8 +154,8 @@ export class ScriptVm {
     this.#machine = machine;
     context.machine = machine;
     const { api, state } = machine;
+    removeForbiddenGlobals(machine);
     api.lua_pushvalue(state, globalsIndex);
-    tables.removeForbidden(state);
     for (const library of libraries) installLibrary(context, state, library);
     for (const [name, host] of Object.entries(globals)) {
       machine.pushFunction(state, host);
@@ -164,7 +163,8 @@ export class ScriptVm {
     }
     machine.pushFunction(state, onError);
     machine.setField(state, '__redis__err__handler');
-    tables.protectGlobals(state);
+    api.lua_settop(state, 0);
+    protectGlobals(machine, onUndefined);
     machine.pushFunction(state, onError);
     this.#base = machine.save();
   }
@@ -184,9 +184,8 @@ export class ScriptVm {
   #addTable(name: string): void {
     const { api, state } = this.#machine;
     api.lua_createtable(state, preparedTexts, 0);
-    this.#machine.pushText(state, name);
-    api.lua_pushvalue(state, -2);
-    api.lua_rawset(state, globalsAt);
+    api.lua_pushvalue(state, -1);
+    this.#machine.setProtectedField(state, globalsIndex, name);
   }
 
   /** Pushes the code as a function. */
@@ -347,9 +346,8 @@ export class ScriptVm {
       this.#addTexts(index, values);
       return;
     }
-    machine.pushText(machine.state, name);
     this.#pushTexts(values);
-    machine.api.lua_rawset(machine.state, globalsAt);
+    machine.setProtectedField(machine.state, globalsIndex, name);
   }
 
   /** Pushes a table with these texts. */

@@ -7,6 +7,7 @@ export const set = (local: number): number[] => [0x21, ...unsigned(local)];
 export const tee = (local: number): number[] => [0x22, ...unsigned(local)];
 export const constant = (value: number): number[] => [0x41, ...signed(value)];
 export const load = (offset = 0): number[] => [0x28, 2, ...unsigned(offset)];
+export const loadByte = (offset = 0): number[] => [0x2d, 0, ...unsigned(offset)];
 export const store = (offset = 0): number[] => [0x36, 2, ...unsigned(offset)];
 export const call = (index: number): number[] => [0x10, ...unsigned(index)];
 export const when = (...body: number[][]): number[] => [0x04, 0x40, ...body.flat(), 0x0b];

@@ -1,0 +1,26 @@
+import type { Insertion } from '../wasm/insert-code.ts';
+import { and, call, constant, get, loadByte, when } from '../wasm/instructions.ts';
+import { luaFunctions, markedAt, readOnlyErrorAddress } from './lua-layout.ts';
+
+export const readOnlyError = 'Attempt to modify a readonly table';
+
+/** The one bit of an object's marks that the garbage collector neither uses nor clears. */
+export const readOnlyMark = 0x80;
+
+const [state, table] = [0, 1];
+
+const refuseWrite: Insertion = {
+  atStart: [
+    ...[get(table), loadByte(markedAt), constant(readOnlyMark), and],
+    when(get(state), constant(readOnlyErrorAddress), constant(0), call(luaFunctions.luaG_runerror)),
+  ].flat(),
+};
+
+/**
+ * Adds read-only tables to Lua 5.1, which has none. Every assignment and every raw write passes
+ * through one of these functions.
+ */
+export const readOnlyChecks: ReadonlyMap<number, Insertion> = new Map([
+  [luaFunctions.luaH_set, refuseWrite],
+  [luaFunctions.luaH_setnum, refuseWrite],
+]);

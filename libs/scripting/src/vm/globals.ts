@@ -1,0 +1,58 @@
+import { globalsIndex, luaType } from '../lua/lua-api.ts';
+import type { LuaStatePointer } from '../lua/lua-api.ts';
+import type { LuaMachine } from '../lua/lua-machine.ts';
+import type { HostFunction } from '../wasm/host-functions.ts';
+
+/** What scripts may use of Lua's own global functions. */
+const allowedGlobals = new Set(
+  (
+    '_G _VERSION assert collectgarbage coroutine error gcinfo getmetatable ipairs load ' +
+    'loadstring math next pairs pcall rawequal rawget rawset select setmetatable string table ' +
+    'tonumber tostring type unpack xpcall'
+  ).split(' '),
+);
+
+/** Removes the globals that scripts may not use. */
+export function removeForbiddenGlobals(machine: LuaMachine): void {
+  for (const name of globalNames(machine).filter((one) => !allowedGlobals.has(one))) {
+    machine.pushText(machine.state, name);
+    machine.api.lua_pushnil(machine.state);
+    machine.api.lua_rawset(machine.state, globalsIndex);
+  }
+}
+
+/**
+ * Makes the globals and the libraries read-only, as in Redis.
+ * @param onUndefined called when a script reads a global that does not exist
+ */
+export function protectGlobals(machine: LuaMachine, onUndefined: HostFunction): void {
+  const { api, state } = machine;
+  api.lua_createtable(state, 0, 1);
+  machine.pushFunction(state, onUndefined);
+  machine.setField(state, '__index');
+  machine.setReadOnly(state, -1, true);
+  api.lua_setmetatable(state, globalsIndex);
+  // `_G` is one of them.
+  for (const name of globalNames(machine)) {
+    machine.getField(state, globalsIndex, name);
+    if (api.lua_type(state, -1) === luaType.table) machine.setReadOnly(state, -1, true);
+    api.lua_settop(state, -2);
+  }
+}
+
+/** The metamethod `__index` of the globals. */
+export function raiseUndefinedGlobal(machine: LuaMachine, state: LuaStatePointer): never {
+  const name = machine.text(state, 2) ?? '';
+  return machine.raise(state, `Script attempted to access nonexistent global variable '${name}'`);
+}
+
+function globalNames(machine: LuaMachine): string[] {
+  const { api, state } = machine;
+  const names: string[] = [];
+  api.lua_pushnil(state);
+  while (api.lua_next(state, globalsIndex) !== 0) {
+    api.lua_settop(state, -2);
+    names.push(machine.text(state, -1) as string);
+  }
+  return names;
+}

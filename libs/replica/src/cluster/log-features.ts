@@ -1,4 +1,4 @@
-import type { Membership, NodeId } from '@kiwi/raft-core';
+import type { Member, Membership, NodeId } from '@kiwi/raft-core';
 import type { LogFeature } from '@kiwi/state-machine';
 
 export interface LogFeaturesHost {
@@ -31,9 +31,13 @@ export class LogFeatures {
    */
   isSupported(feature: LogFeature): boolean {
     const { members, outgoing } = this.#host.membership();
-    // Asked for each call of a script, so it allocates no list of the others.
-    for (const { id } of members) if (!this.#supports(id, feature)) return false;
-    for (const id of outgoing) if (!this.#supports(id, feature)) return false;
+    // Asked for each call of a script, and loops with an index measure faster.
+    for (let i = 0; i < members.length; i++) {
+      if (!this.#supports((members[i] as Member).id, feature)) return false;
+    }
+    for (let i = 0; i < outgoing.length; i++) {
+      if (!this.#supports(outgoing[i] as NodeId, feature)) return false;
+    }
     return true;
   }
 

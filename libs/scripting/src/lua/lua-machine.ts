@@ -184,6 +184,7 @@ export class LuaMachine {
     // Blocks are multiples of 8 bytes.
     if (usedUpTo > heapEnd) words.fill(0, heapEnd >> 2, usedUpTo >> 2);
     this.api.stackRestore(this.#stackTop);
+    this.stack.forgetTexts();
   }
 
   /** Whether `lua_pcall` or {@link resume} returned in the middle of the run. */

@@ -9,8 +9,6 @@ type Latin1Buffer = Buffer & {
 
 /** Below this length, a loop is faster than a call of Buffer's method. */
 const longTextBytes = 32;
-/** The number of texts that are remembered by their address. */
-const rememberedTexts = 256;
 
 /** The memory of a WebAssembly instance as bytes and numbers, and the byte strings in it. */
 export class LuaMemory {
@@ -18,11 +16,6 @@ export class LuaMemory {
   #bytes: Latin1Buffer = noBytes;
   #words = new Int32Array();
   #doubles = new Float64Array();
-  /**
-   * Texts that were read or written at an address, because a script often uses the same ones. They
-   * are compared before use, since other bytes may be there by now.
-   */
-  readonly #texts: string[] = new Array<string>(rememberedTexts).fill('');
 
   constructor(memory: WasmMemory) {
     this.#memory = memory;
@@ -63,17 +56,7 @@ export class LuaMemory {
   }
 
   textAt(address: number, length: number): string {
-    const { bytes } = this;
-    if (length >= longTextBytes) return bytes.latin1Slice(address, address + length);
-    const place = (address >>> 3) % rememberedTexts;
-    const known = this.#texts[place] as string;
-    if (known.length === length && isAt(bytes, address, known)) return known;
-    return (this.#texts[place] = byteString(bytes, address, address + length));
-  }
-
-  /** Expects {@link textAt} for this text. It only affects speed. */
-  remember(address: number, text: string): void {
-    if (text.length < longTextBytes) this.#texts[(address >>> 3) % rememberedTexts] = text;
+    return byteString(this.bytes, address, address + length);
   }
 
   /** The text of a C string. */
@@ -84,10 +67,3 @@ export class LuaMemory {
 }
 
 const noBytes = Buffer.alloc(0) as Latin1Buffer;
-
-function isAt(bytes: Uint8Array, address: number, text: string): boolean {
-  for (let i = 0; i < text.length; i++) {
-    if (bytes[address + i] !== text.charCodeAt(i)) return false;
-  }
-  return true;
-}

@@ -1,20 +1,28 @@
 import { formatDouble } from '@kiwi/datatypes';
 import { luaType } from './lua-api.ts';
 import type { LuaStatePointer } from './lua-api.ts';
-import { stateOffsets, textBytesAt, textLengthAt, typeAt, valueBytes } from './lua-layout.ts';
+import { stateOffsets, typeAt, valueBytes } from './lua-layout.ts';
 import type { LuaMemory } from './lua-memory.ts';
+import { TextCache } from './text-cache.ts';
 
 /**
- * Reads and writes values on Lua's stack where they lie. For the arguments and results of commands,
+ * Reads and writes values on Lua's stack in place. For the arguments and results of commands,
  * this is several times as fast as a call of Lua's API for each of them.
  *
  * As in the API, a host function has room for 20 values.
  */
 export class LuaStack {
   readonly #memory: LuaMemory;
+  readonly #cache: TextCache;
 
   constructor(memory: LuaMemory) {
     this.#memory = memory;
+    this.#cache = new TextCache(memory);
+  }
+
+  /** Call it when the memory was restored. */
+  forgetTexts(): void {
+    this.#cache.invalidate();
   }
 
   /** All arguments of the running function as Redis converts them; null if one has another type. */
@@ -22,11 +30,12 @@ export class LuaStack {
     const { words, doubles } = this.#memory;
     const start = words[(state + stateOffsets.base) >> 2] as number;
     const count = ((words[(state + stateOffsets.top) >> 2] as number) - start) / valueBytes;
+    this.#cache.refresh(words);
     const texts = new Array<string>(count);
     for (let i = 0; i < count; i++) {
       const at = start + i * valueBytes;
       const type = words[(at + typeAt) >> 2];
-      if (type === luaType.string) texts[i] = this.#textOf(words[at >> 2] as number);
+      if (type === luaType.string) texts[i] = this.#cache.textOf(words[at >> 2] as number);
       else if (type === luaType.number) texts[i] = formatDouble(doubles[at >> 3] as number);
       else return null;
     }
@@ -41,13 +50,12 @@ export class LuaStack {
 
   /** The last value, which must be a string. */
   lastText(state: LuaStatePointer): string {
-    return this.#textOf(this.#memory.words[this.#last(state) >> 2] as number);
+    return this.#cache.textOf(this.#lastString(state));
   }
 
   /** The last value is this string, which will probably be read again. */
   rememberLast(state: LuaStatePointer, text: string): void {
-    const string = this.#memory.words[this.#last(state) >> 2] as number;
-    this.#memory.remember(string + textBytesAt, text);
+    this.#cache.remember(this.#lastString(state), text);
   }
 
   /** @param value not NaN, whose bytes differ between processors */
@@ -71,11 +79,9 @@ export class LuaStack {
     return (this.#memory.words[(state + stateOffsets.top) >> 2] as number) - valueBytes;
   }
 
-  #textOf(string: number): string {
-    const memory = this.#memory;
-    return memory.textAt(
-      string + textBytesAt,
-      memory.words[(string + textLengthAt) >> 2] as number,
-    );
+  #lastString(state: LuaStatePointer): number {
+    const { words } = this.#memory;
+    this.#cache.refresh(words);
+    return words[this.#last(state) >> 2] as number;
   }
 }

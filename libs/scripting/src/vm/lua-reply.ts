@@ -59,7 +59,9 @@ export class LuaReply implements ScriptReply {
   }
 
   bulk(value: string): void {
-    this.#context.machine.pushText(this.#state, value);
+    const { machine } = this.#context;
+    machine.pushText(this.#state, value);
+    machine.stack.rememberLast(this.#state, value);
     this.#pushed();
   }
 

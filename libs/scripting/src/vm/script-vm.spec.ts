@@ -64,6 +64,19 @@ describe('a script', () => {
     expect(run(vm, `return redis.pcall('LPUSH', 'k', 1)['err']`).reply).toContain(text);
   });
 
+  it('passes the right texts to commands while the collector reuses their memory', () => {
+    const source = `for i = 100, 999 do
+        redis.call('SET', 'key' .. i, i)
+        if i % 7 == 0 then collectgarbage() end
+      end
+      local found = 0
+      for i = 100, 999 do
+        if tonumber(redis.call('GET', 'key' .. i)) == i then found = found + 1 end
+      end
+      return found`;
+    expect(run(vm, source, { budget: 10_000_000 }).reply).toBe(':900\r\n');
+  });
+
   it('cannot change globals or libraries, and cannot escape from Lua', () => {
     for (const source of ['x = 1', 'string.x = 1', '_G.x = 1', 'rawset(_G, "x", 1)']) {
       expect(run(vm, source).reply).toContain('Attempt to modify a readonly table');

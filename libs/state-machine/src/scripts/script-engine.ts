@@ -26,8 +26,7 @@ import { userDescribedBy } from '../users/described-user.ts';
 /** The release whose replies Kiwi's commands follow. */
 const redisVersion = '7.2.4';
 
-/** The number of scripts of which a node remembers whether they can only read. */
-const readingMax = 10_000;
+const badKeyCount = new CommandError('ERR Bad number of keys provided');
 
 export interface ScriptEngineOptions {
   /** Lua, from `loadLua` of `@kiwi/scripting/node`. Called when the first script runs. */
@@ -90,8 +89,6 @@ export class ScriptEngine {
   readonly #options: ScriptEngineOptions;
   readonly #callable: CallableCommands;
   readonly #compiled = new CompiledScripts(() => this.#machine());
-  /** Whether scripts can only read, by SHA-1. */
-  readonly #reading = new Map<string, boolean>();
   #vm: ScriptVm | null = null;
   #entryIndex = 0;
   #observer: ScriptCallObserver | null = null;
@@ -154,30 +151,19 @@ export class ScriptEngine {
   /** EVALSHA: the first argument is the SHA-1 of a script. */
   evaluateKnown(request: ScriptRequest): void {
     if (this.control.continue(request.reply)) return;
-    let sha = request.args[1] as string;
-    let source = this.store.find(sha);
-    if (source === undefined) {
-      sha = sha.toLowerCase();
-      source = this.store.find(sha);
-    }
-    if (source === undefined) {
+    const sha = request.args[1] as string;
+    const script = this.store.find(sha) ?? this.store.find(sha.toLowerCase());
+    if (script === undefined) {
       throw new CommandError('NOSCRIPT No matching script. Please use EVAL.');
     }
-    this.#run(request, sha, source);
+    this.#run(request, script.sha, script.source);
   }
 
   /** Whether a call of EVALSHA needs no log entry, because its script can only read. */
   needsNoLog(args: readonly string[]): boolean {
-    const sha = args[1] ?? '';
-    const source = this.store.find(sha);
-    if (source === undefined || this.store.needsUse(sha)) return false;
-    let isReading = this.#reading.get(sha);
-    if (isReading === undefined) {
-      isReading = onlyReads(source, this.#options.commands());
-      if (this.#reading.size >= readingMax) this.#reading.clear();
-      this.#reading.set(sha, isReading);
-    }
-    return isReading;
+    const script = this.store.find(args[1] ?? '');
+    if (script === undefined || this.store.needsUse(script)) return false;
+    return (script.onlyReads ??= onlyReads(script.source, this.#options.commands()));
   }
 
   /** FCALL: the first argument names a function. */
@@ -187,7 +173,7 @@ export class ScriptEngine {
     const name = args[1] as string;
     const found = this.functions.find(name);
     if (found === undefined) throw new CommandError('ERR Function not found');
-    const keyCount = keyCountOf(args, 'ERR Bad number of keys provided');
+    const keyCount = keyCountOf(args, badKeyCount);
     const { flags } = found.info;
     if (isReadOnly && !flags.includes('no-writes')) {
       throw new CommandError('ERR Can not execute a script with write flag using *_ro command.');
@@ -198,8 +184,10 @@ export class ScriptEngine {
 
   /** SCRIPT LOAD. Returns the SHA-1. */
   load(source: string): string {
-    this.#compiled.get(sha1(source), source);
-    return this.store.load(source);
+    const sha = sha1(source);
+    this.#compiled.get(sha, source);
+    this.store.load(sha, source);
+    return sha;
   }
 
   #run(request: ScriptRequest, sha: string, source: string): void {
@@ -270,9 +258,8 @@ export class ScriptEngine {
 
 const ignore = (): void => undefined;
 
-function keyCountOf(args: readonly string[], malformed?: string): number {
-  const error = malformed === undefined ? undefined : new CommandError(malformed);
-  const count = integerArgument(args[2] as string, error);
+function keyCountOf(args: readonly string[], malformed?: CommandError): number {
+  const count = integerArgument(args[2] as string, malformed);
   if (count > args.length - 3) {
     throw new CommandError("ERR Number of keys can't be greater than number of args");
   }

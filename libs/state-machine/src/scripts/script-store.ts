@@ -15,11 +15,14 @@ export interface StoredScript {
 export const scriptKinds = ['loaded', 'evaluated', 'library'] as const;
 export type ScriptKind = (typeof scriptKinds)[number];
 
-/** A script that was only loaded by EVAL. */
-interface EvaluatedScript {
+/** A script that EVALSHA can call. */
+export interface KnownScript {
+  readonly sha: string;
   readonly source: string;
-  /** Number of its last use. */
-  readonly use: number;
+  /** Number of its last use in the log. Infinity for a script from SCRIPT LOAD. */
+  use: number;
+  /** Whether it can only read. Null until this node has looked. */
+  onlyReads: boolean | null;
 }
 
 /**
@@ -27,38 +30,37 @@ interface EvaluatedScript {
  * NOSCRIPT for the same ones.
  */
 export class ScriptStore {
-  readonly #loaded = new Map<string, string>();
-  /** In the order of their last use in the log. */
-  readonly #evaluated = new Map<string, EvaluatedScript>();
+  readonly #loaded = new Map<string, KnownScript>();
+  /** Those that only EVAL has loaded, in the order of their last use in the log. */
+  readonly #evaluated = new Map<string, KnownScript>();
   /** The number of logged uses of such scripts. */
   #uses = 0;
 
-  find(sha: string): string | undefined {
-    return this.#loaded.get(sha) ?? this.#evaluated.get(sha)?.source;
+  find(sha: string): KnownScript | undefined {
+    return this.#loaded.get(sha) ?? this.#evaluated.get(sha);
   }
 
   /**
    * Whether the next use of a script should be logged, because it may be forgotten soon. It is a
    * guess, and may differ from node to node.
    */
-  needsUse(sha: string): boolean {
-    const script = this.#evaluated.get(sha);
-    return script !== undefined && this.#uses - script.use > evaluatedMax / 2;
+  needsUse({ use }: KnownScript): boolean {
+    return this.#uses - use > evaluatedMax / 2;
   }
 
-  /** Stores a script until SCRIPT FLUSH and returns its SHA-1. */
-  load(source: string): string {
-    const sha = sha1(source);
+  /** Stores a script until SCRIPT FLUSH. */
+  load(sha: string, source: string): void {
     this.#evaluated.delete(sha);
-    this.#loaded.set(sha, source);
-    return sha;
+    this.#loaded.set(sha, { sha, source, use: Infinity, onlyReads: null });
   }
 
   /** Records the use of a script in a log entry. */
   used(sha: string, source: string): void {
     if (this.#loaded.has(sha)) return;
+    const script = this.#evaluated.get(sha) ?? { sha, source, use: 0, onlyReads: null };
+    script.use = ++this.#uses;
     this.#evaluated.delete(sha);
-    this.#evaluated.set(sha, { source, use: ++this.#uses });
+    this.#evaluated.set(sha, script);
     if (this.#evaluated.size <= evaluatedMax) return;
     const [oldest] = this.#evaluated.keys();
     if (oldest !== undefined) this.#evaluated.delete(oldest);
@@ -71,19 +73,15 @@ export class ScriptStore {
 
   /** Everything, for a checkpoint. */
   list(): readonly StoredScript[] {
-    return [
-      ...Array.from(this.#loaded.values(), (source) => ({ source, kind: 'loaded' as const })),
-      ...Array.from(this.#evaluated.values(), ({ source }) => ({
-        source,
-        kind: 'evaluated' as const,
-      })),
-    ];
+    const listOf = (scripts: ReadonlyMap<string, KnownScript>, kind: ScriptKind): StoredScript[] =>
+      Array.from(scripts.values(), ({ source }) => ({ source, kind }));
+    return [...listOf(this.#loaded, 'loaded'), ...listOf(this.#evaluated, 'evaluated')];
   }
 
   replaceWith(scripts: readonly StoredScript[]): void {
     this.clear();
     for (const { source, kind } of scripts) {
-      if (kind === 'loaded') this.#loaded.set(sha1(source), source);
+      if (kind === 'loaded') this.load(sha1(source), source);
       else if (kind === 'evaluated') this.used(sha1(source), source);
     }
   }

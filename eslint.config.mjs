@@ -57,11 +57,17 @@ export default [
       'libs/rdb/src/**/*.ts',
       'libs/sharding/src/**/*.ts',
       'libs/commands/src/**/*.ts',
+      'libs/scripting/src/**/*.ts',
       'libs/state-machine/src/**/*.ts',
       'libs/resp-protocol/src/**/*.ts',
       'libs/access-control/src/**/*.ts',
     ],
-    ignores: ['**/*.spec.ts', 'libs/*/src/testing/**', 'libs/raft-core/src/system/**'],
+    ignores: [
+      '**/*.spec.ts',
+      'libs/*/src/testing/**',
+      'libs/raft-core/src/system/**',
+      'libs/scripting/src/node/**',
+    ],
     rules: {
       'no-restricted-properties': ['error', ...clockAndRandomness],
       'no-restricted-globals': ['error', ...timers],

@@ -1,4 +1,5 @@
 export { arityScript, oracleCases } from './cases.ts';
+export { luaCases } from './cases/lua-cases.ts';
 export { OptionCoverage } from './coverage/option-coverage.ts';
 export { decodeReply, itemsOf, sameReply } from './compare.ts';
 export { intendedDifferences, uncomparedDifferences } from './differences.ts';
@@ -16,6 +17,7 @@ export {
   stateOfKey,
 } from './random-commands.ts';
 export type { LoggedCommand } from './random-commands.ts';
+export { randomLuaCalls, randomScriptedCommands } from './random-lua.ts';
 export { followedRelease, isAmong, isKnownTo } from './releases.ts';
 export type { Releases } from './releases.ts';
 export {

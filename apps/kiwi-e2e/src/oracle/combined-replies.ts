@@ -7,7 +7,7 @@ const sum = (replies: readonly string[]): number =>
 const withoutHead = (reply: string): string => reply.slice(reply.indexOf('\n') + 1);
 
 const combiners = new Map<string, Combiner>([
-  ...['hello', 'select', 'reset', 'unwatch', 'flushall', 'flushdb'].map(
+  ...['hello', 'select', 'reset', 'unwatch', 'flushall', 'flushdb', 'function'].map(
     (name) => [name, first] as const,
   ),
   ['dbsize', (replies) => `:${sum(replies)}\r\n`],

@@ -1,5 +1,13 @@
 import { dataCommands } from '@kiwi/commands';
-import { arityScript, isAmong, oracleCases, randomGroupCommands } from '@kiwi/redis-oracle';
+import {
+  arityScript,
+  isAmong,
+  luaCases,
+  oracleCases,
+  randomGroupCommands,
+  randomLuaCalls,
+  randomScriptedCommands,
+} from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
 import { connectionScript } from './connection-cases.ts';
 import { sessionCases } from './session-cases.ts';
@@ -14,6 +22,7 @@ export function handWrittenCases(release: string): readonly Script[] {
     ),
     arityScript(dataCommands, release),
     connectionScript,
+    ...luaCases,
     ...sessionCases,
   ];
   return all.filter(({ releases = {} }) => isAmong(release, releases));
@@ -22,4 +31,12 @@ export function handWrittenCases(release: string): readonly Script[] {
 /** A short sequence of random commands. The same seed gives the same commands. */
 export function randomCase(seed: number): Script {
   return { name: `seed ${seed}`, commands: randomGroupCommands(seed, randomCaseCommands) };
+}
+
+/** Like {@link randomCase}, with scripts and functions. */
+export function randomLuaCase(seed: number): Script {
+  const commands = [randomLuaCalls, randomScriptedCommands].flatMap((make) =>
+    make(seed, randomCaseCommands),
+  );
+  return { name: `Lua, seed ${seed}`, commands };
 }

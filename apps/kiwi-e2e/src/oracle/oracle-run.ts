@@ -8,13 +8,15 @@ import {
 import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
 import { KiwiCluster, testShards } from '../harness/kiwi-cluster.ts';
-import { handWrittenCases, randomCase } from './oracle-cases.ts';
+import { handWrittenCases, randomCase, randomLuaCase } from './oracle-cases.ts';
 import type { OracleOptions } from './oracle-options.ts';
 import { OracleTarget } from './oracle-target.ts';
 import { CrossSlotFilter } from './cross-slot-filter.ts';
 
 /** The run ends after this many cases with differences. */
 const differencesMax = 20;
+/** An odd number, so that Lua's cases meet both targets and both protocols. */
+const luaEvery = 5;
 
 export interface OracleResult {
   /** Number of different commands called. Each subcommand counts separately. */
@@ -105,14 +107,17 @@ export class OracleRun {
   *#jobs(target: number): Generator<Job> {
     const { cases, seed, single } = this.#options;
     if (single) {
-      for (const protocol of [2, 3] as const) yield { script: randomCase(seed), protocol };
+      for (const script of [randomCase(seed), randomLuaCase(seed)]) {
+        for (const protocol of [2, 3] as const) yield { script, protocol };
+      }
       return;
     }
     const byHand = handWrittenCases(this.#release);
     for (const script of byHand) for (const protocol of [2, 3] as const) yield { script, protocol };
     const random = Math.max(0, cases - byHand.length * 4);
     for (let i = target; i < random; i += 2) {
-      yield { script: randomCase(seed + i), protocol: i % 4 < 2 ? 2 : 3 };
+      const script = i % luaEvery === 0 ? randomLuaCase(seed + i) : randomCase(seed + i);
+      yield { script, protocol: i % 4 < 2 ? 2 : 3 };
     }
   }
 }

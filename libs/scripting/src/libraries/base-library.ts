@@ -3,7 +3,7 @@ import type { LuaStatePointer } from '../lua/lua-api.ts';
 import { readOnlyError } from '../lua/read-only-tables.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
 import type { LuaContext } from '../vm/lua-context.ts';
-import { requireTable } from './library-arguments.ts';
+import { cString, requireTable } from './library-arguments.ts';
 
 /** Passes all results of a call on. */
 const allResults = -1;
@@ -114,7 +114,7 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
       if (!(base >= 2 && base <= 36)) {
         fail(state, "bad argument #2 to 'tonumber' (base out of range)");
       }
-      const value = parseInBase(text as string, base);
+      const value = parseInBase(cString(text as string), base);
       if (value === null) api.lua_pushnil(state);
       else api.lua_pushnumber(state, value);
       return 1;

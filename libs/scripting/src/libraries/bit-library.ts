@@ -3,14 +3,15 @@ import type { LuaContext, LuaLibrary } from '../vm/lua-context.ts';
 import { numberArgument } from './library-arguments.ts';
 
 /** Added to a double, it leaves the lowest 32 bits of the integer in the mantissa's lowest bits. */
-const two32 = 2 ** 32;
+const alignment = 2 ** 52 + 2 ** 51;
+const double = new DataView(new ArrayBuffer(8));
 
 /** A number as a signed 32-bit integer, rounded to the nearest even one. */
 function toBits(value: number): number {
-  const floor = Math.floor(value);
-  const rest = value - floor;
-  const isUp = rest > 0.5 || (rest === 0.5 && floor % 2 !== 0);
-  return (isUp ? floor + 1 : floor) % two32 | 0;
+  // The bits of NaN differ between processors.
+  if (Number.isNaN(value)) return 0;
+  double.setFloat64(0, value + alignment, true);
+  return double.getInt32(0, true);
 }
 
 /** The global `bit` (Lua BitOp, bitop.luajit.org). */

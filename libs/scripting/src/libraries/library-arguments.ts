@@ -53,3 +53,9 @@ export function requireTable(
   const type = context.machine.api.lua_type(state, index);
   if (type !== luaType.table) badType(context, state, index, name, 'table');
 }
+
+/** A text as C reads it: up to its first zero byte. */
+export function cString(text: string): string {
+  const end = text.indexOf('\0');
+  return end === -1 ? text : text.slice(0, end);
+}

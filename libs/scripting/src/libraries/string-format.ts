@@ -1,5 +1,10 @@
 import { formatFixed } from '@kiwi/datatypes';
 import { toInt64 } from '../vm/write-result.ts';
+import { cString } from './library-arguments.ts';
+
+const copiedLengthMin = 100;
+/** The most that `toExponential` gives. A directive asks for up to 99. */
+const exactDigits = 100;
 
 /** One directive such as `%-5.2f`. */
 export interface Directive {
@@ -24,9 +29,9 @@ export function formatUnsigned(value: number, directive: Directive): string {
   const { conversion, flags } = directive;
   const base = conversion === 'o' ? 8 : conversion === 'u' ? 10 : 16;
   let digits = withPrecision(integer.toString(base), directive);
-  const isAlternative = flags.includes('#') && integer !== 0n;
+  const isAlternative = flags.includes('#');
   if (isAlternative && base === 8 && !digits.startsWith('0')) digits = `0${digits}`;
-  const prefix = isAlternative && base === 16 ? '0x' : '';
+  const prefix = isAlternative && base === 16 && integer !== 0n ? '0x' : '';
   const text = padded(prefix, digits, directive, directive.precision === null);
   return conversion === 'X' ? text.toUpperCase() : text;
 }
@@ -43,14 +48,26 @@ export function formatFloat(value: number, directive: Directive): string {
   else if (conversion.toLowerCase() === 'f') digits = formatFixed(magnitude, precision);
   else if (conversion.toLowerCase() === 'e') digits = exponential(magnitude, precision);
   else digits = general(magnitude, Math.max(1, precision), flags.includes('#'));
+  if (flags.includes('#')) digits = digits.replace(/^\d+(?=e|$)/, '$&.');
   const text = padded(sign, digits, directive, Number.isFinite(magnitude));
   return conversion === conversion.toUpperCase() ? text.toUpperCase() : text;
 }
 
 /** Text with width and precision (`%s`, `%c`). */
-export function formatText(text: string, { flags, width, precision }: Directive): string {
+function formatText(text: string, { flags, width, precision }: Directive): string {
   const cut = precision === null ? text : text.slice(0, precision);
   return flags.includes('-') ? cut.padEnd(width) : cut.padStart(width);
+}
+
+/** `%s`. Lua passes short texts through `sprintf`, which stops at a zero byte. */
+export function formatString(text: string, directive: Directive): string {
+  const isCopied = directive.precision === null && text.length >= copiedLengthMin;
+  return isCopied ? text : formatText(cString(text), directive);
+}
+
+/** `%c`. A zero byte ends the output of `sprintf`. */
+export function formatCharacter(code: number, directive: Directive): string {
+  return cString(formatText(String.fromCharCode(code & 0xff), { ...directive, precision: null }));
 }
 
 /** A string as a literal of Lua (`%q`). */
@@ -82,7 +99,12 @@ function padded(sign: string, digits: string, directive: Directive, allowsZeros:
 
 /** C writes at least two digits of the exponent. */
 function exponential(value: number, digits: number): string {
-  return value.toExponential(digits).replace(/([+-])(\d)$/, '$10$2');
+  const [exact = '', exponent = ''] = value.toExponential(exactDigits).split('e');
+  const kept = exact.slice(0, 2 + digits).replace(/\.$/, '');
+  // JavaScript rounds a tie up, and C to the even digit.
+  const roundsDown = /^50*$/.test(exact.slice(2 + digits)) && /[02468]$/.test(kept);
+  const text = roundsDown ? `${kept}e${exponent}` : value.toExponential(digits);
+  return text.replace(/([+-])(\d)$/, '$10$2');
 }
 
 function general(value: number, precision: number, keepsZeros: boolean): string {

@@ -4,7 +4,14 @@ import type { LuaContext, LuaLibrary } from '../vm/lua-context.ts';
 import { compilePattern, PatternError, specialCharacters } from './pattern/compile-pattern.ts';
 import type { CompiledPattern } from './pattern/compile-pattern.ts';
 import { isPosition, isUnfinished, Matcher } from './pattern/matcher.ts';
-import { formatFloat, formatInteger, formatText, formatUnsigned, quoted } from './string-format.ts';
+import {
+  formatFloat,
+  formatInteger,
+  formatCharacter,
+  formatString,
+  formatUnsigned,
+  quoted,
+} from './string-format.ts';
 import type { Directive } from './string-format.ts';
 
 const cachedPatternsMax = 500;
@@ -344,10 +351,7 @@ export class StringLibrary implements LuaLibrary {
     const { conversion } = directive;
     switch (conversion) {
       case 'c':
-        return formatText(
-          String.fromCharCode(this.#number(state, index, 'format') & 0xff),
-          directive,
-        );
+        return formatCharacter(this.#number(state, index, 'format'), directive);
       case 'd':
       case 'i':
         return formatInteger(this.#number(state, index, 'format'), directive);
@@ -367,7 +371,7 @@ export class StringLibrary implements LuaLibrary {
         return quoted(machine.text(state, index) as string);
       case 's':
         this.#text(state, index, 'format');
-        return formatText(machine.text(state, index) as string, directive);
+        return formatString(machine.text(state, index) as string, directive);
       default:
         return machine.raise(state, `invalid option '%${conversion}' to 'format'`);
     }

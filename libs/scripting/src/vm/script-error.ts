@@ -37,7 +37,9 @@ export function placeOf(machine: LuaMachine, state: LuaStatePointer, level: numb
  */
 export function describeError(machine: LuaMachine, state: LuaStatePointer): number {
   const { api } = machine;
-  const place = placeOf(machine, state, 1) ?? placeOf(machine, state, 2);
+  // `table.sort` takes two levels: our function and Lua's own.
+  const place =
+    placeOf(machine, state, 1) ?? placeOf(machine, state, 2) ?? placeOf(machine, state, 3);
   const message = messageOf(machine, state, 1);
   api.lua_createtable(state, 0, 2);
   if (message !== null) {

@@ -1,5 +1,6 @@
 import { keyArguments } from '@kiwi/commands';
 import type { CommandContext, CommandInfo } from '@kiwi/commands';
+import { stringBytesMax } from '@kiwi/datatypes';
 import type { ReadonlyValue } from '@kiwi/keyspace';
 
 /** Bytes of a string that cost as much as one element. */
@@ -42,6 +43,8 @@ const page: Work = (context, args, command) => {
 
 /** Units for a string that grows to hold a bit. Null bytes fill the gap. */
 function growth({ db }: CommandContext, [, key = '']: readonly string[], bit: number): number {
+  // The command refuses such an offset, and its error tells more.
+  if (bit >= stringBytesMax * 8) return 0;
   return Math.max(0, bit / 8 / bytesPerElement - sizeOf(db.peek(key))) || 0;
 }
 

@@ -4,7 +4,6 @@ import { sha1 } from '@kiwi/scripting';
 import { describeBesideRedis } from '../../testing/beside-redis.ts';
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
-import { scriptCases } from './script-cases.ts';
 
 describeBesideRedis('scripts, compared with redis-server', (ports) => {
   let theirs: RespClient;
@@ -25,10 +24,6 @@ describeBesideRedis('scripts, compared with redis-server', (ports) => {
     const [expected, found] = replies.map((reply) => reply.toString('latin1'));
     expect({ call, reply: found }).toEqual({ call, reply: expected });
   }
-
-  it.each(Object.entries(scriptCases))('%s', async (_, sources) => {
-    for (const source of sources) await compare(['EVAL', Buffer.from(source), '1', 'k', 'a']);
-  });
 
   it('wrong calls', async () => {
     await compare(['EVAL', 'return 1']);

@@ -1,8 +1,10 @@
+import type { Script } from '../script.ts';
+
 /**
  * Scripts that get one key, `k`, and one argument, `a`. Kiwi must answer each with the same bytes
  * as redis-server. Scripts that crash redis-server 7.0, such as `error({})`, are left out.
  */
-export const scriptCases: Readonly<Record<string, readonly string[]>> = {
+const sources: Readonly<Record<string, readonly string[]>> = {
   'values and replies': [
     String.raw`return 1`,
     String.raw`return {1,2,{3,'x'},nil,5}`,
@@ -59,6 +61,9 @@ export const scriptCases: Readonly<Record<string, readonly string[]>> = {
     String.raw`return string.format('%q', 'a\n"b"\\c\0d\r')`,
     String.raw`return string.format('%c%c%c', 65, 66, 67)`,
     String.raw`return string.format('%%')`,
+    String.raw`return string.format('%.0e %.1e %.1g %#.0g %#.0o', 2.5, 0.125, 8.5, 1e-7, 0)`,
+    String.raw`return {string.format('%s|%c|', 'a\0b', 0), tonumber('z\0z', 36), bit.tobit(2^52 + 4)}`,
+    String.raw`table.sort({1, 'a'})`,
     String.raw`return string.format('%y', 1)`,
     String.raw`return string.format('%d')`,
     String.raw`return string.format('%d', 'x')`,
@@ -218,7 +223,26 @@ export const scriptCases: Readonly<Record<string, readonly string[]>> = {
     String.raw`return redis.status_reply('FINE')`,
     String.raw`return redis.error_reply('ERR mine')`,
     String.raw`return redis.log('x')`,
-    String.raw`return redis.log(9, 'x')`,
     String.raw`return redis.call(1, nil)`,
   ],
 };
+
+const callOf = (source: string): string[] => [
+  'EVAL',
+  Buffer.from(source).toString('latin1'),
+  '1',
+  'k',
+  'a',
+];
+
+export const luaCases: readonly Script[] = [
+  ...Object.entries(sources).map(([name, list]) => ({
+    name: `Lua: ${name}`,
+    commands: list.map(callOf),
+  })),
+  {
+    name: 'Lua: a wrong log level',
+    commands: [callOf(`return redis.log(9, 'x')`)],
+    releases: { until: '7.2' },
+  },
+];

@@ -1,0 +1,56 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import {
+  ClientSubject,
+  describeMismatch,
+  followedRelease,
+  isAmong,
+  luaCases,
+  OracleServer,
+  randomLuaCalls,
+  randomScriptedCommands,
+  runScriptPipelined,
+} from '@kiwi/redis-oracle';
+import type { Script } from '@kiwi/redis-oracle';
+import { MemoryServer } from '../../testing/memory-server.ts';
+
+const seed = Number(process.env['TEST_SEED'] ?? 1);
+const followed = { since: followedRelease, until: followedRelease };
+
+const scripts: readonly Script[] = [
+  ...luaCases,
+  { name: 'random calls of libraries', commands: randomLuaCalls(seed, 500) },
+  // Other releases answer some of the commands differently.
+  { name: 'random commands', commands: randomScriptedCommands(seed, 300), releases: followed },
+];
+
+const installed = OracleServer.everyRelease();
+if (installed.length === 0) {
+  it.skip('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it', () => undefined);
+}
+
+for (const redis of installed) {
+  describe(`Lua answers byte for byte as in redis-server ${redis.release}`, () => {
+    let oracle: OracleServer;
+    let server: MemoryServer;
+
+    beforeAll(async () => {
+      [oracle, server] = await Promise.all([OracleServer.start({}, redis), MemoryServer.start()]);
+    });
+    afterAll(async () => {
+      await Promise.all([oracle.stop(), server.stop()]);
+    });
+
+    const cases = scripts
+      .filter(({ releases = {} }) => isAmong(redis.release, releases))
+      .flatMap((script) => ([2, 3] as const).map((protocol) => ({ ...script, protocol })));
+
+    it.each(cases)('$name, RESP$protocol', async ({ protocol, ...script }) => {
+      const client = await server.connect();
+      const kiwi = new ClientSubject(client);
+      await kiwi.useProtocol(protocol);
+      const mismatches = await runScriptPipelined(script, await oracle.connect(protocol), kiwi);
+      await client.close();
+      expect(mismatches.map(describeMismatch)).toEqual([]);
+    });
+  });
+}

@@ -10,6 +10,7 @@ const benchmarks = {
   restart: ['operation/restart.mjs', 'how long a node takes to serve again'],
   join: ['operation/join.mjs', 'how long a new node takes to join a loaded cluster'],
   checkpoint: ['operation/checkpoint.mjs', 'the cost of checkpoints under full load'],
+  import: ['operation/import.mjs', 'how fast a node loads an RDB file'],
   export: ['operation/export.mjs', 'the cost of an export and a full sync under full load'],
   disk: ['operation/disk.mjs', 'disk usage of a node whose data is overwritten'],
   memory: ['operation/memory.mjs', 'memory of a loaded node, beside redis-server'],

@@ -4,9 +4,9 @@ import { openSocket } from './open-socket.ts';
 import type { ServerAddress } from './server-address.ts';
 import { transferError } from './transfer-error.ts';
 
-/** Bytes to collect before they are sent. */
-const batchBytes = 256 * 1024;
-/** Commands and bytes on their way. */
+/** Bytes to collect before they are sent. The pieces of a longer text would outlive collections. */
+const batchBytes = 32 * 1024;
+/** Commands and bytes in flight. */
 const waitingMax = 10_000;
 const waitingBytesMax = 32 * 1024 * 1024;
 
@@ -46,7 +46,7 @@ export class LineConnection {
     return new LineConnection(await openSocket(address), `${address.host}:${address.port}`);
   }
 
-  /** Sends a command after the ones before. Waits while too many are on their way. */
+  /** Sends a command after the ones before. Waits while too many are in flight. */
   async send(args: readonly string[], onReply: (line: string) => void): Promise<void> {
     this.sendFrame(encodeCommand(args), onReply);
     await this.drained();
@@ -68,7 +68,7 @@ export class LineConnection {
     if (this.#batchBytes >= batchBytes) this.#flush();
   }
 
-  /** Whether so much is on its way that more would only fill buffers. */
+  /** Whether more commands in flight would only fill buffers. */
   get isFull(): boolean {
     return this.#count > waitingMax || this.#waitingBytes > waitingBytesMax;
   }

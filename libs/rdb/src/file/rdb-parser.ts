@@ -155,7 +155,18 @@ export class RdbParser {
           const { offset } = input;
           yield* skipValue(input, type);
           const value = input.since(offset);
-          yield { kind: 'key', database, key, ...attributes, type, value, offset };
+          const { deadlineMs, idleSeconds, frequency } = attributes;
+          yield {
+            kind: 'key',
+            database,
+            key,
+            deadlineMs,
+            idleSeconds,
+            frequency,
+            type,
+            value,
+            offset,
+          };
           attributes = noAttributes();
         }
       }

@@ -2,13 +2,14 @@ import { stringBytesMax } from '@kiwi/datatypes';
 import { MalformedPayload } from './malformed-payload.ts';
 
 /** Decompresses LibLZF data: runs of literal bytes, and references to at most 8 KiB back. */
-export function lzfDecompress(packed: Uint8Array, length: number): Uint8Array {
+export function lzfDecompress(packed: Uint8Array, length: number): Buffer {
   // A reference of three bytes expands to at most 264. A greater length is wrong, so allocate
   // nothing for it.
   if (length > 264 * packed.length || length > stringBytesMax) {
     throw new MalformedPayload('a string is too long');
   }
-  const bytes = new Uint8Array(length);
+  // From Node.js's pool, which is many times faster. Only a buffer that is filled is returned.
+  const bytes = Buffer.allocUnsafe(length);
   let at = 0;
   let i = 0;
   const next = () => {
@@ -20,9 +21,7 @@ export function lzfDecompress(packed: Uint8Array, length: number): Uint8Array {
     if (control < 32) {
       const count = control + 1;
       if (i + count > packed.length || at + count > length) throw new MalformedPayload('a run');
-      bytes.set(packed.subarray(i, i + count), at);
-      i += count;
-      at += count;
+      for (const end = i + count; i < end; ) bytes[at++] = packed[i++] as number;
       continue;
     }
     let count = control >> 5;

@@ -65,23 +65,12 @@ export class RdbReader {
 
   /** An unsigned number, exact up to 64 bits. */
   bigSize(): bigint {
-    const first = this.byte();
-    switch (first >> 6) {
-      case 0:
-        return BigInt(first);
-      case 1:
-        return BigInt(((first & 0x3f) << 8) | this.byte());
-      case 2:
-        if (first === 0x80) return BigInt(this.#buffer.readUInt32BE(this.#take(4)));
-        if (first === 0x81) return this.uint64BigEndian();
-        break;
-    }
-    throw new MalformedPayload('not a length');
+    return BigInt(this.#unsigned());
   }
 
   /** A length or a count. */
   size(): number {
-    const size = this.bigSize();
+    const size = this.#unsigned();
     if (size > Number.MAX_SAFE_INTEGER) throw new MalformedPayload('a length is out of range');
     return Number(size);
   }
@@ -110,12 +99,20 @@ export class RdbReader {
         const packed = this.size();
         const length = this.size();
         const at = this.#take(packed);
-        const bytes = lzfDecompress(this.#buffer.subarray(at, at + packed), length);
-        return Buffer.from(bytes.buffer).toString('latin1');
+        return lzfDecompress(this.#buffer.subarray(at, at + packed), length).toString('latin1');
       }
       default:
         throw new MalformedPayload('a string of an unknown encoding');
     }
+  }
+
+  #unsigned(): number | bigint {
+    const first = this.byte();
+    if (first < 0x40) return first;
+    if (first < 0x80) return ((first & 0x3f) << 8) | this.byte();
+    if (first === 0x80) return this.uint32BigEndian();
+    if (first === 0x81) return this.uint64BigEndian();
+    throw new MalformedPayload('not a length');
   }
 
   #take(count: number): number {

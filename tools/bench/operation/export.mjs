@@ -20,7 +20,7 @@ const definition = {
   command: 'bench -- export',
   summary:
     'Exports a million keys of 100 bytes, and sends them to a replica, while 50 clients use the node at full speed with ' +
-    'pipelines of 16. Compares the rate meanwhile with that before and after. The memory includes the converting process.',
+    'pipelines of 16. Compares the rate meanwhile with that before and after, and the most memory with that before. The memory includes the converting process.',
   numbers: {
     rounds: [3, 1, 100, 'copies of each kind; medians are taken over them'],
     keys: [1_000_000, 1, 1e8, 'keys'],
@@ -71,14 +71,16 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
 });
 
 async function compare(port, copy, { rounds, seconds }) {
-  const rest = async () => (await during(port, () => pause(seconds * 1000))).rate;
+  const rest = () => during(port, () => pause(seconds * 1000));
   const runs = [];
   await rest();
   for (let before = await rest(); runs.length < rounds; ) {
     const run = await during(port, copy);
     const after = await rest();
-    const without = (before + after) / 2;
-    runs.push({ ...run, without, ratio: run.rate / without });
+    const without = (before.rate + after.rate) / 2;
+    // The node's own checkpoints raise its memory under writes, also without a copy.
+    const bytes = run.peakBytes - before.peakBytes;
+    runs.push({ ...run, without, ratio: run.rate / without, bytes });
     before = after;
   }
   const of = (field) => median(runs.map((run) => run[field]));
@@ -88,7 +90,7 @@ async function compare(port, copy, { rounds, seconds }) {
   ];
 }
 
-/** The node's commands per second during an action, and by how much memory rose at most. */
+/** The node's commands per second during an action, and the most memory of all processes. */
 async function during(port, action) {
   const processed = async () => Number(await infoField(port, 'total_commands_processed'));
   const memory = [memoryOfDescendants()];
@@ -97,7 +99,7 @@ async function during(port, action) {
   await action().finally(() => clearInterval(sampling));
   const commands = (await processed()) - before;
   const seconds = (performance.now() - beginMs) / 1000;
-  return { rate: commands / seconds, seconds, bytes: Math.max(...memory) - memory[0] };
+  return { rate: commands / seconds, seconds, peakBytes: Math.max(...memory) };
 }
 
 /** Asks as a replica does, and drops the file, because a real replica has a machine of its own. */

@@ -7,7 +7,8 @@ const shareWhileBusy = 0.125;
 const windowMs = 200;
 /** More than one, because at full speed the work pushes others aside and hides their need. */
 const spareCoresMin = 1.25;
-const restMsMax = 100;
+/** Long enough for the share, and short enough to notice `hurry`. */
+const restMsMax = 300;
 
 /** Times in ms since any start. */
 export interface MachineTimes {

@@ -128,6 +128,8 @@ describe('a cluster with a secret', () => {
         ),
       );
     }
+    // A busy machine may have had little time for the load so far.
+    await waitUntil('the load has run', () => ledger.acknowledged.size > 100);
     isOver = true;
     await Promise.all(load);
     const leader = await cluster.leader();

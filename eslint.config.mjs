@@ -23,7 +23,8 @@ const timers = [
 export default [
   ...nx.configs['flat/base'],
   ...nx.configs['flat/typescript'],
-  { ignores: ['**/dist', '**/out-tsc', '**/*.cjs', '**/*.mjs'] },
+  ...nx.configs['flat/javascript'],
+  { ignores: ['**/dist', '**/out-tsc'] },
   {
     files: ['**/*.ts'],
     rules: {
@@ -44,7 +45,12 @@ export default [
       ],
       'no-restricted-exports': ['error', { restrictDefaultExports: { direct: true, named: true } }],
       '@typescript-eslint/no-explicit-any': 'error',
-      // Prettier wraps code at 100 columns, but not comments.
+    },
+  },
+  {
+    files: ['**/*.{ts,mjs,cjs}'],
+    rules: {
+      // The formatter wraps code at 100 columns, but not comments.
       'max-len': ['error', { code: 1000, comments: 100, ignoreUrls: true, ignoreStrings: true }],
     },
   },

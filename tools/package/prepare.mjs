@@ -1,5 +1,5 @@
-// Builds what the package `kiwi` contains: the server with all libraries of this repository in a few
-// files. npm runs this before it packs the repository, and after it fetched it by a git URL.
+// Builds what the package `kiwi` contains: the server with all libraries of this repository in a
+// few files. npm runs this before it packs the repository, and after it fetched it by a git URL.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

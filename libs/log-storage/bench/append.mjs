@@ -69,7 +69,7 @@ function reads(Engine, bytesMax) {
     }
     return {
       round: (operations) => async () => {
-        for (let read = 0; read < operations; ) {
+        for (let read = 0; read < operations;) {
           const from = 1 + (read % log.lastIndex());
           read += (await log.storage.read(from, log.lastIndex(), bytesMax)).length;
         }

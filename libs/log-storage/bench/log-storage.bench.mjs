@@ -120,7 +120,8 @@ async function measureLevel({ bytes, chained }) {
             ],
             { sync: true },
           );
-    const { writes, ...shown } = await drive(1, write);
+    const shown = await drive(1, write);
+    delete shown.writes;
     await database.close();
     return shown;
   });

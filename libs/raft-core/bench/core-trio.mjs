@@ -46,7 +46,9 @@ export class CoreTrio {
     return this.leader.lastIndex;
   }
 
-  stop() {}
+  stop() {
+    // Nothing runs by itself.
+  }
 
   /** Proposes `entries` entries in batches and returns when all three nodes have applied them. */
   commit(entries, batch, data) {

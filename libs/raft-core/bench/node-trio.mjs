@@ -7,7 +7,7 @@ export class NodeTrio {
   #nodes;
   #leader;
   #followers;
-  #onApplied = () => {};
+  #onApplied = () => undefined;
 
   static async start() {
     const trio = new NodeTrio();
@@ -82,7 +82,7 @@ export class NodeTrio {
       };
       next();
     });
-    this.#onApplied = () => {};
+    this.#onApplied = () => undefined;
     await this.#followersCaughtUp();
   }
 

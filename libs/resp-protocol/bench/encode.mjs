@@ -27,7 +27,7 @@ function replies(encode, perWrite, makeEncoder = () => new ReplyEncoder()) {
     return {
       round: (operations) => () => {
         let written = 0;
-        for (let i = 0; i < operations; ) {
+        for (let i = 0; i < operations;) {
           for (const end = i + perWrite; i < end; i++) {
             encoder.mark?.();
             encode(encoder, i);

@@ -105,7 +105,7 @@ function run(bytes: Buffer, pieceBytes: () => number): Run {
   parser.authenticated = bytes.length % 2 === 0;
   let commands = 0;
   try {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const size = pieceBytes();
       parser.feed(bytes.subarray(at, at + size));
       at += size;

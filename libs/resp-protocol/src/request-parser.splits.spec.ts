@@ -13,7 +13,7 @@ function outcome(
   const parser = new RequestParser({ inlineBytesMax: 100, bulkBytesMax: 5000 });
   const seen: string[] = [];
   try {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const size = Math.max(1, chunkBytes(at));
       const chunk = Buffer.from(bytes.subarray(at, at + size));
       if (isAbsorbing && parser.absorb(chunk)) chunk.fill('#');

@@ -54,7 +54,7 @@ class Machine {
   read(commands) {
     const { executor } = this.#machine;
     let bytes = 0;
-    for (let i = 0; i < commands.length; ) {
+    for (let i = 0; i < commands.length;) {
       executor.beginReads(nowMs, 1);
       for (const end = Math.min(i + perEntry, commands.length); i < end; i++) {
         const args = commands[i];

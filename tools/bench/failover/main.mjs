@@ -51,7 +51,7 @@ async function measure(nodes, round, intervalMs) {
   const successes = writers.map((writer) => writer.firstSuccessAfter(goneAt));
   const first = await withTimeout(Promise.race(successes));
   const all = await withTimeout(Promise.all(successes));
-  nodes.onLine(() => {});
+  nodes.onLine(() => undefined);
   await Promise.all(writers.map((writer) => writer.finish(10_000)));
   return {
     ...{ killed, firstMs: first - killedAt, bothMs: Math.max(...all) - killedAt },

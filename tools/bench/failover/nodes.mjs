@@ -12,7 +12,7 @@ export class Nodes {
   #flags;
   #children = new Map();
   #output = [];
-  #onLine = () => {};
+  #onLine = () => undefined;
 
   static async start(directory, nodeFlags) {
     const nodes = new Nodes();

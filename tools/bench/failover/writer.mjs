@@ -15,7 +15,7 @@ export class Writer {
   #rest = '';
   #command;
   #expected = 1;
-  #onReply = () => {};
+  #onReply = () => undefined;
 
   constructor(port, key, intervalMs) {
     this.#command = `*2\r\n$4\r\nINCR\r\n$${key.length}\r\n${key}\r\n`;

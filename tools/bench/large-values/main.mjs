@@ -67,7 +67,7 @@ async function measure(nodes, bytes, { via, intervalMs }) {
   await client.delete(key).catch(() => undefined);
   client.close();
   await Promise.all(others.map((other) => other.finish(30_000)));
-  nodes.onLine(() => {});
+  nodes.onLine(() => undefined);
   const faults = others.flatMap((other) => other.faults);
   for (const [name, { failure }] of Object.entries({ SET: set, GET: get })) {
     if (failure !== null) faults.push(`${name}: ${failure}`);

@@ -83,7 +83,7 @@ function collections({ name, add, ...rest }, elements, keys) {
     keys,
     *commands() {
       for (let i = 0; i < keys; i++) {
-        for (let from = 0; from < elements; ) {
+        for (let from = 0; from < elements;) {
           const count = Math.min(rest.perCommand ?? perCommand, elements - from);
           yield add(key(i), from, count);
           from += count;

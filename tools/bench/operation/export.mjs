@@ -74,7 +74,7 @@ async function compare(port, copy, { rounds, seconds }) {
   const rest = () => during(port, () => pause(seconds * 1000));
   const runs = [];
   await rest();
-  for (let before = await rest(); runs.length < rounds; ) {
+  for (let before = await rest(); runs.length < rounds;) {
     const run = await during(port, copy);
     const after = await rest();
     const without = (before.rate + after.rate) / 2;

@@ -11,7 +11,7 @@ const increments = 15;
 /** Increments a key repeatedly. Returns the number of conflicts with another connection. */
 async function increment(connection: DriverConnection, key: string): Promise<number> {
   let conflicts = 0;
-  for (let done = 0; done < increments; ) {
+  for (let done = 0; done < increments;) {
     await connection.call('WATCH', key);
     const value = Number((await connection.call('GET', key)) ?? 0);
     const replies = await connection.transaction([['SET', key, String(value + 1)]]);

@@ -22,7 +22,7 @@ export async function measureLoad(
   const endMs = startMs + 1000 * seconds;
   await Promise.all(
     connections.map(async (connection) => {
-      for (let sentMs = performance.now(); sentMs < endMs; ) {
+      for (let sentMs = performance.now(); sentMs < endMs;) {
         const batch = nextBatch();
         await connection.run(batch);
         const answeredMs = performance.now();

@@ -108,7 +108,7 @@ async function piecesOf(
 ): Promise<readonly StoredLogPiece[]> {
   const pieces: StoredLogPiece[] = [];
   let timeMs = checkpointMs;
-  for (let next = firstIndex; next <= lastIndex; ) {
+  for (let next = firstIndex; next <= lastIndex;) {
     const entries = await log.read(next, lastIndex, pieceBytes);
     const last = entries.at(-1);
     if (last === undefined) break;

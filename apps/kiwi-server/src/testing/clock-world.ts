@@ -21,8 +21,10 @@ const dayMs = 86_400_000;
 /** How far clocks are stepped. */
 const steps = [3 * secondMs, 10 * secondMs, 3600 * secondMs, dayMs, 365 * dayMs] as const;
 
-export interface ClockWorldOptions
-  extends Pick<ClockNodeOptions, 'logFeatures' | 'stateMachineOf'> {
+export interface ClockWorldOptions extends Pick<
+  ClockNodeOptions,
+  'logFeatures' | 'stateMachineOf'
+> {
   readonly size: number;
   readonly seed: number;
 }

@@ -89,7 +89,7 @@ class SharedFile {
   }
 
   async *#read(): AsyncGenerator<Buffer> {
-    for (let at = 0; at < this.#bytes; ) {
+    for (let at = 0; at < this.#bytes;) {
       const piece = Buffer.allocUnsafe(Math.min(pieceBytes, this.#bytes - at));
       const { bytesRead } = await this.#file.read(piece, 0, piece.length, at);
       if (bytesRead === 0) throw new Error('the RDB file ended early');

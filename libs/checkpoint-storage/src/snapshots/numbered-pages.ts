@@ -16,7 +16,7 @@ export async function* pagesOf(
   const page = Buffer.allocUnsafeSlow(pageBytes);
   let filled = 0;
   for await (const piece of pieces) {
-    for (let taken = 0; taken < piece.byteLength; ) {
+    for (let taken = 0; taken < piece.byteLength;) {
       const part = piece.subarray(taken, taken + pageBytes - filled);
       page.set(part, filled);
       taken += part.byteLength;

@@ -53,7 +53,7 @@ const word = new RegExp(
 function splitWords(line: string): readonly string[] | null {
   const words: string[] = [];
   const end = line.trimEnd().length;
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     at += /^\s*/.exec(line.slice(at))?.[0].length ?? 0;
     if (line.charAt(at) === '#' && words.length > 1) break;
     word.lastIndex = at;

@@ -49,8 +49,8 @@ function countOnes(value: ByteString, { first, last }: BitRange): number {
     ones += populationCount(block);
     at += block.length;
   }
-  const before = byteOf(value, firstByte) & (0xff00 >>> first % 8);
-  const behind = byteOf(value, lastByte) & (0x7f >>> last % 8);
+  const before = byteOf(value, firstByte) & (0xff00 >>> (first % 8));
+  const behind = byteOf(value, lastByte) & (0x7f >>> (last % 8));
   return ones - onesOf(before & 0xff) - onesOf(behind);
 }
 

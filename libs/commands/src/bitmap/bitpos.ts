@@ -51,7 +51,7 @@ function firstPosition(value: ByteString, { first, last }: BitRange, bit: 0 | 1)
   if (first > last) return -1;
   const firstByte = Math.floor(first / 8);
   const lastByte = Math.floor(last / 8);
-  const before = 0xff & ~(0xff >>> first % 8);
+  const before = 0xff & ~(0xff >>> (first % 8));
   const byte = byteOf(value, firstByte);
   const inFirst = firstBitOf(bit === 1 ? byte & ~before : byte | before, bit);
   if (inFirst < 8) return within(firstByte * 8 + inFirst, last);

@@ -11,7 +11,7 @@ const notABit = new CommandError('ERR bit is not an integer or out of range');
 
 /** The mask of a bit within its byte. Bit 0 is the most significant. */
 function maskOf(offset: number): number {
-  return 0x80 >>> offset % 8;
+  return 0x80 >>> (offset % 8);
 }
 
 export const setbit: DataCommand = {

@@ -9,7 +9,7 @@ const optionLengths: Readonly<Record<string, number>> = { nomkstream: 1, limit: 
 export function withoutReplicatedLimit(args: readonly string[]): readonly string[] {
   let limitAt = 0;
   let isExact = false;
-  for (let at = 2; at < args.length; ) {
+  for (let at = 2; at < args.length;) {
     const option = (args[at] as string).toLowerCase();
     if (option === 'maxlen' || option === 'minid') {
       const sign = args[at + 1];

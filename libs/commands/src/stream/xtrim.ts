@@ -26,7 +26,7 @@ export const xtrim: DataCommand = {
   tips: ['nondeterministic_output'],
   handler: ({ db, effects }, args, reply) => {
     const trim = new TrimArguments();
-    for (let at = 2; at < args.length; ) {
+    for (let at = 2; at < args.length;) {
       const next = trim.read(args, at);
       if (next === at) throw syntaxError;
       at = next;

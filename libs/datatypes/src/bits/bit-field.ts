@@ -133,7 +133,7 @@ function writeBits(target: ByteTarget, offset: number, bits: number, value: numb
     const count = end - first;
     const shift = (index + 1) * 8 - end;
     const mask = ((1 << count) - 1) << shift;
-    const part = rest % 2 ** count << shift;
+    const part = (rest % 2 ** count) << shift;
     target.setByte(index, (target.byteAt(index) & ~mask) | part);
     rest = Math.floor(rest / 2 ** count);
     end = first;

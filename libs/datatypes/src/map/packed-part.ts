@@ -70,7 +70,7 @@ export class PackedPart implements EntriesPart<string> {
 
   forEach(visit: (value: string, key: string) => void): void {
     const { text } = this;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const valueAt = endAt(text, at);
       visit(elementAt(text, valueAt), elementAt(text, at));
       at = endAt(text, valueAt);
@@ -83,7 +83,7 @@ export class PackedPart implements EntriesPart<string> {
 
   *[Symbol.iterator](): Generator<[string, string], undefined, unknown> {
     const { text } = this;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const valueAt = endAt(text, at);
       yield [elementAt(text, at), elementAt(text, valueAt)];
       at = endAt(text, valueAt);

@@ -167,7 +167,7 @@ export function packedRank(text: string, member: string): number | undefined {
 /** The offset of a member's element; -1 if it does not exist. */
 export function offsetOf(text: string, member: string): number {
   const { length } = member;
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const memberAt = at + 2 + text.charCodeAt(at + 1);
     const memberLength = text.charCodeAt(at);
     if (memberLength === length && endsWith(text, memberAt + length, member)) return at;

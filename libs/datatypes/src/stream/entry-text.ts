@@ -21,7 +21,7 @@ export function integerText(value: Uint64): string {
     if (rest <= Number.MAX_SAFE_INTEGER) rest = Number(rest);
   }
   while (rest >= 0x80) {
-    text += oneCharacter[rest % 0x80 | 0x80] as string;
+    text += oneCharacter[(rest % 0x80) | 0x80] as string;
     rest = Math.floor(rest / 0x80);
   }
   return text + (oneCharacter[rest] as string);

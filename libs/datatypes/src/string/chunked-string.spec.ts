@@ -150,7 +150,7 @@ describe('blockOf', () => {
         [3, 3],
       ] as const) {
         let read = '';
-        for (let at = from; at < Math.min(end, plain.length); ) {
+        for (let at = from; at < Math.min(end, plain.length);) {
           const block = blockOf(value, at, end);
           read += Buffer.from(block).toString('latin1');
           at += block.length;

@@ -96,7 +96,7 @@ export function placeOfElement(text: string, element: string, skipped = 0): numb
   const { length } = element;
   const first = length < longLength ? length : longLength | (length >> 8);
   const size = text.length;
-  for (let at = 0; at < size; ) {
+  for (let at = 0; at < size;) {
     const header = text.charCodeAt(at);
     const end = header < longLength ? at + 1 + header : endAt(text, at);
     if (header === first && end - startAt(text, at) === length) {

@@ -43,7 +43,7 @@ export class PageWriter {
   integer(value: number): void {
     let rest = value;
     while (rest >= 0x80) {
-      this.#buffer[this.#length++] = rest % 0x80 | 0x80;
+      this.#buffer[this.#length++] = (rest % 0x80) | 0x80;
       rest = rest < 2 ** 31 ? rest >>> 7 : Math.floor(rest / 0x80);
     }
     this.#buffer[this.#length++] = rest;

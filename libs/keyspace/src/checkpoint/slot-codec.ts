@@ -62,7 +62,7 @@ export function* writeSlotPart(
   let deadline = 0;
   // Entries from here to `at` are copied unchanged, all at once.
   let runStart = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = entryEnd(bytes, at);
     const flags = bytes[at] as number;
     const hasDeadline = (flags & deadlineFlag) !== 0;

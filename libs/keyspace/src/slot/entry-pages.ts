@@ -108,7 +108,7 @@ export abstract class EntryPages extends EntryHashTable {
       const bytes = this.arena.bytes[page >>> slabBlocksShift] as Latin1Buffer;
       const end = page === lastPage ? offset : this.end(page);
       let from = blockOffset(page) + headerBytes;
-      for (let at = from; at < end; ) {
+      for (let at = from; at < end;) {
         const next = entryEnd(bytes, at);
         if (((bytes[at] as number) & tombstoneFlag) !== 0) {
           if (from < at) visit(bytes, from, at);

@@ -103,7 +103,7 @@ describe('A log in segments that was closed', () => {
     for (const [name, content] of files) {
       for (let at = 0; at < content.length; at += at < 60 || at >= 8192 ? 71 : 1021) {
         const damaged = changed(files, name, (bytes) => {
-          bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << at % 8), at);
+          bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << (at % 8)), at);
           return bytes;
         });
         const { code, lastIndex } = await outcomeOf(damaged, folder);
@@ -191,9 +191,8 @@ describe('A folder of segments', () => {
     const storage = storageOn(disk, folder);
     await writeHistory(storage);
     await storage.close();
-    const { encodeSegmentHeader, decodeSegmentHeader, segmentHeaderBytes } = await import(
-      './segment-header.ts'
-    );
+    const { encodeSegmentHeader, decodeSegmentHeader, segmentHeaderBytes } =
+      await import('./segment-header.ts');
     const files = disk.files();
     const [name = ''] = [...files.keys()].sort();
     const later = changed(files, name, (bytes) => {

@@ -195,7 +195,7 @@ class Scan {
   /** The frames up to the first incomplete or damaged one. */
   #framesOf({ salt, firstSequence }: SegmentHeader, bytes: Buffer): readonly Frame[] {
     const frames: Frame[] = [];
-    for (let offset = segmentHeaderBytes; ; ) {
+    for (let offset = segmentHeaderBytes; ;) {
       const frame = decodeFrame(salt, bytes, offset);
       if (frame === null || frame.sequence !== firstSequence + frames.length) return frames;
       if (!isDataWhole(frame, bytes, offset)) return frames;

@@ -38,7 +38,7 @@ function leader() {
     /** Advances time while b and c answer heartbeats. */
     beat: (ms: number) => {
       const effects: RaftEffect[] = [];
-      for (const end = test.now + ms; test.now < end; ) {
+      for (const end = test.now + ms; test.now < end;) {
         effects.push(...test.elapse(100));
         round += 1;
         for (const peer of ['b', 'c']) {

@@ -115,7 +115,7 @@ export class TestCore {
   elapse(ms: number): readonly RaftEffect[] {
     const effects: RaftEffect[] = [];
     const { role } = this.core;
-    for (const end = this.now + ms; this.now < end && this.core.role === role; ) {
+    for (const end = this.now + ms; this.now < end && this.core.role === role;) {
       this.now += 10;
       effects.push(...this.step({ type: 'tick', now: this.now }));
     }

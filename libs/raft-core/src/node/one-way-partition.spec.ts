@@ -65,7 +65,7 @@ async function longestGap(size: number, seed: number, fault: Fault): Promise<num
   let lastCommitMs = c.clock.now();
   let longestMs = 0;
   const writeFor = async (ms: number): Promise<void> => {
-    for (const end = c.clock.now() + ms; c.clock.now() < end; ) {
+    for (const end = c.clock.now() + ms; c.clock.now() < end;) {
       for (const { node } of c.running) {
         if (node.status.role !== 'leader') continue;
         void node.propose(bytes('x')).then(({ type }) => {

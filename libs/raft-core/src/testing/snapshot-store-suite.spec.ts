@@ -107,7 +107,7 @@ class MovingReader extends MemorySnapshotStore {
       ...reader,
       next: async (bytesMax) => {
         const now = await super.read();
-        for (let left = bytesRead; left > 0; ) {
+        for (let left = bytesRead; left > 0;) {
           left -= (await now?.next(left))?.byteLength ?? left;
         }
         const chunk = (await now?.next(bytesMax)) ?? null;

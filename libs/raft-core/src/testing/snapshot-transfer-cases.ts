@@ -140,7 +140,7 @@ export const snapshotTransferCases: readonly ConformanceCase<SnapshotStoreSubjec
     const own = await withOwnSnapshot(run);
     for (const [i, place] of places(bytes.byteLength).entries()) {
       const altered = bytes.slice();
-      altered[place] = (altered[place] ?? 0) ^ (1 << i % 8);
+      altered[place] = (altered[place] ?? 0) ^ (1 << (i % 8));
       await rejectionCode(install(run, peerMeta, altered));
       await expectOwn(run, own);
     }

@@ -50,7 +50,7 @@ export class ProtoWriter {
   varint(value: number): void {
     let rest = value;
     while (rest >= 2 ** 31) {
-      this.#buffer[this.#position++] = rest % 128 | 128;
+      this.#buffer[this.#position++] = (rest % 128) | 128;
       rest = Math.floor(rest / 128);
     }
     while (rest >= 128) {

@@ -21,7 +21,7 @@ export function lzfDecompress(packed: Uint8Array, length: number): Buffer {
     if (control < 32) {
       const count = control + 1;
       if (i + count > packed.length || at + count > length) throw new MalformedPayload('a run');
-      for (const end = i + count; i < end; ) bytes[at++] = packed[i++] as number;
+      for (const end = i + count; i < end;) bytes[at++] = packed[i++] as number;
       continue;
     }
     let count = control >> 5;

@@ -3,7 +3,7 @@ import { Backlog } from './backlog.ts';
 
 function readAll(backlog: Backlog, from: number): string {
   let text = '';
-  for (let at = from; at < backlog.end; ) {
+  for (let at = from; at < backlog.end;) {
     const bytes = backlog.read(at);
     text += bytes.toString();
     at += bytes.length;

@@ -31,7 +31,7 @@ async function expectSameState(): Promise<void> {
 /** Increments a key `times` times with WATCH, GET and EXEC. Returns the number of conflicts. */
 async function increment(client: TestClient, node: MemoryNode, times: number): Promise<number> {
   let conflicts = 0;
-  for (let done = 0; done < times; ) {
+  for (let done = 0; done < times;) {
     const watcher = node.replica.nextWatcher();
     await client.watch(watcher, 'n');
     const value = Number((await client.run('GET', 'n')).split('\r\n')[1] ?? 0);

@@ -232,7 +232,7 @@ export class StringLibrary implements LuaLibrary {
       const pieces: string[] = [];
       let copied = subject.address;
       let count = 0;
-      for (let at = subject.address; count < limit && at <= end; ) {
+      for (let at = subject.address; count < limit && at <= end;) {
         const matchEnd = matcher.matchAt(at);
         if (matchEnd !== -1) {
           count++;

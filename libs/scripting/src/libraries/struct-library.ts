@@ -49,7 +49,7 @@ export class StructLibrary implements LuaLibrary {
   ): Generator<Field> {
     let isLittleEndian = true;
     let alignment = 1;
-    for (let at = 0; at < format.length; ) {
+    for (let at = 0; at < format.length;) {
       const option = format[at++] as string;
       const digits = /^\d+/.exec(format.slice(at))?.[0] ?? '';
       const takesNumber = 'iIc!'.includes(option);

@@ -49,7 +49,7 @@ export function compileLua(file: Uint8Array): WasmModule {
 
 function positionsOf(pattern: readonly number[], bytes: Uint8Array): number[] {
   const positions: number[] = [];
-  for (let at = bytes.indexOf(pattern[0] as number); at !== -1; ) {
+  for (let at = bytes.indexOf(pattern[0] as number); at !== -1;) {
     const start = at;
     if (pattern.every((byte, i) => bytes[start + i] === byte)) positions.push(start);
     at = bytes.indexOf(pattern[0] as number, start + 1);

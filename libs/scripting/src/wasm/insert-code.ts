@@ -20,7 +20,7 @@ export function insertCode(
   importedFunctions: number,
   insertions: ReadonlyMap<number, Insertion>,
 ): Uint8Array<ArrayBuffer> {
-  for (let at = headerBytes; at < module.length; ) {
+  for (let at = headerBytes; at < module.length;) {
     const size = readUnsigned(module, at + 1);
     const end = size.next + size.value;
     if (module[at] === codeSection) {

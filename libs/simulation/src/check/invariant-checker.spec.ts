@@ -196,13 +196,11 @@ const breakages: readonly {
         },
         effects: (effects, core) => [
           ...effects,
-          ...asked.splice(0).map(
-            (id): RaftEffect => ({
-              type: 'respond',
-              id,
-              result: { type: 'readReady', index: core.commitIndex, stamp: null },
-            }),
-          ),
+          ...asked.splice(0).map((id): RaftEffect => ({
+            type: 'respond',
+            id,
+            result: { type: 'readReady', index: core.commitIndex, stamp: null },
+          })),
         ],
       };
     },

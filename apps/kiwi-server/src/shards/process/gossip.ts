@@ -53,7 +53,7 @@ export class Gossip {
 
   async #exchange(machine: number): Promise<void> {
     const peers = this.#peers;
-    for (let sent = null; sent !== peers.map; ) {
+    for (let sent = null; sent !== peers.map;) {
       sent = peers.map;
       peers.learn(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
     }

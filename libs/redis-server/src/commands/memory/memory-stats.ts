@@ -53,16 +53,14 @@ function statisticsOf({ context }: Session): readonly Statistic[] {
     ['aof.buffer', memory.logBytes],
     ['lua.caches', 0],
     ['functions.caches', 0],
-    ...databases.map(
-      ({ index, tableBytes, deadlineBytes }): Statistic => [
-        `db.${index}`,
-        [
-          ['overhead.hashtable.main', tableBytes],
-          ['overhead.hashtable.expires', deadlineBytes],
-          ['overhead.hashtable.slot-to-keys', 0],
-        ],
+    ...databases.map(({ index, tableBytes, deadlineBytes }): Statistic => [
+      `db.${index}`,
+      [
+        ['overhead.hashtable.main', tableBytes],
+        ['overhead.hashtable.expires', deadlineBytes],
+        ['overhead.hashtable.slot-to-keys', 0],
       ],
-    ),
+    ]),
     ['overhead.total', memory.overheadBytes],
     ['keys.count', keys],
     ['keys.bytes-per-key', keys === 0 ? 0 : Math.max(0, usedBytes - startupBytes) / keys],

@@ -132,7 +132,7 @@ describe('pub/sub', () => {
     await fast.command('SUBSCRIBE', 'x');
     const publisher = await server.connect();
     const message = 'm'.repeat(64 * 1024);
-    for (let receivers = 2; receivers === 2; ) {
+    for (let receivers = 2; receivers === 2;) {
       const reply = await publisher.command('PUBLISH', 'x', message);
       receivers = reply.type === 'integer' ? Number(reply.value) : 0;
       await fast.receive();

@@ -241,7 +241,7 @@ describe('transactions', () => {
     let conflicts = 0;
     await Promise.all(
       clients.map(async (client) => {
-        for (let done = 0; done < 25; ) {
+        for (let done = 0; done < 25;) {
           await client.command('WATCH', 'count');
           const reply = await client.command('GET', 'count');
           const count = reply.type === 'bulk' ? Number(reply.value) : 0;

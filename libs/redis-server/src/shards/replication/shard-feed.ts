@@ -52,7 +52,7 @@ export class ShardFeed {
 
   /** The keys of the file. Its end is dropped. */
   async *keys(): AsyncGenerator<Buffer> {
-    for (let left = this.keyBytes + rdbEndBytes; left > 0; ) {
+    for (let left = this.keyBytes + rdbEndBytes; left > 0;) {
       const chunk = await this.#connection.chunk();
       this.#connection.unread(chunk.subarray(left));
       yield chunk.subarray(0, Math.max(0, left - rdbEndBytes));

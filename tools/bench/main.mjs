@@ -17,6 +17,7 @@ const benchmarks = {
   elements: ['memory/main.mjs', 'memory per element of each type, beside redis-server'],
   connections: ['memory/limits.mjs', 'memory that idle, slow and greedy clients take'],
   micro: ['micro/main.mjs', "each part of a command's path in isolation"],
+  library: ['library.mjs', 'the figures in the README of one library'],
 };
 
 const [first] = process.argv.slice(2);

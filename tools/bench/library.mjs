@@ -1,0 +1,26 @@
+// Runs the benchmark of a library: npm run bench -- library NAME.
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+
+const libs = new URL('../../libs/', import.meta.url);
+
+/** The Nx targets by name. `bench-steps` of keyspace is called `keyspace-steps`. */
+const targets = new Map(
+  readdirSync(libs).flatMap((library) => {
+    const { nx } = JSON.parse(readFileSync(new URL(`${library}/package.json`, libs), 'utf8'));
+    return Object.keys(nx?.targets ?? {})
+      .filter((target) => target.startsWith('bench'))
+      .map((target) => [target.replace('bench', library), `${library}:${target}`]);
+  }),
+);
+
+const [name, ...options] = process.argv.slice(2);
+if (targets.has(name)) {
+  const { status } = spawnSync('nx', ['run', targets.get(name), ...options], { stdio: 'inherit' });
+  process.exitCode = status ?? 1;
+} else {
+  process.stdout.write(
+    `npm run bench -- library NAME\n\nNames: ${[...targets.keys()].join(', ')}\n`,
+  );
+  process.exitCode = name === '--help' ? 0 : 1;
+}

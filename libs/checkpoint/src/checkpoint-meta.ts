@@ -52,7 +52,7 @@ export interface CheckpointMeta {
   readonly clusterId?: string;
   /** See `EffectStream.stored`. Null or missing when nobody follows. */
   readonly effects?: StoredEffectStream | null;
-  /** See `Following.state`. Null or missing when the cluster follows no Redis. */
+  /** See `FollowedRedis.state`. Null or missing when the cluster follows no Redis. */
   readonly following?: StoredFollowing | null;
   /** See `Receipts.stored`. Only shards have them. */
   readonly receipts?: StoredReceipts | null;

@@ -457,7 +457,7 @@ describe('The announced host', () => {
 });
 
 describe('The port in cluster mode', () => {
-  it('is that of the own member entry if it was not set', () => {
+  it('is that of its own member entry if it was not set', () => {
     const { server, settings } = parse({ text: cluster('') });
     expect(server.port).toBe(7000);
     const origin = settings.find(({ path }) => path === 'server.port')?.origin;

@@ -1,6 +1,6 @@
-// Measures how the cost of the command families grows with the size of the value: `npx nx run
-// datatypes:bench`. Prints a Markdown table with operations per second of CPU time at 10, 1,000 and
-// 1,000,000 elements, the best of several rounds.
+// Measures how the cost of the command families grows with the size of the value: `npm run bench --
+// library datatypes`. Prints a Markdown table with operations per second of CPU time at 10, 1,000
+// and 1,000,000 elements, the best of several rounds.
 import { cpus } from 'node:os';
 import { families } from './families.mjs';
 

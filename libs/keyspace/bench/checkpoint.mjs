@@ -1,5 +1,5 @@
-// Cost of writing and loading a keyspace of a million 16-byte keys with 100-byte values: `npx nx
-// run keyspace:bench`.
+// Cost of writing and loading a keyspace of a million 16-byte keys with 100-byte values: `npm run
+// bench -- library keyspace`.
 import { cpus } from 'node:os';
 import { finish, Keyspace, KeyspaceLoader } from '../dist/index.js';
 

@@ -1,7 +1,7 @@
-// Measures the keyspace with a million random keys of 16 bytes and values of 100 bytes: `npx nx run
-// keyspace:bench`. Keys and values are decoded from a buffer for every operation, as if they came
-// from a socket. The cost of decoding is also reported separately. Each round uses every key once,
-// in an order that is independent of the order of insertion.
+// Measures the keyspace with a million random keys of 16 bytes and values of 100 bytes: `npm run
+// bench -- library keyspace`. Keys and values are decoded from a buffer for every operation, as if
+// they came from a socket. The cost of decoding is also reported separately. Each round uses every
+// key once, in an order that is independent of the order of insertion.
 import { cpus } from 'node:os';
 import { Keyspace, keySlot } from '../dist/index.js';
 

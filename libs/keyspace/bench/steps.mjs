@@ -1,5 +1,5 @@
-// Measures the longest uninterrupted step of each kind in a checkpoint or a load: `npx nx run
-// keyspace:bench-steps`. An argument selects the scenarios whose name contains it: `node
+// Measures the longest uninterrupted step of each kind in a checkpoint or a load: `npm run bench --
+// library keyspace-steps`. An argument selects the scenarios whose name contains it: `node
 // --expose-gc bench/steps.mjs set`. Each step does the same work in two runs, and the lower
 // processor time counts, without that of the garbage collector.
 import { HashValue, ListValue, SetValue, SortedSetValue, StreamValue } from '@kiwi/datatypes';

@@ -1,4 +1,4 @@
-// Measures the cost of recording one command. Run by `npx nx run observability:bench`.
+// Measures the cost of recording one command. Run by `npm run bench -- library observability`.
 import { CommandStats, ErrorCounter, FastHistogram, commandSecondsBounds } from '../dist/index.js';
 import { Counter, Histogram, Registry } from 'prom-client';
 

@@ -1,5 +1,5 @@
-// Measures the cost per entry: npx nx run raft-core:bench. One process, everything in memory, on
-// one thread.
+// Measures the cost per entry: npm run bench -- library raft-core. One process, everything in
+// memory, on one thread.
 import { cpus, loadavg } from 'node:os';
 import { CoreTrio } from './core-trio.mjs';
 import { NodeTrio } from './node-trio.mjs';

@@ -1,7 +1,7 @@
 // Measures round trips of append messages between two processes on the loopback. Prints messages
 // per second and the CPU time that each side spends per message. Usage:
 //
-//     npx nx run raft-transport:bench
+//     npm run bench -- library raft-transport
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

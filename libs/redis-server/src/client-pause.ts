@@ -38,7 +38,7 @@ export class ClientPause {
     this.#timer = null;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
-    for (const session of waiting) session.goOn();
+    for (const session of waiting) session.resume();
   }
 
   /** Whether this command must wait. If so, the session resumes when the pause ends. */

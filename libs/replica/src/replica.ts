@@ -404,7 +404,7 @@ export class Replica implements LocalBatches {
     const { answered, openBatches, reads, writes } = this.#parts;
     this.memory.check();
     this.stateMachine.scripts?.work.turnBegins();
-    this.longScripts.goOn();
+    this.longScripts.resume();
     // Reads may have waited for entries applied in this turn.
     reads.drain();
     answered.settle();

@@ -26,11 +26,11 @@ export { EffectStream } from './effects/effect-stream.ts';
 export type { StoredEffectStream } from './effects/effect-stream.ts';
 export { FollowedData, readOnlyReplica } from './following/followed-data.ts';
 export type {
-  Following,
+  FollowedRedis,
   FollowedPiece,
   StoredFollowing,
   StreamPosition,
-} from './following/following.ts';
+} from './following/followed-redis.ts';
 export { encodeFollowed, followingArguments } from './following/following-frames.ts';
 export { Executor } from './executor.ts';
 export type { CommandFaultListener, ExecutionObserver, RewindableReply } from './executor.ts';

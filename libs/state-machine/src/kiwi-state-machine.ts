@@ -230,7 +230,7 @@ export class KiwiStateMachine implements StateMachine {
       if (outcome !== 'killed') return;
     }
     this.executor.continueEntry();
-    this.#entries.goOn();
+    this.#entries.resume();
   }
 
   /**

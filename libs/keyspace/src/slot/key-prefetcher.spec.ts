@@ -13,7 +13,7 @@ const key = fc.oneof(
   fc.constantFrom('', '{tag}a', '\xff', 'k'.repeat(512), 'k'.repeat(513), 'k'.repeat(70_000)),
 );
 
-describe('ExpectedKeys', () => {
+describe('KeyPrefetcher', () => {
   it('returns slot and hash of every key, expected or not', () => {
     const step = fc.oneof(
       { arbitrary: fc.record({ what: fc.constant('expect' as const), key }), weight: 5 },

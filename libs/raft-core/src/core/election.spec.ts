@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RaftMessage } from './messages.ts';
-import { TestCore, append, messages, only, sends, writes } from './test-core.ts';
+import { TestCore, append, messages, only, sends, writes } from './testing/test-core.ts';
 
 const heartbeat = (term: number): RaftMessage => ({
   type: 'heartbeat',
@@ -91,7 +91,7 @@ describe('the election time-out', () => {
 });
 
 describe('a pre-vote', () => {
-  it('is granted for a log that is as up to date as the own, and changes nothing', () => {
+  it('is granted for a log that is as up to date as that of the voter, and changes nothing', () => {
     const test = new TestCore({ term: 2, log: [1, 2] });
     test.start();
     const effects = test.receive('b', preVote(3, [2, 2]));
@@ -100,7 +100,7 @@ describe('a pre-vote', () => {
     expect([test.core.term, test.core.status.votedFor]).toEqual([2, null]);
   });
 
-  it('is refused for a less up-to-date log, with the own term', () => {
+  it('is refused for a less up-to-date log, with the term of the voter', () => {
     const test = new TestCore({ term: 2, log: [1, 2] });
     test.start();
     const refused = [{ type: 'preVoteResponse', term: 2, granted: false }];
@@ -247,7 +247,7 @@ describe('a vote', () => {
     expect(test.core.role).toBe('leader');
   });
 
-  it('is requested only when the own one is durable', () => {
+  it('is requested only when its own vote is durable', () => {
     const test = new TestCore({ term: 4 });
     test.start();
     test.elapse(1000);
@@ -280,7 +280,7 @@ describe('a vote', () => {
     expect(test.core.role).toBe('candidate');
   });
 
-  it('does not cause another campaign while the own disk is slow', () => {
+  it('does not cause another campaign while its own disk is slow', () => {
     const test = new TestCore({ voters: ['a'] });
     test.start();
     test.elapse(60_000);

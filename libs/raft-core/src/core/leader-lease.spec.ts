@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { raftConfig } from './config.ts';
 import { encodeMembership } from './membership/membership-codec.ts';
-import { TestCore, accepted, messages, only, responses } from './test-core.ts';
-import type { TestState } from './test-core.ts';
+import { TestCore, accepted, messages, only, responses } from './testing/test-core.ts';
+import type { TestState } from './testing/test-core.ts';
 
 /** Heartbeats every 100 ms and time-outs from 1000 ms, so a lease lasts 900 ms minus the drift. */
 const config = { leaseReads: { maxClockDrift: 0 } } as const;
@@ -105,7 +105,7 @@ describe('a lease', () => {
   });
 
   // Pitfall 4
-  it('is not valid before an entry of the own term is committed', () => {
+  it('is not valid before an entry of the current term is committed', () => {
     const test = TestCore.leader({ log: [1, 1, 2], config });
     test.persisted();
     answer(test, 'b', round(test));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { TestCore, append, only, responses } from './test-core.ts';
+import { TestCore, append, only, responses } from './testing/test-core.ts';
 
 const transfer = (target: string | null) =>
   ({ type: 'transferLeadership', id: 9, target }) as const;

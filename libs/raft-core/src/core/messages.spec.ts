@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { isControlMessage } from './messages.ts';
 import type { RaftMessage } from './messages.ts';
-import { append } from './test-core.ts';
+import { append } from './testing/test-core.ts';
 
 const data = new Uint8Array(0);
 const snapshot = { index: 1, term: 1, membership: { index: 0, data } };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { TestCore, only } from './test-core.ts';
+import { TestCore, only } from './testing/test-core.ts';
 
 /**
  * A leader of this priority whose no-op is stored on all nodes. Time-outs are 1000 to 2000 ms,

@@ -8,7 +8,7 @@ import {
   responses,
   sends,
   writes,
-} from './test-core.ts';
+} from './testing/test-core.ts';
 
 describe('a restart', () => {
   // Pitfall 3: nothing on the way may lower the term or forget the vote

@@ -7,7 +7,7 @@ import { CoreState } from './core-state.ts';
 import { Election } from './election.ts';
 import { timeOf } from './events.ts';
 import type { RaftEffect, RaftEvent } from './events.ts';
-import { Following } from './following.ts';
+import { LogReceiver } from './log-receiver.ts';
 import { ForwardedReads } from './forwarded-reads.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { LeaderLease } from './leader-lease.ts';
@@ -19,7 +19,7 @@ import { PriorityHandover } from './priority-handover.ts';
 import { Proposals } from './proposals.ts';
 import { Reconfiguration } from './membership/reconfiguration.ts';
 import { Replication } from './replication.ts';
-import { SnapshotReceiving } from './snapshot-receiving.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
 import type { RaftStatus } from './status.ts';
 import type { StoredState } from './stored-state.ts';
 import type {
@@ -57,8 +57,8 @@ const noData = new Uint8Array(0);
 export class RaftCore {
   readonly #state: CoreState;
   readonly #election: Election;
-  readonly #following: Following;
-  readonly #snapshotReceiving: SnapshotReceiving;
+  readonly #logReceiver: LogReceiver;
+  readonly #snapshotReceiver: SnapshotReceiver;
   readonly #replication: Replication;
   readonly #compaction: Compaction;
   readonly #heartbeats: Heartbeats;
@@ -77,8 +77,8 @@ export class RaftCore {
       becomeFollower: (term, leader) => this.#becomeFollower(term, leader),
       becomeLeader: () => this.#becomeLeader(),
     });
-    this.#following = new Following(state);
-    this.#snapshotReceiving = new SnapshotReceiving(state, this.#following);
+    this.#logReceiver = new LogReceiver(state);
+    this.#snapshotReceiver = new SnapshotReceiver(state, this.#logReceiver);
     this.#replication = new Replication(state);
     this.#compaction = new Compaction(state, this.#replication);
     this.#lease = new LeaderLease(state, this.#replication);
@@ -233,10 +233,10 @@ export class RaftCore {
         this.#replication.snapshotLoaded(event);
         break;
       case 'snapshotStored':
-        this.#snapshotReceiving.stored(event);
+        this.#snapshotReceiver.stored(event);
         break;
       case 'snapshotInstalled':
-        this.#snapshotReceiving.installed(event);
+        this.#snapshotReceiver.installed(event);
         break;
       case 'peerUnreachable':
         this.#replication.connectionLost(event.peer);
@@ -339,15 +339,15 @@ export class RaftCore {
     switch (message.type) {
       case 'append':
         this.#hearLeader(from);
-        this.#following.handleAppend(from, message);
+        this.#logReceiver.handleAppend(from, message);
         break;
       case 'heartbeat':
         this.#hearLeader(from);
-        this.#following.handleHeartbeat(from, message);
+        this.#logReceiver.handleHeartbeat(from, message);
         break;
       case 'snapshot':
         this.#hearLeader(from);
-        this.#snapshotReceiving.handleSnapshot(from, message);
+        this.#snapshotReceiver.handleSnapshot(from, message);
         break;
       case 'snapshotResponse':
         this.#replication.handleSnapshotResponse(from, message);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { RaftLog } from './raft-log.ts';
-import { entry } from './test-core.ts';
+import { entry } from './testing/test-core.ts';
 import type { Term } from './types.ts';
 
 function log(terms: readonly Term[] = [], memoryBytesMax = 1_000_000) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { TestCore, append, messages, only, responses } from './test-core.ts';
+import { TestCore, append, messages, only, responses } from './testing/test-core.ts';
 
 /** A leader in term 3 with its no-op at 4 committed. */
 function leader(state: ConstructorParameters<typeof TestCore>[0] = {}) {
@@ -86,7 +86,7 @@ describe('a read on the leader', () => {
   });
 
   // Pitfall 4 (etcd#7331, tikv#6340, redisraft#18)
-  it('waits until an entry of the own term is committed', () => {
+  it('waits until an entry of the current term is committed', () => {
     const test = TestCore.leader({ log: [1, 1, 2] });
     expect(test.step(read(7))).toEqual([]);
     test.receive('b', answer(1));
@@ -247,7 +247,7 @@ describe('a follower’s read request', () => {
     expect(responses(test.receive('b', answer(round)))).toHaveLength(1);
   });
 
-  it('waits until an entry of the own term is committed', () => {
+  it('waits until an entry of the current term is committed', () => {
     const test = TestCore.leader({ log: [1, 1, 2] });
     test.persisted();
     expect(messages(test.receive('c', question))).toEqual([]);

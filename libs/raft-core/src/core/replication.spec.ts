@@ -9,7 +9,7 @@ import {
   only,
   responses,
   writes,
-} from './test-core.ts';
+} from './testing/test-core.ts';
 
 /**
  * A leader in term 3. All peers have acknowledged its no-op at index 4 and are in replicate mode.
@@ -147,7 +147,7 @@ describe('an entry is committed', () => {
   });
 
   // Pitfall 8: Raft paper, figure 8 (logcabin#44)
-  it('of an earlier term only together with one of the own term', () => {
+  it('of an earlier term only together with one of the current term', () => {
     const test = TestCore.leader({ log: [1, 2] });
     test.persisted();
     test.acknowledge('b', 2);

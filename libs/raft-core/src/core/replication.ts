@@ -3,7 +3,7 @@ import type { CoreState } from './core-state.ts';
 import type { RaftEvent } from './events.ts';
 import type { AppendResponse, SnapshotResponse } from './messages.ts';
 import { Progress } from './progress.ts';
-import { SnapshotSending } from './snapshot-sending.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
 import type { PeerStatus } from './status.ts';
 import { TrailingPeers } from './trailing-peers.ts';
 import type { Entry, LogIndex, NodeId, PeerMode } from './types.ts';
@@ -14,13 +14,13 @@ import type { Entry, LogIndex, NodeId, PeerMode } from './types.ts';
  */
 export class Replication {
   readonly #state: CoreState;
-  readonly #snapshots: SnapshotSending;
+  readonly #snapshots: SnapshotSender;
   readonly #trailing: TrailingPeers;
   #peers = new Map<NodeId, Progress>();
 
   constructor(state: CoreState) {
     this.#state = state;
-    this.#snapshots = new SnapshotSending(state);
+    this.#snapshots = new SnapshotSender(state);
     this.#trailing = new TrailingPeers(
       state,
       () => this.#peers.values(),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { encodeMembership, decodeMembership } from './membership/membership-codec.ts';
-import { TestCore, append, entry } from './test-core.ts';
+import { TestCore, append, entry } from './testing/test-core.ts';
 import type { Membership } from './types.ts';
 
 const withLearner: Membership = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RaftEffect } from './events.ts';
-import { TestCore, accepted, messages, only, responses, sends } from './test-core.ts';
-import type { TestState } from './test-core.ts';
+import { TestCore, accepted, messages, only, responses, sends } from './testing/test-core.ts';
+import type { TestState } from './testing/test-core.ts';
 
 /**
  * A leader with the nodes a, b and c and trailing peers. All have its log, entry 1, when it first

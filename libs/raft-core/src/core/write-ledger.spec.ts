@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { entry } from './test-core.ts';
+import { entry } from './testing/test-core.ts';
 import { WriteLedger } from './write-ledger.ts';
 
 const state = { term: 2, votedFor: null, commitIndex: 0 };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ManualClock, promisesSettled } from '@kiwi/kernel/testing';
 import { RaftLog } from '../core/raft-log.ts';
-import { entry } from '../core/test-core.ts';
+import { entry } from '../core/testing/test-core.ts';
 import type { Entry } from '../core/types.ts';
 import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
 import { Applier } from './applier.ts';

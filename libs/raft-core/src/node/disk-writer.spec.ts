@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { ManualClock, promisesSettled } from '@kiwi/kernel/testing';
-import { entry } from '../core/test-core.ts';
+import { entry } from '../core/testing/test-core.ts';
 import type { Entry, WriteTicket } from '../core/types.ts';
 import { DiskWriter } from './disk-writer.ts';
-import { ManualStorage } from './manual-storage.ts';
+import { ManualStorage } from './testing/manual-storage.ts';
 
 async function setUp() {
   const storage = new ManualStorage();

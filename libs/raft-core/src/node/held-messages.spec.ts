@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RaftMessage } from '../core/messages.ts';
-import { accepted } from '../core/test-core.ts';
+import { accepted } from '../core/testing/test-core.ts';
 import { HeldMessages } from './held-messages.ts';
 
 function setUp() {

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { RaftEffect, RaftEvent } from '../core/events.ts';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { Clock } from '../ports/clock.ts';
-import { TestCluster } from './test-cluster.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 const leaseReads = { maxClockDrift: 0.05 };
 let cluster: TestCluster | null = null;

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { NodeId } from '../core/types.ts';
 import type { RaftNode } from './raft-node.ts';
-import type { TestMember } from './test-cluster.ts';
-import { TestCluster } from './test-cluster.ts';
+import type { TestMember } from './testing/test-cluster.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 let cluster: TestCluster | null = null;
 

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { NodeId } from '../core/types.ts';
-import { TestCluster } from './test-cluster.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 const electionTimeoutMaxMs = 2000;
 /** Interval of a client's requests. */

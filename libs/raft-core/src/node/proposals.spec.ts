@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { promisesSettled } from '@kiwi/kernel/testing';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { Entry } from '../core/types.ts';
-import { ManualStorage } from './manual-storage.ts';
+import { ManualStorage } from './testing/manual-storage.ts';
 import { RaftNode } from './raft-node.ts';
 import type { RaftNodeOptions } from './raft-node-options.ts';
-import { clusterPerSpec } from './cluster-per-spec.ts';
+import { clusterPerSpec } from './testing/cluster-per-spec.ts';
 
 const { createCluster, startCluster } = clusterPerSpec(afterEach);
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
-import { clusterPerSpec } from './cluster-per-spec.ts';
+import { clusterPerSpec } from './testing/cluster-per-spec.ts';
 
 const { startCluster } = clusterPerSpec(afterEach);
 

@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { NodeId } from '../core/types.ts';
-import { FailingStorage } from './failing-storage.ts';
-import { TestCluster } from './test-cluster.ts';
+import { FailingStorage } from './testing/failing-storage.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 const times = {
   heartbeatIntervalMs: 10,

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { NodeId } from '../core/types.ts';
-import { FailingStorage } from './failing-storage.ts';
+import { FailingStorage } from './testing/failing-storage.ts';
 import type { RaftNodeOptions } from './raft-node-options.ts';
 import type { SnapshotOptions } from './snapshots/snapshot-options.ts';
-import { TestCluster } from './test-cluster.ts';
-import type { TestMember } from './test-cluster.ts';
+import { TestCluster } from './testing/test-cluster.ts';
+import type { TestMember } from './testing/test-cluster.ts';
 
 const full = new Error('no space left on device');
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { bytes } from '../core/test-core.ts';
-import { ManualStorage } from './manual-storage.ts';
-import { clusterPerSpec } from './cluster-per-spec.ts';
+import { bytes } from '../core/testing/test-core.ts';
+import { ManualStorage } from './testing/manual-storage.ts';
+import { clusterPerSpec } from './testing/cluster-per-spec.ts';
 
 const { createCluster, startCluster } = clusterPerSpec(afterEach);
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { bytes } from '../core/test-core.ts';
-import { TestCluster } from './test-cluster.ts';
-import type { TestMember } from './test-cluster.ts';
+import { bytes } from '../core/testing/test-core.ts';
+import { TestCluster } from './testing/test-cluster.ts';
+import type { TestMember } from './testing/test-cluster.ts';
 
 const texts = ['1', '2', '3', '4', '5', '6'];
 let cluster: TestCluster | null = null;

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { bytes } from '../core/test-core.ts';
+import { bytes } from '../core/testing/test-core.ts';
 import type { Entry } from '../core/types.ts';
-import { FailingStorage } from './failing-storage.ts';
-import { TestCluster } from './test-cluster.ts';
+import { FailingStorage } from './testing/failing-storage.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 let cluster: TestCluster | null = null;
 

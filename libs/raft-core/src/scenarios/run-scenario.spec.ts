@@ -14,7 +14,7 @@ describe('running a scenario', () => {
     ['> hold a -> b letters', 'there is no message "letters"; one of pre-vote'],
     ['> a changes the members: abolish b', '"abolish b" is no change of the members'],
     ['> disk of a: term 1, log x', '"x" is no log'],
-    ['> a finishes a write', 'a has no write under way'],
+    ['> a finishes a write', 'a has no write in progress'],
   ])('names file and line of %s', (command, text) => {
     expect(() => run('> cluster of a, b, c', command)).toThrow(text);
   });

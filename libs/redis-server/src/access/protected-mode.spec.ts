@@ -6,7 +6,7 @@ describe('protected mode', () => {
   let server: MemoryServer;
   afterEach(() => server.stop());
 
-  it('admits only the own machine while there is no password', async () => {
+  it('admits only its own machine while there is no password', async () => {
     server = await MemoryServer.start({ settings: { protectedMode: true } });
     const { access } = server.redis.context;
     expect(access.admits('127.0.0.1')).toBe(true);

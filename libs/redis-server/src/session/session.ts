@@ -233,7 +233,7 @@ export class Session implements ReplicaClient, Caller {
   /**
    * CLIENT PAUSE has ended. Runs the held command, but not within the command that ended the pause.
    */
-  goOn(): void {
+  resume(): void {
     this.barrier = null;
     setImmediate(() => {
       if (this.#closed) return;

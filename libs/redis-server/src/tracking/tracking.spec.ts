@@ -53,7 +53,7 @@ compareWithRedis('CLIENT TRACKING', {
     2: SET k 2
     1: GETSET k 3
     2: SET k 3`,
-  'the own changes': `
+  'changes by the same connection': `
     1: HELLO 3
     1: CLIENT TRACKING ON
     1: GET k

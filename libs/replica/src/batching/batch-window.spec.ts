@@ -81,7 +81,7 @@ describe('a batch in a cluster', () => {
 
 // On a single node, batches do not stay open for more turns. So these show only the delay.
 
-/** Lets a batch leave after a delay, with so many operations at a time. */
+/** Lets a batch leave after a delay, with this number of operations at a time. */
 function leave(window: BatchWindow, atOnce: number, atMs: number): void {
   const traffic = { logged: 8, inFlight: atOnce - 8 };
   expect(decide(window, traffic, atMs - 4)).toBe('delayed');

@@ -35,7 +35,7 @@ export function receivePeerMessage(
     turn.schedule();
   } else if (kind === peerMessageKind.memory) {
     const { pressure, capacity } = decodeMemoryReport(payload);
-    if (from === consensus.leader) memory.told(pressure);
+    if (from === consensus.leader) memory.reported(pressure);
     else memory.memberTold(from, capacity);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();
   else if (kind === peerMessageKind.progressQuestion) progress.questioned(from, payload);

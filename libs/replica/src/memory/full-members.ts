@@ -13,7 +13,7 @@ export class FullMembers {
   readonly #reports = new Map<NodeId, MemoryCapacity & { readonly untilMs: number }>();
 
   /** @param capacity null when the member has room again */
-  told(member: NodeId, capacity: MemoryCapacity | null, nowMs: number): void {
+  reported(member: NodeId, capacity: MemoryCapacity | null, nowMs: number): void {
     if (capacity === null) this.#reports.delete(member);
     else this.#reports.set(member, { ...capacity, untilMs: nowMs + validMs });
   }

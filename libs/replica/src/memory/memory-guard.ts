@@ -180,7 +180,7 @@ export class MemoryGuard {
   }
 
   /** The leader reports its memory pressure. */
-  told(pressure: MemoryPressure): void {
+  reported(pressure: MemoryPressure): void {
     if (this.#host.isLeader()) return;
     this.#pressure = pressure;
     this.#toldMs = this.#host.now();
@@ -188,7 +188,7 @@ export class MemoryGuard {
 
   /** Another member, which is not the leader, reports its capacity while it is full. */
   memberTold(member: NodeId, capacity: MemoryCapacity | null): void {
-    this.#fullMembers.told(member, capacity, this.#host.now());
+    this.#fullMembers.reported(member, capacity, this.#host.now());
   }
 
   /** The leader has changed or is unknown, so the last leader's report no longer counts. */

@@ -27,7 +27,7 @@ class FollowerClient extends LogRelease {
   isHeldBack = false;
 }
 
-/** Takes what concerns a followed Redis into the log: see `Following` in `@kiwi/state-machine`. */
+/** Logs what concerns a followed Redis; see `FollowedRedis` in `@kiwi/state-machine`. */
 export class FollowedLog {
   readonly #host: FollowedLogHost;
 

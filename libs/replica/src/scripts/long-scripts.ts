@@ -94,7 +94,7 @@ export class LongScripts {
   }
 
   /** On the leader, lets a paused entry go on. Call it at the end of each turn. */
-  goOn(): void {
+  resume(): void {
     const { stateMachine, consensus, memory } = this.#host;
     if (!stateMachine.isPaused) return;
     const { term, index } = this.#appended;

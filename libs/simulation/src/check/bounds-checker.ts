@@ -37,7 +37,7 @@ export class BoundsChecker {
   }
 
   scheduled(items: number): void {
-    if (items > this.#bounds.scheduledMax) violated('bounded', `${items} things are under way`);
+    if (items > this.#bounds.scheduledMax) violated('bounded', `${items} things are in flight`);
   }
 
   /**
@@ -47,7 +47,7 @@ export class BoundsChecker {
   audit(status: RaftStatus): void {
     for (const peer of status.peers) {
       if (peer.inflight > this.#bounds.inflightMessagesMax) {
-        violated('bounded', `${status.id} has ${peer.inflight} appends under way to ${peer.id}`);
+        violated('bounded', `${status.id} has ${peer.inflight} appends in flight to ${peer.id}`);
       }
       if (peer.matchIndex > status.lastIndex || peer.nextIndex <= peer.matchIndex) {
         violated(

@@ -138,7 +138,7 @@ describe('the rules, one by one', () => {
     expect(() => checker.writing(nodes[0], hardState(5, 'n3'))).not.toThrow();
   });
 
-  it('a vote is only given to a log that is as up to date as the own', () => {
+  it('a vote is only given to a log that is as up to date as that of the voter', () => {
     leadAndReplicate();
     step(nodes[1], 'follower', 2);
     step(nodes[2], 'candidate', 2);

@@ -48,7 +48,7 @@ export function describeNodes(nodes: readonly SimulatedNode[]): string {
     (node) =>
       `${node.id} ${node.running ? node.role : 'down'} t${node.term} last=${node.lastIndex}` +
       ` commit=${node.commitIndex} applied=${node.appliedIndex} open=${node.openRequests.length}` +
-      (node.snapshotsIdle ? '' : ' snapshots under way'),
+      (node.snapshotsIdle ? '' : ' snapshots in progress'),
   );
   return picture.join('; ');
 }

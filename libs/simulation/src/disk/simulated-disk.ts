@@ -93,7 +93,7 @@ export class SimulatedDisk {
   complete(): WriteResult {
     const write = this.#underWay.shift();
     const last = write?.batches.at(-1);
-    if (write === undefined || last === undefined) throw new Error('no write is under way');
+    if (write === undefined || last === undefined) throw new Error('no write is in progress');
     if (!this.#broken && this.#random.chance(this.faults.failureRate)) {
       this.#broken = true;
       // A failed fsync does not say what reached the disk.

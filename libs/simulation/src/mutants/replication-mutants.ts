@@ -90,7 +90,7 @@ export const replicationMutants: readonly Mutant[] = [
     origin: 'Raft paper, figure 2; etcd#14140',
     edits: [
       {
-        file: 'following.ts',
+        file: 'log-receiver.ts',
         find: 'index, hintIndex: 0, hintTerm: 0 },\n      writes.everything,',
         replace: 'index, hintIndex: 0, hintTerm: 0 },\n      writes.termAndVote,',
       },
@@ -101,7 +101,7 @@ export const replicationMutants: readonly Mutant[] = [
     origin: 'Jepsen RedisRaft #53: never truncate at or below the commit index',
     edits: [
       {
-        file: 'following.ts',
+        file: 'log-receiver.ts',
         find: 'if (heldTerm === entry.term || heldTerm === null) continue;',
         replace: 'if (heldTerm === null) continue;',
       },
@@ -112,7 +112,7 @@ export const replicationMutants: readonly Mutant[] = [
     origin: 'Raft paper, section 5.3',
     edits: [
       {
-        file: 'following.ts',
+        file: 'log-receiver.ts',
         find: 'log.termAt(prevLogIndex) !== request.prevLogTerm',
         replace: 'prevLogIndex > log.lastIndex',
       },
@@ -123,7 +123,7 @@ export const replicationMutants: readonly Mutant[] = [
     origin: 'Raft paper, figure 2: "index of last new entry"',
     edits: [
       {
-        file: 'following.ts',
+        file: 'log-receiver.ts',
         find: 'Math.min(request.commitIndex, lastNewIndex)',
         replace: 'Math.min(request.commitIndex, log.lastIndex)',
       },
@@ -219,12 +219,12 @@ export const replicationMutants: readonly Mutant[] = [
     origin: 'Jepsen RedisRaft #14: followers never applied; all was lost in any failover',
     edits: [
       {
-        file: 'following.ts',
+        file: 'log-receiver.ts',
         find: 'const committed = this.#state.commitTo(Math.min(request.commitIndex, lastNewIndex));',
         replace: 'const committed = log.commitIndex < 0;',
       },
       {
-        file: 'following.ts',
+        file: 'log-receiver.ts',
         find: 'if (request.commitIndex <= log.lastIndex) this.#state.commitTo(request.commitIndex);',
         replace: '',
       },

@@ -7,20 +7,20 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'Jepsen RedisRaft #44, commit dcc2fea: applied before its index was checked',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'if (snapshot.index <= log.commitIndex) {',
         replace: 'if (snapshot.index < 0) {',
       },
     ],
     // The simulation also finds it, in one of several hundred seeds.
-    spec: 'core/snapshot-receiving.spec.ts',
+    spec: 'core/snapshot-receiver.spec.ts',
   },
   {
     name: 'piece-of-another-transfer-accepted',
     origin: 'Jepsen RedisRaft #54: what was begun is not what goes on',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'known.term === term && known.transfer === transfer;',
         replace: 'known.term === term;',
       },
@@ -31,7 +31,7 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'Jepsen RedisRaft #654: what is in the file is not what was sent',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'if (sequence < incoming.next) {',
         replace: 'if (sequence < 0) {',
       },
@@ -42,13 +42,13 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'Jepsen RedisRaft #654: short snapshot',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'if (sequence > incoming.next) {',
         replace: 'if (sequence < 0) {',
       },
     ],
     // The simulation also finds it, in one of several hundred seeds.
-    spec: 'core/snapshot-receiving.spec.ts',
+    spec: 'core/snapshot-receiver.spec.ts',
   },
   {
     name: 'transfer-with-a-gap-never-ends',
@@ -56,25 +56,25 @@ export const transferMutants: readonly Mutant[] = [
       'Kiwi, found by seed 338: the leader sends one piece, the follower waits for the one before, for ever',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'this.#incoming = null;\n      this.#answer(from, transfer, 0);',
         replace: 'this.#answer(from, transfer, incoming.next);',
       },
     ],
     // The simulation also finds it, in one of several hundred seeds.
-    spec: 'core/snapshot-receiving.spec.ts',
+    spec: 'core/snapshot-receiver.spec.ts',
   },
   {
     name: 'later-piece-accepted-as-the-first',
     origin: 'Jepsen RedisRaft #654: short snapshot',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'if (!goesOn && sequence > 0) {',
         replace: 'if (!goesOn && sequence < 0) {',
       },
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'snapshot, next: 0, storing',
         replace: 'snapshot, next: sequence, storing',
       },
@@ -85,10 +85,10 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'pitfall 15: etcd#10225',
     edits: [
       {
-        file: 'snapshot-receiving.ts',
+        file: 'snapshot-receiver.ts',
         find: 'incoming.installing = chunk.last;',
         replace:
-          'incoming.installing = chunk.last;\n    if (chunk.last) this.#following.acknowledge(from, snapshot.index);',
+          'incoming.installing = chunk.last;\n    if (chunk.last) this.#logReceiver.acknowledge(from, snapshot.index);',
       },
     ],
   },
@@ -97,7 +97,7 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'pitfalls 15 and 21: openraft#1802, progress ahead of what is known',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: 'transfer.snapshot = loaded.snapshot;',
         replace:
           'transfer.snapshot = loaded.snapshot;\n    progress.acknowledged(loaded.snapshot.index);',
@@ -109,18 +109,18 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'pitfall 15: etcd#10225, the leader waits for ever',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: 'else if (now - transfer.sentAt >= config.electionTimeoutMaxMs) this.#send(progress);',
         replace: 'else if (now - transfer.sentAt >= config.electionTimeoutMaxMs) return;',
       },
     ],
   },
   {
-    name: 'transfer-not-begun-anew',
+    name: 'transfer-not-restarted',
     origin: 'pitfall 15: etcd#10225, the follower died while receiving',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: '} else if (next === 0) {',
         replace: '} else if (next < 0) {',
       },
@@ -131,7 +131,7 @@ export const transferMutants: readonly Mutant[] = [
     origin: 'pitfall 15: dgraph#2707, a failure to send freezes the follower',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: 'if (transfer === null) this.#beginIfDue(progress);',
         replace: 'if (transfer === null) return;',
       },
@@ -143,31 +143,31 @@ export const transferMutants: readonly Mutant[] = [
       'Kiwi: a follower with a full disk was sent the first chunk for ever, as fast as it went',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: 'if (refused) {',
         replace: 'if (refused && next > 0) {',
       },
     ],
-    spec: 'core/snapshot-sending.spec.ts',
+    spec: 'core/snapshot-sender.spec.ts',
   },
   {
     name: 'restarted-peer-waits-for-its-snapshot',
     origin: 'Kiwi: restarts in the middle of a transfer counted as failures of the peer',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: 'progress.transferFrom = -Infinity;',
         replace: '',
       },
     ],
-    spec: 'core/snapshot-sending.spec.ts',
+    spec: 'core/snapshot-sender.spec.ts',
   },
   {
     name: 'snapshot-kept-open-after-the-transfer',
     origin: 'pitfall 15: transfers must end',
     edits: [
       {
-        file: 'snapshot-sending.ts',
+        file: 'snapshot-sender.ts',
         find: "this.#state.emit({ type: 'endSnapshot', peer, transfer: transfer.id });",
         replace: '',
       },

@@ -30,7 +30,7 @@ export class EntryQueue {
   }
 
   /** Continues the paused entry, and then the waiting ones up to the next pause. */
-  goOn(): void {
+  resume(): void {
     if (this.#rest === null) return;
     this.#rest = this.#rest();
     while (this.#rest === null) {

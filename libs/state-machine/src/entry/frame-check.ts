@@ -26,7 +26,7 @@ import { EntryFormatError } from './batch-header.ts';
 export const selectFrame = 'SELECT';
 
 interface FrameShape {
-  /** The number of arguments with the name; negative: at least so many. */
+  /** The number of arguments with the name; negative: a minimum. */
   readonly arity: number;
   /** Positions of arguments that are whole numbers. */
   readonly numbers: readonly number[];

@@ -2,8 +2,8 @@ import type { DataCommand } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Executor } from '../executor.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
-import { Following } from './following.ts';
-import type { FollowedPiece, StoredFollowing } from './following.ts';
+import { FollowedRedis } from './followed-redis.ts';
+import type { FollowedPiece, StoredFollowing } from './followed-redis.ts';
 import { linkFrame, resyncFrame, syncedFrame } from './following-frames.ts';
 
 // Redis's exact texts, because clients compare them.
@@ -18,7 +18,7 @@ export interface FollowedDataHost {
   endWritingWaits(): void;
   /** The id of the stream that Redis replicas of Kiwi get. Empty if there is none. */
   ownStream(): string;
-  /** Ends this stream, so that the replicas must copy all data anew. */
+  /** Ends this stream, so that the replicas must copy all data again. */
   endOwnStream(): void;
 }
 
@@ -27,7 +27,7 @@ export interface FollowedDataHost {
  * expires or is evicted until the Redis says so.
  */
 export class FollowedData {
-  readonly following = new Following();
+  readonly following = new FollowedRedis();
   readonly #host: FollowedDataHost;
 
   constructor(host: FollowedDataHost) {

@@ -1,8 +1,8 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import type { FollowedPiece, StreamPosition } from './following.ts';
+import type { FollowedPiece, StreamPosition } from './followed-redis.ts';
 
 /**
- * Log frames about the Redis that the cluster follows; see `Following`. The command REPLICAOF
+ * Log frames about the Redis that the cluster follows; see `FollowedRedis`. The command REPLICAOF
  * chooses it.
  *
  *     KIWI.LINK     <link> <fault>    a leader opens a link, or says why it has none

@@ -52,7 +52,7 @@ test('a node that has stopped leaves a gap', () => {
   expect(history.latest('1')).toBeNull();
 });
 
-test('a new connection begins anew', () => {
+test('a new connection begins again', () => {
   const history = new ClusterHistory();
   history.add(update({ 1: [point(nowMs, 10)] }));
   history.add(update({ 2: [point(nowMs, 10)] }, nowMs, true));

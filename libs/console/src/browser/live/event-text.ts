@@ -26,7 +26,7 @@ const tellings: Readonly<Record<string, Telling>> = {
         ? ['bad', `Node ${member} does not answer`]
         : ['neutral', `Node ${member} is ${to}`],
   node_started: ({ version }, node) => ['neutral', `Node ${node} started with release ${version}`],
-  checkpoint_installed: (_fields, node) => ['neutral', `Node ${node} received the data anew`],
+  checkpoint_installed: (_fields, node) => ['neutral', `Node ${node} received the data again`],
   disk_failed: ({ error }, node) => ['bad', `The disk of node ${node} refuses writes: ${error}`],
   disk_recovered: (_fields, node) => ['good', `The disk of node ${node} works again`],
   recovery_started: ({ damage }, node) => [

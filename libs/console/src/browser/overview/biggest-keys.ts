@@ -5,7 +5,7 @@ import { button, element, setText } from '../view/dom.ts';
 import { bytes, plural } from '../view/format.ts';
 
 const shownMax = 10;
-/** So many keys are measured without being asked to. */
+/** The number of keys to measure without a request. */
 const automaticMax = 1_000;
 const pageSize = '500';
 

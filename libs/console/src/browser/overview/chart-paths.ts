@@ -1,7 +1,7 @@
 /** One value per second. Null where there was nothing to measure. */
 export type Series = readonly (number | null)[];
 
-/** A value may be missing for so many seconds before it counts as unknown. */
+/** A value may be missing for this number of seconds before it counts as unknown. */
 const latestSeconds = 10;
 
 /** The present value. */

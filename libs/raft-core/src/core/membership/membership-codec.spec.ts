@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Membership } from '../types.ts';
-import { bytes } from '../test-core.ts';
+import { bytes } from '../testing/test-core.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 
 const membership: Membership = {

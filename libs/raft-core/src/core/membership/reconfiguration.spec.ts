@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RaftEffect } from '../events.ts';
 import type { RaftMessage } from '../messages.ts';
-import { TestCore, append, messages, only, responses, writes } from '../test-core.ts';
-import type { TestState } from '../test-core.ts';
+import { TestCore, append, messages, only, responses, writes } from '../testing/test-core.ts';
+import type { TestState } from '../testing/test-core.ts';
 import type { Entry, LogIndex, Membership, MembershipChange, NodeId, Term } from '../types.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 

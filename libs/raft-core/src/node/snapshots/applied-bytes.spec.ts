@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { entry } from '../../core/test-core.ts';
+import { entry } from '../../core/testing/test-core.ts';
 import { AppliedBytes } from './applied-bytes.ts';
 
 const perEntry = 64 + entry(1, 1).data.byteLength;

@@ -3,10 +3,10 @@ import type { Entry, LogIndex, MonotonicMs } from '../../core/types.ts';
 import type { RaftError } from '../../errors.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { SnapshotMeta } from '../../ports/snapshot-store.ts';
-import { SnapshotIntake } from './snapshot-intake.ts';
+import { SnapshotReceiverIo } from './snapshot-receiver-io.ts';
 import type { CompleteSnapshotOptions } from './snapshot-options.ts';
 import { SnapshotSaver } from './snapshot-saver.ts';
-import { SnapshotSender } from './snapshot-sender.ts';
+import { SnapshotSenderIo } from './snapshot-sender-io.ts';
 
 export interface NodeSnapshotsOptions {
   readonly options: CompleteSnapshotOptions;
@@ -34,8 +34,8 @@ export interface NodeSnapshotsOptions {
  */
 export class NodeSnapshots {
   readonly #saver: SnapshotSaver;
-  readonly #sender: SnapshotSender;
-  readonly #intake: SnapshotIntake;
+  readonly #sender: SnapshotSenderIo;
+  readonly #receiver: SnapshotReceiverIo;
 
   constructor(given: NodeSnapshotsOptions) {
     const { options, clock, step, failed } = given;
@@ -49,8 +49,8 @@ export class NodeSnapshots {
       saved: (index, compactTo) => step({ type: 'snapshotSaved', index, compactTo }),
       failed,
     });
-    this.#sender = new SnapshotSender({ options, clock, loaded: step, failed });
-    this.#intake = new SnapshotIntake({
+    this.#sender = new SnapshotSenderIo({ options, clock, loaded: step, failed });
+    this.#receiver = new SnapshotReceiverIo({
       store: options.store,
       stored: ({ from, transfer, sequence }, stored) =>
         step({ type: 'snapshotStored', from, transfer, sequence, stored }),
@@ -83,7 +83,7 @@ export class NodeSnapshots {
 
   applied(entries: readonly Entry[]): void {
     this.#saver.applied(entries);
-    this.#intake.applied(entries[entries.length - 1]?.index ?? 0);
+    this.#receiver.applied(entries[entries.length - 1]?.index ?? 0);
   }
 
   tick(now: MonotonicMs): void {
@@ -104,7 +104,7 @@ export class NodeSnapshots {
   }
 
   store(effect: Extract<RaftEffect, { type: 'storeSnapshot' }>): void {
-    this.#intake.store(effect);
+    this.#receiver.store(effect);
   }
 
   /** The run has ended, so no more snapshots are created. */
@@ -116,6 +116,6 @@ export class NodeSnapshots {
   async stop(): Promise<void> {
     this.#sender.stop();
     await this.#saver.hold();
-    await this.#intake.stop();
+    await this.#receiver.stop();
   }
 }

@@ -15,7 +15,7 @@ export const diskCommands: readonly Command[] = [
     pattern: 'A finishes a write',
     run: (world, [id = '']) => {
       const isWritten = world.finishWrite(runningNodeOf(world, id));
-      if (!isWritten) throw new Error(`${id} has no write under way`);
+      if (!isWritten) throw new Error(`${id} has no write in progress`);
     },
   },
   {

@@ -66,7 +66,7 @@ function each(world: World, text: string, action: (envelope: Envelope) => void):
 function selected(world: World, text: string): readonly Envelope[] {
   const all = text.startsWith('all ');
   const envelopes = world.network.matching(selectionOf(world, all ? text.slice(4) : text));
-  if (envelopes.length === 0) throw new Error(`no message ${text} is under way`);
+  if (envelopes.length === 0) throw new Error(`no message ${text} is in flight`);
   return all ? envelopes : envelopes.slice(0, 1);
 }
 

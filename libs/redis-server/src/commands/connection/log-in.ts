@@ -14,15 +14,15 @@ export interface Credentials {
 }
 
 /**
- * Logs a connection in and calls `goOn`, or answers with an error. Another node may have confirmed
- * a user that this one does not know yet, so it catches up before it refuses a password.
+ * Logs a connection in and calls `onLoggedIn`, or answers with an error. Another node may have
+ * confirmed a user that this one does not know yet, so it catches up before it refuses a password.
  * @param command its name as the client wrote it
  */
 export function logIn(
   session: Session,
   credentials: Credentials,
   command: string,
-  goOn: () => void,
+  onLoggedIn: () => void,
 ): void {
   const { context, reply, transactions } = session;
   const { catchUp, node, persistence, shards } = context;
@@ -31,15 +31,15 @@ export function logIn(
   const user = find();
   const isSure = user !== null && (catchUp.isDone || !user.account.needsNoPassword);
   if (isSure || (shards === null && !node.isMember) || transactions.isRunning) {
-    decide(session, credentials, command, goOn);
+    decide(session, credentials, command, onLoggedIn);
   } else if (persistence.loading !== null) {
     if (user === null) reply.error(loadingError);
-    else decide(session, credentials, command, goOn);
+    else decide(session, credentials, command, onLoggedIn);
   } else {
     session.replyLater(
       catchUp.run().then((failure) => () => {
         if (failure !== null && find() === null) reply.error(failure);
-        else decide(session, credentials, command, goOn);
+        else decide(session, credentials, command, onLoggedIn);
       }),
     );
   }
@@ -49,10 +49,10 @@ function decide(
   { context, access, reply }: Session,
   { name, password }: Credentials,
   command: string,
-  goOn: () => void,
+  onLoggedIn: () => void,
 ): void {
   if (name === null && context.access.defaultUser.account.needsNoPassword) {
     reply.error(noPasswordNeeded);
-  } else if (access.logIn(name ?? 'default', password, command)) goOn();
+  } else if (access.logIn(name ?? 'default', password, command)) onLoggedIn();
   else reply.error(wrongPassword);
 }

@@ -103,7 +103,7 @@ const scripts: Readonly<Record<string, string>> = {
     1: MULTI
     1: INCR k
     1: EXEC`,
-  'WATCH: the own connection changed the key': `
+  'WATCH: the same connection changed the key': `
     1: WATCH k
     1: SET k 1
     1: MULTI

@@ -20,7 +20,7 @@ import { SentScripts } from './sent-scripts.ts';
 /** Longer frames are forwarded as buffers, because a string has a maximum length. */
 const textFrameBytesMax = 64 * 1024;
 /**
- * After a command for another shard, this many of the own shard go through a channel, too. A
+ * After a command for another shard, this many of this process's shard go through a channel, too. A
  * pipeline would otherwise have to wait each time it changes between the two ways.
  */
 const detours = 64;
@@ -69,13 +69,13 @@ export class SessionRouter {
   routeOfSlot(slot: number, mayDetour: boolean): Route {
     if (slot === severalSlots) return crossSlot;
     const session = this.#session;
-    const { index, count, isServing, map } = this.network;
+    const { index, count, isServing } = this.network;
     const shard = slot === noSlot ? index : shardOfSlot(slot, count);
     if (shard !== index || !isServing) {
       this.#detoursLeft = detours;
       if (slot === noSlot || !this.redirects) return shard;
       this.#detoursLeft = 0;
-      return movedTo(session, map, slot);
+      return movedTo(session, this.network.map, slot);
     }
     const isNext = this.channels.order.length === 0;
     if (isNext && this.#detoursLeft === 0) return here;

@@ -9,7 +9,7 @@ import {
   messages,
   sends,
   writes,
-} from './test-core.ts';
+} from './testing/test-core.ts';
 
 /** A follower with the given log, all durable. */
 function follower(log: readonly number[], state: ConstructorParameters<typeof TestCore>[0] = {}) {

@@ -1,7 +1,7 @@
 import type { SnapshotMeta } from '../ports/snapshot-store.ts';
 import type { CoreState } from './core-state.ts';
 import type { RaftEvent } from './events.ts';
-import type { Following } from './following.ts';
+import type { LogReceiver } from './log-receiver.ts';
 import type { SnapshotRequest } from './messages.ts';
 import type { NodeId, Term } from './types.ts';
 
@@ -21,14 +21,14 @@ interface Incoming {
  * The receiving side of a snapshot (Raft paper, figure 13). Received chunks are dropped after a
  * restart or a change of leader.
  */
-export class SnapshotReceiving {
+export class SnapshotReceiver {
   readonly #state: CoreState;
-  readonly #following: Following;
+  readonly #logReceiver: LogReceiver;
   #incoming: Incoming | null = null;
 
-  constructor(state: CoreState, following: Following) {
+  constructor(state: CoreState, logReceiver: LogReceiver) {
     this.#state = state;
-    this.#following = following;
+    this.#logReceiver = logReceiver;
   }
 
   handleSnapshot(from: NodeId, request: SnapshotRequest): void {
@@ -38,7 +38,7 @@ export class SnapshotReceiving {
     if (known?.installing === true) return; // It cannot be aborted. The leader asks again.
     if (snapshot.index <= log.commitIndex) {
       this.#incoming = null;
-      this.#following.acknowledge(from, log.commitIndex);
+      this.#logReceiver.acknowledge(from, log.commitIndex);
       return;
     }
     const goesOn = known?.from === from && known.term === term && known.transfer === transfer;
@@ -95,7 +95,7 @@ export class SnapshotReceiving {
     if (stored) this.#answer(from, transfer, sequence + 1);
     else if (incoming.snapshot.index > log.commitIndex) this.#answer(from, transfer, 0, true);
     // Entries have overtaken the snapshot.
-    else this.#following.acknowledge(from, log.commitIndex);
+    else this.#logReceiver.acknowledge(from, log.commitIndex);
   }
 
   installed({ snapshot }: Extract<RaftEvent, { type: 'snapshotInstalled' }>): void {
@@ -112,7 +112,7 @@ export class SnapshotReceiving {
     // Acknowledge to the current leader, whichever it is, because it has everything that is
     // committed.
     if (leader !== null && leader !== this.#state.id) {
-      this.#following.acknowledge(leader, snapshot.index);
+      this.#logReceiver.acknowledge(leader, snapshot.index);
     }
   }
 

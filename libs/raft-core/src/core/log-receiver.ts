@@ -7,7 +7,7 @@ import type { Entry, LogIndex, NodeId, Term } from './types.ts';
  * The receiving side of replication (Raft paper, section 5.3): how a follower or learner handles
  * its leader's messages.
  */
-export class Following {
+export class LogReceiver {
   readonly #state: CoreState;
   /** The highest index acknowledged in `#ackedTerm`. */
   #ackedIndex: LogIndex = 0;

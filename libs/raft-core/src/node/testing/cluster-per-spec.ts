@@ -1,4 +1,4 @@
-import type { RaftNodeOptions } from './raft-node-options.ts';
+import type { RaftNodeOptions } from '../raft-node-options.ts';
 import { TestCluster } from './test-cluster.ts';
 
 /**

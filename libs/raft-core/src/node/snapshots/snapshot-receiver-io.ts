@@ -14,7 +14,7 @@ interface Incoming {
   checksum: number;
 }
 
-export interface SnapshotIntakeOptions {
+export interface SnapshotReceiverIoOptions {
   readonly store: Pick<SnapshotStore, 'receive'>;
   readonly stored: (effect: StoreEffect, stored: boolean) => void;
   /**
@@ -29,8 +29,8 @@ export interface SnapshotIntakeOptions {
 }
 
 /** Receives a leader's snapshot chunk by chunk. Each chunk is checked before it is stored. */
-export class SnapshotIntake {
-  readonly #options: SnapshotIntakeOptions;
+export class SnapshotReceiverIo {
+  readonly #options: SnapshotReceiverIoOptions;
   #incoming: Incoming | null = null;
   /**
    * Chunks are processed one after another, even when a new transfer starts while a chunk of the
@@ -39,7 +39,7 @@ export class SnapshotIntake {
   #work: Promise<void> = Promise.resolve();
   #stopped = false;
 
-  constructor(options: SnapshotIntakeOptions) {
+  constructor(options: SnapshotReceiverIoOptions) {
     this.#options = options;
   }
 

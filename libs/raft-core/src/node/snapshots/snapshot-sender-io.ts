@@ -18,7 +18,7 @@ interface Sending {
   closed: boolean;
 }
 
-export interface SnapshotSenderOptions {
+export interface SnapshotSenderIoOptions {
   readonly options: CompleteSnapshotOptions;
   readonly clock: Clock;
   readonly loaded: (event: LoadedEvent) => void;
@@ -27,14 +27,14 @@ export interface SnapshotSenderOptions {
 }
 
 /** Reads the chunks of snapshots for peers, within the allowed rate. */
-export class SnapshotSender {
-  readonly #options: SnapshotSenderOptions;
+export class SnapshotSenderIo {
+  readonly #options: SnapshotSenderIoOptions;
   readonly #sendings = new Map<NodeId, Sending>();
   /** The time at which the allowed rate permits the next chunk. */
   #freeAt = 0;
   #stopped = false;
 
-  constructor(options: SnapshotSenderOptions) {
+  constructor(options: SnapshotSenderIoOptions) {
     this.#options = options;
   }
 

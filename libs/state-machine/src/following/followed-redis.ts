@@ -2,7 +2,7 @@
  * How much of the followed Redis's data the cluster has.
  *
  * - `none`: nothing yet. The cluster still has its own data.
- * - `partial`: a full resynchronization is under way or was interrupted. Nobody may read the data.
+ * - `partial`: a full resynchronization is in progress or was interrupted. Reads are refused.
  * - `complete`: everything up to `offset` of the Redis's replication stream.
  */
 export type DataState = 'none' | 'partial' | 'complete';
@@ -46,7 +46,7 @@ export interface FollowedPiece {
  * the same log entry as the data. So any leader can continue exactly there, and nothing is applied
  * twice: a piece counts only if it begins where the last one ended.
  */
-export class Following {
+export class FollowedRedis {
   /** Called after each change except that of the position. */
   onChanged: () => void = () => undefined;
   #state: StoredFollowing | null = null;
@@ -74,7 +74,7 @@ export class Following {
     this.#change({ ...this.#state, link, fault, isLinked: false });
   }
 
-  /** The link receives all data anew. Returns false if there is a newer link. */
+  /** The link receives all data again. Returns false if there is a newer link. */
   beginResync(link: string): boolean {
     if (this.#state?.link !== link) return false;
     this.#change({ ...this.#state, data: 'partial', replicationId: '', offset: 0, database: 0 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RaftEffect } from './events.ts';
 import { encodeMembership } from './membership/membership-codec.ts';
-import { TestCore, bytes, only } from './test-core.ts';
+import { TestCore, bytes, only } from './testing/test-core.ts';
 
 const members = ['a', 'b', 'c'].map((id) => ({ id, address: id, role: 'voter' as const }));
 const membership = { index: 0, data: encodeMembership({ members, outgoing: [] }) };
@@ -53,7 +53,7 @@ function leader() {
 const begins = (effects: readonly RaftEffect[]): number =>
   effects.filter((effect) => effect.type === 'loadSnapshot' && effect.sequence === 0).length;
 
-describe('SnapshotSending', () => {
+describe('SnapshotSender', () => {
   it('sends each chunk when the previous one is acknowledged', () => {
     const { begun, loaded, answer } = leader();
     expect(begins(begun)).toBe(1);

@@ -1,6 +1,6 @@
-import type { Entry, LogIndex, Term } from '../core/types.ts';
-import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
-import type { LogStorage, LogWrite, StoredLog } from '../ports/log-storage.ts';
+import type { Entry, LogIndex, Term } from '../../core/types.ts';
+import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
+import type { LogStorage, LogWrite, StoredLog } from '../../ports/log-storage.ts';
 
 /**
  * For specs: a storage whose writes complete when the spec says so, or immediately while

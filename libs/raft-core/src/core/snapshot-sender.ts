@@ -17,7 +17,7 @@ const pauseTimeoutsMax = 64;
  * format of another release) would otherwise receive all of it repeatedly. So each failure after
  * the first doubles the pause before the next attempt, until the peer is restarted.
  */
-export class SnapshotSending {
+export class SnapshotSender {
   readonly #state: CoreState;
   #lastId = 0;
 

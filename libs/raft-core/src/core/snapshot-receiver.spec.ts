@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { encodeMembership } from './membership/membership-codec.ts';
-import { TestCore, append, bytes, only } from './test-core.ts';
+import { TestCore, append, bytes, only } from './testing/test-core.ts';
 
 const members = ['a', 'b', 'c'].map((id) => ({ id, address: id, role: 'voter' as const }));
 const data = encodeMembership({ members, outgoing: [] });
@@ -24,7 +24,7 @@ function follower() {
   return { test, send, stored };
 }
 
-describe('SnapshotReceiving', () => {
+describe('SnapshotReceiver', () => {
   it('requests the next chunk once one is stored, and does not store a repeated one again', () => {
     const { send, stored } = follower();
     expect(send(0)).toContainEqual(expect.objectContaining({ type: 'storeSnapshot', sequence: 0 }));

@@ -1,11 +1,11 @@
 import { ManualClock } from '@kiwi/kernel/testing';
-import type { Entry, Member, NodeId } from '../core/types.ts';
-import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
-import { MemorySnapshotStore } from '../memory/memory-snapshot-store.ts';
-import { MemoryNetwork } from '../memory/memory-network.ts';
-import { RaftNode } from './raft-node.ts';
-import type { RaftNodeOptions } from './raft-node-options.ts';
-import type { SnapshotOptions } from './snapshots/snapshot-options.ts';
+import type { Entry, Member, NodeId } from '../../core/types.ts';
+import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
+import { MemorySnapshotStore } from '../../memory/memory-snapshot-store.ts';
+import { MemoryNetwork } from '../../memory/memory-network.ts';
+import { RaftNode } from '../raft-node.ts';
+import type { RaftNodeOptions } from '../raft-node-options.ts';
+import type { SnapshotOptions } from '../snapshots/snapshot-options.ts';
 
 /** A node, and the entries that its state machine has applied since the start. */
 export interface TestMember {

@@ -1,7 +1,7 @@
-import type { Entry, LogIndex, Term } from '../core/types.ts';
-import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { LogStorage, LogWrite, StoredLog } from '../ports/log-storage.ts';
+import type { Entry, LogIndex, Term } from '../../core/types.ts';
+import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { LogStorage, LogWrite, StoredLog } from '../../ports/log-storage.ts';
 
 /**
  * For specs: a slow disk whose writes fail while it has a `fault`. A failed write leaves nothing on

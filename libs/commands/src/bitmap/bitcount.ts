@@ -32,9 +32,9 @@ export const bitcount: DataCommand = {
     if (args.length === 3 || args.length > 5) throw syntaxError;
     const start = Number(integerArgument(args[2] ?? '0'));
     const end = Number(integerArgument(args[3] ?? '-1'));
-    const isBit = isBitUnit(args[4]);
-    const isEmpty = start < 0 && end < 0 && start > end;
-    reply.integer(isEmpty ? 0 : countOnes(value, bitRange(value.length, start, end, isBit)));
+    // Redis 7.2 answers this before it reads the unit.
+    if (start < 0 && end < 0 && start > end) reply.integer(0);
+    else reply.integer(countOnes(value, bitRange(value.length, start, end, isBitUnit(args[4]))));
   },
 };
 

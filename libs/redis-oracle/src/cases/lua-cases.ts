@@ -64,6 +64,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
     String.raw`return string.format('%.0e %.1e %.1g %#.0g %#.0o', 2.5, 0.125, 8.5, 1e-7, 0)`,
     String.raw`return {string.format('%s|%c|', 'a\0b', 0), tonumber('z\0z', 36), bit.tobit(2^52 + 4)}`,
     String.raw`table.sort({1, 'a'})`,
+    String.raw`return {string.find('ab', '()%1')}`,
     String.raw`return string.format('%y', 1)`,
     String.raw`return string.format('%d')`,
     String.raw`return string.format('%d', 'x')`,

@@ -137,7 +137,8 @@ export class Matcher {
     if (capture === undefined || capture.length === openCapture) {
       throw new PatternError('invalid capture index');
     }
-    const length = Math.max(0, capture.length);
+    if (isPosition(capture)) return -1;
+    const { length } = capture;
     this.#charge(length / 8);
     if (at + length > this.#end) return -1;
     for (let i = 0; i < length; i++) {

@@ -43,7 +43,7 @@ export class FollowTest {
     const source = await RespClient.connect({ port: this.#redis.port });
     const started = Date.now();
     let isOver = false;
-    const loading = writeRandomly(this.#redis.port, this.#options, () => isOver);
+    const loading = writeRandomly(this.#redis.port, this.#options, () => isOver, isReplicated);
     try {
       await ask(this.#cluster.node(0), 'REPLICAOF', '127.0.0.1', String(this.#redis.port));
       await this.#linked(source);
@@ -91,6 +91,11 @@ export class FollowTest {
     );
     return digests.filter((digest) => digest !== expected).length;
   }
+}
+
+/** Redis 7.2 does not tell its replicas about a string that a failed BITFIELD has made longer. */
+function isReplicated([name = '', ...args]: readonly string[]): boolean {
+  return !(name.toUpperCase() === 'BITFIELD' && args.includes('FAIL'));
 }
 
 async function textOf(client: RespClient, ...args: string[]): Promise<string> {

@@ -18,9 +18,12 @@ export async function writeRandomly(
   port: number,
   { writesPerSecond, seed }: LoadOptions,
   stop: () => boolean,
+  isWanted: (args: readonly string[]) => boolean = () => true,
 ): Promise<number> {
   const client = await RespClient.connect({ port });
-  const writes = randomWrites(seed, 200_000).filter(({ args }) => !leftOut.test(args[0] ?? ''));
+  const writes = randomWrites(seed, 200_000).filter(
+    ({ args }) => !leftOut.test(args[0] ?? '') && isWanted(args),
+  );
   const started = Date.now();
   let sent = 0;
   for (let at = 0; !stop(); at = (at + commandsPerStep) % writes.length) {
@@ -49,7 +52,13 @@ export async function writeRandomly(
 export async function removeDeadlines(source: RespClient): Promise<void> {
   for (const db of ['0', '1', '2', '9']) {
     await source.command('SELECT', db);
-    const keys = plainReply(await source.command('KEYS', '*')) as string[];
-    await source.pipeline(keys.map((key) => ['PERSIST', key]));
+    // Unlike KEYS, SCAN makes Redis delete the expired keys, which its digest would include.
+    let cursor = '0';
+    do {
+      const page = plainReply(await source.command('SCAN', cursor, 'COUNT', '1000'));
+      const [next, keys] = page as [string, string[]];
+      await source.pipeline(keys.map((key) => ['PERSIST', key]));
+      cursor = next;
+    } while (cursor !== '0');
   }
 }

@@ -2,7 +2,8 @@ import { CommandTable, dataCommands } from '@kiwi/commands';
 import type { Subject } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { noSlot, slotOfCall } from '@kiwi/state-machine';
+import { loadLua } from '@kiwi/scripting/node';
+import { noSlot, ScriptEngine, slotOfCall } from '@kiwi/state-machine';
 import { leaderOf, slotLeaders } from '../shards/slot-leaders.ts';
 import type { SlotLeader } from '../shards/slot-leaders.ts';
 import { combinerOf, scanShards } from './combined-replies.ts';
@@ -14,7 +15,12 @@ interface Connection extends SlotLeader {
 }
 
 const crossSlot = '-CROSSSLOT A cluster client sends a transaction to one shard\r\n';
-const table = new CommandTable([...dataCommands, ...sessionCommands]);
+const scripts = new ScriptEngine({ lua: loadLua, commands: () => table });
+const table: CommandTable = new CommandTable([
+  ...dataCommands,
+  ...scripts.commands,
+  ...sessionCommands,
+]);
 
 /**
  * A cluster client that keeps the bytes of replies, which client libraries do not. It sends each

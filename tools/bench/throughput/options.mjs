@@ -7,7 +7,7 @@ npm run bench -- [options]
 
   --only LIST       which of redis,one,three (all; redis is left out when it is not installed)
   --targets LIST    which nodes of the three to talk to: leader, follower, spread over all three (leader,follower)
-  --commands LIST   which of set,get,incr,lpush,lpop,sadd,hset,zadd,xadd,evalsha,evalsha20,mixed (set,get); evalsha: a script with one GET, evalsha20: with 20; mixed: four GETs to each SET
+  --commands LIST   which of set,get,incr,lpush,lpop,sadd,hset,zadd,xadd,evalsha,evalsha20,evalshaset,mixed (set,get); evalsha: a script with one GET, evalsha20: with 20, evalshaset: with one SET; mixed: four GETs to each SET
   --depths LIST     commands per pipeline (1,16,100)
   --rounds N        rounds; medians are taken over them (5)
   --seconds N       how long one run should take, roughly (3)

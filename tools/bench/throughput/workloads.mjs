@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 export const scripts = {
   evalsha: "return redis.call('GET', KEYS[1])",
   evalsha20: "local v for i = 1, 20 do v = redis.call('GET', KEYS[1]) end return v",
+  evalshaset: "return redis.call('SET', KEYS[1], 'value')",
 };
 
 /**
@@ -14,7 +15,8 @@ const named = ['set', 'get', 'incr', 'lpush', 'lpop', 'sadd', 'hset', 'zadd'];
 
 /**
  * The values of `--commands`. `mixed` means four GETs per SET, with our own load generator.
- * `evalsha` is a script with one GET, `evalsha20` one with 20.
+ * `evalsha` is a script with one GET, `evalsha20` one with 20. Both need no log entry, unlike
+ * `evalshaset`, a script with one SET.
  */
 export const workloadNames = [...named, 'xadd', ...Object.keys(scripts), 'mixed'];
 

@@ -7,7 +7,8 @@ import {
 } from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
-import { KiwiCluster, testShards } from '../harness/kiwi-cluster.ts';
+import { KiwiCluster, testShards, testsClusterClient } from '../harness/kiwi-cluster.ts';
+import { waitForSpreadLeaders } from '../shards/slot-leaders.ts';
 import { handWrittenCases, randomCase, randomLuaCase } from './oracle-cases.ts';
 import type { OracleOptions } from './oracle-options.ts';
 import { OracleTarget } from './oracle-target.ts';
@@ -57,6 +58,8 @@ export class OracleRun {
     this.#release = (await OracleServer.installedVersion()) ?? followedRelease;
     const [alone, three] = await Promise.all([KiwiCluster.start(1), KiwiCluster.start(3)]);
     this.#clusters.push(alone, three);
+    // A hand-over in the middle of a case would give its cluster client a MOVED.
+    if (testsClusterClient) await waitForSpreadLeaders(three.nodes.map(({ port }) => port));
     // Each case uses the port of another shard.
     const shard = () => this.#cases % testShards;
     const follower = async () => ((await three.followers())[0]?.port ?? 0) + shard();

@@ -50,13 +50,6 @@ export class OracleTarget {
    * Returns the differences.
    */
   async run(script: Script, protocol: 2 | 3): Promise<Mismatch[]> {
-    const mismatches = await this.#runOnce(script, protocol);
-    // Leaders spread over the machines by themselves. A cluster client then asks for them again.
-    const hasLeaderMoved = testsClusterClient && mismatches[0]?.actual.startsWith('-MOVED');
-    return hasLeaderMoved === true ? this.#runOnce(script, protocol) : mismatches;
-  }
-
-  async #runOnce(script: Script, protocol: 2 | 3): Promise<Mismatch[]> {
     if (this.#redis === null) throw new Error('not started');
     const kiwi = await (testsClusterClient ? connectCluster : connect)(
       await this.#port(),

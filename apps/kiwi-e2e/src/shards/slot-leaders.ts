@@ -1,6 +1,7 @@
 import { keySlot } from '@kiwi/keyspace';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { testsClusterClient } from '../harness/kiwi-cluster.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 
 export interface SlotLeader {
   readonly first: number;
@@ -17,6 +18,19 @@ export async function slotLeaders(seedPort: number): Promise<SlotLeader[]> {
   if (reply.type === 'error') throw new Error(reply.line);
   const ranges = plainReply(reply) as unknown as readonly SlotRange[];
   return ranges.map(([first, last, [, port]]) => ({ first, last, port }));
+}
+
+/** Waits until all machines name the same leaders, and none has a reason to hand one over. */
+export async function waitForSpreadLeaders(machinePorts: readonly number[]): Promise<void> {
+  await waitUntil('the leaders are spread over the machines', async () => {
+    const views = await Promise.all(machinePorts.map(slotLeaders));
+    const [leading = [], ...others] = views.map((view) =>
+      view.map(({ port }, shard) => port - shard),
+    );
+    const loads = machinePorts.map((port) => leading.filter((one) => one === port).length);
+    const isEven = Math.max(...loads) - Math.min(...loads) <= 1;
+    return isEven && others.every((view) => view.join() === leading.join());
+  });
 }
 
 export function leaderOf<T extends SlotLeader>(leaders: readonly T[], slot: number): T {

@@ -10,6 +10,8 @@ export type { KeyObserver } from './key-observer.ts';
 export { keySlot, slotCount } from './key-slot.ts';
 export { databaseCount, Keyspace } from './keyspace.ts';
 export { KeyspaceClock } from './keyspace-clock.ts';
+export { newestRevision, revision } from './revision.ts';
+export type { Revision } from './revision.ts';
 export { expectedKeysMax } from './slot/key-prefetcher.ts';
 export { elementsOf, typeOf } from './value.ts';
 export type { Collection, ReadonlyValue, Value, ValueType } from './value.ts';

@@ -12,6 +12,8 @@ import { KeyObservers } from './key-observer.ts';
 import type { KeyObserver } from './key-observer.ts';
 import { KeyspaceClock } from './keyspace-clock.ts';
 import { LookupCounter } from './lookup-counter.ts';
+import { newestRevision } from './revision.ts';
+import type { Revision } from './revision.ts';
 import { KeyPrefetcher } from './slot/key-prefetcher.ts';
 import { partSeed } from './slot/key-hash.ts';
 import { Table } from './table.ts';
@@ -28,6 +30,8 @@ export class Keyspace {
    * counts them (INFO's `lazyfreed_objects`). Belongs to the node; not replicated.
    */
   lazyFreedObjects = 0;
+  /** The rules that commands follow. It is replicated state, which the state machine sets. */
+  revision: Revision = newestRevision;
   readonly #expected: KeyPrefetcher;
   readonly databases: readonly Database[];
 

@@ -1,0 +1,16 @@
+/**
+ * The revisions of the rules by which entries are applied. An entry in an old log must replay with
+ * the result it had, and old and new members must agree during a rolling upgrade. So a change to
+ * what a logged command or a script can see gets a new revision, and the log switches to it at one
+ * entry.
+ */
+export const revision = {
+  /** The rules of a log that has never switched. */
+  first: 1,
+  /** Scripts pay for all their work, and nothing they see depends on how a value is held. */
+  second: 2,
+} as const;
+
+export type Revision = (typeof revision)[keyof typeof revision];
+
+export const newestRevision: Revision = revision.second;

@@ -45,6 +45,14 @@ export default [
       ],
       'no-restricted-exports': ['error', { restrictDefaultExports: { direct: true, named: true } }],
       '@typescript-eslint/no-explicit-any': 'error',
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector:
+            'MemberExpression[object.name=/^(describe|it|test)$/][property.name=/^(skip|only|todo)$/]',
+          message: 'Only `needs` of @kiwi/test-needs skips tests, so that each run lists them.',
+        },
+      ],
     },
   },
   {

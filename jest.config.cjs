@@ -5,6 +5,7 @@ module.exports = {
   projects: ['<rootDir>/libs/*', '<rootDir>/apps/*'],
   cacheDirectory,
   testTimeout,
+  reporters: ['default', '<rootDir>/tools/jest/skips.cjs'],
   testSequencer: '<rootDir>/tools/jest/long-first.cjs',
   // Many specs wait for timers. With one worker per core, a fifth of the time would be idle.
   maxWorkers: availableParallelism() + 1,

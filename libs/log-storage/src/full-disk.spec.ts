@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Entry, HardState } from '@kiwi/raft-core';
+import { needsThat } from '@kiwi/test-needs';
 import { logEngines } from './testing/log-engines.ts';
 import type { DurableLog } from './testing/log-engines.ts';
 
@@ -18,12 +19,8 @@ function mountSmallDisk(): string | null {
     const options = ['-t', 'tmpfs', '-o', `size=${diskBytes}`, 'tmpfs', place];
     execFileSync('mount', options, { stdio: 'pipe' });
     return place;
-  } catch (error) {
+  } catch {
     rmSync(place, { recursive: true });
-    const reason = error instanceof Error ? error.message : String(error);
-    process.stderr.write(
-      `The specs of a full disk are left out, no tmpfs can be mounted: ${reason}\n`,
-    );
     return null;
   }
 }
@@ -46,7 +43,7 @@ async function append(storage: DurableLog, entries: readonly Entry[], term = 1):
   await storage.write({ hardState, reset: null, truncateFrom: null, entries });
 }
 
-(disk === null ? describe.skip : describe).each(logEngines)(
+needsThat(describe, disk !== null, 'the right to mount a tmpfs').each(logEngines)(
   'A log on a full disk, %s',
   (engine, create) => {
     const directory = join(String(disk), engine);

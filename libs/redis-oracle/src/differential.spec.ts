@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
+import { needs } from '@kiwi/test-needs';
 import { arityScript, oracleCases } from './cases.ts';
 import { OracleServer } from './oracle-server.ts';
 import {
@@ -8,6 +9,7 @@ import {
   randomPatternCommands,
   stateCommands,
 } from './random-commands.ts';
+import { followedRedis, newestRedis } from './redis-programs.ts';
 import { followedRelease, isAmong, isKnownTo } from './releases.ts';
 import { describeMismatch, runScriptPipelined } from './run-script.ts';
 import type { Script } from './script.ts';
@@ -20,10 +22,6 @@ const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 3) }, (
  * and disturb the next one.
  */
 const hangMs = 120_000;
-const servers = await OracleServer.installed();
-if (servers.length === 0) {
-  console.warn('redis-server is not installed: replies are NOT compared with Redis in this run');
-}
 
 it('random commands are drawn from all commands but DBSIZE, which may count expired keys, and PFSELFTEST', () => {
   const names = dataCommands
@@ -35,8 +33,8 @@ it('random commands are drawn from all commands but DBSIZE, which may count expi
   ]);
 });
 
-for (const server of servers) {
-  describe(`replies equal those of redis-server ${server.release}`, () => {
+for (const server of [followedRedis, newestRedis]) {
+  needs(describe, server.program)(`replies equal those of redis-server ${server.release}`, () => {
     let redis: OracleServer;
 
     beforeAll(async () => {
@@ -49,7 +47,7 @@ for (const server of servers) {
       const mismatches = await runScriptPipelined(script, await redis.connect(protocol), handlers);
       expect(mismatches.map(describeMismatch)).toEqual([]);
     };
-    const isFollowed = server === servers[0];
+    const isFollowed = server === followedRedis;
 
     // Other releases show which replies are specific to one release.
     for (const protocol of isFollowed ? ([2, 3] as const) : ([3] as const)) {

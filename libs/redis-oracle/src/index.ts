@@ -5,7 +5,8 @@ export { decodeReply, itemsOf, sameReply } from './compare.ts';
 export { intendedDifferences, uncomparedDifferences } from './differences.ts';
 export type { ComparisonRule } from './differences.ts';
 export { OracleServer } from './oracle-server.ts';
-export type { InstalledRedis } from './oracle-server.ts';
+export { everyRedis, followedRedis, newestRedis } from './redis-programs.ts';
+export type { RedisProgram } from './redis-programs.ts';
 export {
   randomCommandNames,
   randomCommands,

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { dataCommands } from '@kiwi/commands';
 import { RecordedEvents } from '@kiwi/commands/testing';
+import { needs } from '@kiwi/test-needs';
 import { oracleCases } from './cases.ts';
 import { OracleServer } from './oracle-server.ts';
 import { randomCommands } from './random-commands.ts';
@@ -10,11 +11,7 @@ import { HandlerSubject } from './subject.ts';
 const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 1) }, (_, i) => i + 1);
 /** After a time-out on a busy machine, a test would keep running and disturb the next one. */
 const hangMs = 120_000;
-const redisVersion = await OracleServer.installedVersion();
-if (redisVersion === null) {
-  console.warn('redis-server is not installed: events are NOT compared with Redis in this run');
-}
-const describeWithRedis = redisVersion === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 /** The events of a command, as a list of `event@database key`. */
 type Events = readonly string[];

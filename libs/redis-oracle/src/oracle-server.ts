@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
@@ -6,21 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { followedRelease, isAmong, orderOf } from './releases.ts';
+import { findProgram } from '@kiwi/test-needs';
+import { followedRedis } from './redis-programs.ts';
+import type { RedisProgram } from './redis-programs.ts';
 import { ClientSubject } from './subject.ts';
 
 const startAttempts = 200;
 const attemptPauseMs = 25;
-
-/** Programs to look for, unless REDIS_SERVERS names others. */
-const defaultPrograms = 'redis-server-7.2:redis-server-8.8:redis-server';
-
-/** A redis-server installed on this machine. */
-export interface InstalledRedis {
-  readonly program: string;
-  /** The version that `--version` prints: `7.2.4`. */
-  readonly release: string;
-}
 
 /**
  * A real redis-server, whose replies Kiwi's are compared with. It listens on its own port on
@@ -41,38 +33,16 @@ export class OracleServer {
   }
 
   /**
-   * The installed servers, except those older than the release that Kiwi follows. Most suites
-   * compare Kiwi with the first one only. The variable REDIS_SERVERS holds names or paths of
-   * programs, separated by colons.
-   */
-  static async installed(): Promise<readonly InstalledRedis[]> {
-    return installedServers().filter(({ release }) => isAmong(release, { since: followedRelease }));
-  }
-
-  /** All installed servers, also older ones. The newest is the first. */
-  static everyRelease(): readonly InstalledRedis[] {
-    return installedServers().sort((a, b) => orderOf(b.release) - orderOf(a.release));
-  }
-
-  /** The release of the first installed server, or null when there is none. */
-  static async installedVersion(): Promise<string | null> {
-    return (await OracleServer.installed())[0]?.release ?? null;
-  }
-
-  /**
    * Starts a server and waits until it answers.
    * @param more additional configuration options
-   * @param redis default: the first installed server
-   * @throws Error when no server is installed or it does not start
+   * @param redis default: the release that Kiwi follows
+   * @throws Error when the server is not installed or does not start
    */
   static async start(
     more: Readonly<Record<string, string>> = {},
-    redis?: InstalledRedis,
+    { program, release }: RedisProgram = followedRedis,
   ): Promise<OracleServer> {
-    const { program, release } = redis ?? (await OracleServer.installed())[0] ?? {};
-    if (program === undefined || release === undefined) {
-      throw new Error('redis-server is not installed');
-    }
+    if (findProgram(program) === null) throw new Error(`${program} is not installed`);
     const folder = await mkdtemp(join(tmpdir(), 'kiwi-oracle-'));
     const port = await freePort();
     const options = { port, bind: '127.0.0.1', save: '', appendonly: 'no', dir: folder, ...more };
@@ -125,15 +95,6 @@ export class OracleServer {
       }
     }
   }
-}
-
-function installedServers(): InstalledRedis[] {
-  const programs = process.env['REDIS_SERVERS'] ?? defaultPrograms;
-  return programs.split(':').flatMap((program) => {
-    const { stdout } = spawnSync(program, ['--version'], { encoding: 'latin1' });
-    const release = /v=([\d.]+)/.exec(stdout ?? '')?.[1];
-    return release === undefined ? [] : [{ program, release }];
-  });
 }
 
 async function freePort(): Promise<number> {

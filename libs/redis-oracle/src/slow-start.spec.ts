@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { OracleServer } from './oracle-server.ts';
 
-const itWithRedis = (await OracleServer.installedVersion()) === null ? it.skip : it;
+const itWithRedis = needs(it, 'redis-server-7.2');
 
 itWithRedis('a server counts as started once it has loaded its file', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'kiwi-oracle-'));

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -8,18 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
+import { needs } from '@kiwi/test-needs';
 import { ProtocolError } from './protocol-error.ts';
 import { ReplyEncoder } from './reply-encoder.ts';
 import { RequestParser } from './request-parser.ts';
 import { plainReply } from './reply.ts';
 import { RespClient } from './testing/resp-client.ts';
-
-const redisPresent = spawnSync('redis-server', ['--version']).status === 0;
-if (!redisPresent) {
-  console.warn(
-    'redis-server is not installed: RequestParser is NOT compared with Redis in this run',
-  );
-}
 
 /** A redis-server on its own port, without persistence. */
 class RedisServer {
@@ -155,7 +149,7 @@ const unauthenticated = [
   '*1\r\n$-1\r\n',
 ];
 
-(redisPresent ? describe : describe.skip)('compared with redis-server', () => {
+needs(describe, 'redis-server')('compared with redis-server', () => {
   let redis: RedisServer;
   let client: RespClient;
 

@@ -1,13 +1,14 @@
 import { afterEach, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { ask } from '../harness/ask.ts';
 import { startChild } from '../harness/child-process.ts';
 import { freePorts } from '../harness/free-ports.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runKiwi, runProgram } from '../harness/run-program.ts';
+import { runKiwi, runProgram } from '../harness/run-program.ts';
 import { serverProgram } from '../harness/server-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-const withMoto = isInstalled('moto_server') ? it : it.skip;
+const withMoto = needs(it, 'moto_server');
 const target = 's3://backups/kiwi';
 const env = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' };
 const clusters: KiwiCluster[] = [];

@@ -2,9 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { chromium } from 'playwright-core';
 import type { Browser, Page } from 'playwright-core';
-import { isInstalled, programPath } from '../harness/run-program.ts';
-
-export const hasChromium = isInstalled('chromium');
+import { findProgram } from '@kiwi/test-needs';
 
 /** Without them, Chromium calls its maker's servers. */
 const quiet = [
@@ -15,7 +13,7 @@ const quiet = [
 ];
 
 export const launchBrowser = (): Promise<Browser> =>
-  chromium.launch({ executablePath: programPath('chromium'), args: quiet });
+  chromium.launch({ executablePath: findProgram('chromium') ?? 'chromium', args: quiet });
 
 /** Collects what must never happen on a page: errors, and dialogs opened by text of users. */
 export function watchFaults(page: Page): readonly string[] {

@@ -1,10 +1,11 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { accessibilityFaults, hasChromium, launchBrowser, watchFaults } from './browser.ts';
+import { accessibilityFaults, launchBrowser, watchFaults } from './browser.ts';
 
-const withChromium = hasChromium ? describe : describe.skip;
+const withChromium = needs(describe, 'chromium');
 /** For a machine that is busy with other tests. */
 const longMs = 60_000;
 const testMs = 3 * longMs;

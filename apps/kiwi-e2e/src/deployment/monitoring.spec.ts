@@ -4,12 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 
 const folder = fileURLToPath(new URL('../../../../deploy/', import.meta.url));
 const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
-const withPromtool = isInstalled('promtool') ? it : it.skip;
+const withPromtool = needs(it, 'promtool');
 
 /** Every PromQL expression of the dashboard, with values in place of its variables. */
 function dashboardExpressions(): readonly string[] {

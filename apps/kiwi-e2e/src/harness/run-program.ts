@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { serverProgram } from './server-program.ts';
 
 export interface ProgramResult {
@@ -36,18 +36,3 @@ export function runProgram(
 /** Runs the program `kiwi`. */
 export const runKiwi = (...args: readonly string[]): Promise<ProgramResult> =>
   runProgram(process.execPath, [serverProgram, ...args]);
-
-/** Where a program is installed. Throws if it is not. */
-export const programPath = (program: string): string =>
-  execFileSync('which', [program], { encoding: 'utf8' }).trim();
-
-/** Whether a program is installed. Warns if it is not, because tests will be skipped. */
-export function isInstalled(program: string): boolean {
-  try {
-    programPath(program);
-    return true;
-  } catch {
-    console.warn(`LEFT OUT: ${program} is not installed, tests that need it do not run`);
-    return false;
-  }
-}

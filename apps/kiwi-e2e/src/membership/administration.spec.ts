@@ -1,10 +1,11 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { needs } from '@kiwi/test-needs';
+import { runProgram } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { ElasticCluster } from './elastic-cluster.ts';
 
-const itWithGrpcurl = isInstalled('grpcurl') ? it : it.skip;
+const itWithGrpcurl = needs(it, 'grpcurl');
 
 describe('administration', () => {
   let cluster: ElasticCluster;

@@ -1,12 +1,11 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
+import { needs } from '@kiwi/test-needs';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled } from '../harness/run-program.ts';
 import { FollowTest } from './follow-test.ts';
 
-const itWithRedis = isInstalled('redis-server-7.2') ? it : it.skip;
-const redis72 = { program: 'redis-server-7.2', release: '7.2.4' };
+const itWithRedis = needs(it, 'redis-server-7.2');
 
 let cluster: KiwiCluster;
 let redis: OracleServer;
@@ -15,7 +14,7 @@ beforeEach(async () => {
   const options = { 'enable-debug-command': 'yes', 'repl-diskless-sync-delay': '0' };
   [cluster, redis] = await Promise.all([
     KiwiCluster.start(3, ['--enable-debug-command=yes']),
-    OracleServer.start(options, redis72),
+    OracleServer.start(options),
   ]);
 }, 60_000);
 afterEach(() => Promise.all([cluster.destroy(), redis.stop()]));

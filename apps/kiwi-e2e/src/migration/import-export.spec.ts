@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 import type { ProgramResult } from '../harness/run-program.ts';
 import { serverProgram } from '../harness/server-program.ts';
 
-const itWithRedis = isInstalled('redis-server-7.2') ? it : it.skip;
-const redis72 = { program: 'redis-server-7.2', release: '7.2.4' };
+const itWithRedis = needs(it, 'redis-server-7.2');
 
 let folder: string;
 let cluster: KiwiCluster;
@@ -42,7 +42,7 @@ itWithRedis(
   'data move from Redis to Kiwi by file, directory and connection, and back',
   async () => {
     const options = { dir: folder, appendonly: 'yes', 'enable-debug-command': 'yes' };
-    const server = await OracleServer.start(options, redis72);
+    const server = await OracleServer.start(options);
     const redis = await RespClient.connect({ port: server.port });
     for (const { args } of randomWrites(7, 1500)) await redis.command(...args);
     const fields = Array.from({ length: 3000 }, (_, i) => [`field:${i}`, `value:${i}`]).flat();
@@ -70,10 +70,7 @@ itWithRedis(
 
     const back = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
     expect(await run('export', join(back, 'dump.rdb'))).toMatchObject({ code: 0 });
-    const restarted = await OracleServer.start(
-      { dir: back, 'enable-debug-command': 'yes' },
-      redis72,
-    );
+    const restarted = await OracleServer.start({ dir: back, 'enable-debug-command': 'yes' });
     const reader = await RespClient.connect({ port: restarted.port });
     expect(await digestOf(reader)).toBe(digest);
     await reader.close();

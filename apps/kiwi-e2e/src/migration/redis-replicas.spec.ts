@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-const itWithRedis = isInstalled('redis-server-7.2') ? it : it.skip;
-const itWithCli = isInstalled('redis-cli') ? it : it.skip;
-const redis72 = { program: 'redis-server-7.2', release: '7.2.4' };
+const itWithRedis = needs(it, 'redis-server-7.2');
+const itWithCli = needs(it, 'redis-cli', 'redis-check-rdb');
 
 let cluster: KiwiCluster;
 
@@ -57,7 +57,7 @@ async function expectSameData(kiwi: RespClient, redis: RespClient): Promise<void
 itWithRedis(
   'a Redis replica follows any node, and continues at another one when it loses its node',
   async () => {
-    const server = await OracleServer.start({ 'enable-debug-command': 'yes' }, redis72);
+    const server = await OracleServer.start({ 'enable-debug-command': 'yes' });
     const redis = await RespClient.connect({ port: server.port });
     const [first, second, third] = cluster.nodes as [KiwiProcess, KiwiProcess, KiwiProcess];
     const kiwi = await RespClient.connect({ port: third.port });

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { ask } from '../harness/ask.ts';
 import { startChild } from '../harness/child-process.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { isInstalled } from '../harness/run-program.ts';
 import { serverProgram } from '../harness/server-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-const describeWithRedis = isInstalled('redis-server-7.2') ? describe : describe.skip;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('an import', () => {
   let folder: string;
@@ -26,7 +26,7 @@ describeWithRedis('an import', () => {
     cluster = await KiwiCluster.start(1, ['--enable-debug-command=yes']);
     kiwi = cluster.node(0);
     const options = { dir: folder, 'enable-debug-command': 'yes' };
-    redis = await OracleServer.start(options, { program: 'redis-server-7.2', release: '7.2.4' });
+    redis = await OracleServer.start(options);
   });
   beforeEach(async () => {
     for (const server of [kiwi, redis]) await ask(server, 'FLUSHALL');

@@ -1,15 +1,16 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runKiwi } from '../harness/run-program.ts';
+import { runKiwi } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { CertificateAuthority } from '../security/certificate-authority.ts';
 
 let cluster: KiwiCluster;
 afterEach(() => cluster.destroy());
 
-(isInstalled('openssl') ? it : it.skip)(
+needs(it, 'openssl')(
   'the doctor finds the faults of a real cluster, by the configuration of a node',
   async () => {
     cluster = await KiwiCluster.prepared(2);

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
@@ -38,7 +39,7 @@ async function fail(node: KiwiProcess): Promise<void> {
   await waitUntil(() => `the failure is noticed\n${node.output}`, isNoticed);
 }
 
-describe('a disk that fails writes', () => {
+needs(describe, 'prlimit')('a disk that fails writes', () => {
   let cluster: KiwiCluster;
   afterEach(async () => {
     await cluster.destroy();

@@ -2,10 +2,11 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-describe('a server with a low limit of open files', () => {
+needs(describe, 'prlimit')('a server with a low limit of open files', () => {
   let cluster: KiwiCluster;
   const silent: Socket[] = [];
   afterEach(async () => {

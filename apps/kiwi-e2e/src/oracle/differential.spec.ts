@@ -9,6 +9,7 @@ import {
   stateCommands,
 } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { handWrittenCases, randomCase } from './oracle-cases.ts';
 import { OracleTarget } from './oracle-target.ts';
@@ -17,11 +18,7 @@ import { OracleTarget } from './oracle-target.ts';
 // detail and in both protocols, without a server. This spec tests the path through connection, log
 // and cluster.
 
-const installed = await OracleServer.installedVersion();
-if (installed === null) {
-  console.warn('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it in this run');
-}
-const describeWithRedis = installed === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
   let alone: KiwiCluster;
@@ -43,7 +40,7 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
   });
 
   const scripts = [
-    ...handWrittenCases(installed ?? followedRelease),
+    ...handWrittenCases(followedRelease),
     ...Array.from({ length: 60 }, (_, i) => randomCase(i + 1)),
   ].map((script, i) => ({ ...script, protocol: i % 2 === 0 ? (2 as const) : (3 as const) }));
 

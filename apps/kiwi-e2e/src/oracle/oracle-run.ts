@@ -1,10 +1,5 @@
 import { dataCommands } from '@kiwi/commands';
-import {
-  OptionCoverage,
-  OracleServer,
-  describeMismatch,
-  followedRelease,
-} from '@kiwi/redis-oracle';
+import { OptionCoverage, describeMismatch, followedRelease } from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
 import { KiwiCluster, testShards, testsClusterClient } from '../harness/kiwi-cluster.ts';
@@ -44,7 +39,6 @@ export class OracleRun {
   readonly #log: (line: string) => void;
   readonly #clusters: KiwiCluster[] = [];
   #targets: readonly OracleTarget[] = [];
-  #release = followedRelease;
   #cases = 0;
   #differences = 0;
 
@@ -55,7 +49,6 @@ export class OracleRun {
   }
 
   async start(): Promise<void> {
-    this.#release = (await OracleServer.installedVersion()) ?? followedRelease;
     const [alone, three] = await Promise.all([KiwiCluster.start(1), KiwiCluster.start(3)]);
     this.#clusters.push(alone, three);
     // A hand-over in the middle of a case would give its cluster client a MOVED.
@@ -115,7 +108,7 @@ export class OracleRun {
       }
       return;
     }
-    const byHand = handWrittenCases(this.#release);
+    const byHand = handWrittenCases(followedRelease);
     for (const script of byHand) for (const protocol of [2, 3] as const) yield { script, protocol };
     const random = Math.max(0, cases - byHand.length * 4);
     for (let i = target; i < random; i += 2) {

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 
-const withGrpcurl = isInstalled('grpcurl') ? it : it.skip;
-const withRedisCli = isInstalled('redis-cli') ? it : it.skip;
+const withGrpcurl = needs(it, 'grpcurl');
+const withRedisCli = needs(it, 'redis-cli');
 
 describe('the single port of a node', () => {
   let cluster: KiwiCluster;

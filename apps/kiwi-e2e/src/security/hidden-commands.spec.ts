@@ -1,9 +1,10 @@
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 
-const withRedisCli = isInstalled('redis-cli') ? it : it.skip;
+const withRedisCli = needs(it, 'redis-cli');
 
 /**
  * A web page or a service may make another program connect to a node, and control part of what it

@@ -4,10 +4,12 @@ import { request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 
-const withGrpcurl = isInstalled('grpcurl') ? it : it.skip;
+const withPs = needs(it, 'ps');
+const withGrpcurl = needs(it, 'grpcurl');
 const password = 'correct horse';
 
 /** A status code, and the body. */
@@ -116,7 +118,7 @@ describe('a cluster with a password', () => {
     expect(await status({ host: 'kiwi.example:80' })).toBe(200);
   });
 
-  it('keeps its data and its password to itself', () => {
+  withPs('keeps its data and its password to itself', () => {
     const folders = [join(cluster.directory, 'node-1')];
     for (const folder of folders) {
       expect([folder, statSync(folder).mode & 0o077]).toEqual([folder, 0]);
@@ -135,10 +137,14 @@ describe('a cluster with a password', () => {
   });
 });
 
-it('a password among the flags disappears from the list of processes', async () => {
-  const node = await KiwiCluster.start(1, [`--requirepass=${password}`]);
-  const list = execFileSync('ps', ['-o', 'args=', '-p', String(node.node(0).pid)]).toString();
-  await node.destroy();
-  expect(list).toMatch(/^kiwi-server/);
-  expect(list).not.toContain(password);
-}, 60_000);
+withPs(
+  'a password among the flags disappears from the list of processes',
+  async () => {
+    const node = await KiwiCluster.start(1, [`--requirepass=${password}`]);
+    const list = execFileSync('ps', ['-o', 'args=', '-p', String(node.node(0).pid)]).toString();
+    await node.destroy();
+    expect(list).toMatch(/^kiwi-server/);
+    expect(list).not.toContain(password);
+  },
+  60_000,
+);

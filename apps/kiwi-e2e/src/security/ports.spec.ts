@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { freePorts } from '../harness/free-ports.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-const withGrpcurl = isInstalled('grpcurl') ? it : it.skip;
-const withRedisCli = isInstalled('redis-cli') ? it : it.skip;
+const withGrpcurl = needs(it, 'grpcurl');
+const withRedisCli = needs(it, 'redis-cli');
 
 describe('a node with a port for each protocol', () => {
   let cluster: KiwiCluster;

@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { CertificateAuthority } from './certificate-authority.ts';
 
-const present = ['openssl', 'redis-cli', 'curl', 'grpcurl'].map(isInstalled).every(Boolean);
+const withPrograms = needs(describe, 'openssl', 'redis-cli', 'curl', 'grpcurl');
 
-(present ? describe : describe.skip)('a cluster that speaks only TLS', () => {
+withPrograms('a cluster that speaks only TLS', () => {
   let directory: string;
   let authority: CertificateAuthority;
   let cluster: KiwiCluster;

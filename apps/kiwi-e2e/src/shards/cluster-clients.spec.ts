@@ -1,16 +1,17 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { keySlot } from '@kiwi/keyspace';
+import { needs } from '@kiwi/test-needs';
 import { allDrivers } from '../clients/drivers/all-drivers.ts';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runProgram } from '../harness/run-program.ts';
+import { runProgram } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from './connections.ts';
 import { keyOfShard } from './key-of-shard.ts';
 import { layoutOf } from './machines.ts';
 
 const keys = [0, 1, 2].map((shard) => keyOfShard(shard, 3, 'key'));
-const itWithCli = isInstalled('redis-cli') ? it : it.skip;
+const itWithCli = needs(it, 'redis-cli');
 const connections = new Connections();
 let cluster: KiwiCluster;
 

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
+import { needs } from '@kiwi/test-needs';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runKiwi } from '../harness/run-program.ts';
+import { runKiwi } from '../harness/run-program.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from './connections.ts';
 import type { Connection } from './connections.ts';
@@ -100,7 +101,7 @@ it.each([1, 2])('a backup undoes FLUSHALL into %i shards', async (shards) => {
   await restored.destroy();
 });
 
-(isInstalled('redis-server') ? describe : describe.skip)('beside redis-server', () => {
+needs(describe, 'redis-server-7.2')('beside redis-server', () => {
   let server: OracleServer;
   let redis: Connection;
 

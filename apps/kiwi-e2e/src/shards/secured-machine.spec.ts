@@ -1,13 +1,14 @@
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { freePorts } from '../harness/free-ports.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isInstalled, runKiwi } from '../harness/run-program.ts';
+import { runKiwi } from '../harness/run-program.ts';
 import { CertificateAuthority } from '../security/certificate-authority.ts';
 import { Connections } from './connections.ts';
 import { keyOfShard } from './key-of-shard.ts';
 
-const itWithOpenssl = isInstalled('openssl') ? it : it.skip;
+const itWithOpenssl = needs(it, 'openssl');
 
 itWithOpenssl('shards work with a password, and with TLS on a port for members', async () => {
   const cluster = await KiwiCluster.prepared(1, ['--shards=2', '--requirepass=secret']);

@@ -5,19 +5,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
 import { silentLogger } from '@kiwi/kernel';
+import { needs } from '@kiwi/test-needs';
 import { Certificates } from './certificates.ts';
 
-const isPresent = ((): boolean => {
-  try {
-    execFileSync('openssl', ['version'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    console.warn('LEFT OUT: openssl is not installed, certificates are not tested');
-    return false;
-  }
-})();
-
-(isPresent ? describe : describe.skip)('Certificates', () => {
+needs(describe, 'openssl')('Certificates', () => {
   let directory: string;
   let configuration: TlsConfiguration;
   const path = (name: string): string => join(directory, name);

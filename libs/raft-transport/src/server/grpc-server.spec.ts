@@ -1,18 +1,13 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { LocalTransports } from '../testing/local-transports.ts';
 import type { LocalNode } from '../testing/local-transports.ts';
 import { HealthClient } from '../testing/health-client.ts';
 
-const grpcurl = '/usr/local/bin/grpcurl';
-const hasGrpcurl = existsSync(grpcurl);
-const testWithGrpcurl = hasGrpcurl ? test : test.skip;
-if (!hasGrpcurl) {
-  process.stderr.write(`\nLEFT OUT: ${grpcurl} is not installed; reflection stays untested.\n\n`);
-}
+const testWithGrpcurl = needs(test, 'grpcurl');
 
 describe('the gRPC server of a node', () => {
   const local = new LocalTransports();
@@ -23,7 +18,7 @@ describe('the gRPC server of a node', () => {
   afterEach(() => local.stopAll());
 
   const run = async (...args: string[]): Promise<string> => {
-    const { stdout } = await promisify(execFile)(grpcurl, ['-plaintext', ...args]);
+    const { stdout } = await promisify(execFile)('grpcurl', ['-plaintext', ...args]);
     return stdout;
   };
 

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { dataCommands, writeCommandDocs, CommandTable } from '@kiwi/commands';
+import { needs } from '@kiwi/test-needs';
 import { decodeReply } from '../compare.ts';
 import { OracleServer } from '../oracle-server.ts';
 import { followedRelease, isKnownTo } from '../releases.ts';
@@ -119,11 +120,7 @@ describe('the syntax of every command', () => {
   );
 });
 
-const redisVersion = await OracleServer.installedVersion();
-if (redisVersion === null) {
-  console.warn('redis-server is not installed: COMMAND DOCS is NOT compared with it in this run');
-}
-const describeWithRedis = redisVersion?.startsWith('7.2.') ? describe : describe.skip;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('compared with redis-server 7.2', () => {
   let redis: OracleServer;

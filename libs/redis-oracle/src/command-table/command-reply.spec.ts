@@ -10,6 +10,7 @@ import {
   writeCommandList,
   CommandTable,
 } from '@kiwi/commands';
+import { needs } from '@kiwi/test-needs';
 import { OracleServer } from '../oracle-server.ts';
 import { followedRelease, isKnownTo } from '../releases.ts';
 import { randomCommands } from '../random-commands.ts';
@@ -132,11 +133,7 @@ describe('COMMAND LIST', () => {
   );
 });
 
-const redisVersion = await OracleServer.installedVersion();
-if (redisVersion === null) {
-  console.warn('redis-server is not installed: COMMAND is NOT compared with Redis in this run');
-}
-const describeWithRedis = redisVersion?.startsWith('7.2.') ? describe : describe.skip;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('compared with redis-server 7.2', () => {
   let redis: OracleServer;

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
+import { needs } from '@kiwi/test-needs';
 import { sameReply } from '../compare.ts';
 import { OracleServer } from '../oracle-server.ts';
 import type { ClientSubject } from '../subject.ts';
@@ -172,8 +173,7 @@ it('takes known types of newer versions, and refuses unknown ones', () => {
   expect(restore(200, 12)).toEqual({ error: 'ERR Bad data format' });
 });
 
-const redisVersion = await OracleServer.installedVersion();
-const describeWithRedis = redisVersion === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('redis-server and Kiwi read the same', () => {
   let redis: OracleServer;

@@ -2,6 +2,7 @@ import { StreamValue } from '@kiwi/datatypes';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { dataCommands } from '@kiwi/commands';
+import { needs } from '@kiwi/test-needs';
 import { decodeReply, sameReply } from '../compare.ts';
 import { OracleServer } from '../oracle-server.ts';
 import { script } from '../script.ts';
@@ -129,8 +130,7 @@ function comparable(command: readonly string[], reply: string): string {
   return isPending ? reply.replaceAll(/:\d+\r\n:(\d+)\r\n/g, ':$1\r\n') : reply;
 }
 
-const redisVersion = await OracleServer.installedVersion();
-const describeWithRedis = redisVersion === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('payloads move between redis-server and Kiwi', () => {
   let redis: OracleServer;

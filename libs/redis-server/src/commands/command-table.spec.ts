@@ -2,15 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer, documentedCommands, followedRelease, isKnownTo } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply, Reply } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from '../testing/memory-server.ts';
 import type { SessionCommand } from './session-command.ts';
 import { sessionCommands } from './session-commands.ts';
 
-const installed = await OracleServer.installedVersion();
-if (installed === null) {
-  console.warn('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it in this run');
-}
-const describeWithRedis = installed?.startsWith('7.2.') ? describe : describe.skip;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 /** The session commands that Redis has too, and their subcommands. */
 const own = sessionCommands

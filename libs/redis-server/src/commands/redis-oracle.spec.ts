@@ -2,15 +2,12 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { sealPayload } from '@kiwi/rdb/testing';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { FakePersistence } from '../testing/fake-persistence.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { until } from '../testing/until.ts';
 
-const installed = await OracleServer.installedVersion();
-if (installed === null) {
-  console.warn('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it in this run');
-}
-const describeWithRedis = installed === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('compared with redis-server', () => {
   const persistence = new FakePersistence();

@@ -5,14 +5,14 @@ import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { MemoryCluster } from '@kiwi/replica/testing';
 import type { MemoryNode } from '@kiwi/replica/testing';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { digestOf } from '../commands/debug/data-digest.ts';
 import { defaultSettings } from '../settings.ts';
 import { contentOf } from '../testing/redis-copy.ts';
 import { until } from '../testing/until.ts';
 import { RedisFollower } from './redis-follower.ts';
 
-const describeWithRedis =
-  (await OracleServer.installedVersion()) === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 const failovers = 6;
 
 describeWithRedis('Members that lose their leader', () => {

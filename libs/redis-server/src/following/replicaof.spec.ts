@@ -4,12 +4,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { RdbFileWriter } from '@kiwi/rdb';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { PartialRedis } from '../testing/partial-redis.ts';
 import { until } from '../testing/until.ts';
 
-const describeWithRedis =
-  (await OracleServer.installedVersion()) === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 let kiwi: MemoryServer;
 let client: RespClient;

@@ -1,11 +1,7 @@
 import { afterAll, beforeAll, describe } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
+import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from './memory-server.ts';
-
-const installed = await OracleServer.installedVersion();
-if (installed === null) {
-  console.warn('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it in this run');
-}
 
 /** Where the two servers listen. Known when the tests run. */
 export interface ComparedPorts {
@@ -15,7 +11,7 @@ export interface ComparedPorts {
 
 /** A `describe` whose tests share a Kiwi and a redis-server. Skipped without a redis-server. */
 export function describeBesideRedis(title: string, specify: (ports: ComparedPorts) => void): void {
-  (installed === null ? describe.skip : describe)(title, () => {
+  needs(describe, 'redis-server-7.2')(title, () => {
     const ports = { kiwi: 0, redis: 0 };
     let oracle: OracleServer;
     let server: MemoryServer;

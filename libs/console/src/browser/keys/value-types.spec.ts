@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { collectionTypes } from './value-types.ts';
 import type { CollectionType } from './value-types.ts';
 
-const describeWithRedis =
-  (await OracleServer.installedVersion()) === null ? describe.skip : describe;
+const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('an element of a list', () => {
   const { edit, remove } = collectionTypes['list'] as Required<CollectionType>;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from '../../testing/memory-server.ts';
 
-const installed = await OracleServer.installedVersion();
 const hash = '2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b';
 
 /** Contents of an ACL file. */
@@ -20,7 +20,7 @@ const files: Readonly<Record<string, string>> = {
   'a comment': '# users\nuser a on',
 };
 
-(installed === null ? describe.skip : describe)('An ACL file, compared with redis-server', () => {
+needs(describe, 'redis-server-7.2')('An ACL file, compared with redis-server', () => {
   let folder: string;
   let path: string;
   let oracle: OracleServer;

@@ -3,9 +3,9 @@ import { categories } from '@kiwi/access-control';
 import { OracleServer, randomCommands } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import fc from 'fast-check';
+import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from '../../testing/memory-server.ts';
 
-const installed = await OracleServer.installedVersion();
 const seeds = [1, 2, 3, 16];
 const usersPerSeed = 30;
 const callsPerUser = 60;
@@ -49,7 +49,7 @@ function withSource(call: readonly string[]): readonly string[] {
   return isAlone ? [...call, ...call.slice(4)] : call;
 }
 
-(installed === null ? describe.skip : describe)('random rules', () => {
+needs(describe, 'redis-server-7.2')('random rules', () => {
   let oracle: OracleServer;
   let server: MemoryServer;
   let theirs: RespClient;

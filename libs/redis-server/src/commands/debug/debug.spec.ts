@@ -1,15 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { findProgram, needs } from '@kiwi/test-needs';
 import { FakePersistence } from '../../testing/fake-persistence.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
 
-const installed = await OracleServer.installedVersion();
-if (installed === null) {
-  console.warn('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it in this run');
-}
-const itWithRedis = installed === null ? it.skip : it;
+const hasRedis = findProgram('redis-server-7.2') !== null;
+const itWithRedis = needs(it, 'redis-server-7.2');
 
 const data = [
   'SET text hello',
@@ -38,7 +36,7 @@ describe('DEBUG', () => {
   beforeAll(async () => {
     server = await MemoryServer.start({ persistence, settings: { enableDebugCommand: 'local' } });
     kiwi = await server.connect();
-    if (installed === null) return;
+    if (!hasRedis) return;
     oracle = await OracleServer.start({ 'enable-debug-command': 'yes' });
     redis = await RespClient.connect({ port: oracle.port });
   });

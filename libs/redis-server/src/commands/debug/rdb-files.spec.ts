@@ -6,19 +6,17 @@ import { dataCommands } from '@kiwi/commands';
 import { CommandRunner } from '@kiwi/commands/testing';
 import { Keyspace } from '@kiwi/keyspace';
 import { decodeValue, RdbFileWriter, readRdb } from '@kiwi/rdb';
-import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
+import { everyRedis, OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
 import { digestOf } from './data-digest.ts';
 
 /**
  * Each writes encodings that the others do not. The first one digests all files, because Redis 7.0
  * digests scores differently.
  */
-const servers = OracleServer.everyRelease();
-if (servers.length === 0) {
-  console.warn('LEFT OUT: redis-server is not installed, RDB files are NOT tried with it');
-}
+const servers = everyRedis();
 
 /** Random commands without deadlines, which could pass during the test, and large collections. */
 function commands(seed: number): readonly LoggedCommand[] {
@@ -39,7 +37,9 @@ function commands(seed: number): readonly LoggedCommand[] {
   ];
 }
 
-describe.each(servers)('An RDB file and redis-server $release', ({ program, release }) => {
+const withServers = needs(describe, ...servers.map(({ program }) => program));
+
+withServers.each(servers)('An RDB file and redis-server $release', ({ program, release }) => {
   let folder: string;
   beforeEach(async () => (folder = await mkdtemp(join(tmpdir(), 'kiwi-rdb-'))));
   afterEach(() => rm(folder, { recursive: true, force: true }));

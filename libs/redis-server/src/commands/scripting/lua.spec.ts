@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import {
   ClientSubject,
   describeMismatch,
+  everyRedis,
   followedRelease,
   isAmong,
   luaCases,
@@ -11,6 +12,7 @@ import {
   runScriptPipelined,
 } from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
+import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from '../../testing/memory-server.ts';
 
 const seed = Number(process.env['TEST_SEED'] ?? 1);
@@ -23,34 +25,32 @@ const scripts: readonly Script[] = [
   { name: 'random commands', commands: randomScriptedCommands(seed, 300), releases: followed },
 ];
 
-const installed = OracleServer.everyRelease();
-if (installed.length === 0) {
-  it.skip('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it', () => undefined);
-}
+for (const redis of everyRedis()) {
+  needs(describe, redis.program)(
+    `Lua answers byte for byte as in redis-server ${redis.release}`,
+    () => {
+      let oracle: OracleServer;
+      let server: MemoryServer;
 
-for (const redis of installed) {
-  describe(`Lua answers byte for byte as in redis-server ${redis.release}`, () => {
-    let oracle: OracleServer;
-    let server: MemoryServer;
+      beforeAll(async () => {
+        [oracle, server] = await Promise.all([OracleServer.start({}, redis), MemoryServer.start()]);
+      });
+      afterAll(async () => {
+        await Promise.all([oracle.stop(), server.stop()]);
+      });
 
-    beforeAll(async () => {
-      [oracle, server] = await Promise.all([OracleServer.start({}, redis), MemoryServer.start()]);
-    });
-    afterAll(async () => {
-      await Promise.all([oracle.stop(), server.stop()]);
-    });
+      const cases = scripts
+        .filter(({ releases = {} }) => isAmong(redis.release, releases))
+        .flatMap((script) => ([2, 3] as const).map((protocol) => ({ ...script, protocol })));
 
-    const cases = scripts
-      .filter(({ releases = {} }) => isAmong(redis.release, releases))
-      .flatMap((script) => ([2, 3] as const).map((protocol) => ({ ...script, protocol })));
-
-    it.each(cases)('$name, RESP$protocol', async ({ protocol, ...script }) => {
-      const client = await server.connect();
-      const kiwi = new ClientSubject(client);
-      await kiwi.useProtocol(protocol);
-      const mismatches = await runScriptPipelined(script, await oracle.connect(protocol), kiwi);
-      await client.close();
-      expect(mismatches.map(describeMismatch)).toEqual([]);
-    });
-  });
+      it.each(cases)('$name, RESP$protocol', async ({ protocol, ...script }) => {
+        const client = await server.connect();
+        const kiwi = new ClientSubject(client);
+        await kiwi.useProtocol(protocol);
+        const mismatches = await runScriptPipelined(script, await oracle.connect(protocol), kiwi);
+        await client.close();
+        expect(mismatches.map(describeMismatch)).toEqual([]);
+      });
+    },
+  );
 }

@@ -1,15 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { findProgram, needs } from '@kiwi/test-needs';
 import { Rates } from '../../statistics/rates.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
 
-const installed = await OracleServer.installedVersion();
-if (installed === null) {
-  console.warn('LEFT OUT: redis-server is not installed, Kiwi is NOT compared with it in this run');
-}
-const itWithRedis = installed === null ? it.skip : it;
+const hasRedis = findProgram('redis-server-7.2') !== null;
+const itWithRedis = needs(it, 'redis-server-7.2');
 
 const slow = `
   CONFIG SET slowlog-log-slower-than 0
@@ -85,7 +83,7 @@ describe('introspection', () => {
   beforeAll(async () => {
     server = await MemoryServer.start();
     kiwi = await server.connect();
-    if (installed === null) return;
+    if (!hasRedis) return;
     oracle = await OracleServer.start();
     redis = await RespClient.connect({ port: oracle.port });
   });
@@ -106,7 +104,7 @@ describe('introspection', () => {
   });
 
   it('SLOWLOG truncates long calls as Redis does', async () => {
-    const clients = installed === null ? [kiwi] : [kiwi, redis];
+    const clients = hasRedis ? [kiwi, redis] : [kiwi];
     for (const client of clients) {
       await client.command('CONFIG', 'SET', 'slowlog-log-slower-than', '0');
       await client.command('SLOWLOG', 'RESET');
@@ -184,7 +182,7 @@ describe('introspection', () => {
   });
 
   it('CONFIG RESETSTAT counts itself', async () => {
-    for (const client of installed === null ? [kiwi] : [kiwi, redis]) {
+    for (const client of hasRedis ? [kiwi, redis] : [kiwi]) {
       await client.command('CONFIG', 'RESETSTAT');
       const [name, [, calls, , rows]] = plainReply(
         await client.command('LATENCY', 'HISTOGRAM', 'config'),

@@ -1,0 +1,37 @@
+import { accessSync, constants } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+/** The programs that specs use beside Node.js. `tools/test-programs/install.sh` installs them. */
+export const programs = [
+  'chromium',
+  'curl',
+  'grpcurl',
+  'moto_server',
+  'openssl',
+  'prlimit',
+  'promtool',
+  'ps',
+  'redis-check-rdb',
+  'redis-cli',
+  'redis-server',
+  'redis-server-7.2',
+  'redis-server-8.8',
+  'valkey-server-9.1',
+] as const;
+
+export type Program = (typeof programs)[number];
+
+/** Returns where a program is on the PATH, or null. */
+export function findProgram(program: Program): string | null {
+  const folders = (process.env['PATH'] ?? '').split(delimiter);
+  return folders.map((folder) => join(folder, program)).find(isExecutable) ?? null;
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

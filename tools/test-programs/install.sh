@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Installs the programs that some tests use beside Node.js (libs/test-needs/src/programs.ts), as far
+# as they are missing. Expects Debian on x64, root, and micromamba (https://mamba.readthedocs.io)
+# for the releases that Debian lacks.
+set -euo pipefail
+prefix=/usr/local
+
+has() { command -v "$1" >/dev/null; }
+
+packages=()
+for pair in chromium:chromium curl:curl openssl:openssl prlimit:util-linux promtool:prometheus \
+  ps:procps redis-cli:redis-tools redis-server:redis-server; do
+  has "${pair%:*}" || packages+=("${pair#*:}")
+done
+if [ ${#packages[@]} -gt 0 ]; then
+  apt-get update -q
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "${packages[@]}"
+  # These packages start their servers; the tests start their own.
+  for package in "${packages[@]}"; do
+    case $package in redis-server | prometheus) service "$package" stop >/dev/null 2>&1 || true ;; esac
+  done
+fi
+
+# Usage: from_conda_forge NAME PROGRAM VERSION
+from_conda_forge() {
+  has "$1" && return
+  if ! has micromamba; then
+    echo "$1 comes from conda-forge. Install micromamba first: https://mamba.readthedocs.io" >&2
+    exit 1
+  fi
+  micromamba create --yes --quiet --prefix "$prefix/lib/$1" --channel conda-forge \
+    --override-channels "$2=$3"
+  ln -sf "$prefix/lib/$1/bin/$2" "$prefix/bin/$1"
+}
+
+from_conda_forge redis-server-7.2 redis-server 7.2.4
+from_conda_forge redis-server-8.8 redis-server 8.8.0
+from_conda_forge valkey-server-9.1 valkey-server 9.1
+from_conda_forge grpcurl grpcurl 1
+
+# An S3-compatible store.
+if ! has moto_server; then
+  python3 -m venv "$prefix/lib/moto"
+  "$prefix/lib/moto/bin/pip" install --quiet 'moto[s3]==5.2.7' flask flask-cors
+  ln -sf "$prefix/lib/moto/bin/moto_server" "$prefix/bin/moto_server"
+fi

@@ -5,6 +5,8 @@ export { decodeReply, itemsOf, sameReply } from './compare.ts';
 export { intendedDifferences, uncomparedDifferences } from './differences.ts';
 export type { ComparisonRule } from './differences.ts';
 export { OracleServer } from './oracle-server.ts';
+export { recordScript, runAgainstRecording } from './recording/recorded-script.ts';
+export { Recording } from './recording/recording.ts';
 export { everyRedis, followedRedis, newestRedis } from './redis-programs.ts';
 export type { RedisProgram } from './redis-programs.ts';
 export {

@@ -30,17 +30,22 @@ function shown(value: unknown): string {
   return text.length <= shownMax ? text : `${text.slice(0, shownMax)}... (${text.length})`;
 }
 
+/** The commands of a script, after those that empty the databases. */
+export function withEmptyStart({ commands }: Script): readonly (readonly string[])[] {
+  return [['SELECT', '0'], ['FLUSHALL'], ...commands];
+}
+
 /**
  * Runs a script on both subjects, starting with empty databases. Returns the commands whose replies
  * differ. `expected` is Redis or another reference.
  */
 export async function runScript(
-  { commands }: Script,
+  script: Script,
   expected: Subject,
   actual: Subject,
 ): Promise<Mismatch[]> {
   const mismatches: Mismatch[] = [];
-  for (const command of [['SELECT', '0'], ['FLUSHALL'], ...commands]) {
+  for (const command of withEmptyStart(script)) {
     const mismatch = await runCommand(command, expected, actual);
     if (mismatch !== null) mismatches.push(mismatch);
   }
@@ -49,11 +54,11 @@ export async function runScript(
 
 /** As `runScript`, but uses `runPipelined`. */
 export async function runScriptPipelined(
-  { commands }: Script,
+  script: Script,
   expected: Subject,
   actual: Subject,
 ): Promise<Mismatch[]> {
-  return runPipelined([['SELECT', '0'], ['FLUSHALL'], ...commands], expected, actual);
+  return runPipelined(withEmptyStart(script), expected, actual);
 }
 
 /**

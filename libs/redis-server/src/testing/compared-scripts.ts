@@ -1,25 +1,52 @@
-import { expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { Recording } from '@kiwi/redis-oracle';
 import { describeBesideRedis } from './beside-redis.ts';
+import { MemoryServer } from './memory-server.ts';
 import { transcript } from './transcript.ts';
+
+/** Removes what may differ from the lines that a connection received. */
+type Comparable = (lines: readonly string[]) => readonly string[];
+
+/** The folder with the recordings of this library. */
+export const recordings = new URL('../../recordings/', import.meta.url);
 
 /**
  * Specifies that all connections of these scripts (see `transcript`) receive what redis-server
- * would send them.
+ * would send them: once by a recording, and once beside a running server.
  */
-export function compareWithRedis(title: string, scripts: Readonly<Record<string, string>>): void {
+export function compareWithRedis(
+  title: string,
+  scripts: Readonly<Record<string, string>>,
+  comparable: Comparable = withoutIds,
+): void {
+  const received = async (port: number, script: string) =>
+    (await transcript(port, script)).map(comparable);
+
+  describe(`${title}, compared with a recording of redis-server`, () => {
+    const recording = new Recording(recordings, title);
+    let server: MemoryServer;
+    beforeAll(async () => void (server = await MemoryServer.start()));
+    afterAll(() => Promise.all([recording.close(), server.stop()]));
+
+    it.each(Object.entries(scripts))('%s', async (name, script) => {
+      const theirs = await recording.answerTo(name, script, ({ port }) => received(port, script));
+      expect(await received(server.port, script)).toEqual(theirs);
+    });
+  });
+
   describeBesideRedis(`${title}, compared with redis-server`, (ports) => {
     it.each(Object.entries(scripts))('%s', async (_name, script) => {
       const [ours, theirs] = await Promise.all([
-        transcript(ports.kiwi, script),
-        transcript(ports.redis, script),
+        received(ports.kiwi, script),
+        received(ports.redis, script),
       ]);
-      expect(ours.map(comparable)).toEqual(theirs.map(comparable));
+      expect(ours).toEqual(theirs);
     });
   });
 }
 
-/** Without the replies of HELLO and of a first CLIENT ID, which differ. */
-function comparable(lines: readonly string[]): readonly string[] {
+/** The replies of HELLO and of a first CLIENT ID differ. */
+function withoutIds(lines: readonly string[]): readonly string[] {
   const modules = lines.indexOf('modules');
   const rest = modules < 0 ? lines : lines.slice(modules + 2);
   return /^:\d+$/.test(rest[0] ?? '') ? rest.slice(1) : rest;

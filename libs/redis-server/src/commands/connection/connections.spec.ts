@@ -1,6 +1,4 @@
-import { expect, it } from '@jest/globals';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
-import { transcript } from '../../testing/transcript.ts';
+import { compareWithRedis } from '../../testing/compared-scripts.ts';
 
 /** See `transcript`. */
 const scripts: Readonly<Record<string, string>> = {
@@ -118,14 +116,7 @@ const scripts: Readonly<Record<string, string>> = {
     a: CLIENT NO-EVICT x`,
 };
 
-describeBesideRedis('compared with redis-server, over several connections', (ports) => {
-  it.each(Object.keys(scripts))('%s', async (name) => {
-    const script = scripts[name] as string;
-    const theirs = await transcript(ports.redis, script);
-    const ours = await transcript(ports.kiwi, script);
-    expect(ours.map(withoutTimes)).toEqual(theirs.map(withoutTimes));
-  });
-});
+compareWithRedis('several connections', scripts, withoutTimes);
 
 /** Times and ports in MONITOR lines differ, and so does the server information of HELLO. */
 function withoutTimes(lines: readonly string[]): string[] {

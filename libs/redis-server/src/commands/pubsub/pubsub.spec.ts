@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { defaultOutputLimits } from '../../session/output-limits.ts';
 import { describeBesideRedis } from '../../testing/beside-redis.ts';
+import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { transcript } from '../../testing/transcript.ts';
 
@@ -99,11 +100,9 @@ const selfPublishing = `
   a: UNSUBSCRIBE
   a: PUBLISH x own`;
 
-describeBesideRedis('pub/sub, compared with redis-server', (ports) => {
-  it.each(Object.entries(scripts))('%s', async (_name, script) => {
-    expect(await transcript(ports.kiwi, script)).toEqual(await transcript(ports.redis, script));
-  });
+compareWithRedis('pub/sub', scripts, (lines) => lines);
 
+describeBesideRedis('pub/sub, beside redis-server', (ports) => {
   it('RESP3: a subscribed connection may send other commands', async () => {
     const [ours, theirs] = await Promise.all(
       [ports.kiwi, ports.redis].map((port) => transcript(port, selfPublishing)),

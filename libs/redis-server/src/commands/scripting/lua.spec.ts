@@ -9,10 +9,14 @@ import {
   OracleServer,
   randomLuaCalls,
   randomScriptedCommands,
+  Recording,
+  recordScript,
+  runAgainstRecording,
   runScriptPipelined,
 } from '@kiwi/redis-oracle';
-import type { Script } from '@kiwi/redis-oracle';
+import type { Mismatch, Script } from '@kiwi/redis-oracle';
 import { needs } from '@kiwi/test-needs';
+import { recordings } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 
 const seed = Number(process.env['TEST_SEED'] ?? 1);
@@ -24,6 +28,45 @@ const scripts: readonly Script[] = [
   // Other releases answer some of the commands differently.
   { name: 'random commands', commands: randomScriptedCommands(seed, 300), releases: followed },
 ];
+
+const casesFor = (release: string, all: readonly Script[]) =>
+  all
+    .filter(({ releases = {} }) => isAmong(release, releases))
+    .flatMap((script) => ([2, 3] as const).map((protocol) => ({ ...script, protocol })));
+
+async function expectNoMismatch(
+  server: MemoryServer,
+  protocol: 2 | 3,
+  run: (kiwi: ClientSubject) => Promise<Mismatch[]>,
+): Promise<void> {
+  const client = await server.connect();
+  const kiwi = new ClientSubject(client);
+  await kiwi.useProtocol(protocol);
+  const mismatches = await run(kiwi);
+  await client.close();
+  expect(mismatches.map(describeMismatch)).toEqual([]);
+}
+
+describe('Lua, compared with a recording of redis-server', () => {
+  const recording = new Recording(recordings, 'Lua');
+  let server: MemoryServer;
+  beforeAll(async () => void (server = await MemoryServer.start()));
+  afterAll(() => Promise.all([recording.close(), server.stop()]));
+
+  it.each(casesFor(followedRelease, luaCases))(
+    '$name, RESP$protocol',
+    async ({ protocol, ...script }) => {
+      const recorded = await recording.answerTo(
+        `${script.name}, RESP${protocol}`,
+        script.commands,
+        async (redis) => recordScript(script, await redis.connect(protocol)),
+      );
+      await expectNoMismatch(server, protocol, (kiwi) =>
+        runAgainstRecording(script, recorded, kiwi),
+      );
+    },
+  );
+});
 
 for (const redis of everyRedis()) {
   needs(describe, redis.program)(
@@ -39,18 +82,15 @@ for (const redis of everyRedis()) {
         await Promise.all([oracle.stop(), server.stop()]);
       });
 
-      const cases = scripts
-        .filter(({ releases = {} }) => isAmong(redis.release, releases))
-        .flatMap((script) => ([2, 3] as const).map((protocol) => ({ ...script, protocol })));
-
-      it.each(cases)('$name, RESP$protocol', async ({ protocol, ...script }) => {
-        const client = await server.connect();
-        const kiwi = new ClientSubject(client);
-        await kiwi.useProtocol(protocol);
-        const mismatches = await runScriptPipelined(script, await oracle.connect(protocol), kiwi);
-        await client.close();
-        expect(mismatches.map(describeMismatch)).toEqual([]);
-      });
+      it.each(casesFor(redis.release, scripts))(
+        '$name, RESP$protocol',
+        async ({ protocol, ...script }) => {
+          const theirs = await oracle.connect(protocol);
+          await expectNoMismatch(server, protocol, (kiwi) =>
+            runScriptPipelined(script, theirs, kiwi),
+          );
+        },
+      );
     },
   );
 }

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply } from '@kiwi/resp-protocol/testing';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
+import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
-import { transcript } from '../../testing/transcript.ts';
 
 /** See `transcript`. */
 const scripts: Readonly<Record<string, string>> = {
@@ -223,11 +222,7 @@ const scripts: Readonly<Record<string, string>> = {
     1: PING`,
 };
 
-describeBesideRedis('transactions, compared with redis-server', (ports) => {
-  it.each(Object.entries(scripts))('%s', async (_name, script) => {
-    expect(await transcript(ports.kiwi, script)).toEqual(await transcript(ports.redis, script));
-  });
-});
+compareWithRedis('transactions', scripts, (lines) => lines);
 
 describe('transactions', () => {
   let server: MemoryServer;

@@ -1,4 +1,9 @@
-import { CliError, commandSummaries, serverCommandSummaries } from '@kiwi/cli';
+import {
+  CliError,
+  commandSummaries,
+  refuseUnknownCommand,
+  serverCommandSummaries,
+} from '@kiwi/cli';
 import {
   helpText,
   parseCommandLine,
@@ -58,6 +63,7 @@ async function perform(argv: readonly string[]): Promise<void> {
     const { runShard } = await import('./shards/process/run-shard.ts');
     return runShard();
   }
+  refuseUnknownCommand(argv[0]);
   const { action, configFile } = parseCommandLine(argv, process.env);
   switch (action) {
     case 'help':

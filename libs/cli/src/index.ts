@@ -7,3 +7,4 @@ export type { TlsFiles } from './node/target.ts';
 export { runCommand } from './program.ts';
 export type { Surroundings } from './program.ts';
 export type { Output } from './output.ts';
+export { refuseUnknownCommand } from './unknown-command.ts';

@@ -25,3 +25,4 @@ export { settingsReference } from './text/settings-reference.ts';
 export { helpText } from './text/help-text.ts';
 export { printConfiguration } from './text/print-configuration.ts';
 export { sampleConfiguration } from './text/sample-configuration.ts';
+export { suggestion } from './validation/nearest-name.ts';

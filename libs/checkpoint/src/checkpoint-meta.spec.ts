@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { scriptKinds } from '@kiwi/state-machine';
+import { logFeatures, scriptKinds } from '@kiwi/state-machine';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 
@@ -28,6 +28,7 @@ const anyMeta = fc.record({
       .map(({ name, key }) => ({ name, rules: ['on', `~${key}`], selectors: [['+get', '&c']] })),
   ),
   clusterId: fc.string(),
+  features: fc.subarray([...logFeatures]),
   following: fc.option(
     fc.record({
       ...{ host: fc.string(), port: fc.nat(65535), link: fc.string(), isLinked: fc.boolean() },
@@ -51,7 +52,7 @@ const anyMeta = fc.record({
 
 function plain(meta: CheckpointMeta) {
   const { release, snapshot, origins, watches, waiters, uploads, scripts, users } = meta;
-  const { clusterId, following } = meta;
+  const { clusterId, following, features } = meta;
   const { index, term, membership } = snapshot;
   return {
     release,
@@ -67,6 +68,7 @@ function plain(meta: CheckpointMeta) {
     users,
     clusterId,
     following,
+    features,
   };
 }
 
@@ -80,9 +82,28 @@ describe('the metadata of a checkpoint', () => {
   });
 
   it('is refused in another format, with an error that names its release', () => {
-    const later = Buffer.from('{"format":6,"release":"9.1.0"}');
+    const later = Buffer.from('{"format":7,"release":"9.1.0"}');
     expect(() => decodeCheckpointMeta(later)).toThrow(
-      'The checkpoint has format 6, this release reads formats 3 to 5. Kiwi 9.1.0 wrote it: run that release, or a newer one.',
+      'The checkpoint has format 7, this release reads formats 3 to 6. Kiwi 9.1.0 wrote it: run that release, or a newer one.',
+    );
+  });
+
+  it('has a format of earlier releases until the log enables features', () => {
+    const formatOf = (meta: CheckpointMeta) =>
+      (JSON.parse(Buffer.from(encodeCheckpointMeta(meta)).toString()) as { format: number }).format;
+    fc.assert(
+      fc.property(anyMeta, (meta) => {
+        expect(formatOf({ ...meta, features: [] })).toBeLessThanOrEqual(5);
+        expect(formatOf({ ...meta, features: logFeatures })).toBe(6);
+      }),
+    );
+  });
+
+  it('is refused with a log feature of a later release', () => {
+    const [meta] = fc.sample(anyMeta, { numRuns: 1, seed: 7 });
+    const later = { ...meta, release: '9.1.0', features: ['later'] } as unknown as CheckpointMeta;
+    expect(() => decodeCheckpointMeta(encodeCheckpointMeta(later))).toThrow(
+      "The checkpoint needs the log feature 'later', which this release lacks. Kiwi 9.1.0 wrote it",
     );
   });
 

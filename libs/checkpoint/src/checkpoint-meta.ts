@@ -2,9 +2,10 @@ import { User } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import { StorageError } from '@kiwi/kernel';
 import type { SnapshotMeta } from '@kiwi/raft-core';
-import { scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
+import { isLogFeature, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
 import type {
   BatchOrigin,
+  LogFeature,
   StoredEffectStream,
   StoredFollowing,
   StoredReceipts,
@@ -27,7 +28,17 @@ const formatVersionWithUsers = 4;
  * they would accept writes.
  */
 const formatVersionWithFollowing = 5;
-const formatVersions = [formatVersion, formatVersionWithUsers, formatVersionWithFollowing];
+/**
+ * The version for checkpoints with enabled log features. Older releases refuse it, because they
+ * would apply the entries after it by other rules.
+ */
+const formatVersionWithFeatures = 6;
+const formatVersions = [
+  formatVersion,
+  formatVersionWithUsers,
+  formatVersionWithFollowing,
+  formatVersionWithFeatures,
+];
 
 /**
  * The metadata of a checkpoint: its position in the log, and replicated state that is not in keys.
@@ -56,6 +67,8 @@ export interface CheckpointMeta {
   readonly following?: StoredFollowing | null;
   /** See `Receipts.stored`. Only shards have them. */
   readonly receipts?: StoredReceipts | null;
+  /** See `EnabledFeatures.list`. Empty or missing while the log has enabled none. */
+  readonly features?: readonly LogFeature[];
 }
 
 /** Small and rarely read, so JSON. */
@@ -72,11 +85,12 @@ export function encodeCheckpointMeta({
   effects = null,
   following = null,
   receipts = null,
+  features = [],
 }: CheckpointMeta): Uint8Array {
   const { index, term, membership } = snapshot;
   const text = JSON.stringify({
     // These two fields are the same in all versions.
-    format: formatFor(users, following),
+    format: features.length > 0 ? formatVersionWithFeatures : formatFor(users, following),
     release,
     index,
     term,
@@ -96,6 +110,7 @@ export function encodeCheckpointMeta({
     ...(effects !== null && { effects }),
     ...(following !== null && { following }),
     ...(receipts !== null && { receipts }),
+    ...(features.length > 0 && { features }),
   });
   return Buffer.from(text);
 }
@@ -119,7 +134,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
   if (!formatVersions.includes(format)) {
     throw new StorageError(
       'KIWI_STORAGE_FORMAT',
-      `The checkpoint has format ${format}, this release reads formats ${formatVersion} to ${formatVersionWithFollowing}. ${runAnother(typeof release === 'string' ? release : '(unknown)')}`,
+      `The checkpoint has format ${format}, this release reads formats ${formatVersion} to ${formatVersionWithFeatures}. ${runAnother(typeof release === 'string' ? release : '(unknown)')}`,
     );
   }
   if (typeof release !== 'string') throw corrupt('names no release');
@@ -155,12 +170,24 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
     ...('receipts' in value && { receipts: decodeReceipts(value['receipts']) }),
+    features: format < formatVersionWithFeatures ? [] : decodeFeatures(value['features'], release),
   };
 }
 
 /** The advice for an unknown format. */
 export function runAnother(release: string): string {
   return `Kiwi ${release} wrote it: run that release, or a newer one.`;
+}
+
+function decodeFeatures(value: unknown, release: string): LogFeature[] {
+  if (!areTexts(value)) throw corrupt('has no log features');
+  return value.map((name) => {
+    if (isLogFeature(name)) return name;
+    throw new StorageError(
+      'KIWI_STORAGE_FORMAT',
+      `The checkpoint needs the log feature '${name}', which this release lacks. ${runAnother(release)}`,
+    );
+  });
 }
 
 function decodeReceipts(value: unknown): StoredReceipts {

@@ -54,7 +54,14 @@ export interface CheckpointStoreOptions {
     Partial<
       Pick<
         KiwiStateMachine,
-        'scripts' | 'users' | 'cluster' | 'effects' | 'restoreEffects' | 'followed' | 'receipts'
+        | 'features'
+        | 'scripts'
+        | 'users'
+        | 'cluster'
+        | 'effects'
+        | 'restoreEffects'
+        | 'followed'
+        | 'receipts'
       >
     >;
   /** Monotonic milliseconds. */
@@ -148,6 +155,7 @@ export class CheckpointStore implements SnapshotStore {
       effects: stateMachine.effects?.stored() ?? null,
       following: stateMachine.followed?.state ?? null,
       receipts: stateMachine.receipts?.stored() ?? null,
+      features: stateMachine.features?.list() ?? [],
     });
     this.status.saveBegun();
     const writing = this.#write(cut, uploads, meta, snapshot.index);
@@ -325,6 +333,7 @@ export class CheckpointStore implements SnapshotStore {
   #replaceWith(meta: CheckpointMeta, { keyspace, uploads }: LoadedState): void {
     const { snapshot, origins, watches, waiters, scripts, users } = meta;
     this.#options.keyspace.replaceWith(keyspace);
+    this.#options.stateMachine.features?.replaceWith(meta.features ?? []);
     this.#options.stateMachine.replaced(
       snapshot.index,
       origins,

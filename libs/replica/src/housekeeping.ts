@@ -6,6 +6,7 @@ import type { Turn } from './batching/turn.ts';
 import type { Clocks } from './clock/clocks.ts';
 import type { ClusterNaming } from './cluster/cluster-naming.ts';
 import type { Consensus } from './cluster/consensus.ts';
+import type { FeatureEnabling } from './cluster/feature-enabling.ts';
 import type { WriteLane } from './lanes/write-lane.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { LargeCommands } from './operations/large-commands.ts';
@@ -27,6 +28,7 @@ export interface HousekeepingHost {
   readonly log: LogSubmitter;
   readonly clocks: Clocks;
   readonly naming: ClusterNaming;
+  readonly enabling: FeatureEnabling;
   readonly memory: MemoryGuard;
   readonly timeOuts: TimeOuts;
   readonly openBatches: OpenBatches;
@@ -71,7 +73,9 @@ export class Housekeeping {
     this.#endWaitsOfTheDead();
     if (!consensus.isLeader) return;
     largeCommands.abortLost(consensus.raft.status.peers);
-    if (consensus.suspension === null) this.#host.naming.refresh();
+    if (consensus.suspension !== null) return;
+    this.#host.enabling.refresh();
+    this.#host.naming.refresh();
   }
 
   /**

@@ -17,6 +17,8 @@ export interface ReplicaOptions {
   readonly peers: PeerChannel;
   /** The log features that another member has announced; see `LogFeatures`. Default: none. */
   readonly logFeaturesOf?: (member: NodeId) => readonly string[];
+  /** Whether a member has announced its features since this node started. Default: all have. */
+  readonly hasAnnounced?: (member: NodeId) => boolean;
   /** Creates the id of a new cluster. Default: the cluster gets none. */
   readonly newClusterId?: () => string;
   readonly clock: Clock;

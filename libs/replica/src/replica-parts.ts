@@ -7,6 +7,7 @@ import { Turn } from './batching/turn.ts';
 import { Clocks } from './clock/clocks.ts';
 import { ClusterNaming } from './cluster/cluster-naming.ts';
 import { Consensus } from './cluster/consensus.ts';
+import { FeatureEnabling } from './cluster/feature-enabling.ts';
 import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
 import { Housekeeping } from './housekeeping.ts';
@@ -54,12 +55,13 @@ export function partsOf(options: ReplicaOptions, local: LocalBatches, endOfTurn:
   const followed = new FollowedLog({ ...batching, largeCommands });
   const waitingCommands = new WaitingCommands(batching);
   const naming = new ClusterNaming(batching);
+  const enabling = new FeatureEnabling(batching);
   const memory = memoryOf(batching);
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
   const commands = { largeCommands, transactions, followed, waitingCommands };
   const scripting = { longScripts, longReads };
-  const features = { ...batching, ...commands, ...scripting, naming, memory };
+  const features = { ...batching, ...commands, ...scripting, naming, enabling, memory };
 
   const timeOuts = new TimeOuts(features);
   const housekeeping = new Housekeeping({ ...features, timeOuts });
@@ -84,6 +86,7 @@ function foundationOf(options: ReplicaOptions, local: LocalBatches, endOfTurn: (
   const logFeatures = new LogFeatures({
     node: consensus.node,
     membership: () => consensus.raft.membership,
+    isEnabled: (feature) => stateMachine.features.has(feature),
     featuresOf: logFeaturesOf,
   });
   const turn = new Turn(options.atEndOfTurn, endOfTurn);

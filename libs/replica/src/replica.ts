@@ -377,6 +377,7 @@ export class Replica implements LocalBatches {
     const { consensus, link, writes } = this.#parts;
     consensus.leader = leader;
     link.leaderChanged();
+    this.#parts.enabling.leaderChanged();
     this.memory.leaderChanged();
     if (leader !== null) writes.sendAgain();
     for (const listener of this.#leaderListeners) listener(leader);

@@ -6,6 +6,7 @@ import { typeOf } from '@kiwi/keyspace';
 import type { Keyspace, ValueType } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
 import { ClusterIdentity } from './cluster-identity.ts';
+import { EnabledFeatures } from './enabled-features.ts';
 import { readBatchHeader } from './entry/batch-header.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import { isClockEntry, readClockEntry } from './entry/clock-entry.ts';
@@ -13,6 +14,7 @@ import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import { EntryQueue, whenDone } from './entry/entry-queue.ts';
 import type { Rest } from './entry/entry-queue.ts';
+import { isFeaturesEntry, readFeaturesEntry } from './entry/features-entry.ts';
 import { LoggedCommands } from './entry/logged-commands.ts';
 import { EffectRecorder } from './effects/effect-recorder.ts';
 import { EffectStream } from './effects/effect-stream.ts';
@@ -102,6 +104,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly scripts: ScriptEngine | null;
   readonly users = new Users();
   readonly cluster = new ClusterIdentity();
+  readonly features: EnabledFeatures;
   /** For Redis replicas. */
   readonly effects = new EffectStream();
   /** The Redis that the cluster follows. */
@@ -135,6 +138,7 @@ export class KiwiStateMachine implements StateMachine {
 
   constructor(options: KiwiStateMachineOptions) {
     this.#keyspace = options.keyspace;
+    this.features = new EnabledFeatures(options.keyspace);
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args).waitsFor);
     this.scripts = options.scripts ?? null;
@@ -244,6 +248,10 @@ export class KiwiStateMachine implements StateMachine {
   #execute(data: Buffer): Rest {
     if (isClockEntry(data)) {
       this.#setClock(readClockEntry(data));
+      return null;
+    }
+    if (isFeaturesEntry(data)) {
+      this.features.enable(readFeaturesEntry(data));
       return null;
     }
     const header = readBatchHeader(data);

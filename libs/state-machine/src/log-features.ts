@@ -10,6 +10,8 @@
  * - `clusterId`: the id of the cluster (`cluster-identity.ts`).
  * - `effects`: the stream for Redis replicas (`effects/effect-stream.ts`).
  * - `following`: the Redis that the cluster follows (`following/following-frames.ts`).
+ * - `secondRevision`: the rules of `revision.second`, and entries that enable features
+ *   (`entry/features-entry.ts`).
  */
 export const logFeatures = [
   'clock',
@@ -19,9 +21,14 @@ export const logFeatures = [
   'clusterId',
   'effects',
   'following',
+  'secondRevision',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];
+
+export function isLogFeature(name: unknown): name is LogFeature {
+  return logFeatures.includes(name as LogFeature);
+}
 
 /** Every release with shards supports these. So a member of a shard need not announce them. */
 export const logFeaturesOfShards = logFeatures.slice(0, logFeatures.indexOf('following') + 1);

@@ -4,7 +4,12 @@ import { Keyspace } from '@kiwi/keyspace';
 import { MemoryCheckpoint, snapshotOf } from '@kiwi/keyspace/testing';
 import type { Entry } from '@kiwi/raft-core';
 import { loadLua } from '@kiwi/scripting/node';
-import { encodeScriptEntry, KiwiStateMachine, ScriptEngine } from '@kiwi/state-machine';
+import {
+  encodeScriptEntry,
+  KiwiStateMachine,
+  logFeatures,
+  ScriptEngine,
+} from '@kiwi/state-machine';
 
 const table = new CommandTable(dataCommands);
 
@@ -23,6 +28,10 @@ export class ScriptMember {
   });
   /** The work that the member counted before it was restored. */
   #workBefore = 0;
+
+  constructor() {
+    this.#machine.features.enable(logFeatures);
+  }
 
   apply(entry: Entry): void {
     this.#machine.apply([entry]);

@@ -180,6 +180,7 @@ export async function assemble(
     scripts,
     peers: peerChannel(transport),
     logFeaturesOf: (member) => announcements.logFeaturesOf(member),
+    hasAnnounced: (member) => announcements.of(member) !== null,
     // A backup must know whose it is.
     ...((cluster.enabled || configuration.backup.target !== '') && { newClusterId: randomUUID }),
     clock: systemClock,

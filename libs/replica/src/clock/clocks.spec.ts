@@ -64,10 +64,11 @@ describe('a clock that was a year ahead and is right again', () => {
 
 describe('a log whose clock is ahead', () => {
   it('stays ahead while a member of an earlier release would stop at the entry that sets it back', async () => {
-    cluster = await MemoryCluster.start(3);
+    cluster = await MemoryCluster.start(3, {}, { earlierReleases: ['1', '2', '3'] });
     const leader = await cluster.leader();
     const client = cluster.client(leader);
     const earlier = (await cluster.follower()).id;
+    cluster.earlierReleases.clear();
     cluster.earlierReleases.add(earlier);
     await step(yearMs);
     await client.run('SET', 'a', '1');

@@ -8,6 +8,7 @@ function featuresOf(membership: Membership, announced: Record<string, string[]>)
   return new LogFeatures({
     node: '1',
     membership: () => membership,
+    isEnabled: () => false,
     featuresOf: (id) => announced[id] ?? [],
   });
 }

@@ -4,6 +4,8 @@ import type { LogFeature } from '@kiwi/state-machine';
 export interface LogFeaturesHost {
   readonly node: NodeId;
   membership(): Membership;
+  /** Whether the log has enabled a feature. */
+  isEnabled(feature: LogFeature): boolean;
   /**
    * The features that a member announced when it last connected. Empty when it has not connected
    * since this node started, or when its release has no log features.
@@ -17,7 +19,8 @@ export interface LogFeaturesHost {
  * upgrades possible.
  *
  * For an absent member, its last announcement counts. A member that has not connected since this
- * node started supports nothing.
+ * node started supports nothing. So the leader records supported features in the log
+ * (`FeatureEnabling`), and from then on no announcement matters.
  */
 export class LogFeatures {
   readonly #host: LogFeaturesHost;
@@ -30,6 +33,7 @@ export class LogFeatures {
    * Whether every member supports a feature, including learners and voters that are about to leave.
    */
   isSupported(feature: LogFeature): boolean {
+    if (this.#host.isEnabled(feature)) return true;
     const { members, outgoing } = this.#host.membership();
     // Asked for each call of a script, and loops with an index measure faster.
     for (let i = 0; i < members.length; i++) {

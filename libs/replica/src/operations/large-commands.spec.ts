@@ -94,10 +94,8 @@ describe('a large command', () => {
   });
 
   it('is a single entry while a member does not support uploads', async () => {
-    await start(3);
+    cluster = await MemoryCluster.start(3, {}, { earlierReleases: ['1', '2', '3'] });
     const node = await cluster.leader();
-    const other = await cluster.follower();
-    cluster.earlierReleases.add(other.id);
     expect(await cluster.client(node).run('SET', 'large', value)).toBe('+OK\r\n');
     expect(Math.max(...(await entryLengths(node)))).toBeGreaterThan(value.length);
   });

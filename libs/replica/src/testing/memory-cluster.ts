@@ -84,6 +84,8 @@ interface Surroundings {
   readonly diskWriteMs?: number;
   /** Specs that talk to other processes need the system's clock. Default: virtual time. */
   readonly clock?: Clock;
+  /** The first `earlierReleases`. While there is one, the log stays at the first revision. */
+  readonly earlierReleases?: readonly NodeId[];
 }
 
 /** Replicas of several nodes in one process, with logs in memory. A seed always runs the same. */
@@ -99,6 +101,8 @@ export class MemoryCluster {
   readonly wallClocks: number[] = [];
   /** Nodes of a release without log features. */
   readonly earlierReleases = new Set<NodeId>();
+  /** Nodes whose announcement the others do not have. */
+  readonly unheard = new Set<NodeId>();
 
   private constructor(clock: Clock) {
     this.clock = clock;
@@ -109,9 +113,10 @@ export class MemoryCluster {
   static async start(
     count: number,
     limits: Partial<ReplicaLimits> = {},
-    { diskWriteMs = 0, clock = new VirtualClock() }: Surroundings = {},
+    { diskWriteMs = 0, clock = new VirtualClock(), earlierReleases = [] }: Surroundings = {},
   ): Promise<MemoryCluster> {
     const cluster = new MemoryCluster(clock);
+    for (const id of earlierReleases) cluster.earlierReleases.add(id);
     const random = new SeededRandom(seed);
     const startedMs = clock.now();
     const elapsedMs = (): number => (count === 1 ? 0 : clock.now() - startedMs);
@@ -127,7 +132,9 @@ export class MemoryCluster {
         keyspace,
         commands: table,
         peers: cluster.peers.channel(id),
-        logFeaturesOf: (member) => (cluster.earlierReleases.has(member) ? [] : logFeatures),
+        logFeaturesOf: (member) =>
+          cluster.earlierReleases.has(member) || cluster.unheard.has(member) ? [] : logFeatures,
+        hasAnnounced: (member) => !cluster.unheard.has(member),
         clock,
         wallClock: () => (cluster.wallClocks[i] as number) + elapsedMs(),
         random: () => random.next(),

@@ -7,6 +7,7 @@ import {
   uploadedFrame,
 } from '../sessions/session-frames.ts';
 import { batchHeaderBytes, readBatchHeader, setCommandCount } from './batch-header.ts';
+import { isFeaturesEntry } from './features-entry.ts';
 import { selectFrame } from './frame-check.ts';
 import { FrameScanner } from './frame-scanner.ts';
 import { withoutTicket } from '../shards/once-frame.ts';
@@ -56,7 +57,7 @@ export interface BatchContent {
  */
 export function batchContent(entry: Buffer): BatchContent {
   // Entries that set the clock or steer a script are only a header.
-  if (entry.length <= batchHeaderBytes) return noContent();
+  if (entry.length <= batchHeaderBytes || isFeaturesEntry(entry)) return noContent();
   const { node, incarnation } = readBatchHeader(entry);
   return contentOf(entry.subarray(batchHeaderBytes), 0, `${node}/${incarnation}`);
 }

@@ -1,0 +1,60 @@
+import type { Logger } from '@kiwi/kernel';
+import type { NodeId } from '@kiwi/raft-core';
+import { encodeFeaturesEntry, logFeatures } from '@kiwi/state-machine';
+import type { KiwiStateMachine, LogFeature } from '@kiwi/state-machine';
+import type { Clocks } from '../clock/clocks.ts';
+import type { Consensus } from './consensus.ts';
+import type { LogFeatures } from './log-features.ts';
+
+export interface FeatureEnablingHost {
+  readonly consensus: Consensus;
+  readonly stateMachine: KiwiStateMachine;
+  readonly logFeatures: LogFeatures;
+  readonly clocks: Clocks;
+  readonly logger: Logger;
+  /** Whether a member has announced its features since this node started. Default: all have. */
+  readonly hasAnnounced?: (member: NodeId) => boolean;
+}
+
+/** The leader enables log features through the log, as soon as all members support them. */
+export class FeatureEnabling {
+  readonly #host: FeatureEnablingHost;
+  /** The features that this node has appended since it became the leader. */
+  #appended: readonly LogFeature[] = [];
+
+  constructor(host: FeatureEnablingHost) {
+    this.#host = host;
+  }
+
+  /** Call it before any batch is sent, so that the first command already follows the new rules. */
+  leaderChanged(): void {
+    this.#appended = [];
+    this.refresh();
+  }
+
+  /** Call it ten times a second. */
+  refresh(): void {
+    const { consensus, stateMachine, clocks, logger } = this.#host;
+    if (!consensus.isLeader) return;
+    const isMissing = (feature: LogFeature): boolean =>
+      !stateMachine.features.has(feature) && !this.#appended.includes(feature);
+    // A release without the second revision would stop at the entry itself.
+    if (!logFeatures.some(isMissing) || !this.#mayEnable('secondRevision')) return;
+    const features = logFeatures.filter((one) => isMissing(one) && this.#mayEnable(one));
+    if (features.length === 0) return;
+    if (consensus.raft.offer([encodeFeaturesEntry(features, clocks.now())]) !== 'accepted') return;
+    this.#appended = [...this.#appended, ...features];
+    logger.debug('log_features_appended', { features });
+  }
+
+  #mayEnable(feature: LogFeature): boolean {
+    const { consensus, logFeatures: support, hasAnnounced = () => true } = this.#host;
+    if (support.isSupported(feature)) return true;
+    // A new cluster has the release of the majority that founds it, and does not wait for members
+    // that start later. Its log holds only the entry with which a leader begins.
+    const { lastIndex, membership } = consensus.raft.status;
+    const lacking = support.unsupportedBy(feature);
+    const isMinority = 2 * lacking.length < membership.members.length;
+    return lastIndex === 1 && isMinority && !lacking.some(hasAnnounced);
+  }
+}

@@ -1,0 +1,41 @@
+import { revision } from '@kiwi/keyspace';
+import type { Keyspace, Revision } from '@kiwi/keyspace';
+import type { LogFeature } from './log-features.ts';
+
+/** The feature that begins each revision after the first, from the oldest to the newest. */
+const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
+  ['secondRevision', revision.second],
+];
+
+/**
+ * The log features that an entry has enabled, part of the replicated state. They stay enabled
+ * whichever members are away, and they decide the revision of the rules that commands follow.
+ */
+export class EnabledFeatures {
+  readonly #keyspace: Keyspace;
+  #features = new Set<LogFeature>();
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+    this.replaceWith([]);
+  }
+
+  has(feature: LogFeature): boolean {
+    return this.#features.has(feature);
+  }
+
+  list(): LogFeature[] {
+    return [...this.#features];
+  }
+
+  enable(features: readonly LogFeature[]): void {
+    this.replaceWith([...this.#features, ...features]);
+  }
+
+  /** Restores the features of a checkpoint. */
+  replaceWith(features: readonly LogFeature[]): void {
+    this.#features = new Set(features);
+    const newest = revisionFeatures.findLast(([feature]) => this.has(feature));
+    this.#keyspace.revision = newest?.[1] ?? revision.first;
+  }
+}

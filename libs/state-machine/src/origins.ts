@@ -8,6 +8,14 @@ import type { BatchOrigin } from './entry/batch-header.ts';
  */
 export type Verdict = 'next' | 'duplicate' | 'gap' | 'stale';
 
+/** By how much a fence advances the sequence of a node: far more than it has batches in flight. */
+export const fenceGap = 2 ** 16;
+
+/** Whether a node has sent a batch after a fence that came behind its batch `last`. */
+export function followsFence(sequence: number, last: number): boolean {
+  return sequence - last > fenceGap / 2;
+}
+
 /**
  * Applies batches exactly once. The last applied batch of every node is part of the replicated
  * state. A node may send a batch several times; only the next one in sequence is applied. This
@@ -30,6 +38,24 @@ export class Origins {
     if (origin.sequence !== last.sequence + 1) return 'gap';
     last.sequence = origin.sequence;
     return 'next';
+  }
+
+  /**
+   * Makes all batches that a run of a node has in flight duplicates. Returns `began` when this is
+   * the first that the log hears of the run.
+   */
+  fence({ node, incarnation }: Omit<BatchOrigin, 'sequence'>): 'began' | 'fenced' | 'stale' {
+    const last = this.#last.get(node);
+    if (last !== undefined && last.incarnation > incarnation) return 'stale';
+    const sequence = this.lastSequence(node, incarnation) + fenceGap;
+    this.#last.set(node, { incarnation, sequence });
+    return last?.incarnation === incarnation ? 'fenced' : 'began';
+  }
+
+  /** For a copy that sees only the headers of batches: infers a fence from the batch after it. */
+  inferFence({ node, incarnation, sequence }: BatchOrigin): void {
+    if (!followsFence(sequence, this.lastSequence(node, incarnation))) return;
+    this.#last.set(node, { incarnation, sequence: sequence - 1 });
   }
 
   /** The last batch of each node, in the order of their first batches. Part of a checkpoint. */

@@ -91,6 +91,13 @@ export class WriteBatch {
     this.#isThinned = true;
   }
 
+  /** Makes it a batch that was never sent, because the log will skip its entry. */
+  recall(): void {
+    this.sequence = 0;
+    this.entry = null;
+    this.#isThinned = true;
+  }
+
   /** Encodes the entry of a batch that was never sent. */
   buildEntry(origin: BatchOrigin): Buffer {
     if (this.#isThinned) {

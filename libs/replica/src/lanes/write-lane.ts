@@ -37,6 +37,8 @@ export class WriteLane {
   #unsentBytes = 0;
   /** Monotonic ms at which the batches in flight are sent again. */
   #resendAtMs = Infinity;
+  /** Withdraws what must not be sent. Null until this node has been fenced. */
+  #thin: ((batch: WriteBatch) => void) | null = null;
 
   constructor(host: WriteLaneHost) {
     this.#host = host;
@@ -67,6 +69,11 @@ export class WriteLane {
     return this.#sent.reduce((sum, { operations }) => sum + operations.length, 0);
   }
 
+  /** The sequence of the last batch that was sent. */
+  get lastSequence(): number {
+    return this.#lastSequence;
+  }
+
   /** Size of the frames that wait to be sent. */
   get unsentBytes(): number {
     return this.#unsentBytes;
@@ -90,6 +97,7 @@ export class WriteLane {
       const { run, link } = this.#host;
       const { node, incarnation } = run;
       const sequence = this.#lastSequence + 1;
+      this.#thin?.(batch);
       if (!link.deliver(batch.buildEntry({ node, incarnation, sequence }))) return;
       this.#lastSequence = batch.sequence = sequence;
       this.#unsent.shift();
@@ -109,6 +117,22 @@ export class WriteLane {
     for (const batch of this.#sent) {
       if (batch.entry !== null && !link.deliver(batch.entry)) return;
     }
+  }
+
+  /**
+   * The log skips the batches up to this sequence, so those in flight count as never sent. From now
+   * on, `thin` sees each batch before it is sent.
+   */
+  continueAfter(sequence: number, thin: (batch: WriteBatch) => void): void {
+    for (const batch of this.#sent) batch.recall();
+    this.#unsent = [...this.#sent, ...this.#unsent];
+    this.#sent = [];
+    this.#countUnsentBytes();
+    this.#lastSequence = sequence;
+    this.#thin = thin;
+    // A batch that could not be delivered keeps an entry with the sequence of that attempt.
+    this.#unsent.find(({ entry }) => entry !== null)?.recall();
+    this.#host.turn.schedule();
   }
 
   /** The leader did not append a batch. */

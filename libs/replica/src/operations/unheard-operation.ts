@@ -11,6 +11,11 @@ export function isAwaited({ client }: Operation): boolean {
   return !(client instanceof LogRelease);
 }
 
+/** Whether it is a write whose client has been told that its outcome is unknown. */
+export function isUnheard({ kind, client }: Operation): boolean {
+  return kind === 'write' && client === nobody;
+}
+
 /**
  * Replaces an operation that was sent and whose client has already been answered. It makes its
  * changes, and its reply is dropped.

@@ -68,7 +68,7 @@ export class UploadCheck {
   continueFrom({ uploads, origins }: UploadState): void {
     this.#isStateKnown = true;
     this.#origins.replaceWith(origins.list());
-    for (const origin of this.#unseen) this.#origins.admit(origin);
+    for (const origin of this.#unseen) this.#isNext(origin);
     this.#unseen = [];
     this.#uploads.clear();
     for (const { upload, bytes, receivedBytes, ...run } of uploads.list()) {
@@ -108,7 +108,12 @@ export class UploadCheck {
   /** The batch that was checked last is in the log. */
   appended(origin: BatchOrigin): void {
     if (!this.#isStateKnown) this.#unseen.push(origin);
-    else if (this.#origins.admit(origin) === 'next') this.#apply(this.#changes);
+    else if (this.#isNext(origin)) this.#apply(this.#changes);
+  }
+
+  #isNext(origin: BatchOrigin): boolean {
+    this.#origins.inferFence(origin);
+    return this.#origins.admit(origin) === 'next';
   }
 
   #find(key: string): CheckedUpload | null {

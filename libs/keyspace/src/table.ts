@@ -1,3 +1,4 @@
+import { NameMap } from '@kiwi/datatypes';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { TablePages } from './checkpoint/written-pages.ts';
 import type { AccessTable } from './access/access-table.ts';
@@ -169,7 +170,7 @@ export class Table {
     if (deadlineMs === Infinity) {
       if (id !== undefined) this.forgetFields(slot, key);
     } else if (id === undefined) {
-      slot.fieldDeadlineIds ??= new Map();
+      slot.fieldDeadlineIds ??= new NameMap();
       slot.fieldDeadlineIds.set(key, this.fieldExpiries.add(key, deadlineMs));
     } else if (this.fieldExpiries.deadline(id) !== deadlineMs) {
       this.fieldExpiries.change(id, deadlineMs);

@@ -1,4 +1,10 @@
-import { compareStreamIds, formatStreamId, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import {
+  compareStreamIds,
+  formatStreamId,
+  NameMap,
+  streamIdAfter,
+  streamIdMax,
+} from '@kiwi/datatypes';
 import type { Consumer, ConsumerGroup, StreamId, StreamValue } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -76,7 +82,7 @@ function isReady({ stream, group, after }: Source): boolean {
 
 /** A stream that is named again has only the new entries that its earlier mentions leave. */
 function readySources(all: readonly Source[], count: number): Source[] {
-  const claimed = new Map<string, number>();
+  const claimed = new NameMap<number>();
   return all.filter(isReady).filter(({ key, stream, group, after }) => {
     if (after !== null) return true;
     const taken = claimed.get(key) ?? 0;

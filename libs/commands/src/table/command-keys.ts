@@ -1,4 +1,4 @@
-import { parseInt64 } from '@kiwi/datatypes';
+import { lookUp, parseInt64 } from '@kiwi/datatypes';
 import type { CommandInfo, KeyFlag, KeySpec } from './command.ts';
 
 /** A key among the arguments of a call. */
@@ -90,7 +90,7 @@ function rangeBehindKeyword(
     // An option with one key may be repeated, and the last one counts.
     if (word === keyword) first = at + 1;
     if (word === keyword && last < 0) break;
-    at += options?.values[word] ?? 0;
+    if (options !== undefined) at += lookUp(options.values, word) ?? 0;
   }
   if (first >= args.length) return noPositions;
   if (last >= 0) return { first, last: first + last };

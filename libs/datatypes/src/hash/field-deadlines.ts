@@ -1,3 +1,5 @@
+import { NameMap } from '../map/name-map.ts';
+
 /** The latest deadline of a field (the year 4199). Redis stores it in 46 bits. */
 export const fieldDeadlineMax = 2 ** 46 - 1;
 
@@ -7,7 +9,7 @@ export const fieldDeadlineMax = 2 ** 46 - 1;
  * depends only on the content.
  */
 export class FieldDeadlines {
-  private readonly positions = new Map<string, number>();
+  private readonly positions = new NameMap<number>();
   /** By position in the heap. */
   private readonly fields: string[] = [];
   private readonly deadlines: number[] = [];

@@ -1,4 +1,5 @@
 import type { Part } from '../part/part.ts';
+import { NameMap } from './name-map.ts';
 
 /** Entries of a `PartitionedMap` in insertion order, with the methods of a Map. */
 export interface EntriesPart<V> extends Part, Iterable<[string, V]> {
@@ -16,10 +17,10 @@ export interface EntriesPart<V> extends Part, Iterable<[string, V]> {
 }
 
 /**
- * One part of a `PartitionedMap`. It extends Map, so access to an entry is as fast as with a plain
+ * One part of a `PartitionedMap`. It is a Map itself, so access to an entry is as fast as with a plain
  * Map. It keeps its number for life.
  */
-export class MapPart<V> extends Map<string, V> implements EntriesPart<V> {
+export class MapPart<V> extends NameMap<V> implements EntriesPart<V> {
   readonly index: number;
   epoch = 0;
   captured: readonly (V | string)[] | null = null;

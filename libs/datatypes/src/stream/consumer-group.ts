@@ -1,3 +1,4 @@
+import { NameMap } from '../map/name-map.ts';
 import { incrementUint64 } from '../number/uint64.ts';
 import type { Uint64 } from '../number/uint64.ts';
 import {
@@ -47,7 +48,7 @@ export class ConsumerGroup {
   private readonly parts: PartList;
   private readonly part: GroupPart;
   private readonly consumerTree: CountedTree<ConsumerLeaf>;
-  private readonly byName = new Map<string, Consumer>();
+  private readonly byName = new NameMap<Consumer>();
   private readonly byNumber = new Map<number, Consumer>();
   private readonly pending: IdTree<PendingLeaf>;
 

@@ -1,3 +1,4 @@
+import { NameMap } from '../map/name-map.ts';
 import { incrementUint64 } from '../number/uint64.ts';
 import type { Uint64 } from '../number/uint64.ts';
 import { arrayBytes, heapNumberBytes, mapBytes, objectBytes } from '../memory/heap-bytes.ts';
@@ -45,7 +46,7 @@ export class StreamValue implements PartedValue {
   private maxDeleted: StreamId = streamIdMin;
   private added: Uint64 = 0;
   private nextGroup = 0;
-  private readonly groupsByName = new Map<string, ConsumerGroup>();
+  private readonly groupsByName = new NameMap<ConsumerGroup>();
   /** Ordered by name. */
   private readonly groupList: ConsumerGroup[] = [];
 

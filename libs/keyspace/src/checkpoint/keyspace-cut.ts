@@ -1,4 +1,5 @@
 import type { Part } from '@kiwi/datatypes';
+import { NameMap } from '@kiwi/datatypes';
 import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
 import type { Slot } from '../slot/slot.ts';
 import type { SlotPart } from '../slot/slot-part.ts';
@@ -286,7 +287,7 @@ class SlotReferences implements LargeValues {
       pages = this.#tracker.takePages('string');
       this.strings.push({ pages, text: value });
     }
-    this.#largeStrings ??= new Map();
+    this.#largeStrings ??= new NameMap();
     this.#largeStrings.set(key, { value, pages });
     this.all.push(pages);
     return pages.id;

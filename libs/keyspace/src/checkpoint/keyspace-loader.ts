@@ -1,4 +1,5 @@
 import type { Part } from '@kiwi/datatypes';
+import { NameMap } from '@kiwi/datatypes';
 import { inlineTextMax, numberBytes, readKey, valueLength } from '../slot/entry.ts';
 import { keyHash, partSeed } from '../slot/key-hash.ts';
 import type { Slot } from '../slot/slot.ts';
@@ -278,7 +279,7 @@ export class KeyspaceLoader {
       this.#strings.delete(pages.id);
       restoreKey(slot, part, key, value);
       slot.largeStrings ??= [];
-      const strings = (slot.largeStrings[part.index] ?? new Map()) as Map<string, LargeString>;
+      const strings = (slot.largeStrings[part.index] ?? new NameMap()) as NameMap<LargeString>;
       slot.largeStrings[part.index] = strings.set(key, { value, pages });
       return;
     }

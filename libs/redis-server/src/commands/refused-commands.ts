@@ -1,3 +1,5 @@
+import { lookUp } from '@kiwi/datatypes';
+
 const modules = 'Kiwi loads no modules';
 const replication =
   'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/operations.md)';
@@ -52,9 +54,8 @@ export function isRefusedCommand(fullName: string): boolean {
 export function refusalOf(args: readonly string[]): string | null {
   const name = (args[0] as string).toLowerCase();
   const full = `${name}|${(args[1] ?? '').toLowerCase()}`;
-  const [found, reason] = Object.hasOwn(refused, name)
-    ? [name, refused[name]]
-    : [full, Object.hasOwn(refused, full) ? refused[full] : undefined];
+  const found = lookUp(refused, name) === undefined ? full : name;
+  const reason = lookUp(refused, found);
   if (reason === undefined) return null;
   return `ERR ${found.replace('|', ' ').toUpperCase()} is not supported: ${reason}`;
 }

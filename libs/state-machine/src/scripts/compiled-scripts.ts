@@ -1,12 +1,11 @@
 import { CommandError } from '@kiwi/commands';
+import { NameMap } from '@kiwi/datatypes';
 import { imageBytes, ScriptSyntaxError, sha1 } from '@kiwi/scripting';
 import type { CompiledScript, ScriptVm } from '@kiwi/scripting';
 import { parseScriptHeader } from './script-header.ts';
 
 /** Memory limit for compiled scripts. An evicted script is compiled again when needed. */
 const bytesMax = 32 * 1024 * 1024;
-/** V8 hashes longer strings only by their length, so a map of them could become a list. */
-const indexedLengthMax = 16_383;
 
 export interface ReadyScript extends CompiledScript {
   readonly source: string;
@@ -20,7 +19,7 @@ export interface ReadyScript extends CompiledScript {
 export class CompiledScripts {
   readonly #vm: () => ScriptVm;
   readonly #bySha = new Map<string, ReadyScript>();
-  readonly #shaBySource = new Map<string, string>();
+  readonly #shaBySource = new NameMap<string>();
   #bytes = 0;
 
   constructor(vm: () => ScriptVm) {
@@ -43,7 +42,7 @@ export class CompiledScripts {
     this.#bytes += bytesOf(script);
     this.#evict();
     this.#bySha.set(sha, script);
-    if (source.length <= indexedLengthMax) this.#shaBySource.set(source, sha);
+    this.#shaBySource.set(source, sha);
     return script;
   }
 

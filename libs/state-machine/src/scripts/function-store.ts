@@ -1,6 +1,22 @@
 import { CommandError } from '@kiwi/commands';
-import { FunctionLibraryError, isFunctionName, ScriptSyntaxError } from '@kiwi/scripting';
+import { NameMap } from '@kiwi/datatypes';
+import {
+  FunctionLibraryError,
+  imageBytes,
+  isFunctionName,
+  ScriptSyntaxError,
+} from '@kiwi/scripting';
 import type { FunctionInfo, FunctionLibrary } from '@kiwi/scripting';
+
+/**
+ * Limit for all libraries together. A short library can fill a large memory image, and only its
+ * run shows that, so apply enforces this limit, and every member must have the same.
+ */
+const librariesBytesMax = 128 * 1024 * 1024;
+
+const noRoom = new CommandError(
+  'OOM function libraries may use 128 MiB together. Delete some with FUNCTION DELETE.',
+);
 
 export interface StoredLibrary {
   readonly name: string;
@@ -17,7 +33,7 @@ export interface StoredFunction {
 /** Libraries of functions by name. They are replicated state, like scripts. */
 export class FunctionStore {
   readonly #load: (code: string) => FunctionLibrary;
-  #libraries = new Map<string, StoredLibrary>();
+  #libraries = new NameMap<StoredLibrary>();
 
   /** @param load runs the code of a library, without its header */
   constructor(load: (code: string) => FunctionLibrary) {
@@ -28,6 +44,13 @@ export class FunctionStore {
     return [...this.#libraries.values()];
   }
 
+  /** The memory of all libraries: their sources and their images. */
+  get memoryBytes(): number {
+    let bytes = 0;
+    for (const stored of this.#libraries.values()) bytes += bytesOf(stored);
+    return bytes;
+  }
+
   find(name: string): StoredFunction | undefined {
     for (const { library } of this.#libraries.values()) {
       const info = library.functions.get(name);
@@ -36,8 +59,11 @@ export class FunctionStore {
     return undefined;
   }
 
-  /** Loads a library and returns its name. */
-  add(source: string, replaces: boolean): string {
+  /**
+   * Loads a library and returns its name.
+   * @param isLimited false for a library that was accepted before, and at the first revision
+   */
+  add(source: string, replaces: boolean, isLimited = false): string {
     const { name, code } = parseHeader(source);
     if (!replaces && this.#libraries.has(name)) {
       throw new CommandError(`ERR Library '${name}' already exists`);
@@ -49,7 +75,11 @@ export class FunctionStore {
         throw new CommandError(`ERR Function ${one} already exists`);
       }
     }
-    this.#libraries.set(name, { name, source, library });
+    const stored = { name, source, library };
+    const replaced = this.#libraries.get(name);
+    const growth = bytesOf(stored) - (replaced === undefined ? 0 : bytesOf(replaced));
+    if (isLimited && growth > 0 && this.memoryBytes + growth > librariesBytesMax) throw noRoom;
+    this.#libraries.set(name, stored);
     return name;
   }
 
@@ -63,7 +93,7 @@ export class FunctionStore {
 
   /** Makes several changes, or none if one of them fails. */
   atomically(change: () => void): void {
-    const before = new Map(this.#libraries);
+    const before = new NameMap(this.#libraries);
     try {
       change();
     } catch (error) {
@@ -88,6 +118,10 @@ export class FunctionStore {
     if (library.functions.size === 0) throw new CommandError('ERR No functions registered');
     return library;
   }
+}
+
+function bytesOf({ source, library }: StoredLibrary): number {
+  return source.length + imageBytes(library.image);
 }
 
 /** Reads `#!lua name=<name>`. The code keeps its line numbers. */

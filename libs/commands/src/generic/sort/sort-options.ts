@@ -1,3 +1,4 @@
+import { lookUp } from '@kiwi/datatypes';
 import { integerArgument } from '../../table/arguments.ts';
 import { syntaxError } from '../../table/command-error.ts';
 import { SortPattern } from './sort-pattern.ts';
@@ -50,7 +51,7 @@ export function storePosition(args: readonly string[]): number | null {
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
     if (option === 'store' && i + 1 < args.length) position = i + 1;
-    i += (Object.hasOwn(lengths, option) ? lengths[option] : 0) ?? 0;
+    i += lookUp(lengths, option) ?? 0;
   }
   return position;
 }

@@ -1,3 +1,4 @@
+import { lookUp } from '@kiwi/datatypes';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { DataCommand } from '../../table/command.ts';
@@ -26,7 +27,7 @@ function getexOptions(args: readonly string[], nowMs: number): GetexOptions {
   let persist = false;
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
-    const time = Object.hasOwn(fieldTimes, option) ? fieldTimes[option] : undefined;
+    const time = lookUp(fieldTimes, option);
     if (option === 'fields') {
       if (i + 2 >= args.length) throw wrongCount;
       const fields = args.slice(i + 2);

@@ -1,3 +1,4 @@
+import { lookUp } from '@kiwi/datatypes';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { DataCommand } from '../../table/command.ts';
@@ -37,7 +38,7 @@ function setexOptions(args: readonly string[], nowMs: number): SetexOptions {
   let condition: SetexOptions['condition'] = null;
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
-    const time = Object.hasOwn(fieldTimes, option) ? fieldTimes[option] : undefined;
+    const time = lookUp(fieldTimes, option);
     if (option === 'fields') {
       if (i + 3 >= args.length) throw wrongCount;
       const count = shortCount(args[i + 1] as string);

@@ -1,3 +1,4 @@
+import { NameMap } from '@kiwi/datatypes';
 import type { Aggregate, AlgebraRequest, WeightedInput } from './algebra-arguments.ts';
 
 /**
@@ -32,7 +33,7 @@ export type Emit = (member: string, score: number) => void;
 
 /** The members of any input. */
 export function union({ inputs, aggregate }: AlgebraRequest, emit: Emit): void {
-  const scores = new Map<string, number>();
+  const scores = new NameMap<number>();
   for (const { input, weight } of bySize(inputs)) {
     input.forEach((member, score) => {
       const weighted = numberOr0(weight * score);

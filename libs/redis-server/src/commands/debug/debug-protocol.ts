@@ -1,3 +1,4 @@
+import { lookUp } from '@kiwi/datatypes';
 import type { SessionReply } from '../../session/session-reply.ts';
 
 const writers: Readonly<Record<string, (reply: SessionReply) => void>> = {
@@ -51,7 +52,8 @@ const writers: Readonly<Record<string, (reply: SessionReply) => void>> = {
  */
 export function writeProtocolExample(reply: SessionReply, form: string): void {
   const name = form.toLowerCase();
-  if (Object.hasOwn(writers, name)) writers[name]?.(reply);
+  const write = lookUp(writers, name);
+  if (write !== undefined) write(reply);
   else {
     reply.error(
       `ERR Wrong protocol type name. Please use one of the following: ${Object.keys(writers).join('|')}`,

@@ -1,5 +1,6 @@
 import { helpLines } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { lookUp } from '@kiwi/datatypes';
 import type { Session } from '../../session/session.ts';
 import { answerWhenSaved } from '../persistence/save.ts';
 import type { SessionCommand } from '../session-command.ts';
@@ -98,7 +99,7 @@ export const debug: SessionCommand = {
     const name = (args[1] as string).toLowerCase();
     const count = args.length - 2;
     const read = debugReads.get(name);
-    const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
+    const subcommand = lookUp(subcommands, name);
     if (!isAllowed(session)) reply.error(notAllowed);
     else if (read !== undefined && (name === 'digest' || count > 0)) look(session, read, args);
     else if (!subcommand || count < subcommand.countMin || count > subcommand.countMax) {

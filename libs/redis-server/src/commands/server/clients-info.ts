@@ -1,3 +1,4 @@
+import { NameSet } from '@kiwi/datatypes';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from './info-sections.ts';
 
@@ -36,8 +37,8 @@ export function clientFields(context: ServerContext): InfoFields {
  * ends a wait, for example that of XREADGROUP.
  */
 function keysWaitedFor({ replica }: ServerContext): { all: number; onNoKey: number } {
-  const all = new Set<string>();
-  const onNoKey = new Set<string>();
+  const all = new NameSet();
+  const onNoKey = new NameSet();
   for (const { node, incarnation, db, keys, args } of replica.stateMachine.waiters.list()) {
     if (node !== replica.node || incarnation !== replica.incarnation) continue;
     const isXReadGroup = args[0]?.toLowerCase() === 'xreadgroup';

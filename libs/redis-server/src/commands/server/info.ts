@@ -1,3 +1,4 @@
+import { NameSet } from '@kiwi/datatypes';
 import type { SessionCommand } from '../session-command.ts';
 import { infoSections } from './info-sections.ts';
 import type { InfoFields } from './info-sections.ts';
@@ -16,7 +17,7 @@ export const info: SessionCommand = {
   complexity: 'O(1)',
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run(session, args) {
-    const asked = new Set(args.slice(1).map((name) => name.toLowerCase()));
+    const asked = new NameSet(args.slice(1).map((name) => name.toLowerCase()));
     const everything = asked.has('all') || asked.has('everything');
     const defaults = asked.size === 0 || asked.has('default');
     const text = infoSections

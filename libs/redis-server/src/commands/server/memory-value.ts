@@ -1,3 +1,5 @@
+import { lookUp } from '@kiwi/datatypes';
+
 const units: Readonly<Record<string, number>> = {
   '': 1,
   b: 1,
@@ -15,6 +17,6 @@ const units: Readonly<Record<string, number>> = {
  */
 export function parseMemoryValue(text: string): number | null {
   const match = /^(\d{1,15})([a-z]{0,2})$/i.exec(text);
-  const unit = units[(match?.[2] ?? '').toLowerCase()];
+  const unit = lookUp(units, (match?.[2] ?? '').toLowerCase());
   return match === null || unit === undefined ? null : Number(match[1]) * unit;
 }

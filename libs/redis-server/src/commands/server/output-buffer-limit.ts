@@ -1,3 +1,4 @@
+import { lookUp } from '@kiwi/datatypes';
 import type { OutputLimit, OutputLimits } from '../../session/output-limits.ts';
 import type { ServerSettings } from '../../settings.ts';
 import type { ConfigParameter } from './config-parameters.ts';
@@ -30,7 +31,7 @@ function parse(value: string, present: OutputLimits): Partial<ServerSettings> | 
   if (words.length % 4 !== 0) return 'Wrong number of arguments in buffer limit configuration.';
   const changed: Partial<Record<keyof OutputLimits, OutputLimit>> = {};
   for (let i = 0; i < words.length; i += 4) {
-    const name = classes[(words[i] as string).toLowerCase()];
+    const name = lookUp(classes, (words[i] as string).toLowerCase());
     if (name === undefined) return 'Invalid client class specified in buffer limit configuration.';
     const hardBytes = parseMemoryValue(words[i + 1] as string);
     const softBytes = parseMemoryValue(words[i + 2] as string);

@@ -17,6 +17,8 @@ const defaultSpecs = [
   'apps/kiwi-e2e/src/clients/(one-node|ioredis|node-redis)',
   'libs/redis-server/src/session/(direct-writes|shared-reads)',
   'libs/raft-transport/src/server',
+  'libs/raft-transport/src/link/member-credentials',
+  'apps/kiwi-e2e/src/security/tls',
 ];
 
 const help = `Usage: npm run test:versions [-- [--node LINE]... [SPEC]...]

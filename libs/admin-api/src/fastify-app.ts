@@ -9,7 +9,7 @@ import type { AdminPort } from './admin-port.ts';
 import { apiError, clusterApiError, renderBody } from './api-error.ts';
 import { ClusterError, codesOfReason } from './cluster/cluster-error.ts';
 import type { AdminRoute } from './admin-route.ts';
-import { RouteTable } from './routes.ts';
+import { purposeOf, RouteTable } from './routes.ts';
 
 /** Maximum size of a request body. */
 export const bodyBytesMax = 64 * 1024;
@@ -42,8 +42,8 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
     },
   });
   app.setReplySerializer((payload) => renderBody(payload));
-  guardRoutes(app, table, options);
-  acceptJsonOnly(app, table);
+  guardRoutes(app, options);
+  acceptJsonOnly(app);
   app.addHook('onSend', async (_request, reply) => {
     reply.header('cache-control', 'no-store');
   });
@@ -80,15 +80,11 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
 }
 
 /** Refuses requests of web pages, and of users who may not send them. */
-function guardRoutes(
-  app: FastifyInstance,
-  table: RouteTable,
-  { access, hostNames }: FastifyAppOptions,
-): void {
+function guardRoutes(app: FastifyInstance, { access, hostNames }: FastifyAppOptions): void {
   const names = hostNames === null ? null : new Set(hostNames.map((name) => name.toLowerCase()));
   app.addHook('onRequest', async (request, reply) => {
     const { headers, socket } = request.raw;
-    const purpose = table.purposeOf(request.method, pathOf(request));
+    const purpose = purposeOf(request);
     const isForPrograms = purpose === 'health' || purpose === 'metrics';
     const page = names === null || isForPrograms ? null : foreignPage(headers, names);
     if (page !== null) return reply.code(403).send(clusterApiError('denied', page));
@@ -108,11 +104,10 @@ const jsonType = 'application/json; charset=utf-8';
  * first asks for permission, which this server denies. So requiring JSON prevents foreign pages
  * from changing the cluster.
  */
-function acceptJsonOnly(app: FastifyInstance, table: RouteTable): void {
+function acceptJsonOnly(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addHook('onRequest', async (request, reply) => {
-    if (request.method !== 'POST' || table.allowedMethods(pathOf(request)) === null)
-      return undefined;
+    if (request.method !== 'POST' || request.is404) return undefined;
     const mediaType = request.headers['content-type']?.split(';')[0]?.trim().toLowerCase();
     if (mediaType === 'application/json') return undefined;
     const message = 'A POST needs the header "content-type: application/json".';

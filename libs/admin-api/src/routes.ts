@@ -9,12 +9,11 @@ interface Route {
   readonly method: 'GET' | 'OPTIONS' | 'POST';
   readonly path: string;
   readonly summary: string;
-  /** Default: `change` for POST, otherwise `read`. */
-  readonly purpose?: AccessPurpose;
+  readonly purpose: AccessPurpose;
   readonly handle: (port: AdminPort, reply: FastifyReply, body: unknown) => unknown;
 }
 
-const indexRoute = { method: 'GET', path: '/', summary: 'This list.' } as const;
+const indexRoute = { method: 'GET', path: '/', purpose: 'read', summary: 'This list.' } as const;
 
 /** The routes of this library, except `GET /`. */
 const ownRoutes: readonly Route[] = [
@@ -28,18 +27,21 @@ const ownRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/cluster/status',
+    purpose: 'read',
     summary: 'This node and its view of consensus.',
     handle: (port) => statusJson(port.status(), port.members()),
   },
   {
     method: 'GET',
     path: '/cluster/members',
+    purpose: 'read',
     summary: 'The members of the cluster and their health.',
     handle: (port) => port.members().map(memberJson),
   },
   {
     method: 'POST',
     path: '/cluster/join',
+    purpose: 'change',
     summary: 'Adds the node at an address: {"address": "host:port", "node_id": optional}.',
     handle: async (port, _reply, body) => {
       const added = await port.cluster.execute(readJoin(body));
@@ -51,6 +53,7 @@ const ownRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/cluster/leave',
+    purpose: 'change',
     summary: 'Removes a member: {"node_id": id}. A leader hands over first.',
     handle: async (port, _reply, body) => {
       const request = readLeave(body);
@@ -62,6 +65,7 @@ const ownRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/cluster/transfer',
+    purpose: 'change',
     summary: 'Hands over leadership: {"node_id": optional}.',
     handle: async (port, _reply, body) => {
       await port.cluster.execute(readTransfer(body));
@@ -71,6 +75,7 @@ const ownRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/cluster/backup',
+    purpose: 'change',
     summary: 'Completes the backup, on the leader. Answers when everything up to now is copied.',
     handle: (port) => port.backup(),
   },
@@ -124,17 +129,19 @@ export class RouteTable {
 
   register(app: FastifyInstance): void {
     const port = this.#port;
-    app.get('/', async (request, reply) => {
+    const { purpose } = this.#page ?? indexRoute;
+    app.get('/', { config: { purpose } }, async (request, reply) => {
       // Programs accept anything, and browsers name HTML.
       const wantsPage = request.headers.accept?.includes('text/html') === true;
       if (this.#page === null) return this.#index();
       reply.header('vary', 'accept');
       return wantsPage ? respond(this.#page, request, reply) : this.#index();
     });
-    for (const { method, path, handle } of ownRoutes) {
+    for (const { method, path, purpose, handle } of ownRoutes) {
       app.route({
         method,
         url: path,
+        config: { purpose },
         handler: async (request, reply) => handle(port, reply, request.body),
       });
     }
@@ -142,17 +149,11 @@ export class RouteTable {
       app.route({
         method: route.method,
         url: route.path,
+        config: { purpose: route.purpose },
         ...(route.bodyBytesMax !== undefined && { bodyLimit: route.bodyBytesMax }),
         handler: async (request, reply) => respond(route, request, reply),
       });
     }
-  }
-
-  /** What a request needs, also one that no route answers. */
-  purposeOf(method: string, path: string): AccessPurpose {
-    const wanted = method === 'HEAD' ? 'GET' : method;
-    const found = this.#entries.find((route) => route.method === wanted && route.path === path);
-    return found?.purpose ?? (wanted === 'POST' ? 'change' : 'read');
   }
 
   /** The methods allowed for `path`, as an Allow header. Null when the path does not exist. */
@@ -171,6 +172,16 @@ export class RouteTable {
       .map(({ method, path, summary }) => ({ method, path, summary }));
     return { name: 'kiwi', version, node_id: nodeId, routes: list };
   }
+}
+
+/**
+ * What a request needs. The route that the router has matched decides, because many spellings of a
+ * URL lead to one route. Only users learn that a route does not exist.
+ */
+export function purposeOf(request: FastifyRequest): AccessPurpose {
+  if (request.is404) return 'user';
+  const { purpose = 'change' } = request.routeOptions.config as { purpose?: AccessPurpose };
+  return purpose;
 }
 
 const isIndex = ({ method, path }: AdminRoute): boolean => method === 'GET' && path === '/';

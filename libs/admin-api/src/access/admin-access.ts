@@ -17,7 +17,8 @@ export interface AdminCaller {
 }
 
 export interface AccessRefusal {
-  readonly reason: Extract<ClusterErrorReason, 'unauthenticated' | 'denied'>;
+  /** `no_leader`: the node does not know the users yet. */
+  readonly reason: Extract<ClusterErrorReason, 'unauthenticated' | 'denied' | 'no_leader'>;
   readonly message: string;
 }
 

@@ -4,7 +4,10 @@ import { protectedModeText } from '@kiwi/redis-server';
 import type { ServerContext } from '@kiwi/redis-server';
 
 export interface UserAccessOptions {
-  readonly context: Pick<ServerContext, 'access' | 'statistics' | 'onAuthenticationFailed'>;
+  readonly context: Pick<
+    ServerContext,
+    'access' | 'shards' | 'statistics' | 'onAuthenticationFailed'
+  >;
   /** Whether a proof comes from a node that knows the cluster's secret. */
   readonly isMember: (proof: string | undefined) => boolean;
   /** Whether metrics need no password. */
@@ -30,6 +33,10 @@ export class UserAccess implements AdminAccess {
     if (purpose === 'health' || purpose === 'identity' || isMember(caller.memberProof)) return null;
     if (!access.admits(caller.host)) return { reason: 'denied', message: protectedModeText };
     if (purpose === 'read' || (purpose === 'metrics' && publicMetrics)) return null;
+    if (context.shards?.users.areKnown === false) {
+      const message = 'Shard 0, which keeps the users, has not answered yet. Try again.';
+      return { reason: 'no_leader', message };
+    }
     const { defaultUser } = access;
     if (caller.authorization === undefined && !defaultUser.isOpen) {
       return unauthenticated('This needs a password.');

@@ -51,6 +51,24 @@ describe('a stranger', () => {
   });
 });
 
+describe('a leader that was replaced while it stood still', () => {
+  it('is not faulty when it sends entries in place of committed ones', async () => {
+    cluster = await new TestCluster(3).start();
+    const { id, term } = (await cluster.leader()).node.status;
+    await cluster.stopNode(id);
+    const { node } = await cluster.leader();
+    await cluster.wait(node.propose(bytes('x')));
+    const index = node.status.commitIndex;
+    const stale: RaftMessage = {
+      ...{ type: 'append', term, prevLogIndex: index - 1, prevLogTerm: term, commitIndex: 0 },
+      entries: [{ index, term, kind: 'command', data }],
+    };
+    expect(await refusals(node, id, stale)).toEqual([]);
+    expect(node.termAt(index)).toBe(node.term);
+    expect(node.status).toMatchObject({ role: 'leader', failed: null });
+  });
+});
+
 describe('a faulty member', () => {
   type Lie = (node: RaftNode) => RaftMessage;
   const append = (node: RaftNode, index: number, term: number): RaftMessage => ({

@@ -90,7 +90,7 @@ export class MessageGuard {
       const { index, term, membership } = message.snapshot;
       const isPossible = isCount(index) && isCount(membership.index) && term <= message.term;
       if (!isPossible) return `it has a snapshot of entry ${index}, term ${term}`;
-      return this.#conflict(index, term) ?? unreadableMembership(membership.data);
+      return this.#conflict(message.term, index, term) ?? unreadableMembership(membership.data);
     }
     return null;
   }
@@ -102,7 +102,7 @@ export class MessageGuard {
       const follows = entry.index === lastIndex + 1 && entry.term >= lastTerm && entry.term <= term;
       if (!follows) return `entry ${entry.index} does not follow entry ${lastIndex}`;
       const fault =
-        this.#conflict(entry.index, entry.term) ??
+        this.#conflict(term, entry.index, entry.term) ??
         (entry.kind === 'membership' ? unreadableMembership(entry.data) : null);
       if (fault !== null) return fault;
       [lastIndex, lastTerm] = [entry.index, entry.term];
@@ -110,9 +110,12 @@ export class MessageGuard {
     return null;
   }
 
-  /** A committed entry never changes. */
-  #conflict(index: LogIndex, term: Term): string | null {
-    if (index > this.#core.commitIndex) return null;
+  /**
+   * A committed entry never changes. A leader of an earlier term cannot know which entries were
+   * committed since, and the core rejects its messages.
+   */
+  #conflict(leaderTerm: Term, index: LogIndex, term: Term): string | null {
+    if (leaderTerm < this.#core.term || index > this.#core.commitIndex) return null;
     const held = this.#core.termAt(index);
     if (held === null || held === term) return null;
     return `it replaces entry ${index}, which is committed`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RaftNode } from '@kiwi/raft-core';
-import { BatchBuilder } from '@kiwi/state-machine';
+import { BatchBuilder, Origins } from '@kiwi/state-machine';
 import { LeaderIntake } from './leader-intake.ts';
 
 /** A leader that takes `room` batches and then is overloaded. */
@@ -14,8 +14,8 @@ const batch = (sequence: number, incarnation = 1): Buffer =>
   new BatchBuilder().build({ node: 2, incarnation, sequence }, 0);
 
 describe('LeaderIntake', () => {
-  const intake = (): LeaderIntake =>
-    new LeaderIntake({ now: () => 1000, isLogBeingSet: () => false }, () => 0.5);
+  const intake = (applied = new Origins()): LeaderIntake =>
+    new LeaderIntake({ now: () => 1000, isLogBeingSet: () => false }, () => 0.5, applied);
 
   it('appends each batch once per term, and none before its predecessor', () => {
     const one = intake();
@@ -40,6 +40,16 @@ describe('LeaderIntake', () => {
     expect(one.append(leader(0), batch(2))).toBe('overloaded');
     expect(one.append(leader(), batch(3))).toBe('gap');
     expect(one.append(leader(), batch(2))).toBe('appended');
+  });
+
+  it('goes on behind a batch that it refused and that an earlier term had appended', () => {
+    const applied = new Origins();
+    const one = intake(applied);
+    expect(one.append(leader(), batch(1))).toBe('appended');
+    expect(one.append(leader(0), batch(2))).toBe('overloaded');
+    for (const sequence of [1, 2]) applied.admit({ node: 2, incarnation: 1, sequence });
+    const results = [4, 3, 4].map((sequence) => one.append(leader(), batch(sequence)));
+    expect(results).toEqual(['gap', 'appended', 'appended']);
   });
 
   it('copies no batch that it had no room for', () => {

@@ -1,5 +1,6 @@
 import type { RaftNode } from '@kiwi/raft-core';
 import { eraseStamp, isStamped, readBatchHeader, stampBatch } from '@kiwi/state-machine';
+import type { Origins } from '@kiwi/state-machine';
 
 /**
  * The result of passing a batch to the leader. `appended` does not mean committed. `gap`: an
@@ -15,7 +16,7 @@ export interface LeaderClock {
   isLogBeingSet(): boolean;
 }
 
-/** The batches of one origin that were appended in this term: all from `first` to `last`. */
+/** The batches of one origin that this term has appended or found applied: `first` to `last`. */
 interface AppendedRun {
   readonly incarnation: number;
   readonly first: number;
@@ -30,11 +31,13 @@ interface AppendedRun {
 export class LeaderIntake {
   readonly #clock: LeaderClock;
   readonly #random: () => number;
+  readonly #applied: Pick<Origins, 'lastSequence'>;
   readonly #appended = new Map<number, AppendedRun>();
 
-  constructor(clock: LeaderClock, random: () => number) {
+  constructor(clock: LeaderClock, random: () => number, applied: Pick<Origins, 'lastSequence'>) {
     this.#clock = clock;
     this.#random = random;
+    this.#applied = applied;
   }
 
   /** A new term has begun. Batches appended in the last term may be lost. */
@@ -49,6 +52,9 @@ export class LeaderIntake {
     // An earlier batch may turn out to be missing before the first batch of a term. Its origin then
     // sends from there again, and the run starts over.
     const run = known?.incarnation === incarnation && sequence >= known.first ? known : null;
+    // A batch that this term has refused may be committed as an entry of an earlier term. Its
+    // origin then never sends it again.
+    if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));
     if (run !== null && sequence <= run.last) return 'duplicate';
     if (run !== null && sequence > run.last + 1) return 'gap';
     if (this.#clock.isLogBeingSet()) return 'overloaded';

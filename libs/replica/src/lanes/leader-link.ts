@@ -32,7 +32,7 @@ export class LeaderLink {
 
   constructor(host: LeaderLinkHost) {
     this.#host = host;
-    this.#intake = new LeaderIntake(host.clocks, host.random);
+    this.#intake = new LeaderIntake(host.clocks, host.random, host.stateMachine.origins);
   }
 
   /** There is a new leader, or none is known. */

@@ -61,7 +61,6 @@ export class Housekeeping {
   #run(): void {
     const { consensus, timeOuts, largeCommands, writes, turn, memory, clocks, log } = this.#host;
     timeOuts.expire();
-    largeCommands.expire();
     this.#host.longScripts.refresh();
     writes.refresh();
     // The leader, or the queue to it, may have room again for rejected batches.

@@ -44,6 +44,11 @@ export interface ReplicaClient {
    * never.
    */
   isCongested?(): boolean;
+  /**
+   * Its blocking command has found nothing and waits in the replicated state. With `args`, it would
+   * wait for the same at any later time.
+   */
+  waitBegan?(args: readonly string[]): void;
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
   /**

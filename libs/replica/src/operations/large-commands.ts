@@ -8,8 +8,7 @@ import {
 import type { KiwiStateMachine, Incarnation, SessionFrame } from '@kiwi/state-machine';
 import type { Clock, PeerStatus } from '@kiwi/raft-core';
 import type { LogFeatures } from '../cluster/log-features.ts';
-import type { ReplicaLimits } from '../replica-options.ts';
-import { notExecuted } from '../waiting/time-outs.ts';
+import { tooSlow } from '../waiting/time-outs.ts';
 import type { ReplicaClient } from './client.ts';
 import type { LogSubmitter } from './log-submitter.ts';
 import type { LoggedEffect } from './operation.ts';
@@ -33,8 +32,6 @@ export interface LargeCommandsHost {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clock: Clock;
-  /** The client gets an error after `requestTimeoutMs` without progress. */
-  readonly limits: Pick<ReplicaLimits, 'requestTimeoutMs'>;
   readonly stateMachine: Pick<KiwiStateMachine, 'uploads'>;
   readonly logFeatures: LogFeatures;
   readonly log: LogSubmitter;
@@ -105,12 +102,10 @@ export class LargeCommands {
     this.#submitParts();
   }
 
-  /** Answers clients whose commands make no progress. */
-  expire(): void {
-    const { clock, limits } = this.#host;
-    const latestMs = clock.now() - limits.requestTimeoutMs;
+  /** Answers the clients whose commands have made no progress after `latestMs` with an error. */
+  expire(latestMs: number, line: string): void {
     for (const command of this.#waiting.filter(({ progressMs }) => progressMs <= latestMs)) {
-      this.#fail(command, notExecuted);
+      this.#fail(command, line);
     }
   }
 
@@ -174,7 +169,7 @@ export class LargeCommands {
       // A command that pauses comes here several times.
       isUploaded ??= stateMachine.uploads.take(run, upload) !== null;
       if (isUploaded) return effect(reply);
-      reply?.error(notExecuted);
+      reply?.error(tooSlow);
       return 'done';
     });
     command.submitted();

@@ -125,6 +125,21 @@ describe('waiting commands', () => {
     await expectSameState();
   });
 
+  it.each(['$', '+'])('keep the position %s in a stream when submitted again', async (id) => {
+    cluster = await MemoryCluster.start(3, { lostNodeMs: 50 });
+    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const reply = cluster.client(follower).block('XREAD', 'BLOCK', '1000', 'STREAMS', 's', id);
+    await waiting(1);
+    cluster.isolate(follower);
+    await cluster.until(() => leader.replica.stateMachine.waiters.size === 0);
+    for (const entry of ['1-0', '2-0']) {
+      await cluster.client(leader).run('XADD', 's', entry, 'f', 'v');
+    }
+    cluster.heal();
+    expect((await reply).match(/\d-0/g)).toEqual(['1-0', '2-0']);
+    await expectSameState();
+  });
+
   it('put back what they receive after their client is gone', async () => {
     cluster = await MemoryCluster.start(3);
     const leader = await cluster.leader();

@@ -1,5 +1,4 @@
 import type { Logger } from '@kiwi/kernel';
-import type { Clock } from '@kiwi/raft-core';
 import type { OpenBatches } from '../batching/open-batches.ts';
 import type { ReadBatch } from '../batching/read-batch.ts';
 import type { WriteBatch } from '../batching/write-batch.ts';
@@ -10,10 +9,15 @@ import type { AnsweredClients } from '../operations/answered-clients.ts';
 import type { LongScripts } from '../scripts/long-scripts.ts';
 import type { Operation } from '../operations/operation.ts';
 import { isAwaited, unheard } from '../operations/unheard-operation.ts';
+import type { LargeCommands } from '../operations/large-commands.ts';
 import type { ReplicaLimits } from '../replica-options.ts';
+import { Patience } from './patience.ts';
+import type { PatienceHost } from './patience.ts';
 import type { WaitingCommands } from './waiting-commands.ts';
 
-export const notExecuted = 'CLUSTERDOWN No leader was found in time; the command was not executed';
+const noLeader = 'CLUSTERDOWN No leader was found in time; the command was not executed';
+export const tooSlow =
+  'CLUSTERDOWN The cluster is overloaded or slow; the command was not executed';
 const outcomeUnknown =
   'INDETERMINATE No majority confirmed the command in time; it may or may not take effect';
 /** The reply to a command that took effect through a snapshot. */
@@ -23,8 +27,7 @@ export const replyLost =
 /** Minimum time between two log lines about time-outs. */
 const reportIntervalMs = 1_000;
 
-export interface TimeOutsHost {
-  readonly clock: Clock;
+export interface TimeOutsHost extends PatienceHost {
   readonly logger: Logger;
   readonly limits: Pick<ReplicaLimits, 'requestTimeoutMs'>;
   readonly consensus: Consensus;
@@ -32,6 +35,7 @@ export interface TimeOutsHost {
   readonly writes: WriteLane;
   readonly reads: ReadLane;
   readonly waitingCommands: WaitingCommands;
+  readonly largeCommands: LargeCommands;
   readonly answered: AnsweredClients;
   readonly longScripts: LongScripts;
 }
@@ -42,12 +46,14 @@ export interface TimeOutsHost {
  * operation that was sent may still be executed.
  */
 export class TimeOuts {
+  readonly patience: Patience;
   readonly #host: TimeOutsHost;
   #timedOut = { notExecuted: 0, outcomeUnknown: 0 };
   #reportedMs = -Infinity;
 
   constructor(host: TimeOutsHost) {
     this.#host = host;
+    this.patience = new Patience(host);
   }
 
   /**
@@ -56,8 +62,9 @@ export class TimeOuts {
   expire(): void {
     const { clock, limits, openBatches, writes, reads, waitingCommands } = this.#host;
     const nowMs = clock.now();
-    const arrivedMs = nowMs - limits.requestTimeoutMs;
-    const overdue = waitingCommands.takeOverdue(nowMs);
+    this.patience.refresh();
+    const arrivedMs = this.patience.expiredArrivalMs(limits.requestTimeoutMs);
+    const overdue = waitingCommands.takeOverdue(this.patience);
     for (const batch of writes.sent) this.#expireIn(batch, arrivedMs, overdue, true);
     for (const batch of writes.unsent) this.#expireIn(batch, arrivedMs, overdue, false);
     if (openBatches.batch !== null) this.#expireIn(openBatches.batch, arrivedMs, overdue, false);
@@ -70,6 +77,7 @@ export class TimeOuts {
     this.#failReads(reads.takeExpired(arrivedMs));
     this.#report(nowMs);
     reads.drain();
+    this.#host.largeCommands.expire(arrivedMs, this.#notExecuted);
   }
 
   /** Answers batches that took effect through a snapshot. */
@@ -83,9 +91,16 @@ export class TimeOuts {
   /** Answers operations that took effect through a snapshot. */
   failOperations(operations: readonly Operation[]): void {
     for (const operation of operations) {
-      const line = operation.kind === 'write' ? replyLost : notExecuted;
+      const line = operation.kind === 'write' ? replyLost : tooSlow;
       this.#host.answered.fail(operation, line, true);
     }
+  }
+
+  /** The reply to an operation that has waited too long and has no effect. */
+  get #notExecuted(): string {
+    const { patience } = this;
+    const hadLeader = patience.hadLeaderSince(patience.ago(this.#host.limits.requestTimeoutMs));
+    return hadLeader ? tooSlow : noLeader;
   }
 
   /** @param overdue operations whose own time-out has passed, wherever they are */
@@ -114,7 +129,7 @@ export class TimeOuts {
     const mayTakeEffect =
       wasSent && operation.kind === 'write' && operation.effect?.onlyReads !== true;
     this.#timedOut[mayTakeEffect ? 'outcomeUnknown' : 'notExecuted']++;
-    const refusal = this.#host.consensus.suspension?.writeRefusal ?? notExecuted;
+    const refusal = this.#host.consensus.suspension?.writeRefusal ?? this.#notExecuted;
     this.#host.answered.fail(operation, mayTakeEffect ? outcomeUnknown : refusal, true);
   }
 
@@ -122,7 +137,7 @@ export class TimeOuts {
     for (const batch of batches) {
       for (const operation of batch.operations.slice(batch.position)) {
         this.#timedOut.notExecuted++;
-        this.#host.answered.fail(operation, notExecuted, false);
+        this.#host.answered.fail(operation, this.#notExecuted, false);
       }
     }
   }

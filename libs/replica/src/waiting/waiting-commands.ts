@@ -11,6 +11,7 @@ import type { LoggedEffect, Operation } from '../operations/operation.ts';
 import type { ReplicaLimits } from '../replica-options.ts';
 import { BlockedOperations } from './blocked-operations.ts';
 import type { BlockingOperation } from './blocked-operations.ts';
+import type { Patience } from './patience.ts';
 import { UnclaimedReply, commandThatGivesBack } from './unclaimed-reply.ts';
 
 type Ending = (reply: RewindableReply) => void;
@@ -79,7 +80,9 @@ export class WaitingCommands {
    * Answers the clients whose waits should have ended by now. Returns the submitted commands that
    * must be answered before they are applied, because their clients wait for nothing else.
    */
-  takeOverdue(nowMs: number): ReadonlySet<Operation> {
+  takeOverdue(patience: Patience): ReadonlySet<Operation> {
+    // The grace is for the log, so it does not run while a slow command holds that up.
+    const nowMs = patience.ago(this.#graceMs) + this.#graceMs;
     this.blocked.answerOverdue(nowMs);
     const overdue = new Set<Operation>();
     for (const [id, { operation, answerByMs }] of this.#submitted) {
@@ -162,7 +165,10 @@ export class WaitingCommands {
         if (isLate) taker.settled();
         return 'done';
       }
-      this.blocked.add({ ...blocking, client: taker }, timeoutMs);
+      // The wait may be submitted again, when an argument such as `$` would mean something else.
+      const resolved = stateMachine.waiters.find(run, id)?.args ?? args;
+      this.blocked.add({ ...blocking, args: resolved, client: taker }, timeoutMs);
+      taker.waitBegan?.(resolved);
       return 'waiting';
     };
     const operation = log.submit(client, frames, effect, !command.flags.includes('write'));

@@ -1,0 +1,76 @@
+import { describe, expect, it } from '@jest/globals';
+import { Patience } from './patience.ts';
+import type { PatienceHost } from './patience.ts';
+
+/** A node with a leader and a batch in flight. */
+function node() {
+  const state = { nowMs: 0, sequence: 0 };
+  const consensus = { leader: '1' as string | null };
+  const writes = { idle: false };
+  const stateMachine = { isPaused: false, origins: { lastSequence: () => state.sequence } };
+  const patience = new Patience({
+    ...{ run: { node: 2, incarnation: 1 }, clock: { now: () => state.nowMs } },
+    ...{ consensus, writes, stateMachine },
+  } as unknown as PatienceHost);
+  const stall = (ms: number): void => {
+    state.nowMs += ms;
+    patience.refresh();
+  };
+  const run = (ms: number): void => {
+    for (let i = 0; i < ms / 100; i++) stall(100);
+  };
+  patience.refresh();
+  return { patience, state, consensus, writes, stateMachine, stall, run };
+}
+
+describe('the time limit of an operation', () => {
+  it('does not count a stall of its own node', () => {
+    const { patience, run, stall } = node();
+    run(500);
+    stall(20_100);
+    run(300);
+    expect(patience.expiredArrivalMs(1_000)).toBe(-100);
+    run(100);
+    expect(patience.expiredArrivalMs(1_000)).toBe(0);
+  });
+
+  it('is reached even if the node stalls again and again', () => {
+    const { patience, stall } = node();
+    for (let i = 0; i < 7; i++) stall(10_000);
+    expect(patience.expiredArrivalMs(10_000)).toBe(0);
+  });
+
+  it('counts from the last batch that was applied', () => {
+    const { patience, state, run } = node();
+    run(900);
+    state.sequence++;
+    run(1_000);
+    expect(patience.expiredArrivalMs(1_000)).toBe(-Infinity);
+    run(100);
+    expect(patience.expiredArrivalMs(1_000)).toBe(1_000);
+  });
+});
+
+describe('writes', () => {
+  it('are stuck after three seconds without progress, until a batch is applied', () => {
+    const { patience, state, run } = node();
+    run(2_900);
+    expect(patience.areWritesStuck).toBe(false);
+    run(100);
+    expect(patience.areWritesStuck).toBe(true);
+    state.sequence++;
+    run(100);
+    expect(patience.areWritesStuck).toBe(false);
+  });
+
+  it.each<readonly [string, (one: ReturnType<typeof node>) => void]>([
+    ['there are none', ({ writes }) => (writes.idle = true)],
+    ['there is no leader', ({ consensus }) => (consensus.leader = null)],
+    ['a long script runs', ({ stateMachine }) => (stateMachine.isPaused = true)],
+  ])('are not stuck when %s', (_, change) => {
+    const one = node();
+    change(one);
+    one.run(10_000);
+    expect(one.patience.areWritesStuck).toBe(false);
+  });
+});

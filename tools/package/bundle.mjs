@@ -8,6 +8,12 @@ const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 export const otherProjects = Object.keys(manifest.dependencies);
 
+/** The program, and the threads that it starts from files beside it. */
+export const entryPoints = {
+  kiwi: join(root, 'apps/kiwi-server/dist/main.js'),
+  'watchdog-thread': join(root, 'apps/kiwi-server/dist/watchdog/watchdog-thread.js'),
+};
+
 /** Libraries read their version from their own package.json, which is not in the package. */
 export const inlineVersions = {
   name: 'inline-versions',
@@ -40,7 +46,7 @@ export function copyConsole(folder) {
 export async function bundleServer(folder) {
   copyConsole(folder);
   await build({
-    entryPoints: { kiwi: join(root, 'apps/kiwi-server/dist/main.js') },
+    entryPoints,
     outdir: folder,
     bundle: true,
     splitting: true,

@@ -5,7 +5,12 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { freePorts } from '../../../tools/cluster/free-ports.mjs';
-import { copyConsole, inlineVersions, otherProjects } from '../../../tools/package/bundle.mjs';
+import {
+  copyConsole,
+  entryPoints,
+  inlineVersions,
+  otherProjects,
+} from '../../../tools/package/bundle.mjs';
 
 const server = fileURLToPath(new URL('../../kiwi-server/dist/', import.meta.url));
 
@@ -37,7 +42,7 @@ export async function buildServerScript(folder) {
   const common = { outdir: folder, bundle: true, platform: 'node', target: 'node20' };
   await build({
     ...common,
-    entryPoints: { kiwi: join(server, 'main.js') },
+    entryPoints,
     format: 'esm',
     splitting: true,
     external: otherProjects,

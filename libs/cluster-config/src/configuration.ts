@@ -115,6 +115,8 @@ export interface ClusterConfiguration {
    * standalone node.
    */
   readonly recoverFromPeers: boolean;
+  /** The ids of logged commands that must not run. */
+  readonly skipCommands: readonly string[];
   /** How a new data directory stores the log. */
   readonly logEngine: 'segments' | 'leveldb';
 }

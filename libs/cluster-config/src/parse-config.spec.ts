@@ -51,6 +51,14 @@ describe('The read mode', () => {
   });
 });
 
+it('Commands to skip are refused unless they are ids', () => {
+  const argv = ['--skip-commands=12-3-00c0ffee,13-1-0badc0de'];
+  expect(parse({ argv }).cluster.skipCommands).toEqual(['12-3-00c0ffee', '13-1-0badc0de']);
+  expect(faultsOf({ argv: ['--skip-commands=12'] })).toEqual([
+    expect.stringContaining('ids of commands as the nodes report them'),
+  ]);
+});
+
 describe('Recovery from the peers', () => {
   const argv = ['--recover-from-peers'];
 
@@ -158,6 +166,7 @@ describe('An empty configuration', () => {
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,
+      skipCommands: [],
       logEngine: 'segments',
       secret: '',
       secretFile: '',
@@ -204,6 +213,7 @@ describe('The file of a three-node cluster', () => {
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,
+      skipCommands: [],
       logEngine: 'segments',
       secret: '',
       secretFile: '',

@@ -23,6 +23,7 @@ import { checkJoin } from './validation/joining.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { Findings } from './validation/findings.ts';
 import { checkShards, zonesOf } from './validation/shards.ts';
+import { checkSkipCommands } from './validation/skip-commands.ts';
 
 /** The sources of a configuration, weakest first. */
 export interface ConfigurationSources {
@@ -56,6 +57,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   const merged = new MergedSettings(findings);
   checkRelations(merged);
   checkRecovery(merged);
+  checkSkipCommands(merged);
   checkSecret(merged);
   checkTls(merged);
   const members = checkMembers(merged);
@@ -130,6 +132,7 @@ function configurationOf(
       announceHost: announcesNobody(merged) ? '' : merged.string('cluster.announce_host'),
       announcePort: merged.integer('cluster.announce_port'),
       recoverFromPeers: merged.boolean('cluster.recover_from_peers'),
+      skipCommands: merged.list('cluster.skip_commands'),
       logEngine: merged.string('cluster.log_engine') as Configuration['cluster']['logEngine'],
     },
     raft: {

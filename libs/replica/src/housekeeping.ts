@@ -5,6 +5,7 @@ import type { OpenBatches } from './batching/open-batches.ts';
 import type { Turn } from './batching/turn.ts';
 import type { Clocks } from './clock/clocks.ts';
 import type { ClusterNaming } from './cluster/cluster-naming.ts';
+import type { CommandSkipping } from './cluster/command-skipping.ts';
 import type { Consensus } from './cluster/consensus.ts';
 import type { FeatureEnabling } from './cluster/feature-enabling.ts';
 import type { WriteLane } from './lanes/write-lane.ts';
@@ -29,6 +30,7 @@ export interface HousekeepingHost {
   readonly clocks: Clocks;
   readonly naming: ClusterNaming;
   readonly enabling: FeatureEnabling;
+  readonly skipping: CommandSkipping;
   readonly memory: MemoryGuard;
   readonly timeOuts: TimeOuts;
   readonly openBatches: OpenBatches;
@@ -62,6 +64,7 @@ export class Housekeeping {
     const { consensus, timeOuts, largeCommands, writes, turn, memory, clocks, log } = this.#host;
     timeOuts.expire();
     this.#host.longScripts.refresh();
+    this.#host.skipping.refresh();
     writes.refresh();
     // The leader, or the queue to it, may have room again for rejected batches.
     if (!writes.idle) turn.schedule();

@@ -19,6 +19,8 @@ export interface ReplicaOptions {
   readonly logFeaturesOf?: (member: NodeId) => readonly string[];
   /** Whether a member has announced its features since this node started. Default: all have. */
   readonly hasAnnounced?: (member: NodeId) => boolean;
+  /** The ids of the commands that the operator wants to be skipped; see `CommandSkipping`. */
+  readonly skipCommands?: readonly string[];
   /** Creates the id of a new cluster. Default: the cluster gets none. */
   readonly newClusterId?: () => string;
   readonly clock: Clock;

@@ -6,6 +6,7 @@ import { OpenBatches } from './batching/open-batches.ts';
 import { Turn } from './batching/turn.ts';
 import { Clocks } from './clock/clocks.ts';
 import { ClusterNaming } from './cluster/cluster-naming.ts';
+import { CommandSkipping } from './cluster/command-skipping.ts';
 import { Consensus } from './cluster/consensus.ts';
 import { FeatureEnabling } from './cluster/feature-enabling.ts';
 import { LogFeatures } from './cluster/log-features.ts';
@@ -56,12 +57,13 @@ export function partsOf(options: ReplicaOptions, local: LocalBatches, endOfTurn:
   const waitingCommands = new WaitingCommands(batching);
   const naming = new ClusterNaming(batching);
   const enabling = new FeatureEnabling(batching);
+  const skipping = new CommandSkipping(batching);
   const memory = memoryOf(batching);
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
   const commands = { largeCommands, transactions, followed, waitingCommands };
   const scripting = { longScripts, longReads };
-  const features = { ...batching, ...commands, ...scripting, naming, enabling, memory };
+  const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 
   const timeOuts = new TimeOuts(features);
   const housekeeping = new Housekeeping({ ...features, timeOuts });

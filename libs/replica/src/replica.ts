@@ -385,6 +385,7 @@ export class Replica implements LocalBatches {
 
   /** A connection has been established or restored. Messages of the last one may be lost. */
   #peerConnected(peer: NodeId): void {
+    this.#parts.skipping.peerConnected(peer);
     const { consensus, writes } = this.#parts;
     if (peer === consensus.leader) writes.sendAgain();
   }

@@ -1,10 +1,14 @@
 import { CommandError, defaultEncodingLimits } from '@kiwi/commands';
 import type { CommandContext, DataCommand, EncodingLimits } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
+import { isEngineLimit } from './faults/apply-error.ts';
+import { ApplyPosition } from './faults/apply-position.ts';
+import type { SkippedCommands } from './faults/skipped-commands.ts';
 import type { ScriptWork } from './scripts/script-work.ts';
 import { likelyFirstKey } from './first-key.ts';
 
@@ -44,8 +48,15 @@ export interface ExecutionObserver {
  */
 export const commandPaused = new Error('the command has paused');
 
-/** Receives commands that failed because of a bug in Kiwi rather than a client's mistake. */
+/**
+ * Receives commands that were answered with an error because of a bug in Kiwi rather than a
+ * client's mistake.
+ */
 export type CommandFaultListener = (command: DataCommand, error: unknown) => void;
+
+const skippedError = 'ERR The operator of the cluster has skipped this command';
+/** An error may quote an argument, and its reply must still fit into a string. */
+const errorCharactersMax = 1 << 28;
 
 /**
  * Runs data commands on the keyspace: writes with the entry's time and random numbers, reads with
@@ -66,12 +77,17 @@ export class Executor {
    */
   refusalOf: ((command: DataCommand) => string | null) | null = null;
   scriptWork: ScriptWork | null = null;
+  readonly position = new ApplyPosition();
+  /** Null unless the running entry has commands to skip. */
+  skips: SkippedCommands | null = null;
   /** Whether the last command has paused, so that it must run again; see {@link commandPaused}. */
   isPaused = false;
   /** Whether the last command runs on every node, because it is logged. */
   isLogged = false;
   /** The arguments of the logged command that has paused, or null. */
   #pausedArgs: readonly string[] | null = null;
+  /** Whether the running logged command has paused before. */
+  #isContinued = false;
   #replyMark = 0;
   readonly #nullReply = new NullReply();
   #wait: WaitRequest | null = null;
@@ -212,11 +228,11 @@ export class Executor {
   }
 
   /**
-   * Runs a logged command as every node does. An exception in a handler is the same on every node,
-   * so it becomes an error reply and is not fatal.
+   * Runs a logged command as every node does.
+   * @throws an unexpected exception of the handler. The state is then unfit for any further use.
    */
   write(command: DataCommand, args: readonly string[], db: number, reply: ReplySink): void {
-    const refusal = this.refusalOf === null ? null : this.refusalOf(command);
+    const refusal = this.#admit(command, args, this.#pausedArgs === args);
     if (refusal !== null) {
       reply.error(refusal);
       return;
@@ -238,6 +254,7 @@ export class Executor {
         reply.error(this.#errorLine(command, error));
       }
     }
+    this.position.commandEnds();
   }
 
   /**
@@ -258,7 +275,9 @@ export class Executor {
     const context = this.#context;
     context.db = this.#keyspace.databases[db] as CommandContext['db'];
     this.#replyMark = reply.mark();
-    const refusal = this.refusalOf === null ? null : this.refusalOf(command);
+    const refusal = logged
+      ? this.#admit(command, args, this.#pausedArgs === args)
+      : this.#refusal(command);
     if (refusal !== null) {
       reply.error(refusal);
       return;
@@ -279,6 +298,7 @@ export class Executor {
         reply.error(this.#errorLine(command, error));
       }
     }
+    if (logged) this.position.commandEnds();
     if (observer === null) return;
     const runsAgain = this.isPaused || this.#wait !== null || (!logged && this.tickWanted);
     if (runsAgain) observer.suspend(args, reply);
@@ -292,7 +312,7 @@ export class Executor {
     db: number,
     reply: RewindableReply,
   ): void {
-    const refusal = this.refusalOf?.(command) ?? null;
+    const refusal = this.#admit(command, args, this.#isContinued);
     if (refusal !== null) return reply.error(refusal);
     const context = this.#context;
     context.db = this.#keyspace.databases[db] as CommandContext['db'];
@@ -333,12 +353,26 @@ export class Executor {
     return wait;
   }
 
+  /** Begins a logged command. Returns an error line instead if it must not run. */
+  #admit(command: DataCommand, args: readonly string[], isContinued: boolean): string | null {
+    const { position, skips } = this;
+    this.#isContinued = isContinued;
+    position.commandBegins(command.name, isContinued);
+    const isSkipped = skips !== null && skips.skips(position.id ?? '', position.command, args);
+    const refusal = isSkipped ? skippedError : this.#refusal(command);
+    if (refusal !== null) position.commandEnds();
+    return refusal;
+  }
+
+  #refusal(command: DataCommand): string | null {
+    return this.refusalOf === null ? null : this.refusalOf(command);
+  }
+
   /** The effects of a command that continues belong to those before its pause. */
   #begin(effects: EffectRecorder | null, command: DataCommand, args: readonly string[]): void {
     this.isPaused = false;
-    const isContinued = this.#pausedArgs === args;
     this.#pausedArgs = null;
-    if (effects !== null && !isContinued) effects.begin(command, args);
+    if (effects !== null && !this.#isContinued) effects.begin(command, args);
   }
 
   /** @param args null for a read, which begins again elsewhere */
@@ -347,8 +381,16 @@ export class Executor {
     this.#pausedArgs = args;
   }
 
+  /**
+   * Another member may have run a logged command without its unexpected exception, so that must not
+   * become a reply. Logs of the first revision hold such commands, and they must still replay.
+   */
   #errorLine(command: DataCommand, error: unknown): string {
-    if (error instanceof CommandError) return error.message;
+    if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
+    if (this.#keyspace.revision >= revision.second) {
+      if (isEngineLimit(error)) return `ERR a value is too large for '${command.name}'`;
+      if (this.isLogged) throw error;
+    }
     this.#onFault(command, error);
     return `ERR internal error in '${command.name}'`;
   }

@@ -7,7 +7,7 @@ import type { Keyspace, ValueType } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { EnabledFeatures } from './enabled-features.ts';
-import { readBatchHeader } from './entry/batch-header.ts';
+import { EntryFormatError, entrySeed, readBatchHeader } from './entry/batch-header.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import { isClockEntry, readClockEntry } from './entry/clock-entry.ts';
 import { FollowedData } from './following/followed-data.ts';
@@ -22,8 +22,11 @@ import type { StoredEffectStream } from './effects/effect-stream.ts';
 import { RemoteBatches } from './entry/remote-batches.ts';
 import { isScriptEntry, readScriptEntry } from './entry/script-entry.ts';
 import type { ScriptOrder } from './entry/script-entry.ts';
+import { isSkipEntry, readSkipEntry } from './entry/skip-entry.ts';
 import { Executor } from './executor.ts';
 import type { CommandFaultListener, RewindableReply } from './executor.ts';
+import { ApplyError, applyErrorAt } from './faults/apply-error.ts';
+import { SkippedCommands } from './faults/skipped-commands.ts';
 import { Origins } from './origins.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
@@ -105,6 +108,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly users = new Users();
   readonly cluster = new ClusterIdentity();
   readonly features: EnabledFeatures;
+  readonly skips = new SkippedCommands();
   /** For Redis replicas. */
   readonly effects = new EffectStream();
   /** The Redis that the cluster follows. */
@@ -135,6 +139,7 @@ export class KiwiStateMachine implements StateMachine {
   onKill: (script: number, outcome: KillOutcome) => void = () => undefined;
   readonly #entries = new EntryQueue((entry) => this.#execute(entry));
   #appliedIndex: LogIndex = 0;
+  #hasFailed = false;
 
   constructor(options: KiwiStateMachineOptions) {
     this.#keyspace = options.keyspace;
@@ -178,10 +183,11 @@ export class KiwiStateMachine implements StateMachine {
 
   /**
    * Whether an entry has paused in the middle. Nothing may read or save the state until the leader
-   * has appended the entries that let it go on; see `entry/script-entry.ts`.
+   * has appended the entries that let it go on; see `entry/script-entry.ts`. The same
+   * holds while entries are held back, and for good after an entry has failed.
    */
   get isPaused(): boolean {
-    return this.#entries.isPaused;
+    return this.#entries.isPaused || this.skips.isHolding || this.#hasFailed;
   }
 
   /**
@@ -212,16 +218,29 @@ export class KiwiStateMachine implements StateMachine {
   /**
    * @throws EntryFormatError when an entry cannot be decoded. The node must then stop, because it
    *   may not skip an entry.
+   * @throws ApplyError when an entry fails. The node must then stop too.
    */
   apply(entries: readonly Entry[]): void {
     const wasPaused = this.isPaused;
-    for (const entry of entries) {
-      const data = asBuffer(entry.data);
-      this.scripts?.entryBegins(entry.index);
-      if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data));
-      else this.#entries.add(data);
-      this.#appliedIndex = entry.index;
+    const { position } = this.executor;
+    try {
+      for (const entry of this.skips.admit(entries)) {
+        const data = asBuffer(entry.data);
+        position.stepBegins();
+        this.scripts?.entryBegins(entry.index);
+        if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data));
+        else this.#entries.add(entry);
+        this.#appliedIndex = Math.max(this.#appliedIndex, entry.index);
+      }
+    } catch (error) {
+      this.#hasFailed = true;
+      if (error instanceof EntryFormatError) error.message += ` (index ${position.index})`;
+      const isExplained = error instanceof EntryFormatError || error instanceof ApplyError;
+      throw isExplained ? error : applyErrorAt(position, error);
+    } finally {
+      position.stepsEnd();
     }
+    this.#appliedIndex = entries.at(-1)?.index ?? this.#appliedIndex;
     if (wasPaused || this.isPaused) this.onPause();
   }
 
@@ -245,7 +264,15 @@ export class KiwiStateMachine implements StateMachine {
     return this.scripts?.work.isTired === true;
   }
 
-  #execute(data: Buffer): Rest {
+  #execute({ index, data: bytes }: Entry): Rest {
+    const data = asBuffer(bytes);
+    const seed = entrySeed(data);
+    this.executor.position.entryBegins(index, seed);
+    this.executor.skips = this.skips.entryBegins(index, seed) ? this.skips : null;
+    if (isSkipEntry(data)) {
+      this.skips.confirm(readSkipEntry(data));
+      return null;
+    }
     if (isClockEntry(data)) {
       this.#setClock(readClockEntry(data));
       return null;

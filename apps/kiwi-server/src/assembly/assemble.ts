@@ -181,6 +181,7 @@ export async function assemble(
     peers: peerChannel(transport),
     logFeaturesOf: (member) => announcements.logFeaturesOf(member),
     hasAnnounced: (member) => announcements.of(member) !== null,
+    skipCommands: cluster.skipCommands,
     // A backup must know whose it is.
     ...((cluster.enabled || configuration.backup.target !== '') && { newClusterId: randomUUID }),
     clock: systemClock,

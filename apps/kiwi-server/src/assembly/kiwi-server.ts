@@ -12,6 +12,7 @@ import { isDamage } from './damage.ts';
 import { openData } from './open-data.ts';
 import { rebuildFromPeers, withAdvice } from './rebuild-from-peers.ts';
 import { withTimeout } from './with-timeout.ts';
+import { ApplyWatchdog } from '../watchdog/apply-watchdog.ts';
 import type { ShardNode } from '../shards/process/shard-node.ts';
 
 /** Time for pending replies when the node stops. */
@@ -43,6 +44,7 @@ export class KiwiServer {
   readonly #parts: NodeParts;
   readonly #logger: Logger;
   readonly #ports: NodePorts;
+  readonly #watchdog: ApplyWatchdog;
 
   private constructor(
     configuration: Configuration,
@@ -55,6 +57,7 @@ export class KiwiServer {
     this.#parts = parts;
     this.#ports = ports;
     this.#logger = logger;
+    this.#watchdog = new ApplyWatchdog(parts.replica.stateMachine.executor.position, logger);
     this.founded = founding.requested;
     this.shutdown = parts.shutdown.requested;
     this.failed = new Promise((resolve) => {
@@ -166,6 +169,7 @@ export class KiwiServer {
     const { persistence, raft, transport, secrets } = this.#parts;
     persistence.stop();
     await raft.stop();
+    this.#watchdog.stop();
     await transport.stop();
     secrets.stop();
   }
@@ -200,6 +204,7 @@ export class KiwiServer {
     const { redis, replica, admin, console, transport } = this.#parts;
     const { peerWatch, persistence, certificates, secrets } = this.#parts;
     persistence.stop();
+    this.#watchdog.stop();
     const closed = this.#ports.close();
     await redis.stop(0);
     await replica.stop(0);
@@ -234,6 +239,7 @@ export class KiwiServer {
   async #startParts(): Promise<void> {
     const { redis, raft, backup, persistence, returning } = this.#parts;
     redis.start();
+    this.#watchdog.start();
     await raft.start();
     backup?.start();
     this.loaded = persistence.started();

@@ -35,6 +35,8 @@ export const peerMessageKind = {
   consoleReport: 11,
   /** Asks the leader to kill a script. One float64: its number. */
   killScript: 12,
+  /** The ids of the commands that the cluster has skipped, with spaces between them. */
+  skipped: 20,
 } as const;
 
 /**

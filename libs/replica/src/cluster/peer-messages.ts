@@ -6,6 +6,7 @@ import type { WriteLane } from '../lanes/write-lane.ts';
 import type { MemoryGuard } from '../memory/memory-guard.ts';
 import { decodeMemoryReport } from '../memory/memory-report.ts';
 import type { LongScripts } from '../scripts/long-scripts.ts';
+import type { CommandSkipping } from './command-skipping.ts';
 import type { Consensus } from './consensus.ts';
 import { peerMessageKind } from './peer-channel.ts';
 import type { ReplicationProgress } from './replication-progress.ts';
@@ -20,11 +21,22 @@ export interface PeerMessageReceivers {
   readonly progress: ReplicationProgress;
   readonly turn: Turn;
   readonly longScripts: LongScripts;
+  readonly skipping: CommandSkipping;
 }
 
 /** Dispatches a message of another replica. Ignores kinds that are not meant for the replica. */
 export function receivePeerMessage(
-  { consensus, link, writes, clocks, memory, progress, turn, longScripts }: PeerMessageReceivers,
+  {
+    consensus,
+    link,
+    writes,
+    clocks,
+    memory,
+    progress,
+    turn,
+    longScripts,
+    skipping,
+  }: PeerMessageReceivers,
   from: NodeId,
   kind: number,
   payload: Uint8Array,
@@ -43,4 +55,5 @@ export function receivePeerMessage(
   else if (kind === peerMessageKind.clockQuestion) clocks.members.questioned(from, payload);
   else if (kind === peerMessageKind.clockAnswer) clocks.members.answered(from, payload);
   else if (kind === peerMessageKind.killScript) longScripts.killAsked(payload);
+  else if (kind === peerMessageKind.skipped) skipping.told(payload);
 }

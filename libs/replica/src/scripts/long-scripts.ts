@@ -96,7 +96,7 @@ export class LongScripts {
   /** On the leader, lets a paused entry go on. Call it at the end of each turn. */
   resume(): void {
     const { stateMachine, consensus, memory } = this.#host;
-    if (!stateMachine.isPaused) return;
+    if (!stateMachine.isPaused || stateMachine.skips.isHolding) return;
     const { term, index } = this.#appended;
     const isUnderWay = term === consensus.raft.term && stateMachine.appliedIndex < index;
     if (isUnderWay) return;

@@ -10,6 +10,7 @@ import { batchHeaderBytes, readBatchHeader, setCommandCount } from './batch-head
 import { isFeaturesEntry } from './features-entry.ts';
 import { selectFrame } from './frame-check.ts';
 import { FrameScanner } from './frame-scanner.ts';
+import { isSkipEntry } from './skip-entry.ts';
 import { withoutTicket } from '../shards/once-frame.ts';
 
 /** A command in a log entry. */
@@ -57,7 +58,8 @@ export interface BatchContent {
  */
 export function batchContent(entry: Buffer): BatchContent {
   // Entries that set the clock or steer a script are only a header.
-  if (entry.length <= batchHeaderBytes || isFeaturesEntry(entry)) return noContent();
+  if (entry.length <= batchHeaderBytes || isFeaturesEntry(entry) || isSkipEntry(entry))
+    return noContent();
   const { node, incarnation } = readBatchHeader(entry);
   return contentOf(entry.subarray(batchHeaderBytes), 0, `${node}/${incarnation}`);
 }

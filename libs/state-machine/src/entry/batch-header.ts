@@ -105,6 +105,13 @@ export function isStamped(entry: Buffer): boolean {
   return entry.readDoubleLE(8) !== 0;
 }
 
+/** The seed of any entry; 0 unless it is a batch. */
+export function entrySeed(data: Uint8Array): number {
+  if (data.byteLength < batchHeaderBytes) return 0;
+  const byte = (at: number): number => data[4 + at] as number;
+  return (byte(0) | (byte(1) << 8) | (byte(2) << 16) | (byte(3) << 24)) >>> 0;
+}
+
 /** @throws EntryFormatError for anything that this release did not write. */
 export function readBatchHeader(entry: Buffer): BatchHeader {
   if (entry.length < batchHeaderBytes) {

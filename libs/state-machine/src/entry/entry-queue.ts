@@ -1,3 +1,5 @@
+import type { Entry } from '@kiwi/raft-core';
+
 /** What is left of an entry that has paused: continues it, up to the next pause. Null: nothing. */
 export type Rest = (() => Rest) | null;
 
@@ -11,11 +13,11 @@ export function whenDone(rest: Rest, next: () => Rest): Rest {
  * must not see half of a script. Few can come: a node has only some batches in flight.
  */
 export class EntryQueue {
-  readonly #execute: (entry: Buffer) => Rest;
+  readonly #execute: (entry: Entry) => Rest;
   #rest: Rest = null;
-  #waiting: Buffer[] = [];
+  #waiting: Entry[] = [];
 
-  constructor(execute: (entry: Buffer) => Rest) {
+  constructor(execute: (entry: Entry) => Rest) {
     this.#execute = execute;
   }
 
@@ -24,7 +26,7 @@ export class EntryQueue {
     return this.#rest !== null;
   }
 
-  add(entry: Buffer): void {
+  add(entry: Entry): void {
     if (this.#rest === null) this.#rest = this.#execute(entry);
     else this.#waiting.push(entry);
   }

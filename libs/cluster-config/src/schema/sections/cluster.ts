@@ -203,6 +203,17 @@ export const clusterSettings: readonly Setting[] = [
   },
   {
     section: 'cluster',
+    key: 'skip_commands',
+    type: 'list',
+    default: [],
+    shortFlag: 'skip-commands',
+    doc:
+      'Logged commands that hang or crash every member, by the ids that the nodes have ' +
+      'reported. The cluster records in its log that they do not run, and ' +
+      'keeps all other writes. See "A command that stops the cluster" in docs/operations.md.',
+  },
+  {
+    section: 'cluster',
     key: 'log_engine',
     type: 'choice',
     default: 'segments',

@@ -1,0 +1,27 @@
+import type { ApplyPosition } from './apply-position.ts';
+
+/** The state machine cannot go on, because its state may differ from that of the other members. */
+export class ApplyError extends Error {
+  readonly code = 'KIWI_APPLY_FAILED';
+}
+
+export const stuckEntryAdvice = 'See "A command that stops the cluster" in docs/operations.md.';
+
+/** For an unexpected exception. */
+export function applyErrorAt(position: ApplyPosition, cause: unknown): ApplyError {
+  return new ApplyError(
+    `The node stops, because ${position.describe()} failed: ${String(cause)}. ${stuckEntryAdvice}`,
+    { cause },
+  );
+}
+
+const engineLimits = /^(Invalid (string|array) length|(Map|Set) maximum size exceeded)$/;
+
+/**
+ * Whether a value has outgrown what JavaScript can hold. Any client can provoke this, and every
+ * member meets it at the same point. That does not hold for a lack of memory or of stack.
+ */
+export function isEngineLimit(error: unknown): boolean {
+  const { name, message = '', code } = (error ?? {}) as Partial<Error> & { code?: unknown };
+  return code === 'ERR_STRING_TOO_LONG' || (name === 'RangeError' && engineLimits.test(message));
+}

@@ -62,6 +62,12 @@ export interface RaftConfig {
   readonly electionTimeoutMinMs: number;
   readonly electionTimeoutMaxMs: number;
   /**
+   * For how long after its last message a peer counts as present while it gives signs that it is
+   * busy. A busy leader is not replaced, and a leader does not resign because its followers are
+   * busy. A sign confirms nothing: no entry, no read and no lease. Default 0: signs do not count.
+   */
+  readonly busyTimeoutMs?: number;
+  /**
    * When its leader's connection closes, a follower pre-campaigns after a random delay of up to
    * this long, without waiting for the election time-out. Null: it waits.
    */
@@ -103,6 +109,7 @@ export function raftConfig(
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? 100,
     electionTimeoutMinMs: options.electionTimeoutMinMs ?? 1000,
     electionTimeoutMaxMs: options.electionTimeoutMaxMs ?? 2000,
+    busyTimeoutMs: options.busyTimeoutMs ?? 0,
     // A closed connection does not end a lease: the leader may still be alive and answer reads.
     fastFailoverDelayMaxMs: leaseReads === null ? fastFailoverDelayMaxMs : null,
     leaseReads,
@@ -127,6 +134,7 @@ function checkConfig(config: RaftConfig): void {
   if (!(electionTimeoutMaxMs >= electionTimeoutMinMs)) {
     refuse('electionTimeoutMaxMs must not be below electionTimeoutMinMs');
   }
+  if (!((config.busyTimeoutMs ?? 0) >= 0)) refuse('busyTimeoutMs must not be below 0');
   const drift = config.leaseReads?.maxClockDrift ?? 0;
   if (!(drift >= 0 && drift < 1)) refuse('leaseReads.maxClockDrift must be from 0 to below 1');
   if (!(config.priority >= 0 && config.priority <= 1)) refuse('priority must be from 0 to 1');

@@ -25,6 +25,7 @@ export class Election {
   #deadline: MonotonicMs = 0;
   #timeoutMs = 0;
   #leaderHeardAt: MonotonicMs = 0;
+  #leaderBusyAt: MonotonicMs = -Infinity;
   readonly #votes = new Set<NodeId>();
   /** The write that contains this candidate's vote for itself. */
   #ownVote: WriteTicket | null = null;
@@ -73,6 +74,18 @@ export class Election {
     }
     this.#leaderHeardAt = this.#state.now;
     this.#deadline = this.#state.now + this.#timeoutMs;
+  }
+
+  /**
+   * The leader is alive and busy. Waiting longer is always safe. The limit counts from its last
+   * message, because a sign does not tell whether its sender still leads.
+   */
+  leaderBusy(peer: NodeId): void {
+    const { now, config } = this.#state;
+    if (now - this.#leaderHeardAt >= (config.busyTimeoutMs ?? 0)) return;
+    this.#leaderBusyAt = now;
+    this.#deadline = now + this.#timeoutMs;
+    this.#state.notify({ type: 'peerBusy', peer });
   }
 
   /**
@@ -249,6 +262,7 @@ export class Election {
   #hearsLeader(): boolean {
     const { role, leader, now, config } = this.#state;
     if (role === 'leader') return true;
+    if (leader !== null && now - this.#leaderBusyAt < config.electionTimeoutMinMs) return true;
     if (leader === null && config.leaseReads === null) return false;
     return now - this.#leaderHeardAt < config.electionTimeoutMinMs;
   }

@@ -87,6 +87,8 @@ export type RaftEvent =
   | { readonly type: 'peerUnreachable'; readonly peer: NodeId }
   /** This peer closed its connection, most likely because its process died. */
   | { readonly type: 'peerClosed'; readonly peer: NodeId }
+  /** This peer is alive, but a long computation blocks it; see `RaftConfig.busyTimeoutMs`. */
+  | { readonly type: 'peerBusy'; readonly peer: NodeId }
   /**
    * The peer has forwarded a request of its own client to this leader, and answers it once the
    * entry is applied there. For a while, the leader sends it entries immediately; see
@@ -224,6 +226,8 @@ export type RaftNotification =
       readonly index: LogIndex;
       readonly peer: NodeId | null;
     }
+  /** This node goes on waiting for its busy leader, or as leader for a busy voter. */
+  | { readonly type: 'peerBusy'; readonly peer: NodeId }
   /** Entries up to `index` have been removed from the log. */
   | { readonly type: 'compacted'; readonly index: LogIndex }
   | {

@@ -128,13 +128,24 @@ export class Heartbeats {
     return now - sentAt >= config.heartbeatIntervalMs / 5 && !this.isConfirmed(round);
   }
 
-  /** Whether a majority has sent messages within an election time-out. */
+  /** A follower is alive and busy, for example with the entry that this leader has just applied. */
+  followerBusy(peer: NodeId): void {
+    const { now, config, quorum } = this.#state;
+    const progress = this.#replication.progress(peer);
+    if (progress === undefined || !quorum.isVoter(peer)) return;
+    if (now - progress.lastContact >= (config.busyTimeoutMs ?? 0)) return;
+    progress.busyAt = now;
+    this.#state.notify({ type: 'peerBusy', peer });
+  }
+
+  /** Whether a majority has sent messages or signs within an election time-out. */
   hasQuorumContact(): boolean {
     const { quorum, id, now, config } = this.#state;
     const since = now - config.electionTimeoutMinMs;
-    return quorum.reached(
-      (voter) =>
-        voter === id || (this.#replication.progress(voter)?.lastContact ?? -Infinity) > since,
-    );
+    return quorum.reached((voter) => {
+      if (voter === id) return true;
+      const progress = this.#replication.progress(voter);
+      return progress !== undefined && Math.max(progress.lastContact, progress.busyAt) > since;
+    });
   }
 }

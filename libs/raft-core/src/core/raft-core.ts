@@ -245,6 +245,10 @@ export class RaftCore {
         this.#replication.connectionLost(event.peer);
         if (event.peer === this.#state.leader) this.#election.leaderClosed();
         break;
+      case 'peerBusy':
+        if (this.#state.role === 'leader') this.#heartbeats.followerBusy(event.peer);
+        else if (event.peer === this.#state.leader) this.#election.leaderBusy(event.peer);
+        return;
       case 'peerAwaits':
         this.#replication.peerAwaits(event.peer);
         return;

@@ -35,6 +35,8 @@ export interface RaftNodeOptions {
   readonly electionTimeoutMinMs?: number;
   /** Default 2000. */
   readonly electionTimeoutMaxMs?: number;
+  /** Default 0. It needs a transport that reports busy peers. See `RaftConfig.busyTimeoutMs`. */
+  readonly busyTimeoutMs?: number;
   /** Default 20; null turns fast failover off. See `RaftConfig.fastFailoverDelayMaxMs`. */
   readonly fastFailoverDelayMaxMs?: number | null;
   /**

@@ -102,6 +102,7 @@ export class RaftNode {
         message: (from, message) => this.#run?.receive(from, message),
         peerUnreachable: (peer) => this.#run?.step({ type: 'peerUnreachable', peer }),
         peerClosed: (peer) => this.#run?.step({ type: 'peerClosed', peer }),
+        peerBusy: (peer) => this.#run?.step({ type: 'peerBusy', peer }),
       });
       this.#peers.follow(this.membership);
     } catch (error) {

@@ -8,6 +8,11 @@ export interface TransportHandler {
   peerUnreachable(peer: NodeId): void;
   /** The peer's process closed its connection: it stopped or died. */
   peerClosed(peer: NodeId): void;
+  /**
+   * The peer is alive, but a long computation keeps it from sending. A transport that can tell
+   * repeats this several times per election time-out.
+   */
+  peerBusy?(peer: NodeId): void;
 }
 
 /**

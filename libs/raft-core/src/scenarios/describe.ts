@@ -146,6 +146,7 @@ export function describeNotification(
       return notification.mode === 'snapshot'
         ? `means to send ${notification.peer} a snapshot`
         : null;
+    case 'peerBusy':
     case 'leader':
       return null;
   }

@@ -59,6 +59,7 @@ function describeEvent(event: RaftEvent): string {
       return `snapshotInstalled ${describeSnapshot(event.snapshot)} from ${event.from}`;
     case 'peerClosed':
     case 'peerUnreachable':
+    case 'peerBusy':
     case 'peerAwaits':
       return `${event.type} ${event.peer}`;
     case 'propose':

@@ -1,4 +1,6 @@
 import type { NodeId, RaftMessage, Transport, TransportHandler } from '@kiwi/raft-core';
+import { BusyPeers } from './busy/busy-peers.ts';
+import { BusySigns } from './busy/busy-signs.ts';
 import { PeerLink } from './link/peer-link.ts';
 import { GrpcServer } from './server/grpc-server.ts';
 import { IncomingPeers } from './server/incoming-peers.ts';
@@ -51,6 +53,8 @@ export class GrpcTransport implements Transport {
   readonly #services: NodeServices;
   readonly #incoming: IncomingPeers;
   readonly #relay: PeerRelay;
+  readonly #busySigns: BusySigns | null;
+  readonly #busyPeers = new BusyPeers((peer) => this.#peerBusy(peer));
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #peerStateListeners = new Set<PeerStateListener>();
   readonly #peerMessageListeners = new Set<PeerMessageListener>();
@@ -69,6 +73,8 @@ export class GrpcTransport implements Transport {
     this.#settings = resolveSettings(options);
     this.#listen = options.listen ?? null;
     this.#services = loadNodeServices();
+    const { busySigns } = this.#settings;
+    this.#busySigns = busySigns && new BusySigns(this.#settings, busySigns, this.#services.busy);
     this.#incoming = new IncomingPeers(this.#settings, {
       arrived: (peer) => {
         this.#alive.add(peer);
@@ -77,12 +83,14 @@ export class GrpcTransport implements Transport {
       closedByPeer: (peer) => this.#closedByPeer(peer),
       raftMessage: (peer, message) => this.#handler?.message(peer, message),
       left: (peer) => {
+        this.#busyPeers.forget(peer);
         if (!this.#links.has(peer)) this.#relay.forget(peer);
       },
       peerFrame: (peer, frame) => {
         if (!this.#settings.accepts(peer)) return;
-        const { message } = frame;
+        const { message, busyToken } = frame;
         if (message !== undefined) this.#peerMessage(peer, message.kind, message.payload);
+        else if (busyToken !== undefined) this.#busyPeers.expect(peer, busyToken);
         else this.#relay.received(peer, frame);
       },
     });
@@ -104,7 +112,10 @@ export class GrpcTransport implements Transport {
       reflection: options.reflection ?? true,
     });
     this.server.addService(this.#services.raft, this.#incoming.raftService);
-    this.server.addService(this.#services.peer, this.#incoming.peerService);
+    this.server.addService(this.#services.peer, {
+      ...this.#incoming.peerService,
+      Busy: this.#busyPeers.receive,
+    });
   }
 
   get status(): TransportStatus {
@@ -217,13 +228,15 @@ export class GrpcTransport implements Transport {
     this.#incoming.stop();
     await Promise.all([...this.#links.values()].map((link) => link.close('stopping')));
     this.#links.clear();
-    await this.server.stop();
+    await Promise.all([this.server.stop(), this.#busySigns?.stop()]);
   }
 
   #addLink(peer: { readonly id: NodeId; readonly address: string }): void {
-    const link = new PeerLink(peer, this.#settings, this.#services, {
+    const link: PeerLink = new PeerLink(peer, this.#settings, this.#services, {
       connected: (id) => {
         this.#alive.add(id);
+        const busyToken = this.#busySigns?.add(id, peer.address);
+        if (busyToken !== undefined) link.sendPeer({ busyToken }, frameOverheadBytes);
         this.#peerState(id, 'connected');
       },
       disconnected: (id) => this.#peerState(id, 'disconnected'),
@@ -248,7 +261,13 @@ export class GrpcTransport implements Transport {
     if (this.#alive.delete(peer)) this.#handler?.peerClosed(peer);
   }
 
+  #peerBusy(peer: NodeId): void {
+    this.#links.get(peer)?.peerBusy();
+    this.#handler?.peerBusy?.(peer);
+  }
+
   #peerState(peer: NodeId, state: PeerState): void {
+    if (state === 'disconnected') this.#busySigns?.remove(peer);
     this.#relay.announce();
     for (const listener of this.#peerStateListeners) listener(peer, state);
   }

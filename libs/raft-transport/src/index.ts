@@ -11,7 +11,9 @@ export { GrpcServer } from './server/grpc-server.ts';
 export type { GrpcServerOptions } from './server/grpc-server.ts';
 export { defaultLimits, defaultTiming, messageBytesCeiling } from './transport-options.ts';
 export type {
+  BusySignOptions,
   GrpcTransportOptions,
+  MemberCertificate,
   MemberSecrets,
   TransportLimits,
   TransportTiming,

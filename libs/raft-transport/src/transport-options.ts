@@ -66,6 +66,23 @@ export interface TransportTiming {
   readonly closeGraceMs: number;
 }
 
+/** A certificate with its key and authorities, in PEM. */
+export interface MemberCertificate {
+  readonly cert: Buffer | string;
+  readonly key: Buffer | string;
+  readonly ca?: Buffer | string;
+}
+
+export interface BusySignOptions {
+  /** For how long one computation may block the event loop before the signs end. 0: no signs. */
+  readonly busyTimeoutMs: number;
+  /**
+   * Needed if `credentials` are those of TLS, because another thread cannot use them. It returns
+   * the same object until the certificate changes.
+   */
+  readonly certificate?: () => MemberCertificate;
+}
+
 export interface GrpcTransportOptions {
   readonly id: NodeId;
   /** Nodes with different cluster names reject each other. A node without a name talks to all. */
@@ -94,6 +111,11 @@ export interface GrpcTransportOptions {
    * asked for each stream and each message of the application; `RaftNode` judges Raft's own.
    */
   readonly accepts?: (peer: NodeId) => boolean;
+  /**
+   * Lets another thread tell the peers when a long computation blocks the event loop. They report
+   * that as `peerBusy` and keep their connections. Default: this node gives no such signs.
+   */
+  readonly busySigns?: BusySignOptions;
   readonly limits?: Partial<TransportLimits>;
   readonly timing?: Partial<TransportTiming>;
   readonly logger?: Logger;
@@ -110,6 +132,8 @@ export interface TransportSettings {
   readonly credentials: () => ChannelCredentials;
   readonly secrets: () => MemberSecrets;
   readonly accepts: (peer: NodeId) => boolean;
+  /** Null without signs. */
+  readonly busySigns: BusySignOptions | null;
   readonly limits: TransportLimits;
   readonly timing: TransportTiming;
   readonly logger: Logger;
@@ -158,6 +182,8 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
   checkRange('controlQueueBytesMax', limits.controlQueueBytesMax, 1, Number.MAX_SAFE_INTEGER);
   checkRange('receiveWindowBytes', limits.receiveWindowBytes, 65_535, windowBytesCeiling);
   for (const [name, value] of Object.entries(timing)) checkRange(name, value, 1, 3_600_000);
+  const { busySigns = null } = options;
+  checkRange('busyTimeoutMs', busySigns?.busyTimeoutMs ?? 0, 0, 3_600_000);
   return {
     id: options.id,
     clusterId: options.clusterId ?? '',
@@ -165,6 +191,7 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     credentials: options.credentials ?? (() => credentials.createInsecure()),
     secrets: options.secrets ?? (() => noSecrets),
     accepts: options.accepts ?? (() => true),
+    busySigns: busySigns?.busyTimeoutMs === 0 ? null : busySigns,
     limits,
     timing,
     logger: options.logger ?? silentLogger,

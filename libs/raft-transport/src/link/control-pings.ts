@@ -40,6 +40,11 @@ export class ControlPings {
     this.#cancelTimer = null;
   }
 
+  /** The peer is alive and will answer later. */
+  peerBusy(): void {
+    this.#unansweredTicks = 0;
+  }
+
   pong(stamp: number): void {
     this.#unansweredTicks = 0;
     this.#events.contact(this.#clock.now() - stamp);

@@ -8,7 +8,11 @@ import type { TransportSettings } from '../transport-options.ts';
  */
 export function openChannel(
   address: string,
-  { limits, credentials }: Pick<TransportSettings, 'limits' | 'credentials'>,
+  {
+    limits,
+    credentials,
+    busySigns,
+  }: Pick<TransportSettings, 'limits' | 'credentials' | 'busySigns'>,
 ): Client {
   const grpcBytesMax = limits.messageBytesMax + grpcSlackBytes;
   return new Client(`dns:${address}`, credentials(), {
@@ -23,7 +27,8 @@ export function openChannel(
     'grpc.enable_retries': 0,
     'grpc.per_rpc_retry_buffer_size': 0,
     'grpc.keepalive_time_ms': 10_000,
-    'grpc.keepalive_timeout_ms': 5_000,
+    // A busy peer does not answer these pings either.
+    'grpc.keepalive_timeout_ms': 5_000 + (busySigns?.busyTimeoutMs ?? 0),
     'grpc.service_config_disable_resolution': 1,
     'grpc.enable_http_proxy': 0,
     'grpc.enable_channelz': 0,

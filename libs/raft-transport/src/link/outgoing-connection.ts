@@ -116,6 +116,10 @@ export class OutgoingConnection {
     );
   }
 
+  peerBusy(): void {
+    this.#pings.peerBusy();
+  }
+
   sendRaft(message: RaftMessage, bytes: number): boolean {
     if (!this.isReady) return false;
     const stream = isControlMessage(message) ? this.#control : this.#replicate;

@@ -86,6 +86,11 @@ export class PeerLink {
     this.#dial();
   }
 
+  /** The peer has given a sign that it is busy, so its silence is no reason to redial. */
+  peerBusy(): void {
+    this.#connection?.peerBusy();
+  }
+
   sendRaft(message: RaftMessage): void {
     const bytes = messageBytes(message);
     const isSent = this.#fits(bytes) && (this.#connection?.sendRaft(message, bytes) ?? false);

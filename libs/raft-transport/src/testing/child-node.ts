@@ -13,11 +13,11 @@ export class ChildNode {
   readonly #process: ChildProcess;
   #port = 0;
 
-  constructor(id: NodeId, port = 0) {
+  constructor(id: NodeId, port = 0, { busyTimeoutMs = 0 } = {}) {
     this.id = id;
     const program = fileURLToPath(new URL('./transport-child.ts', import.meta.url));
     const hooks = new URL('./typescript-hooks.mjs', import.meta.url).href;
-    this.#process = fork(program, [id, String(port)], {
+    this.#process = fork(program, [id, String(port), String(busyTimeoutMs)], {
       execArgv: ['--conditions=@kiwi/source', '--no-warnings', '--import', hooks],
       env: { ...process.env, NODE_OPTIONS: '' },
     });
@@ -42,6 +42,13 @@ export class ChildNode {
 
   order(order: ChildOrder): void {
     this.#process.send(order);
+  }
+
+  /** Blocks its event loop for this time. */
+  async compute(computeMs: number): Promise<void> {
+    const before = this.events.length;
+    this.order({ computeMs });
+    await until(() => this.events.includes('computed', before), 'the computation to end');
   }
 
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {

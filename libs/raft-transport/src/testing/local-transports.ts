@@ -7,6 +7,7 @@ export class RecordingHandler implements TransportHandler {
   readonly messages: { readonly from: NodeId; readonly message: RaftMessage }[] = [];
   readonly unreachable: NodeId[] = [];
   readonly closed: NodeId[] = [];
+  readonly busy: NodeId[] = [];
 
   message(from: NodeId, message: RaftMessage): void {
     this.messages.push({ from, message });
@@ -14,6 +15,10 @@ export class RecordingHandler implements TransportHandler {
 
   peerUnreachable(peer: NodeId): void {
     this.unreachable.push(peer);
+  }
+
+  peerBusy(peer: NodeId): void {
+    this.busy.push(peer);
   }
 
   peerClosed(peer: NodeId): void {

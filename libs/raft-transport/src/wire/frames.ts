@@ -102,6 +102,12 @@ export interface PeerFrame extends HandshakeFrame {
   readonly message?: MessageFrame;
   readonly reachable?: { readonly ids: readonly NodeId[] };
   readonly relayed?: RelayedFrame;
+  readonly busyToken?: Uint8Array;
+}
+
+export interface BusySign {
+  readonly fromId: NodeId;
+  readonly token: Uint8Array;
 }
 
 /** One gRPC message: the frames that the sender had ready at the same time, in order. */

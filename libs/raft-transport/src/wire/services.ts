@@ -3,7 +3,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { NetworkError } from '@kiwi/kernel';
 import { peerBatchCodec, raftBatchCodec } from './batch-codec.ts';
 import type { BatchCodec } from './batch-codec.ts';
-import type { FrameBatch, PeerFrame, RaftFrame } from './frames.ts';
+import type { BusySign, FrameBatch, PeerFrame, RaftFrame } from './frames.ts';
 import { findProtoFolder } from './proto-folder.ts';
 
 /** A method that exchanges batches of frames in both directions, encoded by `codec`. */
@@ -18,6 +18,7 @@ export interface NodeServices {
   readonly control: StreamMethod<RaftFrame>;
   readonly replicate: StreamMethod<RaftFrame>;
   readonly exchange: StreamMethod<PeerFrame>;
+  readonly busy: MethodDefinition<BusySign, object>;
 }
 
 /** Fully qualified names, as used by reflection and the health service. */
@@ -60,12 +61,14 @@ export function loadNodeServices(): NodeServices {
   const control = streamMethod(raft['Control'], raftBatchCodec);
   const replicate = streamMethod(raft['Replicate'], raftBatchCodec);
   const exchange = streamMethod(peer['Exchange'], peerBatchCodec);
+  const busy = peer['Busy'] as MethodDefinition<BusySign, object>;
   return {
     raft: { Control: control, Replicate: replicate } as unknown as ServiceDefinition,
-    peer: { Exchange: exchange } as unknown as ServiceDefinition,
+    peer: { Exchange: exchange, Busy: busy } as unknown as ServiceDefinition,
     control,
     replicate,
     exchange,
+    busy,
   };
 }
 

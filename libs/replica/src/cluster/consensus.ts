@@ -13,6 +13,8 @@ export class Consensus {
   isAlone = true;
   /** Whether the replica has stopped accepting operations. */
   isStopped = false;
+  /** Counts the signs of busy members that this node waits for. */
+  busySigns = 0;
   #raft: RaftNode | null = null;
 
   constructor(node: NodeId) {
@@ -24,6 +26,7 @@ export class Consensus {
     this.#raft = raft;
     raft.on('membership', ({ membership }) => (this.isAlone = membership.members.length <= 1));
     raft.on('suspended', ({ error }) => (this.suspension = new Suspension(error)));
+    raft.on('peerBusy', () => this.busySigns++);
     raft.on('resumed', () => (this.suspension = null));
   }
 

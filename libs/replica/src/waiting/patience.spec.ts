@@ -5,7 +5,7 @@ import type { PatienceHost } from './patience.ts';
 /** A node with a leader and a batch in flight. */
 function node() {
   const state = { nowMs: 0, sequence: 0 };
-  const consensus = { leader: '1' as string | null };
+  const consensus = { leader: '1' as string | null, busySigns: 0 };
   const writes = { idle: false };
   const stateMachine = { isPaused: false, origins: { lastSequence: () => state.sequence } };
   const patience = new Patience({
@@ -32,6 +32,18 @@ describe('the time limit of an operation', () => {
     expect(patience.expiredArrivalMs(1_000)).toBe(-100);
     run(100);
     expect(patience.expiredArrivalMs(1_000)).toBe(0);
+  });
+
+  it('does not count the time in which the leader is busy', () => {
+    const { patience, consensus, run } = node();
+    for (let i = 0; i < 100; i++) {
+      consensus.busySigns++;
+      run(200);
+    }
+    expect(patience.expiredArrivalMs(1_000)).toBe(-1_000);
+    expect(patience.areWritesStuck).toBe(false);
+    run(1_300);
+    expect(patience.ago(1_000)).toBe(20_300);
   });
 
   it('is reached even if the node stalls again and again', () => {

@@ -7,6 +7,8 @@ import type { WriteLane } from '../lanes/write-lane.ts';
 const refreshMs = 100;
 /** A longer time between two calls means that this process was busy or paused. */
 const stallMs = 3 * refreshMs;
+/** A member counts as busy for this long after each of its signs. */
+const signLastsMs = 500;
 /** Delays prolong a wait by at most this time, so that every wait ends. */
 const prolongedMsMax = 60_000;
 /** A lost batch is sent again after two seconds, so writes that wait longer have another cause. */
@@ -16,7 +18,7 @@ export interface PatienceHost {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clock: Clock;
-  readonly consensus: Pick<Consensus, 'leader'>;
+  readonly consensus: Pick<Consensus, 'leader' | 'busySigns'>;
   readonly stateMachine: Pick<KiwiStateMachine, 'origins' | 'isPaused'>;
   readonly writes: Pick<WriteLane, 'idle'>;
 }
@@ -37,6 +39,9 @@ export class Patience {
   /** The newest one is first. */
   readonly #delays: Delay[] = [];
   #refreshedMs: number;
+  #busySigns = 0;
+  /** Until when another member counts as busy. */
+  #peerBusyMs = -Infinity;
   #appliedSequence = 0;
   /** When a batch of this node was last applied. */
   #progressMs = -Infinity;
@@ -95,7 +100,11 @@ export class Patience {
   #noteDelay(nowMs: number): void {
     const elapsedMs = nowMs - this.#refreshedMs;
     this.#refreshedMs = nowMs;
-    if (elapsedMs > stallMs) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs - refreshMs });
+    const { busySigns } = this.#host.consensus;
+    if (busySigns !== this.#busySigns) this.#peerBusyMs = nowMs + signLastsMs;
+    this.#busySigns = busySigns;
+    if (nowMs < this.#peerBusyMs) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs });
+    else if (elapsedMs > stallMs) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs - refreshMs });
     while ((this.#delays.at(-1)?.endMs ?? Infinity) < nowMs - prolongedMsMax) this.#delays.pop();
   }
 }

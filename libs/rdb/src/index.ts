@@ -1,4 +1,5 @@
 export { decodeValue, isStream, payloadOf } from './file/decode-value.ts';
+export { recordOfPayload } from './file/payload-record.ts';
 export { RdbFileWriter } from './file/rdb-file-writer.ts';
 export { RdbParser } from './file/rdb-parser.ts';
 export type {
@@ -8,9 +9,14 @@ export type {
   RdbModuleData,
   RdbRecord,
   RdbSizes,
+  RdbUnsupported,
 } from './file/rdb-record.ts';
 export { readRdb, readRdbInBatches } from './file/read-rdb.ts';
-export { readFunctionPayload, writeFunctionPayload } from './payload/function-payload.ts';
+export {
+  portableFunctionPayload,
+  readFunctionPayload,
+  writeFunctionPayload,
+} from './payload/function-payload.ts';
 export { portablePayload } from './payload/portable-payload.ts';
 export { deserialize, serialize } from './payload/value-payload.ts';
 export { MalformedPayload } from './primitives/malformed-payload.ts';

@@ -12,15 +12,35 @@ const otherFiles: readonly (readonly [start: string, what: string])[] = [
   ['file ', 'it is the manifest of an append-only file'],
 ];
 
-/** Returns the version in a file's header. Only old files are read differently because of it. */
-export function readFileHeader(start: Buffer): number {
+/** The versions of Redis 8.8 and Valkey 9.1. */
+const newestVersions = { redis: 14, valkey: 80 } as const;
+
+export interface FileHeader {
+  readonly version: number;
+  /** Since Valkey 9, the two give some numbers different meanings. */
+  readonly isValkey: boolean;
+  /** Whether the file may have records that are newer than this library. */
+  readonly isNewer: boolean;
+}
+
+export function readFileHeader(start: Buffer): FileHeader {
   const text = start.toString('latin1', 0, headerBytes);
-  const version = /^(?:REDIS(\d{4})|VALKEY(\d{3}))$/.exec(text);
-  if (version !== null) return Number(version[1] ?? version[2]);
+  const [, ofRedis, ofValkey] = /^(?:REDIS(\d{4})|VALKEY(\d{3}))$/.exec(text) ?? [];
+  const version = Number(ofRedis ?? ofValkey);
+  if (!Number.isNaN(version)) {
+    const isValkey = ofValkey !== undefined;
+    return { version, isValkey, isNewer: version > newestVersions[isValkey ? 'valkey' : 'redis'] };
+  }
   const other = otherFiles.find(([begin]) => text.startsWith(begin));
   const reason = other?.[1] ?? 'it does not begin with "REDIS" or "VALKEY" and a version';
   throw malformedFile(
     text === '' ? 'This is not an RDB file: it is empty.' : `This is not an RDB file: ${reason}.`,
     0,
   );
+}
+
+/** The header of a file with the version that a payload of DUMP has. */
+export function fileHeaderFor(version: number): Buffer {
+  const name = version >= newestVersions.valkey ? 'VALKEY' : 'REDIS';
+  return Buffer.from(name + String(version).padStart(headerBytes - name.length, '0'));
 }

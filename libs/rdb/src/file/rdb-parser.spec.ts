@@ -4,6 +4,7 @@ import { RdbWriter } from '../primitives/rdb-writer.ts';
 import { deserialize, serialize } from '../payload/value-payload.ts';
 import { sampleFile, sampleValues } from '../testing/sample-file.ts';
 import { decodeValue, payloadOf } from './decode-value.ts';
+import { recordOfPayload } from './payload-record.ts';
 import { RdbParser } from './rdb-parser.ts';
 import type { RdbRecord } from './rdb-record.ts';
 
@@ -132,6 +133,81 @@ describe('An RDB file', () => {
   });
 });
 
+describe('What Kiwi lacks', () => {
+  const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex').toString('latin1');
+  /** A file with these bytes, and then the key `z`. */
+  const fileWith = (bytes: string, header: string) =>
+    fileOf((writer) => writer.bytes(hex(`${bytes} 00 017a 0176`)), header);
+  const next = { kind: 'key', key: 'z', deadlineMs: null };
+
+  it.each([
+    ['a short string', '01 00 00 03 0178'],
+    ['an index for insertions', '02 01 4045 00 03 0170 01 00 08 6c6f6e6765727374'],
+    ['numbers', '02 00 06 01 0c00000000000000 81000000174876e800 02 000000000000f83f'],
+  ])('is named, and the next key follows: an array with %s', (_, value) => {
+    expect(recordsOf(fileWith(`fc 0000000000000100 1c 0161 ${value}`, 'REDIS0014'), 1)).toEqual([
+      { kind: 'unsupported', what: 'an array', database: 0, key: 'a' },
+      expect.objectContaining(next),
+    ]);
+  });
+
+  it('is named after its key if a module has attached it', () => {
+    expect(
+      recordsOf(fileWith('f3 01 01020304 0205 00 00 0161 0176', 'REDIS0013'), 1),
+    ).toMatchObject([
+      { kind: 'key', key: 'a' },
+      { kind: 'unsupported', what: 'metadata of a module', key: 'a' },
+      next,
+    ]);
+  });
+
+  it("does not include Valkey's record of a slot migration", () => {
+    expect(recordsOf(fileWith('f3 036a6f62 01 05 4100', 'VALKEY080'), 1)).toMatchObject([next]);
+  });
+
+  it.each([
+    ['16 0168 02 810000048c27395000 0166 0176 00 0167 0177'],
+    ['17 0168 1f 1f000000 0600 816602 817602 f4005039278c04000009 816702 817702 0001 ff'],
+  ])('does not include the field deadlines of Redis before 7.4.0: %s', (bytes) => {
+    const [record, last] = recordsOf(fileWith(bytes, 'REDIS0012'), 1);
+    if (record?.kind !== 'key') throw new Error('no key');
+    const value = deserialize(payloadOf(record).toString('latin1'));
+    if (typeof value !== 'object' || value?.type !== 'hash') throw new Error('no hash');
+    expect([value.deadlineOf('f'), value.get('g'), value.deadlineOf('g')]).toEqual([
+      5e12,
+      'w',
+      undefined,
+    ]);
+    expect(last).toMatchObject(next);
+  });
+
+  it.each([
+    ['REDIS0015', '1d 0161', 'the key "a" of the unknown type 29', 'A newer server'],
+    ['VALKEY081', '17 0161', 'the key "a" of the unknown type 23', 'A newer server'],
+    ['REDIS0015', 'f2', 'a record of the unknown type 242', 'A newer server'],
+    ['REDIS0011', '63', 'a record of the unknown type 99', 'A server other than Redis and Valkey'],
+  ])('ends a file of %s if its length is unknown: %s', (header, bytes, record, cause) => {
+    expect(errorOf(fileWith(bytes, header))).toContain(
+      `The RDB file has ${record} at byte 9. Kiwi cannot find the end of this record, so it ` +
+        `cannot read what follows. ${cause} has written the file`,
+    );
+  });
+
+  it.each([
+    ['1c 01 00 00 03 0178 0e00', 'an array'],
+    ['1d 0102 0f00', 'a value of the unknown type 29'],
+    ['f3 01 01020304 00 00 0176 0e00', 'a value with metadata of a module'],
+  ])('concerns one key only in a payload of DUMP: %s', (bytes, what) => {
+    const payload = Buffer.from(hex(`${bytes} 0000000000000000`), 'latin1');
+    expect(recordOfPayload(3, 'k', payload)).toEqual({
+      kind: 'unsupported',
+      what,
+      database: 3,
+      key: 'k',
+    });
+  });
+});
+
 describe('A bad file', () => {
   it.each([
     ['', 'This is not an RDB file: it is empty.'],
@@ -161,7 +237,9 @@ describe('A bad file', () => {
     for (let at = 9; at < file.length - 8; at++) {
       const damaged = Buffer.from(file);
       damaged[at] = (damaged[at] as number) ^ 0x10;
-      expect(errorOf(damaged)).toMatch(/^The RDB file is (damaged at byte \d+|incomplete): /);
+      expect(errorOf(damaged)).toMatch(
+        /^The RDB file (is damaged at byte \d+:|is incomplete:|has a record of the unknown type) /,
+      );
     }
   });
 
@@ -172,12 +250,6 @@ describe('A bad file', () => {
     });
     expect(errorOf(file)).toBe(
       'The value of the key "user:1" is damaged at byte 29: a listpack of another length.',
-    );
-  });
-
-  it('with an unknown record is refused by its type', () => {
-    expect(errorOf(fileOf((writer) => writer.byte(99)))).toBe(
-      'The RDB file is damaged at byte 10: a record of the unknown type 99.',
     );
   });
 });

@@ -1,25 +1,41 @@
 import type { StorageError } from '@kiwi/kernel';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
-import { rdbTypes } from '../values/rdb-types.ts';
+import { arrayType, earlyHashTypes, rdbTypes } from '../values/rdb-types.ts';
 import { headerBytes, readFileHeader } from './file-header.ts';
+import type { FileHeader } from './file-header.ts';
 import { malformedFile } from './malformed-file.ts';
 import { moduleName } from './module-name.ts';
 import { opcodes } from './opcodes.ts';
 import { RdbInput } from './rdb-input.ts';
+import { moduleMetadata } from './rdb-record.ts';
 import type { RdbRecord } from './rdb-record.ts';
-import { arrived, count, skipModuleData, skipValue } from './skip-value.ts';
+import {
+  arrived,
+  count,
+  skipArray,
+  skipFieldsWithDeadlines,
+  skipKeyMetadata,
+  skipModuleData,
+  skipSlotImport,
+  skipValue,
+} from './skip-value.ts';
 import type { Waiting } from './skip-value.ts';
 
 /** The first version with a checksum at the end. */
 const checksumVersion = 5;
 
 const valueTypes: ReadonlySet<number> = new Set(Object.values(rdbTypes));
+/** Greater numbers are opcodes, so no key follows them. */
+const valueTypeMax = 127;
+/** The 64 bits of an earliest deadline that makes the distances from it absolute times. */
+const firstMillisecond = Buffer.from([1, 0, 0, 0, 0, 0, 0, 0]);
 
 /** What a file says about a key before the key itself. */
 interface KeyAttributes {
   deadlineMs: number | null;
   idleSeconds: number | null;
   frequency: number | null;
+  hasMetadata: boolean;
 }
 
 /**
@@ -49,7 +65,7 @@ export class RdbParser {
 
   /**
    * The next record; null at the end and while bytes are missing. Throws `KIWI_RDB_MALFORMED` for a
-   * damaged file.
+   * damaged file, and for a record whose end it cannot find.
    */
   next(): RdbRecord | null {
     if (this.#failure !== null) throw this.#failure;
@@ -89,7 +105,7 @@ export class RdbParser {
     const input = this.#input;
     // Another kind of file is known by its first bytes, however short it is.
     while (input.rest().length < headerBytes) yield null;
-    const version = readFileHeader(input.rest());
+    const header = readFileHeader(input.rest());
     input.skip(headerBytes);
     let database = 0;
     let attributes = noAttributes();
@@ -98,7 +114,7 @@ export class RdbParser {
       const type = input.byte() ?? (yield* arrived(() => input.byte()));
       switch (type) {
         case opcodes.end:
-          if (version >= checksumVersion) yield* this.#checkSum();
+          if (header.version >= checksumVersion) yield* this.#checkSum();
           input.forget();
           return;
         case opcodes.database:
@@ -114,6 +130,13 @@ export class RdbParser {
           break;
         case opcodes.slotInfo:
           for (let i = 0; i < 3; i++) yield* count(input);
+          break;
+        case opcodes.keyMetadata:
+          if (header.isValkey) yield* skipSlotImport(input);
+          else {
+            yield* skipKeyMetadata(input);
+            attributes.hasMetadata = true;
+          }
           break;
         case opcodes.aux:
           yield { kind: 'aux', name: yield* text(input), value: yield* text(input) };
@@ -148,14 +171,20 @@ export class RdbParser {
           break;
         }
         default: {
-          if (!valueTypes.has(type)) {
-            throw new MalformedPayload(`a record of the unknown type ${type}`);
-          }
+          if (!isKnownRecord(type, header)) throw yield* this.#unknown(type, header);
           const key = input.string() ?? (yield* text(input));
+          const { deadlineMs, idleSeconds, frequency, hasMetadata } = attributes;
+          attributes = noAttributes();
+          if (type === arrayType) {
+            yield* skipArray(input);
+            yield { kind: 'unsupported', what: 'an array', database, key };
+            break;
+          }
           const { offset } = input;
-          yield* skipValue(input, type);
+          const laterType = header.isValkey ? undefined : earlyHashTypes.get(type);
+          if (laterType === undefined) yield* skipValue(input, type);
+          else yield* skipFieldsWithDeadlines(input, laterType);
           const value = input.since(offset);
-          const { deadlineMs, idleSeconds, frequency } = attributes;
           yield {
             kind: 'key',
             database,
@@ -163,14 +192,30 @@ export class RdbParser {
             deadlineMs,
             idleSeconds,
             frequency,
-            type,
-            value,
+            type: laterType ?? type,
+            value: laterType === undefined ? value : Buffer.concat([firstMillisecond, value]),
             offset,
           };
-          attributes = noAttributes();
+          if (hasMetadata) yield { kind: 'unsupported', what: moduleMetadata, database, key };
         }
       }
     }
+  }
+
+  /** A record does not state its length, so nothing after one of an unknown type can be read. */
+  *#unknown(type: number, { isNewer }: FileHeader): Waiting<StorageError> {
+    const offset = this.#input.recordOffset;
+    // In a file of a known version, the bytes after the type may be anything.
+    const key = isNewer && type <= valueTypeMax ? yield* text(this.#input) : null;
+    const record = key === null ? 'a record' : `the key ${JSON.stringify(key)}`;
+    const cause = isNewer
+      ? 'A newer server has written the file'
+      : 'A server other than Redis and Valkey has written the file, or its bytes have changed';
+    return malformedFile(
+      `The RDB file has ${record} of the unknown type ${type} at byte ${offset}. Kiwi cannot ` +
+        `find the end of this record, so it cannot read what follows. ${cause}.`,
+      offset,
+    );
   }
 
   /** A checksum of 0 means that the server wrote none. */
@@ -181,8 +226,14 @@ export class RdbParser {
   }
 }
 
+/** Whether the parser finds the end of a value of this type. */
+export function isKnownRecord(type: number, { isValkey }: FileHeader): boolean {
+  if (isValkey) return valueTypes.has(type) && type <= rdbTypes.hashWithAbsoluteDeadlines;
+  return valueTypes.has(type) || earlyHashTypes.has(type) || type === arrayType;
+}
+
 function noAttributes(): KeyAttributes {
-  return { deadlineMs: null, idleSeconds: null, frequency: null };
+  return { deadlineMs: null, idleSeconds: null, frequency: null, hasMetadata: false };
 }
 
 function text(input: RdbInput): Waiting<string> {

@@ -29,6 +29,17 @@ export interface RdbModuleData {
   readonly key: string | null;
 }
 
+/** A key of a type that Kiwi lacks, or what a module has attached to a key. */
+export interface RdbUnsupported {
+  readonly kind: 'unsupported';
+  /** For people: `an array`, for example. */
+  readonly what: string;
+  readonly database: number;
+  readonly key: string;
+}
+
+export const moduleMetadata = 'metadata of a module';
+
 /** The source code of a library of functions. */
 export interface RdbFunction {
   readonly kind: 'function';
@@ -50,4 +61,4 @@ export interface RdbSizes {
   readonly expiring: number;
 }
 
-export type RdbRecord = RdbKey | RdbModuleData | RdbFunction | RdbAux | RdbSizes;
+export type RdbRecord = RdbKey | RdbModuleData | RdbUnsupported | RdbFunction | RdbAux | RdbSizes;

@@ -8,6 +8,9 @@ export type Waiting<T = void> = Generator<null, T, undefined>;
 /** Stands between the fields of a module's data. Each tells what follows. */
 const moduleFields = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, string: 5 } as const;
 
+/** Stands before each element of an array. */
+const arrayElements = { string: 0, integer: 1, double: 2, shortString: 3 } as const;
+
 /** Values that are one string in the file. */
 const singleStrings: ReadonlySet<number> = new Set([
   rdbTypes.string,
@@ -61,15 +64,9 @@ export function* skipValue(input: RdbInput, type: number): Waiting {
       }
       return;
     case rdbTypes.hashWithDeadlines:
-      yield* bytes(input, 8);
-      for (let rest = yield* count(input); rest > 0; rest--) {
-        yield* sizes(input, 1);
-        yield* strings(input, 2);
-      }
-      return;
     case rdbTypes.hashListpackWithDeadlines:
       yield* bytes(input, 8);
-      return yield* strings(input, 1);
+      return yield* skipFieldsWithDeadlines(input, type);
     case rdbTypes.streamListpacks:
     case rdbTypes.streamListpacks2:
     case rdbTypes.streamListpacks3:
@@ -79,6 +76,44 @@ export function* skipValue(input: RdbInput, type: number): Waiting {
     default:
       throw new MalformedPayload(`a value of the unknown type ${type}`);
   }
+}
+
+/** Skips what follows the earliest deadline of a hash. */
+export function* skipFieldsWithDeadlines(input: RdbInput, type: number): Waiting {
+  if (type === rdbTypes.hashListpackWithDeadlines) return yield* strings(input, 1);
+  for (let rest = yield* count(input); rest > 0; rest--) {
+    yield* sizes(input, 1);
+    yield* strings(input, 2);
+  }
+}
+
+export function* skipArray(input: RdbInput): Waiting {
+  const length = yield* count(input);
+  // Whether the index of the last insertion follows.
+  if ((yield* count(input)) !== 0) yield* sizes(input, 1);
+  for (let rest = length; rest > 0; rest--) {
+    // The index.
+    yield* sizes(input, 1);
+    const kind = yield* count(input);
+    if (kind === arrayElements.integer || kind === arrayElements.double) yield* bytes(input, 8);
+    else if (kind === arrayElements.string || kind === arrayElements.shortString) {
+      yield* strings(input, 1);
+    } else throw new MalformedPayload(`an element of the unknown kind ${kind} in an array`);
+  }
+}
+
+export function* skipKeyMetadata(input: RdbInput): Waiting {
+  for (let rest = yield* count(input); rest > 0; rest--) {
+    // The name and the version of its class.
+    yield* bytes(input, 4);
+    yield* skipModuleData(input);
+  }
+}
+
+export function* skipSlotImport(input: RdbInput): Waiting {
+  // The name of the job, then the first and the last slot of each range.
+  yield* strings(input, 1);
+  yield* sizes(input, 2 * (yield* count(input)));
 }
 
 function* skipStream(input: RdbInput, type: number): Waiting {

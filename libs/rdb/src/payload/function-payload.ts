@@ -17,6 +17,13 @@ export function writeFunctionPayload(sources: readonly string[]): string {
   return sealPayload(writer.take(), baseVersion);
 }
 
+/** The same libraries in a payload of a version that Kiwi reads. Any other text stays as it is. */
+export function portableFunctionPayload(payload: string): string {
+  const bytes = Buffer.from(payload, 'latin1');
+  if (!isSealed(bytes) || versionOf(payload) <= versionMax) return payload;
+  return sealPayload(bytes.subarray(0, -footerBytes), baseVersion);
+}
+
 /** The source code of the libraries in a payload. Null if version, checksum or content is wrong. */
 export function readFunctionPayload(payload: string): string[] | null {
   const bytes = Buffer.from(payload, 'latin1');

@@ -29,6 +29,18 @@ export const rdbTypes = {
   streamListpacks5: 27,
 } as const;
 
+/** Since Redis 8.8. Kiwi has no arrays, and only finds the end of one. */
+export const arrayType = 28;
+
+/**
+ * Hashes with field deadlines as the release candidates of Redis 7.4 wrote them, with the types that
+ * took their place. These differ only in a time before the fields. Valkey uses the numbers otherwise.
+ */
+export const earlyHashTypes: ReadonlyMap<number, number> = new Map([
+  [22, rdbTypes.hashWithDeadlines],
+  [23, rdbTypes.hashListpackWithDeadlines],
+]);
+
 /**
  * The RDB version of Redis 7.0. It has all types that Kiwi writes except hashes with field
  * deadlines.

@@ -40,7 +40,7 @@ export type {
   KeyFlag,
   KeySpec,
 } from './table/command.ts';
-export { withoutReplicatedLimit } from './stream/replicated-trim.ts';
+export { clientCallOf } from './replicated/client-call.ts';
 export { allKeys, oneKey } from './table/key-specs.ts';
 export { waitTimeoutOf } from './table/wait-timeout.ts';
 export { copyOf } from './generic/keys/copy.ts';

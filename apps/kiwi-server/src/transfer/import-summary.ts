@@ -1,5 +1,9 @@
 /** Names to show for each reason. */
-const examplesMax = 5;
+const examplesMax = 100;
+/** A key that exists is no surprise, and a repeated import meets all of them. */
+const existingExamplesMax = 5;
+
+export const keyExists = 'the key exists; --replace overwrites';
 
 interface Skipped {
   count: number;
@@ -13,6 +17,7 @@ export class ImportSummary {
   expired = 0;
   /** The offset of the last key up to which Kiwi has answered all. Null before the first. */
   position: number | null = null;
+  readonly notes = new Set<string>();
   readonly #skipped = new Map<string, Skipped>();
 
   get skipped(): number {
@@ -23,7 +28,8 @@ export class ImportSummary {
     let skipped = this.#skipped.get(reason);
     if (skipped === undefined) this.#skipped.set(reason, (skipped = { count: 0, examples: [] }));
     skipped.count++;
-    if (skipped.examples.length < examplesMax) skipped.examples.push(name);
+    const shownMax = reason === keyExists ? existingExamplesMax : examplesMax;
+    if (skipped.examples.length < shownMax) skipped.examples.push(name);
   }
 
   /** A line for each fact, for people. */
@@ -33,10 +39,16 @@ export class ImportSummary {
       `Imported ${this.imported} keys in ${seconds.toFixed(1)} s (${perSecond} per second).`,
     ];
     if (this.expired > 0) lines.push(`Left out ${this.expired} keys that have expired.`);
+    lines.push(...this.notes);
     for (const [reason, { count, examples }] of this.#skipped) {
       const more = count > examples.length ? ', …' : '';
       lines.push(`Not imported: ${count} (${reason}): ${examples.join(', ')}${more}`);
     }
     return `${lines.join('\n')}\n`;
   }
+}
+
+/** Keys can be binary. */
+export function nameOf(key: string): string {
+  return JSON.stringify(key.length > 60 ? `${key.slice(0, 60)}…` : key);
 }

@@ -1,6 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { StorageError } from '@kiwi/kernel';
+import { databaseCount } from '@kiwi/keyspace';
 import { writeFunctionPayload } from '@kiwi/rdb';
 import type { RdbKey } from '@kiwi/rdb';
+import { keyExists, nameOf } from './import-summary.ts';
 import type { ImportSummary } from './import-summary.ts';
 import { keyFrame } from './key-frame.ts';
 import type { LineConnection } from './line-connection.ts';
@@ -19,13 +22,14 @@ export interface RestoreOptions {
   readonly stoppedBy: () => string | null;
 }
 
+const damaged = 'the value is damaged';
+
 /** Replies that concern one key. After any other error the import ends. */
 const reasons: readonly (readonly [start: string, reason: string])[] = [
-  ['-BUSYKEY', 'the key exists; --replace overwrites'],
+  ['-BUSYKEY', keyExists],
   // SET with NX
-  ['$-1', 'the key exists; --replace overwrites'],
-  ['-ERR Bad data format', 'the value is damaged'],
-  ['-ERR Library', 'the library of functions exists; --replace overwrites'],
+  ['$-1', keyExists],
+  ['-ERR Bad data format', damaged],
 ];
 
 /** Creates the keys and functions of a source in a running Kiwi. */
@@ -71,9 +75,16 @@ class Restorer {
     if (record.kind === 'key') return this.#restoreKey(record);
     if (record.kind === 'deletion') return this.#delete(record);
     if (record.kind === 'function') return this.#restoreFunction(record.source);
-    if (record.kind === 'module') {
-      const owner = record.key === null ? 'data without a key' : nameOf(record.key);
-      this.#options.summary.skip(`data of the module ${record.module}`, owner);
+    const { summary } = this.#options;
+    if (record.kind === 'note') summary.notes.add(record.text);
+    else if (record.kind === 'omission') summary.skip(record.reason, record.name);
+    else if (record.kind === 'unsupported') {
+      summary.skip(`${record.what}, which Kiwi lacks`, nameOf(record.key));
+    } else if (record.kind === 'module') {
+      const what = `data of the module ${record.module}`;
+      // A module may write a record without a key although nobody uses it.
+      if (record.key === null) summary.notes.add(`Left out ${what} that belongs to no key.`);
+      else summary.skip(what, nameOf(record.key));
     }
     return null;
   }
@@ -88,19 +99,20 @@ class Restorer {
 
   #restoreKey(record: RdbKey): Promise<void> | null {
     const { key, deadlineMs, offset } = record;
-    const { summary, isReplacing, rate } = this.#options;
+    const { summary, rate } = this.#options;
     if (deadlineMs !== null && deadlineMs <= Date.now()) {
       summary.expired++;
       return this.#options.isFollowing ? this.#delete(record) : null;
     }
+    if (record.database >= databaseCount) {
+      summary.skip(`in database ${record.database}, and Kiwi has ${databaseCount}`, nameOf(key));
+      return null;
+    }
     if (record.database !== this.#database) {
       return this.#select(record.database).then(() => this.#restoreKey(record) ?? undefined);
     }
-    const frame = keyFrame(record, isReplacing);
-    if (frame === null) {
-      summary.skip('the value is longer than 512 MB', nameOf(key));
-      return null;
-    }
+    const frame = this.#frameOf(record);
+    if (frame === null) return null;
     this.#connection.sendFrame(frame, (line) => {
       if (line === '+OK') summary.imported++;
       else this.#refuse(line, nameOf(key));
@@ -111,7 +123,22 @@ class Restorer {
     return this.#connection.isFull ? this.#connection.drained() : null;
   }
 
+  /** Null for a key that is skipped. */
+  #frameOf(record: RdbKey): Buffer | string | null {
+    const { summary, isReplacing } = this.#options;
+    try {
+      const frame = keyFrame(record, isReplacing);
+      if (frame === null) summary.skip('the value is longer than 512 MB', nameOf(record.key));
+      return frame;
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      summary.skip(damaged, nameOf(record.key));
+      return null;
+    }
+  }
+
   async #delete({ database, key }: Deletion | RdbKey): Promise<void> {
+    if (database >= databaseCount) return;
     if (database !== this.#database) await this.#select(database);
     await this.#connection.send(['DEL', key], (line) => {
       if (line.startsWith('-')) this.#refuse(line, nameOf(key));
@@ -123,7 +150,12 @@ class Restorer {
     const name = /^#!\S+\s+name=(\S+)/.exec(source)?.[1] ?? 'a library';
     const replacing = this.#options.isReplacing ? ['REPLACE'] : [];
     return this.#connection.send(['FUNCTION', 'RESTORE', payload, ...replacing], (line) => {
-      if (line !== '+OK') this.#refuse(line, name);
+      const { summary } = this.#options;
+      if (/^-ERR Library .* exists/.test(line)) {
+        summary.skip('the library of functions exists; --replace overwrites', name);
+      } else if (line.startsWith('-ERR ')) {
+        summary.skip(`Kiwi refused the library of functions: ${line.slice(1)}`, name);
+      } else if (line !== '+OK') this.#refuse(line, name);
     });
   }
 
@@ -148,9 +180,4 @@ class Restorer {
     if (reason === undefined) this.#refusal ??= `${name}: ${line.slice(1)}`;
     else this.#options.summary.skip(reason, name);
   }
-}
-
-/** Keys can be binary. */
-function nameOf(key: string): string {
-  return JSON.stringify(key.length > 60 ? `${key.slice(0, 60)}…` : key);
 }

@@ -1,4 +1,4 @@
-import { checkArity, withoutReplicatedLimit } from '@kiwi/commands';
+import { checkArity, clientCallOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { databaseCount } from '@kiwi/keyspace';
 import type { FollowedStep } from '@kiwi/replica';
@@ -36,7 +36,8 @@ export class SourceCommands {
       // Subscribers listen to all shards, so one of them is enough.
       return (this.#shard?.index ?? 0) === 0 ? publication(received, db) : null;
     }
-    const written = asWritten(received);
+    const written = clientCallOf(received);
+    if (written === null) return null;
     const command = this.#find(written);
     if (!command.flags.includes('write') && command.isLogged !== true) return null;
     const share = this.#shard === null ? written : shareOf(this.#shard, command, written);
@@ -51,14 +52,6 @@ export class SourceCommands {
     const name = JSON.stringify(args[0] ?? '');
     throw new LastingFault(`it sent the command ${name}, which Kiwi does not have`);
   }
-}
-
-/** A command as a client would write it. */
-function asWritten(received: readonly string[]): readonly string[] {
-  const name = (received[0] ?? '').toLowerCase();
-  // The target of a slot migration replicates RESTORE under this name.
-  if (name === 'restore-asking') return received.with(0, 'RESTORE');
-  return name === 'xadd' || name === 'xtrim' ? withoutReplicatedLimit(received) : received;
 }
 
 function publication(args: readonly string[], db: number): FollowedStep {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { RdbFileWriter, readRdbInBatches } from '@kiwi/rdb';
 import { transferError } from '../transfer-error.ts';
 import { CommandReplay } from './command-replay.ts';
-import type { ImportSource } from './import-source.ts';
+import type { ImportRecord, ImportSource } from './import-source.ts';
 
 const pieceBytes = 1024 * 1024;
 
@@ -42,8 +42,13 @@ export async function appendOnlySource(name: string): Promise<ImportSource> {
     yield writer.end();
   }
 
+  async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
+    yield replay.leftOut;
+    yield* readRdbInBatches(rdbFile());
+  }
+
   return {
-    batches: readRdbInBatches(rdbFile()),
+    batches: batches(),
     progress: () => `${Math.floor((100 * written) / Math.max(1, total))} %`,
   };
 }

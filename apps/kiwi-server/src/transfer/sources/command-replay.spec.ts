@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { RdbFileWriter } from '@kiwi/rdb';
+import { RdbFileWriter, writeFunctionPayload } from '@kiwi/rdb';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { CommandReplay } from './command-replay.ts';
 
@@ -48,6 +48,46 @@ describe('An append-only file', () => {
     expect(textAt(replayOf([cut]), 'a')).toBe(1);
     expect(() => replayOf([cut, fileOf('SET b 1')])).toThrow(
       'file 0 is incomplete: it ends within a transaction',
+    );
+  });
+
+  it('is refused if a file before the last ends within a command, and else says so', () => {
+    const whole = fileOf('SET a 1');
+    for (let length = 1; length < whole.length; length++) {
+      const cut = Buffer.concat([whole, whole.subarray(0, length)]);
+      expect(() => replayOf([cut, whole])).toThrow(
+        'file 0 is incomplete: it ends within a command',
+      );
+      expect(replayOf([cut]).leftOut).toEqual([
+        { kind: 'note', text: 'file 0 ends within a command, which is left out.' },
+      ]);
+    }
+  });
+
+  it('has conditional writes of newer servers only if they took effect', () => {
+    expect(textAt(replayOf([fileOf('SET s v', 'SET s w IFEQ v')]), 's')).toBe('w');
+  });
+
+  it('counts a time to live from now', () => {
+    const { keyspace } = replayOf([fileOf('SETEX a 100 v')]);
+    expect(keyspace.databases[0]?.deadline('a')).toBeGreaterThan(Date.now());
+  });
+
+  it('may restore values and functions of a newer server', () => {
+    // DUMP of the string `v` in Redis 8.8.
+    const payload = Buffer.from('0001760e00e35316cd4a0b9ebf', 'hex').toString('latin1');
+    const libraries = writeFunctionPayload(['#!lua name=two\n']);
+    const replay = replayOf([
+      fileOf('FUNCTION LOAD #!lua\tname=one'),
+      encodeCommand(['RESTORE', 'k', '0', payload]),
+      encodeCommand(['FUNCTION', 'RESTORE', libraries, 'FLUSH']),
+    ]);
+    expect([textAt(replay, 'k'), ...replay.functions.keys()]).toEqual(['v', 'two']);
+  });
+
+  it('is refused at a command that fails, by its name', () => {
+    expect(() => replayOf([fileOf('SET a 1', 'ZUNIONSTORE k 1 z AGGREGATE COUNT')])).toThrow(
+      'file 0: at byte 27: the command ZUNIONSTORE k failed here: ERR syntax error. Import an RDB',
     );
   });
 

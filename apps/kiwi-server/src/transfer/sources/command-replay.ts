@@ -1,29 +1,43 @@
 import {
   checkArity,
+  clientCallOf,
   CommandTable,
   dataCommands,
   defaultEncodingLimits,
-  withoutReplicatedLimit,
 } from '@kiwi/commands';
 import type { CommandContext, DataCommand } from '@kiwi/commands';
 import { Keyspace } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import { decodeValue, RdbParser } from '@kiwi/rdb';
+import { decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
 import type { RdbRecord } from '@kiwi/rdb';
 import { NullReply, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
+import { nameOf } from '../import-summary.ts';
 import { transferError } from '../transfer-error.ts';
+import type { ImportRecord } from './import-source.ts';
 
 /** Before every deadline, so that keys live until the file deletes them. */
 const beforeDeadlinesMs = 1;
+
+/** Any later command may depend on what a replay has left out, so it leaves out nothing. */
+const useRdbFile = 'Import an RDB file or the running server instead: both skip what Kiwi lacks.';
+
+/** Some commands reply with an error instead of throwing one. */
+class FailingReply extends NullReply {
+  override error(line = ''): void {
+    throw new Error(line);
+  }
+}
 
 /** Executes the commands of append-only files on a keyspace of its own. */
 export class CommandReplay {
   readonly keyspace = new Keyspace();
   /** The source code of each library of functions, by name. */
   readonly functions = new Map<string, string>();
+  /** What the files hold beside keys and functions, and the import must mention. */
+  readonly leftOut: ImportRecord[] = [];
   readonly #table = new CommandTable(dataCommands);
   readonly #context: CommandContext;
-  readonly #reply = new NullReply();
+  readonly #reply = new FailingReply();
   /** The commands since MULTI; null outside of a transaction. */
   #transaction: string[][] | null = null;
   #rdb: RdbParser | null = null;
@@ -35,7 +49,8 @@ export class CommandReplay {
     this.#context = {
       db: this.keyspace.databases[0] as Database,
       keyspace: this.keyspace,
-      nowMs: beforeDeadlinesMs,
+      // As in a Redis that loads the file, a time to live counts from now.
+      nowMs: Date.now(),
       random: () => 0,
       encodingLimits: defaultEncodingLimits,
       blocking: null,
@@ -64,8 +79,10 @@ export class CommandReplay {
   /** Ends a file. The last one may end within a command or a transaction, which is left out. */
   endFile(file: string, isLast: boolean): void {
     if (this.#commands === null) this.#rdb?.end();
-    if (this.#transaction !== null && !isLast) {
-      throw transferError(`${file} is incomplete: it ends within a transaction`);
+    const cut = this.#transaction !== null ? 'a transaction' : 'a command';
+    if (this.#transaction !== null || (this.#commands?.buffered ?? 0) > 0) {
+      if (!isLast) throw transferError(`${file} is incomplete: it ends within ${cut}`);
+      this.leftOut.push({ kind: 'note', text: `${file} ends within ${cut}, which is left out.` });
     }
     this.#transaction = null;
     this.#rdb = null;
@@ -76,11 +93,11 @@ export class CommandReplay {
 
   #load(record: RdbRecord, file: string): void {
     if (record.kind === 'function') this.#addFunctions(record.source);
-    if (record.kind === 'module') {
+    if (record.kind === 'module' && record.key === null) this.leftOut.push(record);
+    else if (record.kind === 'module' || record.kind === 'unsupported') {
+      const what = record.kind === 'module' ? `data of the module ${record.module}` : record.what;
       throw transferError(
-        `${file} holds data of the module ${record.module} ` +
-          `(${record.key === null ? 'without a key' : JSON.stringify(record.key)}), ` +
-          'which commands may use. Import an RDB file instead: it is loaded without that data.',
+        `${file} holds ${what} (${nameOf(record.key ?? '')}), which commands may use. ${useRdbFile}`,
       );
     }
     if (record.kind !== 'key') return;
@@ -115,24 +132,25 @@ export class CommandReplay {
     else this.#execute(args, file);
   }
 
-  #execute(args: readonly string[], file: string): void {
+  #execute(replicated: readonly string[], file: string): void {
+    const args = clientCallOf(replicated);
+    if (args === null) return;
     const name = (args[0] ?? '').toLowerCase();
     if (name === 'select') {
       this.#context.db = this.#database(Number(args[1]), file);
       return;
     }
     if (name === 'function') return this.#changeFunctions(args);
+    const call = `the command ${args.slice(0, 2).join(' ').slice(0, 60)}`;
     const command = this.#table.resolve(args) as DataCommand | undefined;
     if (command === undefined || !checkArity(command, args.length)) {
-      throw new Error(`the command ${args.slice(0, 2).join(' ').slice(0, 60)} is unknown here`);
+      throw new Error(`${call} is unknown here. ${useRdbFile}`);
     }
-    // Consumers of streams have times in the past but no deadlines.
-    this.#context.nowMs = command.group === 'stream' ? Date.now() : beforeDeadlinesMs;
-    command.handler(
-      this.#context,
-      command.group === 'stream' ? withoutReplicatedLimit(args) : args,
-      this.#reply,
-    );
+    try {
+      command.handler(this.#context, command.portableArgs?.(args) ?? args, this.#reply);
+    } catch (cause) {
+      throw new Error(`${call} failed here: ${(cause as Error).message}. ${useRdbFile}`, { cause });
+    }
   }
 
   #changeFunctions(args: readonly string[]): void {
@@ -140,7 +158,12 @@ export class CommandReplay {
     if (action === 'load') this.#addFunctions(args.at(-1) ?? '');
     else if (action === 'delete') this.functions.delete(args[2] ?? '');
     else if (action === 'flush') this.functions.clear();
-    else throw new Error(`FUNCTION ${action} is unknown here`);
+    else if (action === 'restore') {
+      const sources = readFunctionPayload(args[2] ?? '');
+      if (sources === null) throw new Error('the payload of FUNCTION RESTORE is damaged');
+      if (/^flush$/i.test(args[3] ?? '')) this.functions.clear();
+      for (const source of sources) this.#addFunctions(source);
+    } else throw new Error(`FUNCTION ${action} is unknown here`);
   }
 
   #addFunctions(source: string): void {

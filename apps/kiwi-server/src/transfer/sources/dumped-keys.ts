@@ -1,14 +1,9 @@
-import { RdbParser } from '@kiwi/rdb';
-import type { RdbRecord } from '@kiwi/rdb';
+import { portableFunctionPayload, readFunctionPayload, recordOfPayload } from '@kiwi/rdb';
 import type { Redis } from 'ioredis';
-import { transferError } from '../transfer-error.ts';
-import type { ImportRecord } from './import-source.ts';
+import { nameOf } from '../import-summary.ts';
+import type { ImportRecord, Omission } from './import-source.ts';
 
 export const keysPerBatch = 500;
-/** Version and checksum at the end of a payload. */
-const footerBytes = 10;
-const header = Buffer.from('REDIS0011');
-const endOfFile = Buffer.from([255, 0, 0, 0, 0, 0, 0, 0, 0]);
 
 /** The number of keys by database. */
 export async function databaseSizes(redis: Redis): Promise<ReadonlyMap<number, number>> {
@@ -24,47 +19,48 @@ export async function readKeys(
   database: number,
   names: readonly string[],
 ): Promise<readonly ImportRecord[]> {
-  const keys = names.map((name) => Buffer.from(name, 'latin1'));
   // All commands leave in one system call.
   redis.stream.cork();
-  const asked = keys.map((key) => Promise.all([redis.dumpBuffer(key), redis.pttl(key)]));
+  const asked = names.map((key) => readKey(redis, database, key));
   redis.stream.uncork();
-  const answers = await Promise.all(asked);
-  const nowMs = Date.now();
-  const records: ImportRecord[] = [];
-  for (const [i, [payload, ttlMs]] of answers.entries()) {
-    if (payload === null || ttlMs === -2) {
-      records.push({ kind: 'deletion', database, key: names[i] as string });
-      continue;
-    }
-    const record = recordOf(keys[i] as Buffer, payload);
-    if (record.kind !== 'key') records.push(record);
-    else records.push({ ...record, database, deadlineMs: ttlMs < 0 ? null : nowMs + ttlMs });
+  return Promise.all(asked);
+}
+
+async function readKey(redis: Redis, database: number, key: string): Promise<ImportRecord> {
+  const bytes = Buffer.from(key, 'latin1');
+  try {
+    const [payload, ttlMs] = await Promise.all([redis.dumpBuffer(bytes), redis.pttl(bytes)]);
+    if (payload === null || ttlMs === -2) return { kind: 'deletion', database, key };
+    const record = recordOfPayload(database, key, payload);
+    if (record.kind !== 'key') return record;
+    return { ...record, deadlineMs: ttlMs < 0 ? null : Date.now() + ttlMs };
+  } catch (error) {
+    // SCAN also lists the keys that the user may not read.
+    if (!/^NOPERM .*\bkeys?\b/.test((error as Error).message)) throw error;
+    return {
+      kind: 'omission',
+      reason: 'the user of the source may not read it',
+      name: nameOf(key),
+    };
   }
-  return records;
 }
 
-/** Servers before Redis 7 have no functions. */
-export async function readFunctions(redis: Redis): Promise<readonly RdbRecord[]> {
-  const payload = await redis.callBuffer('FUNCTION', 'DUMP').catch(() => null);
-  const found: RdbRecord[] = [];
-  if (!Buffer.isBuffer(payload)) return found;
-  const parser = new RdbParser();
-  const records = payload.subarray(0, payload.length - footerBytes);
-  parser.feed(Buffer.concat([header, records, endOfFile]));
-  for (let record = parser.next(); record !== null; record = parser.next()) found.push(record);
-  return found;
+export async function readFunctions(redis: Redis): Promise<readonly ImportRecord[]> {
+  let payload: Buffer;
+  try {
+    payload = (await redis.callBuffer('FUNCTION', 'DUMP')) as Buffer;
+  } catch (error) {
+    const { message } = error as Error;
+    const count = /^number_of_libraries:(\d+)/m.exec(await redis.info('memory'))?.[1];
+    // Servers before Redis 7 know neither the command nor the number.
+    const hasNone = count === undefined ? /unknown command/i.test(message) : count === '0';
+    return hasNone ? [] : [omittedFunctions(`the source refused FUNCTION DUMP: ${message}`)];
+  }
+  const sources = readFunctionPayload(portableFunctionPayload(payload.toString('latin1')));
+  if (sources === null) return [omittedFunctions('Kiwi cannot read the reply of FUNCTION DUMP')];
+  return sources.map((source) => ({ kind: 'function', source }));
 }
 
-/** Reads the payload of DUMP as a file with one key, so that modules are known by their names. */
-function recordOf(key: Buffer, payload: Buffer): RdbRecord {
-  const parser = new RdbParser();
-  const length = Buffer.alloc(5, 0x80);
-  length.writeUInt32BE(key.length, 1);
-  const value = payload.subarray(1, payload.length - footerBytes);
-  const pieces = [header, payload.subarray(0, 1), length, key, value, endOfFile];
-  parser.feed(Buffer.concat(pieces));
-  const record = parser.next();
-  if (record === null) throw transferError(`The value of ${key.toString()} is incomplete.`);
-  return record;
+function omittedFunctions(reason: string): Omission {
+  return { kind: 'omission', reason, name: 'all libraries of functions' };
 }

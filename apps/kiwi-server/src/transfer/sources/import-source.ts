@@ -7,7 +7,21 @@ export interface Deletion {
   readonly key: string;
 }
 
-export type ImportRecord = RdbRecord | Deletion;
+/** Data of the source that could not be read. */
+export interface Omission {
+  readonly kind: 'omission';
+  readonly reason: string;
+  /** For people. */
+  readonly name: string;
+}
+
+/** A sentence about something that is left out although it is no data of the user. */
+export interface Note {
+  readonly kind: 'note';
+  readonly text: string;
+}
+
+export type ImportRecord = RdbRecord | Deletion | Omission | Note;
 
 /** Data to import. Every source gives it in the form of an RDB file. */
 export interface ImportSource {

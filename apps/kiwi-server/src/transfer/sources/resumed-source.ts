@@ -11,7 +11,8 @@ export function resumedSource(source: ImportSource, position: string): ImportSou
 
   function* restOf(records: Iterable<ImportRecord>): Generator<ImportRecord, void, undefined> {
     for (const record of records) {
-      if (isFound) yield record;
+      // The interrupted import may have ended before it could name what Kiwi lacks.
+      if (isFound || record.kind === 'module' || record.kind === 'unsupported') yield record;
       else isFound = record.kind === 'key' && record.offset === offset;
     }
   }

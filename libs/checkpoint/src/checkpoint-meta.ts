@@ -285,7 +285,7 @@ function decodeUser(value: unknown): StoredUser {
 
 function decodeFollowing(value: unknown): StoredFollowing {
   const { host, port, link, isLinked, fault, data, ...position } = isObject(value) ? value : {};
-  const { replicationId, offset, database, heardMs } = position;
+  const { replicationId, offset, database, heardMs, loss } = position;
   const texts = [host, link, fault, replicationId];
   const extent = (['none', 'partial', 'complete'] as const).find((one) => one === data);
   if (!areTexts(texts) || typeof isLinked !== 'boolean' || extent === undefined) {
@@ -298,7 +298,14 @@ function decodeFollowing(value: unknown): StoredFollowing {
   return {
     ...{ host: hostName, port, link: linkId, isLinked, fault: reason },
     ...{ data: extent, replicationId: id, offset, database, heardMs },
+    ...(loss !== undefined && { loss: decodeLoss(loss) }),
   };
+}
+
+function decodeLoss(value: unknown): NonNullable<StoredFollowing['loss']> {
+  const { reason, isHalted } = isObject(value) ? value : {};
+  if (typeof reason === 'string' && typeof isHalted === 'boolean') return { reason, isHalted };
+  throw corrupt('has no fault of the Redis that the cluster follows');
 }
 
 function areTexts(value: unknown): value is readonly string[] {

@@ -1,6 +1,7 @@
 import type { FollowedStep } from '@kiwi/replica';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import type { StreamPosition } from '@kiwi/state-machine';
+import { LastingFault } from './lasting-fault.ts';
 import type { SourceCommands } from './source-commands.ts';
 
 /** Limits of a transaction: those of Redis's own clients. */
@@ -70,7 +71,8 @@ export class CommandStream {
       const step = this.#commands.step(args, this.#database, bytes);
       if (step !== null) this.#steps.push(step);
       this.#bytes += step?.frame.length ?? 0;
-      if (this.#bytes > transactionBytesMax) throw new Error('it sent a transaction above 512 MB');
+      if (this.#bytes > transactionBytesMax)
+        throw new LastingFault('it sent a transaction above 512 MB');
     }
     return name === 'REPLCONF' && /^getack$/i.test(args[1] ?? '');
   }

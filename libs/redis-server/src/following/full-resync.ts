@@ -1,3 +1,5 @@
+import { StorageError } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
 import { RdbParser, payloadOf } from '@kiwi/rdb';
 import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { FollowedStep } from '@kiwi/replica';
@@ -19,6 +21,7 @@ export async function loadSnapshot(
   connection: SourceConnection,
   commands: SourceCommands,
   pieces: PieceQueue,
+  logger: Logger,
 ): Promise<number> {
   const announced = await connection.line();
   // Either the length, or a mark that follows a file of unknown length.
@@ -27,6 +30,7 @@ export async function loadSnapshot(
     throw new Error(`it sent no RDB file: ${announced.replace(/^-/, '')}`);
   }
   const parser = new RdbParser();
+  const next = () => lasting(() => parser.next());
   let steps: FollowedStep[] = [];
   let bytes = 0;
   let loaded = 0;
@@ -39,9 +43,12 @@ export async function loadSnapshot(
   };
   while (!parser.isDone) {
     parser.feed(await connection.chunk());
-    for (let record = parser.next(); record !== null; record = parser.next()) {
+    for (let record = next(); record !== null; record = next()) {
       if (record.kind === 'aux' && record.name === 'repl-stream-db') {
         database = Math.max(0, Number(record.value));
+      }
+      if (record.kind === 'module' && record.key === null) {
+        logger.warn('module_data_ignored', { module: record.module });
       }
       const step = stepOf(record, commands);
       if (step === null) continue;
@@ -61,14 +68,29 @@ export async function loadSnapshot(
 function stepOf(record: RdbRecord, commands: SourceCommands): FollowedStep | null {
   if (record.kind === 'key') return commands.step(restoreCall(record), record.database);
   if (record.kind === 'function') return commands.step(['FUNCTION', 'LOAD', record.source], 0);
-  if (record.kind !== 'module') return null;
-  const owner = record.key === null ? '' : ` in the key ${JSON.stringify(record.key)}`;
-  throw new LastingFault(`it has data of the module ${record.module}${owner}, which Kiwi lacks`);
+  if (record.kind === 'unsupported') throw lacking(record.what, record.key);
+  // A module may write a record without a key although nobody uses it.
+  if (record.kind !== 'module' || record.key === null) return null;
+  throw lacking(`data of the module ${record.module}`, record.key);
+}
+
+function lacking(what: string, key: string): LastingFault {
+  return new LastingFault(`it has ${what} in the key ${JSON.stringify(key)}, which Kiwi lacks`);
+}
+
+/** The next file would be as unreadable as this one, and each costs the Redis a fork. */
+function lasting<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
+    throw new LastingFault(`its data cannot be read: ${error.message.replace(/\.$/, '')}`);
+  }
 }
 
 function restoreCall(record: RdbKey): readonly string[] {
   const { key, deadlineMs, idleSeconds, frequency } = record;
-  const payload = payloadOf(record).toString('latin1');
+  const payload = lasting(() => payloadOf(record)).toString('latin1');
   const call = ['RESTORE', key, String(deadlineMs ?? 0), payload, 'ABSTTL'];
   if (idleSeconds !== null) call.push('IDLETIME', String(idleSeconds));
   else if (frequency !== null) call.push('FREQ', String(frequency));

@@ -2,6 +2,9 @@ import type { StreamPosition } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { SourceConnection } from './source-connection.ts';
 
+/** The release of Valkey whose RDB files Kiwi reads. */
+const valkeyVersion = '9.0.0';
+
 /** `port`: where this node can be reached, for the INFO of the Redis. */
 type HandshakeSettings = Pick<ServerSettings, 'port' | 'masteruser' | 'masterauth'>;
 
@@ -29,6 +32,8 @@ export async function startReplication(
   // Older releases do not know all of these, and can do without.
   await connection.ask('REPLCONF', 'listening-port', String(port));
   await connection.ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'all-shards');
+  // Valkey sends deadlines of hash fields only to a replica that knows them.
+  await connection.ask('REPLCONF', 'version', valkeyVersion);
   const wanted = position === null ? ['?', '-1'] : [position.replicationId, nextAfter(position)];
   return continuationOf(await connection.ask('PSYNC', ...wanted), position);
 }

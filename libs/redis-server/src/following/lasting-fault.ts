@@ -3,3 +3,14 @@
  * only burden it.
  */
 export class LastingFault extends Error {}
+
+/** A command that has succeeded on the Redis has failed in Kiwi. */
+export class FailedCommand extends LastingFault {
+  /** Up to here, the cluster has all writes. */
+  readonly offset: number;
+
+  constructor(message: string, offset: number) {
+    super(message);
+    this.offset = offset;
+  }
+}

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FollowedStep, Replica } from '@kiwi/replica';
+import { FailedCommand } from './lasting-fault.ts';
 
 /** Pieces on their way into the log. More would only fill memory. */
 const bytesMax = 8 * 1024 * 1024;
@@ -20,9 +21,7 @@ export interface PieceQueueOptions {
   /** The position in the replicated state. */
   readonly offset: number;
   readonly signal: AbortSignal;
-  /** Called for each command that failed. */
-  readonly onError: (name: string, line: string) => void;
-  /** Called when a piece did not get into the log, so that the link must end. */
+  /** Called when a piece did not get into the log or has failed, so that the link must end. */
   readonly onLost: (reason: Error) => void;
 }
 
@@ -49,16 +48,16 @@ export class PieceQueue {
   ): Promise<void> {
     const isLarge = bytes > sharedBytesMax;
     await this.#room(isLarge ? 0 : piecesMax - 1);
-    const { replica, link, onError } = this.#options;
+    const { replica, link } = this.#options;
     const piece = { link, from: this.#end, to: offset, database };
     this.#end = offset;
     this.#pieces++;
     this.#bytes += bytes;
     replica.followed
-      .replicate(piece, steps, onError)
+      .replicate(piece, steps, (fault) => this.#fail(new FailedCommand(fault, piece.from)))
       .then((isCurrent) => {
         if (!isCurrent) throw new Error('another link has taken over');
-        onApplied();
+        if (this.#failure === null) onApplied();
       })
       .catch((error: Error) => this.#fail(error))
       .finally(() => {
@@ -76,7 +75,7 @@ export class PieceQueue {
 
   #fail(error: Error): void {
     this.#failure ??= error;
-    this.#options.onLost(error);
+    this.#options.onLost(this.#failure);
   }
 
   async #room(pieces: number): Promise<void> {

@@ -5,13 +5,14 @@ import type { Logger } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 import { followingArguments } from '@kiwi/state-machine';
 import type { StoredFollowing } from '@kiwi/state-machine';
-import { LastingFault } from './lasting-fault.ts';
+import { FailedCommand, LastingFault } from './lasting-fault.ts';
 import { SourceLink } from './source-link.ts';
 import type { FollowerSettings } from './source-link.ts';
 import type { ShardNetwork } from '../shards/shard-network.ts';
 
 const lookMs = 100;
 const retryMs = 1_000;
+const unknownStream = '0'.repeat(40);
 
 export interface RedisFollowerOptions {
   readonly replica: Replica;
@@ -62,7 +63,7 @@ export class RedisFollower {
     const state = this.#replica.isLeader ? this.#state : null;
     const attempt = this.#attempt;
     if (attempt !== null && (state === null || !isFor(attempt, state))) this.#end();
-    if (state === null || this.#attempt !== null) return;
+    if (state === null || this.#attempt !== null || state.loss?.isHalted === true) return;
     const { host, port } = state;
     this.#attempt = { host, port, end: new AbortController(), link: null };
     void this.#follow(this.#attempt);
@@ -83,17 +84,46 @@ export class RedisFollower {
     let fault: Error | null = null;
     while (!signal.aborted) {
       const isOpen = await this.#open(attempt, fault?.message ?? '');
-      if (fault instanceof LastingFault) return;
       if (fault !== null || !isOpen) {
         await pause(retryMs, undefined, { signal }).catch(() => undefined);
       }
       if (!isOpen || signal.aborted) continue;
       const next: Error = await this.#link(attempt).catch((error: Error) => error);
+      if (next instanceof LastingFault) {
+        this.#options.logger.error('following_halted', { host, port, error: next });
+        return this.#halt(attempt, next);
+      }
       if (!signal.aborted && next.message !== fault?.message) {
         this.#options.logger.warn('not_following', { host, port, error: next });
       }
       fault = next;
     }
+  }
+
+  /** Records a lasting fault, and tries until the log has it or this node no longer leads. */
+  async #halt({ link, end: { signal } }: Attempt, fault: LastingFault): Promise<void> {
+    while (link !== null && this.#state?.link === link && !signal.aborted) {
+      try {
+        const changes = this.#changesFor(link, fault);
+        await Promise.all(changes.map((change) => this.#replica.followed.change(change)));
+        return;
+      } catch {
+        await pause(retryMs, undefined, { signal }).catch(() => undefined);
+      }
+    }
+  }
+
+  #changesFor(link: string, fault: LastingFault): readonly (readonly string[])[] {
+    const { message } = fault;
+    if (this.#replica.logFeatures.isSupported('secondRevision')) {
+      return [followingArguments.halt(link, message)];
+    }
+    // Members of an earlier release cannot halt, and have moved past a failed command. A position
+    // in a stream that no Redis knows makes their next link copy everything again.
+    const ended = followingArguments.link(randomUUID(), message);
+    if (!(fault instanceof FailedCommand) || this.#state?.data !== 'complete') return [ended];
+    const position = { replicationId: unknownStream, offset: fault.offset, database: 0 };
+    return [followingArguments.synced(link, position), ended];
   }
 
   async #link(attempt: Attempt): Promise<never> {
@@ -130,7 +160,8 @@ export class RedisFollower {
   }
 }
 
-/** Whether an attempt is still wanted. REPLICAOF asks for a new one by removing the link. */
+/** Whether an attempt is still wanted. REPLICAOF and a lasting fault remove the link. */
 function isFor({ host, port, link }: Attempt, state: StoredFollowing): boolean {
+  if (state.loss?.isHalted === true) return false;
   return host === state.host && port === state.port && (link === null || state.link !== '');
 }

@@ -10,7 +10,6 @@ import { startReplication } from './handshake.ts';
 import type { Continuation } from './handshake.ts';
 import { LastingFault } from './lasting-fault.ts';
 import { PieceQueue } from './piece-queue.ts';
-import type { PieceQueueOptions } from './piece-queue.ts';
 import { SourceCommands } from './source-commands.ts';
 import { SourceConnection } from './source-connection.ts';
 import type { ShardNetwork } from '../shards/shard-network.ts';
@@ -44,6 +43,8 @@ export class SourceLink {
   readonly #commands: SourceCommands;
   readonly #id: string;
   readonly #signal: AbortSignal;
+  /** Why a piece was not applied whole. Nothing is acknowledged after that. */
+  #failure: Error | null = null;
 
   /** @param id the link in the replicated state */
   constructor(options: SourceLinkOptions, id: string, signal: AbortSignal) {
@@ -60,12 +61,15 @@ export class SourceLink {
     const connection = await SourceConnection.open({ host, port, tls }, this.#signal);
     const acknowledging = setInterval(() => this.#acknowledge(connection), acknowledgeMs);
     try {
-      const known = state.data === 'complete' ? state : null;
+      const known = state.data === 'complete' && state.loss === undefined ? state : null;
       const continuation = await startReplication(connection, settings, known);
       const { isFull, offset, replicationId } = continuation;
       logger.info('following', { host, port, isFull, offset });
       const database = isFull ? await this.#loadAll(connection, replicationId) : state.database;
       return await this.#stream(connection, { ...continuation, database });
+    } catch (error) {
+      // The connection may have ended before the failure could close it.
+      throw this.#failure ?? error;
     } finally {
       clearInterval(acknowledging);
       connection.close();
@@ -83,26 +87,20 @@ export class SourceLink {
     if (state?.link === this.#id && state.data !== 'partial') {
       throw new LastingFault('it belongs to this cluster');
     }
-    let failure: string | null = null;
-    const onError = (name: string, line: string) => (failure ??= `${name}: ${line}`);
-    const pieces = this.#pieces(connection, 0, onError);
-    const database = await loadSnapshot(connection, this.#commands, pieces);
-    if (failure !== null) throw new LastingFault(`its data could not be loaded: ${failure}`);
-    return database;
+    const pieces = this.#pieces(connection, 0);
+    return loadSnapshot(connection, this.#commands, pieces, this.#options.logger);
   }
 
   async #stream(
     connection: SourceConnection,
     { replicationId, offset, database }: Continuation & StreamPosition,
   ): Promise<never> {
-    const { replica, logger } = this.#options;
+    const { replica } = this.#options;
     const position = { replicationId, offset, database };
     await replica.followed.change(followingArguments.synced(this.#id, position));
     this.#acknowledge(connection);
     const stream = new CommandStream(this.#commands, position);
-    const pieces = this.#pieces(connection, offset, (command, error) =>
-      logger.error('followed_command_failed', { command, error }),
-    );
+    const pieces = this.#pieces(connection, offset);
     for (;;) {
       stream.feed(await connection.chunk());
       for (let next = stream.next(pieceBytes); next !== null; next = stream.next(pieceBytes)) {
@@ -113,21 +111,20 @@ export class SourceLink {
     }
   }
 
-  #pieces(
-    connection: SourceConnection,
-    offset: number,
-    onError: PieceQueueOptions['onError'],
-  ): PieceQueue {
+  #pieces(connection: SourceConnection, offset: number): PieceQueue {
     return new PieceQueue({
-      ...{ replica: this.#options.replica, link: this.#id, offset, signal: this.#signal, onError },
-      onLost: (reason) => connection.close(reason),
+      ...{ replica: this.#options.replica, link: this.#id, offset, signal: this.#signal },
+      onLost: (reason) => {
+        this.#failure = reason;
+        connection.close(reason);
+      },
     });
   }
 
   /** Tells the Redis up to where the cluster has its data. */
   #acknowledge(connection: SourceConnection): void {
     const { state } = this.#options.replica.stateMachine.followed;
-    if (state?.link !== this.#id || !state.isLinked) return;
+    if (state?.link !== this.#id || !state.isLinked || this.#failure !== null) return;
     connection.send('REPLCONF', 'ACK', String(state.offset));
   }
 }

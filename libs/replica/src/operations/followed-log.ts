@@ -8,7 +8,7 @@ import type {
 } from '@kiwi/state-machine';
 import { joinedFrames } from './large-commands.ts';
 import type { LargeCommands } from './large-commands.ts';
-import { LogRelease, UnheardReply } from './log-release.ts';
+import { LogRelease } from './log-release.ts';
 import type { LogSubmitter } from './log-submitter.ts';
 
 export interface FollowedLogHost {
@@ -48,19 +48,19 @@ export class FollowedLog {
    * Submits a piece with its position, in one entry. Resolves when it is applied on this node, with
    * false if it did not continue the last piece or there is a newer link. Rejects as `change`.
    *
-   * @param onError called for each command that failed, although it succeeded on the Redis
+   * @param onFault called for a command that failed, although it succeeded on the Redis
    */
   replicate(
     piece: FollowedPiece,
     steps: readonly FollowedStep[],
-    onError: (name: string, line: string) => void,
+    onFault: (fault: string) => void,
   ): Promise<boolean> {
     const { largeCommands, log } = this.#host;
     return new Promise((resolve, reject) => {
       const client = new FollowerClient((line) => reject(new Error(line)));
       const frames = [{ db: 0, frame: encodeFollowed(piece, steps.length) }, ...steps];
       const effect = () => {
-        resolve(this.#apply(piece, steps, onError));
+        resolve(this.#apply(piece, steps, onFault));
         return 'done' as const;
       };
       const bytes = steps.reduce((sum, { frame }) => sum + frame.length, 0);
@@ -73,7 +73,7 @@ export class FollowedLog {
   #apply(
     piece: FollowedPiece,
     steps: readonly FollowedStep[],
-    onError: (name: string, line: string) => void,
+    onFault: (fault: string) => void,
   ): boolean {
     const { stateMachine } = this.#host;
     const { followed, executor } = stateMachine;
@@ -81,13 +81,11 @@ export class FollowedLog {
     if (steps.length === 0) return true;
     executor.beginTransaction();
     followed.beginCommands();
-    let name = '';
-    const reply = new UnheardReply((line) => onError(name, line));
     for (const step of steps) {
       if ('publication' in step) stateMachine.onPublished(step.publication);
       else {
-        name = step.command.name;
-        executor.write(step.command, step.args, step.db, reply);
+        const fault = followed.run(step.command, step.args, step.db);
+        if (fault !== null) onFault(fault);
       }
     }
     followed.endCommands();

@@ -17,6 +17,7 @@ import {
 } from '../sessions/session-frames.ts';
 import {
   followedFrame,
+  haltFrame,
   linkFrame,
   resyncFrame,
   syncedFrame,
@@ -49,6 +50,7 @@ const shapes: ReadonlyMap<string, FrameShape> = new Map([
   [effectsFrame, { arity: 3, numbers: [2] }],
   [abortFrame, { arity: 4, numbers: [1, 2, 3] }],
   [linkFrame, { arity: 3, numbers: [] }],
+  [haltFrame, { arity: 3, numbers: [] }],
   [resyncFrame, { arity: 3, numbers: [] }],
   [syncedFrame, { arity: 5, numbers: [2, 3] }],
   [followedFrame, { arity: 6, numbers: [1, 2, 3, 4] }],

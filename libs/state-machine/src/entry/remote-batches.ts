@@ -122,7 +122,8 @@ export class RemoteBatches {
         waiter = 0;
       } else {
         const command = this.#machine.commands.commandOf(args);
-        this.#write(command, args, db, isMemoryFull);
+        if (isFollowed) followed.run(command, args, db);
+        else this.#write(command, args, db, isMemoryFull);
         if (executor.isPaused) {
           const again = this.#againLater(command, args, db, isMemoryFull);
           return this.#restOf(run, db, commandCount, again);

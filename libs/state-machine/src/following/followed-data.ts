@@ -1,14 +1,29 @@
+import { firstKeyOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
+import { NullReply } from '@kiwi/resp-protocol';
 import type { Executor } from '../executor.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import { FollowedRedis } from './followed-redis.ts';
 import type { FollowedPiece, StoredFollowing } from './followed-redis.ts';
-import { linkFrame, resyncFrame, syncedFrame } from './following-frames.ts';
+import { haltFrame, linkFrame, resyncFrame, syncedFrame } from './following-frames.ts';
 
 // Redis's exact texts, because clients compare them.
 export const readOnlyReplica = "READONLY You can't write against a read only replica.";
 const loading = 'LOADING Redis is loading the dataset in memory';
+
+/** Longer keys are cut off in the text of a fault. */
+const shownKeyBytesMax = 100;
+
+/** Keeps the error of a command whose reply nobody reads. */
+class FailureReply extends NullReply {
+  line: string | null = null;
+
+  override error(line = ''): void {
+    this.line = line;
+  }
+}
 
 export interface FollowedDataHost {
   readonly keyspace: Keyspace;
@@ -29,6 +44,9 @@ export interface FollowedDataHost {
 export class FollowedData {
   readonly following = new FollowedRedis();
   readonly #host: FollowedDataHost;
+  readonly #reply = new FailureReply();
+  /** The piece whose commands run. */
+  #piece: FollowedPiece | null = null;
 
   constructor(host: FollowedDataHost) {
     this.#host = host;
@@ -60,6 +78,7 @@ export class FollowedData {
     const [name, first = '', second = '', third = '', fourth = ''] = args;
     const { nowMs } = this.#host.executor;
     if (name === linkFrame) following.link(first, second);
+    else if (name === haltFrame) following.halt(first, second);
     else if (name === resyncFrame) {
       // The address may belong to this cluster. It would delete its own data.
       const isItself = second !== '' && second === this.#host.ownStream();
@@ -73,6 +92,7 @@ export class FollowedData {
 
   /** Whether the commands of a piece must be applied. */
   admits(piece: FollowedPiece): boolean {
+    this.#piece = piece;
     return this.following.admit(piece, this.#host.executor.nowMs);
   }
 
@@ -82,6 +102,25 @@ export class FollowedData {
     keyspace.clock.keepsExpired = true;
     executor.refusalOf = null;
     if (scripts !== null) scripts.isReplica = false;
+  }
+
+  /**
+   * Runs a command of the admitted piece. It has succeeded on the Redis, so a failure means that the
+   * data differ from here on. Then every member halts, at the offset before the piece.
+   *
+   * @returns the fault, for people, or null
+   */
+  run(command: DataCommand, args: readonly string[], db: number): string | null {
+    if (this.state?.loss?.isHalted === true) return null;
+    const reply = this.#reply;
+    this.#host.executor.write(command, args, db, reply);
+    if (reply.line === null) return null;
+    const fault = failureOf(command, args, reply.line);
+    reply.line = null;
+    if (this.#piece !== null && this.#host.keyspace.revision >= revision.second) {
+      this.following.halt(this.#piece.link, fault, this.#piece.from);
+    }
+    return fault;
   }
 
   endCommands(): void {
@@ -113,4 +152,11 @@ export class FollowedData {
     executor.refusalOf = this.isFollowing ? (command) => this.refusalOf(command) : null;
     if (scripts !== null) scripts.isReplica = this.isFollowing;
   }
+}
+
+function failureOf(command: DataCommand, args: readonly string[], line: string): string {
+  const key = firstKeyOf(command, args)?.slice(0, shownKeyBytesMax);
+  const name = command.name.replace('|', ' ').toUpperCase();
+  const call = key === undefined ? name : `${name} of the key ${JSON.stringify(key)}`;
+  return `its ${call} failed in Kiwi: ${line}`;
 }

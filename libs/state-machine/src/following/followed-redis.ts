@@ -30,6 +30,16 @@ export interface StoredFollowing extends StreamPosition {
   readonly data: DataState;
   /** The log's clock when the cluster last received something, in Unix ms. */
   readonly heardMs: number;
+  /** Present from a lasting fault until a full copy is complete. */
+  readonly loss?: Loss | undefined;
+}
+
+/** The Redis has data that the cluster could not take over. Only a full copy can mend that. */
+export interface Loss {
+  /** For people. */
+  readonly reason: string;
+  /** Whether no leader connects, until REPLICAOF asks for it. */
+  readonly isHalted: boolean;
 }
 
 /** A piece of what the Redis sent: from one offset to another. */
@@ -61,7 +71,11 @@ export class FollowedRedis {
    * replica of the last one that continues its stream.
    */
   begin(host: string, port: number): void {
-    this.#change({ ...(this.#state ?? nothingYet), host, port, link: '', isLinked: false });
+    const loss = this.#state?.loss;
+    this.#change({
+      ...{ ...(this.#state ?? nothingYet), host, port, link: '', isLinked: false },
+      ...(loss !== undefined && { loss: { ...loss, isHalted: false } }),
+    });
   }
 
   end(): void {
@@ -70,8 +84,18 @@ export class FollowedRedis {
 
   /** A leader opens a new link, or reports why it has none. */
   link(link: string, fault: string): void {
-    if (this.#state === null) return;
+    if (this.#state === null || this.#state.loss?.isHalted === true) return;
     this.#change({ ...this.#state, link, fault, isLinked: false });
+  }
+
+  /**
+   * Ends a link for good, unless there is a newer one.
+   * @param offset up to where the cluster has all writes
+   */
+  halt(link: string, reason: string, offset = this.#state?.offset ?? 0): void {
+    if (this.#state?.link !== link) return;
+    const loss = { reason, isHalted: true };
+    this.#change({ ...this.#state, link: '', isLinked: false, fault: reason, offset, loss });
   }
 
   /** The link receives all data again. Returns false if there is a newer link. */
@@ -85,7 +109,8 @@ export class FollowedRedis {
   synchronized(link: string, position: StreamPosition, nowMs: number): void {
     if (this.#state?.link !== link) return;
     const current = { isLinked: true, fault: '', data: 'complete', heardMs: nowMs } as const;
-    this.#change({ ...this.#state, ...position, ...current });
+    const { host, port } = this.#state;
+    this.#change({ host, port, link, ...position, ...current });
   }
 
   /** Moves the position. Returns false if the piece must not be applied. */

@@ -6,11 +6,13 @@ import type { FollowedPiece, StreamPosition } from './followed-redis.ts';
  * chooses it.
  *
  *     KIWI.LINK     <link> <fault>    a leader opens a link, or says why it has none
+ *     KIWI.HALT     <link> <fault>    ends the link for good; needs the second revision
  *     KIWI.RESYNC   <link> <replication id>  deletes all data; the Redis sends its own
  *     KIWI.SYNCED   <link> <offset> <database> <replication id>   the data are complete up to there
  *     KIWI.FOLLOWED <n> <from> <to> <database> <link>  the next n commands come from the Redis
  */
 export const linkFrame = 'KIWI.LINK';
+export const haltFrame = 'KIWI.HALT';
 export const resyncFrame = 'KIWI.RESYNC';
 export const syncedFrame = 'KIWI.SYNCED';
 export const followedFrame = 'KIWI.FOLLOWED';
@@ -18,6 +20,7 @@ export const followedFrame = 'KIWI.FOLLOWED';
 /** The arguments of the frames about links. */
 export const followingArguments = {
   link: (link: string, fault: string) => [linkFrame, link, fault],
+  halt: (link: string, fault: string) => [haltFrame, link, fault],
   resync: (link: string, replicationId: string) => [resyncFrame, link, replicationId],
   synced: (link: string, { offset, database, replicationId }: StreamPosition) => [
     ...[syncedFrame, link, String(offset), String(database), replicationId],

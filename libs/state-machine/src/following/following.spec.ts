@@ -1,9 +1,10 @@
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
+import { logFeatures } from '../log-features.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { encodeFollowed, followingArguments } from './following-frames.ts';
 
@@ -101,4 +102,52 @@ it('deletes partial data when the cluster becomes independent', () => {
   member.follow('b', 0, 1, 'SET k v');
   member.apply(['REPLICAOF', 'NO', 'ONE']);
   expect(member.keyspace.databases[0]?.size).toBe(0);
+});
+
+describe('A followed command that fails', () => {
+  const fault = 'its BITOP of the key "k" failed in Kiwi: ERR syntax error';
+  function failed(features: typeof logFeatures | [] = logFeatures): Member {
+    const member = following();
+    member.machine.features.enable(features);
+    member.follow('a', 100, 110, 'INCR n');
+    member.follow('a', 110, 120, 'INCR n', 'BITOP DIFF k n n', 'INCR n');
+    member.follow('a', 120, 130, 'INCR n');
+    return member;
+  }
+
+  it('halts the link before its piece, and nothing after it is applied', () => {
+    const member = failed();
+    expect(member.value('n')).toBe('2');
+    expect(member.machine.followed.state).toMatchObject({ offset: 110, isLinked: false, fault });
+  });
+
+  it('is passed over in a log of the first revision', () => {
+    const member = failed([]);
+    expect(member.value('n')).toBe('4');
+    expect(member.machine.followed.state).toMatchObject({ offset: 130, isLinked: true, fault: '' });
+  });
+
+  it('keeps the link of a new leader from continuing', () => {
+    const member = failed();
+    const position = { replicationId: 'stream', offset: 110, database: 0 };
+    member.apply(followingArguments.link('b', ''), followingArguments.synced('b', position));
+    expect(member.machine.followed.state).toMatchObject({ isLinked: false, fault });
+  });
+
+  it('prevents a takeover until a full copy is complete', () => {
+    const member = failed();
+    member.apply(['REPLICAOF', 'NO', 'ONE']);
+    member.apply(['REPLICAOF', 'host', '6379'], followingArguments.link('b', ''));
+    member.apply(followingArguments.resync('b', 'stream'), ['REPLICAOF', 'NO', 'ONE']);
+    expect(member.machine.followed.state?.loss).toEqual({ reason: fault, isHalted: false });
+    const position = { replicationId: 'stream', offset: 200, database: 0 };
+    member.apply(followingArguments.synced('b', position), ['REPLICAOF', 'NO', 'ONE']);
+    expect(member.machine.followed.state).toBeNull();
+  });
+
+  it('allows a takeover by force', () => {
+    const member = failed();
+    member.apply(['REPLICAOF', 'NONE', 'FORCE'], ['INCR', 'n']);
+    expect(member.value('n')).toBe('3');
+  });
 });

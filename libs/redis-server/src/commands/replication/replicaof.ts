@@ -6,8 +6,12 @@ import { groupsOf } from '../cluster/group-view.ts';
 const invalidPort = 'ERR Invalid master port';
 const ownMember = 'ERR A cluster cannot follow itself: this is the address of one of its members';
 
-const isEnd = ([, host = '', port = '']: readonly string[]): boolean =>
-  /^no$/i.test(host) && /^one$/i.test(port);
+/** Takes over although the cluster lacks data. It has two words, so the arity is that of Redis. */
+const isForced = (args: readonly string[]): boolean =>
+  /^none force$/i.test(args.slice(1).join(' '));
+
+const isEnd = (args: readonly string[]): boolean =>
+  (/^no$/i.test(args[1] ?? '') && /^one$/i.test(args[2] ?? '')) || isForced(args);
 
 /** Why the cluster cannot follow this address, as an error line, or null. */
 function faultOf(session: Session, [, host = '', port = '']: readonly string[]): string | null {
@@ -36,9 +40,13 @@ const common = {
   logFeature: 'following',
   logged(session, args) {
     if (isDone(session, args) || (!isEnd(args) && faultOf(session, args) !== null)) return null;
-    const call = isEnd(args) ? ['NO', 'ONE'] : [args[1] ?? '', String(Number(args[2]))];
+    const { logFeatures, stateMachine } = session.context.replica;
+    // Before the second revision, nothing refuses a takeover, and some members do not know FORCE.
+    const canForce = logFeatures.isSupported('secondRevision');
+    const end = isForced(args) && canForce ? ['NONE', 'FORCE'] : ['NO', 'ONE'];
+    const call = isEnd(args) ? end : [args[1] ?? '', String(Number(args[2]))];
     const change = ['REPLICAOF', ...call];
-    const command = session.context.replica.stateMachine.replicaOf;
+    const command = stateMachine.replicaOf;
     return { command, args: change, frame: encodeCommand(change) };
   },
   /** Runs only if there is nothing to change. */

@@ -15,7 +15,8 @@ export function replicationFields(context: ServerContext): InfoFields {
   const followed = replica.stateMachine.followed.state;
   return [
     ['role', isFirst && followed === null ? 'master' : 'slave'],
-    ...(isFirst ? sourceFields(context, followed) : leaderFields(context)),
+    ...(isFirst ? sourceFields(context, followed) : leaderFields(context, followed)),
+    ...faultFields(followed),
     ...replicaFields(context),
     ['master_failover_state', 'no-failover'],
     ['master_replid', followed?.replicationId || replica.stateMachine.effects.id || node.runId],
@@ -26,7 +27,7 @@ export function replicationFields(context: ServerContext): InfoFields {
 /** The Redis that the cluster follows. */
 function sourceFields({ replica }: ServerContext, followed: StoredFollowing | null): InfoFields {
   if (followed === null) return [];
-  const { host, port, heardMs, data, offset, fault } = followed;
+  const { host, port, heardMs, data, offset } = followed;
   const isLinked = followed.isLinked && replica.leader !== null;
   const silentS = Math.max(0, Math.floor((replica.clocks.now() - heardMs) / 1000));
   const isLoading = data === 'partial';
@@ -42,20 +43,34 @@ function sourceFields({ replica }: ServerContext, followed: StoredFollowing | nu
     ...(isLinked
       ? []
       : [['master_link_down_since_seconds', heardMs === 0 ? -1 : silentS] as const]),
-    ...(fault === '' ? [] : [['kiwi_master_link_fault', fault] as const]),
     ['slave_priority', 100],
     ['slave_read_only', 1],
     ['replica_announced', 1],
   ];
 }
 
-function leaderFields({ node, wallClock }: ServerContext): InfoFields {
+function faultFields(followed: StoredFollowing | null): InfoFields {
+  const { fault = '', loss } = followed ?? {};
+  const reason = fault === '' ? loss?.reason : fault;
+  return [
+    ...(reason === undefined ? [] : [['kiwi_master_link_fault', reason] as const]),
+    ...(loss === undefined ? [] : [['kiwi_master_data_missing', 1] as const]),
+  ];
+}
+
+function leaderFields(
+  { node, wallClock }: ServerContext,
+  followed: StoredFollowing | null,
+): InfoFields {
   const leader = node.members.find(({ id }) => id === node.leader);
   const silentMs = wallClock() - (leader?.contactMs ?? wallClock());
   return [
     ['master_host', leader?.host ?? ''],
     ['master_port', leader?.port ?? 0],
-    ['master_link_status', leader?.reachable === true ? 'up' : 'down'],
+    [
+      'master_link_status',
+      leader?.reachable === true && followed?.loss === undefined ? 'up' : 'down',
+    ],
     ['master_last_io_seconds_ago', Math.floor(silentMs / 1000)],
     ['master_sync_in_progress', 0],
     ['slave_repl_offset', node.appliedIndex],

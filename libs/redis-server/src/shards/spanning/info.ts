@@ -51,8 +51,11 @@ function keyspaceOf(texts: readonly string[], missing: number): string {
 
 function furthestBehind(texts: readonly string[], missing: number): string | undefined {
   const isUp = 'master_link_status:up';
-  const offsetOf = (section: string) =>
-    section.includes(isUp) ? Number(/slave_repl_offset:(\d+)/.exec(section)?.[1]) : -1;
+  const offsetOf = (section: string) => {
+    if (section.includes('kiwi_master_data_missing')) return -3;
+    if (section.includes('kiwi_master_link_fault')) return -2;
+    return section.includes(isUp) ? Number(/slave_repl_offset:(\d+)/.exec(section)?.[1]) : -1;
+  };
   const [last] = texts
     .map((text) => replicationSection.exec(text)?.[0] ?? '')
     .filter((section) => section.includes('master_sync_in_progress'))

@@ -6,6 +6,7 @@ import { changeAll, changeUsers, configSet, kill } from './changes.ts';
 import { info } from './info.ts';
 import { listen, subscribe, unsubscribe } from './listening.ts';
 import { dbSize, keys, randomKey, scan, smallest } from './reads.ts';
+import { replicaOf } from './replicaof.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
 const table = (commands: Record<string, SpanningCommand>) => new Map(Object.entries(commands));
@@ -19,8 +20,8 @@ const always = table({
   monitor: listen,
   psubscribe: subscribe('pattern'),
   punsubscribe: unsubscribe('pattern'),
-  replicaof: changeAll,
-  slaveof: changeAll,
+  replicaof: replicaOf,
+  slaveof: replicaOf,
   ssubscribe: subscribe('shard'),
   subscribe: subscribe('channel'),
   sunsubscribe: unsubscribe('shard'),

@@ -100,7 +100,8 @@ export class SessionInput {
         ? this.#dispatchSkipping(args)
         : this.#dispatcher.dispatch(args);
     this.#held = isDispatched ? null : args;
-    if (isDispatched) this.#pendingLimit.dispatched++;
+    if (isDispatched)
+      this.#pendingLimit.dispatched(this.#parser.frameEnd - this.#parser.frameStart);
     else session.barrier ??= 'clientPause';
     return true;
   }

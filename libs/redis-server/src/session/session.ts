@@ -66,6 +66,8 @@ export class Session implements ReplicaClient, Caller {
   replyMode: ReplyMode = 'on';
   /** The blocking command that has no reply yet. */
   blocked: RegisteredCommand | null = null;
+  /** Whether that command has found nothing, so that its shard knows which keys it waits for. */
+  hasWaitBegun = false;
   suspendedCall: SuspendedCall | null = null;
   /** What later commands must wait for; see `InputGate`. */
   barrier: Barrier | null = null;
@@ -311,6 +313,12 @@ export class Session implements ReplicaClient, Caller {
   block(command: RegisteredCommand, args: readonly string[]): void {
     this.barrier = 'blockingCommand';
     this.blocked = command;
+    this.hasWaitBegun = false;
+    this.access.blockedArgs = args;
+  }
+
+  waitBegan(args: readonly string[]): void {
+    this.hasWaitBegun = true;
     this.access.blockedArgs = args;
   }
 

@@ -13,7 +13,9 @@ export function clientFields(context: ServerContext): InfoFields {
     longestInput = Math.max(longestInput, session.queryBufferBytes);
     longestOutput = Math.max(longestOutput, session.outputBufferBytes);
     if (session.subscriptions.isActive) subscribers++;
-    if (session.waitsForClient) blocked++;
+    // A client counts together with its keys. Those of a forwarded wait are in another process.
+    const isOnItsWay = session.isBlocked && session.pending > 0 && !session.hasWaitBegun;
+    if (session.waitsForClient && !isOnItsWay) blocked++;
   }
   const blockingKeys = keysWaitedFor(context);
   return [

@@ -1,10 +1,11 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { findProgram, needs } from '@kiwi/test-needs';
 import { Rates } from '../../statistics/rates.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
+import { clientFields } from './clients-info.ts';
 
 const hasRedis = findProgram('redis-server-7.2') !== null;
 const itWithRedis = needs(it, 'redis-server-7.2');
@@ -236,6 +237,27 @@ describe('introspection', () => {
     await Promise.all(clients.map((client) => client.close()));
     await until(() => server.redis.context.replica.waiting.size === 0);
     expect((await info()).get('total_blocking_keys')).toBe('0');
+  });
+
+  it('INFO does not count a blocked client before its key', async () => {
+    const client = await server.connect();
+    const { context } = server.redis;
+    const counts = () => {
+      const fields = new Map(clientFields(context));
+      return `${fields.get('blocked_clients')} ${fields.get('total_blocking_keys')}`;
+    };
+    const seen = new Set([counts()]);
+    const blocking = context.replica.blocking.bind(context.replica);
+    const spy = jest.spyOn(context.replica, 'blocking').mockImplementation((...args) => {
+      blocking(...args);
+      seen.add(counts());
+    });
+    client.send('BLPOP', 'a', '0');
+    await until(() => context.replica.waiting.size === 1);
+    spy.mockRestore();
+    expect([...seen.add(counts())]).toEqual(['0 0', '1 1']);
+    await client.close();
+    await until(() => context.replica.waiting.size === 0);
   });
 
   it('INFO shows how busy the event loop is', async () => {

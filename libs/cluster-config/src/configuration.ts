@@ -106,6 +106,8 @@ export interface ClusterConfiguration {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMinMs: number;
   readonly electionTimeoutMaxMs: number;
+  /** 0 = a busy member counts as silent. */
+  readonly busyTimeoutMs: number;
   /** The host that clients get; empty = the host of this node's member entry, or the binding. */
   readonly announceHost: string;
   /** The port that clients get; 0 = `server.port`. */

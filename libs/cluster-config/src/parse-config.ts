@@ -129,6 +129,7 @@ function configurationOf(
       heartbeatIntervalMs: merged.integer('cluster.heartbeat_interval_ms'),
       electionTimeoutMinMs: merged.integer('cluster.election_timeout_min_ms'),
       electionTimeoutMaxMs: merged.integer('cluster.election_timeout_max_ms'),
+      busyTimeoutMs: merged.integer('cluster.busy_timeout_ms'),
       announceHost: announcesNobody(merged) ? '' : merged.string('cluster.announce_host'),
       announcePort: merged.integer('cluster.announce_port'),
       recoverFromPeers: merged.boolean('cluster.recover_from_peers'),

@@ -155,6 +155,11 @@ export class Replica implements LocalBatches {
     return this.memory.isOvertaxed || writes.unsentBytes > limits.unsentBytesMax;
   }
 
+  /** Whether this node knows a leader, and yet its writes have stood still for seconds. */
+  get areWritesStuck(): boolean {
+    return this.#parts.timeOuts.patience.areWritesStuck;
+  }
+
   /** Why writes are rejected: this node's disk does not accept them. Null when it does. */
   get suspension(): Suspension | null {
     return this.#parts.consensus.suspension;

@@ -132,9 +132,8 @@ export async function assemble(
     (configuration.tls.certificate === ''
       ? null
       : await Certificates.open(configuration.tls, logger.child({ component: 'tls' })));
-  const credentials = memberCredentials(
-    configuration.tls.members && certificates !== null ? () => certificates.context : null,
-  );
+  const ofMembers = configuration.tls.members ? certificates : null;
+  const credentials = memberCredentials(ofMembers && (() => ofMembers.context));
   const secrets = await ClusterSecrets.open(cluster, logger.child({ component: 'transport' }));
   const clusterId = await ClusterIdFile.open(configuration.dataDirectory);
   const transport = new GrpcTransport({
@@ -148,6 +147,10 @@ export async function assemble(
     reflection: server.grpcReflection,
     limits: { messageBytesMax: messageBytesCeiling, requestBytesMax: adminRequestBytesMax },
     timing: { pingIntervalMs: cluster.heartbeatIntervalMs },
+    busySigns: {
+      busyTimeoutMs: cluster.busyTimeoutMs,
+      ...(ofMembers !== null && { certificate: () => ofMembers.current }),
+    },
   });
   const peerWatch = watchPeers({
     cluster,
@@ -225,6 +228,7 @@ export async function assemble(
     heartbeatIntervalMs: cluster.heartbeatIntervalMs,
     electionTimeoutMinMs: cluster.electionTimeoutMinMs,
     electionTimeoutMaxMs: cluster.electionTimeoutMaxMs,
+    busyTimeoutMs: cluster.busyTimeoutMs,
     leaseReads: server.readMode === 'lease' ? { maxClockDrift } : null,
     trailingPeers: raftLimits.trailingPeers,
     limits: {
@@ -366,6 +370,7 @@ export async function assemble(
       labels: shard === null ? {} : { shard: shard.index },
     }),
     clocks: replica.clocks,
+    areWritesStuck: () => replica.areWritesStuck,
     joinRefusal: () => joiner.refusal,
   });
   transport.server.followReadiness(async () => (await adminView.ready()).ok);

@@ -28,6 +28,7 @@ export class AdminView implements AdminPort {
   readonly #backup: Backup | null;
   readonly #metrics: KiwiMetrics;
   readonly #clocks: Clocks;
+  readonly #areWritesStuck: () => boolean;
   readonly #joinRefusal: () => string | null;
   readonly #startedMs = Date.now();
 
@@ -45,6 +46,7 @@ export class AdminView implements AdminPort {
     backup: Backup | null;
     metrics: KiwiMetrics;
     clocks: Clocks;
+    areWritesStuck: () => boolean;
     /** Why the last attempt of this node to join a cluster was rejected, or null. */
     joinRefusal: () => string | null;
   }) {
@@ -59,6 +61,7 @@ export class AdminView implements AdminPort {
     this.#backup = options.backup;
     this.#metrics = options.metrics;
     this.#clocks = options.clocks;
+    this.#areWritesStuck = options.areWritesStuck;
     this.#joinRefusal = options.joinRefusal;
   }
 
@@ -146,6 +149,7 @@ export class AdminView implements AdminPort {
     }
     const { suspended } = this.#raft.status;
     if (suspended !== null) return { ok: false, reason: suspended.message };
+    if (this.#areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<Condition>((resolve) => {
       timer = setTimeout(

@@ -36,3 +36,17 @@ describe('a command that a known leader does not take in time', () => {
     expect(await client.run('SET', 'k', 'v')).toMatch(/^-CLUSTERDOWN No leader was found/);
   });
 });
+
+describe('a node whose batches do not reach its leader', () => {
+  it('says that its writes are stuck, also when no client waits any more', async () => {
+    cluster = await MemoryCluster.start(3, { requestTimeoutMs });
+    const node = await cluster.follower();
+    cluster.peers.drop = () => true;
+    expect(await cluster.client(node).run('SET', 'k', 'v')).toMatch(/^-INDETERMINATE /);
+    await cluster.sleep(3_000);
+    expect(cluster.nodes.filter(({ replica }) => replica.areWritesStuck)).toEqual([node]);
+    cluster.heal();
+    await cluster.sleep(2_200);
+    expect(node.replica.areWritesStuck).toBe(false);
+  });
+});

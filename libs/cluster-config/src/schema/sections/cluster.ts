@@ -167,6 +167,20 @@ export const clusterSettings: readonly Setting[] = [
   },
   {
     section: 'cluster',
+    key: 'busy_timeout_ms',
+    type: 'integer',
+    default: 30_000,
+    min: 0,
+    max: 600_000,
+    unit: 'ms',
+    doc:
+      'How long a slow command may block a member before the others take it for failed. Until ' +
+      'then, it delays other commands and causes no election. A member that is dead, stopped or ' +
+      'cut off is not waited for. Use the same value on all members. 0: a busy member counts as ' +
+      'silent.',
+  },
+  {
+    section: 'cluster',
     key: 'announce_host',
     type: 'string',
     default: '',

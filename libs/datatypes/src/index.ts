@@ -37,6 +37,7 @@ export {
 export { ListLeaf } from './list/list-leaf.ts';
 export { ListValue } from './list/list-value.ts';
 export type { ReadonlyListValue } from './list/list-value.ts';
+export { countedPage } from './map/counted-page.ts';
 export { hash32, partIndex, powerOfTwoUpTo } from './map/linear-hashing.ts';
 export { hashedLengthMax } from './map/long-names.ts';
 export { lookUp } from './map/look-up.ts';

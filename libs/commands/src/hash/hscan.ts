@@ -1,9 +1,10 @@
+import { countedPage } from '@kiwi/datatypes';
+import { honoursCount } from '../generic/iteration/honours-count.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
 import { scanCursor, scanOptions } from '../generic/iteration/scan-arguments.ts';
 import { hashAt } from './hash-at.ts';
 
-/** Returns up to 512 fields in one page whatever COUNT says, as Redis does for small hashes. */
 export const hscan: DataCommand = {
   name: 'hscan',
   syntax: 'key cursor:integer [MATCH pattern:pattern] [COUNT count:integer] [NOVALUES@7.4.0]',
@@ -16,9 +17,9 @@ export const hscan: DataCommand = {
   summary: 'Lists the fields and values of a hash page by page.',
   complexity: 'O(1) for each page, O(N) for all where N is the number of fields.',
   tips: ['nondeterministic_output'],
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     const cursor = scanCursor(args[2] as string);
-    const hash = hashAt(db, args[1] as string);
+    const hash = hashAt(context.db, args[1] as string);
     if (hash === undefined) {
       // As in Redis, the options are not checked when the key does not exist.
       reply.array(2);
@@ -27,7 +28,9 @@ export const hscan: DataCommand = {
       return;
     }
     const { count, matches, noValues } = scanOptions(args, 3, false, true);
-    const page = hash.scan(cursor, count);
+    const page = honoursCount(context, hash)
+      ? countedPage(hash.scan.bind(hash), ([field]) => field, cursor, count)
+      : hash.scan(cursor, count);
     const found = page.entries.filter(([field]) => matches(field));
     reply.array(2);
     reply.bulk(String(page.next));

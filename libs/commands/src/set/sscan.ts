@@ -1,9 +1,10 @@
+import { countedPage } from '@kiwi/datatypes';
+import { honoursCount } from '../generic/iteration/honours-count.ts';
 import { scanCursor, scanOptions } from '../generic/iteration/scan-arguments.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
 import { setAt } from './set-at.ts';
 
-/** Returns up to 512 members in one page whatever COUNT says, as Redis does for small sets. */
 export const sscan: DataCommand = {
   name: 'sscan',
   syntax: 'key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]',
@@ -16,9 +17,9 @@ export const sscan: DataCommand = {
   summary: 'Lists the members of a set page by page.',
   complexity: 'O(1) for each page, O(N) for all where N is the number of members.',
   tips: ['nondeterministic_output'],
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     const cursor = scanCursor(args[2] as string);
-    const set = setAt(db, args[1] as string);
+    const set = setAt(context.db, args[1] as string);
     if (set === undefined) {
       // As in Redis, the options are not checked when the key does not exist.
       reply.array(2);
@@ -27,8 +28,14 @@ export const sscan: DataCommand = {
       return;
     }
     const { count, matches } = scanOptions(args, 3, false);
-    const page = set.scan(cursor, count);
-    const found = page.members.filter((member) => matches(member));
+    const scan = (from: number, wanted: number) => {
+      const { next, members } = set.scan(from, wanted);
+      return { next, entries: members };
+    };
+    const page = honoursCount(context, set)
+      ? countedPage(scan, (member) => member, cursor, count)
+      : scan(cursor, count);
+    const found = page.entries.filter((member) => matches(member));
     reply.array(2);
     reply.bulk(String(page.next));
     reply.array(found.length);

@@ -1,10 +1,10 @@
+import { honoursCount } from '../generic/iteration/honours-count.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
 import { scanCursor, scanOptions } from '../generic/iteration/scan-arguments.ts';
-import { formatDouble } from '@kiwi/datatypes';
+import { countedPage, formatDouble } from '@kiwi/datatypes';
 import { sortedSetAt } from './sorted-set-at.ts';
 
-/** Returns up to 512 elements in one page whatever COUNT says, as Redis does for small sets. */
 export const zscan: DataCommand = {
   name: 'zscan',
   syntax: 'key cursor:integer [MATCH pattern:pattern] [COUNT count:integer]',
@@ -17,9 +17,9 @@ export const zscan: DataCommand = {
   summary: 'Lists the members and scores of a sorted set page by page.',
   complexity: 'O(1) for each page, O(N) for all where N is the number of elements.',
   tips: ['nondeterministic_output'],
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     const cursor = scanCursor(args[2] as string);
-    const set = sortedSetAt(db, args[1] as string);
+    const set = sortedSetAt(context.db, args[1] as string);
     if (set === undefined) {
       // As in Redis, the options are not checked when the key does not exist.
       reply.array(2);
@@ -28,7 +28,9 @@ export const zscan: DataCommand = {
       return;
     }
     const { count, matches } = scanOptions(args, 3, false);
-    const page = set.scan(cursor, count);
+    const page = honoursCount(context, set)
+      ? countedPage(set.scan.bind(set), ([member]) => member, cursor, count)
+      : set.scan(cursor, count);
     const found = page.entries.filter(([member]) => matches(member));
     reply.array(2);
     reply.bulk(String(page.next));

@@ -1,4 +1,5 @@
 import { CommandError } from '@kiwi/commands';
+import { NameMap } from '@kiwi/datatypes';
 import { RuleError } from './user/rule-error.ts';
 import type { CommandRuleCheck } from './user/selector.ts';
 import { User } from './user/user.ts';
@@ -16,7 +17,8 @@ const openRules = ['on', 'nopass', 'allkeys', 'allchannels', '+@all'];
  * the log, so all nodes have the same users at that position.
  */
 export class Users {
-  #users = new Map<string, User>();
+  #users = new NameMap<User>();
+  #memoryBytes = 0;
   /** Called after each change. */
   onChanged: () => void = () => undefined;
 
@@ -26,6 +28,16 @@ export class Users {
 
   get default(): User {
     return this.#users.get('default') as User;
+  }
+
+  /** Estimated memory of all users. */
+  get memoryBytes(): number {
+    return this.#memoryBytes;
+  }
+
+  /** The memory that `set` of this user would add. Negative if it would free some. */
+  growthBy(user: User): number {
+    return bytesOf(user) - bytesOf(this.#users.get(user.name));
   }
 
   /** By name. */
@@ -65,6 +77,7 @@ export class Users {
   }
 
   set(user: User): void {
+    this.#memoryBytes += this.growthBy(user);
     this.#users.set(user.name, user);
     this.onChanged();
   }
@@ -74,7 +87,10 @@ export class Users {
     if (names.includes('default')) {
       throw new CommandError("ERR The 'default' user cannot be removed");
     }
-    const deleted = names.filter((name) => this.#users.delete(name)).length;
+    const deleted = names.filter((name) => {
+      this.#memoryBytes -= bytesOf(this.#users.get(name));
+      return this.#users.delete(name);
+    }).length;
     if (deleted > 0) this.onChanged();
     return deleted;
   }
@@ -88,14 +104,22 @@ export class Users {
 
   /** Replaces all users. */
   replaceWith(users: readonly StoredUser[]): void {
-    this.#users = new Map(users.map((user) => [user.name, User.restore(user)]));
+    this.#users = new NameMap(users.map((user) => [user.name, User.restore(user)]));
     this.#addDefault();
     this.onChanged();
   }
 
   #addDefault(): void {
     if (!this.#users.has('default')) this.#users.set('default', openDefault);
+    this.#memoryBytes = [...this.#users.values()].reduce((sum, user) => sum + bytesOf(user), 0);
   }
+}
+
+/** A selector consists of several maps, and each rule is a string and an entry in one of them. */
+function bytesOf(user: User | undefined): number {
+  if (user === undefined) return 0;
+  const text = user.describe();
+  return text.length + 64 * text.split(' ').length + 1024 * user.selectors.length;
 }
 
 const openDefault = new User('default').changed(openRules, null);

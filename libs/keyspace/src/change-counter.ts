@@ -23,6 +23,12 @@ export class ChangeCounter {
     this.counted += changes;
   }
 
+  /** Replaces what was counted since the total was `before`. */
+  recount(before: number, changes: number): void {
+    this.changing = null;
+    this.counted = before + changes;
+  }
+
   /** A new collection was stored. Each of its elements counts. */
   keyMade(collection: Collection): void {
     this.counted += Math.max(1, elementsOf(collection)) - 1;

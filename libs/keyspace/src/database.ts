@@ -69,6 +69,11 @@ export class Database {
     return this.changeCounter.total;
   }
 
+  /** For a command that Redis counts otherwise: its modifications since `changes` was `before`. */
+  recountChanges(before: number, changes: number): void {
+    this.changeCounter.recount(before, changes);
+  }
+
   /** Estimated memory of all keys and values, in bytes. */
   get memoryBytes(): number {
     return this.table.memoryBytes;

@@ -14,6 +14,7 @@ import { ClientPause } from './client-pause.ts';
 import type { ConfigFile } from './config-file.ts';
 import { CommandRegistry } from './commands/command-registry.ts';
 import { sessionCommands } from './commands/session-commands.ts';
+import { ClientStateMemory } from './memory/client-state-memory.ts';
 import { Backlog } from './replication/backlog.ts';
 import { Followers } from './replication/followers.ts';
 import type { FullSyncSource } from './replication/full-sync.ts';
@@ -111,8 +112,6 @@ export class RedisServer {
     options.replica.stateMachine.executor.useEncodingLimits(options.settings);
     const sessions = predecessor?.sessions ?? new SessionRegistry();
     const backlog = new Backlog();
-    const memory = new ServerMemory(options.keyspace, options.replica, sessions, backlog);
-    options.replica.memory.limit(options.settings, () => memory.otherBytes, options.memoryCapacity);
     const persistence = options.persistence ?? withoutCheckpoints(startedMs);
     const { settings, wallClock } = options;
     options.replica.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
@@ -135,6 +134,16 @@ export class RedisServer {
     predecessor?.pubsub.connect(peers, options.logger);
     const pubsub = predecessor?.pubsub ?? new PubSub(peers, atEndOfTurn, options.logger);
     const tracking = new TrackingTable(options.keyspace, settings, queueMicrotask);
+    const { keyspace, replica } = options;
+    const held = predecessor?.memory.clientState.held ?? { transactions: 0, watches: 0 };
+    const clientState = new ClientStateMemory({ keyspace, replica, pubsub, tracking, held });
+    const memory = new ServerMemory(keyspace, replica, sessions, backlog, clientState);
+    replica.memory.limit(
+      settings,
+      () => memory.otherBytes,
+      options.memoryCapacity,
+      () => clientState.heapBytes,
+    );
     options.replica.stateMachine.onPublished = (publication) => {
       if (persistence.loading === null) pubsub.deliver(publication);
     };

@@ -1,5 +1,10 @@
+import { unshared } from '@kiwi/datatypes';
 import type { RegisteredCommand } from './commands/command-registry.ts';
 import { EventLoopStatistics } from './statistics/event-loop.ts';
+
+/** Scripts can invent the first words of errors. Beyond these limits they count as `other`. */
+const errorPrefixesMax = 128;
+const errorPrefixLengthMax = 128;
 
 /** Plain counters for INFO and metrics. */
 export class ServerStatistics {
@@ -31,7 +36,11 @@ export class ServerStatistics {
     const failed = this.running ?? suspended;
     if (failed !== null) failed.timing.failedCalls++;
     const space = line.indexOf(' ');
-    const prefix = space < 0 ? line : line.slice(0, space);
+    let prefix = space < 0 ? line : line.slice(0, space);
+    if (!this.errors.has(prefix)) {
+      const hasRoom = this.errors.size < errorPrefixesMax && prefix.length <= errorPrefixLengthMax;
+      prefix = hasRoom ? unshared(prefix) : 'other';
+    }
     this.errors.set(prefix, (this.errors.get(prefix) ?? 0) + 1);
   }
 

@@ -94,3 +94,6 @@ export { onceArguments } from './shards/once-frame.ts';
 export { retryWindowMs } from './shards/receipts.ts';
 export type { StoredReceipts, Ticket } from './shards/receipts.ts';
 export { describedUser, userDescribedBy } from './users/described-user.ts';
+export { waitingBytes } from './sessions/waiters.ts';
+export { observedKeyBytes } from './sessions/watches.ts';
+export { waitAofArguments, waitArguments } from './scripts/wait-arguments.ts';

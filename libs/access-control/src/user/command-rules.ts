@@ -1,3 +1,5 @@
+import { NameMap } from '@kiwi/datatypes';
+
 /**
  * The commands that a selector allows: all or none, then exceptions in the order in which they
  * apply. Names are lower case: `get`, `config|set`, `@read`, `select|0`.
@@ -8,24 +10,27 @@
 export class CommandRules {
   /** Whether commands are allowed that no rule mentions. */
   allowsOthers = false;
-  #exceptions: string[];
+  /** By the name in the rule, in the order in which they apply. */
+  readonly #exceptions = new NameMap<string>();
+  /** The names with `|` that rules have had, by the command before it. */
+  readonly #namesBelow = new NameMap<string[]>();
 
   constructor(exceptions: readonly string[] = []) {
-    this.#exceptions = [...exceptions];
+    for (const rule of exceptions) this.add(rule);
   }
 
   /** Each begins with `+` or `-`. */
   get exceptions(): readonly string[] {
-    return this.#exceptions;
+    return [...this.#exceptions.values()];
   }
 
   /** Whether everything is allowed without exception. */
   get isAll(): boolean {
-    return this.allowsOthers && this.#exceptions.every((rule) => rule.startsWith('+'));
+    return this.allowsOthers && this.exceptions.every((rule) => rule.startsWith('+'));
   }
 
   copy(): CommandRules {
-    const copy = new CommandRules(this.#exceptions);
+    const copy = new CommandRules(this.exceptions);
     copy.allowsOthers = this.allowsOthers;
     return copy;
   }
@@ -33,21 +38,28 @@ export class CommandRules {
   /** `+@all` or `-@all`. */
   reset(allowsAll: boolean): void {
     this.allowsOthers = allowsAll;
-    this.#exceptions = [];
+    this.#exceptions.clear();
+    this.#namesBelow.clear();
   }
 
   /** Adds a rule, which replaces earlier ones for the same command and its subcommands. */
   add(rule: string): void {
     const added = rule.toLowerCase();
     const name = added.slice(1);
-    this.#exceptions = this.#exceptions.filter((one) => {
-      const other = one.slice(1);
-      return other !== name && !other.startsWith(`${name}|`);
-    });
-    this.#exceptions.push(added);
+    for (const replaced of [name, ...(this.#namesBelow.get(name) ?? [])]) {
+      this.#exceptions.delete(replaced);
+    }
+    this.#namesBelow.delete(name);
+    this.#exceptions.set(name, added);
+    const bar = name.indexOf('|');
+    if (bar === -1) return;
+    const command = name.slice(0, bar);
+    const below = this.#namesBelow.get(command) ?? [];
+    below.push(name);
+    this.#namesBelow.set(command, below);
   }
 
   describe(): string {
-    return [this.allowsOthers ? '+@all' : '-@all', ...this.#exceptions].join(' ');
+    return [this.allowsOthers ? '+@all' : '-@all', ...this.exceptions].join(' ');
   }
 }

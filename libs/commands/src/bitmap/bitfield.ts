@@ -51,6 +51,7 @@ export const bitfield: DataCommand = {
       readFields(byteStringAt(db, key), steps, reply);
       return;
     }
+    const { changes } = db;
     const edit = new StringEdit(db, key, storedStringAt(db, key), Math.ceil(bits / 8));
     let isWritten = false;
     reply.array(steps.length);
@@ -63,6 +64,7 @@ export const bitfield: DataCommand = {
     }
     edit.finish();
     if (isWritten && edit.hasChanged) db.notify('$', 'setbit', key);
+    if (!edit.hasChanged) db.recountChanges(changes, 0);
   },
 };
 

@@ -22,11 +22,13 @@ interface Move {
 /** Moves an element of an existing list. */
 function moveElement(db: Database, { source, target, from, to }: Move): string {
   listAt(db, target);
+  const { changes } = db;
   const list = listForWrite(db, source) as ListValue;
   const element = unshared(pop(list, from) ?? '');
   pushAt(db, target, to, element);
   db.notify('l', from === 'left' ? 'lpop' : 'rpop', source);
   deleteEmptyList(db, source, list);
+  db.recountChanges(changes, 1);
   return element;
 }
 

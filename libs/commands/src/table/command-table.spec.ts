@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { dataCommands } from '../data-commands.ts';
 import { checkArity, CommandTable, wrongArity } from './command-table.ts';
 import type { CommandInfo } from './command.ts';
 
@@ -97,6 +98,14 @@ describe('arity', () => {
     expect(wrongArity(get)).toBe("ERR wrong number of arguments for 'get' command");
     expect(wrongArity(encoding)).toBe(
       "ERR wrong number of arguments for 'object|encoding' command",
+    );
+  });
+});
+
+describe('the full name of a subcommand', () => {
+  it('is an unknown command to a client', () => {
+    expect(new CommandTable(dataCommands).unknownCommand(['OBJECT|FREQ', 'x'])).toBe(
+      "ERR unknown command 'OBJECT|FREQ', with args beginning with: 'x' ",
     );
   });
 });

@@ -41,7 +41,7 @@ export class CommandTable {
   /** The error line when `resolve` finds no command, in the words of Redis 7.0. */
   unknownCommand(args: readonly string[]): string {
     const name = args[0] ?? '';
-    if (this.find(name) !== undefined) return unknownSubcommand(name, args[1] ?? '');
+    if (this.#byName.has(name.toLowerCase())) return unknownSubcommand(name, args[1] ?? '');
     let quoted = '';
     for (let i = 1; i < args.length && quoted.length < quotedMax; i++) {
       quoted += `'${cString(args[i] as string, quotedMax - quoted.length)}' `;

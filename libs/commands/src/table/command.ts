@@ -180,6 +180,8 @@ export interface CommandContext {
    * time, chance or the release. Null or missing while nobody follows.
    */
   effects?: Effects | null;
+  /** Whether a script has called the command. */
+  readonly isInScript?: boolean;
 }
 
 /** The condition for running a waiting command again after one of its keys has changed. */

@@ -1,3 +1,5 @@
+import { unshared } from '@kiwi/datatypes';
+
 /** Where a refused command came from. */
 export type AccessContext = 'toplevel' | 'multi' | 'lua';
 
@@ -49,8 +51,8 @@ export class AccessLog {
 
   add(denial: AccessDenial, client: string): void {
     const nowMs = Math.floor(this.#wallClock());
-    const object = denial.object.slice(0, textLengthMax);
-    const userName = denial.userName.slice(0, textLengthMax);
+    const object = unshared(denial.object.slice(0, textLengthMax));
+    const userName = unshared(denial.userName.slice(0, textLengthMax));
     const known = this.#entries
       .slice(0, comparedMax)
       .find(

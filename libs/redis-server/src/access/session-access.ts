@@ -123,9 +123,18 @@ export class SessionAccess {
 
   #checkBlocked(): void {
     const session = this.#session;
-    if (session.blocked === null || session.closed) return;
-    const refusal = this.refusalOf(session.blocked, this.blockedArgs);
-    if (refusal !== null) session.endBlock((reply) => reply.error(refusal));
+    const command = session.blocked;
+    if (command === null || session.closed) return;
+    const refusal = this.refusalOf(command, this.blockedArgs);
+    if (refusal === null) return;
+    session.endBlock((reply) => {
+      const { failedCalls } = command.timing;
+      reply.error(refusal);
+      // As in Redis, the call counts as rejected, and neither as made nor as failed.
+      command.timing.failedCalls = failedCalls;
+      command.rejectedCalls++;
+      command.calls--;
+    });
   }
 
   #update(): void {

@@ -3,6 +3,7 @@ import type { Keyspace } from '@kiwi/keyspace';
 import type { Replica } from '@kiwi/replica';
 import type { Backlog } from '../replication/backlog.ts';
 import type { SessionRegistry } from '../session/session-registry.ts';
+import type { ClientStateMemory } from './client-state-memory.ts';
 
 /** Memory of a connection besides its buffers: the session, the socket and its handle. */
 const connectionBytes = 6 * 1024;
@@ -14,12 +15,21 @@ const connectionBytes = 6 * 1024;
 export class ServerMemory {
   /** Memory of the process before it had data or clients. */
   readonly startupBytes: number;
+  /** Scripts, users, subscriptions and whatever else clients create besides data. */
+  readonly clientState: ClientStateMemory;
   readonly #keyspace: Keyspace;
   readonly #replica: Replica;
   readonly #sessions: SessionRegistry;
   readonly #backlog: Backlog;
 
-  constructor(keyspace: Keyspace, replica: Replica, sessions: SessionRegistry, backlog: Backlog) {
+  constructor(
+    keyspace: Keyspace,
+    replica: Replica,
+    sessions: SessionRegistry,
+    backlog: Backlog,
+    clientState: ClientStateMemory,
+  ) {
+    this.clientState = clientState;
     this.#backlog = backlog;
     this.#keyspace = keyspace;
     this.#replica = replica;
@@ -49,7 +59,8 @@ export class ServerMemory {
 
   /** Everything except the data. */
   get otherBytes(): number {
-    return this.startupBytes + this.clientBytes + this.logBytes + this.backlogBytes;
+    const { startupBytes, clientBytes, logBytes, backlogBytes, clientState } = this;
+    return startupBytes + clientBytes + clientState.bytes + logBytes + backlogBytes;
   }
 
   /** All memory in use. The figures for log and connections may be a tenth of a second old. */
@@ -67,8 +78,8 @@ export class ServerMemory {
   }
 
   /**
-   * Everything but the data itself: the process at its start, connections, the log, the stream
-   * to Redis replicas, and the hash tables of keys and deadlines.
+   * Everything but the data itself: the process at its start, connections, the state of clients,
+   * the log, the stream to Redis replicas, and the hash tables of keys and deadlines.
    */
   get overheadBytes(): number {
     return Math.round(this.otherBytes + this.#keyspace.overheadBytes);

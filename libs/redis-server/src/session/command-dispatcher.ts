@@ -7,6 +7,7 @@ import type { RegisteredCommand } from '../commands/command-registry.ts';
 import { steeringOf } from '../commands/scripting/steering.ts';
 import { refusalOf } from '../commands/refused-commands.ts';
 import type { SessionCommand } from '../commands/session-command.ts';
+import { refusalOfGrowth } from '../memory/growth-refusal.ts';
 import { ownFrame } from './command-frame.ts';
 import { loggedCallOf, runsScript } from './logged-call.ts';
 import type { LoggedCall } from './logged-call.ts';
@@ -137,7 +138,8 @@ export class CommandDispatcher {
     }
     if (command.data !== null) return this.#refusalOfData(command, args);
     const { logged, logFeature = logged && 'users' } = command.session ?? {};
-    return logFeature === undefined ? null : this.#refusalOfLogged(logFeature);
+    if (logFeature === undefined) return null;
+    return this.#refusalOfLogged(logFeature) ?? refusalOfGrowth(session, command, args);
   }
 
   /** For session commands that need the log. */
@@ -169,8 +171,11 @@ export class CommandDispatcher {
     if (!session.access.isFree && runsScript(command)) {
       if (!context.replica.logFeatures.isSupported('users')) return notEveryMember;
     }
-    if (!context.replica.memory.isFull) return null;
-    return command.denyOom || session.transactions.isOpen ? outOfMemory : null;
+    if (context.replica.memory.isFull && (command.denyOom || session.transactions.isOpen)) {
+      return outOfMemory;
+    }
+    const mayGrow = feature !== undefined || command.blocking;
+    return mayGrow ? refusalOfGrowth(session, command, args) : null;
   }
 
   /**

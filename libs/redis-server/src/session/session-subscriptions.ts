@@ -1,20 +1,23 @@
+import { NameSet } from '@kiwi/datatypes';
+import type { ReadonlyNameSet } from '@kiwi/datatypes';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { PubSubMessage } from '../pubsub/message.ts';
 import type { Subscriptions } from '../pubsub/subscriptions.ts';
 import type { Subscriber } from '../pubsub/pubsub.ts';
+import { subscriptionBytes } from '../pubsub/subscriptions.ts';
 import type { Session } from './session.ts';
 
 /** The kinds of subscriptions, as named in messages to clients. */
 export const subscriptionKinds = ['channel', 'pattern', 'shard'] as const;
 export type SubscriptionKind = (typeof subscriptionKinds)[number];
 
-/** Maximum number of channels and patterns per connection, and maximum size of their names. */
+/** Maximum number of channels and patterns per connection. */
 const subscriptionsMax = 2 ** 20;
 
 interface Kind {
   /** Subscriptions of this connection. */
-  readonly names: Set<string>;
+  readonly names: NameSet;
   /** Subscriptions of all connections of the node. */
   readonly all: Subscriptions<Subscriber>;
   readonly subscribe: string;
@@ -31,7 +34,7 @@ export class SessionSubscriptions implements Subscriber {
   constructor(session: Session, pubsub: PubSub) {
     this.#session = session;
     const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
-      names: new Set(),
+      names: new NameSet(),
       all,
       subscribe: `${prefix}subscribe`,
       unsubscribe: `${prefix}unsubscribe`,
@@ -47,7 +50,7 @@ export class SessionSubscriptions implements Subscriber {
     return this.#kinds[kind].names.size;
   }
 
-  namesOf(kind: SubscriptionKind): ReadonlySet<string> {
+  namesOf(kind: SubscriptionKind): ReadonlyNameSet {
     return this.#kinds[kind].names;
   }
 
@@ -63,8 +66,9 @@ export class SessionSubscriptions implements Subscriber {
     const { names: own, subscribe } = this.#kinds[kind];
     const { reply } = this.#session;
     for (const name of names) {
-      if (!own.has(name) && own.size >= subscriptionsMax) {
-        reply.error(`ERR a connection may have ${subscriptionsMax} subscriptions at most`);
+      const refusal = own.has(name) ? null : this.#refusalOfAnother(own, name);
+      if (refusal !== null) {
+        reply.error(refusal);
         continue;
       }
       this.add(kind, name);
@@ -114,6 +118,14 @@ export class SessionSubscriptions implements Subscriber {
     all.remove(name, this);
     const { channel, pattern, shard } = this.#kinds;
     this.isActive = channel.names.size + pattern.names.size + shard.names.size > 0;
+  }
+
+  #refusalOfAnother(own: ReadonlyNameSet, name: string): string | null {
+    if (own.size >= subscriptionsMax) {
+      return `ERR a connection may have ${subscriptionsMax} subscriptions at most`;
+    }
+    const { clientState } = this.#session.context.memory;
+    return clientState.refusalOf('subscriptions', subscriptionBytes(name));
   }
 
   #tell(kind: SubscriptionKind, event: string, name: string | null): void {

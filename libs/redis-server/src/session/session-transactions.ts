@@ -1,4 +1,5 @@
 import type { RequestParser } from '@kiwi/resp-protocol';
+import { observedKeyBytes } from '@kiwi/state-machine';
 import { changesSomething } from '../client-pause.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import type { SessionCommand } from '../commands/session-command.ts';
@@ -7,7 +8,7 @@ import { executeSessionCommand } from './execute-session-command.ts';
 import { loggedCallOf } from './logged-call.ts';
 import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
-import { TransactionQueue } from './transaction-queue.ts';
+import { queuedHeapBytes, TransactionQueue } from './transaction-queue.ts';
 
 /** Maximum number of watched keys per connection. */
 const watchedKeysMax = 2 ** 20;
@@ -33,6 +34,8 @@ export class SessionTransactions {
   /** The number under which the replica knows the watched keys. Null when there are none. */
   #watcher: number | null = null;
   #watchedKeys = 0;
+  #watchedBytes = 0;
+  #isWatchRefused = false;
 
   constructor(session: Session) {
     this.#session = session;
@@ -72,6 +75,7 @@ export class SessionTransactions {
     }
     // Queued commands have been received but not run, so they count towards the query buffer.
     this.#queue = new TransactionQueue(session.context.settings.queryBufferBytesMax);
+    this.#queue.failed = this.#isWatchRefused;
     session.answer(() => session.reply.ok());
   }
 
@@ -102,7 +106,8 @@ export class SessionTransactions {
       return;
     }
     const watcher = this.#watcher;
-    this.#queue = this.#watcher = null;
+    this.#dropQueue();
+    this.#dropWatcher();
     session.router?.transactions.unwatch();
     for (const { command, args } of queue.commands) {
       command.calls++;
@@ -138,17 +143,25 @@ export class SessionTransactions {
   /** WATCH. */
   watch(keys: readonly string[]): void {
     const session = this.#session;
-    const { replica } = session.context;
+    const { replica, memory } = session.context;
     if (this.isOpen) {
       session.refuse('ERR WATCH inside MULTI is not allowed');
       return;
     }
-    if (this.#watcher === null) this.#watchedKeys = 0;
-    if (this.#watchedKeys + keys.length > watchedKeysMax) {
-      session.refuse(`ERR a connection may watch ${watchedKeysMax} keys at most`);
+    const bytes = keys.reduce((sum, key) => sum + observedKeyBytes(key), 0);
+    const refusal =
+      this.#watchedKeys + keys.length > watchedKeysMax
+        ? `ERR a connection may watch ${watchedKeysMax} keys at most`
+        : memory.clientState.refusalOf('watches', bytes);
+    if (refusal !== null) {
+      // A client that ignores this error must not run its transaction unguarded.
+      this.#isWatchRefused = true;
+      session.refuse(refusal);
       return;
     }
     this.#watchedKeys += keys.length;
+    this.#watchedBytes += bytes;
+    memory.clientState.held.watches += bytes;
     this.#watcher ??= replica.nextWatcher();
     replica.watch(session, this.#watcher, session.db, keys);
     session.router?.transactions.watching(keys);
@@ -193,21 +206,25 @@ export class SessionTransactions {
     const queue = this.#queue as TransactionQueue;
     const frame = command.data === null ? noFrame : ownFrame(args, parser);
     const queued = { command, args, frame };
+    const { clientState } = session.context.memory;
+    const bytes = queuedHeapBytes(queued);
     const refusal =
       (isForThisNode ? this.#refusalToQueue(command) : null) ??
-      (queue.hasRoom(queued) ? null : 'ERR the transaction is too large');
+      (queue.hasRoom(queued) ? null : 'ERR the transaction is too large') ??
+      clientState.refusalOf('transactions', bytes);
     if (refusal !== null) {
       this.failed();
       session.refuse(refusal);
       return;
     }
     queue.add(queued);
+    clientState.held.transactions += bytes;
     session.answer(() => session.reply.simple('QUEUED'));
   }
 
   /** Drops queued commands and watched keys, because the connection ends or is reset. */
   reset(): void {
-    this.#queue = null;
+    this.#dropQueue();
     this.releaseWatch();
   }
 
@@ -247,7 +264,19 @@ export class SessionTransactions {
   releaseWatch(): void {
     this.#session.router?.transactions.unwatch();
     if (this.#watcher !== null) this.#session.context.replica.unwatch(this.#watcher);
+    this.#dropWatcher();
+  }
+
+  #dropWatcher(): void {
+    this.#session.context.memory.clientState.held.watches -= this.#watchedBytes;
     this.#watcher = null;
+    this.#watchedKeys = this.#watchedBytes = 0;
+    this.#isWatchRefused = false;
+  }
+
+  #dropQueue(): void {
+    this.#session.context.memory.clientState.held.transactions -= this.#queue?.memoryBytes ?? 0;
+    this.#queue = null;
   }
 }
 

@@ -1,3 +1,4 @@
+import { stringBytes } from '@kiwi/datatypes';
 import { encodePublish } from '@kiwi/state-machine';
 import type { Publication, TransactionStep } from '@kiwi/state-machine';
 import type { LoggedCall } from './logged-call.ts';
@@ -35,6 +36,7 @@ export class TransactionQueue {
   failed = false;
   readonly #bytesMax: number;
   #bytes = 0;
+  #memoryBytes = 0;
 
   /** @param bytesMax limit for all commands, if lower than the general one */
   constructor(bytesMax: number) {
@@ -50,6 +52,11 @@ export class TransactionQueue {
     return this.#bytes;
   }
 
+  /** Estimated memory of all commands on the heap. */
+  get memoryBytes(): number {
+    return this.#memoryBytes;
+  }
+
   /** Whether there is room for another command. */
   hasRoom(queued: QueuedCommand): boolean {
     const bytes = this.#bytes + bytesOf(queued);
@@ -59,6 +66,7 @@ export class TransactionQueue {
   add(queued: QueuedCommand): void {
     this.commands.push(queued);
     this.#bytes += bytesOf(queued);
+    this.#memoryBytes += queuedHeapBytes(queued);
   }
 
   /** Whether it contains a command with `barrier`. */
@@ -96,6 +104,11 @@ export class TransactionQueue {
       return { action, publication, db: current, frame: encodePublish(publication) };
     });
   }
+}
+
+/** Memory of a queued command on the heap: its arguments and the objects around them. */
+export function queuedHeapBytes({ args }: QueuedCommand): number {
+  return args.reduce((sum, arg) => sum + 8 + stringBytes(arg.length), 256);
 }
 
 /** The size of its frame or, if it has none, of its arguments. */

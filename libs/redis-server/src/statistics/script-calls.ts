@@ -39,6 +39,12 @@ export class ScriptCalls implements ScriptCallObserver {
     return true;
   }
 
+  rejected(info: CommandInfo): void {
+    const { replica, commands } = this.#options;
+    const command = replica.running === null ? null : commands.of(info);
+    if (command !== null) command.rejectedCalls++;
+  }
+
   end(_info: CommandInfo, args: readonly string[], isFailed: boolean): void {
     const { replica, settings, now } = this.#options;
     const command = this.#command;

@@ -1,3 +1,4 @@
+import { unshared } from '@kiwi/datatypes';
 import { withoutSecrets } from '../monitors.ts';
 
 /** Like Redis, SLOWLOG shows at most this many arguments of a call. */
@@ -73,5 +74,6 @@ function shortened(args: readonly string[]): readonly string[] {
 
 function shortenedArgument(arg: string): string {
   const more = arg.length - argumentCharactersMax;
-  return more > 0 ? `${arg.slice(0, argumentCharactersMax)}... (${more} more bytes)` : arg;
+  if (more <= 0) return arg;
+  return `${unshared(arg.slice(0, argumentCharactersMax))}... (${more} more bytes)`;
 }

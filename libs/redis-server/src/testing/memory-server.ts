@@ -5,6 +5,7 @@ import { silentLogger } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import { MemoryLogStorage, MemoryNetwork, RaftNode, systemClock } from '@kiwi/raft-core';
 import { Replica, noPeers } from '@kiwi/replica';
+import type { MemoryCapacity } from '@kiwi/replica';
 import { RespClient } from '@kiwi/resp-protocol/testing';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptEngine } from '@kiwi/state-machine';
@@ -25,6 +26,7 @@ export interface MemoryServerOptions {
   readonly persistence?: PersistenceView;
   readonly onShutdown?: (options: ShutdownOptions) => void;
   readonly userFile?: UserFile;
+  readonly memoryCapacity?: MemoryCapacity;
   /** Stands for the time that writing `dump` takes. */
   readonly writeDump?: (isUrgent: () => boolean) => Promise<void>;
   /** Stands for the data that a Redis replica gets first. Default: replicas cannot begin. */
@@ -96,6 +98,7 @@ export class MemoryServer {
           return file;
         },
       }),
+      ...(options.memoryCapacity !== undefined && { memoryCapacity: options.memoryCapacity }),
       ...(options.userFile !== undefined && { userFile: options.userFile }),
       ...(options.onShutdown !== undefined && { onShutdown: options.onShutdown }),
     });

@@ -17,24 +17,33 @@ export class SessionTracking implements ReadTracker {
   isCachingGiven = false;
   /** Whether the connection that receives the redirected invalidations has closed. */
   isRedirectionBroken = false;
-  isActive = true;
-  readonly #session: Session;
+  /** Null after `stop`. */
+  #activeSession: Session | null;
   readonly #table: TrackingTable;
 
   constructor(session: Session, table: TrackingTable, options: TrackingOptions) {
-    this.#session = session;
+    this.#activeSession = session;
     this.#table = table;
     this.options = options;
   }
 
+  get isActive(): boolean {
+    return this.#activeSession !== null;
+  }
+
+  /** Lets go of the connection, because the table may list this reader for a long time yet. */
+  stop(): void {
+    this.#activeSession = null;
+  }
+
   /** Whether the running command belongs to this connection. */
   get isRunning(): boolean {
-    return this.#session.context.replica.running === this.#session;
+    return this.isActive && this.#session.context.replica.running === this.#session;
   }
 
   remember(command: DataCommand, args: readonly string[]): void {
     const { prefixes, choice } = this.options;
-    if (prefixes !== null || !command.flags.includes('readonly')) return;
+    if (!this.isActive || prefixes !== null || !command.flags.includes('readonly')) return;
     // The keys of a script are tracked by the commands that it calls.
     if (command.group === 'scripting') return;
     if (choice !== 'all' && this.isCachingGiven !== (choice === 'optIn')) return;
@@ -47,6 +56,7 @@ export class SessionTracking implements ReadTracker {
 
   /** Notifies the client that these keys have changed. Null means that any key may have changed. */
   invalidate(keys: readonly string[] | null): void {
+    if (!this.isActive) return;
     if (this.#session.guest !== null) {
       return this.#session.push(JSON.stringify(keys), guestNotice.invalidation);
     }
@@ -69,6 +79,10 @@ export class SessionTracking implements ReadTracker {
       for (const key of keys) encoder.bulk(key);
     }
     target.push(textOf(encoder));
+  }
+
+  get #session(): Session {
+    return this.#activeSession as Session;
   }
 
   /** The connection that receives the messages. Null if it has closed. */

@@ -1,4 +1,5 @@
 import type { Session } from '../session/session.ts';
+import { trackedBytes } from './tracking-table.ts';
 
 /** The options of CLIENT TRACKING ON (Redis documentation, "Client-side caching"). */
 export interface TrackingOptions {
@@ -96,7 +97,10 @@ function conflict(session: Session, chosen: Chosen): string | null {
   if (presentPrefixes.length + prefixes.length > prefixesMax) {
     return `ERR a connection may have up to ${prefixesMax} prefixes`;
   }
-  return isBroadcast ? collision(prefixes, presentPrefixes) : null;
+  if (!isBroadcast) return null;
+  const bytes = prefixes.reduce((sum, prefix) => sum + trackedBytes(prefix), 0);
+  const { clientState } = session.context.memory;
+  return clientState.refusalOf('subscriptions', bytes) ?? collision(prefixes, presentPrefixes);
 }
 
 /**

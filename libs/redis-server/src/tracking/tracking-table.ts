@@ -1,3 +1,4 @@
+import { mapEntryBytes, NameMap, NameSet, setBytes, stringBytes } from '@kiwi/datatypes';
 import type { KeyObserver, Keyspace } from '@kiwi/keyspace';
 import type { Session } from '../session/session.ts';
 import type { ServerSettings } from '../settings.ts';
@@ -8,7 +9,7 @@ import type { TrackingOptions } from './tracking-options.ts';
  * Changed keys with a prefix since the last broadcast. The value is the connection that is not
  * notified, because it alone changed the key and has NOLOOP; or null.
  */
-type ChangedKeys = Map<string, SessionTracking | null>;
+type ChangedKeys = NameMap<SessionTracking | null>;
 
 /**
  * Maximum number of keys in the table, even if the setting is higher or 0. A `Map` has room for
@@ -21,6 +22,14 @@ const keysMax = 2 ** 23;
  * for too long.
  */
 const evictedKeysMax = 10_000;
+
+/** Memory of a reader of a key, which may be all that is left of a closed connection. */
+const readerBytes = 160;
+
+/** Memory of a key or prefix with one reader. */
+export function trackedBytes(name: string): number {
+  return stringBytes(name.length) + mapEntryBytes + setBytes(1) + readerBytes;
+}
 
 /** The connections that track a prefix, and the changed keys of the next broadcast. */
 interface Prefix {
@@ -49,14 +58,18 @@ export class TrackingTable implements KeyObserver {
    * The readers of each key, ordered by the first read. Connections that have stopped tracking are
    * skipped.
    */
-  readonly #readers = new Map<string, Set<SessionTracking>>();
+  readonly #readers = new NameMap<Set<SessionTracking>>();
   /**
    * Iterates from the oldest key to the newest. It is kept, because a new iterator would first pass
    * the holes of all deleted keys, which takes milliseconds in a large table.
    */
   #evictionOrder = this.#readers.keys();
-  readonly #prefixes = new Map<string, Prefix>();
+  readonly #prefixes = new NameMap<Prefix>();
   #isBroadcastDue = false;
+  #keyBytes = 0;
+  #prefixBytes = 0;
+  /** Whether the keys take more memory than they may. */
+  isTooLarge: () => boolean = () => false;
 
   /**
    * @param soon runs a task after the current one and before any connection is read, because a
@@ -89,6 +102,16 @@ export class TrackingTable implements KeyObserver {
     return items;
   }
 
+  /** Estimated memory of the keys. */
+  get keyBytes(): number {
+    return this.#keyBytes;
+  }
+
+  /** Estimated memory of the prefixes. */
+  get prefixBytes(): number {
+    return this.#prefixBytes;
+  }
+
   get prefixCount(): number {
     return this.#prefixes.size;
   }
@@ -106,7 +129,8 @@ export class TrackingTable implements KeyObserver {
     session.tracking = tracking;
     this.#active.add(tracking);
     for (const name of prefixes ?? []) {
-      const prefix = this.#prefixes.get(name) ?? { readers: new Set(), changed: new Map() };
+      const prefix = this.#prefixes.get(name) ?? { readers: new Set(), changed: new NameMap() };
+      if (!prefix.readers.has(tracking)) this.#prefixBytes += trackedBytes(name);
       prefix.readers.add(tracking);
       this.#prefixes.set(name, prefix);
     }
@@ -118,51 +142,52 @@ export class TrackingTable implements KeyObserver {
     const { tracking } = session;
     if (tracking === null) return;
     session.tracking = null;
-    tracking.isActive = false;
+    tracking.stop();
     this.#active.delete(tracking);
     for (const name of tracking.options.prefixes ?? []) {
       const prefix = this.#prefixes.get(name);
-      prefix?.readers.delete(tracking);
+      if (prefix?.readers.delete(tracking) === true) this.#prefixBytes -= trackedBytes(name);
       if (prefix?.readers.size === 0) this.#prefixes.delete(name);
     }
     if (this.#active.size > 0) return;
     this.#readers.clear();
+    this.#keyBytes = 0;
     this.#keyspace.removeKeyObserver(this);
   }
 
   /** Records that a connection has read a key. It is notified once when the key changes. */
   remember(key: string, reader: SessionTracking): void {
     const readers = this.#readers.get(key);
-    if (readers !== undefined) {
-      readers.add(reader);
-      return;
-    }
-    this.#readers.set(key, new Set([reader]));
+    if (readers?.has(reader) === true) return;
+    if (readers === undefined) this.#readers.set(key, new Set([reader]));
+    else readers.add(reader);
+    this.#keyBytes += readers === undefined ? trackedBytes(key) : readerBytes;
     this.evict();
   }
 
   /**
-   * Drops the oldest keys above `tracking-table-max-keys`. All their readers are notified, even a
-   * running one with NOLOOP, because they would miss the next change.
+   * Drops the oldest keys above `tracking-table-max-keys` or the limit of memory. All their readers
+   * are notified, even a running one with NOLOOP, because they would miss the next change.
    */
   evict(): void {
     const limit = Math.min(this.#settings.trackingTableKeysMax || keysMax, keysMax);
-    if (this.#readers.size <= limit) return;
+    const isOver = () =>
+      this.#readers.size > limit || (this.#readers.size > 0 && this.isTooLarge());
+    if (!isOver()) return;
     if (this.#readers.size - limit > evictedKeysMax) {
       this.invalidateAll();
       return;
     }
     const evicted = new Map<SessionTracking, string[]>();
-    while (this.#readers.size > limit) {
+    for (let count = 0; count < evictedKeysMax && isOver(); count++) {
       const key = this.#oldestKey();
-      for (const reader of this.#readers.get(key) ?? []) {
+      for (const reader of this.#takeOut(key) ?? []) {
         const keys = evicted.get(reader);
         if (keys === undefined) evicted.set(reader, [key]);
         else keys.push(key);
       }
-      this.#readers.delete(key);
     }
-    for (const [reader, keys] of evicted) if (reader.isActive) reader.invalidate(keys);
+    for (const [reader, keys] of evicted) reader.invalidate(keys);
   }
 
   keyChanged(_db: number, key: string): void {
@@ -191,6 +216,7 @@ export class TrackingTable implements KeyObserver {
   /** Notifies all clients that any key they have cached may have changed. */
   invalidateAll(): void {
     this.#readers.clear();
+    this.#keyBytes = 0;
     for (const prefix of this.#prefixes.values()) prefix.changed.clear();
     for (const tracking of this.#active) tracking.invalidate(null);
   }
@@ -202,12 +228,19 @@ export class TrackingTable implements KeyObserver {
     return this.#evictionOrder.next().value ?? '';
   }
 
-  #invalidate(key: string): void {
+  /** Forgets a key and returns its readers. */
+  #takeOut(key: string): ReadonlySet<SessionTracking> | undefined {
     const readers = this.#readers.get(key);
-    if (readers === undefined) return;
+    if (readers === undefined) return undefined;
     this.#readers.delete(key);
+    this.#keyBytes -= trackedBytes(key) + (readers.size - 1) * readerBytes;
+    return readers;
+  }
+
+  #invalidate(key: string): void {
+    const readers = this.#takeOut(key);
+    if (readers === undefined) return;
     for (const reader of readers) {
-      if (!reader.isActive) continue;
       if (reader.options.noLoop && reader.isRunning) this.remember(key, reader);
       else reader.invalidate([key]);
     }
@@ -238,5 +271,5 @@ export class TrackingTable implements KeyObserver {
 
 /** Adds prefixes. No prefix at all means all keys. They are sorted, as in Redis. */
 function withPrefixes(present: readonly string[], added: readonly string[]): readonly string[] {
-  return [...new Set([...present, ...(added.length === 0 ? [''] : added)])].sort();
+  return [...new NameSet([...present, ...(added.length === 0 ? [''] : added)])].sort();
 }

@@ -63,6 +63,7 @@ export class MemoryGuard {
   readonly #choice: EvictionChoice;
   readonly #fullMembers = new FullMembers();
   #measureOther = () => 0;
+  #measureOtherHeap = () => 0;
   #policy: EvictionPolicy = 'noeviction';
   #pressure: MemoryPressure = memoryPressure.none;
   #announcedMs = -Infinity;
@@ -84,15 +85,18 @@ export class MemoryGuard {
    * Sets the limits. The settings object may change later.
    *
    * @param otherBytes the memory used outside the keyspace; called ten times a second
+   * @param otherHeapBytes the part of it that shares the capacity of the heap with the data
    */
   limit(
     settings: MemorySettings,
     otherBytes: () => number,
     capacity: MemoryCapacity = unlimitedCapacity,
+    otherHeapBytes: () => number = () => 0,
   ): void {
     this.#limits.settings = settings;
     this.#limits.capacity = capacity;
     this.#measureOther = otherBytes;
+    this.#measureOtherHeap = otherHeapBytes;
     this.refresh();
   }
 
@@ -152,6 +156,7 @@ export class MemoryGuard {
   /** Call it after a change of the settings, and ten times a second. */
   refresh(): void {
     this.#limits.otherBytes = this.#measureOther();
+    this.#limits.otherHeapBytes = this.#measureOtherHeap();
     this.#peakBytes = Math.max(this.#peakBytes, this.usedBytes);
     this.#followPolicy();
     if (!this.#host.isLeader()) {

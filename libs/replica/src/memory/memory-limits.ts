@@ -43,6 +43,8 @@ export class MemoryLimits {
   capacity = unlimitedCapacity;
   /** The last measurement of the memory used outside the keyspace. */
   otherBytes = 0;
+  /** The part of it that clients have put on the heap: scripts, subscriptions and so on. */
+  otherHeapBytes = 0;
   /** The limit that the last call of `excess` found exceeded, or null. */
   exceeded: MemoryLimit | null = null;
   readonly #keyspace: Keyspace;
@@ -66,7 +68,8 @@ export class MemoryLimits {
 
   /** The capacity that remains for the keyspace. */
   get keyspaceCapacity(): MemoryCapacity {
-    return { ...this.capacity, totalBytes: this.capacity.totalBytes - this.otherBytes };
+    const { heapBytes, totalBytes } = this.capacity;
+    return { heapBytes: heapBytes - this.otherHeapBytes, totalBytes: totalBytes - this.otherBytes };
   }
 
   /** Whether deleting keys can help against the exceeded limit. */
@@ -78,7 +81,7 @@ export class MemoryLimits {
   excess(isSettingIncluded: boolean): number {
     const { maxmemoryBytes } = this.settings;
     // Evicting keys for the heap also helps against the other limits, but not the other way round.
-    const heapExcess = this.#keyspace.heapBytes - this.capacity.heapBytes;
+    const heapExcess = this.#keyspace.heapBytes + this.otherHeapBytes - this.capacity.heapBytes;
     if (heapExcess > 0) return this.#exceed('heap', heapExcess);
     const totalExcess = this.usedBytes - this.capacity.totalBytes;
     if (totalExcess > 0) return this.#exceed('memory', totalExcess);

@@ -12,6 +12,9 @@ export interface CallableCommand {
   readonly data: DataCommand | null;
   readonly work: Work | null;
   readonly isForbidden: boolean;
+  /** Whether its reply differs from node to node. */
+  readonly isNodeSpecific: boolean;
+  readonly isSubcommand: boolean;
   readonly isRead: boolean;
   readonly isWrite: boolean;
   /** Whether it writes or publishes. */
@@ -53,7 +56,9 @@ function describe(info: CommandInfo): CallableCommand {
     info,
     data: 'handler' in info ? (info as DataCommand) : null,
     work: workOf(info),
-    isForbidden: flags.includes('noscript') || nodeSpecific.has(info.name),
+    isForbidden: flags.includes('noscript'),
+    isNodeSpecific: nodeSpecific.has(info.name),
+    isSubcommand: info.name.includes('|'),
     isRead: flags.includes('readonly'),
     isWrite: flags.includes('write'),
     hasEffects: flags.includes('write') || flags.includes('may_replicate'),

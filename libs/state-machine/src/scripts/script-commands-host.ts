@@ -2,6 +2,7 @@ import { denialText } from '@kiwi/access-control';
 import type { AccessCheck, Denial, User } from '@kiwi/access-control';
 import { checkArity, CommandError, defaultEncodingLimits } from '@kiwi/commands';
 import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
@@ -11,8 +12,11 @@ import type { Publication } from '../sessions/transaction.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { CallableCommand, CallableCommands } from './callable-commands.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
+import { scriptInfo } from './script-info.ts';
+import { waitAofArguments, waitArguments } from './wait-arguments.ts';
 
 const notAllowed = 'ERR This Redis command is not allowed from script';
+const differsByMember = `${notAllowed}: every member of the cluster runs the script, and they would get different replies`;
 export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
 /**
@@ -23,6 +27,8 @@ export interface ScriptCallObserver {
   /** @returns whether the script runs for a client of this node */
   begin(command: CommandInfo): boolean;
   end(command: CommandInfo, args: readonly string[], isFailed: boolean): void;
+  /** The command was refused before it began. */
+  rejected(command: CommandInfo): void;
 }
 
 export interface ScriptCommandsOptions {
@@ -66,6 +72,7 @@ export class ScriptCommandsHost implements ScriptHost {
       random,
       encodingLimits: defaultEncodingLimits,
       blocking: null,
+      isInScript: true,
       effects,
     };
   }
@@ -76,25 +83,40 @@ export class ScriptCommandsHost implements ScriptHost {
   }
 
   call(args: readonly string[], reply: ScriptReply): void {
-    const command = this.#options.commands.resolve(args);
+    const command = this.#resolve(args);
     if (command === undefined) {
       reply.error('ERR Unknown Redis command called from script');
       return;
     }
     const refusal = this.#refusalOf(command, args);
-    if (refusal === null) this.#run(command, args, reply);
-    else reply.error(refusal);
+    if (refusal === null) {
+      this.#run(command, args, reply);
+      return;
+    }
+    this.#options.observer?.rejected(command.info);
+    reply.error(refusal);
   }
 
   isAllowed(args: readonly string[]): boolean | null {
-    const { commands, user, access } = this.#options;
-    const command = commands.resolve(args);
+    const { user, access } = this.#options;
+    const command = this.#resolve(args);
     if (command === undefined) return null;
     return user === null || access.denialOf(user, command.info, args) === null;
   }
 
   log(level: number, text: string): void {
     this.#options.log(level, text);
+  }
+
+  get #isFirstRevision(): boolean {
+    return this.#context.keyspace.revision < revision.second;
+  }
+
+  #resolve(args: readonly string[]): CallableCommand | undefined {
+    const command = this.#options.commands.resolve(args);
+    // The table also knows a subcommand by its full name, such as `object|encoding`.
+    const isFullName = command?.isSubcommand === true && (args[0] as string).includes('|');
+    return isFullName && !this.#isFirstRevision ? undefined : command;
   }
 
   /** The error line if a known command must not run, else null. */
@@ -104,7 +126,10 @@ export class ScriptCommandsHost implements ScriptHost {
     if (!checkArity(info, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
     }
-    if (command.isForbidden) return notAllowed;
+    // Later releases of Redis allow WAITAOF, but COMMAND has the flags of 7.2.
+    if (command.isForbidden && (info.name !== 'waitaof' || this.#isFirstRevision))
+      return notAllowed;
+    if (command.isNodeSpecific) return this.#isFirstRevision ? notAllowed : differsByMember;
     const denial = this.#denialOf(info, args);
     if (denial !== null) return denial;
     if (isReadOnly && command.hasEffects) {
@@ -211,7 +236,30 @@ export class ScriptCommandsHost implements ScriptHost {
         reply.integer(0);
         return;
       default:
-        reply.error(notAllowed);
+        if (this.#isFirstRevision) reply.error(notAllowed);
+        else this.#answerAboutServer(name, args, reply);
+    }
+  }
+
+  /** Answers questions about the server as far as every member has the same answer. */
+  #answerAboutServer(name: string, args: readonly string[], reply: ReplySink): void {
+    const { keyspace } = this.#context;
+    try {
+      if (name === 'info') {
+        reply.verbatim('txt', scriptInfo({ keyspace, isReplica: this.#options.isReplica }, args));
+      } else if (name === 'wait') {
+        // A script cannot wait, and the acknowledgements so far differ from member to member.
+        waitArguments(args);
+        reply.integer(0);
+      } else if (name === 'waitaof') {
+        waitAofArguments(args);
+        reply.array(2);
+        reply.integer(0);
+        reply.integer(0);
+      } else reply.error(differsByMember);
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      reply.error(error.message);
     }
   }
 }

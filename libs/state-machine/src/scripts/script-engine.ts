@@ -2,6 +2,7 @@ import { AccessCheck, User } from '@kiwi/access-control';
 import type { Denial, Users } from '@kiwi/access-control';
 import { CommandError, integerArgument } from '@kiwi/commands';
 import type { CommandContext, CommandTable, DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { ScriptVm, sha1 } from '@kiwi/scripting';
 import type { ScriptCall, WasmModule } from '@kiwi/scripting';
@@ -18,13 +19,11 @@ import { outOfMemory, ScriptCommandsHost } from './script-commands-host.ts';
 import type { ScriptCallObserver } from './script-commands-host.ts';
 import { scriptCommands } from './script-commands.ts';
 import { ScriptControl } from './script-control.ts';
+import { redisVersion } from './script-info.ts';
 import { ScriptStore } from './script-store.ts';
 import { ScriptWork } from './script-work.ts';
 import type { StoredScript } from './script-store.ts';
 import { userDescribedBy } from '../users/described-user.ts';
-
-/** The release whose replies Kiwi's commands follow. */
-const redisVersion = '7.2.4';
 
 const badKeyCount = new CommandError('ERR Bad number of keys provided');
 
@@ -194,7 +193,9 @@ export class ScriptEngine {
     const keyCount = keyCountOf(request.args);
     const script = this.#compiled.get(sha, source);
     // A read runs on one node only, so it must not change replicated state.
-    if (!request.isReadOnly) this.store.used(sha, source);
+    if (!request.isReadOnly) {
+      this.store.used(sha, source, request.context.keyspace.revision >= revision.second);
+    }
     const call = this.#callOf(request, keyCount, script.flags, sha);
     this.#ran(request, call, null, this.#machine().run(script, call, request.reply));
   }

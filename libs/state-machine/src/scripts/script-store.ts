@@ -2,6 +2,13 @@ import { sha1 } from '@kiwi/scripting';
 
 /** Maximum number of scripts that were only loaded by EVAL. Redis has the same limit since 7.4. */
 const evaluatedMax = 500;
+/** Their maximum memory, from the second revision on. The newest one stays whatever its size. */
+const evaluatedBytesMax = 32 * 1024 * 1024;
+
+/** Memory of a stored script: its source, its SHA-1 and the objects around them. */
+function scriptBytes(source: string): number {
+  return source.length + 200;
+}
 
 /**
  * A script or library in a checkpoint: a script from SCRIPT LOAD, which stays until SCRIPT FLUSH;
@@ -35,6 +42,27 @@ export class ScriptStore {
   readonly #evaluated = new Map<string, KnownScript>();
   /** The number of logged uses of such scripts. */
   #uses = 0;
+  #loadedBytes = 0;
+  #evaluatedBytes = 0;
+
+  get size(): number {
+    return this.#loaded.size + this.#evaluated.size;
+  }
+
+  /** Estimated memory of the scripts that stay until SCRIPT FLUSH. */
+  get loadedBytes(): number {
+    return this.#loadedBytes;
+  }
+
+  /** Estimated memory of all scripts. */
+  get memoryBytes(): number {
+    return this.#loadedBytes + this.#evaluatedBytes;
+  }
+
+  /** The memory that SCRIPT LOAD of this source would add. */
+  growthBy(source: string): number {
+    return this.#loaded.has(sha1(source)) ? 0 : scriptBytes(source);
+  }
 
   find(sha: string): KnownScript | undefined {
     return this.#loaded.get(sha) ?? this.#evaluated.get(sha);
@@ -50,25 +78,33 @@ export class ScriptStore {
 
   /** Stores a script until SCRIPT FLUSH. */
   load(sha: string, source: string): void {
-    this.#evaluated.delete(sha);
+    this.#forgetEvaluated(sha);
+    if (!this.#loaded.has(sha)) this.#loadedBytes += scriptBytes(source);
     this.#loaded.set(sha, { sha, source, use: Infinity, onlyReads: null });
   }
 
-  /** Records the use of a script in a log entry. */
-  used(sha: string, source: string): void {
+  /**
+   * Records the use of a script in a log entry.
+   * @param limitsBytes false at the first revision, and for the scripts of a checkpoint
+   */
+  used(sha: string, source: string, limitsBytes = false): void {
     if (this.#loaded.has(sha)) return;
     const script = this.#evaluated.get(sha) ?? { sha, source, use: 0, onlyReads: null };
     script.use = ++this.#uses;
-    this.#evaluated.delete(sha);
+    if (!this.#evaluated.delete(sha)) this.#evaluatedBytes += scriptBytes(source);
     this.#evaluated.set(sha, script);
-    if (this.#evaluated.size <= evaluatedMax) return;
-    const [oldest] = this.#evaluated.keys();
-    if (oldest !== undefined) this.#evaluated.delete(oldest);
+    const bytesMax = limitsBytes ? evaluatedBytesMax : Infinity;
+    while (this.#evaluated.size > evaluatedMax || this.#evaluatedBytes > bytesMax) {
+      const [oldest = sha] = this.#evaluated.keys();
+      if (oldest === sha) return;
+      this.#forgetEvaluated(oldest);
+    }
   }
 
   clear(): void {
     this.#loaded.clear();
     this.#evaluated.clear();
+    this.#loadedBytes = this.#evaluatedBytes = 0;
   }
 
   /** Everything, for a checkpoint. */
@@ -84,5 +120,12 @@ export class ScriptStore {
       if (kind === 'loaded') this.load(sha1(source), source);
       else if (kind === 'evaluated') this.used(sha1(source), source);
     }
+  }
+
+  #forgetEvaluated(sha: string): void {
+    const script = this.#evaluated.get(sha);
+    if (script === undefined) return;
+    this.#evaluated.delete(sha);
+    this.#evaluatedBytes -= scriptBytes(script.source);
   }
 }

@@ -1,6 +1,8 @@
 import type { WaitsFor } from '@kiwi/commands';
+import { NameMap, NameSet } from '@kiwi/datatypes';
 import type { Keyspace, KeyObserver } from '@kiwi/keyspace';
 import type { Incarnation } from './watches.ts';
+import { observedKeyBytes } from './watches.ts';
 
 /** A waiting command in a checkpoint. */
 export interface StoredWaiter extends Incarnation {
@@ -39,10 +41,13 @@ export class Waiters implements KeyObserver {
   readonly #keyspace: Keyspace;
   readonly #runs = new Map<number, RunOfNode>();
   /** The waiters of each key, by database, in order of arrival. */
-  readonly #byKey: Map<string, Set<Waiter>>[];
+  readonly #byKey: NameMap<Set<Waiter>>[];
   readonly #waitsForOf: (args: readonly string[]) => WaitsFor | undefined;
-  #ready: ReadyKey[] = [];
+  readonly #ready: ReadyKey[] = [];
+  /** The same keys, by database. */
+  readonly #readyKeys: NameSet[];
   #size = 0;
+  #memoryBytes = 0;
   #lastOrder = 0;
 
   /**
@@ -54,7 +59,13 @@ export class Waiters implements KeyObserver {
   ) {
     this.#keyspace = keyspace;
     this.#waitsForOf = waitsForOf;
-    this.#byKey = keyspace.databases.map(() => new Map());
+    this.#byKey = keyspace.databases.map(() => new NameMap());
+    this.#readyKeys = keyspace.databases.map(() => new NameSet());
+  }
+
+  /** Estimated memory of the commands and their keys. */
+  get memoryBytes(): number {
+    return this.#memoryBytes;
   }
 
   get size(): number {
@@ -81,6 +92,7 @@ export class Waiters implements KeyObserver {
       byKey?.set(key, waiters);
     }
     this.#size++;
+    this.#memoryBytes += waitingBytes(waiter.args);
     if (this.#size === 1) this.#keyspace.addKeyObserver(this);
     return waiter;
   }
@@ -101,6 +113,7 @@ export class Waiters implements KeyObserver {
       if (waiters?.size === 0) byKey?.delete(key);
     }
     this.#size--;
+    this.#memoryBytes -= waitingBytes(waiter.args);
     if (this.#size === 0) this.#keyspace.removeKeyObserver(this);
     return true;
   }
@@ -130,7 +143,9 @@ export class Waiters implements KeyObserver {
 
   /** The next key to serve. Keys are served in the order in which they changed. */
   takeReady(): ReadyKey | undefined {
-    return this.#ready.shift();
+    const ready = this.#ready.shift();
+    if (ready !== undefined) this.#readyKeys[ready.db]?.delete(ready.key);
+    return ready;
   }
 
   /** The length of the list of changed keys, for {@link rewind}. */
@@ -140,7 +155,7 @@ export class Waiters implements KeyObserver {
 
   /** A command found nothing, so the keys it has touched since the mark count as unchanged. */
   rewind(mark: number): void {
-    this.#ready.length = mark;
+    for (const { db, key } of this.#ready.splice(mark)) this.#readyKeys[db]?.delete(key);
   }
 
   /** The waiters of a key, in order. They may be removed during the iteration. */
@@ -150,9 +165,10 @@ export class Waiters implements KeyObserver {
 
   keyChanged(db: number, key: string): void {
     if (this.#byKey[db]?.has(key) !== true) return;
-    if (!this.#ready.some((ready) => ready.db === db && ready.key === key)) {
-      this.#ready.push({ db, key });
-    }
+    const readyKeys = this.#readyKeys[db] as NameSet;
+    if (readyKeys.has(key)) return;
+    readyKeys.add(key);
+    this.#ready.push({ db, key });
   }
 
   keyExpired(db: number, key: string): void {
@@ -192,7 +208,7 @@ export class Waiters implements KeyObserver {
   /** Restores the result of `list`, possibly from another node. */
   replaceWith(waiters: readonly StoredWaiter[]): void {
     for (const [node, run] of this.#runs) this.#drop(node, run);
-    this.#ready = [];
+    this.rewind(0);
     for (const waiter of waiters) this.add(waiter);
   }
 
@@ -202,6 +218,11 @@ export class Waiters implements KeyObserver {
     this.#runs.delete(node);
     return dropped;
   }
+}
+
+/** Memory of a waiting command. Each of its arguments may be a key. */
+export function waitingBytes(args: readonly string[]): number {
+  return args.reduce((sum, arg) => sum + observedKeyBytes(arg), 0);
 }
 
 /** Sorts keys by their bytes. A node that was restored from a checkpoint gets the same order. */

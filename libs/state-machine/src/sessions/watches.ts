@@ -1,3 +1,4 @@
+import { mapEntryBytes, NameMap, setBytes, stringBytes } from '@kiwi/datatypes';
 import type { Keyspace, KeyObserver } from '@kiwi/keyspace';
 
 /** One run of a node's process. */
@@ -16,10 +17,15 @@ export interface StoredWatch extends Incarnation {
 /** `wasVisible`: the key existed when the watch began. */
 export type StoredWatchedKey = readonly [db: number, key: string, wasVisible: boolean];
 
+/** Memory of a key that is watched or waited for. Its text counts again for checkpoints. */
+export function observedKeyBytes(key: string): number {
+  return 2 * (stringBytes(key.length) + mapEntryBytes) + setBytes(1);
+}
+
 /** The keys of one watcher. */
 class WatchSet {
   /** Whether each key existed when the watch began, by database. */
-  readonly keys: Map<string, boolean>[] = [];
+  readonly keys: NameMap<boolean>[] = [];
   /** One of the keys has changed. Which one does not matter. */
   broken = false;
 }
@@ -44,11 +50,17 @@ export class Watches implements KeyObserver {
   readonly #keyspace: Keyspace;
   readonly #runs = new Map<number, RunOfNode>();
   /** The watchers of each key, by database. */
-  readonly #watchers: Map<string, Set<WatchSet>>[];
+  readonly #watchers: NameMap<Set<WatchSet>>[];
+  #memoryBytes = 0;
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
-    this.#watchers = keyspace.databases.map(() => new Map());
+    this.#watchers = keyspace.databases.map(() => new NameMap());
+  }
+
+  /** Estimated memory of the watched keys. */
+  get memoryBytes(): number {
+    return this.#memoryBytes;
   }
 
   /**
@@ -132,6 +144,7 @@ export class Watches implements KeyObserver {
   /** Restores the result of `list`, possibly from another node. */
   replaceWith(watches: readonly StoredWatch[]): void {
     this.#runs.clear();
+    this.#memoryBytes = 0;
     for (const byKey of this.#watchers) byKey.clear();
     for (const { watcher, broken, keys, ...run } of watches) {
       const set = this.#setOf(run, watcher);
@@ -161,9 +174,10 @@ export class Watches implements KeyObserver {
   #add(set: WatchSet, db: number, key: string, wasVisible: boolean): void {
     const watchers = this.#watchers[db];
     if (watchers === undefined) return;
-    const keys = (set.keys[db] ??= new Map());
+    const keys = (set.keys[db] ??= new NameMap());
     if (set.broken || keys.has(key)) return;
     keys.set(key, wasVisible);
+    this.#memoryBytes += observedKeyBytes(key);
     let sets = watchers.get(key);
     if (sets === undefined) watchers.set(key, (sets = new Set()));
     sets.add(set);
@@ -189,6 +203,7 @@ export class Watches implements KeyObserver {
       for (const key of keys.keys()) {
         const sets = watchers?.get(key);
         sets?.delete(set);
+        this.#memoryBytes -= observedKeyBytes(key);
         if (sets?.size === 0) watchers?.delete(key);
       }
     });

@@ -1,4 +1,5 @@
 import { ListValue, unshared } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { serialize } from '@kiwi/rdb';
 import type { CommandContext, CommandHandler, DataCommand, KeySpec } from '../../table/command.ts';
 import { elementsInOrder, elementsOf, isUnordered, sizeOf, sortableAt } from './sort-elements.ts';
@@ -16,8 +17,9 @@ function selected(context: CommandContext, value: Sortable, options: SortOptions
   if (by === null || by.isVariable) {
     return sorted(context.db, elementsOf(value), options).slice(start, start + wanted);
   }
-  if (isUnordered(value) && target !== null) {
-    // A stored result must not depend on the iteration order of a set.
+  const isForScript = context.isInScript === true && context.keyspace.revision >= revision.second;
+  if (isUnordered(value) && (target !== null || isForScript)) {
+    // As in Redis, what is stored or given to a script must not depend on the order of a set.
     const alphabetic = { ...options, by: null, isAlphabetic: true };
     return sorted(context.db, elementsOf(value), alphabetic).slice(start, start + wanted);
   }

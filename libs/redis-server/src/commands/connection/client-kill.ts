@@ -16,13 +16,14 @@ export const clientKill: SessionCommand = {
     'filter(old-format=ip:port!2.8.12 | new-format([ID client-id:integer@2.8.12] | [TYPE ' +
     'client-type(NORMAL | MASTER@3.2.0 | SLAVE | REPLICA@5.0.0 | PUBSUB)@2.8.12] | [USER ' +
     'username] | [ADDR addr=ip:port] | [LADDR laddr=ip:port@6.2.0] | [SKIPME skipme(YES | ' +
-    'NO)])...)',
+    'NO)] | [MAXAGE maxage:integer@7.4.0])...)',
   history: [
     ['2.8.12', 'Accepts filters.'],
     ['2.8.12', 'Accepts ID.'],
     ['3.2.0', 'TYPE may be master.'],
     ['5.0.0', 'TYPE may be replica. slave means the same.'],
     ['6.2.0', 'Accepts LADDR.'],
+    ['7.4.0', 'Accepts MAXAGE.'],
   ],
   arity: -3,
   since: '2.4.0',

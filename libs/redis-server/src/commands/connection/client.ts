@@ -5,7 +5,7 @@ import { forAdmins, forAll } from './client-command.ts';
 import { clientKill } from './client-kill.ts';
 import { clientLine } from './client-line.ts';
 import { clientList } from './client-list.ts';
-import { invalidClientName, isValidClientName } from './client-name.ts';
+import { isValidClientName, refusalOfClientName, refusalOfLongName } from './client-name.ts';
 import { clientPause, clientUnpause } from './client-pause.ts';
 import { clientReply } from './client-reply.ts';
 import { trackingCommands } from './tracking/client-tracking.ts';
@@ -39,8 +39,9 @@ const setName: SessionCommand = {
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(session, args) {
     const name = args[2] as string;
-    if (!isValidClientName(name)) {
-      session.reply.error(invalidClientName);
+    const refusal = refusalOfClientName(name);
+    if (refusal !== null) {
+      session.reply.error(refusal);
       return;
     }
     session.name = name;
@@ -63,10 +64,11 @@ const setInfo: SessionCommand = {
       session.reply.error(`ERR Unrecognized option '${args[2]}'`);
       return;
     }
-    if (!isValidClientName(value)) {
-      session.reply.error(
-        `ERR ${attribute} cannot contain spaces, newlines or special characters.`,
-      );
+    const refusal = isValidClientName(value)
+      ? refusalOfLongName(attribute, value)
+      : `ERR ${attribute} cannot contain spaces, newlines or special characters.`;
+    if (refusal !== null) {
+      session.reply.error(refusal);
       return;
     }
     if (attribute === 'lib-name') session.libraryName = value;

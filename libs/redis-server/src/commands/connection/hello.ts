@@ -2,7 +2,7 @@ import { redisVersion } from '../../compatibility.ts';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { logIn } from './log-in.ts';
-import { invalidClientName, isValidClientName } from './client-name.ts';
+import { refusalOfClientName } from './client-name.ts';
 
 export const hello: SessionCommand = {
   name: 'hello',
@@ -71,7 +71,8 @@ function parseHello(args: readonly string[]): HelloRequest | string {
       request.password = args[++i] as string;
     } else if (option === 'SETNAME' && more >= 1) {
       request.name = args[++i] as string;
-      if (!isValidClientName(request.name)) return invalidClientName;
+      const refusal = refusalOfClientName(request.name);
+      if (refusal !== null) return refusal;
     } else {
       return `ERR Syntax error in HELLO option '${args[i]}'`;
     }

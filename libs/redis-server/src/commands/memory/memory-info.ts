@@ -17,6 +17,10 @@ export function memoryFields(context: ServerContext): InfoFields {
   const resident = heapTotal + external;
   const maxmemory = settings.maxmemoryBytes;
   const { heap_size_limit: heapLimit } = getHeapStatistics();
+  const { scripts } = replica.stateMachine;
+  const scriptBytes = scripts?.store.memoryBytes ?? 0;
+  const functionBytes = scripts?.functions.memoryBytes ?? 0;
+  const libraries = scripts?.functions.libraries ?? [];
   return [
     ['used_memory', usedBytes],
     ['used_memory_human', humanBytes(usedBytes)],
@@ -36,14 +40,14 @@ export function memoryFields(context: ServerContext): InfoFields {
     ['total_system_memory_human', humanBytes(totalmem())],
     ['used_memory_lua', 0],
     ['used_memory_vm_eval', 0],
-    ['used_memory_scripts_eval', 0],
-    ['number_of_cached_scripts', 0],
-    ['number_of_functions', 0],
-    ['number_of_libraries', 0],
+    ['used_memory_scripts_eval', scriptBytes],
+    ['number_of_cached_scripts', scripts?.store.size ?? 0],
+    ['number_of_functions', libraries.reduce((sum, one) => sum + one.library.functions.size, 0)],
+    ['number_of_libraries', libraries.length],
     ['used_memory_vm_functions', 0],
     ['used_memory_vm_total', 0],
-    ['used_memory_functions', 0],
-    ['used_memory_scripts', 0],
+    ['used_memory_functions', functionBytes],
+    ['used_memory_scripts', scriptBytes + functionBytes],
     ['maxmemory', maxmemory],
     ['maxmemory_human', humanBytes(maxmemory)],
     ['maxmemory_policy', settings.maxmemoryPolicy],
@@ -70,6 +74,7 @@ export function memoryFields(context: ServerContext): InfoFields {
     ['kiwi_keyspace_bytes_max', capacityField(capacity.totalBytes)],
     ['kiwi_keyspace_heap_bytes', Math.round(keyspace.heapBytes)],
     ['kiwi_keyspace_heap_bytes_max', capacityField(capacity.heapBytes)],
+    ['kiwi_client_state_bytes', memory.clientState.bytes],
     ['kiwi_heap_limit', heapLimit],
   ];
 }

@@ -51,8 +51,8 @@ function statisticsOf({ context }: Session): readonly Statistic[] {
     ['clients.normal', memory.clientBytes],
     ['cluster.links', 0],
     ['aof.buffer', memory.logBytes],
-    ['lua.caches', 0],
-    ['functions.caches', 0],
+    ['lua.caches', context.replica.stateMachine.scripts?.store.memoryBytes ?? 0],
+    ['functions.caches', context.replica.stateMachine.scripts?.functions.memoryBytes ?? 0],
     ...databases.map(({ index, tableBytes, deadlineBytes }): Statistic => [
       `db.${index}`,
       [

@@ -1,14 +1,9 @@
-import { CommandError, integerArgument } from '@kiwi/commands';
+import { waitAofArguments, waitArguments } from '@kiwi/state-machine';
 import type { Session, UnblockReason } from '../../session/session.ts';
 import type { SessionReply } from '../../session/session-reply.ts';
 import { unblockedError } from '../connection/client-unblock.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { ReplicationWait } from './replication-wait.ts';
-
-const timeoutNotAnInteger = new CommandError('ERR timeout is not an integer or out of range');
-const timeoutNegative = new CommandError('ERR timeout is negative');
-const localOutOfRange = new CommandError('ERR value is out of range, value must between 0 and 1');
-const outOfRange = new CommandError('ERR value is out of range, must be positive');
 
 const common = {
   group: 'generic',
@@ -19,12 +14,6 @@ const common = {
   tips: ['request_policy:all_shards', 'response_policy:agg_min'],
   barrier: true,
 } as const;
-
-function timeoutOf(text: string | undefined): number {
-  const timeoutMs = integerArgument(text ?? '', timeoutNotAnInteger);
-  if (timeoutMs < 0) throw timeoutNegative;
-  return Number(timeoutMs);
-}
 
 /**
  * Everything acknowledged to this connection is applied here when the command runs, and is
@@ -69,8 +58,8 @@ export const wait: SessionCommand = {
   summary:
     'Waits until the given number of other nodes have synced the earlier writes of this connection, and returns their number.',
   run(session, args) {
-    const wanted = Number(integerArgument(args[1] ?? ''));
-    waitFor(session, wanted, timeoutOf(args[2]), (reply, count) => reply.integer(count));
+    const { wanted, timeoutMs } = waitArguments(args);
+    waitFor(session, wanted, timeoutMs, (reply, count) => reply.integer(count));
   },
 };
 
@@ -84,12 +73,9 @@ export const waitAof: SessionCommand = {
   summary:
     'Waits like WAIT, and returns whether this node and how many other nodes have synced the earlier writes of this connection.',
   run(session, args) {
-    const local = integerArgument(args[1] ?? '');
-    if (local < 0 || local > 1) throw localOutOfRange;
-    const wanted = Number(integerArgument(args[2] ?? ''));
-    if (wanted < 0) throw outOfRange;
+    const { wanted, timeoutMs } = waitAofArguments(args);
     const { replica } = session.context;
-    waitFor(session, wanted, timeoutOf(args[3]), (reply, count) => {
+    waitFor(session, wanted, timeoutMs, (reply, count) => {
       reply.array(2);
       reply.integer(replica.isAppliedDurable ? 1 : 0);
       reply.integer(count);

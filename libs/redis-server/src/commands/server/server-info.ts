@@ -9,6 +9,9 @@ export function serverFields(context: ServerContext): InfoFields {
   const uptimeS = Math.floor((context.wallClock() - context.startedMs) / 1000);
   return [
     ['redis_version', redisVersion],
+    // Redis shows these values when it was not built from its repository.
+    ['redis_git_sha1', '00000000'],
+    ['redis_git_dirty', 0],
     ['redis_mode', redisMode(context)],
     ['kiwi_version', node.kiwiVersion],
     ['os', `${process.platform} ${process.arch}`],

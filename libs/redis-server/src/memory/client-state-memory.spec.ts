@@ -1,0 +1,162 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { revision } from '@kiwi/keyspace';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
+import { sha1 } from '@kiwi/scripting';
+import { MemoryServer } from '../testing/memory-server.ts';
+import { until } from '../testing/until.ts';
+
+const mebibyte = 1024 * 1024;
+const heapBytes = 8 * mebibyte;
+const longName = (i: number, length = 20_000) => String(i).padStart(length, 'x');
+const scriptOf = (i: number, length?: number) => `return ${i} --${longName(i, length)}`;
+
+describe('what clients create besides data', () => {
+  let server: MemoryServer;
+  let clients: RespClient[] = [];
+
+  async function connect(): Promise<(...args: string[]) => Promise<string>> {
+    const client = await server.connect();
+    clients.push(client);
+    return async (...args) => {
+      const reply = await client.command(...args);
+      return reply.type === 'error' ? reply.line : JSON.stringify(plainReply(reply));
+    };
+  }
+
+  async function start(capacity = heapBytes): ReturnType<typeof connect> {
+    server = await MemoryServer.start({
+      memoryCapacity: { heapBytes: capacity, totalBytes: Infinity },
+    });
+    return connect();
+  }
+
+  function disconnect(): void {
+    for (const client of clients) void client.close();
+    clients = [];
+  }
+
+  /** Repeats a call until it is refused for lack of memory, and returns the error. */
+  async function untilRefused(call: (i: number) => Promise<string>): Promise<string> {
+    for (let i = 0; i < 500; i++) {
+      const reply = await call(i);
+      if (reply.startsWith('OOM')) return reply;
+    }
+    return 'never refused';
+  }
+
+  const usedBytes = () => server.redis.context.memory.clientState.bytes;
+
+  afterEach(async () => {
+    disconnect();
+    await server.stop();
+  });
+
+  it.each<[string, number, string[], (i: number) => string[]]>([
+    ['subscriptions', 1 / 4, ['PING'], (i) => ['SUBSCRIBE', longName(i)]],
+    ['subscriptions', 1 / 4, ['PING'], (i) => ['PSUBSCRIBE', longName(i)]],
+    ['subscriptions', 1 / 4, ['PING'], (i) => ['SSUBSCRIBE', longName(i)]],
+    [
+      'subscriptions',
+      1 / 4,
+      ['PING'],
+      (i) => ['CLIENT', 'TRACKING', 'ON', 'BCAST', 'PREFIX', longName(i)],
+    ],
+    ['watched keys', 1 / 8, ['PING'], (i) => ['WATCH', longName(i)]],
+    ['open transactions', 1 / 2, ['MULTI'], (i) => ['GET', longName(i)]],
+  ])(
+    'refuses more %s, and frees them with their connection (%#)',
+    async (what, share, first, argsOf) => {
+      const send = await start();
+      const before = usedBytes();
+      await send(...first);
+      expect(await untilRefused((i) => send(...argsOf(i)))).toContain(`more ${what}`);
+      expect((usedBytes() - before) / (share * heapBytes)).toBeCloseTo(0.97, 1);
+      disconnect();
+      await until(() => usedBytes() === before);
+    },
+  );
+
+  it('refuses new scripts and libraries, but not known scripts, until SCRIPT FLUSH', async () => {
+    const send = await start();
+    expect(await untilRefused((i) => send('SCRIPT', 'LOAD', scriptOf(i)))).toContain('scripts');
+    expect(await send('FUNCTION', 'LOAD', longName(0))).toMatch(/^OOM/);
+    expect(await send('SCRIPT', 'LOAD', scriptOf(0))).toMatch(/^"\w{40}"$/);
+    expect(await send('EVAL', scriptOf(999), '0')).toBe('999');
+    expect(await send('INFO', 'memory')).toContain('number_of_cached_scripts:104');
+    await send('SCRIPT', 'FLUSH');
+    expect(await send('SCRIPT', 'LOAD', scriptOf(998))).toMatch(/^"\w{40}"$/);
+  });
+
+  it('counts the scripts that a transaction has yet to load', async () => {
+    const send = await start();
+    await send('MULTI');
+    expect(await untilRefused((i) => send('SCRIPT', 'LOAD', scriptOf(i)))).toContain('scripts');
+  });
+
+  it('refuses more users and rules, but lets a user shrink', async () => {
+    const send = await start();
+    const add = (i: number) => send('ACL', 'SETUSER', `u${i}`, 'on', `~${longName(i)}`);
+    expect(await untilRefused(add)).toContain('more users');
+    expect(await send('ACL', 'SETUSER', 'u0', `~${longName(1, 30_000)}`)).toMatch(/^OOM/);
+    expect(await send('ACL', 'SETUSER', 'u0', 'resetkeys')).toBe('"OK"');
+    await send('ACL', 'DELUSER', 'u1');
+    expect(await add(999)).toBe('"OK"');
+  });
+
+  it('refuses a large waiting command, but never a small one', async () => {
+    const send = await start();
+    await untilRefused((i) => send('WATCH', longName(i)));
+    expect(await send('BLPOP', longName(0), '0.01')).toContain('waiting commands');
+    expect(await send('BLPOP', 'queue', '0.01')).toBe('null');
+  });
+
+  it('aborts the transaction after a refused WATCH', async () => {
+    const send = await start();
+    expect(await send('WATCH', longName(0, mebibyte))).toMatch(/^OOM/);
+    for (const outcome of [/^EXECABORT/, /^\[1]$/]) {
+      await send('MULTI');
+      await send('INCR', 'n');
+      expect(await send('EXEC')).toMatch(outcome);
+    }
+  });
+
+  it('invalidates the oldest tracked keys when they take too much', async () => {
+    const [send, listen] = [await start(), await connect()];
+    await send('CLIENT', 'TRACKING', 'ON', 'REDIRECT', await listen('CLIENT', 'ID'));
+    await listen('SUBSCRIBE', '__redis__:invalidate');
+    for (let i = 0; i < 60; i++) await send('GET', longName(i));
+    expect(server.redis.context.tracking.keyCount).toBe(51);
+    expect(JSON.stringify(await clients[1]?.receive())).toContain(longName(0));
+  });
+
+  it('shares the heap with the data', async () => {
+    const send = await start();
+    await untilRefused((i) => send('SCRIPT', 'LOAD', scriptOf(i)));
+    const { replica, keyspace } = server.redis.context;
+    replica.memory.refresh();
+    await untilRefused((i) => send('HSET', 'h', String(i), longName(i, 100_000)));
+    expect(keyspace.heapBytes / heapBytes).toBeCloseTo(3 / 4, 1);
+    expect(await send('ACL', 'SETUSER', 'operator', 'on')).toBe('"OK"');
+  });
+
+  it.each([
+    [revision.first, '[1,1]'],
+    [revision.second, '[0,1]'],
+  ])('forgets large scripts of EVAL from the second revision on (%i)', async (rules, known) => {
+    const send = await start(Infinity);
+    server.redis.context.keyspace.revision = rules;
+    const sources = [0, 1, 2, 3, 4].map((i) => scriptOf(i, 7 * mebibyte));
+    for (const source of sources) await send('EVAL', source, '0');
+    expect(await send('SCRIPT', 'EXISTS', ...sources.slice(0, 2).map(sha1))).toBe(known);
+  });
+
+  it('limits the names of a client', async () => {
+    const send = await start();
+    const name = longName(0, 4097);
+    expect(await send('CLIENT', 'SETNAME', name)).toContain('longer than 4096');
+    expect(await send('CLIENT', 'SETINFO', 'LIB-VER', name)).toContain('longer than 4096');
+    expect(await send('HELLO', '2', 'SETNAME', name)).toContain('longer than 4096');
+    expect(await send('CLIENT', 'SETNAME', name.slice(1))).toBe('"OK"');
+  });
+});

@@ -14,6 +14,7 @@ import type {
   StoredWatch,
   StoredWatchedKey,
 } from '@kiwi/state-machine';
+import { encodeJsonInPieces } from './json-in-pieces.ts';
 import type { UploadHead } from './upload-pages.ts';
 
 /** The version of this encoding. */
@@ -71,7 +72,7 @@ export interface CheckpointMeta {
   readonly features?: readonly LogFeature[];
 }
 
-/** Small and rarely read, so JSON. */
+/** Rarely read and usually small, so JSON. */
 export function encodeCheckpointMeta({
   release,
   snapshot,
@@ -88,7 +89,7 @@ export function encodeCheckpointMeta({
   features = [],
 }: CheckpointMeta): Uint8Array {
   const { index, term, membership } = snapshot;
-  const text = JSON.stringify({
+  return encodeJsonInPieces({
     // These two fields are the same in all versions.
     format: features.length > 0 ? formatVersionWithFeatures : formatFor(users, following),
     release,
@@ -112,7 +113,6 @@ export function encodeCheckpointMeta({
     ...(receipts !== null && { receipts }),
     ...(features.length > 0 && { features }),
   });
-  return Buffer.from(text);
 }
 
 function formatFor(users: readonly StoredUser[], following: StoredFollowing | null): number {

@@ -111,6 +111,11 @@ export class RequestParser {
     return this.end - this.start + (this.rest === null ? 0 : this.rest.length - this.restAt);
   }
 
+  /** Estimated memory of the arguments that have been read from an unfinished command. */
+  get unfinishedBytes(): number {
+    return this.args === null ? 0 : this.at - this.start + 24 * this.argIndex;
+  }
+
   /**
    * Size of the memory that holds the `buffered` bytes: less than twice as much, or a few hundred
    * bytes.

@@ -83,7 +83,7 @@ describe('what clients create besides data', () => {
     expect(await send('FUNCTION', 'LOAD', longName(0))).toMatch(/^OOM/);
     expect(await send('SCRIPT', 'LOAD', scriptOf(0))).toMatch(/^"\w{40}"$/);
     expect(await send('EVAL', scriptOf(999), '0')).toBe('999');
-    expect(await send('INFO', 'memory')).toContain('number_of_cached_scripts:104');
+    expect(await send('INFO', 'memory')).toContain('number_of_cached_scripts:52');
     await send('SCRIPT', 'FLUSH');
     expect(await send('SCRIPT', 'LOAD', scriptOf(998))).toMatch(/^"\w{40}"$/);
   });
@@ -111,6 +111,18 @@ describe('what clients create besides data', () => {
     expect(await send('BLPOP', 'queue', '0.01')).toBe('null');
   });
 
+  it('ends a connection whose unfinished command takes too much', async () => {
+    await start();
+    const before = usedBytes();
+    const [client] = clients as [RespClient];
+    client.write(Buffer.from(`*1000\r\n${`$20000\r\n${longName(0)}\r\n`.repeat(210)}`));
+    expect(await client.receive()).toMatchObject({
+      line: expect.stringMatching(/^OOM.*unfinished/),
+    });
+    disconnect();
+    await until(() => usedBytes() === before);
+  });
+
   it('aborts the transaction after a refused WATCH', async () => {
     const send = await start();
     expect(await send('WATCH', longName(0, mebibyte))).toMatch(/^OOM/);
@@ -136,7 +148,7 @@ describe('what clients create besides data', () => {
     const { replica, keyspace } = server.redis.context;
     replica.memory.refresh();
     await untilRefused((i) => send('HSET', 'h', String(i), longName(i, 100_000)));
-    expect(keyspace.heapBytes / heapBytes).toBeCloseTo(3 / 4, 1);
+    expect(keyspace.heapBytes / heapBytes).toBeCloseTo(7 / 8, 1);
     expect(await send('ACL', 'SETUSER', 'operator', 'on')).toBe('"OK"');
   });
 

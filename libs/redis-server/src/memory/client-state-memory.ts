@@ -10,17 +10,17 @@ interface Limit {
   readonly what: string;
   /** Of the capacity of the heap. */
   readonly share: number;
-  /** Only for replicated state, which has to fit into the header of a checkpoint. */
+  /** Only for replicated state, which a node reads from a checkpoint in one piece. */
   readonly bytesMax?: number;
 }
 
 const limits = {
-  scripts: { what: 'scripts and functions', share: 1 / 4, bytesMax: 128 * mebibyte },
-  users: { what: 'users', share: 1 / 8, bytesMax: 64 * mebibyte },
+  scripts: { what: 'scripts and functions', share: 1 / 8, bytesMax: 128 * mebibyte },
+  users: { what: 'users', share: 1 / 16, bytesMax: 64 * mebibyte },
   watches: { what: 'watched keys and waiting commands', share: 1 / 8, bytesMax: 384 * mebibyte },
   subscriptions: { what: 'subscriptions and tracked prefixes', share: 1 / 4 },
   tracking: { what: 'tracked keys', share: 1 / 8 },
-  transactions: { what: 'open transactions', share: 1 / 2 },
+  transactions: { what: 'open transactions and unfinished commands', share: 1 / 2 },
 } satisfies Record<string, Limit>;
 
 export type ClientStateKind = keyof typeof limits;
@@ -34,6 +34,7 @@ const bytesMaxWhileFull = 16 * mebibyte;
 
 /** What the open connections of this node have reported about themselves, in bytes. */
 export interface HeldBytes {
+  /** Includes the arguments of commands that have not arrived completely. */
   transactions: number;
   /** Includes keys whose WATCH has not been applied yet. */
   watches: number;

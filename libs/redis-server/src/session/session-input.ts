@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { RequestParser } from '@kiwi/resp-protocol';
+import { UnfinishedInput } from '../memory/unfinished-input.ts';
 import { CommandDispatcher } from './command-dispatcher.ts';
 import { InputGate } from './input-gate.ts';
 import type { PendingLimit } from './pending-limit.ts';
@@ -32,6 +33,7 @@ export class SessionInput {
   readonly #pendingLimit: PendingLimit;
   readonly #dispatcher: CommandDispatcher;
   readonly #gate: InputGate;
+  readonly #unfinished: UnfinishedInput;
   /** A command that had to wait. The parser still has its frame. */
   #held: string[] | null = null;
   /** Whether reading from the socket is paused. */
@@ -47,6 +49,7 @@ export class SessionInput {
     this.#pendingLimit = pendingLimit;
     this.#dispatcher = new CommandDispatcher(session, parser);
     this.#gate = new InputGate(session, output, pendingLimit);
+    this.#unfinished = new UnfinishedInput(session, socket);
   }
 
   /** Whether there may be commands that had to wait. */
@@ -83,6 +86,7 @@ export class SessionInput {
   process(): void {
     let heldBy = this.#gate.heldBy;
     while (heldBy === null && this.#runNext()) heldBy = this.#gate.heldBy;
+    this.#unfinished.changed(this.#parser.unfinishedBytes);
     if (heldBy === null) {
       this.#resume();
       if (this.#ended) this.#session.end();

@@ -1,0 +1,21 @@
+/**
+ * The bytes of `JSON.stringify` for an object whose lists may be large. Each element of a list is
+ * converted alone, because the whole text would need twice its size on a heap that may be full.
+ */
+export function encodeJsonInPieces(fields: Readonly<Record<string, NonNullable<unknown>>>): Buffer {
+  const pieces: Buffer[] = [];
+  const write = (text: string) => pieces.push(Buffer.from(text));
+  write('{');
+  Object.entries(fields).forEach(([name, value], position) => {
+    write(`${position === 0 ? '' : ','}${JSON.stringify(name)}:`);
+    if (!Array.isArray(value)) {
+      write(JSON.stringify(value));
+      return;
+    }
+    write('[');
+    value.forEach((element, i) => write(`${i === 0 ? '' : ','}${JSON.stringify(element)}`));
+    write(']');
+  });
+  write('}');
+  return Buffer.concat(pieces);
+}

@@ -10,6 +10,10 @@ export interface ServerConfiguration {
   readonly port: number;
   /** The host name or address to listen on. */
   readonly binding: string;
+  /** Further ones. One that begins with `-` may be unavailable. */
+  readonly extraBindings: readonly string[];
+  /** Whether the node opens `port`. */
+  readonly tcp: boolean;
   /** 0 = the shared port. */
   readonly raftPort: number;
   /** The host name or address to listen on for `raftPort`; empty = `binding`. */
@@ -32,6 +36,11 @@ export interface ServerConfiguration {
   readonly masteruser: string;
   /** Empty when there is none. */
   readonly aclFile: string;
+  /** Users instead of that file: for each its name, then its rules. */
+  readonly users: readonly (readonly string[])[];
+  readonly aclPubsubDefault: 'resetchannels' | 'allchannels';
+  /** Commands with their new names. An empty name removes a command. */
+  readonly renamedCommands: readonly (readonly [string, string])[];
   readonly maxclients: number;
   readonly mode: 'proxy' | 'redirect';
   /** The same on all nodes. */
@@ -66,14 +75,31 @@ export interface TlsConfiguration {
   /** The file with the certificate; empty = no TLS. */
   readonly certificate: string;
   readonly key: string;
-  /** Empty = the authorities that Node.js knows. */
+  readonly keyPassword: string;
+  /** For the connections that this node makes; empty = `certificate`. */
+  readonly outgoingCertificate: string;
+  readonly outgoingKey: string;
+  readonly outgoingKeyPassword: string;
+  /** If both are empty, the node trusts the authorities that Node.js knows. */
   readonly ca: string;
+  readonly caDir: string;
+  /** A port for TLS only, beside `server.port`; 0 = none. */
+  readonly port: number;
   readonly clients: 'off' | 'allowed' | 'required';
   readonly clientCertificates: 'off' | 'allowed' | 'required';
   /** Whether this node uses TLS to connect to other members. */
   readonly members: boolean;
   /** Whether this node uses TLS to connect to a Redis that the cluster follows. */
   readonly replication: boolean;
+  /** At least one, the oldest first. */
+  readonly protocols: readonly ('TLSv1.2' | 'TLSv1.3')[];
+  /** For TLS 1.2; empty = those of Node.js. */
+  readonly ciphers: string;
+  /** For TLS 1.3; empty = those of Node.js. */
+  readonly cipherSuites: string;
+  readonly preferServerCiphers: boolean;
+  /** A file; empty = none. */
+  readonly dhParameters: string;
 }
 
 export interface ClusterConfiguration {
@@ -178,6 +204,8 @@ export interface Configuration {
    * directory unless absolute.
    */
   readonly dataDirectory: string;
+  /** The same, but the processes of all shards share it. */
+  readonly machineDirectory: string;
   /** Parameters of CONFIG SET that have no setting in the configuration, by name. */
   readonly parameters: Readonly<Record<string, string>>;
   /** The name of the configuration file as the user wrote it; null without a file. */

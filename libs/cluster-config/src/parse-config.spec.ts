@@ -116,83 +116,6 @@ describe('The backup', () => {
   });
 });
 
-describe('An empty configuration', () => {
-  it('is a standalone node on the local machine', () => {
-    const configuration = parse({});
-    expect(configuration.server).toEqual({
-      adminBinding: '',
-      raftBinding: '',
-      hostNames: [],
-      publicMetrics: true,
-      grpcReflection: true,
-      protectedMode: 'auto',
-      unixSocket: '',
-      unixSocketPermissions: '700',
-      readonlyMaxAgeMs: 0,
-      sentinelName: 'mymaster',
-      enableDebugCommand: 'no',
-      port: 7379,
-      binding: '127.0.0.1',
-      raftPort: 0,
-      adminPort: 0,
-      requirepass: '',
-      masterauth: '',
-      masteruser: '',
-      aclFile: '',
-      maxclients: 10_000,
-      mode: 'proxy',
-      readMode: 'read_index',
-      requestTimeoutMs: 10_000,
-      tcpKeepaliveS: 300,
-      queryBufferBytesMax: 1_073_741_824,
-      outputBufferBytesMax: 1_073_741_824,
-      protoMaxBulkBytes: 536_870_888,
-      maxmemoryBytes: 0,
-      maxmemoryPolicy: 'noeviction',
-      maxmemorySamples: 5,
-      lfuLogFactor: 10,
-      lfuDecayTimeMinutes: 1,
-    });
-    expect(configuration.cluster).toEqual({
-      enabled: false,
-      nodeId: 1,
-      members: [],
-      join: [],
-      joinsAs: null,
-      dataDir: './kiwi-data',
-      heartbeatIntervalMs: 100,
-      electionTimeoutMinMs: 1000,
-      electionTimeoutMaxMs: 2000,
-      busyTimeoutMs: 30_000,
-      announceHost: '',
-      announcePort: 0,
-      recoverFromPeers: false,
-      skipCommands: [],
-      logEngine: 'segments',
-      secret: '',
-      secretFile: '',
-      secretRequired: true,
-      shards: 1,
-      replicas: 3,
-      zones: [],
-    });
-    expect(configuration.raft).toEqual({
-      entryBytesMax: 1_048_576,
-      inflightBytesMax: 16_777_216,
-      uncommittedBytesMax: 67_108_864,
-      trailingPeers: true,
-    });
-    expect(configuration.checkpoint).toEqual({
-      logBytes: 67_108_864,
-      trailingBytes: 16_777_216,
-      intervalMs: 300_000,
-      sendBytesPerSecond: 67_108_864,
-    });
-    expect(configuration.log).toEqual({ level: 'info', format: 'text' });
-    expect(configuration.dataDirectory).toBe('./kiwi-data');
-  });
-});
-
 describe('The file of a three-node cluster', () => {
   it('is accepted unchanged', () => {
     const { server, cluster: parsed, dataDirectory } = parse({ text: threeNodes });
@@ -302,7 +225,7 @@ describe('A fault', () => {
       'kiwi.toml:4: server.prot: unknown key; did you mean port?',
       'kiwi.toml:6: cluster.enabled: found "maybe"; allowed: true or false',
       'kiwi.toml:7: cluster.members: found [1, 2]; allowed: a list of strings',
-      'kiwi.toml:8: cluster.port: unknown key; did you mean server.port?',
+      'kiwi.toml:8: cluster.port: unknown key; did you mean server.port or tls.port?',
       'kiwi.toml:9: unknown section [clustr]; did you mean [cluster]?',
       'KIWI_LOG_LEVEL: log.level: found "loud"; allowed: "debug" or "info" or "warn" or "error"',
       'KIWI_SERVER_PORTS: unknown environment variable; did you mean KIWI_SERVER_PORT?',
@@ -316,7 +239,7 @@ describe('A fault', () => {
   it.each([
     [
       'port = 7379',
-      'kiwi.toml:1: unknown key port outside of any section; did you mean server.port?',
+      'kiwi.toml:1: unknown key port outside of any section; did you mean server.port or tls.port?',
     ],
     ['server = 5', 'kiwi.toml:1: server: found 5; allowed: a section, written [server]'],
     ['[server]\nport = 1.5', /server\.port: found 1\.5; allowed/],

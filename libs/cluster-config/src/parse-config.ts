@@ -10,19 +10,21 @@ import { readEnvironment } from './sources/environment.ts';
 import { readRedisConf } from './sources/redis-conf-file.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
+import { checkAccess, renamedCommandsOf, usersOf } from './validation/access.ts';
 import { checkMembers, checkOwnMember } from './validation/cluster-members.ts';
 import {
   checkOwnPort,
   checkRecovery,
   checkRelations,
   checkSecret,
-  checkTls,
 } from './validation/cross-checks.ts';
 import { faultsError, formatFault } from './validation/fault.ts';
 import { checkJoin } from './validation/joining.ts';
+import { checkListeners } from './validation/listeners.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { Findings } from './validation/findings.ts';
 import { checkShards, zonesOf } from './validation/shards.ts';
+import { checkTls, tlsOf } from './validation/tls.ts';
 import { checkSkipCommands } from './validation/skip-commands.ts';
 
 /** The sources of a configuration, weakest first. */
@@ -59,7 +61,9 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   checkRecovery(merged);
   checkSkipCommands(merged);
   checkSecret(merged);
+  checkListeners(merged, findings);
   checkTls(merged);
+  checkAccess(merged);
   const members = checkMembers(merged);
   const joinsAs = checkJoin(merged, members);
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
@@ -110,6 +114,7 @@ function configurationOf(
   const enabled = merged.boolean('cluster.enabled');
   const nodeId = merged.integer('cluster.node_id');
   const dataDir = merged.string('cluster.data_dir');
+  const dataDirectory = enabled ? join(dataDir, `node-${nodeId}`) : dataDir;
   return {
     server: serverOf(merged),
     tls: tlsOf(merged),
@@ -161,7 +166,8 @@ function configurationOf(
       level: merged.string('log.level') as Configuration['log']['level'],
       format: merged.string('log.format') as Configuration['log']['format'],
     },
-    dataDirectory: enabled ? join(dataDir, `node-${nodeId}`) : dataDir,
+    dataDirectory,
+    machineDirectory: dataDirectory,
   };
 }
 
@@ -169,6 +175,8 @@ function serverOf(merged: MergedSettings): Configuration['server'] {
   return {
     port: merged.integer('server.port'),
     binding: merged.string('server.binding'),
+    extraBindings: merged.list('server.extra_bindings'),
+    tcp: merged.boolean('server.tcp'),
     raftPort: merged.integer('server.raft_port'),
     raftBinding: merged.string('server.raft_binding'),
     adminPort: merged.integer('server.admin_port'),
@@ -183,6 +191,11 @@ function serverOf(merged: MergedSettings): Configuration['server'] {
     masterauth: merged.string('server.masterauth'),
     masteruser: merged.string('server.masteruser'),
     aclFile: merged.string('server.acl_file'),
+    users: usersOf(merged),
+    aclPubsubDefault: merged.string(
+      'server.acl_pubsub_default',
+    ) as Configuration['server']['aclPubsubDefault'],
+    renamedCommands: renamedCommandsOf(merged),
     maxclients: merged.integer('server.maxclients'),
     mode: merged.string('server.mode') as Configuration['server']['mode'],
     readMode: merged.string('server.read_mode') as Configuration['server']['readMode'],
@@ -197,25 +210,11 @@ function serverOf(merged: MergedSettings): Configuration['server'] {
     lfuLogFactor: merged.integer('server.lfu_log_factor'),
     lfuDecayTimeMinutes: merged.integer('server.lfu_decay_time_minutes'),
     unixSocket: merged.string('server.unix_socket'),
-    unixSocketPermissions: merged.string('server.unix_socket_permissions'),
+    unixSocketPermissions: merged.string('server.unix_socket_permissions').replace(/^0$/, '700'),
     readonlyMaxAgeMs: merged.integer('server.readonly_max_age_ms'),
     sentinelName: merged.string('server.sentinel_name'),
     enableDebugCommand: merged.string(
       'server.enable_debug_command',
     ) as Configuration['server']['enableDebugCommand'],
-  };
-}
-
-function tlsOf(merged: MergedSettings): Configuration['tls'] {
-  return {
-    certificate: merged.string('tls.certificate'),
-    key: merged.string('tls.key'),
-    ca: merged.string('tls.ca'),
-    clients: merged.string('tls.clients') as Configuration['tls']['clients'],
-    clientCertificates: merged.string(
-      'tls.client_certificates',
-    ) as Configuration['tls']['clientCertificates'],
-    members: merged.boolean('tls.members'),
-    replication: merged.boolean('tls.replication'),
   };
 }

@@ -1,3 +1,4 @@
+import type { SecureContextOptions } from 'node:tls';
 import { credentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { ConfigError, silentLogger } from '@kiwi/kernel';
@@ -66,12 +67,8 @@ export interface TransportTiming {
   readonly closeGraceMs: number;
 }
 
-/** A certificate with its key and authorities, in PEM. */
-export interface MemberCertificate {
-  readonly cert: Buffer | string;
-  readonly key: Buffer | string;
-  readonly ca?: Buffer | string;
-}
+/** A certificate with its key, its authorities and the allowed algorithms. */
+export type MemberCertificate = SecureContextOptions;
 
 export interface BusySignOptions {
   /** For how long one computation may block the event loop before the signs end. 0: no signs. */

@@ -1,4 +1,5 @@
 export { AccessControl } from './access/access-control.ts';
+export { adoptUsers } from './access/adopt-users.ts';
 export { isOwnMachine, protectedModeText } from './access/own-machine.ts';
 export type { UserFile } from './access/user-file.ts';
 export { settableParameters } from './commands/server/config-parameters.ts';

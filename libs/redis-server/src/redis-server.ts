@@ -5,9 +5,8 @@ import { dataCommands } from '@kiwi/commands';
 import type { Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Replica } from '@kiwi/replica';
-import { AccessControl } from './access/access-control.ts';
-import { AccessLog } from './access/access-log.ts';
 import { CatchUp, reachReadPoint } from './access/catch-up.ts';
+import { createAccessControl } from './access/create-access-control.ts';
 import { protectedModeText } from './access/own-machine.ts';
 import type { UserFile } from './access/user-file.ts';
 import { ClientPause } from './client-pause.ts';
@@ -78,8 +77,10 @@ export interface RedisServerOptions {
   readonly fullSync?: FullSyncSource;
   /** What `Followers.save` returned when this node stopped. */
   readonly savedBacklog?: SavedBacklog | null;
-  /** For ACL LOAD and ACL SAVE, which are refused without it. */
+  /** For the start, and for ACL LOAD and ACL SAVE, which are refused without it. */
   readonly userFile?: UserFile;
+  /** Tells the next start whether the configured users have changed. */
+  readonly usersRecord?: UserFile;
   readonly onAuthenticationFailed?: (address: string, user: string | null) => void;
   /** The certificates for a Redis that the cluster follows. Default: those that Node.js knows. */
   readonly sourceTls?: () => ConnectionOptions;
@@ -156,10 +157,6 @@ export class RedisServer {
     });
     options.replica.onLeader(() => sentinelMaster.leaderChanged());
     const { stateMachine } = options.replica;
-    const users = shards?.users.copy ?? stateMachine.users;
-    users.onChanged = () => {
-      for (const session of sessions) session.access.usersChanged();
-    };
     if (stateMachine.scripts !== null) {
       stateMachine.scripts.onDenied = (denial) => {
         // Every node runs the script, but only one is connected to its client.
@@ -188,12 +185,7 @@ export class RedisServer {
         predecessor?.newcomers ?? new Newcomers({ settings, sessions, statistics, wallClock }),
       setParameters: predecessor?.setParameters ?? new Set(),
       configFile: options.configFile ?? null,
-      access: new AccessControl({
-        users,
-        commands: commands.table,
-        settings,
-        log: new AccessLog(wallClock, () => settings.aclLogLengthMax),
-      }),
+      access: createAccessControl(options, commands.table, sessions),
       catchUp: new CatchUp(
         () => shards?.users.refresh() ?? reachReadPoint(options.replica),
         () => shards?.users.areKnown ?? (options.node.isMember && persistence.loading === null),
@@ -249,6 +241,7 @@ export class RedisServer {
     }, idleSweepMs);
     this.#sweep.unref();
     this.#follower.start();
+    void this.context.access.configured.start();
   }
 
   /**
@@ -304,6 +297,7 @@ export class RedisServer {
   async stop(timeoutMs: number): Promise<void> {
     this.#stopTimers();
     const { sessions, replica } = this.context;
+    this.context.access.configured.stop();
     this.context.pause.unpause();
     this.shardSessions.close();
     replica.waiting.unblockAll(shuttingDown);

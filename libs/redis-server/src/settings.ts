@@ -32,8 +32,26 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
   tlsReplication: boolean;
   /** Whether a node without a password serves only its own machine. */
   protectedMode: boolean;
-  /** The file with the users for ACL LOAD and ACL SAVE. Empty if there is none. */
+  /** The file with the users for the start, ACL LOAD and ACL SAVE. Empty if there is none. */
   readonly aclFile: string;
+  /** Users instead of that file: for each its name, then its rules. */
+  readonly users: readonly (readonly string[])[];
+  /** The channels with which a new user begins. */
+  aclPubsubDefault: 'resetchannels' | 'allchannels';
+  /** Commands with their new names. An empty name removes a command. */
+  readonly renamedCommands: readonly (readonly [string, string])[];
+  /** The settings of TLS that CONFIG GET shows. */
+  readonly tls: {
+    readonly certificate: string;
+    readonly key: string;
+    readonly ca: string;
+    readonly port: number;
+  };
+  /** These tune how Redis holds and checks values. Kiwi keeps them for CONFIG GET only. */
+  listCompressDepth: number;
+  streamNodeEntriesMax: number;
+  hllSparseBytesMax: number;
+  sanitizeDumpPayload: 'no' | 'yes' | 'clients';
   /** Maximum number of entries in ACL LOG. */
   aclLogLengthMax: number;
   maxclients: number;
@@ -109,6 +127,14 @@ export const defaultSettings: ServerSettings = {
   tlsReplication: false,
   protectedMode: false,
   aclFile: '',
+  users: [],
+  aclPubsubDefault: 'resetchannels',
+  renamedCommands: [],
+  tls: { certificate: '', key: '', ca: '', port: 0 },
+  listCompressDepth: 0,
+  streamNodeEntriesMax: 100,
+  hllSparseBytesMax: 3000,
+  sanitizeDumpPayload: 'yes',
   aclLogLengthMax: 128,
   maxclients: 10_000,
   clientsMax: 1_000_000,

@@ -24,6 +24,7 @@ itWithOpenssl('shards work with a password, and with TLS on a port for members',
     ],
     ...[
       '--tls-members=true',
+      '--tls-clients=off',
       '--tls-client-certificates=required',
       `--server-raft-port=${raftPort}`,
     ],

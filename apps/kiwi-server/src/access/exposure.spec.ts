@@ -32,6 +32,7 @@ const network = ['--server-binding=10.0.0.1'];
 it.each<[string, Situation, boolean, boolean]>([
   ['in the network', { flags: network }, true, true],
   ['on its own machine', {}, false, false],
+  ['with a second address', { flags: ['--bind', '127.0.0.1', '-10.0.0.1'] }, true, true],
   ['with a password', { flags: network, hasPassword: true }, false, true],
   ['in protected mode', { flags: network, isProtected: true }, false, true],
   ['with a secret', { flags: network, hasSecret: true }, true, false],

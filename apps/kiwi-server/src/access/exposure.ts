@@ -2,7 +2,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { AccessSample } from '@kiwi/observability';
 import type { Certificates } from '../tls/certificates.ts';
 import type { ClusterSecrets } from './cluster-secrets.ts';
-import { isLoopback } from './protected-mode.ts';
+import { isLoopback, mainBindings } from './protected-mode.ts';
 import type { Served } from './protected-mode.ts';
 
 /** Says who can use this node without proving anything, for metrics. */
@@ -32,18 +32,21 @@ export class Exposure {
     const isCertified = tls.clients === 'required' && tls.clientCertificates === 'required';
     const isReached = (...bindings: readonly string[]): boolean =>
       !isCertified && !bindings.every(isLoopback);
-    const { binding, adminPort, adminBinding, raftPort, raftBinding } = server;
+    const { adminPort, adminBinding, raftPort, raftBinding } = server;
+    const main = mainBindings(server);
     // Without a port of its own, a protocol shares the main one.
-    const bindingOf = (port: number, own: string): string => (port === 0 ? '' : own) || binding;
+    const bindingsOf = (port: number, own: string): readonly string[] =>
+      port === 0 || own === '' ? main : [own];
+    const forClients = server.tcp ? main : [];
     return {
       isOpenToClients:
         access.defaultUser.isOpen &&
         !settings.protectedMode &&
-        isReached(binding, bindingOf(adminPort, adminBinding)),
+        isReached(...forClients, ...(adminPort === 0 ? [] : bindingsOf(adminPort, adminBinding))),
       isOpenToMembers:
         cluster.enabled &&
         (accepted.length === 0 || !isRequired) &&
-        isReached(bindingOf(raftPort, raftBinding)),
+        isReached(...bindingsOf(raftPort, raftBinding)),
       certificateExpiresAtMs: this.#certificates?.expiresAtMs ?? null,
     };
   }

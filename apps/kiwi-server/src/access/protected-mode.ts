@@ -1,6 +1,6 @@
 import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Configuration } from '@kiwi/cluster-config';
+import type { Configuration, ServerConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 
 const markName = 'protected';
@@ -39,13 +39,20 @@ const loopback = /^(?:localhost|127(?:\.\d+){3}|::1)$/i;
 /** Whether only this machine reaches a server that listens on `host`. */
 export const isLoopback = (host: string): boolean => loopback.test(host);
 
+/** The hosts on which the main port listens. */
+export function mainBindings({ binding, extraBindings }: ServerConfiguration): readonly string[] {
+  return [binding, ...extraBindings.map((host) => host.replace(/^-/, ''))];
+}
+
 /** Says at the start whom a node without a password serves. */
 export function reportProtection(
   { server }: Configuration,
   { access: users, settings }: Served,
   logger: Logger,
 ): void {
-  const bindings = [server.binding, server.raftBinding, server.adminBinding].filter(Boolean);
+  const bindings = [...mainBindings(server), server.raftBinding, server.adminBinding].filter(
+    Boolean,
+  );
   if (!users.defaultUser.isOpen || bindings.every(isLoopback)) return;
   if (settings.protectedMode) {
     logger.info(

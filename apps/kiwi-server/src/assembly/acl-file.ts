@@ -11,9 +11,9 @@ import { dirname } from 'node:path';
 import type { UserFile } from '@kiwi/redis-server';
 
 /**
- * The ACL file of this node. Its texts are byte strings (latin1). It is small and rarely used, so
- * it is read and written synchronously. ACL LOAD and ACL SAVE thus keep their order in a
- * transaction.
+ * The ACL file of this node, or the record of its configured users. Its texts are byte strings
+ * (latin1). It is small and rarely used, so it is read and written synchronously. ACL LOAD and ACL
+ * SAVE thus keep their order in a transaction.
  */
 export class AclFile implements UserFile {
   readonly #path: string;

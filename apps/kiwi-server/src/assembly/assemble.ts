@@ -149,7 +149,7 @@ export async function assemble(
     timing: { pingIntervalMs: cluster.heartbeatIntervalMs },
     busySigns: {
       busyTimeoutMs: cluster.busyTimeoutMs,
-      ...(ofMembers !== null && { certificate: () => ofMembers.current }),
+      ...(ofMembers !== null && { certificate: () => ofMembers.outgoing }),
     },
   });
   const peerWatch = watchPeers({
@@ -342,7 +342,8 @@ export async function assemble(
     logger: logger.child({ component: 'redis' }),
     wallClock: Date.now,
     ...(settings.aclFile !== '' && { userFile: new AclFile(settings.aclFile) }),
-    ...(certificates !== null && { sourceTls: () => certificates.current }),
+    usersRecord: new AclFile(resolve(configuration.machineDirectory, 'configured-users')),
+    ...(certificates !== null && { sourceTls: () => certificates.outgoing }),
     onAuthenticationFailed: (client, user) => failedLogins.record(client, user),
   });
   metrics.attach({

@@ -26,11 +26,20 @@ export function startupLines(configuration: Configuration, port: number): readon
   const protocols = isShared
     ? 'Redis (RESP2 and RESP3), gRPC and HTTP on one port'
     : `Redis (RESP2 and RESP3); gRPC on ${grpcAddress}, HTTP on ${httpAddress}`;
+  const durability = `Every write is in the Raft log, fsynced on a majority, before it is answered. Data: ${dataDirectory}`;
+  if (!server.tcp) {
+    const serves = `Kiwi ${release} serves ${what} on the Unix socket ${server.unixSocket}.`;
+    return [...notices, serves, durability, `Connect: redis-cli -s ${server.unixSocket}`];
+  }
+  const ways =
+    configuration.tls.clients === 'required'
+      ? `redis-cli --tls ${host}-p ${port} | browser https://${httpAddress}/ | grpcurl ${grpcAddress} list`
+      : `redis-cli ${host}-p ${port} | browser http://${httpAddress}/ | grpcurl -plaintext ${grpcAddress} list`;
   return [
     ...notices,
     `Kiwi ${release} serves ${what} on ${formatAddress(binding, port)}: ${protocols}.`,
-    `Every write is in the Raft log, fsynced on a majority, before it is answered. Data: ${dataDirectory}`,
-    `Connect: redis-cli ${host}-p ${port} | browser http://${httpAddress}/ | grpcurl -plaintext ${grpcAddress} list`,
+    durability,
+    `Connect: ${ways}`,
   ];
 }
 

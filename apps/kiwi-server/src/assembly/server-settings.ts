@@ -8,14 +8,16 @@ import { clientsAllowedBy, openFilesLimit } from '../limits/open-files.ts';
 /** For the entry's header and the SELECT before a command. */
 const entrySlackBytes = 1024;
 
+const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
+
 /** The initial values of the settings that CONFIG SET may change. */
 export function serverSettings(configuration: Configuration): ServerSettings {
-  const { server, raft, file, dataDirectory } = configuration;
+  const { server, tls, raft, file, dataDirectory } = configuration;
   const clientsMax = clientsAllowedBy(openFilesLimit());
   const settings: ServerSettings = {
     ...defaultSettings,
     port: server.port,
-    bind: server.binding,
+    bind: [server.binding, ...server.extraBindings].join(' '),
     unixSocket: server.unixSocket,
     unixSocketPermissions: server.unixSocketPermissions,
     readonlyMaxAgeMs: server.readonlyMaxAgeMs,
@@ -23,11 +25,20 @@ export function serverSettings(configuration: Configuration): ServerSettings {
     configFile: file === null ? '' : resolve(file),
     dataDirectory: resolve(dataDirectory),
     // Passwords and names are bytes, as clients send them.
-    requirepass: Buffer.from(server.requirepass, 'utf8').toString('latin1'),
-    masterauth: Buffer.from(server.masterauth, 'utf8').toString('latin1'),
-    masteruser: Buffer.from(server.masteruser, 'utf8').toString('latin1'),
-    sentinelName: Buffer.from(server.sentinelName, 'utf8').toString('latin1'),
-    tlsReplication: configuration.tls.replication,
+    requirepass: bytesOf(server.requirepass),
+    masterauth: bytesOf(server.masterauth),
+    masteruser: bytesOf(server.masteruser),
+    sentinelName: bytesOf(server.sentinelName),
+    users: server.users.map((words) => words.map(bytesOf)),
+    aclPubsubDefault: server.aclPubsubDefault,
+    renamedCommands: server.renamedCommands.map(([from, to]) => [from, bytesOf(to)]),
+    tls: {
+      certificate: bytesOf(tls.certificate),
+      key: bytesOf(tls.key),
+      ca: bytesOf(tls.ca),
+      port: tls.port,
+    },
+    tlsReplication: tls.replication,
     protectedMode: server.protectedMode === 'yes',
     aclFile: server.aclFile === '' ? '' : resolve(server.aclFile),
     maxclients: Math.min(server.maxclients, clientsMax),

@@ -4,11 +4,11 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { listen, listenUnix } from './listen.ts';
+import { listenOnAll, listenUnix } from './listen.ts';
 
 describe('listen', () => {
   it('can cut silent connections, so that closing completes', async () => {
-    const listener = await listen('127.0.0.1', 0, () => undefined);
+    const listener = await listenOnAll(['127.0.0.1'], 0, () => undefined);
     const client = connect({ port: listener.port, host: '127.0.0.1' });
     const clientClosed = new Promise((resolve) => client.resume().once('close', resolve));
     await new Promise((resolve) => client.once('connect', resolve));
@@ -38,9 +38,17 @@ describe('listen', () => {
     await rm(directory, { recursive: true });
   });
 
+  it('skips an address that the machine lacks only if it is optional', async () => {
+    const listener = await listenOnAll(['127.0.0.1', '-192.0.2.1'], 0, () => undefined);
+    await listener.close();
+    await expect(listenOnAll(['127.0.0.1', '192.0.2.1'], 0, () => undefined)).rejects.toThrow(
+      'the machine has no such address',
+    );
+  });
+
   it('names an address that is already in use', async () => {
-    const listener = await listen('127.0.0.1', 0, () => undefined);
-    await expect(listen('127.0.0.1', listener.port, () => undefined)).rejects.toThrow(
+    const listener = await listenOnAll(['127.0.0.1'], 0, () => undefined);
+    await expect(listenOnAll(['127.0.0.1'], listener.port, () => undefined)).rejects.toThrow(
       `cannot listen on 127.0.0.1 port ${listener.port}: another process listens there already`,
     );
     await listener.close();

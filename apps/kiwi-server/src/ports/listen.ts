@@ -1,6 +1,6 @@
 import { chmod, stat, unlink } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import { createServer, isIPv4 } from 'node:net';
+import type { AddressInfo, ListenOptions, Server, Socket } from 'node:net';
 import { NetworkError } from '@kiwi/kernel';
 
 export interface Listener {
@@ -26,17 +26,42 @@ export async function listenUnix(
   return listener;
 }
 
-/** @throws NetworkError with the address and the reason */
-export function listen(
-  host: string,
-  port: number,
+/** The reasons why a machine does not have an address. */
+const unavailable = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'ENOTFOUND'];
+
+/**
+ * Listens on one port of several hosts. As in Redis, a host that begins with `-` is skipped if the
+ * machine does not have it.
+ * @throws NetworkError with the address and the reason
+ */
+export async function listenOnAll(
+  hosts: readonly string[],
+  wantedPort: number,
   accept: (socket: Socket) => void,
 ): Promise<Listener> {
-  return listenAt({ host, port }, `${host} port ${port}`, accept);
+  const listeners: Listener[] = [];
+  const close = async () => void (await Promise.all(listeners.map((one) => one.close())));
+  const cut = () => listeners.forEach((one) => one.cut());
+  // Otherwise `::` would take the IPv4 addresses, too.
+  const ipv6Only = hosts.some((host) => isIPv4(host.replace(/^-/, '')));
+  for (const marked of hosts) {
+    const host = marked.replace(/^-/, '');
+    const port = listeners[0]?.port ?? wantedPort;
+    try {
+      listeners.push(await listenAt({ host, port, ipv6Only }, `${host} port ${port}`, accept));
+    } catch (error) {
+      const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
+      if (marked !== host && unavailable.includes(code)) continue;
+      cut();
+      await close();
+      throw error;
+    }
+  }
+  return { port: listeners[0]?.port ?? wantedPort, close, cut };
 }
 
 async function listenAt(
-  place: { readonly path: string } | { readonly host: string; readonly port: number },
+  place: Pick<ListenOptions, 'path' | 'host' | 'port' | 'ipv6Only'>,
   name: string,
   accept: (socket: Socket) => void,
 ): Promise<Listener> {

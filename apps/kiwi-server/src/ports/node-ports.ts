@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { AdminApi } from '@kiwi/admin-api';
-import type { Configuration } from '@kiwi/cluster-config';
+import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { PortMultiplexer } from '@kiwi/redis-server';
@@ -8,8 +8,9 @@ import type { ConnectionHandler, PortHandlers, Protocol, RedisServer } from '@ki
 import { ownMember } from '../assembly/members.ts';
 import { spareConnections } from '../limits/open-files.ts';
 import type { Certificates } from '../tls/certificates.ts';
+import { servesPlainGrpc } from '../tls/plain-grpc.ts';
 import { tlsHandshakes } from '../tls/tls-handshakes.ts';
-import { listen, listenUnix } from './listen.ts';
+import { listenOnAll, listenUnix } from './listen.ts';
 import type { Listener } from './listen.ts';
 import { refuseGrpc, refuseHttp, refuseResp } from './refusals.ts';
 import type { ShardNode } from '../shards/process/shard-node.ts';
@@ -44,27 +45,30 @@ export class NodePorts {
 
   /**
    * Opens one port for everything, and separate ports for gRPC and HTTP if they are configured.
-   * Returns the port for clients.
+   * Returns the port for clients, or 0 without one.
    */
   async open(): Promise<number> {
-    const { server } = this.#configuration;
-    const { binding, raftPort, adminPort, unixSocket } = server;
+    const { server, tls } = this.#configuration;
+    const { raftPort, adminPort, unixSocket } = server;
     const resp: ConnectionHandler = (socket) => this.#parts.redis.attach(socket);
     const grpc: ConnectionHandler = (socket) => this.#parts.transport.server.attach(socket);
     const http: ConnectionHandler = (socket) => this.#parts.admin.attach(socket);
-    const main = await this.#listen(binding, server.port, {
+    const handlers: Handlers = {
       resp,
       grpc: this.#hasOwnGrpcPort ? refuseGrpc : grpc,
       http: adminPort === 0 ? http : refuseHttp('HTTP has a port of its own: server.admin_port.'),
-    });
-    this.#parts.redis.context.settings.port = main.port;
+    };
+    const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
+    this.#parts.redis.context.settings.port = port;
+    if (tls.port !== 0)
+      await this.#listen('', tls.port, { ...handlers, grpc: refuseGrpc }, 'required');
     if (unixSocket !== '') {
       const accept = this.#limited((socket) => this.#parts.redis.attach(socket, unixSocket));
       this.#listeners.push(await listenUnix(unixSocket, server.unixSocketPermissions, accept));
     }
     if (raftPort !== 0) {
       const elsewhere = refuseHttp('This port serves gRPC only.');
-      await this.#listen(server.raftBinding || binding, raftPort, {
+      await this.#listen(server.raftBinding, raftPort, {
         resp: refuseResp('This port serves gRPC only'),
         grpc,
         http: elsewhere,
@@ -72,12 +76,12 @@ export class NodePorts {
     }
     // The HTTP server itself explains to others what is wrong.
     if (adminPort !== 0)
-      await this.#listen(server.adminBinding || binding, adminPort, {
+      await this.#listen(server.adminBinding, adminPort, {
         resp: http,
         grpc: refuseGrpc,
         http,
       });
-    return main.port;
+    return port;
   }
 
   /**
@@ -104,18 +108,27 @@ export class NodePorts {
     return !cluster.enabled || ownMember(this.#configuration).port === server.raftPort;
   }
 
-  async #listen(host: string, port: number, handlers: Handlers): Promise<Listener> {
-    const { newcomers } = this.#parts.redis.context;
-    const { clients } = this.#configuration.tls;
+  /**
+   * Returns the port, which the system chooses for 0.
+   * @param ownBinding empty for the addresses of the main port
+   */
+  async #listen(
+    ownBinding: string,
+    port: number,
+    handlers: Handlers,
+    clients = this.#configuration.tls.clients,
+  ): Promise<number> {
+    const { binding, extraBindings } = this.#configuration.server;
     const multiplexer = new PortMultiplexer(
-      this.#withLinks(clients === 'required' ? this.#encryptedOnly(handlers) : handlers),
-      newcomers,
-      this.#tls(handlers),
+      this.#withLinks(this.#plain(handlers, clients)),
+      this.#parts.redis.context.newcomers,
+      this.#tls(handlers, clients),
     );
     const accept = this.#limited((socket) => multiplexer.accept(socket));
-    const listener = await listen(host, port, accept);
+    const hosts = ownBinding === '' ? [binding, ...extraBindings] : [ownBinding];
+    const listener = await listenOnAll(hosts, port, accept);
     this.#listeners.push(listener);
-    return listener;
+    return listener.port;
   }
 
   /** The processes of other shards connect where members do. */
@@ -125,19 +138,20 @@ export class NodePorts {
     return { ...handlers, link: (socket) => shard.transport.attach(socket) };
   }
 
-  /** For plain connections while clients need TLS. */
-  #encryptedOnly({ grpc }: Handlers): Handlers {
+  /** For connections without TLS. */
+  #plain(handlers: Handlers, clients: TlsConfiguration['clients']): Handlers {
+    const grpc = servesPlainGrpc(this.#configuration.tls) ? handlers.grpc : refuseGrpc;
+    if (clients !== 'required') return { ...handlers, grpc };
     return {
       resp: refuseResp('This node serves only TLS connections'),
-      // Members that do not use TLS must still reach each other.
-      grpc: this.#configuration.tls.members ? refuseGrpc : grpc,
+      grpc,
       http: refuseHttp('This node serves only TLS connections: use https://.'),
     };
   }
 
-  #tls(handlers: Handlers): ConnectionHandler | null {
+  #tls(handlers: Handlers, clients: TlsConfiguration['clients']): ConnectionHandler | null {
     const { certificates, redis } = this.#parts;
-    const { clients, clientCertificates } = this.#configuration.tls;
+    const { clientCertificates } = this.#configuration.tls;
     if (certificates === null) return null;
     const served: Handlers =
       clients === 'off'

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { parseConfig } from '@kiwi/cluster-config';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
 import { silentLogger } from '@kiwi/kernel';
 import { needs } from '@kiwi/test-needs';
@@ -13,25 +14,18 @@ needs(describe, 'openssl')('Certificates', () => {
   let configuration: TlsConfiguration;
   const path = (name: string): string => join(directory, name);
 
-  function create(name: string): void {
+  function create(name: string, ...more: string[]): void {
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
     const files = ['-keyout', path(`${name}.key`), '-out', path(`${name}.crt`)];
     const args = ['req', '-x509', ...key, ...files, '-subj', `/CN=${name}`, '-days', '1'];
-    execFileSync('openssl', args, { stdio: 'ignore' });
+    execFileSync('openssl', [...args, ...more], { stdio: 'ignore' });
   }
 
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'kiwi-certificates-'));
     create('node');
-    configuration = {
-      certificate: path('node.crt'),
-      key: path('node.key'),
-      ca: '',
-      clients: 'allowed',
-      clientCertificates: 'off',
-      members: false,
-      replication: false,
-    };
+    const argv = [`--tls-certificate=${path('node.crt')}`, `--tls-key=${path('node.key')}`];
+    configuration = parseConfig({ env: {}, argv }).tls;
   });
   afterEach(() => rmSync(directory, { recursive: true }));
 
@@ -58,6 +52,28 @@ needs(describe, 'openssl')('Certificates', () => {
     await certificates.refresh();
     expect(certificates.current.cert).not.toEqual(before.cert);
     expect(seen).toEqual([certificates.current.cert]);
+  });
+
+  it('that have expired cause one warning with the date', async () => {
+    const warn = jest.fn();
+    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 86_400_000);
+    const certificates = await Certificates.open(configuration, { ...silentLogger, warn });
+    certificates.stop();
+    await certificates.refresh();
+    now.mockRestore();
+    const expired = new Date(certificates.expiresAtMs).toISOString();
+    expect(warn.mock.calls).toEqual([['certificate_expired', { file: path('node.crt'), expired }]]);
+  });
+
+  it('for servers only need another one for connections to members', async () => {
+    create('node', '-addext', 'extendedKeyUsage=serverAuth');
+    create('client');
+    const mutual = { ...configuration, members: true, clientCertificates: 'required' } as const;
+    await expect(Certificates.open(mutual, silentLogger)).rejects.toThrow('outgoing_certificate');
+    const outgoing = { outgoingCertificate: path('client.crt'), outgoingKey: path('client.key') };
+    const certificates = await Certificates.open({ ...mutual, ...outgoing }, silentLogger);
+    certificates.stop();
+    expect(certificates.outgoing.cert).toEqual(readFileSync(path('client.crt')));
   });
 
   it('that cannot be used are an error that names the files', async () => {

@@ -1,20 +1,23 @@
 import { X509Certificate } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import type { SecureContext } from 'node:tls';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
 import { ConfigError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-
-/** The content of the files, for `node:tls`. */
-export interface Certificate {
-  readonly cert: Buffer;
-  readonly key: Buffer;
-  readonly ca?: Buffer;
-}
+import { pathsOf, readTlsOptions, versionOf } from './tls-options.ts';
+import type { Certificate, TlsOptions } from './tls-options.ts';
 
 /** How often the files are checked. */
 const checkMs = 5_000;
+/** The extended key usage of a certificate for clients (RFC 5280, section 4.2.1.12). */
+const clientAuthentication = '1.3.6.1.5.5.7.3.2';
+
+/** Options that are known to work. */
+interface CheckedOptions extends TlsOptions {
+  readonly outgoingContext: SecureContext;
+  /** When the first of the certificates expires, in Unix milliseconds. */
+  readonly expiresAtMs: number;
+}
 
 /**
  * The certificate of this node with its key and authorities. Replaced when the files change. Tools
@@ -25,24 +28,25 @@ export class Certificates {
   readonly #logger: Logger;
   readonly #listeners: ((certificate: Certificate) => void)[] = [];
   readonly #timer: NodeJS.Timeout;
-  #current: Certificate;
-  #context: SecureContext;
+  #options: CheckedOptions;
   /** Times and sizes of the files when they were last read. */
   #version: string;
+  /** The expiry that the log has reported last. */
+  #reportedExpiryMs = 0;
 
   private constructor(
     configuration: TlsConfiguration,
     logger: Logger,
-    current: Certificate,
+    options: CheckedOptions,
     version: string,
   ) {
     this.#configuration = configuration;
     this.#logger = logger;
-    this.#current = current;
-    this.#context = createSecureContext(current);
+    this.#options = options;
     this.#version = version;
     this.#timer = setInterval(() => void this.refresh(), checkMs);
     this.#timer.unref();
+    this.#reportExpiry();
   }
 
   /** @throws ConfigError `KIWI_TLS_INVALID` that names the files */
@@ -52,24 +56,31 @@ export class Certificates {
       return new Certificates(configuration, logger, await read(configuration), version);
     } catch (cause) {
       const { message } = cause as Error;
-      const files = filesOf(configuration).join(', ');
-      const text = `the certificate cannot be used (${files}): ${message}`;
+      const files = pathsOf(configuration).join(', ');
+      const hint = /decrypt|password/.test(message) ? '; check tls.key_password' : '';
+      const text = `the certificate cannot be used (${files}): ${message}${hint}`;
       throw new ConfigError('KIWI_TLS_INVALID', text, { cause });
     }
   }
 
+  /** For the connections that this node accepts. */
   get current(): Certificate {
-    return this.#current;
+    return this.#options.incoming;
   }
 
-  /** In Unix milliseconds. */
-  get expiresAtMs(): number {
-    return Date.parse(new X509Certificate(this.#current.cert).validTo);
+  /** For the connection to a Redis that the cluster follows. */
+  get outgoing(): Certificate {
+    return this.#options.outgoing;
   }
 
   /** For connections to other members. */
   get context(): SecureContext {
-    return this.#context;
+    return this.#options.outgoingContext;
+  }
+
+  /** In Unix milliseconds. */
+  get expiresAtMs(): number {
+    return this.#options.expiresAtMs;
   }
 
   /** Calls back with each new certificate. */
@@ -83,31 +94,56 @@ export class Certificates {
       const version = await versionOf(this.#configuration);
       if (version === this.#version) return;
       this.#version = version;
-      const next = await read(this.#configuration);
-      this.#context = createSecureContext(next);
-      this.#current = next;
-      for (const listener of this.#listeners) listener(next);
+      this.#options = await read(this.#configuration);
+      for (const listener of this.#listeners) listener(this.current);
       this.#logger.info('certificate_changed', { file: this.#configuration.certificate });
     } catch (error) {
       this.#logger.warn('certificate_kept', { file: this.#configuration.certificate, error });
+    } finally {
+      this.#reportExpiry();
     }
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
+
+  #reportExpiry(): void {
+    const { expiresAtMs } = this;
+    if (expiresAtMs > Date.now() || expiresAtMs === this.#reportedExpiryMs) return;
+    this.#reportedExpiryMs = expiresAtMs;
+    const { certificate, outgoingCertificate } = this.#configuration;
+    this.#logger.warn('certificate_expired', {
+      file: expiryOf(this.current) === expiresAtMs ? certificate : outgoingCertificate,
+      expired: new Date(expiresAtMs).toISOString(),
+    });
+  }
 }
 
-const filesOf = ({ certificate, key, ca }: TlsConfiguration): string[] =>
-  [certificate, key, ca].filter((file) => file !== '');
-
-async function versionOf(configuration: TlsConfiguration): Promise<string> {
-  const found = await Promise.all(filesOf(configuration).map((file) => stat(file)));
-  return found.map(({ ino, size, mtimeMs }) => `${ino} ${size} ${mtimeMs}`).join();
+async function read(configuration: TlsConfiguration): Promise<CheckedOptions> {
+  const { incoming, outgoing } = await readTlsOptions(configuration);
+  // It throws if the key or the ciphers do not fit.
+  createSecureContext(incoming);
+  const isShown = configuration.members && configuration.clientCertificates === 'required';
+  if (isShown && !isForClients(outgoing)) {
+    throw new Error(
+      'it is for servers only, so other members would refuse it; set tls.outgoing_certificate',
+    );
+  }
+  return {
+    incoming,
+    outgoing,
+    outgoingContext: createSecureContext(outgoing),
+    expiresAtMs: Math.min(expiryOf(incoming), expiryOf(outgoing)),
+  };
 }
 
-async function read({ certificate, key, ca }: TlsConfiguration): Promise<Certificate> {
-  const [cert, privateKey] = await Promise.all([readFile(certificate), readFile(key)]);
-  const pair = { cert, key: privateKey };
-  return ca === '' ? pair : { ...pair, ca: await readFile(ca) };
+function expiryOf({ cert }: Certificate): number {
+  return Date.parse(new X509Certificate(cert).validTo);
+}
+
+/** A certificate that names no usage allows all. */
+function isForClients({ cert }: Certificate): boolean {
+  const usages: readonly string[] | undefined = new X509Certificate(cert).keyUsage;
+  return usages?.includes(clientAuthentication) ?? true;
 }

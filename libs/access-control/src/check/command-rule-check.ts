@@ -5,8 +5,8 @@ import { isCategory } from './categories.ts';
 
 /**
  * Checks the names in rules about commands.
- * @param isForeign whether Redis has a command that this server lacks. Rules may name it, so that
- *   users of a Redis server can be moved here.
+ * @param isForeign whether Redis has a command or `@category` that this server lacks. Rules may
+ *   name it, so that users of a Redis server can be moved here.
  */
 export function commandRuleCheck(
   commands: CommandTable,
@@ -18,7 +18,8 @@ export function commandRuleCheck(
   return (rule) => {
     const name = rule.slice(1);
     if (name.startsWith('@')) {
-      if (!isCategory(name.slice(1))) throw new RuleError('unknown');
+      if (!isCategory(name.slice(1)) && !isForeign(name.toLowerCase()))
+        throw new RuleError('unknown');
       return;
     }
     const bar = name.lastIndexOf('|');

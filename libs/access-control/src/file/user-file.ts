@@ -1,3 +1,4 @@
+import { withAllChannels } from '../user/all-channels.ts';
 import { RuleError } from '../user/rule-error.ts';
 import type { CommandRuleCheck } from '../user/selector.ts';
 import { User } from '../user/user.ts';
@@ -10,17 +11,32 @@ export interface ParsedUserFile {
   readonly faults: readonly string[];
 }
 
-/** Reads the users of an ACL file as Redis does: `user <name> <rule>...`, one per line. */
+/**
+ * Reads the users of an ACL file as Redis does: `user <name> <rule>...`, one per line.
+ * @param hasAllChannels whether users begin with all channels instead of none
+ */
 export function parseUserFile(
   text: string,
   fileName: string,
   check: CommandRuleCheck,
+  hasAllChannels = false,
+): ParsedUserFile {
+  const lines = text.split('\n').map((line) => line.replace(/^[ \t\r]+|[ \t\r]+$/g, ''));
+  const words = lines.map((line) => (line === '' || line.startsWith('#') ? [] : line.split(' ')));
+  return parseUserLines(words, fileName, check, hasAllChannels);
+}
+
+/** The same for lines that are divided into words. */
+export function parseUserLines(
+  lines: readonly (readonly string[])[],
+  fileName: string,
+  check: CommandRuleCheck,
+  hasAllChannels: boolean,
 ): ParsedUserFile {
   const users = new Map<string, User>();
   const faults: string[] = [];
-  for (const [index, line] of text.split('\n').entries()) {
-    const words = line.replace(/^[ \t\r]+|[ \t\r]+$/g, '').split(' ');
-    if (words.length === 1 && words[0] === '') continue;
+  for (const [index, words] of lines.entries()) {
+    if (words.length === 0) continue;
     const place = `${fileName}:${index + 1}`;
     const [keyword, name, ...rules] = words;
     if (keyword !== 'user' || name === undefined) {
@@ -30,7 +46,7 @@ export function parseUserFile(
     } else if (users.has(name)) {
       faults.push(`WARNING: Duplicate user '${name}' found on line ${index + 1}. `);
     } else {
-      const { user, found } = parseUser(name, rules, check);
+      const { user, found } = parseUser(name, rules, check, hasAllChannels);
       users.set(name, user);
       faults.push(...found.map((fault) => `${place}: ${fault}`));
     }
@@ -46,16 +62,24 @@ export function formatUserFile(users: readonly User[]): string {
   return users.map((user) => `${user.describe()}\n`).join('');
 }
 
+/** Valkey writes `alldbs` into every selector. In Kiwi, every user has all databases. */
+function withoutAllDatabases(rule: string): string {
+  if (rule.startsWith('(')) return rule.replaceAll(/(?<=[( ])alldbs(?=[ )])/gi, '');
+  return rule.toLowerCase() === 'alldbs' ? '' : rule;
+}
+
 function parseUser(
   name: string,
   rules: readonly string[],
   check: CommandRuleCheck,
+  hasAllChannels: boolean,
 ): { readonly user: User; readonly found: readonly string[] } {
   let user = new User(name);
   const found: string[] = [];
   let joined: readonly string[];
   try {
-    joined = joinSelectors(rules);
+    joined = joinSelectors(rules).map(withoutAllDatabases);
+    if (hasAllChannels) joined = ['allchannels', ...withAllChannels(joined)];
   } catch {
     return { user, found: ['Unmatched parenthesis in selector definition.'] };
   }

@@ -1,4 +1,5 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
 import { CliError } from '../cli-error.ts';
 import type { TlsFiles } from './target.ts';
@@ -20,6 +21,9 @@ export async function ownNode(
   binding: string,
 ): Promise<OwnNode> {
   const { server, tls } = configuration;
+  if (port === 0 && !server.tcp) {
+    throw new CliError('The node listens only on a Unix socket. Give it a server.admin_port.');
+  }
   if (port === 0) {
     throw new CliError('The configuration lets the node choose its port. Name it by --address.');
   }
@@ -48,11 +52,19 @@ async function clientFiles(tls: TlsConfiguration): Promise<TlsFiles> {
     readFile(file).catch((error: Error) => {
       throw new CliError(`A file for TLS cannot be read: ${error.message}`);
     });
+  const names = tls.caDir === '' ? [] : await readdir(tls.caDir).catch(() => []);
+  const inDirectory = names.map((name) => readFile(join(tls.caDir, name)).catch(() => []));
+  const ca = (await Promise.all([tls.ca === '' ? [] : read(tls.ca), ...inDirectory])).flat();
+  const [certificate, key, passphrase] =
+    tls.outgoingCertificate === ''
+      ? [tls.certificate, tls.key, tls.keyPassword]
+      : [tls.outgoingCertificate, tls.outgoingKey, tls.outgoingKeyPassword];
   return {
-    ...(tls.ca !== '' && { ca: await read(tls.ca) }),
+    ...(ca.length > 0 && { ca }),
     ...(tls.clientCertificates === 'required' && {
-      cert: await read(tls.certificate),
-      key: await read(tls.key),
+      cert: await read(certificate),
+      key: await read(key),
+      passphrase,
     }),
   };
 }

@@ -2,9 +2,10 @@ import { CliError } from '../cli-error.ts';
 
 /** For servers whose certificates come from an authority of their own. */
 export interface TlsFiles {
-  readonly ca?: Buffer;
+  readonly ca?: Buffer | Buffer[];
   readonly cert?: Buffer;
   readonly key?: Buffer;
+  readonly passphrase?: string;
 }
 
 /** A node to ask, with the credentials for it. */

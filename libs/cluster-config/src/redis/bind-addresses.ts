@@ -1,17 +1,21 @@
 const allInterfaces: Readonly<Record<string, string>> = { '*': '0.0.0.0', '::*': '::' };
 
+/** The values of `server.binding` and `server.extra_bindings`. */
+export interface Bindings {
+  readonly binding: string;
+  readonly extra: readonly string[];
+}
+
 /**
- * Chooses the one address to listen on from the list of `bind`. Returns null if several are needed.
- * Redis ignores an unavailable address that is marked with `-`, so the first of the others is
- * enough.
+ * Divides the list of `bind`. Redis skips an unavailable address that is marked with `-`, so the
+ * first of the others becomes the main one.
  */
-export function bindAddress(addresses: readonly string[]): string | null {
-  const needed = addresses.filter((address) => !address.startsWith('-'));
-  const [first = '', ...others] = needed.length > 0 ? needed : addresses.slice(0, 1);
-  const address = first.replace(/^-/, '');
-  const host = allInterfaces[address] ?? address;
+export function bindingsOf(addresses: readonly string[]): Bindings {
+  const hosts = addresses.map((address) =>
+    address.replace(/[^-].*/, (host) => allInterfaces[host] ?? host),
+  );
   // `::` accepts IPv4 connections, too.
-  if (others.length === 1 && host === '0.0.0.0' && ['::', '::*'].includes(others[0] ?? ''))
-    return '::';
-  return others.length === 0 ? host : null;
+  if (hosts.join(' ') === '0.0.0.0 ::') return { binding: '::', extra: [] };
+  const main = hosts.find((host) => !host.startsWith('-')) ?? hosts[0] ?? '';
+  return { binding: main.replace(/^-/, ''), extra: hosts.filter((host) => host !== main) };
 }

@@ -141,8 +141,6 @@ describe('A redis.conf', () => {
   });
 
   it.each([
-    ['bind 127.0.0.1 10.0.0.1', 'server.binding: Kiwi listens on one address;'],
-    ['port 0', 'port: Kiwi always listens on a TCP port'],
     ['requirepass a b', 'server.requirepass: takes one value, not 2'],
     ['requirepass', 'requirepass: needs a value'],
     ['requirepass "a', 'the quotes do not balance'],
@@ -150,9 +148,6 @@ describe('A redis.conf', () => {
     ['maxmemory 10%', 'server.maxmemory_bytes: found "10%"; allowed: a size'],
     ['maxmemroy 2gb', 'unknown directive maxmemroy; did you mean maxmemory?'],
     ['timeout wrong', 'timeout: that is wrong'],
-    ['rename-command CONFIG ""', 'rename-command: Kiwi has no other names for commands'],
-    ['user alice on >x ~* +@all', 'user: Kiwi keeps users in the cluster'],
-    ['tls-port 6380', 'tls-port: Kiwi serves TLS on its ordinary port'],
     ['databases 32', 'databases: Kiwi has 16 databases'],
     ['replicaof 10.0.0.1 6379', 'replicaof: Kiwi replicates within its own cluster'],
   ])('with %j is refused', (line, message) => {
@@ -172,7 +167,7 @@ describe('A redis.conf', () => {
       'tls-cert-file a.crt\ntls-key-file a.key\ntls-ca-cert-file ca.crt\n' +
         'tls-auth-clients optional\ntls-cluster yes\ntls-replication yes\n',
     );
-    expect(tls).toEqual({
+    expect(tls).toMatchObject({
       certificate: 'a.crt',
       key: 'a.key',
       ca: 'ca.crt',

@@ -50,12 +50,12 @@ const word = new RegExp(
  * Splits a line as Redis does. Unlike Redis, it allows a comment at the end. Returns null if a
  * quote is not closed.
  */
-function splitWords(line: string): readonly string[] | null {
+export function splitWords(line: string, isCommented = true): readonly string[] | null {
   const words: string[] = [];
   const end = line.trimEnd().length;
   for (let at = 0; at < end;) {
     at += /^\s*/.exec(line.slice(at))?.[0].length ?? 0;
-    if (line.charAt(at) === '#' && words.length > 1) break;
+    if (isCommented && words.length > 1 && beginsComment(line.slice(at), words)) break;
     word.lastIndex = at;
     const found = word.exec(line);
     if (found === null) return null;
@@ -68,6 +68,11 @@ function splitWords(line: string): readonly string[] | null {
     at += all.length;
   }
   return words;
+}
+
+/** In the rules of a user, `#` also begins the hash of a password. */
+function beginsComment(rest: string, [name = '']: readonly string[]): boolean {
+  return name.toLowerCase() === 'user' ? /^#(\s|$)/.test(rest) : rest.startsWith('#');
 }
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };

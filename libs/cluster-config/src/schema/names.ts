@@ -7,7 +7,9 @@ import { settings } from './settings.ts';
  * Each of them is also the name of an environment variable.
  */
 export function flagNamesOf(setting: Setting): readonly string[] {
-  const others = [setting.shortFlag, setting.redisName].filter((name) => name !== undefined);
+  const others = [setting.shortFlag, setting.redisName, setting.valkeyName].filter(
+    (name) => name !== undefined,
+  );
   return [...new Set([fullFlagOf(setting), ...others])];
 }
 

@@ -14,6 +14,8 @@ interface SettingBase {
   readonly shortFlag?: string;
   /** Its name in CONFIG GET and SET, in redis.conf, and as a flag of redis-server. */
   readonly redisName?: string;
+  /** Its name in Valkey, where that differs. */
+  readonly valkeyName?: string;
   /**
    * Other words that people try, in lower case with dashes. Faults about unknown names suggest this
    * setting for them.
@@ -56,6 +58,8 @@ export interface BooleanSetting extends SettingBase {
 export interface ListSetting extends SettingBase {
   readonly type: 'list';
   readonly default: readonly string[];
+  /** Each item has several words, as a line of redis.conf. Line breaks separate the items. */
+  readonly hasLines?: true;
 }
 
 /**

@@ -1,8 +1,9 @@
 import { pathOf } from '../schema/setting.ts';
 import { settingsByFlag } from '../schema/names.ts';
 import type { Setting } from '../schema/setting.ts';
-import { bindAddress } from '../redis/bind-addresses.ts';
+import { bindingsOf } from '../redis/bind-addresses.ts';
 import { findOtherDirective } from '../redis/other-directives.ts';
+import { acceptRepeated, repeatedDirectives } from '../redis/repeated-directives.ts';
 import type { Findings } from '../validation/findings.ts';
 import { acceptText } from '../validation/setting-value.ts';
 import type { Origin } from './origin.ts';
@@ -20,6 +21,7 @@ export function acceptNamed(
 ): boolean {
   const setting = settingsByFlag.get(name);
   if (setting !== undefined) acceptSetting(setting, name, words, origin, findings);
+  else if (repeatedDirectives.has(name)) acceptRepeated(name, words, origin, findings);
   else if (findings.parameterNames.includes(name)) acceptParameter(name, words, origin, findings);
   else return acceptOther(name, words.join(' '), origin, findings);
   return true;
@@ -35,16 +37,16 @@ function acceptSetting(
   if (words.length === 0) {
     findings.refuse(origin.label, origin.kind === 'file' ? name : null, 'needs a value');
   } else if (name === 'bind') {
-    const addresses = words.flatMap((word) => word.split(/\s+/));
-    const address = bindAddress(addresses);
-    const several = 'Kiwi listens on one address; "0.0.0.0" or "::" means all of them';
-    if (address === null) findings.refuse(origin.label, pathOf(setting), several);
-    else acceptText(setting, address, origin, findings);
+    const { binding, extra } = bindingsOf(words.flatMap((word) => word.trim().split(/\s+/)));
+    acceptText(setting, binding, origin, findings);
+    findings.values.push({ path: 'server.extra_bindings', value: extra, origin });
   } else if (words.length > 1 && setting.type !== 'list') {
     const text = `takes one value, not ${words.length}; a value with spaces needs quotes`;
     findings.refuse(origin.label, pathOf(setting), text);
   } else {
-    acceptText(setting, words.join(','), origin, findings);
+    const hasLines = setting.type === 'list' && setting.hasLines === true;
+    acceptText(setting, words.join(hasLines ? '\n' : ','), origin, findings);
+    if (name === 'port') findings.redisPorts.add(origin);
   }
 }
 

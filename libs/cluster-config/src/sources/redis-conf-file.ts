@@ -9,6 +9,7 @@ import type { ConfigurationFile } from './toml-file.ts';
  * under the names of their flags.
  */
 export function readRedisConf(file: ConfigurationFile, findings: Findings): void {
+  findings.isRedisConf = true;
   for (const directive of parseRedisConf(file.text)) {
     if (typeof directive === 'number') {
       const text = 'the quotes do not balance, or a word goes on behind its closing quote';
@@ -17,10 +18,7 @@ export function readRedisConf(file: ConfigurationFile, findings: Findings): void
     }
     const { name, words, line } = directive;
     const label = `${file.name}:${line}`;
-    if (name === 'port' && words[0] === '0') {
-      const text = 'Kiwi always listens on a TCP port, also beside a Unix socket; name one';
-      findings.refuse(label, name, text);
-    } else if (!acceptNamed(name, words, { kind: 'file', label }, findings)) {
+    if (!acceptNamed(name, words, { kind: 'file', label }, findings)) {
       const nearest = suggestedFlag(name, findings.parameterNames);
       const hint = nearest === null ? '' : `; did you mean ${nearest}?`;
       findings.refuse(label, null, `unknown directive ${name}${hint}`);

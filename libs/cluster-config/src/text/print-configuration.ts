@@ -16,6 +16,6 @@ export function printConfiguration(configuration: Configuration): string {
 
 function line({ path, value, origin, secret }: EffectiveSetting): string {
   const key = path.slice(path.indexOf('.') + 1);
-  const shown = secret && value !== '' ? '***' : value;
+  const shown = secret && String(value) !== '' ? '***' : value;
   return `${`${key} = ${tomlLiteral(shown)}`.padEnd(44)} # ${origin.label}`;
 }

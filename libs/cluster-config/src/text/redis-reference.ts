@@ -1,4 +1,5 @@
 import { otherDirectives } from '../redis/other-directives.ts';
+import { repeatedDirectives } from '../redis/repeated-directives.ts';
 import { pathOf } from '../schema/setting.ts';
 import { settings } from '../schema/settings.ts';
 
@@ -7,6 +8,7 @@ export function redisReference(): string {
   const known = settings
     .filter(({ redisName }) => redisName !== undefined && !redisName.startsWith('kiwi-'))
     .map((setting) => [setting.redisName ?? '', `\`${pathOf(setting)}\``]);
+  for (const [name, setting] of repeatedDirectives) known.push([name, `\`${pathOf(setting)}\``]);
   const withText = otherDirectives.filter(({ instead }) => instead !== '');
   const rows = (isRefused: boolean): readonly (readonly string[])[] =>
     withText

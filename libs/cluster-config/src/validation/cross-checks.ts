@@ -48,29 +48,6 @@ export function checkSecret(merged: MergedSettings): void {
   merged.refuse(file, `nothing when ${secret} is set`);
 }
 
-/** Certificate and key belong together, and everything else about TLS needs them. */
-export function checkTls(merged: MergedSettings): void {
-  const [certificate, key] = ['tls.certificate', 'tls.key'];
-  if (merged.string(certificate) !== '') {
-    if (merged.string(key) === '') merged.refuse(key, `a file if ${merged.quote(certificate)}`);
-    // Otherwise every certificate of a public authority would do.
-    const [ca, asked] = ['tls.ca', 'tls.client_certificates'];
-    if (merged.string(ca) === '' && merged.string(asked) !== 'off') {
-      merged.refuse(ca, `a file if ${merged.quote(asked)}`);
-    }
-    return;
-  }
-  const needing = [
-    ...['tls.key', 'tls.ca'].filter((path) => merged.string(path) !== ''),
-    ...['tls.clients', 'tls.client_certificates'].filter(
-      (path) => merged.string(path) === 'required',
-    ),
-    ...(merged.boolean('tls.members') ? ['tls.members'] : []),
-  ];
-  const [first] = needing;
-  if (first !== undefined) merged.refuse(certificate, `a file if ${merged.quote(first)}`);
-}
-
 /**
  * The other members connect to the port of this node's entry in `cluster.members`. So this must be
  * `server.port`, `server.raft_port`, or a port that is mapped (`cluster.announce_port`). The entry

@@ -18,6 +18,10 @@ export class Findings {
   readonly notices: Fault[] = [];
   /** Directives of Redis that have no effect here and need none. */
   readonly unused = new Set<string>();
+  /** Where `server.port` was given by its name in Redis, for which 0 means no port. */
+  readonly redisPorts = new Set<Origin>();
+  /** Whether the file has the format of redis.conf. */
+  isRedisConf = false;
 
   constructor(rules: ParameterRules | null) {
     this.rules = rules;

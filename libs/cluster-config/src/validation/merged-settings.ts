@@ -38,6 +38,13 @@ export class MergedSettings {
     this.#effective.set(value.path, { ...this.#find(value.path), ...value });
   }
 
+  /** Gives a setting that nobody has set the value that follows from the setting `cause`. */
+  imply(path: string, value: SettingValue, cause: string): void {
+    if (this.origin(path).kind !== 'default') return;
+    const { kind, label } = this.origin(cause);
+    this.override({ path, value, origin: { kind, label: `follows from ${cause}, ${label}` } });
+  }
+
   integer(path: string): number {
     return Number(this.#find(path).value);
   }

@@ -29,6 +29,10 @@ export function acceptText(
   origin: Origin,
   findings: Findings,
 ): void {
+  if (setting.type === 'list' && setting.hasLines === true) {
+    acceptItems(setting, text.split(/\s*\n\s*/), origin, findings);
+    return;
+  }
   if (setting.type === 'list') {
     const items = unwrapped(text.replace(/^\s*\[(.*)\]\s*$/, '$1')).split(/[\s,;]+/);
     acceptItems(setting, items.map(unwrapped), origin, findings);

@@ -1,16 +1,17 @@
 import { AccessCheck, commandRuleCheck, hashPassword } from '@kiwi/access-control';
-import type { CommandRuleCheck, User, Users } from '@kiwi/access-control';
+import type { CommandRuleCheck, User } from '@kiwi/access-control';
 import type { CommandTable } from '@kiwi/commands';
-import { isRefusedCommand } from '../commands/refused-commands.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { AccessLog } from './access-log.ts';
+import type { ConfiguredUsers } from './configured-users.ts';
+import { isForeignName } from './foreign-names.ts';
 import { isOwnMachine } from './own-machine.ts';
+import { RenamedCommands } from './renamed-commands.ts';
 
 export interface AccessControlOptions {
-  /** The users of the cluster. */
-  readonly users: Users;
+  readonly users: ConfiguredUsers;
   readonly commands: CommandTable;
-  readonly settings: Pick<ServerSettings, 'requirepass' | 'protectedMode'>;
+  readonly settings: Pick<ServerSettings, 'requirepass' | 'protectedMode' | 'renamedCommands'>;
   readonly log: AccessLog;
 }
 
@@ -19,18 +20,23 @@ export class AccessControl {
   readonly log: AccessLog;
   readonly check: AccessCheck;
   readonly checkRule: CommandRuleCheck;
-  readonly #users: Users;
+  readonly configured: ConfiguredUsers;
+  /** Null if all commands have their names. */
+  readonly renamed: RenamedCommands | null;
   readonly #settings: AccessControlOptions['settings'];
   /** The user `default` of this node, and the values from which it was derived. */
   #default: { readonly user: User; readonly from: User; readonly requirepass: string } | null =
     null;
 
   constructor({ users, commands, settings, log }: AccessControlOptions) {
-    this.#users = users;
+    this.configured = users;
     this.#settings = settings;
     this.log = log;
     this.check = new AccessCheck(() => commands);
-    this.checkRule = commandRuleCheck(commands, isRefusedCommand);
+    this.checkRule = commandRuleCheck(commands, isForeignName);
+    const { renamedCommands } = settings;
+    this.renamed =
+      renamedCommands.length === 0 ? null : new RenamedCommands(renamedCommands, commands);
   }
 
   /**
@@ -39,7 +45,7 @@ export class AccessControl {
    * `requirepass` is empty.
    */
   get defaultUser(): User {
-    const from = this.#users.default;
+    const from = this.configured.inForce.default;
     const { requirepass } = this.#settings;
     const known = this.#default;
     if (known?.from === from && known.requirepass === requirepass) return known.user;
@@ -50,11 +56,13 @@ export class AccessControl {
 
   /** By name. */
   get users(): readonly User[] {
-    return this.#users.all.map((user) => (user.name === 'default' ? this.defaultUser : user));
+    return this.configured.inForce.all.map((user) =>
+      user.name === 'default' ? this.defaultUser : user,
+    );
   }
 
   find(name: string): User | undefined {
-    return name === 'default' ? this.defaultUser : this.#users.find(name);
+    return name === 'default' ? this.defaultUser : this.configured.inForce.find(name);
   }
 
   /**

@@ -1,42 +1,11 @@
-import type { Replica, ReplicaClient } from '@kiwi/replica';
-import { NullReply } from '@kiwi/resp-protocol';
-
-/** Notes whether a read succeeded. */
-class ReadOutcome extends NullReply {
-  failure: string | null = null;
-
-  override error(line = ''): void {
-    this.failure = line;
-  }
-  mark(): number {
-    return 0;
-  }
-  rewind(): void {
-    this.failure = null;
-  }
-}
-
-/** Reads nothing, which takes a read point all the same. */
-class EmptyRead implements ReplicaClient {
-  readonly reply = new ReadOutcome();
-  pending = 0;
-  pendingInLog = 0;
-  settling = false;
-  readonly #done: (failure: string | null) => void;
-
-  constructor(done: (failure: string | null) => void) {
-    this.#done = done;
-  }
-
-  settled(): void {
-    this.#done(this.reply.failure);
-  }
-}
+import type { Replica } from '@kiwi/replica';
+import { OwnRequest } from './own-request.ts';
 
 /** Resolves with null when this node has applied all writes up to now, or with an error line. */
 export function reachReadPoint(replica: Pick<Replica, 'transaction'>): Promise<string | null> {
   return new Promise((resolve) => {
-    replica.transaction(new EmptyRead(resolve), { steps: [], watcher: null });
+    // It reads nothing, which takes a read point all the same.
+    replica.transaction(new OwnRequest(resolve), { steps: [], watcher: null });
   });
 }
 

@@ -1,9 +1,12 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
 import type { Denial, User } from '@kiwi/access-control';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import { clientLine } from '../commands/connection/client-line.ts';
 import type { Session } from '../session/session.ts';
 import { hasLostChannels } from './lost-channels.ts';
+
+const configuredUsersWaitMs = 5_000;
 
 /** The user of a connection, and its permissions. */
 export class SessionAccess {
@@ -16,6 +19,7 @@ export class SessionAccess {
   #hasLoggedIn = false;
   /** No password was asked for, by what the node knew before it had caught up with the cluster. */
   #isProvisional = false;
+  #hasWaited = false;
 
   constructor(session: Session) {
     this.#session = session;
@@ -121,6 +125,32 @@ export class SessionAccess {
     if (session.isBlocked && !this.isFree) setImmediate(() => this.#checkBlocked());
   }
 
+  /**
+   * The users of the cluster replace those of the configuration. A login ends if the cluster has
+   * other passwords for its user, because the configuration may be outdated.
+   */
+  clusterUsersTookOver(): void {
+    const after = this.#session.context.access.find(this.#user.name);
+    const isSame = JSON.stringify(after?.account) === JSON.stringify(this.#user.account);
+    if (this.#hasLoggedIn && !isSame) this.#session.destroy();
+    else this.usersChanged();
+  }
+
+  /**
+   * Holds a change of users back while the cluster lacks the configured users, which would get lost
+   * or undo it. Returns false when the command has waited long enough.
+   */
+  waitForConfiguredUsers(): boolean {
+    if (this.#hasWaited) return false;
+    this.#hasWaited = true;
+    const session = this.#session;
+    const timeout = pause(configuredUsersWaitMs, null, { ref: false });
+    void Promise.race([session.context.access.configured.settled, timeout]).then(() =>
+      session.resume(),
+    );
+    return true;
+  }
+
   #checkBlocked(): void {
     const session = this.#session;
     const command = session.blocked;
@@ -138,7 +168,9 @@ export class SessionAccess {
   }
 
   #update(): void {
-    this.isFree = this.#hasLoggedIn && this.#user.isUnrestricted;
+    // With renamed commands, the scripts of every user are restricted.
+    const { renamed } = this.#session.context.access;
+    this.isFree = this.#hasLoggedIn && this.#user.isUnrestricted && renamed === null;
     this.#session.authenticationChanged(this.#hasLoggedIn);
   }
 

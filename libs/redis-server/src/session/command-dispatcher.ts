@@ -22,6 +22,8 @@ const notAuthenticated = 'NOAUTH Authentication required.';
 const loadingError = 'LOADING Redis is loading the dataset in memory';
 const notEveryMember =
   'ERR This command needs every member of the cluster to run this release of Kiwi, and to be known to this node';
+const usersPending =
+  'TRYAGAIN The cluster does not have the configured users of this node yet; it needs a leader, and this release on every member';
 const notInTransaction = 'ERR Command not allowed inside a transaction';
 const monitorError = "ERR Replica can't interact with the keyspace";
 
@@ -48,6 +50,17 @@ export class CommandDispatcher {
   dispatch(args: string[]): boolean {
     const session = this.#session;
     const { context, router } = session;
+    if (context.access.renamed !== null && session.guest === null) {
+      const call = context.access.renamed.resolve(args);
+      if (typeof call === 'string') {
+        session.transactions.failed();
+        session.refuse(call);
+        return true;
+      }
+      // As for an inline command, the frame must be encoded from the arguments.
+      if (call !== args) this.#parser.inline = true;
+      args = call;
+    }
     let command = context.commands.find(args[0] as string);
     if (command !== undefined && command.subcommands !== null && args.length > 1) {
       command = command.subcommands.get((args[1] as string).toLowerCase());
@@ -64,6 +77,10 @@ export class CommandDispatcher {
     }
     session.lastCommand = command.info.name;
     let refusal = this.#refusalOfClient(command, args);
+    if (command.session?.logged !== undefined && context.access.configured.arePending) {
+      if (refusal === null && session.access.waitForConfiguredUsers()) return false;
+      refusal ??= usersPending;
+    }
     const route = router === null || refusal !== null ? here : router.routeOf(command, args);
     if (route === here) refusal ??= this.#refusalOfNode(command, args);
     else if (typeof route === 'string') {

@@ -30,8 +30,12 @@ export function loggedCallOf(
   if (session.access.isFree || !runsScript(command)) return null;
   // Every node must know the user whose permissions apply to the script.
   const { runAs } = session.context.replica.stateMachine.userCommands;
-  const { user } = session.access;
-  const caller = session.context.shards === null ? user.name : describedUser(user);
-  const call = ['ACL', 'RUNAS', caller, ...args];
+  const call = ['ACL', 'RUNAS', callerOf(session), ...args];
   return { command: runAs, args: call, frame: encodeCommand(call) };
+}
+
+/** The name of the user is enough if the log has this user with the same permissions. */
+function callerOf({ access: { user }, context: { access, shards } }: Session): string {
+  if (access.renamed !== null) return describedUser(access.renamed.forScripts(user));
+  return shards === null && !access.configured.arePending ? user.name : describedUser(user);
 }

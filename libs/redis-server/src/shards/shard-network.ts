@@ -1,5 +1,5 @@
-import type { Users } from '@kiwi/access-control';
 import type { ClusterMap, Shard, ShardStream } from '@kiwi/sharding';
+import type { ClusterUsers } from '../access/configured-users.ts';
 
 /** The shard of this process, and its way to the others. The application implements it. */
 export interface ShardNetwork extends Shard {
@@ -22,10 +22,7 @@ export interface ShardNetwork extends Shard {
 }
 
 /** The users of the cluster are in the log of shard 0. Every process has a copy. */
-export interface SharedUsers {
-  readonly copy: Users;
-  /** False until the first copy has arrived. */
-  readonly areKnown: boolean;
+export interface SharedUsers extends ClusterUsers {
   /** Fetches every change up to now. Resolves with an error line or null. */
   refresh(): Promise<string | null>;
   /** Makes all processes that can be reached fetch them. */

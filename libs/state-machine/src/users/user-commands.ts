@@ -22,16 +22,20 @@ const calledAt = 3;
  * The logged commands about users. Sessions write them; clients cannot send them.
  *
  *     ACL SETUSER <name> <rule>...    names of commands are checked, passwords are hashed
+ *     ACL SETLISTENER <name> <rule>...   the same, but a new user begins with all channels
  *     ACL DELUSER <name>...
  *     ACL REPLACE <users as JSON>     replaces all users
+ *     ACL ADOPT <users as JSON>       the same, unless the users have been changed before
  *     ACL RUNAS <name> <call>...      runs a script with the permissions of this user
  *
  * With shards, RUNAS has a `describedUser` instead of the name.
  */
 export class UserCommands {
   readonly setUser: DataCommand;
+  readonly setListener: DataCommand;
   readonly deleteUsers: DataCommand;
   readonly replaceUsers: DataCommand;
+  readonly adoptUsers: DataCommand;
   readonly runAs: DataCommand;
   readonly #table: CommandTable;
 
@@ -45,6 +49,15 @@ export class UserCommands {
       handler: (_, [, , name = '', ...rules], reply) => {
         users.set(users.changed(name, rules, null));
         reply.ok();
+      },
+    };
+    this.setListener = {
+      ...this.setUser,
+      name: 'acl|setlistener',
+      logFeature: 'secondRevision',
+      handler: (context, [command = '', subcommand = '', name = '', ...rules], reply) => {
+        const first = users.find(name) === undefined ? ['allchannels'] : [];
+        this.setUser.handler(context, [command, subcommand, name, ...first, ...rules], reply);
       },
     };
     this.deleteUsers = {
@@ -64,6 +77,15 @@ export class UserCommands {
         reply.ok();
       },
     };
+    this.adoptUsers = {
+      ...this.replaceUsers,
+      name: 'acl|adopt',
+      logFeature: 'secondRevision',
+      handler: (context, args, reply) => {
+        if (users.list().length === 0) this.replaceUsers.handler(context, args, reply);
+        else reply.ok();
+      },
+    };
     const callable = new CommandTable(scripts?.commands ?? []);
     this.runAs = {
       ...logged,
@@ -80,7 +102,14 @@ export class UserCommands {
         scripts.runAs(args[2] as string, () => handler(context, call, reply));
       },
     };
-    const subcommands = [this.setUser, this.deleteUsers, this.replaceUsers, this.runAs];
+    const subcommands = [
+      this.setUser,
+      this.setListener,
+      this.deleteUsers,
+      this.replaceUsers,
+      this.adoptUsers,
+      this.runAs,
+    ];
     const { group, since } = logged;
     this.#table = new CommandTable([
       containerOf({ name: 'acl', group, since, summary: 'Changes users.' }, subcommands),

@@ -12,6 +12,8 @@ export interface ShardCalls {
   takeStep(step: RebalancingStep): Promise<ClusterMap>;
   /** To a voter of shard 0. */
   readUsers(knownDigest: string): Promise<UsersAnswer>;
+  /** To a voter of shard 0. Resolves with an error line or null. */
+  adoptUsers(offer: { users: readonly StoredUser[]; replaces: boolean }): Promise<string | null>;
   refreshUsers(nothing: null): Promise<unknown>;
   /** The arguments of CONFIG SET. */
   setParameters(args: readonly string[]): void;

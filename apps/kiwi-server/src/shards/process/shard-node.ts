@@ -1,6 +1,6 @@
 import type { Condition } from '@kiwi/admin-api';
 import type { Logger } from '@kiwi/kernel';
-import { setParameters } from '@kiwi/redis-server';
+import { adoptUsers, setParameters } from '@kiwi/redis-server';
 import type { ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
 import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
@@ -169,6 +169,10 @@ export class ShardNode implements ShardNetwork {
     readUsers: (digest) => {
       if (!this.isServing) throw new Error('this process does not serve shard 0');
       return readUsers(this.#parts.replica, digest);
+    },
+    adoptUsers: ({ users, replaces }) => {
+      if (!this.isServing) throw new Error('this process does not serve shard 0');
+      return adoptUsers(this.#parts.replica, users, replaces);
     },
     refreshUsers: () => this.users.refresh(),
     setParameters: (args) => {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { User, Users } from '@kiwi/access-control';
+import type { StoredUser } from '@kiwi/access-control';
 import { reachReadPoint } from '@kiwi/redis-server';
 import type { SharedUsers } from '@kiwi/redis-server';
 import type { Replica } from '@kiwi/replica';
@@ -10,6 +11,7 @@ import type { ShardPeers } from './shard-peers.ts';
 /** A process that has missed the notice of a change finds it within this time. */
 const refreshMs = 1_000;
 const firstRefreshMs = 100;
+const unreachable = 'CLUSTERDOWN Shard 0, which keeps the users, does not answer';
 
 /** This process's copy of the users that shard 0 keeps. */
 export class UsersCopy implements SharedUsers {
@@ -17,6 +19,7 @@ export class UsersCopy implements SharedUsers {
   readonly #peers: ShardPeers;
   #index = 0;
   #digest = '';
+  #adoptions = 0;
 
   constructor(peers: ShardPeers) {
     this.#peers = peers;
@@ -47,7 +50,20 @@ export class UsersCopy implements SharedUsers {
       if (users !== null) this.copy.replaceWith(users);
       return null;
     }
-    return 'CLUSTERDOWN Shard 0, which keeps the users, does not answer';
+    return unreachable;
+  }
+
+  async adopt(users: readonly StoredUser[], replaces: boolean): Promise<string | null> {
+    // A process that does not answer may still write, so the next one is not asked at once.
+    const voters = this.#peers.votersOf(0);
+    const voter = voters[this.#adoptions++ % voters.length];
+    if (voter === undefined) return unreachable;
+    const failure = await this.#peers
+      .call(voter, 'adoptUsers', { users, replaces })
+      .catch(() => unreachable);
+    if (failure !== null) return failure;
+    await this.refreshEverywhere();
+    return this.refresh();
   }
 
   async refreshEverywhere(): Promise<void> {

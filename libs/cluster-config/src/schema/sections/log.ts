@@ -17,6 +17,7 @@ export const logSettings: readonly Setting[] = [
     type: 'choice',
     default: 'text',
     choices: ['text', 'json'],
+    redisChoices: { legacy: 'text', logfmt: 'text' },
     doc: '"text" is for people. "json" writes one record per line for log collectors.',
   },
 ];

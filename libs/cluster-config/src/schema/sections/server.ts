@@ -36,6 +36,25 @@ export const serverSettings: readonly Setting[] = [
   },
   {
     section: 'server',
+    key: 'extra_bindings',
+    type: 'list',
+    default: [],
+    doc:
+      'Further addresses to listen on, wherever server.binding applies. The node skips an address ' +
+      'that begins with "-" if the machine does not have it. A flag or variable that overrides ' +
+      'server.binding of the file also drops these.',
+  },
+  {
+    section: 'server',
+    key: 'tcp',
+    type: 'boolean',
+    default: true,
+    doc:
+      'false: the node does not open server.port, and Redis clients use server.unix_socket. This ' +
+      'is for a standalone node with one shard.',
+  },
+  {
+    section: 'server',
     key: 'raft_port',
     type: 'integer',
     default: 0,
@@ -132,6 +151,7 @@ export const serverSettings: readonly Setting[] = [
     default: '',
     secret: true,
     redisName: 'masterauth',
+    valkeyName: 'primaryauth',
     doc:
       'The password for a Redis that the cluster follows after REPLICAOF. Any node may become the ' +
       'leader, which connects to it, so set the same on all nodes.',
@@ -142,6 +162,7 @@ export const serverSettings: readonly Setting[] = [
     type: 'string',
     default: '',
     redisName: 'masteruser',
+    valkeyName: 'primaryuser',
     doc: 'The user for a Redis that the cluster follows. An empty value means "default".',
   },
   {
@@ -151,8 +172,41 @@ export const serverSettings: readonly Setting[] = [
     default: '',
     redisName: 'aclfile',
     doc:
-      'The file that ACL SAVE writes and ACL LOAD reads. The cluster keeps its users itself, so ' +
-      'a node does not need this file to start, and reads it only for ACL LOAD.',
+      'A file with users, which must exist. They become the users of a cluster that has none. They ' +
+      'also replace the users of the cluster at ACL LOAD, and when the node starts with a file ' +
+      'that has changed. ACL SAVE writes the file.',
+  },
+  {
+    section: 'server',
+    key: 'users',
+    type: 'list',
+    default: [],
+    hasLines: true,
+    secret: true,
+    doc:
+      'Users, instead of server.acl_file. Each entry is a name with its rules, such as ' +
+      '"app on >password ~app:* +@all". In a redis.conf, each line `user` adds one.',
+  },
+  {
+    section: 'server',
+    key: 'acl_pubsub_default',
+    type: 'choice',
+    default: 'resetchannels',
+    choices: ['resetchannels', 'allchannels'],
+    redisName: 'acl-pubsub-default',
+    doc: 'Whether a new user may use no channel or all channels, until its rules say otherwise.',
+  },
+  {
+    section: 'server',
+    key: 'renamed_commands',
+    type: 'list',
+    default: [],
+    hasLines: true,
+    secret: true,
+    doc:
+      'Commands that the clients of this node know by another name, such as "CONFIG settings", or ' +
+      'not at all, such as "FLUSHALL". Scripts cannot call them by either name. In a redis.conf, ' +
+      'each line `rename-command` adds one. Set the same on all nodes.',
   },
   {
     section: 'server',
@@ -344,10 +398,10 @@ export const serverSettings: readonly Setting[] = [
     key: 'unix_socket_permissions',
     type: 'string',
     default: '700',
-    pattern: /^[0-7]{3}$/,
+    pattern: /^(?:0|0?[0-7]{3})$/,
     patternText: 'three octal digits',
     redisName: 'unixsocketperm',
-    doc: 'The permissions of the Unix socket.',
+    doc: 'The permissions of the Unix socket. As in Redis, 0 means the default.',
   },
   {
     section: 'server',

@@ -22,6 +22,42 @@ export const tlsSettings: readonly Setting[] = [
   },
   {
     section: 'tls',
+    key: 'key_password',
+    type: 'string',
+    default: '',
+    secret: true,
+    redisName: 'tls-key-file-pass',
+    doc: 'The pass phrase of tls.key, if that is encrypted.',
+  },
+  {
+    section: 'tls',
+    key: 'outgoing_certificate',
+    type: 'string',
+    default: '',
+    redisName: 'tls-client-cert-file',
+    doc:
+      'The certificate that this node shows when it connects to a member or to a Redis. An ' +
+      'empty value means tls.certificate.',
+  },
+  {
+    section: 'tls',
+    key: 'outgoing_key',
+    type: 'string',
+    default: '',
+    redisName: 'tls-client-key-file',
+    doc: 'The file with the private key of tls.outgoing_certificate.',
+  },
+  {
+    section: 'tls',
+    key: 'outgoing_key_password',
+    type: 'string',
+    default: '',
+    secret: true,
+    redisName: 'tls-client-key-file-pass',
+    doc: 'The pass phrase of tls.outgoing_key, if that is encrypted.',
+  },
+  {
+    section: 'tls',
     key: 'ca',
     type: 'string',
     default: '',
@@ -29,6 +65,30 @@ export const tlsSettings: readonly Setting[] = [
     doc:
       'The file with the certificates of the authorities that sign those of clients and members. ' +
       'An empty value trusts the authorities that Node.js knows.',
+  },
+  {
+    section: 'tls',
+    key: 'ca_dir',
+    type: 'string',
+    default: '',
+    redisName: 'tls-ca-cert-dir',
+    doc:
+      'A directory with certificates of authorities in PEM format, besides or instead of ' +
+      'tls.ca.',
+  },
+  {
+    section: 'tls',
+    key: 'port',
+    type: 'integer',
+    default: 0,
+    min: 0,
+    max: 65535,
+    redisName: 'tls-port',
+    doc:
+      'A port that serves only TLS, as in Redis. If server.port is 0 or not set, this port ' +
+      'takes its place. Otherwise server.port also serves plain connections, unless tls.clients ' +
+      'is "required". As in Redis, the default of tls.client_certificates is then "required". 0 ' +
+      'opens no such port.',
   },
   {
     section: 'tls',
@@ -51,8 +111,10 @@ export const tlsSettings: readonly Setting[] = [
     redisChoices: { no: 'off', optional: 'allowed', yes: 'required' },
     doc:
       'Whether the node asks for a certificate of the other side. "allowed": a certificate must be ' +
-      'valid, but none is needed. "required": the node serves nobody without one. Clients need ' +
-      'their password all the same.',
+      'valid, but none is needed. "required": the node serves nobody without one, so tls.clients ' +
+      'becomes "required" and a cluster needs tls.members. Plain connections of clients stay only ' +
+      'with tls.clients = "off", or on a server.port beside tls.port. Clients need their password ' +
+      'all the same.',
   },
   {
     section: 'tls',
@@ -71,5 +133,53 @@ export const tlsSettings: readonly Setting[] = [
     default: false,
     redisName: 'tls-replication',
     doc: 'Whether this node uses TLS to connect to a Redis that the cluster follows.',
+  },
+  {
+    section: 'tls',
+    key: 'protocols',
+    type: 'list',
+    default: ['TLSv1.2', 'TLSv1.3'],
+    redisName: 'tls-protocols',
+    doc:
+      'The versions of TLS that the node accepts and uses: "TLSv1.2", "TLSv1.3", or both. The ' +
+      'node never uses older versions.',
+  },
+  {
+    section: 'tls',
+    key: 'ciphers',
+    type: 'string',
+    default: '',
+    redisName: 'tls-ciphers',
+    doc:
+      'The ciphers for TLS 1.2, in the notation of OpenSSL. An empty value means those of ' +
+      'Node.js.',
+  },
+  {
+    section: 'tls',
+    key: 'cipher_suites',
+    type: 'string',
+    default: '',
+    pattern: /^(?:TLS_\w+(?::TLS_\w+)*)?$/,
+    patternText: 'names such as TLS_AES_256_GCM_SHA384, separated by colons',
+    redisName: 'tls-ciphersuites',
+    doc:
+      'The cipher suites for TLS 1.3, separated by colons. An empty value means those of ' +
+      'Node.js.',
+  },
+  {
+    section: 'tls',
+    key: 'prefer_server_ciphers',
+    type: 'boolean',
+    default: true,
+    redisName: 'tls-prefer-server-ciphers',
+    doc: 'Whether the order of the ciphers of the node counts, rather than that of the client.',
+  },
+  {
+    section: 'tls',
+    key: 'dh_parameters',
+    type: 'string',
+    default: '',
+    redisName: 'tls-dh-params-file',
+    doc: 'The file with the parameters for DHE ciphers, in PEM format.',
   },
 ];

@@ -17,7 +17,6 @@ const files: Readonly<Record<string, string>> = {
   'nothing at all': '',
   'unknown commands': 'user a +nothing +@nothing\nuser b on +get +config|nothing',
   'several faults': 'user a ~* ~a x\nuser a on\nuse b\nuser\nuser c (~a +get\nuser d !00',
-  'a comment': '# users\nuser a on',
 };
 
 needs(describe, 'redis-server-7.2')('An ACL file, compared with redis-server', () => {

@@ -1,9 +1,7 @@
-import { formatUserFile, parseUserFile } from '@kiwi/access-control';
-import type { ParsedUserFile } from '@kiwi/access-control';
+import { formatUserFile } from '@kiwi/access-control';
 import { CommandError } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import type { UserFile } from '../../access/user-file.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import { readUserFile } from '../../access/read-users.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { allNodes, forAdmins } from './acl-command.ts';
 
@@ -22,8 +20,13 @@ export const aclLoad: SessionCommand = {
   barrier: true,
   logged({ context }) {
     if (context.userFile === null) return null;
-    const { users, faults } = readUsers(context, context.userFile);
+    const { users, faults } = readUserFile(
+      context.userFile,
+      context.settings,
+      context.access.checkRule,
+    );
     if (faults.length > 0) return null;
+    context.access.configured.fileHas(users);
     const stored = JSON.stringify(users.map((user) => user.store()));
     const call = ['ACL', 'REPLACE', stored];
     const { replaceUsers } = context.replica.stateMachine.userCommands;
@@ -32,7 +35,7 @@ export const aclLoad: SessionCommand = {
   /** Reports the faults of the file. */
   run({ context }) {
     if (context.userFile === null) throw noFile;
-    const { faults } = readUsers(context, context.userFile);
+    const { faults } = readUserFile(context.userFile, context.settings, context.access.checkRule);
     throw new CommandError(
       `ERR ${faults.join('')}WARNING: ACL errors detected, no change to the previously active ACL rules was performed`,
     );
@@ -47,10 +50,12 @@ export const aclSave: SessionCommand = {
   complexity: 'O(N) where N is the number of users',
   tips: allNodes,
   run({ context, reply }) {
-    const { userFile, replica, logger, settings, shards } = context;
+    const { userFile, access, logger, settings } = context;
     if (userFile === null) throw noFile;
     try {
-      userFile.write(formatUserFile((shards?.users.copy ?? replica.stateMachine.users).all));
+      const users = access.configured.inForce.all;
+      userFile.write(formatUserFile(users));
+      access.configured.fileHas(users);
       reply.ok();
     } catch (error) {
       logger.error('acl_file_not_written', { file: settings.aclFile, error });
@@ -60,17 +65,3 @@ export const aclSave: SessionCommand = {
     }
   },
 };
-
-function readUsers({ settings, access }: ServerContext, file: UserFile): ParsedUserFile {
-  let text: string;
-  try {
-    text = file.read();
-  } catch (error) {
-    const { message } = error as Error;
-    return {
-      users: [],
-      faults: [`Error loading ACLs, opening file '${settings.aclFile}': ${message}`],
-    };
-  }
-  return parseUserFile(text, settings.aclFile, access.checkRule);
-}

@@ -1,4 +1,5 @@
-import { rulesForTheLog } from '@kiwi/access-control';
+import { rulesForTheLog, withAllChannels } from '@kiwi/access-control';
+import { CommandError } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { SessionCommand } from '../session-command.ts';
 import { allNodes, forAdmins } from './acl-command.ts';
@@ -20,13 +21,24 @@ export const aclSetUser: SessionCommand = {
     const [, , name = '', ...rules] = args;
     const logged = rulesForTheLog(name, rules, context.access.checkRule);
     if (logged === null) return null;
+    if (context.settings.aclPubsubDefault === 'allchannels') {
+      if (!context.replica.logFeatures.isSupported('secondRevision')) return null;
+      return {
+        command: context.replica.stateMachine.userCommands.setListener,
+        args: ['ACL', 'SETUSER', name, ...withAllChannels(rules)],
+        frame: encodeCommand(['ACL', 'SETLISTENER', name, ...withAllChannels(logged)]),
+      };
+    }
     // This node uses the original rules, because error messages quote them.
     const { setUser } = context.replica.stateMachine.userCommands;
     return { command: setUser, args, frame: encodeCommand(['ACL', 'SETUSER', name, ...logged]) };
   },
-  /** Runs only if a rule is invalid for every user. */
+  /** Runs only if a rule is invalid for every user, or if some member could not apply it. */
   run({ context }, [, , name = '', ...rules]) {
     context.replica.stateMachine.users.changed(name, rules, context.access.checkRule);
+    throw new CommandError(
+      'ERR acl-pubsub-default allchannels needs every member of the cluster to run this release of Kiwi',
+    );
   },
 };
 

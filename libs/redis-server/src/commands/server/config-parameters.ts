@@ -24,6 +24,8 @@ type IntegerKey =
   | 'busyReplyThresholdMs'
   | 'maxmemorySamples'
   | 'lfuLogFactor'
+  | 'listCompressDepth'
+  | 'streamNodeEntriesMax'
   | 'lfuDecayTimeMinutes'
   | keyof EncodingLimits;
 
@@ -48,6 +50,7 @@ function bytes(
     | 'bulkBytesMax'
     | 'queryBufferBytesMax'
     | 'maxmemoryBytes'
+    | 'hllSparseBytesMax'
     | 'replicationBacklogBytes'
     | keyof EncodingLimits,
   min: number,
@@ -81,6 +84,23 @@ function integer(key: IntegerKey, min: number, max: number): NonNullable<ConfigP
       return `argument must be between ${min} and ${shown} inclusive`;
     }
     return { [key]: number };
+  };
+}
+
+/** A parameter whose value is one of some words. */
+function choice<Key extends 'aclPubsubDefault' | 'sanitizeDumpPayload'>(
+  name: string,
+  key: Key,
+  words: readonly ServerSettings[Key][],
+): ConfigParameter {
+  const refusal = `argument(s) must be one of the following: ${words.join(', ')}`;
+  return {
+    name,
+    get: (context) => context.settings[key],
+    parse: (value) => {
+      const word = words.find((one) => one === value.toLowerCase());
+      return word === undefined ? refusal : { [key]: word };
+    },
   };
 }
 
@@ -149,7 +169,7 @@ function followedAddress({ replica }: ServerContext): string {
 
 /** The parameters that Kiwi supports. */
 export const configParameters: readonly ConfigParameter[] = [
-  fixed('acl-pubsub-default', 'resetchannels'),
+  choice('acl-pubsub-default', 'aclPubsubDefault', ['allchannels', 'resetchannels']),
   { name: 'aclfile', get: (context) => context.settings.aclFile },
   {
     name: 'acllog-max-len',
@@ -201,6 +221,22 @@ export const configParameters: readonly ConfigParameter[] = [
   setLimit('setListpackValueBytesMax', 'set-max-listpack-value'),
   ...encodingLimit('zsetListpackEntriesMax', 'zset-max-listpack-entries', 0, largest),
   ...encodingLimit('zsetListpackValueBytesMax', 'zset-max-listpack-value', 0, largest),
+  {
+    name: 'list-compress-depth',
+    get: (context) => String(context.settings.listCompressDepth),
+    parse: integer('listCompressDepth', 0, 2147483647),
+  },
+  {
+    name: 'stream-node-max-entries',
+    get: (context) => String(context.settings.streamNodeEntriesMax),
+    parse: integer('streamNodeEntriesMax', 0, largest),
+  },
+  {
+    name: 'hll-sparse-max-bytes',
+    get: (context) => String(context.settings.hllSparseBytesMax),
+    parse: bytes('hllSparseBytesMax', 0, largest),
+  },
+  choice('sanitize-dump-payload', 'sanitizeDumpPayload', ['no', 'yes', 'clients']),
   busyThreshold('busy-reply-threshold'),
   busyThreshold('lua-time-limit'),
   {

@@ -8,6 +8,7 @@ import { configAdmin } from './config-command.ts';
 import { configRewrite } from './config-rewrite.ts';
 import type { ConfigParameter } from './config-parameters.ts';
 import { configParameters, raftParameters, settableParameters } from './config-parameters.ts';
+import { immutableInRedis } from './constant-parameters.ts';
 
 const perParameter = 'O(N) when N is the number of configuration parameters provided';
 
@@ -89,11 +90,12 @@ function parseChanges(
     if (seen.has(name)) return `${failed} - duplicate parameter`;
     seen.add(name);
     const value = args[i + 1] as string;
-    if (parameter.because !== undefined) {
-      if (value.trim().toLowerCase() === parameter.get(context)) continue;
-      return `${failed} - ${parameter.because}`;
+    if (parameter.parse === undefined) {
+      // Tools often write back what they have read.
+      const isOwn = [value, value.trim().toLowerCase()].includes(parameter.get(context));
+      if (isOwn && !immutableInRedis.has(name)) continue;
+      return `${failed} - ${parameter.because ?? "can't set immutable config"}`;
     }
-    if (parameter.parse === undefined) return `${failed} - can't set immutable config`;
     const change = parameter.parse(value, context.settings);
     if (typeof change === 'string') return `${failed} - ${change}`;
     Object.assign(changes, change);

@@ -10,13 +10,11 @@ const constants: readonly (readonly [because: string, values: Readonly<Record<st
     ['Kiwi always syncs its log before it replies', { appendfsync: 'always' }],
     ['Kiwi logs each write and decides itself when to make a checkpoint', { save: '' }],
     ['a failed checkpoint does not stop writes', { 'stop-writes-on-bgsave-error': 'no' }],
-    ['Kiwi serves TLS on its ordinary port', { 'tls-port': '0' }],
     [
       'Kiwi acknowledges a write when a majority has it',
       { 'min-replicas-to-write': '0', 'min-slaves-to-write': '0' },
     ],
     ['Kiwi closes no clients to free memory', { 'maxmemory-clients': '0' }],
-    ['Kiwi does not compress lists', { 'list-compress-depth': '0' }],
     ['Node.js arranges the memory', { activedefrag: 'no' }],
   ];
 
@@ -30,7 +28,31 @@ const immutable: Readonly<Record<string, string>> = {
   'syslog-enabled': 'no',
 };
 
+/** Redis refuses even the present value of these. */
+export const immutableInRedis: ReadonlySet<string> = new Set([
+  ...Object.keys(immutable),
+  ...['aclfile', 'cluster-enabled', 'databases', 'enable-debug-command'],
+  ...['replicaof', 'slaveof', 'unixsocket', 'unixsocketperm'],
+]);
+
+/** Scripts that renew a certificate set its files again, to make Redis read them. */
+const tlsFiles = Object.entries({
+  'tls-cert-file': 'certificate',
+  'tls-key-file': 'key',
+  'tls-ca-cert-file': 'ca',
+} as const).map(([name, key]): ConfigParameter => ({
+  name,
+  get: (context) => context.settings.tls[key],
+  because: `Kiwi reads the file of tls.${key} again when it changes; put the new content there`,
+}));
+
 export const constantParameters: readonly ConfigParameter[] = [
+  ...tlsFiles,
+  {
+    name: 'tls-port',
+    get: (context) => String(context.settings.tls.port),
+    because: 'Kiwi opens its ports when it starts',
+  },
   ...constants.flatMap(([because, values]) =>
     Object.entries(values).map(([name, value]) => ({ name, get: () => value, because })),
   ),

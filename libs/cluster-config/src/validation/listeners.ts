@@ -1,0 +1,71 @@
+import { hostPattern, hostText } from '../schema/host-pattern.ts';
+import { isWeaker } from '../sources/origin.ts';
+import type { Findings } from './findings.ts';
+import type { MergedSettings } from './merged-settings.ts';
+
+const [port, tlsPort, tcp] = ['server.port', 'tls.port', 'server.tcp'];
+const [clients, asked] = ['tls.clients', 'tls.client_certificates'];
+
+/** Decides where the node listens. It opens nothing that the same settings close in Redis. */
+export function checkListeners(merged: MergedSettings, findings: Findings): void {
+  checkExtraBindings(merged);
+  if (!merged.sound(port, tlsPort)) return;
+  const isClosed = merged.integer(port) === 0 && findings.redisPorts.has(merged.origin(port));
+  if (merged.integer(tlsPort) !== 0) {
+    merged.imply(asked, 'required', tlsPort);
+    const isUnset = merged.integer(port) === 0 || merged.origin(port).kind === 'default';
+    if (isUnset) serveOnlyTls(merged);
+    else checkBothPorts(merged, findings);
+  } else if (isClosed && merged.string('server.unix_socket') !== '') {
+    merged.imply(tcp, false, port);
+  } else if (isClosed && merged.origin(port).kind === 'file' && findings.isRedisConf) {
+    merged.refuse(port, 'a port, unless unixsocket or tls-port is set');
+  }
+  if (merged.boolean(tcp)) return;
+  if (merged.string('server.unix_socket') === '') {
+    merged.refuse('server.unix_socket', `a path if ${merged.quote(tcp)}`);
+  }
+  if (hasMembers(merged))
+    merged.refuse(tcp, 'true, and a port, because members and shards use TCP');
+}
+
+function hasMembers(merged: MergedSettings): boolean {
+  return merged.boolean('cluster.enabled') || merged.integer('cluster.shards') > 1;
+}
+
+function checkExtraBindings(merged: MergedSettings): void {
+  const path = 'server.extra_bindings';
+  const origin = merged.origin('server.binding');
+  if (merged.list(path).length > 0 && isWeaker(merged.origin(path), origin)) {
+    merged.override({ path, value: [], origin });
+  }
+  for (const address of merged.list(path)) {
+    if (hostPattern.test(address.replace(/^-/, ''))) continue;
+    merged.refuse(path, hostText, JSON.stringify(address));
+  }
+}
+
+/** The port for TLS becomes the main port. */
+function serveOnlyTls(merged: MergedSettings): void {
+  const origin = merged.origin(tlsPort);
+  merged.imply(clients, 'required', tlsPort);
+  if (merged.string(clients) !== 'required') {
+    merged.refuse(clients, `"required" if ${merged.quote(tlsPort)} is the only port`);
+  }
+  // Plain gRPC is for members, and this node has none. Required certificates close it anyway.
+  if (!hasMembers(merged) && merged.string(asked) !== 'required') {
+    merged.imply('tls.members', true, tlsPort);
+  }
+  merged.override({ path: port, value: merged.integer(tlsPort), origin });
+  merged.override({ path: tlsPort, value: 0, origin });
+}
+
+function checkBothPorts(merged: MergedSettings, findings: Findings): void {
+  const distance = merged.integer(tlsPort) - merged.integer(port);
+  if (distance >= 0 && distance < merged.integer('cluster.shards')) {
+    merged.refuse(tlsPort, `a port that ${merged.quote(port)} and its shards do not use`);
+  } else if (merged.string(clients) !== 'required') {
+    const text = 'this port serves clients without TLS and without a certificate; 0 closes it';
+    findings.notice(merged.origin(port).label, port, text);
+  }
+}

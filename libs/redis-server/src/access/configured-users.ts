@@ -1,0 +1,152 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { formatUserFile, Users } from '@kiwi/access-control';
+import type { StoredUser, User } from '@kiwi/access-control';
+import type { Logger } from '@kiwi/kernel';
+import type { UserFile } from './user-file.ts';
+
+/** The pause between two attempts to give the cluster the users. */
+const retryMs = 50;
+const retryMsMax = 1_000;
+
+/** The users in the replicated state, as far as this node knows them. */
+export interface ClusterUsers {
+  readonly copy: Users;
+  /** False while `copy` is a placeholder. */
+  readonly areKnown: boolean;
+  /**
+   * Makes these the users of the cluster. Resolves with null when `copy` shows the outcome, or with
+   * an error line.
+   * @param replaces false: only if nobody has changed the users before
+   */
+  adopt(users: readonly StoredUser[], replaces: boolean): Promise<string | null>;
+}
+
+export interface ConfiguredUsersOptions {
+  /** Those of the ACL file or of `server.users`. */
+  readonly users: readonly User[];
+  readonly cluster: ClusterUsers;
+  /** Keeps the digest of the configured users that this node has dealt with last. */
+  readonly record: UserFile | null;
+  readonly logger: Logger;
+  /** Called when the users of the cluster take over. */
+  readonly onSettled: () => void;
+}
+
+/**
+ * The users in force on this node. The users of its configuration count from its start, until the
+ * cluster has them. They become those of a cluster that has no users, and replace its users if the
+ * configuration has changed since the last start. An unchanged configuration must not undo ACL
+ * SETUSER, and neither must that of a new node.
+ */
+export class ConfiguredUsers {
+  /** Resolves when the users of the cluster take over. */
+  readonly settled: Promise<void>;
+  readonly #options: ConfiguredUsersOptions;
+  readonly #digest: string;
+  readonly #replaces: boolean;
+  /** The configured users, while they are in force instead of those of the cluster. */
+  #pending: Users | null = null;
+  /** The digest of the users that ACL LOAD is about to give the cluster. */
+  #expected: string | null = null;
+  #settle: () => void = () => undefined;
+  #isRunning = false;
+
+  constructor(options: ConfiguredUsersOptions) {
+    this.#options = options;
+    const users = usersOf(options.users);
+    const recorded = readRecord(options.record);
+    this.#digest = digestOf(users);
+    this.#replaces = recorded !== null;
+    this.settled = new Promise((resolve) => (this.#settle = resolve));
+    if (recorded === this.#digest) return;
+    // An empty file never opens a cluster.
+    if (users.list().length === 0) this.#record(this.#digest);
+    else this.#pending = users;
+  }
+
+  get inForce(): Users {
+    return this.#pending ?? this.#options.cluster.copy;
+  }
+
+  /** Whether the cluster does not have the users in force yet. */
+  get arePending(): boolean {
+    return this.#pending !== null;
+  }
+
+  /** Offers the users to the cluster until it has decided. */
+  async start(): Promise<void> {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    for (let ms = retryMs; this.#isRunning && this.#pending !== null; ms += retryMs) {
+      const failure = await this.#options.cluster.adopt(this.#pending.list(), this.#replaces);
+      if (failure === null) this.#takeClusterUsers();
+      else await pause(Math.min(ms, retryMsMax), null, { ref: false });
+    }
+  }
+
+  stop(): void {
+    this.#isRunning = false;
+  }
+
+  /** The ACL file has these users. Once the cluster has them, the file counts as unchanged. */
+  fileHas(users: readonly User[]): void {
+    this.#expected = digestOf(usersOf(users));
+    this.clusterChanged();
+  }
+
+  /** Call it whenever the users of the cluster have changed. */
+  clusterChanged(): void {
+    const { copy, areKnown } = this.#options.cluster;
+    if (!areKnown) return;
+    if (this.#pending !== null && !this.#replaces && copy.list().length > 0) {
+      this.#takeClusterUsers();
+    }
+    if (this.#expected === null || this.#expected !== digestOf(copy)) return;
+    this.#record(this.#expected);
+    this.#expected = null;
+  }
+
+  #takeClusterUsers(): void {
+    if (this.#pending === null) return;
+    this.#pending = null;
+    const { cluster, logger, onSettled } = this.#options;
+    if (digestOf(cluster.copy) === this.#digest) logger.info('configured_users_applied');
+    else {
+      logger.warn(
+        'The cluster has other users than the configuration of this node, and keeps them. ACL LOAD ' +
+          'replaces them with those of server.acl_file, and ACL SAVE writes them into that file.',
+      );
+    }
+    this.#record(this.#digest);
+    onSettled();
+    this.#settle();
+  }
+
+  #record(digest: string): void {
+    try {
+      this.#options.record?.write(`${digest}\n`);
+    } catch (error) {
+      this.#options.logger.error('configured_users_not_recorded', { error });
+    }
+  }
+}
+
+function usersOf(list: readonly User[]): Users {
+  const users = new Users();
+  users.replaceWith(list.map((user) => user.store()));
+  return users;
+}
+
+function digestOf(users: Users): string {
+  return createHash('sha256').update(formatUserFile(users.all), 'latin1').digest('hex');
+}
+
+function readRecord(record: UserFile | null): string | null {
+  try {
+    return record?.read().trim() ?? null;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}

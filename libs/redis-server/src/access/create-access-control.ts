@@ -1,0 +1,52 @@
+import { commandRuleCheck } from '@kiwi/access-control';
+import type { CommandTable } from '@kiwi/commands';
+import type { RedisServerOptions } from '../redis-server.ts';
+import type { SessionRegistry } from '../session/session-registry.ts';
+import { AccessControl } from './access-control.ts';
+import { AccessLog } from './access-log.ts';
+import { adoptUsers } from './adopt-users.ts';
+import { ConfiguredUsers } from './configured-users.ts';
+import type { ClusterUsers } from './configured-users.ts';
+import { isForeignName } from './foreign-names.ts';
+import { readConfiguredUsers } from './read-users.ts';
+
+/**
+ * Connects the users of the cluster and of the configuration with the sessions of a server.
+ * @throws ConfigError if users or renamed commands of the configuration are not valid
+ */
+export function createAccessControl(
+  options: RedisServerOptions,
+  commands: CommandTable,
+  sessions: SessionRegistry,
+): AccessControl {
+  const { settings, predecessor, userFile = null, usersRecord = null, logger } = options;
+  const cluster = options.shards?.users ?? usersInOwnLog(options);
+  const users =
+    predecessor?.access.configured ??
+    new ConfiguredUsers({
+      users: readConfiguredUsers(userFile, settings, commandRuleCheck(commands, isForeignName)),
+      cluster,
+      record: usersRecord,
+      logger,
+      onSettled: () => {
+        for (const session of sessions) session.access.clusterUsersTookOver();
+      },
+    });
+  cluster.copy.onChanged = () => {
+    users.clusterChanged();
+    for (const session of sessions) session.access.usersChanged();
+  };
+  const log = new AccessLog(options.wallClock, () => settings.aclLogLengthMax);
+  return new AccessControl({ users, commands, settings, log });
+}
+
+function usersInOwnLog({ replica, node, persistence }: RedisServerOptions): ClusterUsers {
+  return {
+    copy: replica.stateMachine.users,
+    areKnown: true,
+    adopt: (users, replaces) =>
+      node.isMember && (persistence?.loading ?? null) === null
+        ? adoptUsers(replica, users, replaces)
+        : Promise.resolve('LOADING This node cannot write yet'),
+  };
+}

@@ -1,0 +1,41 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
+import { MemoryServer } from '../../testing/memory-server.ts';
+
+let server: MemoryServer;
+let client: RespClient;
+const config = async (...args: string[]) => plainReply(await client.command('CONFIG', ...args));
+
+beforeAll(async () => {
+  server = await MemoryServer.start({
+    settings: { bind: '::1', tls: { certificate: '/A.crt', key: '/a.key', ca: '', port: 0 } },
+    view: { raftParameters: { 'heartbeat-interval-ms': '100' } },
+  });
+  client = await server.connect();
+});
+afterAll(async () => {
+  await client.close();
+  await server.stop();
+});
+
+it.each(['bind', 'port', 'raft.heartbeat-interval-ms', 'tls-cert-file', 'tls-key-file'])(
+  'CONFIG SET %s accepts the present value and no other',
+  async (name) => {
+    const [, value = ''] = (await config('GET', name)) as string[];
+    expect(await config('SET', name, value)).toBe('OK');
+    expect(await config('SET', name, '7')).toEqual({ line: expect.stringContaining('failed') });
+  },
+);
+
+it.each([
+  ['acl-pubsub-default', 'allchannels'],
+  ['list-compress-depth', '2'],
+  ['stream-node-max-entries', '10'],
+  ['hll-sparse-max-bytes', '100'],
+  ['sanitize-dump-payload', 'clients'],
+])('CONFIG SET %s %s shows in CONFIG GET', async (name, value) => {
+  expect(await config('SET', name, value)).toBe('OK');
+  expect(await config('SET', name, 'x')).toEqual({ line: expect.stringContaining('failed') });
+  expect(await config('GET', name)).toEqual([name, value]);
+});

@@ -1,3 +1,4 @@
+import { RequestParser, replayRequestLimits } from '@kiwi/resp-protocol';
 import {
   blockFrame,
   execFrame,
@@ -9,9 +10,10 @@ import {
 import { batchHeaderBytes, readBatchHeader, setCommandCount } from './batch-header.ts';
 import { isFeaturesEntry } from './features-entry.ts';
 import { selectFrame } from './frame-check.ts';
-import { FrameScanner } from './frame-scanner.ts';
+import { FrameScanner, readArgumentsMax, readBytesMax } from './frame-scanner.ts';
 import { isSkipEntry } from './skip-entry.ts';
-import { withoutTicket } from '../shards/once-frame.ts';
+import { onceFrame, readOnce } from '../shards/once-frame.ts';
+import { calledAsUser } from '../users/user-commands.ts';
 
 /** A command in a log entry. */
 export interface BatchCommand {
@@ -19,6 +21,10 @@ export interface BatchCommand {
   readonly args: readonly string[];
   /** With the name. */
   readonly argumentCount: number;
+  /** Reads all of them, which takes much longer. */
+  readonly allArguments: () => readonly string[];
+  /** Names a forwarded write, of which the log may have several copies. Otherwise null. */
+  readonly ticket: string | null;
   readonly db: number;
   /**
    * The number of commands before it, and where they end. A command of a transaction has the
@@ -92,9 +98,10 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
         if (name === execFrame) groupLeft = Number(args[2]);
       } else {
         if (!isSessionFrame(name)) {
-          const call = withoutTicket(args);
-          const count = argumentCount - (args.length - call.length);
-          found.commands.push({ args: call, argumentCount: count, db, position: begin });
+          const frame = { bytes: frames, start: position.end, end };
+          for (const call of callsOf(frame, args, argumentCount)) {
+            found.commands.push({ ...call, db, position: begin });
+          }
         } else if (name === uploadedFrame) {
           found.uploadEnds.push({ upload: `${origin}/${args[1]}`, db, position: begin });
         } else if (name === partFrame) {
@@ -116,6 +123,33 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
   });
   scanner.feed(frames);
   return found;
+}
+
+type Call = Omit<BatchCommand, 'db' | 'position'>;
+
+/** What clients sent in a frame. A forwarded transaction is one frame with several calls. */
+function callsOf(
+  { bytes, start, end }: { readonly bytes: Buffer; readonly start: number; readonly end: number },
+  args: readonly string[],
+  argumentCount: number,
+): Call[] {
+  const allArguments = (): readonly string[] => {
+    const parser = new RequestParser(replayRequestLimits);
+    parser.feed(bytes.subarray(start, end));
+    return parser.next() ?? [];
+  };
+  if (args[0] === onceFrame) {
+    const { ticket, calls } = readOnce(allArguments());
+    return calls.map((call) => callOf(call, `${ticket.sender}/${ticket.sequence}`));
+  }
+  if (calledAsUser(args) !== args) return [callOf(allArguments(), null)];
+  return [{ args, argumentCount, allArguments, ticket: null }];
+}
+
+function callOf(logged: readonly string[], ticket: string | null): Call {
+  const all = calledAsUser(logged);
+  const args = all.slice(0, readArgumentsMax).map((arg) => arg.slice(0, readBytesMax));
+  return { args, argumentCount: all.length, allArguments: () => all, ticket };
 }
 
 /** The entry without the commands from a position on. */

@@ -10,7 +10,7 @@ const zero = 0x30;
 const digitsMax = 10;
 /** How many arguments of a command are read if they are needed, each up to this length. */
 export const readArgumentsMax = 5;
-const readBytesMax = 64;
+export const readBytesMax = 64;
 
 const noBytes = Buffer.alloc(0);
 const commandNames = new CommandNameCache();

@@ -14,6 +14,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import { KiwiError } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
+import { endProcess } from './end-process.ts';
 import { loadConfiguration } from './load-configuration.ts';
 import { LoadingWatch } from './limits/loading-watch.ts';
 import { checkPlatform } from './platform.ts';
@@ -31,13 +32,13 @@ export async function runCli(argv: readonly string[]): Promise<void> {
   try {
     // `kiwi serve …` and `kiwi …` mean the same.
     await perform(argv[0] === 'serve' ? argv.slice(1) : argv);
-    process.exit(0);
+    await endProcess(0);
   } catch (error) {
     // Errors that users can correct are printed as text. Bugs are printed with their stack trace.
     const known = error instanceof KiwiError || error instanceof CliError;
     const text = error instanceof Error ? (known ? error.message : error.stack) : String(error);
     process.stderr.write(`kiwi: ${text}\n`);
-    process.exit(1);
+    await endProcess(1);
   }
 }
 

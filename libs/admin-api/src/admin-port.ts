@@ -31,6 +31,8 @@ export interface BackupAnswer {
   readonly target: string;
   /** It contains everything up to this log index. */
   readonly index: number;
+  /** Files that earlier moments need, and that something else has removed or archived. */
+  readonly lostFiles?: number;
 }
 
 /** `reason` is one sentence that says why a condition is not ok, or null. */

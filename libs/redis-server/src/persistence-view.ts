@@ -16,6 +16,8 @@ export interface BackupProgress {
   readonly lastSuccessMs: number | null;
   /** Why the last attempt failed. Null if it succeeded. */
   readonly lastError: string | null;
+  /** Files that earlier moments need, and that something else has removed or archived. */
+  readonly lostFiles: number;
 }
 
 /**

@@ -1,10 +1,13 @@
-import type { BackupSource, HeldCheckpoint } from '@kiwi/backup';
+import type { BackupSource, HeldCheckpoint, Progress } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { KeyReader } from '@kiwi/keyspace';
 import type { Entry, LogStorage, RaftNode } from '@kiwi/raft-core';
 import { entryTimeMs } from '@kiwi/state-machine';
 import type { ClusterIdentity } from '@kiwi/state-machine';
+
+/** A majority answers sooner. Without one, the log is copied nevertheless. */
+const confirmTimeoutMs = 500;
 
 /** This node as the source of a backup. */
 export class NodeSource implements BackupSource {
@@ -51,6 +54,15 @@ export class NodeSource implements BackupSource {
 
   timeOf({ kind, data }: Entry): number | null {
     return kind === 'command' ? entryTimeMs(data) : null;
+  }
+
+  async confirmProgress(): Promise<Progress | null> {
+    const beganMs = performance.now();
+    const signal = AbortSignal.timeout(confirmTimeoutMs);
+    const point = await this.#raft.readIndex({ signal }).catch(() => null);
+    if (point === null || point.stamp === 0) return null;
+    // The index may have been chosen before the stamp, but not before the question.
+    return { index: point.index, timeMs: Math.floor(point.stamp - (performance.now() - beganMs)) };
   }
 
   checkpoint(): HeldCheckpoint | null {

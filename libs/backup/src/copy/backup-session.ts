@@ -1,16 +1,19 @@
 import type { Logger } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
+import { damagedError } from '../errors.ts';
 import { readCatalog } from '../format/catalog.ts';
-import { claimTarget } from '../format/claim.ts';
-import { chainFrom } from '../format/log-chain.ts';
+import { claimTarget, readClaim } from '../format/claim.ts';
+import { checkpointFolder, claimPath, dataFolder, logFolder } from '../format/names.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
+import { writeProgress } from '../format/progress.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
 import type { CheckpointCopier } from './checkpoint-copier.ts';
+import type { Inventory } from './inventory.ts';
 import { LogCopier } from './log-copier.ts';
 import type { Retention } from './retention.ts';
 
-/** Interval between two checkpoints in the backup. A restore replays the log after one. */
+/** Interval between two checkpoints in the backup, and between two checks of its files. */
 const checkpointMs = 3_600_000;
 
 export interface SessionParts {
@@ -18,10 +21,13 @@ export interface SessionParts {
   readonly target: BackupTarget;
   readonly checkpoints: CheckpointCopier;
   readonly retention: Retention;
+  readonly inventory: Inventory;
   readonly release: string;
   /** Unix ms. */
   readonly wallClock: () => number;
   readonly copied: (bytes: number) => void;
+  /** Hears after each check which files are lost. */
+  readonly checked: (lost: readonly string[]) => void;
   readonly logger: Logger;
 }
 
@@ -30,31 +36,37 @@ export class BackupSession {
   readonly #parts: SessionParts;
   readonly #log: LogCopier;
   readonly #ended = new AbortController();
-  /** The newest checkpoint from which the log reaches up to now. */
-  #checkpoint: StoredCheckpoint | null;
+  /** The newest checkpoint from which the log reaches up to now. Null before the first check. */
+  #checkpoint: StoredCheckpoint | null = null;
+  /** When the files were last checked, in Unix ms. */
+  #checkedMs = -Infinity;
   #copying: Promise<unknown> = Promise.resolve();
 
-  private constructor(parts: SessionParts, log: LogCopier, checkpoint: StoredCheckpoint | null) {
+  private constructor(parts: SessionParts, log: LogCopier) {
     this.#parts = parts;
     this.#log = log;
-    this.#checkpoint = checkpoint;
   }
 
   /** @throws StorageError `KIWI_BACKUP_FOREIGN`, `KIWI_BACKUP_TARGET`, `KIWI_BACKUP_DAMAGED` */
   static async begin(parts: SessionParts): Promise<BackupSession> {
-    const { source, target, release, wallClock, copied, logger } = parts;
+    const { source, target, inventory, release, wallClock, logger } = parts;
     const { clusterId } = source;
     await claimTarget(target, { clusterId, release });
     const { checkpoints, log: stored } = await readCatalog(target);
-    const log = new LogCopier({ source, target, stored, wallClock, copied });
+    const log = new LogCopier({
+      ...{ source, target, stored, wallClock },
+      copied: (piece, bytes) => {
+        inventory.expectLog(piece);
+        parts.copied(bytes);
+      },
+    });
+    for (const checkpoint of checkpoints) inventory.expectCheckpoint(checkpoint);
+    for (const piece of stored) inventory.expectLog(piece);
     const lastIndex = stored.reduce((max, piece) => Math.max(max, piece.lastIndex), 0);
     if (lastIndex > 0 && log.nextIndex > lastIndex + 1) {
       logger.warn('backup_gap', { from: lastIndex + 1, to: log.nextIndex - 1 });
     }
-    const newest = checkpoints.at(-1) ?? null;
-    const end = newest === null ? 0 : chainFrom(stored, newest.index + 1).at(-1)?.lastIndex;
-    const isCovered = newest !== null && (end ?? newest.index) + 1 >= log.nextIndex;
-    return new BackupSession(parts, log, isCovered ? newest : null);
+    return new BackupSession(parts, log);
   }
 
   /** Without one, nothing can be restored. */
@@ -63,10 +75,7 @@ export class BackupSession {
   }
 
   get isCheckpointDue(): boolean {
-    const { source, wallClock } = this.#parts;
-    const last = this.#checkpoint;
-    if (last === null) return true;
-    return wallClock() - last.timeMs >= checkpointMs && source.appliedIndex > last.index;
+    return this.#checkpoint === null || this.#isLongAgo(this.#checkedMs) || this.#isOutdated;
   }
 
   /** The first entry that is not copied yet. */
@@ -74,16 +83,28 @@ export class BackupSession {
     return this.#log.nextIndex;
   }
 
-  copyLog(): Promise<void> {
-    return this.#log.copy();
+  /** Whether the target still has this cluster's claim. It may have been emptied or replaced. */
+  async isClaimed(): Promise<boolean> {
+    const { source, target } = this.#parts;
+    return (await readClaim(target))?.clusterId === source.clusterId;
+  }
+
+  /** Copies the log, and records up to which moment the backup is complete. */
+  async copyLog(): Promise<void> {
+    const { source, target } = this.#parts;
+    const progress = await source.confirmProgress();
+    await this.#log.copy();
+    if (progress !== null) await writeProgress(target, source.clusterId, progress);
   }
 
   /**
-   * Copies the node's newest checkpoint, after one that is being copied. Resolves with false when
-   * the target has it already.
+   * Checks the files, and copies a checkpoint if the newest one is old or cannot be restored. It
+   * waits for a copy that is under way. Resolves with whether it has copied one.
+   *
+   * @param isWanted copy the node's checkpoint in any case, unless the target has it
    */
-  copyCheckpoint(): Promise<boolean> {
-    const copied = this.#copying.then(() => this.#copyCheckpoint());
+  copyCheckpoint(isWanted: boolean): Promise<boolean> {
+    const copied = this.#copying.then(() => this.#copyCheckpoint(isWanted));
     this.#copying = copied.catch(() => undefined);
     return copied;
   }
@@ -97,8 +118,62 @@ export class BackupSession {
     this.#ended.abort(new Error('this node no longer makes the backup'));
   }
 
-  async #copyCheckpoint(): Promise<boolean> {
-    const { source, checkpoints, retention, wallClock } = this.#parts;
+  get #isOutdated(): boolean {
+    const last = this.#checkpoint;
+    if (last === null) return true;
+    return this.#isLongAgo(last.timeMs) && this.#parts.source.appliedIndex > last.index;
+  }
+
+  /** A time in the future counts too, because it comes from a clock that was ahead. */
+  #isLongAgo(timeMs: number): boolean {
+    return Math.abs(this.#parts.wallClock() - timeMs) >= checkpointMs;
+  }
+
+  async #copyCheckpoint(isWanted: boolean): Promise<boolean> {
+    const { source, target, inventory, retention, release, wallClock } = this.#parts;
+    const { clusterId } = source;
+    await claimTarget(target, { clusterId, release });
+    for (const folder of ['', checkpointFolder, dataFolder, logFolder]) {
+      await target.removeUnfinished(folder);
+    }
+    const lost = await this.#check();
+    if (!isWanted && !this.#isOutdated) return false;
+    const isRestorable = this.hasCheckpoint;
+    if (isRestorable && this.#isOutdated) await source.save();
+    if (!(await this.#copyHeld())) return false;
+    // The copy may have replaced lost pieces.
+    if (!isRestorable || lost.length > 0) await this.#verify();
+    const nowMs = wallClock();
+    inventory.forgetBefore(retention.oldestIndexOf(inventory.checkpoints, nowMs));
+    await retention.apply(clusterId, nowMs);
+    return true;
+  }
+
+  /** Makes sure that the present can be restored, after a checkpoint was copied. */
+  async #verify(): Promise<void> {
+    await this.#check();
+    if (this.hasCheckpoint) return;
+    // The log after the node's last checkpoint is among what is lost.
+    await this.#parts.source.save();
+    await this.#copyHeld();
+    const [path = claimPath] = await this.#check();
+    if (!this.hasCheckpoint) throw damagedError(path, 'is missing or archived');
+  }
+
+  async #check(): Promise<readonly string[]> {
+    const { source, inventory, retention, wallClock, checked } = this.#parts;
+    const nowMs = wallClock();
+    const { restorable, lost } = await inventory.take(source.clusterId, this.nextIndex, (all) =>
+      retention.oldestIndexOf(all, nowMs),
+    );
+    this.#ended.signal.throwIfAborted();
+    [this.#checkpoint, this.#checkedMs] = [restorable, nowMs];
+    checked(lost);
+    return lost;
+  }
+
+  async #copyHeld(): Promise<boolean> {
+    const { source, checkpoints, inventory } = this.#parts;
     let held = source.checkpoint();
     if (held === null) {
       await source.save();
@@ -111,10 +186,10 @@ export class BackupSession {
       if (index === this.#checkpoint?.index) return false;
       await checkpoints.copy(source.clusterId, held, this.#ended.signal);
       this.#checkpoint = { index, term, timeMs };
+      inventory.expectCheckpoint(this.#checkpoint);
+      return true;
     } finally {
       await held.release();
     }
-    await retention.apply(source.clusterId, wallClock());
-    return true;
   }
 }

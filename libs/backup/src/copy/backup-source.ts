@@ -1,5 +1,6 @@
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { StoredCheckpoint } from '../format/names.ts';
+import type { Progress } from '../format/progress.ts';
 
 /** What a backup needs from the node that makes it. The application implements it. */
 export interface BackupSource {
@@ -17,6 +18,11 @@ export interface BackupSource {
   read(from: LogIndex, to: LogIndex, bytesMax: number): Promise<readonly Entry[]>;
   /** The log's clock at an entry in Unix ms. Null for an entry without a time. */
   timeOf(entry: Entry): number | null;
+  /**
+   * A time, and an applied index that includes every write acknowledged before it. Null when the
+   * node cannot confirm within a moment that it still leads.
+   */
+  confirmProgress(): Promise<Progress | null>;
   /** The newest checkpoint, or null. Its files stay until it is released. */
   checkpoint(): HeldCheckpoint | null;
   /** Makes a checkpoint of everything that is applied. */

@@ -8,6 +8,8 @@ export interface BackupStatus {
   readonly lastSuccessMs: number | null;
   /** Why the last attempt failed. Null if it succeeded. */
   readonly lastError: string | null;
+  /** Files that earlier moments need, and that something else has removed or archived. */
+  readonly lostFiles: number;
   readonly failures: number;
   readonly checkpoints: number;
   readonly copiedBytes: number;

@@ -7,6 +7,7 @@ import { BackupSession } from './backup-session.ts';
 import type { BackupSource } from './backup-source.ts';
 import type { BackupStatus } from './backup-status.ts';
 import { CheckpointCopier } from './checkpoint-copier.ts';
+import { Inventory } from './inventory.ts';
 import { Retention } from './retention.ts';
 
 /** The longest pause after failures. */
@@ -36,6 +37,8 @@ export interface FinishedBackup {
   readonly target: string;
   /** It contains everything up to here. */
   readonly index: LogIndex;
+  /** See `BackupStatus`. The present moment needs none of them. */
+  readonly lostFiles: number;
 }
 
 /**
@@ -47,6 +50,8 @@ export class Backup {
   readonly #logger: Logger;
   readonly #checkpoints: CheckpointCopier;
   readonly #retention: Retention;
+  #inventory: Inventory;
+  #lostFiles = 0;
   #session: Promise<BackupSession> | null = null;
   #isCopyingCheckpoint = false;
   /** A failed copy of a checkpoint is not repeated before this time. */
@@ -70,6 +75,7 @@ export class Backup {
     this.#options = options;
     this.#logger = options.logger ?? silentLogger;
     this.#checkpoints = new CheckpointCopier(options.target, (bytes) => this.#copied(bytes));
+    this.#inventory = new Inventory(options.target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
     this.#retention = new Retention(options.target, keepMs);
   }
@@ -83,6 +89,7 @@ export class Backup {
       lagMs: isBehind ? Math.max(0, wallClock() - sinceMs) : 0,
       lastSuccessMs: this.#lastSuccessMs,
       lastError: this.#lastError,
+      lostFiles: this.#lostFiles,
       failures: this.#failures,
       checkpoints: this.#checkpointCount,
       copiedBytes: this.#copiedBytes,
@@ -121,15 +128,15 @@ export class Backup {
       throw new StorageError('KIWI_BACKUP_NOT_LEADER', text);
     }
     try {
-      const session = await this.#begunSession();
+      const session = await this.#claimedSession();
       // First the log, because a checkpoint may shorten it.
       await session.copyLog();
       await source.save();
       const index = source.appliedIndex;
-      await this.#copyCheckpoint(session);
+      await this.#copyCheckpoint(session, true);
       await session.copyLog();
       this.#succeeded(session);
-      return { target: target.name, index };
+      return { target: target.name, index, lostFiles: this.#lostFiles };
     } catch (error) {
       this.#failed(error);
       throw error;
@@ -161,13 +168,13 @@ export class Backup {
     const beganMs = this.#options.wallClock();
     this.#caughtUpMs ??= beganMs;
     try {
-      const session = await this.#begunSession();
+      const session = await this.#claimedSession();
       await session.copyLog();
       this.#caughtUpMs = beganMs;
       const isDue = session.isCheckpointDue && beganMs >= this.#checkpointRetryMs;
       if (isDue && !this.#isCopyingCheckpoint && !this.#isStopped) {
         // Meanwhile the log continues, because the node keeps only the newest part of its own.
-        this.#copyCheckpoint(session).catch((error: unknown) => {
+        this.#copyCheckpoint(session, false).catch((error: unknown) => {
           if (!session.isEnded) this.#failed(error);
         });
       }
@@ -177,16 +184,25 @@ export class Backup {
     }
   }
 
-  async #copyCheckpoint(session: BackupSession): Promise<void> {
+  async #copyCheckpoint(session: BackupSession, isWanted: boolean): Promise<void> {
     this.#isCopyingCheckpoint = true;
     try {
-      if (await session.copyCheckpoint()) this.#checkpointCount++;
+      if (await session.copyCheckpoint(isWanted)) this.#checkpointCount++;
     } catch (error) {
-      this.#checkpointRetryMs = this.#options.wallClock() + pauseMaxMs;
+      if (!session.isEnded) this.#checkpointRetryMs = this.#options.wallClock() + pauseMaxMs;
       throw error;
     } finally {
       this.#isCopyingCheckpoint = false;
     }
+  }
+
+  /** A new session begins when the target was emptied or replaced. */
+  async #claimedSession(): Promise<BackupSession> {
+    const session = await this.#begunSession();
+    if (await session.isClaimed()) return session;
+    this.#logger.warn('backup_claim_lost');
+    if (!session.isEnded) this.#endSession();
+    return this.#begunSession();
   }
 
   #begunSession(): Promise<BackupSession> {
@@ -195,7 +211,9 @@ export class Backup {
       ...{ source, target, release, wallClock },
       checkpoints: this.#checkpoints,
       retention: this.#retention,
+      inventory: this.#inventory,
       copied: (bytes) => this.#copied(bytes),
+      checked: (lost) => this.#checked(lost),
       logger: this.#logger,
     });
     return this.#session;
@@ -203,6 +221,9 @@ export class Backup {
 
   #leaveToOthers(): void {
     this.#endSession();
+    // The next leader removes old files without telling this node.
+    this.#inventory = new Inventory(this.#options.target);
+    this.#lostFiles = 0;
     this.#caughtUpMs = null;
     this.#nextIndex = 0;
     this.#lastError = null;
@@ -220,6 +241,13 @@ export class Backup {
 
   #copied(bytes: number): void {
     this.#copiedBytes += bytes;
+  }
+
+  #checked(lost: readonly string[]): void {
+    if (lost.length > this.#lostFiles) {
+      this.#logger.warn('backup_files_lost', { files: lost.length, first: lost[0] });
+    }
+    this.#lostFiles = lost.length;
   }
 
   /** The log is copied. */

@@ -3,7 +3,7 @@ import { damagedError } from '../errors.ts';
 import { encodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
 import { checkpointPath, dataFolder, dataPath } from '../format/names.ts';
-import { sha256 } from '../format/sha256.ts';
+import { sha256 } from '../format/digest.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
 import type { CheckpointFile, HeldCheckpoint } from './backup-source.ts';
 
@@ -27,7 +27,7 @@ export class CheckpointCopier {
 
   /** @param signal ends the copy between two pieces */
   async copy(clusterId: string, checkpoint: HeldCheckpoint, signal: AbortSignal): Promise<void> {
-    const stored = new Set(await this.#target.list(dataFolder));
+    const stored = new Set(await this.#target.list(dataFolder, 'readable'));
     const files = new Map<string, RecordedFile>();
     for (const file of checkpoint.files) {
       const known = this.#files.get(file.name);

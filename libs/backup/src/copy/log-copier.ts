@@ -16,7 +16,7 @@ export interface LogCopierOptions {
   readonly stored: readonly StoredLogPiece[];
   /** Unix ms. */
   readonly wallClock: () => number;
-  readonly copied: (bytes: number) => void;
+  readonly copied: (piece: StoredLogPiece, bytes: number) => void;
 }
 
 /** Continues the copy of the log where an earlier leader ended. */
@@ -63,7 +63,7 @@ export class LogCopier {
       const piece = { firstIndex: this.#nextIndex, lastIndex: last.index, term: last.term, timeMs };
       const bytes = await encodeLogPiece(source.clusterId, piece, entries);
       await target.write(logPath(piece), bytes);
-      copied(bytes.length);
+      copied(piece, bytes.length);
       this.#nextIndex = last.index + 1;
       this.#timeMs = timeMs;
     }

@@ -1,6 +1,13 @@
+import type { LogIndex } from '@kiwi/raft-core';
 import { readCatalog } from '../format/catalog.ts';
 import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
-import { checkpointPath, dataFolder, dataPath, logPath } from '../format/names.ts';
+import {
+  checkpointFolder,
+  checkpointPath,
+  dataFolder,
+  dataPath,
+  logPath,
+} from '../format/names.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
 
@@ -23,11 +30,15 @@ export class Retention {
     this.#keepMs = keepMs;
   }
 
+  /** The index of the oldest checkpoint that must be kept, or 0 for all. */
+  oldestIndexOf(checkpoints: readonly StoredCheckpoint[], nowMs: number): LogIndex {
+    return checkpoints.findLast(({ timeMs }) => timeMs <= nowMs - this.#keepMs)?.index ?? 0;
+  }
+
   async apply(clusterId: string, nowMs: number): Promise<void> {
     if (this.#keepMs === Infinity) return;
     const { checkpoints, log } = await readCatalog(this.#target);
-    const oldest = checkpoints.findLast(({ timeMs }) => timeMs <= nowMs - this.#keepMs);
-    const oldestIndex = oldest?.index ?? 0;
+    const oldestIndex = this.oldestIndexOf(checkpoints, nowMs);
     const kept: StoredCheckpoint[] = [];
     for (const checkpoint of checkpoints) {
       if (checkpoint.index >= oldestIndex) kept.push(checkpoint);
@@ -36,6 +47,10 @@ export class Retention {
     for (const piece of log) {
       if (piece.lastIndex <= oldestIndex) await this.#target.remove(logPath(piece));
     }
+    // Nobody can say which pieces an archived checkpoint uses.
+    const names = await this.#target.list(checkpointFolder, 'readable');
+    const readable = new Set(names.map((name) => `${checkpointFolder}/${name}`));
+    if (!kept.every((checkpoint) => readable.has(checkpointPath(checkpoint)))) return;
     const used = new Set<string>();
     for (const checkpoint of kept) {
       const bytes = await this.#target.read(checkpointPath(checkpoint));

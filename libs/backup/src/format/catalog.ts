@@ -1,4 +1,4 @@
-import type { BackupTarget } from '../target/backup-target.ts';
+import type { BackupTarget, Listing } from '../target/backup-target.ts';
 import { checkpointFolder, logFolder, parseCheckpointName, parseLogName } from './names.ts';
 import type { StoredCheckpoint, StoredLogPiece } from './names.ts';
 
@@ -8,9 +8,9 @@ export interface Catalog {
   readonly log: readonly StoredLogPiece[];
 }
 
-export async function readCatalog(target: BackupTarget): Promise<Catalog> {
-  const checkpoints = (await target.list(checkpointFolder)).map(parseCheckpointName);
-  const log = (await target.list(logFolder)).map(parseLogName);
+export async function readCatalog(target: BackupTarget, listing?: Listing): Promise<Catalog> {
+  const checkpoints = (await target.list(checkpointFolder, listing)).map(parseCheckpointName);
+  const log = (await target.list(logFolder, listing)).map(parseLogName);
   return {
     checkpoints: checkpoints.filter((found) => found !== null),
     log: log.filter((found) => found !== null),

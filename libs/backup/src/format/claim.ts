@@ -1,6 +1,6 @@
 import { damagedError, foreignError } from '../errors.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
-import { claimPath } from './names.ts';
+import { checkpointFolder, checkpointPath, claimPath, parseCheckpointName } from './names.ts';
 
 /** The version of all files of a backup. */
 export const formatVersion = 1;
@@ -25,19 +25,44 @@ export async function readClaim(target: BackupTarget): Promise<BackupClaim | nul
 }
 
 /**
- * Claims an empty place for a cluster, or checks that it belongs to it.
+ * The id of the cluster whose backup this is, or null. The checkpoints tell it too, in case the
+ * claim was removed.
+ */
+export async function readOwner(target: BackupTarget): Promise<string | null> {
+  return (await readClaim(target))?.clusterId ?? ownerOfCheckpoints(target);
+}
+
+async function ownerOfCheckpoints(target: BackupTarget): Promise<string | null> {
+  const stored = (await target.list(checkpointFolder, 'readable')).map(parseCheckpointName);
+  const newest = stored.findLast((checkpoint) => checkpoint !== null);
+  if (newest === undefined) return null;
+  const path = checkpointPath(newest);
+  const bytes = await target.read(path);
+  const clusterId = bytes && parseObject(path, bytes)['clusterId'];
+  return typeof clusterId === 'string' ? clusterId : null;
+}
+
+/**
+ * Claims an empty place for a cluster, or renews its claim. A store that removes or archives files
+ * by age therefore spares the claim.
  *
  * @throws StorageError `KIWI_BACKUP_FOREIGN` when it belongs to another one
  */
 export async function claimTarget(target: BackupTarget, claim: BackupClaim): Promise<void> {
-  const text = JSON.stringify({ format: formatVersion, ...claim });
-  if ((await readClaim(target)) === null) await target.write(claimPath, Buffer.from(`${text}\n`));
+  const stored = await readClaim(target);
+  const before = stored?.clusterId ?? (await ownerOfCheckpoints(target)) ?? claim.clusterId;
+  checkOwner(target, before, claim);
+  const text = JSON.stringify({ format: formatVersion, ...(stored ?? claim) });
+  await target.write(claimPath, Buffer.from(`${text}\n`));
   // Another cluster may have claimed the place at the same time.
-  const owner = await readClaim(target);
-  if (owner?.clusterId === claim.clusterId) return;
+  checkOwner(target, (await readClaim(target))?.clusterId ?? '(unknown)', claim);
+}
+
+function checkOwner(target: BackupTarget, owner: string, { clusterId }: BackupClaim): void {
+  if (owner === clusterId) return;
   throw foreignError(
     target.name,
-    `holds the backup of the cluster ${owner?.clusterId ?? '(unknown)'}, and this is the cluster ${claim.clusterId}`,
+    `holds the backup of the cluster ${owner}, and this is the cluster ${clusterId}`,
   );
 }
 

@@ -5,11 +5,13 @@ import type { LogIndex, Term } from '@kiwi/raft-core';
  * restore.
  *
  *     kiwi-backup.json                       whose backup this is
+ *     progress.json                          up to which moment it is complete
  *     checkpoints/<index>-<term>-<time>.json a checkpoint: its files, as lists of pieces
  *     data/<sha256>                          a piece of a checkpoint's files
  *     log/<first>-<last>-<term>-<time>.gz    committed entries
  */
 export const claimPath = 'kiwi-backup.json';
+export const progressPath = 'progress.json';
 export const checkpointFolder = 'checkpoints';
 export const dataFolder = 'data';
 export const logFolder = 'log';

@@ -6,13 +6,16 @@ import { readCatalog } from '../format/catalog.ts';
 import type { Catalog } from '../format/catalog.ts';
 import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
-import { readClaim } from '../format/claim.ts';
+import { readOwner } from '../format/claim.ts';
 import { chainFrom } from '../format/log-chain.ts';
 import { decodeLogPiece } from '../format/log-piece.ts';
 import { checkpointPath, dataPath, logPath } from '../format/names.ts';
 import type { StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
-import { sha256 } from '../format/sha256.ts';
+import { readProgress } from '../format/progress.ts';
+import type { Progress } from '../format/progress.ts';
+import { sha256 } from '../format/digest.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
+import { prefetch } from './prefetch.ts';
 
 /** A checkpoint and the log that follows it without a gap. */
 export interface RestorePlan {
@@ -25,24 +28,34 @@ export class BackupReader {
   readonly target: BackupTarget;
   readonly clusterId: string;
   readonly catalog: Catalog;
+  /** Null when the backup does not say up to which moment it is complete. */
+  readonly progress: Progress | null;
 
-  private constructor(target: BackupTarget, clusterId: string, catalog: Catalog) {
+  private constructor(
+    target: BackupTarget,
+    clusterId: string,
+    catalog: Catalog,
+    progress: Progress | null,
+  ) {
     this.target = target;
     this.clusterId = clusterId;
     this.catalog = catalog;
+    this.progress = progress;
   }
 
   /** @throws StorageError `KIWI_BACKUP_INCOMPLETE` when there is nothing to restore */
   static async open(target: BackupTarget): Promise<BackupReader> {
-    const claim = await readClaim(target);
-    if (claim === null) throw incompleteError(`There is no backup in ${target.name}.`);
+    const clusterId = await readOwner(target);
+    if (clusterId === null) throw incompleteError(`There is no backup in ${target.name}.`);
+    // The cluster may still be copying, and the catalog must have all that the progress promises.
+    const progress = await readProgress(target, clusterId);
     const catalog = await readCatalog(target);
     if (catalog.checkpoints.length === 0) {
       throw incompleteError(
         `The backup in ${target.name} has no checkpoint yet, so nothing can be restored.`,
       );
     }
-    return new BackupReader(target, claim.clusterId, catalog);
+    return new BackupReader(target, clusterId, catalog, progress);
   }
 
   /** The newest checkpoint that `isEarlyEnough`, with the log after it. Null if there is none. */
@@ -58,8 +71,7 @@ export class BackupReader {
     index: LogIndex,
   ): AsyncGenerator<readonly Entry[], void, undefined> {
     let last = index;
-    for (const piece of log) {
-      const entries = await this.entriesOf(piece);
+    for await (const [piece, entries] of prefetch(log, (one) => this.entriesOf(one))) {
       const next = last;
       yield entries.filter((entry) => entry.index > next);
       last = piece.lastIndex;
@@ -96,8 +108,7 @@ export class BackupReader {
     const file = await open(path, 'wx', 0o600);
     try {
       let written = 0;
-      for (const piece of pieces) {
-        const data = await this.#read(dataPath(piece));
+      for await (const [piece, data] of prefetch(pieces, (one) => this.#read(dataPath(one)))) {
         if ((await sha256(data)) !== piece) {
           throw damagedError(dataPath(piece), 'does not match its checksum');
         }

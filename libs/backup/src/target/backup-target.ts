@@ -1,3 +1,6 @@
+/** `readable` leaves out the files that a store has moved to an archive. */
+export type Listing = 'all' | 'readable';
+
 /**
  * A place for backups: named files in folders. Nothing here interprets them. All errors are
  * `StorageError`s with the code `KIWI_BACKUP_TARGET`.
@@ -10,7 +13,9 @@ export interface BackupTarget {
   /** Creates or replaces a file, completely or not at all. Resolves when it is durable. */
   write(path: string, bytes: Uint8Array): Promise<void>;
   /** The names of the files in a folder, in order. None if there is no such folder. */
-  list(folder: string): Promise<readonly string[]>;
+  list(folder: string, listing?: Listing): Promise<readonly string[]>;
   /** Succeeds when there is no such file. */
   remove(path: string): Promise<void>;
+  /** Removes what interrupted writes have left in a folder. */
+  removeUnfinished(folder: string): Promise<void>;
 }

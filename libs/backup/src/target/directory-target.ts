@@ -1,66 +1,85 @@
-import { mkdir, open, readFile, readdir, rename, rm, stat } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { StorageError } from '@kiwi/kernel';
 import { reasonOf, targetError } from '../errors.ts';
 import type { BackupTarget } from './backup-target.ts';
+import { FileTurns } from './file-turns.ts';
+import type { FileOperation } from './file-turns.ts';
 
 /** Added to the name of a file that is not complete. */
 const unfinished = '.tmp';
+/** The directory may also hold temporary files of other programs. */
+const isUnfinished = /(?:\.json|\.gz|^[\da-f]{64})\.[\da-f-]+\.tmp$/;
+/** Such a file is abandoned at this age. A younger one may be another member's. */
+const abandonedMs = 3_600_000;
 
 /** A backup in a directory, for example on a mounted volume. */
 export class DirectoryTarget implements BackupTarget {
   readonly name: string;
+  readonly #turns: FileTurns;
 
-  constructor(directory: string) {
+  /** @param timeoutMs for one operation; more for a large file */
+  constructor(directory: string, timeoutMs = 20_000) {
     this.name = resolve(directory);
+    this.#turns = new FileTurns(timeoutMs);
   }
 
-  async read(path: string): Promise<Buffer | null> {
-    try {
-      return await readFile(join(this.name, path));
-    } catch (error) {
-      if (isMissing(error)) return null;
-      throw this.#error(`cannot be read (${path})`, error);
-    }
-  }
-
-  async write(path: string, bytes: Uint8Array): Promise<void> {
-    const final = join(this.name, path);
-    const temporary = `${final}.${process.pid}${unfinished}`;
-    // A volume that is not mounted must not be replaced by a directory on the disk below it.
-    await this.#checkIsThere();
-    try {
-      await mkdir(dirname(final), { recursive: true, mode: 0o700 });
-      const file = await open(temporary, 'w', 0o600);
+  read(path: string): Promise<Buffer | null> {
+    return this.#run(`cannot be read (${path})`, async (allow) => {
+      const file = await open(join(this.name, path), 'r').catch(nullIfMissing);
+      if (file === null) return null;
       try {
-        await file.writeFile(bytes);
-        await file.sync();
+        allow((await file.stat()).size);
+        return await file.readFile();
       } finally {
         await file.close();
       }
-      await rename(temporary, final);
-      await syncDirectory(dirname(final));
-    } catch (error) {
-      await rm(temporary, { force: true }).catch(() => undefined);
-      throw this.#error(`cannot be written (${path})`, error);
-    }
+    });
+  }
+
+  write(path: string, bytes: Uint8Array): Promise<void> {
+    return this.#run(`cannot be written (${path})`, async (allow) => {
+      // A volume that is not mounted must not be replaced by a directory on the disk below it.
+      await this.#checkIsThere();
+      allow(bytes.length);
+      await writeAtomically(join(this.name, path), bytes);
+    });
   }
 
   async list(folder: string): Promise<readonly string[]> {
-    await this.#checkIsThere();
-    try {
-      const names = await readdir(join(this.name, folder));
-      return names.filter((name) => !name.endsWith(unfinished)).sort();
-    } catch (error) {
-      if (isMissing(error)) return [];
-      throw this.#error(`cannot be read (${folder})`, error);
+    return (await this.#names(folder)).filter((name) => !name.endsWith(unfinished)).sort();
+  }
+
+  remove(path: string): Promise<void> {
+    return this.#run(`cannot be cleaned up (${path})`, () =>
+      rm(join(this.name, path), { force: true }),
+    );
+  }
+
+  async removeUnfinished(folder: string): Promise<void> {
+    for (const name of await this.#names(folder)) {
+      if (!isUnfinished.test(name)) continue;
+      const path = join(folder, name);
+      const found = await this.#run(`cannot be cleaned up (${path})`, () =>
+        stat(join(this.name, path)).catch(nullIfMissing),
+      );
+      if (found !== null && Date.now() - found.mtimeMs >= abandonedMs) await this.remove(path);
     }
   }
 
-  async remove(path: string): Promise<void> {
+  #names(folder: string): Promise<string[]> {
+    return this.#run(`cannot be read (${folder})`, async () => {
+      await this.#checkIsThere();
+      return (await readdir(join(this.name, folder)).catch(nullIfMissing)) ?? [];
+    });
+  }
+
+  async #run<T>(what: string, operation: FileOperation<T>): Promise<T> {
     try {
-      await rm(join(this.name, path), { force: true });
+      return await this.#turns.run(operation);
     } catch (error) {
-      throw this.#error(`cannot be cleaned up (${path})`, error);
+      throw error instanceof StorageError ? error : this.#error(what, error);
     }
   }
 
@@ -81,6 +100,31 @@ export class DirectoryTarget implements BackupTarget {
 
 function isMissing(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ENOENT';
+}
+
+function nullIfMissing(error: unknown): null {
+  if (isMissing(error)) return null;
+  throw error;
+}
+
+async function writeAtomically(path: string, bytes: Uint8Array): Promise<void> {
+  // Members in containers all have the same process id, so the name is random.
+  const temporary = `${path}.${randomUUID()}${unfinished}`;
+  try {
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    const file = await open(temporary, 'wx', 0o600);
+    try {
+      await file.writeFile(bytes);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(temporary, path);
+    await syncDirectory(dirname(path));
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined);
+    throw error;
+  }
 }
 
 /** Makes new names durable. Some network file systems cannot, and then do it by themselves. */

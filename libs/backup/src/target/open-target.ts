@@ -25,6 +25,7 @@ export function openTarget(text: string, access: StoreAccess, env: Environment):
   const url = /^([a-z0-9]+):\/\/([^/]*)\/?(.*)$/i.exec(text);
   if (url === null) return new DirectoryTarget(text);
   const [, scheme, bucket = '', path = ''] = url;
+  if (bucket.includes('@')) throw credentialsIn('The target of a backup');
   if (scheme?.toLowerCase() !== 's3' || bucket === '') {
     throw invalid(`${text}: a backup goes to a directory or to s3://bucket/prefix`);
   }
@@ -32,6 +33,7 @@ export function openTarget(text: string, access: StoreAccess, env: Environment):
   const endpoint =
     access.endpoint ||
     (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'] ?? `https://s3.${region}.amazonaws.com`);
+  if (endpoint.includes('@')) throw credentialsIn('The endpoint of a store');
   if (!URL.canParse(endpoint) || !/^https?:$/.test(new URL(endpoint).protocol)) {
     throw invalid(`${endpoint}: the endpoint of a store is a URL such as https://host:9000`);
   }
@@ -43,8 +45,20 @@ export function openTarget(text: string, access: StoreAccess, env: Environment):
         'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
     );
   }
+  // The token belongs to the key of the environment, and would spoil any other.
+  const isKeyOfToken = accessKey === env['AWS_ACCESS_KEY_ID'];
+  const sessionToken = isKeyOfToken ? (env['AWS_SESSION_TOKEN'] ?? '').trim() : '';
+  if (/[^!-~]/.test(sessionToken)) throw invalid('AWS_SESSION_TOKEN has characters of no token');
   const prefix = path.replace(/^\/+|\/+$/g, '');
-  return new S3Target({ bucket, prefix, endpoint, region, accessKey, secretKey });
+  return new S3Target({ bucket, prefix, endpoint, region, accessKey, secretKey, sessionToken });
+}
+
+/** The message must not repeat the URL. */
+function credentialsIn(what: string): ConfigError {
+  return invalid(
+    `${what} must not contain a name or password. Use backup.access_key and backup.secret_key, ` +
+      'or the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+  );
 }
 
 function invalid(message: string): ConfigError {

@@ -1,62 +1,25 @@
-import { createServer } from 'node:http';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { MockStore, refusal } from '../testing/mock-store.ts';
 import { openTarget } from './open-target.ts';
+import { S3Target } from './s3-target.ts';
 
-/** The answers of an S3-compatible store with one bucket, two objects per page of a list. */
-const objects = new Map<string, Buffer>();
-let server: Server;
-let endpoint: string;
+let store: MockStore;
 
 beforeEach(async () => {
-  objects.clear();
-  server = createServer((request, response) => void answer(request, response));
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  store = await MockStore.start();
+  store.pageSize = 2;
 });
-afterEach(() => {
-  server.close();
-  server.closeAllConnections();
-});
+afterEach(() => store.stop());
 
-async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const pieces: Buffer[] = [];
-  for await (const piece of request) pieces.push(piece as Buffer);
-  const url = new URL(request.url ?? '', endpoint);
-  const [, bucket, ...path] = decodeURIComponent(url.pathname).split('/');
-  const key = path.join('/');
-  const isSigned = request.headers.authorization?.includes('Credential=id/') === true;
-  const reply = (status: number, body: string | Buffer = '') =>
-    response.writeHead(status, { 'content-type': 'application/xml' }).end(body);
-  if (!isSigned) reply(403, '<Error><Code>AccessDenied</Code></Error>');
-  else if (bucket !== 'bucket') reply(404, '<Error><Code>NoSuchBucket</Code></Error>');
-  else if (key === '') reply(200, list(url.searchParams));
-  else if (request.method === 'PUT') {
-    objects.set(key, Buffer.concat(pieces));
-    reply(200);
-  } else if (request.method === 'DELETE') {
-    objects.delete(key);
-    reply(204);
-  } else reply(objects.has(key) ? 200 : 404, objects.get(key));
+const storeAt = (text: string, accessKey = 'id', env = {}) =>
+  openTarget(text, { endpoint: store.endpoint, region: '', accessKey, secretKey: 'secret' }, env);
+
+/** It hardly pauses before a retry. */
+function hasty(timeoutMs = 60_000): S3Target {
+  const place = { bucket: 'bucket', prefix: '', endpoint: store.endpoint, region: 'us-east-1' };
+  const keys = { accessKey: 'id', secretKey: 'secret', sessionToken: '' };
+  return new S3Target({ ...place, ...keys }, { timeoutMs, pauseMs: 1 });
 }
-
-function list(query: URLSearchParams): string {
-  const after = query.get('continuation-token') ?? '';
-  const names = [...objects.keys()]
-    .filter((name) => name.startsWith(query.get('prefix') ?? '') && name > after)
-    .sort();
-  const page = names.slice(0, 2);
-  const contents = page.map((name) => `<Contents><Key>${name}</Key><Size>1</Size></Contents>`);
-  const more = `<NextContinuationToken>${page.at(-1)}</NextContinuationToken>`;
-  const isTruncated = names.length > page.length;
-  return `<ListBucketResult><IsTruncated>${isTruncated}</IsTruncated>${contents.join('')}${
-    isTruncated ? more : ''
-  }</ListBucketResult>`;
-}
-
-const storeAt = (text: string, accessKey = 'id') =>
-  openTarget(text, { endpoint, region: '', accessKey, secretKey: 'secret' }, {});
 
 it('stores, lists, reads and removes files below its prefix', async () => {
   const target = storeAt('s3://bucket/kiwi/prod/');
@@ -65,7 +28,7 @@ it('stores, lists, reads and removes files below its prefix', async () => {
   expect(await target.list('log')).toEqual([]);
   for (const name of ['3', '1', '2']) await target.write(`log/${name}`, Buffer.from([0, 255, 10]));
   await target.write('data/x', Buffer.from('x'));
-  expect([...objects.keys()]).toContain('kiwi/prod/log/1');
+  expect([...store.objects.keys()]).toContain('kiwi/prod/log/1');
   expect(await target.list('log')).toEqual(['1', '2', '3']);
   expect(await target.read('log/1')).toEqual(Buffer.from([0, 255, 10]));
   await target.remove('log/1');
@@ -80,9 +43,68 @@ it('says why the store refuses', async () => {
   await expect(storeAt('s3://bucket', 'stranger').write('x', Buffer.from(''))).rejects.toThrow(
     'The backup in s3://bucket cannot be written (x): the store answered 403 AccessDenied.',
   );
-  server.close();
-  server.closeAllConnections();
-  await expect(storeAt('s3://bucket').list('log')).rejects.toThrow('ECONNREFUSED');
+  store.stop();
+  await expect(hasty().list('log')).rejects.toThrow('ECONNREFUSED');
+});
+
+it.each<[string, ReturnType<typeof refusal>]>([
+  ['503', refusal(503, 'SlowDown')],
+  ['500', refusal(500, 'InternalError')],
+  ['a reset', (response) => response.destroy()],
+  [
+    'half an answer',
+    (response) =>
+      response.writeHead(200, { 'content-length': 9 }).write('x', () => response.destroy()),
+  ],
+])('works when every other request meets %s', async (_, fault) => {
+  store.disturb = (count) => (count % 2 === 1 ? fault : null);
+  const target = hasty();
+  for (const name of ['1', '2', '3', '4']) await target.write(`log/${name}`, Buffer.from(name));
+  await target.remove('log/4');
+  expect(await target.list('log')).toEqual(['1', '2', '3']);
+  expect(await target.read('log/2')).toEqual(Buffer.from('2'));
+});
+
+it('gives up after six attempts, and does not repeat what cannot pass', async () => {
+  store.disturb = () => refusal(503, 'SlowDown');
+  await expect(hasty().read('x')).rejects.toThrow('the store answered 503 SlowDown');
+  expect(store.requests).toHaveLength(6);
+  store.disturb = () => refusal(400, 'ExpiredToken');
+  await expect(hasty().read('x')).rejects.toThrow('a new AWS_SESSION_TOKEN');
+  expect(store.requests).toHaveLength(7);
+});
+
+it('gives up on a store that stays silent', async () => {
+  store.disturb = () => () => undefined;
+  await expect(hasty(50).read('x')).rejects.toThrow('timeout');
+});
+
+it('names the region of the bucket', async () => {
+  store.disturb = () => refusal(301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-west-1' });
+  await expect(hasty().list('log')).rejects.toThrow(
+    '301 PermanentRedirect. The bucket is in the region eu-west-1, not us-east-1.',
+  );
+});
+
+it('signs every request with the session token, but only for the key that it belongs to', async () => {
+  const env = { AWS_ACCESS_KEY_ID: 'id', AWS_SESSION_TOKEN: 'token' };
+  const target = storeAt('s3://bucket', '', env);
+  await target.write('x', Buffer.from('x'));
+  await Promise.all([target.read('x'), target.list('log')]);
+  await target.remove('x');
+  expect(store.requests).toHaveLength(4);
+  for (const { headers } of store.requests) {
+    expect(headers['x-amz-security-token']).toBe('token');
+    expect(headers.authorization).toMatch(/SignedHeaders=\S*x-amz-security-token/);
+  }
+  await storeAt('s3://bucket', 'id', { ...env, AWS_ACCESS_KEY_ID: 'other' }).list('log');
+  expect(store.requests.at(-1)?.headers['x-amz-security-token']).toBeUndefined();
+});
+
+it('refuses a password in the endpoint without repeating it', () => {
+  const endpoint = store.endpoint.replace('//', '//ann:hidden@');
+  const access = { endpoint, region: '', accessKey: 'id', secretKey: 'secret' };
+  expect(() => openTarget('s3://bucket', access, {})).toThrow(/^(?!.*hidden).*name or password/);
 });
 
 it.each([

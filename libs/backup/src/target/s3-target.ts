@@ -1,6 +1,8 @@
-import { S3ServiceError, S3mini } from 's3mini';
+import { S3mini } from 's3mini';
 import { reasonOf, targetError } from '../errors.ts';
-import type { BackupTarget } from './backup-target.ts';
+import { digest } from '../format/digest.ts';
+import type { BackupTarget, Listing } from './backup-target.ts';
+import { defaultPatience, storeFetch } from './s3-request.ts';
 
 export interface S3Options {
   readonly bucket: string;
@@ -11,10 +13,12 @@ export interface S3Options {
   readonly region: string;
   readonly accessKey: string;
   readonly secretKey: string;
+  /** Of temporary credentials, otherwise empty. */
+  readonly sessionToken: string;
 }
 
-/** For one request. The largest one carries a few MiB. */
-const timeoutMs = 60_000;
+/** Files of these storage classes are listed, but cannot be read at once. */
+const archiveClasses = ['GLACIER', 'DEEP_ARCHIVE'];
 
 /** A backup in an S3-compatible store. */
 export class S3Target implements BackupTarget {
@@ -23,7 +27,7 @@ export class S3Target implements BackupTarget {
   readonly #prefix: string;
   #isBucketKnown = false;
 
-  constructor(options: S3Options) {
+  constructor(options: S3Options, patience = defaultPatience) {
     const { bucket, prefix, endpoint, region, accessKey, secretKey } = options;
     this.name = `s3://${[bucket, prefix].filter((part) => part !== '').join('/')}`;
     this.#prefix = prefix === '' ? '' : `${prefix}/`;
@@ -32,8 +36,9 @@ export class S3Target implements BackupTarget {
       secretAccessKey: secretKey,
       endpoint: `${endpoint.replace(/\/+$/, '')}/${bucket}`,
       region,
-      requestAbortTimeout: timeoutMs,
+      fetch: storeFetch(region, patience),
     });
+    if (options.sessionToken !== '') signWithToken(this.#client, options.sessionToken);
   }
 
   async read(path: string): Promise<Buffer | null> {
@@ -47,12 +52,14 @@ export class S3Target implements BackupTarget {
   }
 
   async write(path: string, bytes: Uint8Array): Promise<void> {
+    // The store verifies the upload with it, and a bucket with Object Lock demands it.
+    const checksum: object = { 'content-md5': (await digest('md5', bytes)).toString('base64') };
     await this.#ask(`cannot be written (${path})`, () =>
-      this.#client.putObject(this.#prefix + path, bytes),
+      this.#client.putObject(this.#prefix + path, bytes, undefined, undefined, { ...checksum }),
     );
   }
 
-  async list(folder: string): Promise<readonly string[]> {
+  async list(folder: string, listing: Listing = 'all'): Promise<readonly string[]> {
     const prefix = folder === '' ? this.#prefix : `${this.#prefix}${folder}/`;
     const found = await this.#ask('cannot be listed', () =>
       this.#client.listObjects('/', prefix, folder === '' ? 1 : undefined),
@@ -60,6 +67,7 @@ export class S3Target implements BackupTarget {
     if (found === null) throw targetError(this.name, 'cannot be used: there is no such bucket');
     this.#isBucketKnown = true;
     return found
+      .filter(({ StorageClass }) => listing === 'all' || !archiveClasses.includes(StorageClass))
       .map(({ Key }) => Key.slice(prefix.length))
       .filter((name) => name !== '' && !name.includes('/'))
       .sort();
@@ -71,6 +79,11 @@ export class S3Target implements BackupTarget {
     );
   }
 
+  /** A store keeps nothing of an interrupted upload. */
+  removeUnfinished(): Promise<void> {
+    return Promise.resolve();
+  }
+
   async #ask<T>(what: string, request: () => Promise<T>): Promise<T> {
     try {
       return await request();
@@ -80,10 +93,22 @@ export class S3Target implements BackupTarget {
   }
 }
 
+interface Signer {
+  _sign(method: string, path: string, query: object, headers: object): unknown;
+}
+
+/**
+ * The token must be among the signed headers of every request. s3mini takes no headers for a list
+ * or a deletion, so this extends its internal signing. Its version is pinned, and a spec checks it.
+ */
+function signWithToken(client: S3mini, token: string): void {
+  const signer = client as unknown as Signer;
+  const sign = signer._sign.bind(signer);
+  signer._sign = (method, path, query, headers) =>
+    sign(method, path, query, { ...headers, 'x-amz-security-token': token });
+}
+
 function describe(error: unknown): string {
-  if (error instanceof S3ServiceError) {
-    return `the store answered ${error.status} ${error.serviceCode ?? ''}`.trim();
-  }
   // `fetch` hides the reason in the cause.
   const cause = error instanceof Error ? error.cause : undefined;
   return cause === undefined ? reasonOf(error) : `${reasonOf(error)} (${reasonOf(cause)})`;

@@ -25,8 +25,9 @@ export function shardTarget(target: BackupTarget, index: number, count: number):
   return {
     name: count === 1 ? target.name : `${target.name}/shard-${index}`,
     read: (path) => target.read(folder + path),
-    list: (path) => target.list(folder + path),
+    list: (path, listing) => target.list(folder + path, listing),
     remove: (path) => target.remove(folder + path),
+    removeUnfinished: (path) => target.removeUnfinished(folder + path),
     async write(path, bytes) {
       if (path === claimPath) await claimShardCount(target, count);
       await target.write(folder + path, bytes);
@@ -36,13 +37,14 @@ export function shardTarget(target: BackupTarget, index: number, count: number):
 
 async function claimShardCount(target: BackupTarget, shards: number): Promise<void> {
   const stored = await readShardCount(target);
-  if (stored === null && shards > 1) {
-    const text = JSON.stringify({ format: formatVersion, shards });
-    await target.write(countPath, Buffer.from(`${text}\n`));
-  } else if (stored !== null && stored !== shards) {
+  if (stored !== null && stored !== shards) {
     throw foreignError(
       target.name,
       `holds the backup of a cluster with cluster.shards = ${stored}`,
     );
   }
+  if (shards === 1) return;
+  // It is renewed with each claim, for the same reason.
+  const text = JSON.stringify({ format: formatVersion, shards });
+  await target.write(countPath, Buffer.from(`${text}\n`));
 }

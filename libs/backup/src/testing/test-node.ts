@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { BackupSource, CheckpointFile, HeldCheckpoint } from '../copy/backup-source.ts';
+import type { Progress } from '../format/progress.ts';
 
 /** The time of an entry in a `TestNode`. */
 export const timeOfIndex = (index: LogIndex): number => 1_800_000_000_000 + index * 1000;
@@ -10,6 +11,10 @@ export const timeOfIndex = (index: LogIndex): number => 1_800_000_000_000 + inde
 export class TestNode implements BackupSource {
   clusterId: string;
   isLeader = true;
+  /** Whether a majority still follows it. */
+  isConfirmed = true;
+  /** The time since the last write. */
+  idleMs = 0;
   firstIndex = 1;
   entries: Entry[] = [];
   readonly #directory: string;
@@ -48,6 +53,12 @@ export class TestNode implements BackupSource {
 
   timeOf({ index }: Entry): number {
     return timeOfIndex(index);
+  }
+
+  confirmProgress(): Promise<Progress | null> {
+    const index = this.lastIndex;
+    const timeMs = timeOfIndex(index) + this.idleMs;
+    return Promise.resolve(this.isConfirmed ? { index, timeMs } : null);
   }
 
   checkpoint(): HeldCheckpoint | null {

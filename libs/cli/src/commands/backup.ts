@@ -8,6 +8,13 @@ import { findShards, findVoter } from '../shards/shard-layout.ts';
 /** The first backup copies all data. */
 const backupTimeoutMs = 24 * 3_600_000;
 
+interface MadeBackup {
+  readonly target: string;
+  readonly index: number;
+  /** Earlier releases do not say. */
+  readonly lostFiles?: number;
+}
+
 /** Completes the backup of the cluster. The leader of each shard makes it. */
 export async function makeBackup(target: Target, isJson: boolean, output: Output): Promise<void> {
   const sharded = await findShards(target);
@@ -16,12 +23,18 @@ export async function makeBackup(target: Target, isJson: boolean, output: Output
       complete(target),
     ],
   );
-  const lines = made.map(
-    (one) => `The backup in ${one.target} contains everything up to log entry ${one.index}.`,
-  );
+  const lines = made.flatMap(linesOf);
   print(output, isJson, sharded === null ? made[0] : { shards: made }, () => lines.join('\n'));
 }
 
-async function complete(member: Target): Promise<{ target: string; index: number }> {
+function linesOf({ target, index, lostFiles = 0 }: MadeBackup): string[] {
+  const done = `The backup in ${target} contains everything up to log entry ${index}.`;
+  const warning =
+    `Warning: something else has removed or archived ${lostFiles} of its files, so some earlier ` +
+    'moments cannot be restored. See docs/backup.md.';
+  return lostFiles === 0 ? [done] : [done, warning];
+}
+
+async function complete(member: Target): Promise<MadeBackup> {
   return new AdminClient(await findLeader(member), backupTimeoutMs).post('/cluster/backup', {});
 }

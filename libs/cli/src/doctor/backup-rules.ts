@@ -30,6 +30,17 @@ export function backupFindings(view: ClusterView): readonly Finding[] {
     findings.push(warning('backup_partial', what, why, 'Set backup.target on all members.'));
   }
   for (const one of view.members) {
+    const lost = one.metrics?.get('kiwi_backup_lost_files') ?? 0;
+    if (lost > 0) {
+      findings.push(
+        warning(
+          'backup_files_lost',
+          `${nameOf(one)} misses ${lost} of the backup's files, which were removed or archived.`,
+          'Some moments of the last days cannot be restored.',
+          'Exempt the backup from lifecycle rules and clean-up jobs. See docs/backup.md.',
+        ),
+      );
+    }
     const lag = Math.round(one.metrics?.get('kiwi_backup_lag_seconds') ?? 0);
     const why = 'A restore would lack the newest writes.';
     const advice = 'INFO persistence of this member has the reason (backup_last_error).';

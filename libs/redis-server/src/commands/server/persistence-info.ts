@@ -56,12 +56,14 @@ export function persistenceFields(context: ServerContext): InfoFields {
   ];
 }
 
-function backupFields({ isCopying, lagMs, lastSuccessMs, lastError }: BackupProgress): InfoFields {
+function backupFields(backup: BackupProgress): InfoFields {
+  const { isCopying, lagMs, lastSuccessMs, lastError, lostFiles } = backup;
   return [
     ['backup_state', isCopying ? 'copying' : 'standby'],
     ['backup_last_status', lastError === null ? 'ok' : 'err'],
     ['backup_lag_seconds', seconds(lagMs)],
     ['backup_last_success_time', seconds(lastSuccessMs)],
+    ['backup_lost_files', lostFiles],
     ...(lastError === null ? [] : [['backup_last_error', lastError] as const]),
   ];
 }

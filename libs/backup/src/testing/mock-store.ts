@@ -1,0 +1,84 @@
+import { createHash } from 'node:crypto';
+import { createServer } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+type Answer = (response: ServerResponse) => void;
+
+/** An answer with an error of S3. */
+export function refusal(status: number, code: string, headers = {}): Answer {
+  return (response) =>
+    response.writeHead(status, headers).end(`<Error><Code>${code}</Code></Error>`);
+}
+
+/**
+ * An S3-compatible store with the bucket `bucket` and the key `id`. It demands checksums, as a
+ * bucket with Object Lock does.
+ */
+export class MockStore {
+  readonly objects = new Map<string, Buffer>();
+  /** The keys of the objects that are listed, but cannot be read. */
+  readonly archived = new Set<string>();
+  readonly requests: IncomingMessage[] = [];
+  /** Of a list. */
+  pageSize = 1000;
+  /** May answer a request in place of the store. It gets the number of the request, from 1. */
+  disturb: (count: number) => Answer | null = () => null;
+  readonly #server = createServer((request, response) => void this.#receive(request, response));
+  endpoint = '';
+
+  static async start(): Promise<MockStore> {
+    const store = new MockStore();
+    await new Promise<void>((resolve) => store.#server.listen(0, '127.0.0.1', resolve));
+    store.endpoint = `http://127.0.0.1:${(store.#server.address() as AddressInfo).port}`;
+    return store;
+  }
+
+  stop(): void {
+    this.#server.close();
+    this.#server.closeAllConnections();
+  }
+
+  async #receive(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const pieces: Buffer[] = [];
+    for await (const piece of request) pieces.push(piece as Buffer);
+    const count = this.requests.push(request);
+    (this.disturb(count) ?? this.#answer(request, Buffer.concat(pieces)))(response);
+  }
+
+  #answer({ url = '', method, headers }: IncomingMessage, body: Buffer): Answer {
+    const { pathname, searchParams } = new URL(url, this.endpoint);
+    const [, bucket, ...path] = decodeURIComponent(pathname).split('/');
+    const key = path.join('/');
+    if (!headers.authorization?.includes('Credential=id/')) return refusal(403, 'AccessDenied');
+    if (bucket !== 'bucket') return refusal(404, 'NoSuchBucket');
+    if (key === '') return (response) => response.end(this.#list(searchParams));
+    if (method === 'GET') {
+      if (this.archived.has(key)) return refusal(403, 'InvalidObjectState');
+      const found = this.objects.get(key);
+      return found ? (response) => response.end(found) : refusal(404, 'NoSuchKey');
+    }
+    const checksum = createHash('md5').update(body).digest('base64');
+    if (method === 'DELETE') this.objects.delete(key);
+    else if (headers['content-md5'] === checksum) this.objects.set(key, body);
+    else return refusal(400, 'InvalidRequest');
+    this.archived.delete(key);
+    return (response) => response.writeHead(method === 'DELETE' ? 204 : 200).end();
+  }
+
+  #list(query: URLSearchParams): string {
+    const after = query.get('continuation-token') ?? '';
+    const names = [...this.objects.keys()]
+      .filter((name) => name.startsWith(query.get('prefix') ?? '') && name > after)
+      .sort();
+    const page = names.slice(0, this.pageSize);
+    const contents = page.map((name) => {
+      const kind = this.archived.has(name) ? 'GLACIER' : 'STANDARD';
+      return `<Contents><Key>${name}</Key><StorageClass>${kind}</StorageClass></Contents>`;
+    });
+    const isTruncated = names.length > page.length;
+    const more = isTruncated ? `<NextContinuationToken>${page.at(-1)}</NextContinuationToken>` : '';
+    const content = `<IsTruncated>${isTruncated}</IsTruncated>${contents.join('')}${more}`;
+    return `<ListBucketResult>${content}</ListBucketResult>`;
+  }
+}

@@ -1,33 +1,37 @@
+import { prefetch } from '@kiwi/backup';
 import type { StoredLogPiece } from '@kiwi/backup';
-import { batchContent, readBatchHeader, uploadedCommands } from '@kiwi/state-machine';
-import type { BatchCommand, BatchPosition } from '@kiwi/state-machine';
+import {
+  batchContent,
+  readBatchHeader,
+  retryWindowMs,
+  uploadedCommands,
+} from '@kiwi/state-machine';
+import type { BatchCommand } from '@kiwi/state-machine';
 import type { Entry } from '@kiwi/raft-core';
 import type { RestoreSource } from './restore-source.ts';
 import { UploadParts } from './upload-parts.ts';
 
 /** A command in the log of a backup. */
-export interface FoundCommand {
+export interface FoundCommand extends BatchCommand {
   readonly index: number;
   /** When the leader logged it, in Unix ms. */
   readonly timeMs: number;
   /** The same for all copies of a batch that its node has sent again. */
   readonly batch: string;
-  readonly position: BatchPosition;
-  readonly db: number;
-  readonly args: readonly string[];
-  readonly argumentCount: number;
 }
-
-/** Log entries keep the beginnings of arguments up to this length. */
-const comparedBytes = 64;
 
 /** Whether a command begins with these words. Names are compared without regard to case. */
 function beginsWith(words: readonly string[]): (command: BatchCommand) => boolean {
-  const wanted = words.map((word) => Buffer.from(word).toString('latin1').slice(0, comparedBytes));
-  return ({ args }) =>
-    wanted.every((word, i) =>
-      i === 0 ? args[0]?.toUpperCase() === word.toUpperCase() : args[i] === word,
-    );
+  const [name = '', ...wanted] = words.map((word) => Buffer.from(word).toString('latin1'));
+  return ({ args, allArguments }) =>
+    args[0]?.toUpperCase() === name.toUpperCase() &&
+    // Only a command whose first arguments fit is worth reading completely.
+    args.every((arg, i) => i === 0 || (wanted[i - 1] ?? arg).startsWith(arg)) &&
+    (wanted.length === 0 || startsWith(allArguments().slice(1), wanted));
+}
+
+function startsWith(args: readonly string[], words: readonly string[]): boolean {
+  return words.every((word, i) => args[i] === word);
 }
 
 /** Deletions of this many keys at once are worth a look. */
@@ -42,30 +46,53 @@ export function isDestructive({ args, argumentCount }: BatchCommand): boolean {
 
 /** In entries. A node sends a batch again within seconds once the cluster has a leader. */
 const copyDistanceMax = 20_000;
+/** A forwarded write is repeated within seconds too, and is unknown to its shard after this. */
+const retryDistanceMsMax = 4 * retryWindowMs;
 
-/** The last command that begins with these words, or null. */
+/** The first copy of the last command that begins with these words, or null. */
 export async function lastCommand(
   source: RestoreSource,
   words: readonly string[],
 ): Promise<FoundCommand | null> {
-  const { value } = await findCommands(source, source.catalog.log, beginsWith(words)).next();
-  return value ?? null;
+  const matches = beginsWith(words);
+  const { value: newest } = await findCommands(source, source.catalog.log, matches).next();
+  if (newest === undefined) return null;
+  let last = await firstCopyOf(source, newest);
+  if (last === newest) return last;
+  // Another such command may have run between the two copies.
+  const between = source.catalog.log.filter(
+    ({ firstIndex, lastIndex }) => firstIndex <= newest.index && lastIndex >= last.index,
+  );
+  for await (const copy of findCommands(source, between, matches)) {
+    if (newestFirst(copy, last) >= 0) break;
+    const first = await firstCopyOf(source, copy);
+    if (newestFirst(first, last) < 0) last = first;
+  }
+  return last;
 }
 
-/** Apply skips the later copies of a batch. So a command is undone only before its first copy. */
+/**
+ * Apply skips the later copies of a batch, and of a forwarded write in any batch. So a command is
+ * undone only before its first copy.
+ */
 export async function firstCopyOf(
   source: RestoreSource,
   command: FoundCommand,
 ): Promise<FoundCommand> {
-  const { index, batch, position, args } = command;
+  const { index, batch, position, ticket, args } = command;
+  const sinceMs = ticket === null ? Infinity : command.timeMs - retryDistanceMsMax;
   const near = source.catalog.log.filter(
-    ({ firstIndex, lastIndex }) => firstIndex < index && lastIndex >= index - copyDistanceMax,
+    ({ firstIndex, lastIndex, timeMs }) =>
+      firstIndex <= index && (lastIndex >= index - copyDistanceMax || timeMs >= sinceMs),
   );
   const isAlike = (other: BatchCommand) =>
-    other.position.end === position.end && other.args[0] === args[0];
+    other.ticket === ticket &&
+    (ticket !== null || other.position.end === position.end) &&
+    other.args.join() === args.join();
   let first = command;
   for await (const found of findCommands(source, near, isAlike)) {
-    if (found.batch === batch && found.index < first.index) first = found;
+    const isCopy = ticket !== null || found.batch === batch;
+    if (isCopy && newestFirst(found, first) > 0) first = found;
   }
   return first;
 }
@@ -119,8 +146,8 @@ async function* entriesBackwards(
 ): AsyncGenerator<Entry, void, undefined> {
   /** Pieces may overlap. */
   let lowest = Infinity;
-  for (const piece of pieces.toReversed()) {
-    for (const entry of (await source.entriesOf(piece)).toReversed()) {
+  for await (const [, entries] of prefetch(pieces.toReversed(), (one) => source.entriesOf(one))) {
+    for (const entry of entries.toReversed()) {
       if (entry.index >= lowest) continue;
       lowest = entry.index;
       yield entry;

@@ -1,5 +1,6 @@
+import { KiwiError } from '@kiwi/kernel';
 import { transferError } from '../transfer/transfer-error.ts';
-import { findCommands, firstCopyOf, lastCommand } from './find-commands.ts';
+import { findCommands, lastCommand } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import { locate } from './locate.ts';
 import type { Route } from './locate.ts';
@@ -19,15 +20,28 @@ const apartMsMax = 60_000;
 /**
  * Finds a moment in every shard. Shards share no log, so those that do not have the undone command
  * go by its time.
+ *
+ * @param orEarlier accept a shard that is not known to reach the moment
  */
 export async function locateShards(
   sources: readonly RestoreSource[],
   point: RestorePoint,
+  orEarlier = false,
 ): Promise<LocatedShard[]> {
   const points = sources.length === 1 ? [point] : await pointsOf(sources, point);
-  return Promise.all(
-    sources.map(async (source, i) => ({ source, route: await locate(source, points[i] ?? point) })),
-  );
+  const shards: LocatedShard[] = [];
+  for (const [i, source] of sources.entries()) {
+    const own = points[i] ?? point;
+    // The undone command is there, and a shard without a record of its progress may just be idle.
+    const mayBeIdle = point.type !== 'time' && source.progress === null;
+    const wanted = own.type === 'time' ? { ...own, orEarlier: orEarlier || mayBeIdle } : own;
+    const route = await locate(source, wanted).catch((error: unknown) => {
+      if (sources.length === 1 || !(error instanceof KiwiError)) throw error;
+      throw new KiwiError(error.kind, error.code, `Shard ${i}: ${error.message}`, { cause: error });
+    });
+    shards.push({ source, route });
+  }
+  return shards;
 }
 
 async function pointsOf(
@@ -61,8 +75,7 @@ async function undoneCommand(
   }
   let last: [number, FoundCommand] | null = null;
   for (const [shard, source] of sources.entries()) {
-    const copy = await lastCommand(source, point.words);
-    const found = copy && (await firstCopyOf(source, copy));
+    const found = await lastCommand(source, point.words);
     if (found && (last === null || found.timeMs > last[1].timeMs)) last = [shard, found];
   }
   if (last === null) throw transferError(`The stored log has no command ${point.words.join(' ')}.`);

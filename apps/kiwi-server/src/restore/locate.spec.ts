@@ -1,9 +1,17 @@
 import { expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { BatchBuilder, encodePart, encodeUploaded, stampBatch } from '@kiwi/state-machine';
+import {
+  BatchBuilder,
+  encodeClockEntry,
+  onceArguments,
+  encodePart,
+  encodeUploaded,
+  stampBatch,
+} from '@kiwi/state-machine';
 import { locateShards } from './locate-shards.ts';
-import { locate, textOf } from './locate.ts';
+import { locate } from './locate.ts';
+import { textOf } from './time-text.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { restorePointOf } from './restore-point.ts';
 
@@ -20,6 +28,12 @@ const gap = { checkpoints, log: [piece(11, 20), piece(31, 40)] };
 function sourceOf(catalog: RestoreSource['catalog']): RestoreSource {
   return {
     catalog,
+    progress: null,
+    entriesOf: async ({ firstIndex, lastIndex }): Promise<readonly Entry[]> =>
+      Array.from({ length: lastIndex - firstIndex + 1 }, (_, i) => firstIndex + i).map((index) => ({
+        ...{ index, term: 1, kind: 'command' },
+        data: encodeClockEntry(index),
+      })),
     plan: (isEarlyEnough: (found: (typeof checkpoints)[0]) => boolean) => {
       const found = catalog.checkpoints.findLast(isEarlyEnough);
       if (found === undefined) return null;
@@ -104,6 +118,47 @@ it('--before cuts the other shards at the time of the first copy', async () => {
   const [, shard] = await locateShards([resent, other], restorePointOf({ before: 'DEL k' }));
   const entries = await Promise.all(other.catalog.log.map((one) => other.entriesOf(one)));
   expect(shard?.route.cut(entries.flat()).map(({ index }) => index)).toEqual([11]);
+});
+
+/** A forwarded transaction with this sequence number. */
+function forwarded(sequence: number, isRetry: boolean, ...calls: readonly string[]): Buffer {
+  return encodeCommand(
+    onceArguments({
+      ticket: { sender: 'client', sequence, firstAwaited: 1, isRetry },
+      serialSeen: isRetry ? 1000 : 0,
+      protocol: 2,
+      calls: calls.map((call) => call.split(' ')),
+      transaction: { node: 1, incarnation: 1, watcher: null },
+    }),
+  );
+}
+
+const logOf = (...frames: readonly Buffer[]) => sourceWith(frames.map((one, i) => [i + 1, one]));
+
+it.each(['DEL k', '13:0'])('--before %s undoes the first copy of a ticket', async (before) => {
+  const source = logOf(
+    forwarded(1, false, 'INCR n', 'DEL k'),
+    forwarded(2, false, 'INCR n', 'DEL k'),
+    forwarded(2, true, 'INCR n', 'DEL k'),
+  );
+  expect(await undoneIndex(source, before)).toBe(12);
+});
+
+it('--before takes the command that ran last, not the one that was repeated last', async () => {
+  const [first, again] = [forwarded(1, false, 'DEL k'), forwarded(1, true, 'DEL k')];
+  expect(await undoneIndex(logOf(first, encodeCommand(['DEL', 'k']), again), 'DEL k')).toBe(12);
+});
+
+it('--before compares all words completely', async () => {
+  const long = 'k'.repeat(100);
+  const commands = [`DEL ${long}a`, `DEL ${long}b`, 'DEL a b c d e f', 'DEL a b c d e g'];
+  const source = logOf(...commands.map((text) => encodeCommand(text.split(' '))));
+  for (const [i, text] of commands.entries()) expect(await undoneIndex(source, text)).toBe(11 + i);
+});
+
+it('--before finds a script that ran with the permissions of a user', async () => {
+  const source = logOf(encodeCommand(['ACL', 'RUNAS', 'ann', 'EVALSHA', 'abc', '1', 'k']));
+  expect(await undoneIndex(source, 'EVALSHA abc 1 k')).toBe(11);
 });
 
 it.each(['DEL', '14:0'])('--before %s finds a command in parts where it ran', async (before) => {

@@ -21,6 +21,7 @@ export class NodeDataReader implements RestoreSource {
   readonly remark =
     'It lacks the writes that had not reached this node. Its last ones may be there although no ' +
     'client got an answer.';
+  readonly progress = null;
   readonly clusterId: string;
   readonly catalog: RestoreSource['catalog'];
   readonly #checkpoints: CheckpointStorage;

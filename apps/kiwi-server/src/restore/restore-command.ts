@@ -6,7 +6,6 @@ import { parseOptions } from '../transfer/parse-options.ts';
 import { transferError } from '../transfer/transfer-error.ts';
 import { findCommands, isDestructive } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
-import { textOf } from './locate.ts';
 import { locateShards } from './locate-shards.ts';
 import type { LocatedShard } from './locate-shards.ts';
 import { restoreGroup } from './restore-group.ts';
@@ -14,6 +13,8 @@ import { restoreMachines } from './restore-machines.ts';
 import type { NewCluster } from './restore-machines.ts';
 import { restorePointOf } from './restore-point.ts';
 import { openSources } from './restore-source.ts';
+import { restoredMoment } from './restored-moment.ts';
+import { textOf } from './time-text.ts';
 
 const help = `Usage: kiwi restore BACKUP --data-dir DIRECTORY [options]
 
@@ -29,6 +30,7 @@ Options:
   --to TIME|INDEX       as --at, but a number means this entry of the log, which is included
   --before COMMAND      undo a command and all after it: FLUSHALL, "DEL users". The last one that
                         begins with these words counts. Or a position that --dry-run names
+  --or-earlier          if the backup is not known to reach the moment, restore what it has
   --members LIST        the members of the new cluster: 1:10.0.0.1:7379,2:10.0.0.2:7379,… Give each
                         of them a copy of the directory. Default: node 1, which others can join
   --shards NUMBER       the shards of the new cluster. Default: as many as the backup has. With
@@ -39,7 +41,7 @@ Options:
                         where the S3-compatible store is; default: AWS_ENDPOINT_URL, AWS_REGION
   --help                print this text
 
-The keys for the store come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+The keys for the store come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
 `;
 
 const progressMs = 1000;
@@ -76,7 +78,7 @@ export async function restoreCommand(argv: readonly string[]): Promise<void> {
       shards: countOf('--shards', values.shards ?? String(sources.length), shardsMax),
       replicas: countOf('--replicas', values.replicas, 9),
     };
-    const shards = await locateShards(sources, point);
+    const shards = await locateShards(sources, point, values['or-earlier']);
     if (!isDryRun) return await restore(shards, directory, cluster);
     for (const [i, shard] of shards.entries())
       await showPlan(shard, shards.length === 1 ? null : i);
@@ -99,12 +101,15 @@ async function restore(
     cluster.shards === 1
       ? restoreGroup(job, { index: 0, count: 1 }, path, members)
       : restoreMachines(job, path, cluster);
-  const { keys, timeMs, index, clusterId } = await restoring.finally(() => clearInterval(timer));
+  const restored = await restoring.finally(() => clearInterval(timer));
+  const { keys, index, clusterId } = restored;
+  const { timeMs, remarks } = restoredMoment(shards, restored.timeMs);
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const entry = index === null ? '' : ` (log entry ${index})`;
   const remark = shards[0]?.source.remark;
   process.stdout.write(
     `Restored ${keys} keys as of ${textOf(timeMs)}${entry} in ${seconds} s.\n` +
+      remarks.map((line) => `${line}\n`).join('') +
       `${resolve(path)} belongs to the new cluster ${clusterId}.\n` +
       (cluster.shards === 1 ? '' : `Start it with --shards ${cluster.shards}.\n`) +
       (remark === undefined ? '' : `${remark}\n`),
@@ -115,12 +120,13 @@ async function restore(
 async function showPlan({ source, route }: LocatedShard, shard: number | null): Promise<void> {
   const prefix = shard === null ? '' : `${shard}/`;
   const owner = shard === null ? `the cluster ${source.clusterId}` : `shard ${shard}`;
-  const { checkpoint, log, command } = route;
+  const { checkpoint, log, command, completeMs } = route;
   const last = log.at(-1);
   const lines = [
     `Data of ${owner}, from ${textOf(source.catalog.checkpoints[0]?.timeMs ?? 0)}`,
     `Checkpoint: ${textOf(checkpoint.timeMs)}`,
     `Log after it: ${last === undefined ? 'none' : `up to ${textOf(last.timeMs)}`}`,
+    ...(completeMs === Infinity ? [] : [`Restored with all writes up to: ${textOf(completeMs)}`]),
     ...(command === null ? [] : [`Undone from here on: ${prefix}${rowOf(command)}`]),
   ];
   const sinceMs = checkpoint.timeMs - deletionsSinceMs;
@@ -169,6 +175,7 @@ function optionsOf(argv: readonly string[]) {
       to: { type: 'string' },
       at: { type: 'string' },
       before: { type: 'string' },
+      'or-earlier': { type: 'boolean' },
       members: { type: 'string' },
       shards: { type: 'string' },
       replicas: { type: 'string', default: '3' },

@@ -5,12 +5,13 @@ import { shardOfSlot, slotsOf } from '@kiwi/sharding';
 import type { Shard } from '@kiwi/sharding';
 import { release } from '../release.ts';
 import type { LocatedShard } from './locate-shards.ts';
-import { textOf } from './locate.ts';
+import { textOf } from './time-text.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import { RestoredState } from './restored-state.ts';
 
 export interface Restored {
   readonly keys: number;
+  /** Of the newest write. */
   readonly timeMs: number;
   /** The last log entry. Null when there are several logs. */
   readonly index: number | null;

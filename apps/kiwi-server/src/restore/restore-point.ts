@@ -3,8 +3,8 @@ import { transferError } from '../transfer/transfer-error.ts';
 /** The moment to which a backup is restored. */
 export type RestorePoint =
   | { readonly type: 'end' }
-  /** Includes the writes of this millisecond. */
-  | { readonly type: 'time'; readonly timeMs: number }
+  /** Includes the writes of this millisecond. With `orEarlier`, as many as the backup has. */
+  | { readonly type: 'time'; readonly timeMs: number; readonly orEarlier?: boolean }
   /** Includes this entry of the log. */
   | { readonly type: 'entry'; readonly index: number }
   /** Just before the last command that begins with these words. */
@@ -51,7 +51,11 @@ export function restorePointOf({
 function parseTime(flag: string, text: string): number {
   const isSeconds = /^\d{9,11}(?:\.\d+)?$/.test(text);
   const isIso = /^\d{4}-\d\d-\d\d[ T]\d\d:\d\d/.test(text);
-  const timeMs = isSeconds ? Number(text) * 1000 : isIso ? Date.parse(text.replace(' ', 'T')) : NaN;
+  const timeMs = isSeconds
+    ? Math.round(Number(text) * 1000)
+    : isIso
+      ? Date.parse(text.replace(' ', 'T'))
+      : NaN;
   if (Number.isNaN(timeMs)) {
     throw transferError(`${flag} ${text}: use a time such as "2026-12-18 14:03:20".`);
   }

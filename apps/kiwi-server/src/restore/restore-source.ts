@@ -12,7 +12,7 @@ import { transferError } from '../transfer/transfer-error.ts';
 /** Where the data of a restore come from. */
 export type RestoreSource = Pick<
   BackupReader,
-  'clusterId' | 'catalog' | 'plan' | 'entries' | 'entriesOf' | 'fetchCheckpoint'
+  'clusterId' | 'catalog' | 'progress' | 'plan' | 'entries' | 'entriesOf' | 'fetchCheckpoint'
 > & {
   /** What the result may lack, for the user. */
   readonly remark?: string;

@@ -13,6 +13,7 @@ import type { Shard, SlotRange } from '@kiwi/sharding';
 import { release } from '../release.ts';
 import { transferError } from '../transfer/transfer-error.ts';
 import type { Route } from './locate.ts';
+import { readAhead } from './read-ahead.ts';
 import type { RestoreSource } from './restore-source.ts';
 
 /** The state of a backup in memory: a checkpoint, and the entries after it. */
@@ -70,7 +71,9 @@ export class RestoredState {
   ): Promise<void> {
     const snapshot = await this.#store.open();
     [this.#index, this.#term] = [snapshot?.index ?? 0, snapshot?.term ?? 0];
-    for await (const entries of source.entries(log, this.#index)) {
+    const { skips } = this.#stateMachine;
+    const stored = source.entries(log, this.#index);
+    for await (const entries of readAhead(stored, (read) => skips.readAhead(read))) {
       const wanted = cut(entries);
       this.#apply(wanted);
       onProgress();

@@ -1,0 +1,33 @@
+import type { LocatedShard } from './locate-shards.ts';
+import { textOf } from './time-text.ts';
+
+export interface RestoredMoment {
+  /** Every shard has all writes up to here. */
+  readonly timeMs: number;
+  /** For the user: where the result is not exactly the wanted moment. */
+  readonly remarks: readonly string[];
+}
+
+/**
+ * The moment that a restore really has. Each shard copies at its own times, so one may end long
+ * before another.
+ *
+ * @param newestMs the time of the newest restored write
+ */
+export function restoredMoment(shards: readonly LocatedShard[], newestMs: number): RestoredMoment {
+  const ends = shards.map(({ route }) => route.completeMs);
+  const isEarly = (shard: number) =>
+    shards[shard]?.route.isShort === true || (shards.length > 1 && (ends[shard] ?? 0) < newestMs);
+  const remarks = ends.flatMap((endMs, shard) => {
+    const owner = shards.length === 1 ? 'The data are' : `Shard ${shard} is`;
+    return isEarly(shard) ? [`${owner} known to be complete only up to ${textOf(endMs)}.`] : [];
+  });
+  const timeMs = shards.length === 1 ? newestMs : Math.min(newestMs, ...ends);
+  if (timeMs < newestMs) {
+    remarks.push(
+      `The result also has writes up to ${textOf(newestMs)}. ` +
+        `--at "${textOf(timeMs)}" ends all shards at one moment.`,
+    );
+  }
+  return { timeMs, remarks };
+}

@@ -1,0 +1,121 @@
+import type { StoredLogPiece } from '@kiwi/backup';
+import type { LogIndex } from '@kiwi/raft-core';
+import { clockLeadMaxMs, entryTimeMs } from '@kiwi/state-machine';
+import type { RestoreSource } from './restore-source.ts';
+
+/** What the leader's clock showed at an entry. It may show less at a later one. */
+export interface Reading {
+  readonly index: LogIndex;
+  readonly timeMs: number;
+}
+
+/** Two neighbouring readings between which the clock passed a time. */
+export interface Passage {
+  readonly before: Reading;
+  /** Null at the end of the backup. */
+  readonly after: Reading | null;
+}
+
+export interface Passages {
+  /** From the earliest to the latest. There is at least one. */
+  readonly found: readonly Passage[];
+  /** Whether a wrong clock hides where the time is. Otherwise there is only one passage. */
+  readonly isUncertain: boolean;
+}
+
+/** Precedes the first reading of every backup. */
+const beginning: Reading = { index: -1, timeMs: -Infinity };
+
+/** The last entry of a backup, and the last time up to which it is known to have all writes. */
+export function endOf(source: RestoreSource): Reading {
+  const last = outlineOf(source).at(-1)?.reading ?? beginning;
+  const { progress } = source;
+  // Progress that the log has overtaken may be from a clock that was set back since.
+  if (progress === null || progress.index < last.index) return last;
+  return { index: progress.index, timeMs: Math.max(progress.timeMs, last.timeMs) };
+}
+
+/**
+ * Finds where a time is in the log. A clock that was set back passes some times twice. If it was
+ * wrong for a while, it jumped over one of the two passages, and the other one is the true one.
+ */
+export async function passagesOf(source: RestoreSource, timeMs: number): Promise<Passages> {
+  const readings = await readingsAround(source, timeMs);
+  const passages: Passage[] = [];
+  let [before, highestMs, setBackMs] = [beginning, -Infinity, 0];
+  let isEarlier = true;
+  for (const reading of readings) {
+    if (isEarlier && reading.timeMs > timeMs) {
+      passages.push({ before, after: reading });
+      [isEarlier, highestMs] = [false, reading.timeMs];
+    } else if (!isEarlier && reading.timeMs <= timeMs && isSetBack(highestMs, reading)) {
+      isEarlier = true;
+      setBackMs = Math.max(setBackMs, before.timeMs - reading.timeMs);
+    }
+    highestMs = Math.max(highestMs, reading.timeMs);
+    before = reading;
+  }
+  if (isEarlier) passages.push({ before, after: null });
+
+  const isJump = (one: Passage) => one.after && one.after.timeMs - one.before.timeMs >= setBackMs;
+  const steady = passages.length === 1 ? passages : passages.filter((one) => !isJump(one));
+  const [only] = steady;
+  if (only === undefined || steady.length > 1) return { found: passages, isUncertain: true };
+  return { found: [only], isUncertain: isWhileAhead(only, readings, timeMs) };
+}
+
+/** Whether the clock jumped over a time and came back behind it, so that no entry tells it. */
+function isWhileAhead({ before, after }: Passage, readings: readonly Reading[], timeMs: number) {
+  if (after === null || before.timeMs === timeMs) return false;
+  return readings.some(
+    (later) => later.index > after.index && later.timeMs > timeMs && isSetBack(after.timeMs, later),
+  );
+}
+
+/** The clocks of healthy leaders differ a little. */
+function isSetBack(fromMs: number, to: Reading): boolean {
+  return to.timeMs < fromMs - clockLeadMaxMs;
+}
+
+/** A reading for each piece, and for each entry where the clock passed a time or went back. */
+async function readingsAround(source: RestoreSource, timeMs: number): Promise<Reading[]> {
+  const readings: Reading[] = [];
+  for (const { reading, piece } of outlineOf(source)) {
+    const last = readings.at(-1) ?? beginning;
+    if (reading.index <= last.index) continue;
+    const isPassed = last.timeMs <= timeMs !== reading.timeMs <= timeMs;
+    const isNear = Math.abs(reading.timeMs - timeMs) <= clockLeadMaxMs;
+    if (piece === null || !(isPassed || isNear || isSetBack(last.timeMs, reading))) {
+      readings.push(reading);
+      continue;
+    }
+    let newest = last;
+    for (const { index, data } of await source.entriesOf(piece)) {
+      if (index > last.index) readings.push((newest = { index, timeMs: entryTimeMs(data) }));
+    }
+    // Raft's own entries have no time.
+    if (newest.index < reading.index) {
+      const isKnown = newest.index >= piece.firstIndex - 1;
+      readings.push(isKnown ? { index: reading.index, timeMs: newest.timeMs } : reading);
+    }
+  }
+  return readings;
+}
+
+interface NamedReading {
+  readonly reading: Reading;
+  /** The piece that ends here. Null for a checkpoint. */
+  readonly piece: StoredLogPiece | null;
+}
+
+/** What the names of the files tell: the ends of the pieces, and checkpoints outside the log. */
+function outlineOf({ catalog: { checkpoints, log } }: RestoreSource): NamedReading[] {
+  const isLogged = (index: LogIndex) =>
+    log.some(({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex);
+  return [
+    ...log.map((piece) => ({ reading: { index: piece.lastIndex, timeMs: piece.timeMs }, piece })),
+    ...checkpoints
+      .filter(({ index }) => !isLogged(index))
+      .map(({ index, timeMs }) => ({ reading: { index, timeMs }, piece: null })),
+  ].sort((a, b) => a.reading.index - b.reading.index);
+}

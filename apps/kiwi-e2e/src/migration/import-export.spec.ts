@@ -1,10 +1,11 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
-import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
+import { newestRedis, OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
+import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { runProgram } from '../harness/run-program.ts';
 import type { ProgramResult } from '../harness/run-program.ts';
@@ -79,6 +80,72 @@ itWithRedis(
   },
   120_000,
 );
+
+needs(it, newestRedis.program)(
+  'an import names what it leaves out, ends with status 1, and loads the rest',
+  async () => {
+    const dir = await mkdtemp(join(folder, 'newer-'));
+    const redis = await OracleServer.start({ dir, databases: '20' }, newestRedis);
+    try {
+      for (const line of [
+        'ARSET array 0 a 12 1.5 longer-than-a-word',
+        'VADD vectors VALUES 2 1 2 e',
+        'MSET a 1 b 2 secret 3 far 4',
+        'MOVE far 17',
+        'ACL SETUSER reader on >p ~[a-fv]* +@read +@connection +info',
+      ]) {
+        await ask(redis, ...line.split(' '));
+      }
+      const library = "#!lua name=one\nredis.register_function('one', function() return 1 end)";
+      await ask(redis, 'FUNCTION', 'LOAD', library);
+      await ask(redis, 'SAVE');
+      const lacking = [
+        '(an array, which Kiwi lacks): "array"',
+        '(data of the module vectorset): "vectors"',
+        '(in database 17, and Kiwi has 16): "far"',
+      ];
+      const forbidden = ['may not read it): "secret"', 'FUNCTION DUMP: NOPERM'];
+      for (const [source, keys, lines] of [
+        [join(dir, 'dump.rdb'), 3, lacking],
+        [`redis://reader:p@127.0.0.1:${redis.port}`, 2, [...lacking, ...forbidden]],
+      ] as const) {
+        await kiwi.command('FLUSHALL');
+        const { code, output } = await run('import', source);
+        for (const line of lines) expect(output).toContain(line);
+        expect([code, plainReply(await kiwi.command('DBSIZE'))]).toEqual([1, keys]);
+      }
+    } finally {
+      await redis.stop();
+    }
+  },
+  60_000,
+);
+
+it('data of a module without a key get a note, and the import succeeds', async () => {
+  const file = join(folder, 'module.rdb');
+  const records = 'f7 8145e25238df912c00 0202 00  00 016b 0176  ff 0000000000000000';
+  await writeFile(file, ['REDIS0011', Buffer.from(records.replaceAll(' ', ''), 'hex')]);
+  expect(await run('import', file)).toMatchObject({
+    code: 0,
+    output: expect.stringMatching(
+      /^Imported 1 keys .*\nLeft out data of the module ReJSON-RL that/,
+    ),
+  });
+}, 30_000);
+
+it('a new node in the directory of a Redis says how to load its data', async () => {
+  const other = await KiwiCluster.prepared(1);
+  try {
+    const directory = join(folder, 'redis');
+    await mkdir(directory);
+    await writeFile(join(directory, 'dump.rdb'), '');
+    other.node(0).launch(['--data-dir', directory]);
+    await other.node(0).ready();
+    expect(other.node(0).output).toContain(`kiwi import ${join(directory, 'dump.rdb')}`);
+  } finally {
+    await other.destroy();
+  }
+}, 60_000);
 
 it('an append-only file is replayed up to its last complete transaction', async () => {
   const frames = [

@@ -128,6 +128,14 @@ describeWithRedis('an import', () => {
     expect(await ask(kiwi, 'FCALL', 'seven', '0')).toBe(7);
   });
 
+  it('does not call a copy complete after SWAPDB', async () => {
+    await ask(redis, 'SET', 'key', 'v');
+    const running = await follow();
+    await ask(redis, 'SWAPDB', '0', '1');
+    running.interrupt();
+    expect(await running.ended).toEqual({ code: 1, output: expect.stringContaining('SWAPDB') });
+  });
+
   it.each([
     ['FLUSHALL', 'it was flushed'],
     ['CLIENT KILL TYPE normal', 'The import is incomplete'],

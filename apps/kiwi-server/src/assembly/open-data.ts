@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
@@ -48,6 +49,7 @@ export async function openData(configuration: Configuration, logger: Logger): Pr
     const isBeginningAnew = isMarked && stored.memberships.length === 0;
     const wasNeverUsed = stored.lastIndex === 0 && stored.hardState.term === 0;
     if (wasNeverUsed && !isBeginningAnew) await assertNoDataLost(configuration, logger);
+    if (wasNeverUsed) warnOfRedisFiles(configuration.cluster.dataDir, logger);
     const checkpoints = await openCheckpoints(dataDirectory, stored, logger);
     try {
       // Nothing is written before all checks have passed, so a failed start leaves the data
@@ -73,6 +75,16 @@ export async function openData(configuration: Configuration, logger: Logger): Pr
   } catch (error) {
     await storage.close();
     throw error;
+  }
+}
+
+/** Whoever starts Kiwi in the directory of a Redis may expect it to load the data. */
+function warnOfRedisFiles(directory: string, logger: Logger): void {
+  for (const name of ['dump.rdb', 'appendonlydir', 'appendonly.aof']) {
+    const file = join(directory, name);
+    if (!existsSync(file)) continue;
+    const advice = `Kiwi starts without these data. Load them with: kiwi import ${file}`;
+    logger.warn('redis_file_not_loaded', { file, advice });
   }
 }
 

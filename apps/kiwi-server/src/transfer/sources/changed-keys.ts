@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { NameSet } from '@kiwi/datatypes';
 import { encodeCommand, ReplyDecoder } from '@kiwi/resp-protocol';
 import type { Reply } from '@kiwi/resp-protocol';
 import { openSocket } from '../open-socket.ts';
@@ -19,7 +20,7 @@ export class ChangedKeys {
   readonly #decoder = new ReplyDecoder();
   readonly #waiting: (() => void)[] = [];
   readonly #pings: NodeJS.Timeout;
-  #keys = new Set<string>();
+  #keys = new NameSet();
   #fault: string | null = null;
 
   private constructor(socket: Socket) {
@@ -49,7 +50,7 @@ export class ChangedKeys {
     await this.#ask('PING');
     await this.#ask('PING');
     const keys = [...this.#keys];
-    this.#keys = new Set();
+    this.#keys = new NameSet();
     return keys;
   }
 

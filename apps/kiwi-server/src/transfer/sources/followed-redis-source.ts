@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { NameSet } from '@kiwi/datatypes';
 import { isStream } from '@kiwi/rdb';
 import type { Redis } from 'ioredis';
 import { connectRedis } from '../redis-connection.ts';
@@ -23,7 +24,7 @@ export class FollowedRedisSource implements ImportSource {
   readonly #firstCopy: ImportSource;
   /** Every database that has had a key. */
   readonly #databases = new Set<number>();
-  readonly #streams = new Set<string>();
+  readonly #streams = new NameSet();
   /** Kiwi gets everything that the source had at this time. */
   #completeAsOfMs = performance.now();
   #phase: 'copying' | 'following' | 'finishing' = 'copying';
@@ -63,6 +64,7 @@ export class FollowedRedisSource implements ImportSource {
   }
 
   async *#all(): Batches {
+    const swaps = await this.#swaps();
     for await (const records of this.#firstCopy.batches) yield this.#noted([...records]);
     this.#phase = 'following';
     while (this.#phase === 'following') {
@@ -77,6 +79,14 @@ export class FollowedRedisSource implements ImportSource {
     while ((yield* this.#copyChanges()) > 0) {
       if (performance.now() > endMs) throw transferError('Clients still write to the source.');
     }
+    if ((await this.#swaps()) !== swaps) {
+      throw transferError('The source has run SWAPDB, so keys may be in the wrong database.');
+    }
+  }
+
+  /** How often SWAPDB has run. It changes keys without a report. */
+  async #swaps(): Promise<string | undefined> {
+    return /^cmdstat_swapdb:calls=(\d+)/m.exec(await this.#redis.info('commandstats'))?.[1];
   }
 
   /** Returns the number of changed keys. */

@@ -1,3 +1,4 @@
+import { NameSet } from '@kiwi/datatypes';
 import type { Redis } from 'ioredis';
 import { connectRedis } from '../redis-connection.ts';
 import { parseServerAddress } from '../server-address.ts';
@@ -9,9 +10,16 @@ const rememberedKeysMax = 1_000_000;
 
 /** Copies the keys of a running server one by one. Works where replication is forbidden. */
 export async function runningRedisSource(url: string): Promise<ImportSource> {
-  return scannedSource(await connectRedis(parseServerAddress(url, 6379), 'SOURCE_AUTH'));
+  const redis = await connectRedis(parseServerAddress(url, 6379), 'SOURCE_AUTH');
+  const keys = await scannedSource(redis);
+  async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
+    yield await readFunctions(redis);
+    yield* keys.batches;
+  }
+  return { ...keys, batches: batches() };
 }
 
+/** The keys of a server, without its functions. */
 export async function scannedSource(redis: Redis): Promise<ImportSource> {
   const sizes = await databaseSizes(redis);
   const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
@@ -28,11 +36,10 @@ async function* batchesOf(
   databases: readonly number[],
   onKeys: (count: number) => void,
 ): AsyncGenerator<readonly ImportRecord[], void, undefined> {
-  yield await readFunctions(redis);
   for (const database of databases) {
     await redis.select(database);
     // SCAN can return a key twice.
-    let known = new Set<string>();
+    let known = new NameSet();
     let cursor = '0';
     do {
       const [next, found] = await redis.scanBuffer(cursor, 'COUNT', keysPerBatch);
@@ -40,7 +47,7 @@ async function* batchesOf(
       const keys = found
         .map((key) => key.toString('latin1'))
         .filter((key) => !known.has(key) && known.add(key));
-      if (known.size > rememberedKeysMax) known = new Set(keys);
+      if (known.size > rememberedKeysMax) known = new NameSet(keys);
       // A key may have been deleted since the scan.
       yield (await readKeys(redis, database, keys)).filter(({ kind }) => kind !== 'deletion');
       onKeys(keys.length);

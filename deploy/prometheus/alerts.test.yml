@@ -78,6 +78,7 @@ tests:
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '900x200' }
+      - { series: 'kiwi_following_data_missing{job="kiwi",instance="a"}', values: '1x200' }
       - {
           series: 'kiwi_certificate_expiry_timestamp_seconds{job="kiwi",instance="a"}',
           values: '900000x200',
@@ -101,6 +102,7 @@ tests:
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }
           - { labels: '{alertname="KiwiBackupFails"}', value: 1 }
+          - { labels: '{alertname="KiwiFollowingLacksData"}', value: 1 }
           - { labels: '{alertname="KiwiCertificateExpires"}', value: 1 }
           - { labels: '{alertname="KiwiOpenToNetwork"}', value: 1 }
           - { labels: '{alertname="KiwiLoginsFail"}', value: 1 }

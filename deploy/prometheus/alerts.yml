@@ -102,6 +102,13 @@ groups:
           summary: '{{ $labels.instance }} cannot copy new writes to the backup.'
           description: A restore would lack them. INFO persistence gives the reason (backup_last_error).
 
+      - alert: KiwiFollowingLacksData
+        expr: kiwi_following_data_missing == 1
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} lacks data of the Redis that it follows.'
+          description: A takeover would lose them. INFO replication gives the reason (kiwi_master_link_fault).
+
       - alert: KiwiCertificateExpires
         expr: kiwi_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -27,6 +27,7 @@ export type {
   ClockSample,
   CommandSample,
   DataSample,
+  FollowingSample,
   LogSample,
   MetricsSource,
   PeerSample,

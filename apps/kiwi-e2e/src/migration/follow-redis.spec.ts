@@ -3,6 +3,9 @@ import { OracleServer } from '@kiwi/redis-oracle';
 import { needs } from '@kiwi/test-needs';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { runProgram } from '../harness/run-program.ts';
+import { serverProgram } from '../harness/server-program.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { FollowTest } from './follow-test.ts';
 
 const itWithRedis = needs(it, 'redis-server-7.2');
@@ -31,6 +34,55 @@ itWithRedis(
     });
     expect(await ask(first, 'REPLICAOF', 'NO', 'ONE')).toBe('OK');
     expect(await ask(second, 'SET', 'k', 'v')).toBe('OK');
+  },
+  120_000,
+);
+
+itWithRedis(
+  'every member reports a command that failed, also after a restart, until a new full copy',
+  async () => {
+    const first = cluster.node(0);
+    const everyInfo = (pattern: RegExp) =>
+      waitUntil(`INFO of all members matches ${pattern}`, async () => {
+        const texts = await Promise.all(
+          cluster.nodes.map((node) => ask(node, 'INFO', 'replication')),
+        );
+        return texts.every((text) => pattern.test(String(text)));
+      });
+    const halted = /status:down[^]*fault:its RENAME of the key "a" failed in Kiwi: ERR no such key/;
+    await ask(redis, 'SET', 'a', 'value');
+    await ask(first, 'REPLICAOF', '127.0.0.1', String(redis.port));
+    await everyInfo(/link_status:up/);
+    // Only Kiwi loses the key.
+    await ask(redis, 'DEBUG', 'REPLICATE', 'DEL', 'a');
+    await ask(redis, 'RENAME', 'a', 'b');
+    await everyInfo(halted);
+
+    // One member starts from a checkpoint, the others from their logs.
+    await ask(first, 'SAVE');
+    await cluster.kill();
+    await cluster.launch();
+    await everyInfo(halted);
+    expect(await ask(first, 'REPLICAOF', 'NO', 'ONE')).toEqual({
+      line: expect.stringMatching(/^ERR Kiwi lacks data of the Redis that it follows: its RENAME/),
+    });
+    for (const { port } of cluster.nodes) {
+      const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+      expect(metrics).toMatch(/^kiwi_following_data_missing 1$/m);
+    }
+    const address = `127.0.0.1:${first.port}`;
+    expect(await runProgram('node', [serverProgram, 'doctor', '--address', address])).toMatchObject(
+      {
+        code: 1,
+        output: expect.stringContaining('CRITICAL: The cluster lacks data of the Redis'),
+      },
+    );
+    expect(await ask(redis, 'INFO', 'stats')).toMatch(/^sync_full:1\s+sync_partial_ok:0/m);
+
+    await ask(first, 'REPLICAOF', '127.0.0.1', String(redis.port));
+    await everyInfo(/link_status:up(?![^]*kiwi_master)/);
+    expect(await ask(first, 'REPLICAOF', 'NO', 'ONE')).toBe('OK');
+    expect(await ask(first, 'GET', 'b')).toBe('value');
   },
   120_000,
 );

@@ -138,5 +138,11 @@ needs(describe, 'redis-server-7.2')('beside redis-server', () => {
     await waitUntil('INFO names the reason', async () =>
       /status:down[^]*RENAME with keys of different shards/.test(String(await kiwi('INFO'))),
     );
+    expect(await kiwi('REPLICAOF', 'NO', 'ONE')).toEqual({
+      line: expect.stringMatching(/^ERR Kiwi lacks data/),
+    });
+    expect(await kiwi('SET', b, 'v')).toEqual({ line: expect.stringMatching(/^READONLY/) });
+    expect(await kiwi('REPLICAOF', 'NONE', 'FORCE')).toBe('OK');
+    expect(await kiwi('SET', a, 'v')).toBe('OK');
   }, 120_000);
 });

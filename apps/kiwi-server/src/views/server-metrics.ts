@@ -13,6 +13,7 @@ import type {
   ClockSample,
   CommandSample,
   DataSample,
+  FollowingSample,
   LogSample,
   MetricsSource,
   PersistenceSample,
@@ -156,6 +157,13 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
 
   backup(): BackupSample | null {
     return this.#attached().persistence.backup;
+  }
+
+  following(): FollowingSample | null {
+    const { stateMachine, leader } = this.#attached().server.context.replica;
+    const { state } = stateMachine.followed;
+    if (state === null) return null;
+    return { isLinked: state.isLinked && leader !== null, isDataMissing: state.loss !== undefined };
   }
 
   clocks(): ClockSample {

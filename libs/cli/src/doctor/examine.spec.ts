@@ -87,6 +87,7 @@ describe('kiwi doctor', () => {
     ['member_warning', cluster(3, { 2: { readiness: { status: 'ready', warnings: ['x'] } } })],
     ['member_lags', cluster(3, { 2: { member: { match_index: 9_000 } } })],
     ['clock_wrong', cluster(3, { 2: { metrics: { kiwi_clock_offset_seconds: -3 } } })],
+    ['following_link_down', cluster(3, { 2: { metrics: { kiwi_following_link_up: 0 } } })],
     ['backup_lags', cluster(3, { 1: { metrics: { kiwi_backup_lag_seconds: 900 } } })],
     ['backup_fails', cluster(3, { 1: { metrics: { kiwi_backup_failing: 1 } } })],
     ['open_to_clients', cluster(3, { 1: { metrics: { kiwi_open_to_clients: 1 } } })],

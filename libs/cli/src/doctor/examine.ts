@@ -3,6 +3,7 @@ import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
 import { consensusFindings } from './consensus-rules.ts';
 import type { Finding } from './finding.ts';
+import { followingFindings } from './following-rules.ts';
 import { memberFindings } from './member-rules.ts';
 
 /** Checks a cluster at a moment in Unix milliseconds. The most serious findings come first. */
@@ -10,6 +11,7 @@ export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
   const findings = [
     ...consensusFindings(view),
     ...view.members.flatMap((member) => memberFindings(view, member)),
+    ...followingFindings(view),
     ...backupFindings(view),
     ...accessFindings(view, nowMs),
   ];

@@ -79,6 +79,7 @@ export class KiwiMetrics {
       log: this.#source.log(),
       persistence: this.#source.persistence?.() ?? null,
       backup: this.#source.backup?.() ?? null,
+      following: this.#source.following?.() ?? null,
       clocks: this.#source.clocks?.() ?? null,
       access: this.#source.access?.() ?? null,
       data: this.#source.data?.() ?? null,

@@ -99,6 +99,13 @@ export interface BackupSample {
   readonly lastError?: string | null;
 }
 
+/** The link to the Redis that the cluster follows. It is the same on all members. */
+export interface FollowingSample {
+  readonly isLinked: boolean;
+  /** Whether the Redis has data that the cluster could not take over. */
+  readonly isDataMissing: boolean;
+}
+
 /** Who can use the node without proving anything. */
 export interface AccessSample {
   /** Whether clients in the network need no password. */
@@ -153,6 +160,8 @@ export interface MetricsSource {
   persistence?(): PersistenceSample;
   /** Null or omitted without a backup. Then there are no such series. */
   backup?(): BackupSample | null;
+  /** Null or omitted while the cluster follows no Redis. Then there are no such series. */
+  following?(): FollowingSample | null;
   /** Omitted if clocks are not compared. Then there are no such series. */
   clocks?(): ClockSample;
   /** Omitted if access is not controlled. Then there are no such series. */

@@ -21,7 +21,7 @@ export class PartialRedis {
           else if (args[0] === 'PSYNC') {
             socket.write(`+FULLRESYNC ${'a'.repeat(40)} 100\r\n\n\n$${file.length}\r\n`);
             socket.write(file.subarray(0, sentBytes));
-          } else socket.write('-ERR unknown command\r\n');
+          } else if (args[1] !== 'ACK') socket.write('-ERR unknown command\r\n');
         }
       });
     });

@@ -6,6 +6,7 @@ import type {
   ClockSample,
   CommandSample,
   DataSample,
+  FollowingSample,
   LogSample,
   PersistenceSample,
   RaftSample,
@@ -21,6 +22,8 @@ export interface MetricsSample {
   readonly persistence: PersistenceSample | null;
   /** Null without a backup. */
   readonly backup: BackupSample | null;
+  /** Null while the cluster follows no Redis. */
+  readonly following: FollowingSample | null;
   /** Null when clocks are not compared. */
   readonly clocks: ClockSample | null;
   /** Null when access is not controlled. */

@@ -2,12 +2,25 @@ import { commandKinds } from '../command-stats.ts';
 import { seconds, single, singleOf } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 
+const ofFollowing = singleOf(({ following }) => following);
 const ofClocks = singleOf(({ clocks }) => clocks);
 const ofAccess = singleOf(({ access }) => access);
 const ofData = singleOf(({ data }) => data);
 
 /** What the node serves and to whom: its clock, access, data, clients and their commands. */
 export const serviceMetrics: readonly MetricDefinition[] = [
+  ofFollowing(
+    'kiwi_following_link_up',
+    'gauge',
+    '1 while the cluster receives the writes of the Redis that it follows.',
+    ({ isLinked }) => (isLinked ? 1 : 0),
+  ),
+  ofFollowing(
+    'kiwi_following_data_missing',
+    'gauge',
+    '1 from a lasting fault of the link to that Redis until a full copy is complete.',
+    ({ isDataMissing }) => (isDataMissing ? 1 : 0),
+  ),
   ofClocks(
     'kiwi_clock_offset_seconds',
     'gauge',

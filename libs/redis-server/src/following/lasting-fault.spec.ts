@@ -1,0 +1,130 @@
+import { afterEach, expect, it } from '@jest/globals';
+import { silentLogger } from '@kiwi/kernel';
+import { systemClock } from '@kiwi/raft-core';
+import { newestRedis, OracleServer } from '@kiwi/redis-oracle';
+import type { RedisProgram } from '@kiwi/redis-oracle';
+import { MemoryCluster } from '@kiwi/replica/testing';
+import type { MemoryNode } from '@kiwi/replica/testing';
+import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { needs } from '@kiwi/test-needs';
+import { defaultSettings } from '../settings.ts';
+import { MemoryServer } from '../testing/memory-server.ts';
+import { PartialRedis } from '../testing/partial-redis.ts';
+import { until } from '../testing/until.ts';
+import { RedisFollower } from './redis-follower.ts';
+
+const itWithRedis = needs(it, newestRedis.program);
+
+const cleanups: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
+});
+
+async function connect({ port }: { readonly port: number }) {
+  const client = await RespClient.connect({ port });
+  cleanups.push(() => client.close());
+  return async (line: string) => plainReply(await client.command(...line.split(' ')));
+}
+
+async function startSource(program: RedisProgram) {
+  const redis = await OracleServer.start({ hz: '100', 'repl-diskless-sync': 'no' }, program);
+  cleanups.push(() => redis.stop());
+  return { port: redis.port, source: await connect(redis) };
+}
+
+/** Resolves when INFO of a new Kiwi that follows this port matches. */
+async function follow(port: number, state: RegExp) {
+  const server = await MemoryServer.start();
+  cleanups.push(() => server.stop());
+  const kiwi = await connect(server);
+  await kiwi(`REPLICAOF 127.0.0.1 ${port}`);
+  await until(async () => state.test(String(await kiwi('INFO replication'))));
+  return kiwi;
+}
+
+/** Resolves as `follow`, for a server that sends these records. */
+async function followFile(header: string, records: string, state: RegExp) {
+  const bytes = Buffer.from(`${records} ff 0000000000000000`.replaceAll(' ', ''), 'hex');
+  const file = Buffer.concat([Buffer.from(header), bytes]);
+  const redis = await PartialRedis.start(file, file.length);
+  cleanups.push(() => redis.stop());
+  return follow(redis.port, state);
+}
+
+itWithRedis('the offset of a command that failed is never acknowledged', async () => {
+  const { port, source } = await startSource(newestRedis);
+  const kiwi = await follow(port, /status:up/);
+  await source('SET s v');
+  await until(async () => (await source('WAIT 1 100')) === 1);
+  const replies = await Promise.all(['BITOP DIFF d s s', 'SET s w', 'WAIT 1 300'].map(source));
+  expect(replies.at(-1)).toBe(0);
+  await until(async () => /fault:its BITOP of the key "d"/.test(String(await kiwi('INFO'))));
+  expect(await kiwi('SLAVEOF no one')).toEqual({ line: expect.stringContaining('BITOP') });
+  expect(await kiwi('REPLICAOF none force')).toBe('OK');
+  expect(await kiwi('GETDEL s')).toBe('v');
+});
+
+itWithRedis('an array halts the link by its name', async () => {
+  const { port, source } = await startSource(newestRedis);
+  await source('ARSET a 0 x');
+  await follow(port, /fault:it has an array in the key "a", which Kiwi lacks\s+kiwi_master_data/);
+  expect(await source('INFO stats')).toContain('sync_full:1');
+});
+
+it('a type of a newer server halts the link', async () => {
+  const kiwi = await followFile('REDIS0015', '1d 0161', /kiwi_master_data_missing:1/);
+  expect(await kiwi('INFO')).toMatch(
+    /fault:its data cannot be read: .* "a" of the unknown type 29/,
+  );
+});
+
+it('data of a module without a key are no fault', async () => {
+  const records = 'f7 8145e25238df912c00 0202 00  00 016b 0176';
+  const kiwi = await followFile('REDIS0011', records, /status:up/);
+  expect(await kiwi('GET k')).toBe('v');
+});
+
+needs(it, 'valkey-server-9.1')('field deadlines of Valkey are no fault', async () => {
+  const { port, source } = await startSource({ program: 'valkey-server-9.1', release: '7.2.4' });
+  await source('HSETEX h EX 9000 FIELDS 1 a 1');
+  const kiwi = await follow(port, /status:up/);
+  expect(await kiwi('HPEXPIRETIME h FIELDS 1 a')).toEqual(
+    await source('HPEXPIRETIME h FIELDS 1 a'),
+  );
+});
+
+itWithRedis(
+  'beside a member of an earlier release, the link ends, and the next one copies everything',
+  async () => {
+    const { port, source } = await startSource(newestRedis);
+    const cluster = await MemoryCluster.start(
+      3,
+      {},
+      { clock: systemClock, earlierReleases: ['3'] },
+    );
+    cleanups.push(() => cluster.stop());
+    for (const { replica } of cluster.nodes) {
+      const follower = new RedisFollower({
+        ...{ replica, shards: null, logger: silentLogger },
+        ...{ settings: defaultSettings, tls: () => ({}) },
+      });
+      follower.start();
+      cleanups.push(() => follower.stop());
+    }
+    const [first] = cluster.nodes as [MemoryNode];
+    const { replicaOf, followed } = first.replica.stateMachine;
+    const link = async () => {
+      await cluster.client(first).submitted(replicaOf, 'REPLICAOF', '127.0.0.1', `${port}`);
+      await until(() => followed.state?.isLinked === true);
+    };
+    await link();
+    await source('SET s v');
+    await source('BITOP ONE d s');
+    await until(() => followed.state?.fault.includes('BITOP') === true);
+    expect(followed.state).not.toHaveProperty('loss');
+    expect(await source('WAIT 1 50')).toBe(0);
+    await link();
+    expect(String(first.keyspace.databases[0]?.peek('d'))).toBe('v');
+  },
+  30_000,
+);

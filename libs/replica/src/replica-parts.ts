@@ -19,6 +19,7 @@ import { evictThroughLog } from './memory/logged-eviction.ts';
 import { MemoryGuard } from './memory/memory-guard.ts';
 import { sendMemoryReport } from './memory/memory-report.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
+import { Fences } from './operations/fences.ts';
 import { FollowedLog } from './operations/followed-log.ts';
 import { LargeCommands } from './operations/large-commands.ts';
 import { LogSubmitter } from './operations/log-submitter.ts';
@@ -61,7 +62,8 @@ export function partsOf(options: ReplicaOptions, local: LocalBatches, endOfTurn:
   const memory = memoryOf(batching);
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
-  const commands = { largeCommands, transactions, followed, waitingCommands };
+  const fences = new Fences(batching);
+  const commands = { fences, largeCommands, transactions, followed, waitingCommands };
   const scripting = { longScripts, longReads };
   const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 

@@ -17,6 +17,7 @@ import type { ReplicationProgress } from './cluster/replication-progress.ts';
 import { takePostponed } from './lanes/postponed-reads.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { ReplicaClient } from './operations/client.ts';
+import type { Fences } from './operations/fences.ts';
 import type { FollowedLog } from './operations/followed-log.ts';
 import { prefetchKeys } from './operations/key-prefetch.ts';
 import { largeFrameBytesMin } from './operations/large-commands.ts';
@@ -51,6 +52,8 @@ export class Replica implements LocalBatches {
   readonly waiting: BlockedOperations;
   /** Takes the data of a Redis that the cluster follows into the log. */
   readonly followed: FollowedLog;
+  /** Stops the forwarded writes that their clients have given up. */
+  readonly fences: Fences;
   /** Measures and limits the memory in use. */
   readonly memory: MemoryGuard;
   readonly longScripts: LongScripts;
@@ -71,6 +74,7 @@ export class Replica implements LocalBatches {
     this.clocks = parts.clocks;
     this.waiting = parts.waitingCommands.blocked;
     this.followed = parts.followed;
+    this.fences = parts.fences;
     this.memory = parts.memory;
     this.longScripts = parts.longScripts;
     parts.longReads.write = (client, command, { args, db }, frame) =>
@@ -370,8 +374,7 @@ export class Replica implements LocalBatches {
    */
   stateReplaced(): void {
     const { timeOuts, waitingCommands, writes } = this.#parts;
-    const { node, incarnation } = this;
-    const skipped = writes.skipTo(this.stateMachine.origins.lastSequence(node, incarnation));
+    const skipped = this.fences.stateReplaced();
     timeOuts.failOperations(this.#unfinished.splice(0));
     timeOuts.failSkipped(skipped);
     waitingCommands.stateReplaced(replyLost);

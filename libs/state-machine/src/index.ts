@@ -40,7 +40,7 @@ export { Executor } from './executor.ts';
 export type { CommandFaultListener, ExecutionObserver, RewindableReply } from './executor.ts';
 export { KiwiStateMachine } from './kiwi-state-machine.ts';
 export type { KiwiStateMachineOptions, LocalBatches, LocalWaiters } from './kiwi-state-machine.ts';
-export { Origins } from './origins.ts';
+export { fenceGap, Origins } from './origins.ts';
 export type { Verdict } from './origins.ts';
 export {
   encodeAbort,
@@ -91,6 +91,8 @@ export {
   slotsOfCall,
 } from './shards/call-slot.ts';
 export { onceArguments } from './shards/once-frame.ts';
+export { fenceArguments } from './shards/fence-command.ts';
+export type { Fence } from './shards/fence-command.ts';
 export { retryWindowMs } from './shards/receipts.ts';
 export type { StoredReceipts, Ticket } from './shards/receipts.ts';
 export { describedUser, userDescribedBy } from './users/described-user.ts';

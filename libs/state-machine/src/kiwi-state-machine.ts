@@ -39,6 +39,8 @@ import type { ReadyKey, StoredWaiter, Waiter } from './sessions/waiters.ts';
 import { UserCommands } from './users/user-commands.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation, StoredWatch } from './sessions/watches.ts';
+import { fenceCommand } from './shards/fence-command.ts';
+import type { Fence } from './shards/fence-command.ts';
 import { onceCommand } from './shards/once-command.ts';
 import { Receipts } from './shards/receipts.ts';
 
@@ -119,6 +121,8 @@ export class KiwiStateMachine implements StateMachine {
   readonly receipts = new Receipts();
   /** The logged command around such a write. */
   readonly once: DataCommand = onceCommand(this);
+  /** The logged command that stops those which a client has given up. */
+  readonly fence: DataCommand = fenceCommand(this);
   /** The logged commands about users. */
   readonly userCommands: UserCommands;
   readonly #keyspace: Keyspace;
@@ -135,6 +139,8 @@ export class KiwiStateMachine implements StateMachine {
   onPublished: (publication: Publication) => void = () => undefined;
   /** Called at the end of `apply` when an entry has paused, and when it went on or ended. */
   onPause: () => void = () => undefined;
+  /** Called inside `apply` for each fence. */
+  onFence: (fence: Fence) => void = () => undefined;
   /** Called when the log has decided about killing the script with this number. */
   onKill: (script: number, outcome: KillOutcome) => void = () => undefined;
   readonly #entries = new EntryQueue((entry) => this.#execute(entry));
@@ -172,7 +178,7 @@ export class KiwiStateMachine implements StateMachine {
       endOwnStream: () => this.restoreEffects(null),
     });
     this.replicaOf = replicaOf(this.followed);
-    const system = new CommandTable([this.replicaOf, this.once]);
+    const system = new CommandTable([this.replicaOf, this.once, this.fence]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
   }
 
@@ -288,11 +294,7 @@ export class KiwiStateMachine implements StateMachine {
     const verdict = this.origins.admit(header);
     let rest: Rest = null;
     if (verdict === 'next') {
-      if (header.sequence === 1) {
-        this.watches.runBegan(header);
-        this.waiters.runBegan(header);
-        this.uploads.runBegan(header);
-      }
+      if (header.sequence === 1) this.runBegan(header);
       rest = own
         ? (this.#local.execute(header.sequence, this.executor) ?? null)
         : this.#remote.execute(data, header);
@@ -379,6 +381,13 @@ export class KiwiStateMachine implements StateMachine {
         continue;
       if (this.#isLocal(run)) this.#local.waiting?.lost(id);
     }
+  }
+
+  /** Drops what the earlier runs of a node have left. */
+  runBegan(run: Incarnation): void {
+    this.watches.runBegan(run);
+    this.waiters.runBegan(run);
+    this.uploads.runBegan(run);
   }
 
   /** Removes all waiting commands of this run of a node. */

@@ -11,11 +11,6 @@ export type Verdict = 'next' | 'duplicate' | 'gap' | 'stale';
 /** By how much a fence advances the sequence of a node: far more than it has batches in flight. */
 export const fenceGap = 2 ** 16;
 
-/** Whether a node has sent a batch after a fence that came behind its batch `last`. */
-export function followsFence(sequence: number, last: number): boolean {
-  return sequence - last > fenceGap / 2;
-}
-
 /**
  * Applies batches exactly once. The last applied batch of every node is part of the replicated
  * state. A node may send a batch several times; only the next one in sequence is applied. This
@@ -54,7 +49,7 @@ export class Origins {
 
   /** For a copy that sees only the headers of batches: infers a fence from the batch after it. */
   inferFence({ node, incarnation, sequence }: BatchOrigin): void {
-    if (!followsFence(sequence, this.lastSequence(node, incarnation))) return;
+    if (sequence - this.lastSequence(node, incarnation) < fenceGap / 2) return;
     this.#last.set(node, { incarnation, sequence: sequence - 1 });
   }
 

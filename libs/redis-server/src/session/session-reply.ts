@@ -5,6 +5,8 @@ import type { ServerStatistics } from '../server-statistics.ts';
 /** A connection's output; counts errors as they are written. */
 export class SessionReply extends ReplyEncoder {
   readonly client: Caller;
+  /** Set when this node gives up a write of the client. `SessionChannels` clears it. */
+  hasUnknownOutcome = false;
   readonly #statistics: ServerStatistics;
 
   constructor(client: Caller, statistics: ServerStatistics) {
@@ -15,6 +17,7 @@ export class SessionReply extends ReplyEncoder {
 
   override error(line: string): void {
     this.#statistics.countError(line, this.client.suspendedCall?.command ?? null);
+    this.hasUnknownOutcome ||= line.startsWith('INDETERMINATE');
     super.error(line);
   }
 }

@@ -10,6 +10,10 @@ export class ShardSessions {
 
   constructor(context: ServerContext) {
     this.#context = context;
+    const { fences } = context.replica;
+    fences.onFenced = () => {
+      for (const { session } of this.#guests) if (fences.covers(session)) session.abort();
+    };
   }
 
   /** Whether no client has anything in progress in this process's own shard. */

@@ -20,7 +20,7 @@ export interface StoredReceipts {
   readonly dropped: Receipt;
 }
 
-/** A sender retries a write for at most this time. */
+/** A sender retries a write for at most this time after its first attempt. */
 export const retryWindowMs = 30_000;
 
 /** These limits are part of the replicated behaviour. */
@@ -46,7 +46,7 @@ export class Receipts {
 
   /**
    * Whether a write has certainly not been executed.
-   * @param serialSeen `serial` on the node that submitted the write, at that time
+   * @param serialSeen `serial` at some moment before any attempt of the write could be executed
    */
   isNew({ sender, sequence, isRetry }: Ticket, serialSeen: number, nowMs: number): boolean {
     const last = this.#senders.get(sender);

@@ -20,8 +20,12 @@ export class ForwardedCall {
   sequence = 0;
   /** Since when no member accepts it, in monotonic ms. */
   strandedSinceMs: number | null = null;
-  /** When a member was lost that may have executed it. */
-  inDoubtSinceMs: number | null = null;
+  /** Whether a member was lost that may have executed it. */
+  isInDoubt = false;
+  /** With a ticket: when the first attempt that may have run was sent, in monotonic ms. */
+  firstSentMs = 0;
+  /** With a ticket: `Receipts.serial` of the shard at some moment before that attempt. */
+  serialBefore = 0;
   /** Its reply if it is not executed where it is now. Null: it goes to another member. */
   replyIfDropped: string | null = null;
   /** Whether the client gets its reply. */

@@ -1,14 +1,15 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
+import type { Incarnation } from '@kiwi/state-machine';
 import { subscriptionKinds } from '../../session/session-subscriptions.ts';
 import type { Session } from '../../session/session.ts';
-import { guestNotice, guestRequest } from '../guest/guest-protocol.ts';
+import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { stateRequest } from './guest-state.ts';
 import { ReplyOrder } from './reply-order.ts';
-import { textOf } from './reply-splitter.ts';
+import { textOf, typeOf } from './reply-splitter.ts';
 import type { RawReply } from './reply-splitter.ts';
 import { ShardChannel } from './shard-channel.ts';
 import type { ChannelOwner } from './shard-channel.ts';
@@ -36,6 +37,10 @@ export class SessionChannels implements ChannelOwner {
   readonly #network: ShardNetwork;
   readonly #channels: ShardChannel[] = [];
   readonly #paused = new Set<ShardChannel>();
+  /** The member that ran in this process when it ceased to serve. Null while it serves. */
+  #formerRun: Incarnation | null = null;
+  /** The error of the last `fenceOwnShard`, until a command is refused with it. */
+  #fenceRefusal: string | null = null;
 
   constructor(session: Session, network: ShardNetwork) {
     this.#session = session;
@@ -66,14 +71,40 @@ export class SessionChannels implements ChannelOwner {
       tracking.ended();
     }
     this.order.add(call);
-    this.to(shard).send(call);
+    this.#send(shard, call);
+  }
+
+  /** Whether a write that the client has given up elsewhere could overtake one that runs here. */
+  get mustFenceOwnShard(): boolean {
+    const channel = this.#channels[this.#network.index];
+    return channel?.lostWrites.isOutside(this.#session.context.replica.node) === true;
+  }
+
+  /**
+   * Begins to fence such writes, once all calls are answered. The next command must wait for the
+   * `order` to be empty. Returns an error line for it if the last attempt has failed.
+   */
+  fenceOwnShard(): string | null {
+    const refusal = this.#fenceRefusal;
+    this.#fenceRefusal = null;
+    if (refusal !== null || this.order.length > 0) return refusal;
+    const call = new ForwardedCall('read', encodeRequest(guestRequest.confirm));
+    call.onReply = (reply) => {
+      if (typeOf(reply) === '-') this.#fenceRefusal = textOf(reply).slice(1, -2);
+      call.reply = '';
+    };
+    const channel = this.to(this.#network.index);
+    channel.leaveLostWrites();
+    this.order.add(call);
+    channel.send(call);
+    return null;
   }
 
   /** Sends a call in the client's name, and returns the encoded reply. */
   async ask(shard: number, kind: CallKind, args: readonly string[]): Promise<string> {
     const call = new ForwardedCall(kind, encodeCommand(args));
     const reply = new Promise<RawReply>((resolve) => (call.onReply = resolve));
-    this.to(shard).send(call);
+    this.#send(shard, call);
     return textOf(await reply);
   }
 
@@ -83,7 +114,10 @@ export class SessionChannels implements ChannelOwner {
 
   /** This process has begun or ceased to serve its shard. */
   servingChanged(): void {
-    const { index } = this.#network;
+    const { index, isServing } = this.#network;
+    const { node, incarnation } = this.#session.context.replica;
+    this.#noteOwnLostWrites();
+    this.#formerRun = isServing ? null : { node, incarnation };
     this.#channels[index]?.replaceGuest();
     if (this.needsGuest(index)) this.to(index).connect();
   }
@@ -135,6 +169,20 @@ export class SessionChannels implements ChannelOwner {
 
   guestLost(): void {
     if (this.#session.tracking !== null) this.#invalidate(null);
+  }
+
+  #send(shard: number, call: ForwardedCall): void {
+    if (shard === this.#network.index) this.#noteOwnLostWrites();
+    this.to(shard).send(call);
+  }
+
+  /** The member in this process keeps sending a write that has timed out, also as a learner. */
+  #noteOwnLostWrites(): void {
+    const { reply, context } = this.#session;
+    if (!reply.hasUnknownOutcome) return;
+    reply.hasUnknownOutcome = false;
+    const { node, incarnation } = this.#formerRun ?? context.replica;
+    this.to(this.#network.index).lostWrites.add({ node, incarnation, guest: 0 });
   }
 
   /** An invalidation must not overtake a reply that it concerns. */

@@ -9,8 +9,13 @@ afterEach(() => void jest.useRealTimers());
 
 const ignore = () => undefined;
 
-/** A channel, and the member that it has opened a stream to last. */
-function channelTo(isRemote: boolean) {
+/**
+ * A channel, and the member that it has opened a stream to last. Member n introduces itself at once
+ * as guest 7, with 100 n writes. It also confirms fences, unless `fenceReply` is null.
+ */
+function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
+  let member = 0;
+  const fences: string[] = [];
   let [listener, written]: [StreamListener | null, string] = [null, ''];
   const stream = {
     ...{
@@ -21,7 +26,7 @@ function channelTo(isRemote: boolean) {
       end: ignore,
       abort: ignore,
     },
-    listen: (next: StreamListener) => ([listener, written] = [next, '']),
+    listen: (next: StreamListener) => ([listener, written, member] = [next, '', member + 1]),
     write: (bytes: string | Buffer) => (written += bytes),
   };
   const network = {
@@ -33,17 +38,28 @@ function channelTo(isRemote: boolean) {
     ...{ stateVersion: 0, stateFor: () => '', subscriptionsFor: () => [], needsGuest: () => false },
     ...{ notice: ignore, progressed: ignore, guestLost: ignore },
   });
+  const received = () => written.replaceAll(/[*$]\d+\r\n/g, '').replaceAll('\r\n', ' ');
+  const answer = (text: string): void => {
+    if (text !== '') listener?.data(Buffer.from(text));
+    const [, fence] = /@fence (.*) $/.exec(received()) ?? [];
+    const isAsked = received().endsWith('@introduce ');
+    if (!isAsked && (fence === undefined || fenceReply === null)) return;
+    written = written.slice(0, written.lastIndexOf('*'));
+    if (fence !== undefined) fences.push(fence);
+    answer(isAsked ? `+${member} 1 7 ${100 * member}\r\n` : (fenceReply as string));
+  };
   return {
+    ...{ channel, fences, received, answer },
     send(kind: CallKind, request: string): ForwardedCall {
       const call = new ForwardedCall(kind, request);
       channel.send(call);
+      answer('');
       return call;
     },
-    received: () => written.replaceAll(/[*$]\d+\r\n/g, '').replaceAll('\r\n', ' '),
-    answer: (text: string) => listener?.data(Buffer.from(text)),
     close(isOrderly: boolean): void {
       listener?.closed(isOrderly);
       jest.advanceTimersByTime(300);
+      answer('');
     },
   };
 }
@@ -58,12 +74,12 @@ it('what a leaving member has not answered goes to the next one', () => {
   expect(calls.map(({ reply }) => reply)).toEqual([':1\r\n', ':2\r\n']);
 });
 
-it('a write to a lost machine is repeated with the same ticket', () => {
+it('a write to a lost machine is repeated with the same ticket and the count before it', () => {
   const shard = channelTo(true);
   const call = shard.send('write', 'A');
   const [, sender] = shard.received().split(' ');
   shard.close(false);
-  expect(shard.received()).toBe(`@ticket ${sender} 1 1 1 A`);
+  expect(shard.received()).toBe(`@ticket ${sender} 1 1 1 100 A`);
   shard.answer('$4\r\n:1\r\n\r\n');
   expect(call.reply).toBe(':1\r\n');
 });
@@ -87,6 +103,8 @@ it('a write waits for earlier reads that may have to be repeated', () => {
 
 it('without a ticket, neither a write nor a read before it is repeated', () => {
   const shard = channelTo(false);
+  shard.send('write', 'introduces the guest');
+  shard.answer(':1\r\n');
   const calls = [shard.send('read', 'A'), shard.send('write', 'B'), shard.send('read', 'C')];
   shard.close(false);
   expect(calls.map(({ reply }) => reply)).toEqual([
@@ -104,4 +122,67 @@ it('a write that no member accepts in time was not executed', () => {
   expect(call.reply).toBeNull();
   shard.close(true);
   expect(call.reply).toMatch(/^-CLUSTERDOWN/);
+});
+
+it('the time for a retry counts from the first attempt, not from the loss of its member', () => {
+  const shard = channelTo(true);
+  const call = shard.send('write', 'A');
+  jest.advanceTimersByTime(125_000);
+  shard.close(false);
+  expect(call.reply).toMatch(/^-INDETERMINATE/);
+});
+
+it('a write after a long pause has a recent count', () => {
+  const shard = channelTo(true);
+  shard.send('write', 'A');
+  shard.answer('$4\r\n:1\r\n\r\n');
+  jest.advanceTimersByTime(60_000);
+  shard.channel.send(new ForwardedCall('write', 'B'));
+  expect(shard.received()).toMatch(/A@introduce $/);
+});
+
+it('nothing follows a lost write before the fence of its guest is in the log', () => {
+  const shard = channelTo(false, null);
+  shard.send('write', 'OLD');
+  shard.close(false);
+  shard.send('read', 'GET');
+  expect(shard.received()).toBe('@fence 1 1 7 ');
+});
+
+it('a guest that has given up a write is fenced even if it leaves in order', () => {
+  const shard = channelTo(false);
+  shard.send('write', 'OLD');
+  shard.answer('-INDETERMINATE No majority\r\n');
+  expect([shard.channel.lostWrites.isOutside(1), shard.channel.lostWrites.isOutside(2)]).toEqual([
+    false,
+    true,
+  ]);
+  shard.close(true);
+  shard.send('write', 'NEW');
+  expect([shard.fences, shard.received()]).toEqual([['1 1 7'], 'NEW']);
+});
+
+it('a guest without a write in flight needs no fence', () => {
+  const shard = channelTo(false);
+  shard.send('write', 'A');
+  shard.answer(':1\r\n');
+  shard.send('read', 'B');
+  shard.close(false);
+  expect([shard.fences, shard.received()]).toEqual([[], 'B']);
+});
+
+it('while the fence fails, later calls are not executed, and each tries it again', () => {
+  const shard = channelTo(false, '-INDETERMINATE No majority\r\n');
+  shard.send('write', 'OLD');
+  shard.close(false);
+  const replies = ['A', 'B'].map((request) => shard.send('write', request).reply);
+  expect(replies).toEqual(Array(2).fill(expect.stringMatching(/^-CLUSTERDOWN/)));
+  expect([shard.fences, shard.received()]).toEqual([['1 1 7', '1 1 7'], '']);
+});
+
+it('a shard of an earlier release goes on without a fence', () => {
+  const shard = channelTo(true, "-ERR unknown command '@fence'\r\n");
+  shard.send('write', 'A');
+  shard.close(false);
+  expect(shard.received()).toMatch(/^@ticket .* A$/);
 });

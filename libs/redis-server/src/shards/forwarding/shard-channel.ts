@@ -1,3 +1,31 @@
+/**
+ * A channel takes the calls of one client to one shard, in order, and continues at another member
+ * when its guest is lost.
+ *
+ * Steps:
+ *
+ * 1. It opens a stream to the nearest voter, which makes a guest. Reads may go at once.
+ * 2. Before the first write, the guest introduces itself: it tells its `Fence`, and how many
+ *    forwarded writes the shard has executed (`Receipts.serial`).
+ * 3. Calls go out in a pipeline. A write to another machine carries a ticket.
+ * 4. When the stream ends in order, the unanswered calls were not executed. When it breaks, the
+ *    writes in flight are in doubt. Those without a ticket get `-INDETERMINATE`.
+ * 5. If the old guest may still hold a write, the next guest first logs its fence.
+ * 6. The unanswered calls go out again. A write in doubt has its old ticket, and the count that was
+ *    known before its first attempt.
+ *
+ * Invariants, none of which depends on a clock or on a process not pausing:
+ *
+ * - A write runs at most once. An attempt that has not run before the fence never runs. One that
+ *   has run has a receipt, and a shard that has dropped any receipt newer than the count refuses.
+ * - A write never runs after a later call of its client. One guest keeps the order by itself, and
+ *   another one gets no call before the fence is in the log.
+ * - A read that is repeated never sees a later write of its client.
+ * - `-CLUSTERDOWN` is never the reply to a write that may have run.
+ *
+ * Time only limits how long the channel tries. A shard with a member of an earlier release has no
+ * fences, so there the first invariant rests on `retryWindowMs` and the second does not hold.
+ */
 import { randomBytes } from 'node:crypto';
 import { byteString } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
@@ -5,13 +33,16 @@ import { retryWindowMs } from '@kiwi/state-machine';
 import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
+import { LostWrites } from './lost-writes.ts';
 import { Queue } from './queue.ts';
-import { contentOf, ReplySplitter, typeOf } from './reply-splitter.ts';
+import { contentOf, ReplySplitter, textOf, typeOf } from './reply-splitter.ts';
 import type { RawReply } from './reply-splitter.ts';
 
 /** The delay between two attempts grows by this step, up to the maximum. */
 const retryStepMs = 10;
 const retryMsMax = 250;
+/** An older count is asked for again, because it makes the shard refuse more retries. */
+const serialAgeMsMax = 10_000;
 
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs'>;
 
@@ -32,11 +63,8 @@ export interface ChannelOwner {
   guestLost(): void;
 }
 
-/**
- * Takes the calls of one client to one shard, in order. When its member leaves or dies, it
- * continues at another one.
- */
 export class ShardChannel {
+  readonly lostWrites = new LostWrites();
   /** Increases with each guest. */
   epoch = 0;
   /** What has arrived since the channel was last idle. */
@@ -52,6 +80,10 @@ export class ShardChannel {
   #stream: ShardStream | null = null;
   #isRemote = false;
   #isWelcome = false;
+  /** What the present guest has told in its introduction, and when. Null before that. */
+  #introduction: { readonly serial: number; readonly atMs: number } | null = null;
+  /** Takes the next reply, which belongs to an introduction or a fence. No call is in flight. */
+  #onPrepared: ((line: string) => void) | null = null;
   #stateVersion = -1;
   #attempt = 0;
   #retry: NodeJS.Timeout | null = null;
@@ -91,6 +123,7 @@ export class ShardChannel {
       const hasTicket = call.kind === 'write' && (this.#isRemote || call.sequence > 0);
       // A read that is repeated must not see a later write of its own client.
       if (hasTicket && this.#sentReads > 0) return;
+      if (!this.#isPreparedFor(call, hasTicket)) return this.#prepare(stream);
       this.#sendState(stream);
       if (hasTicket) stream.write(this.#ticketFor(call));
       if (call.isCachingGiven) stream.write(encodeRequest(guestRequest.caching));
@@ -108,16 +141,22 @@ export class ShardChannel {
     this.#stream?.requestEnd();
   }
 
+  /** Drops a guest that may hold a lost write, so that the next call waits for its fence. */
+  leaveLostWrites(): void {
+    if (this.lostWrites.isGuestHolding) this.#dropGuest();
+  }
+
   setPaused(isPaused: boolean): void {
     if (isPaused) this.#stream?.pause();
     else this.#stream?.resume();
   }
 
-  /** Drops the guest and all calls. */
+  /** Drops the guest and all calls. Lost writes stay known, because RESET keeps the client. */
   close(): void {
     if (this.#retry !== null) clearTimeout(this.#retry);
     this.#retry = null;
-    this.#calls.takeAll();
+    const inFlight = this.#calls.takeAll().slice(0, this.#sent);
+    if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithGuest();
     this.#dropGuest();
   }
 
@@ -148,6 +187,41 @@ export class ShardChannel {
     for (const request of this.#owner.subscriptionsFor(this.#shard)) stream.write(request);
   }
 
+  #isPreparedFor({ kind }: ForwardedCall, hasTicket: boolean): boolean {
+    if (this.#onPrepared !== null || this.lostWrites.nextFence !== undefined) return false;
+    if (this.#introduction === null) return kind === 'read';
+    return !hasTicket || performance.now() - this.#introduction.atMs < serialAgeMsMax;
+  }
+
+  /** Sends the next fence, or else asks for the introduction. `connect` follows the reply. */
+  #prepare(stream: ShardStream): void {
+    if (this.#onPrepared !== null || this.#sent > 0) return;
+    const fence = this.lostWrites.nextFence;
+    if (fence === undefined) {
+      this.#onPrepared = (line) => this.#introduced(line);
+      return stream.write(encodeRequest(guestRequest.introduce));
+    }
+    const fields = [fence.node, fence.incarnation, fence.guest].map(String);
+    this.#onPrepared = (line) => this.#fenceAnswered(line);
+    stream.write(encodeRequest(guestRequest.fence, ...fields));
+  }
+
+  /** A guest of an earlier release answers with an error. */
+  #introduced(line: string): void {
+    const fields = line[0] === '+' ? line.slice(1).split(' ').map(Number) : [];
+    const [node, incarnation = 0, guest = 0, serial = 0] = fields;
+    if (node !== undefined) this.lostWrites.guest = { node, incarnation, guest };
+    this.#introduction = { serial, atMs: performance.now() };
+  }
+
+  /** `-ERR` comes from a shard without fences. After another error, the next call tries again. */
+  #fenceAnswered(line: string): void {
+    if (line[0] === '+' || line.startsWith('-ERR')) return this.lostWrites.fenced();
+    for (const call of this.#calls.takeAll()) {
+      answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : notExecuted(this.#shard));
+    }
+  }
+
   #sendState(stream: ShardStream): void {
     if (this.#stateVersion === this.#owner.stateVersion) return;
     this.#stateVersion = this.#owner.stateVersion;
@@ -157,25 +231,37 @@ export class ShardChannel {
   #ticketFor(call: ForwardedCall): string {
     this.#sender ||= randomBytes(9).toString('base64url');
     call.sequence ||= ++this.#lastSequence;
-    const retry = call.inDoubtSinceMs === null ? 0 : 1;
-    const numbers = [call.sequence, this.#answeredSequence + 1, retry];
+    if (!call.isInDoubt) {
+      call.firstSentMs = performance.now();
+      call.serialBefore = this.#introduction?.serial ?? 0;
+    }
+    const retry = call.isInDoubt ? 1 : 0;
+    const numbers = [call.sequence, this.#answeredSequence + 1, retry, call.serialBefore];
     return encodeRequest(guestRequest.ticket, this.#sender, ...numbers.map(String));
   }
 
   #received(reply: RawReply): void {
     const type = typeOf(reply);
     if (type === '@') return this.#noticed(contentOf(reply));
+    const onPrepared = this.#onPrepared;
+    if (onPrepared !== null) {
+      this.#onPrepared = null;
+      return onPrepared(textOf(reply));
+    }
     const call = this.awaited;
     if (call === undefined || this.#leadingRepliesSeen++ < call.leadingReplies) return;
     this.#leadingRepliesSeen = 0;
     this.#calls.shift();
     this.#sent--;
     if (call.kind === 'read') this.#sentReads--;
+    else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
+      this.lostWrites.leftWithGuest();
+    }
     if (call.sequence === 0) return answer(call, reply);
     this.#answeredSequence = call.sequence;
     if (type === '$') answer(call, contentOf(reply));
     // This member has refused the call, which says nothing about the earlier attempt.
-    else answer(call, call.inDoubtSinceMs === null ? reply : outcomeUnknown(this.#shard));
+    else answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
   }
 
   #noticed(notice: string): void {
@@ -189,8 +275,9 @@ export class ShardChannel {
     const calls = this.#calls.takeAll();
     const inFlight = isOrderly ? 0 : this.#sent;
     const lastChange = calls.slice(0, inFlight).findLastIndex(({ kind }) => kind !== 'read');
+    if (lastChange >= 0) this.lostWrites.leftWithGuest();
     for (const [position, call] of calls.entries()) {
-      if (position < inFlight && call.kind !== 'read') call.inDoubtSinceMs ??= nowMs;
+      if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
       if (this.#isWelcome || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
       const isOvertaken = call.kind === 'read' && position < lastChange;
       const reply = isOvertaken ? notExecuted(this.#shard) : this.#finalReplyTo(call, nowMs);
@@ -207,17 +294,18 @@ export class ShardChannel {
   /** Null when the call goes to another member. */
   #finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
     const isLate = nowMs - (call.strandedSinceMs ?? nowMs) >= this.#network.requestTimeoutMs;
-    if (call.inDoubtSinceMs === null) {
+    if (!call.isInDoubt) {
       return call.replyIfDropped ?? (isLate ? notExecuted(this.#shard) : null);
     }
-    const mayRetry = call.sequence > 0 && !isLate && nowMs - call.inDoubtSinceMs < retryWindowMs;
+    const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;
     return mayRetry ? null : outcomeUnknown(this.#shard);
   }
 
   #dropGuest(): void {
     this.#stream?.abort();
     if (this.#isWelcome) this.#owner.guestLost();
-    this.#stream = null;
+    this.lostWrites.guestDropped();
+    this.#stream = this.#introduction = this.#onPrepared = null;
     this.#isRemote = this.#isWelcome = false;
     this.#sent = this.#sentReads = this.#leadingRepliesSeen = 0;
     this.#stateVersion = -1;

@@ -4,7 +4,7 @@ import type { TrackingOptions } from '../../tracking/tracking-options.ts';
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin` and `confirm` have a reply.
+ * them. Only `begin`, `confirm`, `introduce` and `fence` have a reply.
  */
 export const guestRequest = {
   /** `GuestState` as JSON. */
@@ -12,7 +12,7 @@ export const guestRequest = {
   /** The kind of subscription, then names. */
   subscribe: '@subscribe',
   unsubscribe: '@unsubscribe',
-  /** The fields of the `Ticket` for the next write. */
+  /** The fields of the `Ticket` for the next write, then `ForwardedCall.serialBefore`. */
   ticket: '@ticket',
   /** As CLIENT CACHING, MULTI and UNWATCH, whatever the user may do. */
   caching: '@caching',
@@ -21,6 +21,10 @@ export const guestRequest = {
   /** An earlier guest watched keys, so the next transaction must fail. */
   watchLost: '@watchLost',
   confirm: '@confirm',
+  /** Answers with the fields of the guest's `Fence` and with `Receipts.serial`, in one line. */
+  introduce: '@introduce',
+  /** The fields of a `Fence`. Answers when it is in the log. */
+  fence: '@fence',
 } as const;
 
 /** What a guest takes over from the client's connection. */

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import type { User } from '@kiwi/access-control';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
-import { onceArguments, userDescribedBy } from '@kiwi/state-machine';
-import type { Ticket } from '@kiwi/state-machine';
+import { fenceArguments, onceArguments, userDescribedBy } from '@kiwi/state-machine';
+import type { Fence, Ticket } from '@kiwi/state-machine';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
 import { Session } from '../../session/session.ts';
@@ -16,6 +16,8 @@ export class Guest {
   readonly session: Session;
   /** For the next write. Null when its sender will never repeat it. */
   ticket: Ticket | null = null;
+  /** For a retry: `Receipts.serial` before its first attempt, if the sender has told it. */
+  #serialBefore = Infinity;
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
     const socket = new GuestSocket(stream, () => this.dismiss()).once('close', onClosed);
@@ -40,7 +42,8 @@ export class Guest {
     const { session } = this;
     switch (name) {
       case guestRequest.ticket: {
-        const [sequence = 0, firstAwaited = 0, retry] = rest.map(Number);
+        const [sequence = 0, firstAwaited = 0, retry, serialBefore = Infinity] = rest.map(Number);
+        this.#serialBefore = retry === 1 ? serialBefore : Infinity;
         this.ticket = { sender: first, sequence, firstAwaited, isRetry: retry === 1 };
         return true;
       }
@@ -70,6 +73,14 @@ export class Guest {
       case guestRequest.confirm:
         session.answer(() => session.reply.ok());
         return true;
+      case guestRequest.introduce:
+        this.#introduce();
+        return true;
+      case guestRequest.fence: {
+        const [incarnation = 0, guest = 0] = rest.map(Number);
+        this.#fence({ node: Number(first), incarnation, guest });
+        return true;
+      }
       default:
         return false;
     }
@@ -94,12 +105,32 @@ export class Guest {
     const args = onceArguments({
       ticket,
       calls,
-      serialSeen: stateMachine.receipts.serial,
+      serialSeen: Math.min(stateMachine.receipts.serial, this.#serialBefore),
       protocol: session.reply.protocol,
       transaction: transaction && { node, incarnation, ...transaction },
     });
     const frame = encodeCommand(args);
     replica.write(session, stateMachine.once, args, session.db, frame, 0, frame.length);
+  }
+
+  #introduce(): void {
+    const { session } = this;
+    const { fences, stateMachine } = session.context.replica;
+    const { node, incarnation, guest } = fences.fenceOf(session);
+    const line = [node, incarnation, guest, stateMachine.receipts.serial].join(' ');
+    session.answer(() => session.reply.simple(line));
+  }
+
+  #fence(fence: Fence): void {
+    const { session } = this;
+    const { replica } = session.context;
+    // A member of an earlier release would stop at the frame.
+    if (!replica.logFeatures.isSupported('secondRevision')) {
+      return session.refuse('ERR A member of this shard runs a release without fences');
+    }
+    const args = fenceArguments(fence);
+    const frame = encodeCommand(args);
+    replica.write(session, replica.stateMachine.fence, args, 0, frame, 0, frame.length);
   }
 
   #assume({ user, protocol, tracking, isMonitor, ...state }: GuestState): void {

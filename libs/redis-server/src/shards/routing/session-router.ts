@@ -77,6 +77,7 @@ export class SessionRouter {
       this.#detoursLeft = 0;
       return movedTo(session, this.network.map, slot);
     }
+    if (this.channels.mustFenceOwnShard) return this.channels.fenceOwnShard() ?? later;
     const isNext = this.channels.order.length === 0;
     if (isNext && this.#detoursLeft === 0) return here;
     if (mayDetour && session.pending === 0 && session.tracking === null) {

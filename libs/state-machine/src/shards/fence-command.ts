@@ -1,0 +1,40 @@
+import type { DataCommand } from '@kiwi/commands';
+import type { KiwiStateMachine } from '../kiwi-state-machine.ts';
+import type { Incarnation } from '../sessions/watches.ts';
+
+/** Names the run of a member that may still hold writes which their client has given up. */
+export interface Fence extends Incarnation {
+  /** The guest that has received them; see `Fences` in `@kiwi/replica`. 0: it was no guest. */
+  readonly guest: number;
+}
+
+/** The log frame of a fence. Sessions write it from `revision.second` on; clients cannot. */
+export function fenceArguments({ node, incarnation, guest }: Fence): string[] {
+  return ['FENCE', ...[node, incarnation, guest].map(String)];
+}
+
+/**
+ * The logged command `FENCE`. No batch that the member has sent without knowing of it is applied
+ * afterwards. When the member learns of it, it sends the rest of these batches again.
+ */
+export function fenceCommand(machine: KiwiStateMachine): DataCommand {
+  return {
+    name: 'fence',
+    arity: 4,
+    group: 'server',
+    flags: ['noscript'],
+    categories: [],
+    keys: [],
+    since: '7.2.0',
+    summary: 'Keeps the writes that a lost member still holds from taking effect.',
+    complexity: 'O(1)',
+    isLogged: true,
+    handler: (_context, args, reply) => {
+      const [node = 0, incarnation = 0, guest = 0] = args.slice(1).map(Number);
+      const run = { node, incarnation };
+      if (machine.origins.fence(run) === 'began') machine.runBegan(run);
+      machine.onFence({ ...run, guest });
+      reply.ok();
+    },
+  };
+}

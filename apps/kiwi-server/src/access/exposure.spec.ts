@@ -42,18 +42,6 @@ it.each<[string, Situation, boolean, boolean]>([
     false,
     true,
   ],
-  [
-    'with a binding for members but no port for them',
-    { flags: [...network, '--server-raft-binding=127.0.0.1'] },
-    true,
-    true,
-  ],
-  [
-    'with a binding for HTTP but no port for it',
-    { flags: ['--server-admin-binding=10.0.0.1'] },
-    false,
-    false,
-  ],
 ])('a node %s', (_, situation, isOpenToClients, isOpenToMembers) => {
   expect(sampleOf(situation)).toEqual({
     isOpenToClients,

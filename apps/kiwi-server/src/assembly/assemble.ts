@@ -28,6 +28,7 @@ import { nodeBackup } from '../backup/node-backup.ts';
 import { release } from '../release.ts';
 import { FullSyncFiles } from '../transfer/full-sync-files.ts';
 import { Certificates } from '../tls/certificates.ts';
+import { algorithmsOf } from '../tls/tls-options.ts';
 import { ClusterSecrets } from '../access/cluster-secrets.ts';
 import { isMemberProof, memberProof } from '../access/member-proof.ts';
 import { AdminView } from '../views/admin-view.ts';
@@ -343,7 +344,7 @@ export async function assemble(
     wallClock: Date.now,
     ...(settings.aclFile !== '' && { userFile: new AclFile(settings.aclFile) }),
     usersRecord: new AclFile(resolve(configuration.machineDirectory, 'configured-users')),
-    ...(certificates !== null && { sourceTls: () => certificates.outgoing }),
+    sourceTls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
     onAuthenticationFailed: (client, user) => failedLogins.record(client, user),
   });
   metrics.attach({

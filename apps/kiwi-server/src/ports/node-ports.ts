@@ -60,7 +60,8 @@ export class NodePorts {
     };
     const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
     this.#parts.redis.context.settings.port = port;
-    if (tls.port !== 0)
+    // With shards, the first process serves it for the whole machine.
+    if (tls.port !== 0 && (this.#parts.shard?.index ?? 0) === 0)
       await this.#listen('', tls.port, { ...handlers, grpc: refuseGrpc }, 'required');
     if (unixSocket !== '') {
       const accept = this.#limited((socket) => this.#parts.redis.attach(socket, unixSocket));

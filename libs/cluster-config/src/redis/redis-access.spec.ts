@@ -87,6 +87,8 @@ it.each([
   ['user a on\naclfile f', 'move them into that file'],
   ['rename-command A B C', 'at most one new name'],
   ['tls-auth-clients-user CN', 'give the user a password'],
+  ['bind 10.0.0.1\nserver-admin-binding 127.0.0.1', 'server.admin_port: found 0'],
+  ['bind 10.0.0.1\nserver-raft-binding 10.1.0.1', 'server.raft_port: found 0'],
   ['unixsocketgroup wheel', 'setgid'],
 ])('A protection that cannot be in force is refused: %j', (text, advice) => {
   expect(() => parse(text)).toThrow(advice);

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import { parseConfig } from '../parse-config.ts';
 import { decodeText } from '../sources/text-encoding.ts';
@@ -20,6 +21,13 @@ describe('A rewritten file', () => {
     const codePage = (content: string): Buffer => Buffer.from(content.slice(1), 'latin1');
     expect(rewriteFile(codePage(text), [port])).toEqual(codePage(changed));
     expect(() => rewriteFile(codePage(text), [password])).toThrow('the file is not in UTF-8');
+  });
+
+  it('has the new password where Redis repeated the old one', () => {
+    const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
+    const file = (text: string): Buffer =>
+      Buffer.from(`requirepass ${text}\nuser default on #${hash(text)} ~* &* +@all\n`);
+    expect(rewriteFile(file('old'), [{ name: 'requirepass', value: 'new' }])).toEqual(file('new'));
   });
 
   it('may be a redis.conf', () => {

@@ -9,6 +9,8 @@ const [clients, asked] = ['tls.clients', 'tls.client_certificates'];
 /** Decides where the node listens. It opens nothing that the same settings close in Redis. */
 export function checkListeners(merged: MergedSettings, findings: Findings): void {
   checkExtraBindings(merged);
+  checkOwnBinding(merged, 'server.raft_binding', 'server.raft_port');
+  checkOwnBinding(merged, 'server.admin_binding', 'server.admin_port');
   if (!merged.sound(port, tlsPort)) return;
   const isClosed = merged.integer(port) === 0 && findings.redisPorts.has(merged.origin(port));
   if (merged.integer(tlsPort) !== 0) {
@@ -43,6 +45,14 @@ function checkExtraBindings(merged: MergedSettings): void {
     if (hostPattern.test(address.replace(/^-/, ''))) continue;
     merged.refuse(path, hostText, JSON.stringify(address));
   }
+}
+
+/** Without a port of its own, a protocol is served on every address of the main port. */
+function checkOwnBinding(merged: MergedSettings, binding: string, ownPort: string): void {
+  if (!merged.sound(binding, ownPort) || merged.integer(ownPort) !== 0) return;
+  const main = [merged.string('server.binding'), ...merged.list('server.extra_bindings')];
+  if (['', main.join(' ')].includes(merged.string(binding))) return;
+  merged.refuse(ownPort, `a port if ${merged.quote(binding)}`);
 }
 
 /** The port for TLS becomes the main port. */

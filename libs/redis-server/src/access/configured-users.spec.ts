@@ -49,6 +49,15 @@ describe('A node with configured users', () => {
     expect(namesOf((await start('d')).inForce)).toBe('d default');
   });
 
+  it('is not open while it has not replayed the users of the cluster', async () => {
+    const cluster = new Users();
+    const start = nodeOf(cluster);
+    await start('a');
+    cluster.onChanged = () => undefined;
+    cluster.replaceWith([]);
+    expect(namesOf((await start('a')).inForce)).toBe('a default');
+  });
+
   it('that is new keeps those of the cluster', async () => {
     const cluster = new Users();
     cluster.set(new User('b'));
@@ -102,6 +111,27 @@ describe('A server', () => {
         expect(namesOf(context.replica.stateMachine.users)).toBe('default');
       },
       { isMember: false },
+    ));
+
+  it('that lags behind runs no command by users that are outdated', () =>
+    serve(
+      {},
+      async (ask, { redis: { context } }) => {
+        const { catchUp, replica } = context;
+        expect(await ask('SET', 'a', '1')).toBe('OK');
+        // As after a restart: the log has a password that the node has not applied yet.
+        catchUp.isDone = false;
+        const run = catchUp.run.bind(catchUp);
+        catchUp.run = () => Promise.resolve('CLUSTERDOWN No leader');
+        expect(await ask('SET', 'a', '2')).toEqual(error('CLUSTERDOWN'));
+        catchUp.run = async () => {
+          await adoptUsers(replica, [new User('default').store()], true);
+          return run();
+        };
+        await ask('RESET');
+        expect(await ask('SET', 'a', '3')).toEqual(error('NOAUTH'));
+      },
+      { appliedIndex: 0, lastIndex: 1 },
     ));
 
   it('forgets requirepass although the line of the default user repeats it', () =>

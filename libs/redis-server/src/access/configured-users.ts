@@ -44,6 +44,8 @@ export class ConfiguredUsers {
   readonly settled: Promise<void>;
   readonly #options: ConfiguredUsersOptions;
   readonly #digest: string;
+  /** Whether this node has not dealt with these users before. */
+  readonly #isNew: boolean;
   readonly #replaces: boolean;
   /** The configured users, while they are in force instead of those of the cluster. */
   #pending: Users | null = null;
@@ -57,12 +59,12 @@ export class ConfiguredUsers {
     const users = usersOf(options.users);
     const recorded = readRecord(options.record);
     this.#digest = digestOf(users);
-    this.#replaces = recorded !== null;
+    this.#isNew = recorded !== this.#digest;
+    this.#replaces = this.#isNew && recorded !== null;
     this.settled = new Promise((resolve) => (this.#settle = resolve));
-    if (recorded === this.#digest) return;
     // An empty file never opens a cluster.
-    if (users.list().length === 0) this.#record(this.#digest);
-    else this.#pending = users;
+    if (users.list().length > 0) this.#pending = users;
+    else if (this.#isNew) this.#record(this.#digest);
   }
 
   get inForce(): Users {
@@ -110,17 +112,21 @@ export class ConfiguredUsers {
   #takeClusterUsers(): void {
     if (this.#pending === null) return;
     this.#pending = null;
-    const { cluster, logger, onSettled } = this.#options;
-    if (digestOf(cluster.copy) === this.#digest) logger.info('configured_users_applied');
-    else {
-      logger.warn(
-        'The cluster has other users than the configuration of this node, and keeps them. ACL LOAD ' +
-          'replaces them with those of server.acl_file, and ACL SAVE writes them into that file.',
-      );
+    if (this.#isNew) {
+      this.#report();
+      this.#record(this.#digest);
     }
-    this.#record(this.#digest);
-    onSettled();
+    this.#options.onSettled();
     this.#settle();
+  }
+
+  #report(): void {
+    const { cluster, logger } = this.#options;
+    if (digestOf(cluster.copy) === this.#digest) return logger.info('configured_users_applied');
+    logger.warn(
+      'The cluster has other users than the configuration of this node, and keeps them. ACL LOAD ' +
+        'replaces them with those of server.acl_file, and ACL SAVE writes them into that file.',
+    );
   }
 
   #record(digest: string): void {

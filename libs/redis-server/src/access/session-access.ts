@@ -1,12 +1,9 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
 import type { Denial, User } from '@kiwi/access-control';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import { clientLine } from '../commands/connection/client-line.ts';
 import type { Session } from '../session/session.ts';
 import { hasLostChannels } from './lost-channels.ts';
-
-const configuredUsersWaitMs = 5_000;
 
 /** The user of a connection, and its permissions. */
 export class SessionAccess {
@@ -19,7 +16,6 @@ export class SessionAccess {
   #hasLoggedIn = false;
   /** No password was asked for, by what the node knew before it had caught up with the cluster. */
   #isProvisional = false;
-  #hasWaited = false;
 
   constructor(session: Session) {
     this.#session = session;
@@ -120,7 +116,12 @@ export class SessionAccess {
       return;
     }
     this.#user = after;
-    if (this.#isProvisional) this.#hasLoggedIn = after.isOpen;
+    if (this.#isProvisional) {
+      this.#hasLoggedIn = after.isOpen;
+      // These would go on receiving data without another command.
+      const listens = session.subscriptions.isActive || session.isMonitor || session.isReplica;
+      if (listens && !after.isOpen) session.destroy();
+    }
     this.#update();
     if (session.isBlocked && !this.isFree) setImmediate(() => this.#checkBlocked());
   }
@@ -134,21 +135,6 @@ export class SessionAccess {
     const isSame = JSON.stringify(after?.account) === JSON.stringify(this.#user.account);
     if (this.#hasLoggedIn && !isSame) this.#session.destroy();
     else this.usersChanged();
-  }
-
-  /**
-   * Holds a change of users back while the cluster lacks the configured users, which would get lost
-   * or undo it. Returns false when the command has waited long enough.
-   */
-  waitForConfiguredUsers(): boolean {
-    if (this.#hasWaited) return false;
-    this.#hasWaited = true;
-    const session = this.#session;
-    const timeout = pause(configuredUsersWaitMs, null, { ref: false });
-    void Promise.race([session.context.access.configured.settled, timeout]).then(() =>
-      session.resume(),
-    );
-    return true;
   }
 
   #checkBlocked(): void {

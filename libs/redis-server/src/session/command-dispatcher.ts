@@ -3,6 +3,7 @@ import type { DataCommand } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { LogFeature } from '@kiwi/state-machine';
+import { mustWait, PresentUsers } from '../access/present-users.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import { steeringOf } from '../commands/scripting/steering.ts';
 import { refusalOf } from '../commands/refused-commands.ts';
@@ -22,8 +23,6 @@ const notAuthenticated = 'NOAUTH Authentication required.';
 const loadingError = 'LOADING Redis is loading the dataset in memory';
 const notEveryMember =
   'ERR This command needs every member of the cluster to run this release of Kiwi, and to be known to this node';
-const usersPending =
-  'TRYAGAIN The cluster does not have the configured users of this node yet; it needs a leader, and this release on every member';
 const notInTransaction = 'ERR Command not allowed inside a transaction';
 const monitorError = "ERR Replica can't interact with the keyspace";
 
@@ -36,6 +35,7 @@ export class CommandDispatcher {
   readonly #session: Session;
   /** Holds the frame of the current command. */
   readonly #parser: RequestParser;
+  #presentUsers: PresentUsers | null = null;
 
   constructor(session: Session, parser: RequestParser) {
     this.#session = session;
@@ -77,10 +77,6 @@ export class CommandDispatcher {
     }
     session.lastCommand = command.info.name;
     let refusal = this.#refusalOfClient(command, args);
-    if (command.session?.logged !== undefined && context.access.configured.arePending) {
-      if (refusal === null && session.access.waitForConfiguredUsers()) return false;
-      refusal ??= usersPending;
-    }
     const route = router === null || refusal !== null ? here : router.routeOf(command, args);
     if (route === here) refusal ??= this.#refusalOfNode(command, args);
     else if (typeof route === 'string') {
@@ -93,6 +89,11 @@ export class CommandDispatcher {
     } else if (router?.keepsOrder(route) === false) {
       session.barrier = 'shards';
       return false;
+    }
+    if (refusal === null && (!context.catchUp.isDone || context.access.configured.arePending)) {
+      const outcome = (this.#presentUsers ??= new PresentUsers(session)).check(command);
+      if (outcome === mustWait) return false;
+      refusal = outcome;
     }
     if (refusal !== null) {
       command.rejectedCalls++;

@@ -29,7 +29,6 @@ export function memberConfiguration(
       adminPort: shifted(server.adminPort),
       unixSocket: shard === 0 ? server.unixSocket : '',
     },
-    tls: { ...configuration.tls, port: shard === 0 ? configuration.tls.port : 0 },
     cluster: {
       ...cluster,
       enabled: true,

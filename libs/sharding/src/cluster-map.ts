@@ -20,7 +20,7 @@ export interface Machine {
 export interface ShardMember {
   readonly id: number;
   readonly isVoter: boolean;
-  /** `steady`: it has been up for a while, and keeps up with the log. */
+  /** `steady`: it keeps up with the log. A voter has also answered without a pause for a while. */
   readonly health: 'steady' | 'up' | 'down';
 }
 

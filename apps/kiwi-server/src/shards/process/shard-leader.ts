@@ -7,7 +7,7 @@ import type { NodeParts } from '../../assembly/assemble.ts';
 import { memberOn } from '../machine/machines.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
-/** How long a member must be healthy to be steady, and how far it may lag. */
+/** How long a voter must be healthy to be steady, and how far a member may lag. */
 const steadyMs = 2_000;
 const lagMs = 1_000;
 /** How long the leaders must stay as they are before one hands over. The map spreads meanwhile. */
@@ -108,16 +108,23 @@ export class ShardLeader {
       const earlier = isRecent ? this.#commits.later : status.commitIndex;
       this.#commits = { earlier, later: status.commitIndex, laterMs: nowMs };
     }
-    const healthOf = (id: string): ShardMember['health'] => {
+    const healthOf = (id: string, isVoter: boolean): ShardMember['health'] => {
       if (id === status.id) return 'steady';
       const health = this.#parts.peerWatch.monitor.health(id);
       if (health?.state === 'failed') return 'down';
       const matchIndex = status.peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
-      const isSettled = health?.state === 'healthy' && nowMs - health.sinceMs >= steadyMs;
+      // A steady voter gets leaderships and forwarded clients, so it must answer without pauses. A
+      // learner only has to answer now: on a busy machine, it might otherwise never be promoted.
+      const isSettled =
+        health?.state === 'healthy' && (!isVoter || nowMs - health.sinceMs >= steadyMs);
       return isSettled && matchIndex >= this.#commits.earlier ? 'steady' : 'up';
     };
     return status.membership.members
-      .map(({ id, role }) => ({ id: Number(id), isVoter: role === 'voter', health: healthOf(id) }))
+      .map(({ id, role }) => ({
+        id: Number(id),
+        isVoter: role === 'voter',
+        health: healthOf(id, role === 'voter'),
+      }))
       .sort((a, b) => a.id - b.id);
   }
 

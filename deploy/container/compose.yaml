@@ -6,9 +6,8 @@ name: kiwi
 
 x-node: &node
   image: kiwi
-  build:
-    context: ../..
-    dockerfile: deploy/container/Containerfile
+  # The image comes from the build of kiwi-1, never from a registry.
+  pull_policy: never
   restart: unless-stopped
   # A node writes a checkpoint when it stops.
   stop_grace_period: 30s
@@ -22,16 +21,22 @@ x-environment: &environment
 services:
   kiwi-1:
     <<: *node
+    # Only one service builds, because parallel builds of one tag collide.
+    build:
+      context: ../..
+      dockerfile: deploy/container/Containerfile
     environment: { <<: *environment, KIWI_CLUSTER_NODE_ID: 1 }
     ports: ['127.0.0.1:7379:7379']
     volumes: ['data-1:/data']
   kiwi-2:
     <<: *node
+    depends_on: [kiwi-1]
     environment: { <<: *environment, KIWI_CLUSTER_NODE_ID: 2 }
     ports: ['127.0.0.1:7380:7379']
     volumes: ['data-2:/data']
   kiwi-3:
     <<: *node
+    depends_on: [kiwi-1]
     environment: { <<: *environment, KIWI_CLUSTER_NODE_ID: 3 }
     ports: ['127.0.0.1:7381:7379']
     volumes: ['data-3:/data']

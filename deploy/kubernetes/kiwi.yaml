@@ -110,10 +110,12 @@ spec:
               valueFrom: { secretKeyRef: { name: kiwi, key: secret } }
           ports:
             - { name: kiwi, containerPort: 7379 }
-          # Also answers while the node loads its data.
+          # The main port answers both probes in plain HTTP, also with TLS or an admin_port.
+          # /healthz also answers while the node loads its data. A slow command delays it.
           livenessProbe:
             httpGet: { path: /healthz, port: kiwi }
             initialDelaySeconds: 10
+            timeoutSeconds: 10
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: kiwi }

@@ -9,6 +9,12 @@ tests:
       - { series: 'up{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'up{job="kiwi",instance="b"}', values: '1x200' }
       - { series: 'up{job="kiwi",instance="c"}', values: '1x200' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a"}', values: '3x200' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b"}', values: '3x200' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b"}', values: '1x200' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="c"}', values: '3x200' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="c"}', values: '1x200' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_raft_suspended{job="kiwi",instance="a"}', values: '0x200' }
       - { series: 'kiwi_disk_used_bytes{job="kiwi",instance="a"}', values: '50x200' }
@@ -50,6 +56,10 @@ tests:
       - { series: 'up{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'up{job="kiwi",instance="b"}', values: '1x200' }
       - { series: 'up{job="kiwi",instance="c"}', values: '0x200' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a"}', values: '3x200' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b"}', values: '3x200' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b"}', values: '1x200' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a"}', values: '0x200' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="b"}', values: '0x200' }
       - { series: 'kiwi_raft_suspended{job="kiwi",instance="a"}', values: '1x200' }
@@ -107,3 +117,100 @@ tests:
           - { labels: '{alertname="KiwiOpenToNetwork"}', value: 1 }
           - { labels: '{alertname="KiwiLoginsFail"}', value: 1 }
           - { labels: '{alertname="KiwiRejectsClients"}', value: 1 }
+
+  - name: all members are down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="kiwi",instance="a"}', values: '1x5 0x120' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a"}', values: '3x5 stale' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a"}', values: '1x5 stale' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a"}', values: '1x5 stale' }
+      - { series: 'up{job="kiwi",instance="b"}', values: '1x5 0x120' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b"}', values: '3x5 stale' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b"}', values: '1x5 stale' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="b"}', values: '1x5 stale' }
+      - { series: 'up{job="kiwi",instance="c"}', values: '1x5 0x120' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="c"}', values: '3x5 stale' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="c"}', values: '1x5 stale' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="c"}', values: '1x5 stale' }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="KiwiClusterDown",severity="critical"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberDown",severity="warning"}', value: 3 }
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples:
+          - { labels: '{alertname="KiwiClusterDown",severity="critical"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberDown",severity="warning"}', value: 3 }
+
+  - name: one of three machines with four shards is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="kiwi",instance="a0"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a0",shard="0"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a0",shard="0"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="b0"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b0",shard="0"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b0",shard="0"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="c0"}', values: '0x20' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a0",shard="0"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="a1"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a1",shard="1"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a1",shard="1"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="b1"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b1",shard="1"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b1",shard="1"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="c1"}', values: '0x20' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a1",shard="1"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="a2"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a2",shard="2"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a2",shard="2"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="b2"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b2",shard="2"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b2",shard="2"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="c2"}', values: '0x20' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a2",shard="2"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="a3"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="a3",shard="3"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a3",shard="3"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="b3"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="kiwi",instance="b3",shard="3"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b3",shard="3"}', values: '1x20' }
+      - { series: 'up{job="kiwi",instance="c3"}', values: '0x20' }
+      - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a3",shard="3"}', values: '1x20' }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="KiwiNoSpareMember",severity="critical"}', value: 4 }
+          - { labels: '{alertname="KiwiMemberDown",severity="warning"}', value: 4 }
+
+  - name: a pod is deleted with its target, in a job of another name
+    interval: 1m
+    input_series:
+      - { series: 'up{job="pods",instance="a"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="pods",instance="a"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="pods",instance="a"}', values: '1x20' }
+      - { series: 'kiwi_raft_has_leader{job="pods",instance="a"}', values: '1x20' }
+      - { series: 'up{job="pods",instance="b"}', values: '1x20' }
+      - { series: 'kiwi_raft_voters{job="pods",instance="b"}', values: '3x20' }
+      - { series: 'kiwi_raft_is_voter{job="pods",instance="b"}', values: '1x20' }
+      - { series: 'kiwi_raft_has_leader{job="pods",instance="b"}', values: '1x20' }
+      - { series: 'up{job="pods",instance="c"}', values: '1x5 stale' }
+      - { series: 'kiwi_raft_voters{job="pods",instance="c"}', values: '3x5 stale' }
+      - { series: 'kiwi_raft_is_voter{job="pods",instance="c"}', values: '1x5 stale' }
+      - { series: 'kiwi_raft_has_leader{job="pods",instance="c"}', values: '1x5 stale' }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="KiwiNoSpareMember",severity="critical"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberMissing",severity="warning"}', value: 1 }

@@ -1,8 +1,23 @@
-# Alert rules for a Kiwi cluster. They expect the scrape job "kiwi" of prometheus.yml, with one
-# target per member. alerts.test.yml fires each of them: promtool test rules alerts.test.yml
+# Alert rules for a Kiwi cluster. They expect one scrape job per cluster, with one target per
+# process. Only KiwiMemberDown needs the job's name, "kiwi".
+# alerts.test.yml fires each of them: promtool test rules alerts.test.yml
 groups:
   - name: kiwi
     rules:
+      # Without any series, an aggregate is empty and not 0. So this rule looks for what has gone.
+      - alert: KiwiClusterDown
+        expr: >-
+          (
+            max by (job, shard) (max_over_time(kiwi_raft_has_leader[1h]))
+            unless max by (job, shard) (kiwi_raft_has_leader)
+          )
+          or on () absent(kiwi_raft_has_leader)
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: No node of the cluster, or of one shard, answers.
+          description: Start a majority of the members. If they run, Prometheus cannot reach their metrics.
+
       - alert: KiwiNoLeader
         expr: max by (job, shard) (kiwi_raft_has_leader) == 0
         for: 10s
@@ -19,16 +34,27 @@ groups:
           summary: Node {{ $labels.instance }} does not answer.
           description: The others serve while they are a majority. Start the node, or replace it.
 
+      # A deleted pod leaves no target that could be down.
+      - alert: KiwiMemberMissing
+        expr: >-
+          sum by (job, shard) (kiwi_raft_is_voter) < max by (job, shard) (kiwi_raft_voters)
+          unless on (job) up{job="kiwi"} == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Only {{ $value }} of the voters report their metrics.
+          description: The command "kiwi status" shows which one is missing. Start it, or replace it.
+
       - alert: KiwiNoSpareMember
         expr: >-
-          count by (job) (up{job="kiwi"} == 1)
-          <= on (job) floor(count by (job) (up{job="kiwi"}) / 2) + 1
-          and on (job) count by (job) (up{job="kiwi"}) > 2
+          sum by (job, shard) (kiwi_raft_is_voter)
+          <= floor(max by (job, shard) (kiwi_raft_voters) / 2) + 1
+          and max by (job, shard) (kiwi_raft_voters) > 2
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: If another member fails, the cluster stops.
-          description: Only {{ $value }} members run, which is the smallest majority.
+          description: Only {{ $value }} voters run, which is the smallest majority or less.
 
       - alert: KiwiDiskRefusesWrites
         expr: kiwi_raft_suspended == 1

@@ -9,6 +9,7 @@ import type { AdminAccess } from './access/admin-access.ts';
 import type { AdminPort } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
 import { createFastifyApp } from './fastify-app.ts';
+import { ProbeConnections } from './probe-connections.ts';
 
 export interface AdminApiOptions {
   readonly port: AdminPort;
@@ -36,6 +37,11 @@ export interface AdminApi {
    */
   attach(socket: Duplex): void;
   /**
+   * As `attach`, for a connection that may only ask for `/healthz` and `/readyz`. Any other request
+   * gets the status 421 with this message.
+   */
+  attachProbe(socket: Duplex, message: string): void;
+  /**
    * Also accepts connections itself. Port 0 selects a free port; the default host is 127.0.0.1.
    * Rejects with a NetworkError with the code `KIWI_ADMIN_LISTEN_FAILED` when the address is not
    * available.
@@ -57,6 +63,7 @@ export interface AdminApi {
  */
 export async function createAdminApi(options: AdminApiOptions): Promise<AdminApi> {
   const requestTimeoutMs = options.requestTimeoutMs ?? 10_000;
+  const probes = new ProbeConnections();
   let server: Server | undefined;
   const app = createFastifyApp({
     port: options.port,
@@ -73,18 +80,19 @@ export async function createAdminApi(options: AdminApiOptions): Promise<AdminApi
           // How often the server checks the time-outs above.
           connectionsCheckingInterval: Math.max(50, Math.min(5_000, requestTimeoutMs / 2)),
         },
-        (request, response) => handler(request, response),
+        (request, response) => probes.refuses(request, response) || handler(request, response),
       );
       return server;
     },
   });
   await app.ready();
   if (server === undefined) throw new Error('fastify did not ask for its server');
-  return new HttpAdminApi(server, () => app.close(), options.closeTimeoutMs ?? 2_000);
+  return new HttpAdminApi(server, probes, () => app.close(), options.closeTimeoutMs ?? 2_000);
 }
 
 class HttpAdminApi implements AdminApi {
   readonly #server: Server;
+  readonly #probes: ProbeConnections;
   readonly #closeApp: () => Promise<unknown>;
   readonly #closeTimeoutMs: number;
   readonly #sockets = new Set<Duplex>();
@@ -95,8 +103,14 @@ class HttpAdminApi implements AdminApi {
   readonly #responses = new Map<ServerResponse, Duplex>();
   #closing: Promise<void> | null = null;
 
-  constructor(server: Server, closeApp: () => Promise<unknown>, closeTimeoutMs: number) {
+  constructor(
+    server: Server,
+    probes: ProbeConnections,
+    closeApp: () => Promise<unknown>,
+    closeTimeoutMs: number,
+  ) {
     this.#server = server;
+    this.#probes = probes;
     this.#closeApp = closeApp;
     this.#closeTimeoutMs = closeTimeoutMs;
     server.on('connection', (socket) => {
@@ -120,6 +134,11 @@ class HttpAdminApi implements AdminApi {
     this.#server.emit('connection', socket);
     // The socket was paused to keep its first bytes. The HTTP server expects it to flow.
     socket.resume();
+  }
+
+  attachProbe(socket: Duplex, message: string): void {
+    this.#probes.add(socket, message);
+    this.attach(socket);
   }
 
   async listen(port: number, host = '127.0.0.1'): Promise<{ host: string; port: number }> {

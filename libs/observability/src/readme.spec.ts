@@ -22,6 +22,8 @@ function exampleSource(): MetricsSource {
       appliedIndex: 10,
       lastIndex: 10,
       suspended: false,
+      voters: 3,
+      isVoter: true,
       electionsStarted: 0,
       leaderChanges: 1,
       peers: [],

@@ -83,6 +83,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   raft(): RaftSample {
     const { raft, health } = this.#attached();
     const status = raft.status;
+    const voters = status.membership.members.filter(({ role }) => role === 'voter');
     return {
       role: status.role,
       term: status.term,
@@ -91,6 +92,8 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
       appliedIndex: status.appliedIndex,
       lastIndex: status.lastIndex,
       suspended: status.suspended !== null,
+      voters: voters.length,
+      isVoter: voters.some(({ id }) => id === status.id),
       electionsStarted: this.#elections,
       leaderChanges: this.#leaderChanges,
       peers: status.membership.members

@@ -29,6 +29,8 @@ function setUp(): {
       appliedIndex: 99,
       lastIndex: 101,
       suspended: false,
+      voters: 3,
+      isVoter: true,
       electionsStarted: 1,
       leaderChanges: 2,
       peers: [

@@ -7,6 +7,9 @@ export interface RaftSample {
   readonly role: string;
   readonly term: number;
   readonly leader: string | null;
+  /** The number of voters, and whether this node is one of them. */
+  readonly voters: number;
+  readonly isVoter: boolean;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;

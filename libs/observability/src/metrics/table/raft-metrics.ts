@@ -44,6 +44,15 @@ export const raftMetrics: readonly MetricDefinition[] = [
   single('kiwi_raft_has_leader', 'gauge', '1 while this node knows a leader.', ({ raft }) =>
     raft.leader === null ? 0 : 1,
   ),
+  single(
+    'kiwi_raft_voters',
+    'gauge',
+    'Voters of the cluster, or of this shard, running or not.',
+    ({ raft }) => raft.voters,
+  ),
+  single('kiwi_raft_is_voter', 'gauge', '1 while this node is one of the voters.', ({ raft }) =>
+    raft.isVoter ? 1 : 0,
+  ),
   {
     name: 'kiwi_raft_leader',
     type: 'gauge',

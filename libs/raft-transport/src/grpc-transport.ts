@@ -120,7 +120,7 @@ export class GrpcTransport implements Transport {
 
   get status(): TransportStatus {
     const peers = [...this.#links.values()].map((link): PeerStatus => {
-      const { peer: id, address, roundTripMs, pendingBytes, isConnected } = link;
+      const { peer: id, dialedAddress: address, roundTripMs, pendingBytes, isConnected } = link;
       const state = isConnected ? 'connected' : 'disconnected';
       return { id, address, state, roundTripMs, pendingBytes };
     });
@@ -157,6 +157,19 @@ export class GrpcTransport implements Transport {
     for (const peer of wanted.values()) {
       if (!this.#links.has(peer.id)) this.#addLink(peer);
     }
+  }
+
+  /** The address that a peer has named as its own. Null while it has no stream to this node. */
+  announcedAddressOf(peer: NodeId): string | null {
+    return this.#incoming.addressOf(peer);
+  }
+
+  /**
+   * Looks for a peer at another address, too, until `setPeers` gives it a new one. The handshake is
+   * the same at both.
+   */
+  alsoDial(peer: NodeId, address: string): void {
+    this.#links.get(peer)?.alsoDial(address);
   }
 
   send(to: NodeId, message: RaftMessage): void {
@@ -235,7 +248,7 @@ export class GrpcTransport implements Transport {
     const link: PeerLink = new PeerLink(peer, this.#settings, this.#services, {
       connected: (id) => {
         this.#alive.add(id);
-        const busyToken = this.#busySigns?.add(id, peer.address);
+        const busyToken = this.#busySigns?.add(id, link.dialedAddress);
         if (busyToken !== undefined) link.sendPeer({ busyToken }, frameOverheadBytes);
         this.#peerState(id, 'connected');
       },

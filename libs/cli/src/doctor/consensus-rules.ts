@@ -18,7 +18,8 @@ function majorityFindings({ status, members }: ClusterView): Finding[] {
         severity: 'critical',
         what: `Only ${alive.length} of ${voters.length} voters answer, and ${needed} are needed.`,
         why: 'The cluster accepts no writes.',
-        advice: 'Start the missing members with their data.',
+        advice:
+          'Start the missing members with their data. If they run at new addresses, name the new address of another member in their cluster.join or cluster.members.',
       },
     ];
   }

@@ -41,6 +41,9 @@ export class PeerLink {
   #isClosed = false;
   #roundTripMs: number | null = null;
   #lastProblem = '';
+  /** Another address of the peer. Dials take turns between the two. */
+  #alternative: string | null = null;
+  #dialedAddress = '';
 
   constructor(
     peer: { readonly id: NodeId; readonly address: string },
@@ -69,6 +72,11 @@ export class PeerLink {
     return this.#connection?.pendingBytes ?? 0;
   }
 
+  /** The address of the present connection, or of the last attempt. */
+  get dialedAddress(): string {
+    return this.#dialedAddress || this.address;
+  }
+
   /** Round trip of the last answered ping. Null before the first. */
   get roundTripMs(): number | null {
     return this.#roundTripMs;
@@ -76,6 +84,13 @@ export class PeerLink {
 
   open(): void {
     this.#dial();
+  }
+
+  alsoDial(address: string): void {
+    if (address === this.address || address === this.#alternative) return;
+    this.#alternative = address;
+    this.#logger.info('peer_found', { found: address });
+    this.dialSoon();
   }
 
   /** The peer has just contacted this node, so the next dial will probably succeed. */
@@ -112,7 +127,9 @@ export class PeerLink {
   #dial(): void {
     this.#cancelRedial = null;
     const dialTimeoutMs = this.#backoff.dialTimeoutMs(this.#settings.timing.dialTimeoutMs);
-    const target = { id: this.peer, address: this.address, dialTimeoutMs };
+    const isOtherTurn = this.#dialedAddress === this.address;
+    this.#dialedAddress = (isOtherTurn ? this.#alternative : null) ?? this.address;
+    const target = { id: this.peer, address: this.#dialedAddress, dialTimeoutMs };
     this.#connection = new OutgoingConnection(target, this.#settings, this.#services, {
       ready: () => this.#ready(),
       raftMessage: (message) => this.#events.raftMessage(this.peer, message),
@@ -139,6 +156,7 @@ export class PeerLink {
     this.#cancelRedial = this.#settings.clock.schedule(delayMs, () => this.#dial());
     if (end === 'failed' || end === 'refused') {
       // Report each problem once, not for every dial.
+      if (this.#dialedAddress !== this.address) return;
       if (details !== this.#lastProblem) this.#report(end, details);
       this.#lastProblem = details;
       return;

@@ -38,6 +38,8 @@ export interface IncomingPeersEvents {
  * same kind.
  */
 class IncomingPeer {
+  /** The address that it has named as its own. */
+  address = '';
   control: IncomingStream<RaftFrame> | null = null;
   replicate: IncomingStream<RaftFrame> | null = null;
   exchange: IncomingStream<PeerFrame> | null = null;
@@ -79,6 +81,10 @@ export class IncomingPeers {
     };
   }
 
+  addressOf(id: NodeId): string | null {
+    return this.#peers.get(id)?.address || null;
+  }
+
   /** Answers over a stream that the peer opened, for a peer that this node does not dial. */
   sendRaft(to: NodeId, message: RaftMessage): boolean {
     const peer = this.#peers.get(to);
@@ -113,6 +119,7 @@ export class IncomingPeers {
         const peer = this.#peerOf(id);
         peer.control?.end();
         peer.control = stream;
+        peer.address = hello.address;
         this.#events.arrived(id);
       },
       frame: (frame) => {

@@ -18,10 +18,14 @@ export class Gossip {
   readonly #logger: Logger;
   /** The machines with an exchange in flight. */
   readonly #asked = new Set<number>();
+  #isAskingSeeds = false;
   #isDue = false;
   #lastRefusal = '';
 
-  /** @param seeds machines that a new one asks to add it */
+  /**
+   * @param seeds the other machines according to the configuration. A new machine asks them to add
+   *   it. Later they are asked for the map if a machine does not answer, because it may have moved.
+   */
   constructor(peers: ShardPeers, seeds: readonly string[], logger: Logger) {
     this.#peers = peers;
     this.#seeds = seeds;
@@ -46,7 +50,7 @@ export class Gossip {
       this.#asked.add(id);
       // The transport logs why a machine does not answer.
       void this.#exchange(id)
-        .catch(() => undefined)
+        .catch(() => void this.#askSeeds())
         .then(() => this.#asked.delete(id));
     }
   }
@@ -57,6 +61,18 @@ export class Gossip {
       sent = peers.map;
       peers.learn(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
     }
+  }
+
+  async #askSeeds(): Promise<void> {
+    const peers = this.#peers;
+    // Without the id of its cluster, this machine could take over the map of another one.
+    if (this.#isAskingSeeds || peers.map.clusterId === '') return;
+    this.#isAskingSeeds = true;
+    const known = machinesOf(peers.map).map((machine) => memberOn(machine, 0).address);
+    const ask = async (seed: string) =>
+      peers.learn(await peers.call(firstProcessAt(seed), 'gossip', peers.map));
+    await Promise.allSettled(this.#seeds.filter((seed) => !known.includes(seed)).map(ask));
+    this.#isAskingSeeds = false;
   }
 
   async #join(): Promise<void> {

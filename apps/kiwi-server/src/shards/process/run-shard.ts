@@ -5,6 +5,7 @@ import { createLogger } from '@kiwi/observability';
 import type { Configuration } from '@kiwi/cluster-config';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
 import { assertNoDataLost } from '../../assembly/lost-data.ts';
+import { otherAddresses } from '../../assembly/members.ts';
 import { LoadingWatch } from '../../limits/loading-watch.ts';
 import { onHangUp, stopSignal } from '../../signals.ts';
 import { stopServer } from '../../stop-server.ts';
@@ -66,7 +67,7 @@ async function serve(start: StartMessage, node: ShardNode, logger: Logger): Prom
   void first.loaded.then(() => loading.stop());
   setInterval(() => node.tick(), tickMs);
   void node.users.keepFresh();
-  if (shard === 0) new Gossip(node.peers, configuration.cluster.join, logger).start();
+  if (shard === 0) new Gossip(node.peers, otherAddresses(configuration), logger).start();
   const failed = Promise.race([loading.exceeded, watchForLostData(node, nextMember, logger)]);
   tellSupervisor({ type: 'listening' });
   for (let server = first; ; server = await server.replaceBy(nextMember())) {

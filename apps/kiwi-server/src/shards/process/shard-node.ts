@@ -6,6 +6,7 @@ import { ShardTransport } from '@kiwi/shard-transport';
 import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
 import type { NodeParts } from '../../assembly/assemble.ts';
+import { memberOn } from '../machine/machines.ts';
 import type { ProcessMessage, StartMessage } from '../machine/process-messages.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import type { ShardCalls } from './shard-calls.ts';
@@ -80,6 +81,12 @@ export class ShardNode implements ShardNetwork {
   /** The id that this machine's member of the shard has, or will have, according to the map. */
   get dueMemberId(): number {
     return memberIdOn(this.machine, this.peers.recordOf(this.index).removed);
+  }
+
+  /** Where the processes of this shard listen on the other machines, according to the map. */
+  get otherAddresses(): string[] {
+    const others = this.map.machines.filter(({ id }) => id !== this.machine);
+    return others.map((machine) => memberOn(machine, this.index).address);
   }
 
   /** Whether the present member has left its shard for good. */

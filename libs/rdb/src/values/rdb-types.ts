@@ -33,8 +33,9 @@ export const rdbTypes = {
 export const arrayType = 28;
 
 /**
- * Hashes with field deadlines as the release candidates of Redis 7.4 wrote them, with the types that
- * took their place. These differ only in a time before the fields. Valkey uses the numbers otherwise.
+ * Hashes with field deadlines as the release candidates of Redis 7.4 wrote them, with the types
+ * that took their place. These differ only in a time before the fields. Valkey uses the numbers
+ * otherwise.
  */
 export const earlyHashTypes: ReadonlyMap<number, number> = new Map([
   [22, rdbTypes.hashWithDeadlines],

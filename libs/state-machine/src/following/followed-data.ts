@@ -105,8 +105,8 @@ export class FollowedData {
   }
 
   /**
-   * Runs a command of the admitted piece. It has succeeded on the Redis, so a failure means that the
-   * data differ from here on. Then every member halts, at the offset before the piece.
+   * Runs a command of the admitted piece. It has succeeded on the Redis, so a failure means that
+   * the data differ from here on. Then every member halts, at the offset before the piece.
    *
    * @returns the fault, for people, or null
    */

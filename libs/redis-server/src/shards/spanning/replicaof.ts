@@ -2,7 +2,7 @@ import { changeAll } from './changes.ts';
 import { askAll, isError } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
-/** A shard that lacks data refuses a takeover. It is asked first, so that no other one takes over. */
+/** A shard that lacks data refuses a takeover. It is asked first, so that no other takes over. */
 export const replicaOf: SpanningCommand = async (call) => {
   const { router, args } = call;
   if (!/^no one$/i.test(args.slice(1).join(' '))) return changeAll(call);

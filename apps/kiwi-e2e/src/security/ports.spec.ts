@@ -29,6 +29,16 @@ describe('a node with a port for each protocol', () => {
     await expect(fetch(`http://127.0.0.1:${adminPort}/healthz`)).rejects.toThrow();
   });
 
+  it('answers health checks on the main port, and nothing else on their connection', async () => {
+    const statuses: number[] = [];
+    for (const path of ['/healthz', '/metrics', '/readyz', '/healthz/..%2fmetrics']) {
+      const response = await fetch(`http://127.0.0.1:${cluster.node(0).port}${path}`);
+      await response.text();
+      statuses.push(response.status);
+    }
+    expect(statuses).toEqual([200, 421, 200, 421]);
+  });
+
   withGrpcurl('serves gRPC only on its own port', async () => {
     const list = async (port: number) =>
       (await runProgram('grpcurl', ['-plaintext', '-max-time', '2', `127.0.0.1:${port}`, 'list']))

@@ -56,7 +56,8 @@ export class NodePorts {
     const handlers: Handlers = {
       resp,
       grpc: this.#hasOwnGrpcPort ? refuseGrpc : grpc,
-      http: adminPort === 0 ? http : refuseHttp('HTTP has a port of its own: server.admin_port.'),
+      http:
+        adminPort === 0 ? http : this.#probesOnly('HTTP has a port of its own: server.admin_port.'),
     };
     const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
     this.#parts.redis.context.settings.port = port;
@@ -139,6 +140,11 @@ export class NodePorts {
     return { ...handlers, link: (socket) => shard.transport.attach(socket) };
   }
 
+  /** Probes of Kubernetes and load balancers come in plain HTTP to the port of the clients. */
+  #probesOnly(refusal: string): ConnectionHandler {
+    return (socket) => this.#parts.admin.attachProbe(socket, refusal);
+  }
+
   /** For connections without TLS. */
   #plain(handlers: Handlers, clients: TlsConfiguration['clients']): Handlers {
     const grpc = servesPlainGrpc(this.#configuration.tls) ? handlers.grpc : refuseGrpc;
@@ -146,7 +152,7 @@ export class NodePorts {
     return {
       resp: refuseResp('This node serves only TLS connections'),
       grpc,
-      http: refuseHttp('This node serves only TLS connections: use https://.'),
+      http: this.#probesOnly('This node serves only TLS connections: use https://.'),
     };
   }
 

@@ -53,11 +53,15 @@ export class ElasticCluster {
     return node;
   }
 
-  /** Restarts a stopped node on another port, with its existing data. */
+  /** Restarts a stopped node on another port, with its existing data. Node 1 needs no seeds. */
   async move(id: number, seeds: readonly number[]): Promise<KiwiProcess> {
     const [port = 0] = await freePorts(1);
     const addresses = seeds.map((seed) => this.address(seed));
-    const node = this.#add(id, port, [`--cluster-join=${addresses.join(',')}`]);
+    const how =
+      seeds.length > 0
+        ? `--cluster-join=${addresses.join(',')}`
+        : `--cluster-members=${id}:127.0.0.1:${port}`;
+    const node = this.#add(id, port, [how]);
     node.launch();
     return node;
   }

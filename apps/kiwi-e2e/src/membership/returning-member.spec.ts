@@ -32,6 +32,18 @@ describe('a member that was away', () => {
     }
   }, 60_000);
 
+  it('finds the others when all have new addresses, and they record them', async () => {
+    await Promise.all([1, 2, 3].map((id) => cluster.node(id).stop()));
+    await cluster.move(1, []);
+    for (const id of [2, 3]) await cluster.move(id, [1]);
+    const wanted = [1, 2, 3].map((id) => cluster.address(id)).join();
+    const isRecorded = async () =>
+      (await cluster.members(3)).map(({ address }) => address).join() === wanted;
+    await waitUntil('the log has the new addresses', isRecorded, 50_000);
+    expect(await redis(2, 'GET', 'k')).toBe('written meanwhile');
+    await cluster.settled([1, 2, 3]);
+  }, 90_000);
+
   it('learns that it was removed in the meantime, and reports it', async () => {
     const removed = cluster.node(3);
     await removed.kill();

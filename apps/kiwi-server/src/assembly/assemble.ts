@@ -298,7 +298,8 @@ export async function assemble(
     remote,
     view,
     lastAddress,
-    seeds: otherAddresses(configuration),
+    transport,
+    seeds: () => [...otherAddresses(configuration), ...(shard?.otherAddresses ?? [])],
     logger: logger.child({ component: 'join' }),
   });
 

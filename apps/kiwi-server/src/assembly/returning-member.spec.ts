@@ -40,6 +40,8 @@ describe('a member that no leader contacts', () => {
   let answers: Map<string, NodeIdentity>;
   let asked: [string, ClusterRequest][];
   let member: ReturningMember;
+  let announced: Map<string, string>;
+  let dialed: string[];
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'kiwi-returning-'));
     lastAddress = await LastAddress.open(directory);
@@ -57,9 +59,29 @@ describe('a member that no leader contacts', () => {
         return Promise.resolve(null);
       },
     };
+    [announced, dialed] = [new Map(), []];
+    const link = { roundTripMs: null, pendingBytes: 0 };
+    const transport = {
+      status: {
+        peers: [
+          { id: '1', address: 'one:2', state: 'connected' as const, ...link },
+          { id: '2', address: 'two:1', state: 'disconnected' as const, ...link },
+        ],
+      },
+      announcedAddressOf: (id: string) => announced.get(id) ?? null,
+      alsoDial: (id: string, address: string) => void dialed.push(`${id} ${address}`),
+    };
     const raft = { status };
     const logger = silentLogger;
-    member = new ReturningMember({ raft, remote, view, lastAddress, seeds: ['seed:1'], logger });
+    member = new ReturningMember({
+      raft,
+      remote,
+      transport,
+      view,
+      lastAddress,
+      seeds: () => ['seed:1'],
+      logger,
+    });
   });
   afterEach(() => rm(directory, { recursive: true }));
 
@@ -75,6 +97,31 @@ describe('a member that no leader contacts', () => {
     await member.look();
     expect(asked).toEqual([
       ['one:1', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
+    ]);
+  });
+
+  it('looks for a lost peer at a seed, and where the peer says that it has moved', async () => {
+    const second = { ...leading([2, 'two:1'], [3, 'old:1']), nodeId: 2 };
+    answers.set('seed:1', second).set('two:2', second);
+    announced.set('2', 'two:2');
+    await member.look();
+    expect(dialed).toEqual(['2 seed:1', '2 two:2']);
+  });
+
+  it('does not look for a peer that has lost its data, or is behind a proxy', async () => {
+    answers.set('seed:1', { nodeId: 2, members: [] });
+    answers.set('behind:1', { ...leading([2, 'behind:1'], [3, 'old:1']), nodeId: 2 });
+    announced.set('2', 'behind:1');
+    await member.look();
+    expect(dialed).toEqual([]);
+  });
+
+  it('asks a leader that has found it to record its new address', async () => {
+    await lastAddress.note('old:1');
+    status.leader = '1';
+    await member.look();
+    expect(asked).toEqual([
+      ['one:2', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
     ]);
   });
 

@@ -1,6 +1,7 @@
 import type { ClusterRequest, NodeIdentity } from '@kiwi/admin-api';
 import type { Logger } from '@kiwi/kernel';
 import type { RaftNode } from '@kiwi/raft-core';
+import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { ClusterView } from '../views/cluster-view.ts';
 import type { LastAddress } from './last-address.ts';
 
@@ -14,16 +15,22 @@ export interface ReturningMemberOptions {
     identify(address: string): Promise<NodeIdentity>;
     ask(address: string, request: ClusterRequest): Promise<unknown>;
   };
+  readonly transport: Pick<GrpcTransport, 'announcedAddressOf' | 'alsoDial'> & {
+    readonly status: Pick<GrpcTransport['status'], 'peers'>;
+  };
   readonly view: ClusterView;
   readonly lastAddress: LastAddress;
   /** Addresses where other members may be found, in addition to those in the log. */
-  readonly seeds: readonly string[];
+  readonly seeds: () => readonly string[];
   readonly logger: Logger;
 }
 
 /**
  * Helps a member that no leader contacts. The others may know it by an old address, or may have
  * removed it while it was away. Then no leader contacts it, so it must ask them.
+ *
+ * Only a majority can change an address in the log. If that has moved, the members first find each
+ * other through their seeds and elect a leader. Then each of them asks it to record its address.
  */
 export class ReturningMember {
   readonly #options: ReturningMemberOptions;
@@ -57,17 +64,42 @@ export class ReturningMember {
     const { leader } = raft.status;
     try {
       if (leader === null) {
+        await this.#findMovedPeers();
         await this.#askOthers();
         return false;
       }
       view.hearsOfLeader();
       if (view.find(String(id))?.address === address) await lastAddress.note(address);
       else if (leader === raft.status.id) await this.#askToBeMoved(address);
+      else if ((lastAddress.address ?? address) !== address) {
+        const link = this.#options.transport.status.peers.find((peer) => peer.id === leader);
+        if (link?.state === 'connected') await this.#askToBeMoved(link.address);
+      }
       return true;
     } catch (error) {
       this.#warn(error as Error);
       return false;
     }
+  }
+
+  /** Tells the transport where the peers answer that it cannot reach. */
+  async #findMovedPeers(): Promise<void> {
+    const { transport, remote, view, seeds } = this.#options;
+    const lost = transport.status.peers.filter(({ state }) => state !== 'connected');
+    if (lost.length === 0) return;
+    const configured = seeds();
+    const announced = lost.flatMap(({ id }) => transport.announcedAddressOf(id) ?? []);
+    const look = async (address: string) => {
+      const identity = await remote.identify(address).catch(() => null);
+      // A node that has lost its data has lost its votes, too.
+      if (!identity?.members.some(({ nodeId }) => nodeId === view.self.id)) return;
+      const own = identity.members.find(({ nodeId }) => nodeId === identity.nodeId);
+      // A peer that has not moved may be known by another address on purpose, as behind a proxy.
+      if (own?.address === address && !configured.includes(address)) return;
+      const peer = String(identity.nodeId);
+      if (lost.some(({ id }) => id === peer)) transport.alsoDial(peer, address);
+    };
+    await Promise.all(Array.from(new Set([...configured, ...announced]), look));
   }
 
   async #askOthers(): Promise<void> {
@@ -90,7 +122,7 @@ export class ReturningMember {
   async #findLeader(): Promise<{ address: string; identity: NodeIdentity } | null> {
     const { remote, view, seeds } = this.#options;
     const members = view.members.filter(({ id }) => id !== view.self.id);
-    const addresses = new Set([...members.map(({ address }) => address), ...seeds]);
+    const addresses = new Set([...members.map(({ address }) => address), ...seeds()]);
     const identify = (address: string) => remote.identify(address).catch(() => null);
     const answers = await Promise.all(Array.from(addresses, identify));
     for (const answer of answers) {

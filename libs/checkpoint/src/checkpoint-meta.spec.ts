@@ -28,6 +28,7 @@ const anyMeta = fc.record({
       .map(({ name, key }) => ({ name, rules: ['on', `~${key}`], selectors: [['+get', '&c']] })),
   ),
   clusterId: fc.string(),
+  skipped: fc.array(fc.string()),
   features: fc.subarray([...logFeatures]),
   following: fc.option(
     fc.record({
@@ -55,7 +56,7 @@ const anyMeta = fc.record({
 
 function plain(meta: CheckpointMeta) {
   const { release, snapshot, origins, watches, waiters, uploads, scripts, users } = meta;
-  const { clusterId, following, features } = meta;
+  const { clusterId, following, features, skipped } = meta;
   const { index, term, membership } = snapshot;
   return {
     release,
@@ -72,6 +73,7 @@ function plain(meta: CheckpointMeta) {
     clusterId,
     following,
     features,
+    skipped,
   };
 }
 
@@ -114,7 +116,7 @@ describe('the metadata of a checkpoint', () => {
     const [meta] = fc.sample(anyMeta, { numRuns: 1, seed: 7 });
     const fields = JSON.parse(Buffer.from(encodeCheckpointMeta(meta as CheckpointMeta)).toString());
     // Checkpoints of earlier releases lack some of them.
-    const optional = ['uploads', 'scripts', 'users', 'clusterId', 'following'];
+    const optional = ['uploads', 'scripts', 'users', 'clusterId', 'following', 'skipped'];
     const required = Object.keys(fields as object).filter((name) => !optional.includes(name));
     for (const name of required) {
       const rest = { ...(fields as object), [name]: undefined };

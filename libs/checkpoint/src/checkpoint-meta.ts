@@ -70,6 +70,8 @@ export interface CheckpointMeta {
   readonly receipts?: StoredReceipts | null;
   /** See `EnabledFeatures.list`. Empty or missing while the log has enabled none. */
   readonly features?: readonly LogFeature[];
+  /** See `SkippedCommands.list`. Missing when no command was ever skipped. */
+  readonly skipped?: readonly string[];
 }
 
 /** Rarely read and usually small, so JSON. */
@@ -87,6 +89,7 @@ export function encodeCheckpointMeta({
   following = null,
   receipts = null,
   features = [],
+  skipped = [],
 }: CheckpointMeta): Uint8Array {
   const { index, term, membership } = snapshot;
   return encodeJsonInPieces({
@@ -112,6 +115,7 @@ export function encodeCheckpointMeta({
     ...(following !== null && { following }),
     ...(receipts !== null && { receipts }),
     ...(features.length > 0 && { features }),
+    ...(skipped.length > 0 && { skipped }),
   });
 }
 
@@ -130,7 +134,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
   }
   if (!isObject(value) || typeof value['format'] !== 'number') throw corrupt('has no format');
   const { format, release, index, term, membership, origins, watches, waiters } = value;
-  const { scripts = [], users = [], clusterId = '', following = null } = value;
+  const { scripts = [], users = [], clusterId = '', following = null, skipped = [] } = value;
   if (!formatVersions.includes(format)) {
     throw new StorageError(
       'KIWI_STORAGE_FORMAT',
@@ -151,6 +155,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
   const uploads = value['uploads'] ?? [];
   if (!Array.isArray(uploads)) throw corrupt('lacks a list');
   if (typeof clusterId !== 'string') throw corrupt('has no valid id of a cluster');
+  if (!areTexts(skipped)) throw corrupt('has no valid skipped commands');
   const { index: membershipIndex, data } = membership;
   if (!isIndex(membershipIndex) || typeof data !== 'string') throw corrupt('has no membership');
   return {
@@ -167,6 +172,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     scripts: scripts.map(decodeScript),
     users: users.map(decodeUser),
     clusterId,
+    skipped,
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
     ...('receipts' in value && { receipts: decodeReceipts(value['receipts']) }),

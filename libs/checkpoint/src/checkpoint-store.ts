@@ -55,6 +55,7 @@ export interface CheckpointStoreOptions {
       Pick<
         KiwiStateMachine,
         | 'features'
+        | 'skips'
         | 'scripts'
         | 'users'
         | 'cluster'
@@ -156,6 +157,7 @@ export class CheckpointStore implements SnapshotStore {
       following: stateMachine.followed?.state ?? null,
       receipts: stateMachine.receipts?.stored() ?? null,
       features: stateMachine.features?.list() ?? [],
+      skipped: stateMachine.skips?.list() ?? [],
     });
     this.status.saveBegun();
     const writing = this.#write(cut, uploads, meta, snapshot.index);
@@ -334,6 +336,7 @@ export class CheckpointStore implements SnapshotStore {
     const { snapshot, origins, watches, waiters, scripts, users } = meta;
     this.#options.keyspace.replaceWith(keyspace);
     this.#options.stateMachine.features?.replaceWith(meta.features ?? []);
+    this.#options.stateMachine.skips?.replaceWith(meta.skipped ?? []);
     this.#options.stateMachine.replaced(
       snapshot.index,
       origins,

@@ -124,3 +124,4 @@ export type { Latin1Buffer } from './string/latin1-buffer.ts';
 export { stringBytesMax } from './string/string-bytes-max.ts';
 export { chunkBytes } from './string/string-chunk.ts';
 export { unshared } from './string/unshared.ts';
+export { cappedDigits } from './number/capped-digits.ts';

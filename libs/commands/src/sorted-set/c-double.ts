@@ -1,7 +1,7 @@
 import { parseDouble } from '@kiwi/datatypes';
 
 const leadingSpace = /^[ \t\n\v\f\r]+/;
-const decimal = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
+const decimal = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 
 /**
  * Reads a double as C's `strtod` does for a complete C string: it ends at a NUL byte, may begin

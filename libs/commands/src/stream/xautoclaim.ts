@@ -116,7 +116,7 @@ export const xautoclaim: DataCommand = {
     const consumer = consumerOf(db, key, group, consumerName, nowMs);
     const { claimed, deleted, next } = claimEntries(stream, group, consumer, claim, nowMs);
     group.seen(consumer, nowMs, claimed.length > 0);
-    effects?.replace(...groupEffects(key, group, consumerName, before, claimed, deleted));
+    effects?.replaceAll(groupEffects(key, group, consumerName, before, claimed, deleted));
     reply.array(3);
     reply.bulk(formatStreamId(next));
     if (claim.onlyIds) writeIds(claimed, reply);

@@ -141,7 +141,7 @@ export const xclaim: DataCommand = {
     group.seen(consumer, nowMs, claimed.length > 0);
     if (effects != null) {
       const dropped = claim.ids.filter((id) => !stream.has(id));
-      effects.replace(...groupEffects(key, group, consumerName, before, claimed, dropped));
+      effects.replaceAll(groupEffects(key, group, consumerName, before, claimed, dropped));
     }
     reply.array(claimed.length);
     for (const id of claimed) {

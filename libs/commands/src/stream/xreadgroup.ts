@@ -177,7 +177,7 @@ export const xreadgroup: DataCommand = {
     const all = sourcesOf(db, request, nowMs);
     const sources = readySources(all, request.count);
     const delivered = new Map<Source, readonly StreamId[]>();
-    const report = () => effects?.replace(...effectsOf(all, delivered));
+    const report = () => effects?.replaceAll(effectsOf(all, delivered));
     if (sources.length === 0) {
       report();
       if (request.blockMs === null || blocking === null) reply.nullArray();

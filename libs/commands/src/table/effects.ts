@@ -10,6 +10,8 @@ export interface Effects {
    * Without commands, there is nothing to repeat.
    */
   replace(...commands: readonly (readonly string[])[]): void;
+  /** As `replace`, for any number of commands. A spread of too many would overflow the stack. */
+  replaceAll(commands: readonly (readonly string[])[]): void;
 }
 
 /** What a command did to the deadline of a key that existed. */

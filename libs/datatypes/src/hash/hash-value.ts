@@ -5,6 +5,7 @@ import { PackedPart } from '../map/packed-part.ts';
 import { PartitionedMap } from '../map/partitioned-map.ts';
 import type { Part } from '../part/part.ts';
 import { mapBytes, mapEntryBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
+import { usageBytes } from '../memory/usage-bytes.ts';
 import { unshared } from '../string/unshared.ts';
 import { FieldDeadlines } from './field-deadlines.ts';
 
@@ -21,6 +22,13 @@ const partBytes = objectBytes(4);
 const packedPartBytes = objectBytes(5);
 /** Memory of a deadline in a Map and two arrays. */
 const deadlineBytes = mapEntryBytes + 32;
+const usageModel = {
+  valueBytes: 200,
+  packedElementsMax: 16,
+  packedBytesMax: 1536,
+  packedElementBytes: 2,
+  elementBytes: 40,
+};
 
 /**
  * The value of a Redis hash: fields and values, both byte strings. Up to 512 fields iterate in
@@ -59,6 +67,17 @@ export class HashValue extends PartitionedMap<string> {
     if (packed !== null) return hashBytes + packedPartBytes + packed.bytes + deadlines;
     const tables = partCount === 1 ? mapBytes(size) : size * mapEntryBytes;
     return hashBytes + partCount * partBytes + tables + this.textBytes + deadlines;
+  }
+
+  /** As `memoryBytes`, but from the content alone. */
+  get usageBytes(): number {
+    const { size } = this;
+    // The text of a larger hash includes the headers of its strings.
+    let textBytes = size > usageModel.packedElementsMax ? this.textBytes : 0;
+    if (size <= usageModel.packedElementsMax) {
+      this.forEach((value, field) => (textBytes += field.length + value.length));
+    }
+    return usageBytes(usageModel, size, textBytes) + this.expiring * deadlineBytes;
   }
 
   /** Inserts or replaces a value. Returns true if the field is new. Keeps the field's deadline. */
@@ -234,6 +253,7 @@ export type ReadonlyHashValue = Pick<
   | 'size'
   | 'peaks'
   | 'memoryBytes'
+  | 'usageBytes'
   | 'get'
   | 'has'
   | 'forEach'

@@ -28,6 +28,10 @@ export class VisibleHash implements ReadonlyHashValue {
     return this.hash.memoryBytes;
   }
 
+  get usageBytes(): number {
+    return this.hash.usageBytes;
+  }
+
   get expiring(): number {
     return this.hash.expiring - this.hash.dueCount(this.timeMs);
   }

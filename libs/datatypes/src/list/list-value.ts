@@ -1,4 +1,5 @@
 import { objectBytes, stringBytes } from '../memory/heap-bytes.ts';
+import { usageBytes } from '../memory/usage-bytes.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/at-once.ts';
 import type { Part } from '../part/part.ts';
@@ -24,6 +25,13 @@ const smallElementsMax = 64;
 const smallBytesMax = 2048;
 
 const listBytes = objectBytes(compactValueFields + 1);
+const usageModel = {
+  valueBytes: 56,
+  packedElementsMax: 64,
+  packedBytesMax: 2048,
+  packedElementBytes: 1,
+  elementBytes: 2,
+};
 
 /**
  * The value of a Redis list: byte strings in order. Changes at the ends are cheap, and access by
@@ -59,6 +67,11 @@ export class ListValue extends CompactValue<ListTree> {
   get memoryBytes(): number {
     const { body } = this;
     return listBytes + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
+  }
+
+  /** As `memoryBytes`, but from the content alone. */
+  get usageBytes(): number {
+    return usageBytes(usageModel, this.size, this.bytes);
   }
 
   pushFirst(element: string): void {
@@ -245,5 +258,13 @@ export class ListValue extends CompactValue<ListTree> {
 /** A list that may be read but not changed. */
 export type ReadonlyListValue = Pick<
   ListValue,
-  'type' | 'size' | 'bytes' | 'memoryBytes' | 'get' | 'forRange' | 'positionsOf' | 'clone'
+  | 'type'
+  | 'size'
+  | 'bytes'
+  | 'memoryBytes'
+  | 'usageBytes'
+  | 'get'
+  | 'forRange'
+  | 'positionsOf'
+  | 'clone'
 >;

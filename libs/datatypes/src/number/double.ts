@@ -1,8 +1,11 @@
+// No digit may fit two parts of a pattern, or a long argument would take quadratic time.
+
 /** What `strtod` accepts, except hexadecimal numbers and names. No surrounding spaces. */
-const decimalPattern = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
-const hexadecimalPattern = /^([+-]?)0x(?:([\da-f]+)\.?([\da-f]*)|\.([\da-f]+))(?:p([+-]?\d+))?$/i;
+const decimalPattern = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
+const hexadecimalPattern =
+  /^([+-]?)0x(?:([\da-f]+)(?:\.([\da-f]*))?|\.([\da-f]+))(?:p([+-]?\d+))?$/i;
 const infinityPattern = /^[+-]?inf(?:inity)?$/i;
-const zeroPattern = /^[+-]?(?:0+\.?0*|\.0+)(?:e[+-]?\d+)?$/i;
+const zeroPattern = /^[+-]?(?:0+(?:\.0*)?|\.0+)(?:e[+-]?\d+)?$/i;
 
 /**
  * Parses a double like Redis's `string2d`: everything that C's `strtod` accepts (`1e3`, `.5`,
@@ -24,9 +27,9 @@ function parseHexadecimal(text: string): number | null {
   if (match === null) return null;
   const [, sign, whole = '', fraction = '', pureFraction = '', exponent = '0'] = match;
   const digits = fraction + pureFraction;
-  const mantissa = BigInt(`0x${whole}${digits}`);
-  const value = Number(mantissa) * 2 ** (Number(exponent) - 4 * digits.length);
-  if (!Number.isFinite(value) || (value === 0 && mantissa !== 0n)) return null;
+  const mantissa = Number(`0x${whole}${digits}`);
+  const value = mantissa * 2 ** (Number(exponent) - 4 * digits.length);
+  if (!Number.isFinite(value) || (value === 0 && mantissa !== 0)) return null;
   return sign === '-' ? -value : value;
 }
 

@@ -1,3 +1,5 @@
+import { cappedDigits } from './capped-digits.ts';
+
 /** The largest unsigned integer of 64 bits. */
 export const uint64Max = 2n ** 64n - 1n;
 
@@ -22,12 +24,12 @@ const lenient = /^[ \t\n\v\f\r]*([+-]?)([0-9]+)$/;
  */
 export function parseUint64(text: string): Uint64 | null {
   if (canonical.test(text)) {
-    return text.length <= safeDigits ? Number(text) : fitUint64(BigInt(text));
+    return text.length <= safeDigits ? Number(text) : fitUint64(cappedDigits(text));
   }
-  if (canonicalNegative.test(text) && BigInt(text) >= -(2n ** 63n)) return null;
+  if (canonicalNegative.test(text) && cappedDigits(text.slice(1)) <= 2n ** 63n) return null;
   const match = lenient.exec(text);
   if (match === null) return null;
-  const value = BigInt(match[2] as string);
+  const value = cappedDigits(match[2] as string);
   if (value > uint64Max) return null;
   return fitUint64(match[1] === '-' ? BigInt.asUintN(64, -value) : value);
 }

@@ -1,4 +1,5 @@
 import { objectBytes, stringBytes } from '../memory/heap-bytes.ts';
+import { usageBytes } from '../memory/usage-bytes.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import type { Part } from '../part/part.ts';
 import {
@@ -43,6 +44,14 @@ export interface SetPage {
 }
 
 const setBytes = objectBytes(compactValueFields + 2);
+const usageModel = {
+  valueBytes: 64,
+  packedElementsMax: 64,
+  packedBytesMax: 4096,
+  packedElementBytes: 0,
+  elementBytes: 18,
+};
+const integersUsageModel = { ...usageModel, packedElementsMax: 512 };
 
 /** Whether a set of this size may be packed, or is within a `share` of the limits. */
 function isPackable(members: number, packedBytes: number, share = 1): boolean {
@@ -90,6 +99,15 @@ export class SetValue extends CompactValue<SetTable> {
     const { body, storedPeaks } = this;
     const fixed = typeof storedPeaks === 'number' ? setBytes : setBytes + objectBytes(3);
     return fixed + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
+  }
+
+  /** As `memoryBytes`, but from the content alone. */
+  get usageBytes(): number {
+    const { body, size } = this;
+    let textBytes = typeof body === 'string' ? 0 : body.packedBytes;
+    if (typeof body === 'string') this.forEach((member) => (textBytes += packedLength(member)));
+    const model = areIntegers(this.peaks) ? integersUsageModel : usageModel;
+    return usageBytes(model, size, textBytes);
   }
 
   /** The present peaks, for OBJECT ENCODING. */
@@ -288,6 +306,7 @@ export type ReadonlySetValue = Pick<
   | 'size'
   | 'isPacked'
   | 'memoryBytes'
+  | 'usageBytes'
   | 'peaks'
   | 'has'
   | 'at'

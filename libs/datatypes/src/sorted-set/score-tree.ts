@@ -34,8 +34,10 @@ export class ScoreTree {
   /** Derived from the leaves; not part of checkpoints. */
   private readonly scores = new PartitionedMap<number>();
 
-  /** Memory of the members and of the scores in the map; see {@link contentBytesOf}. */
-  private contentBytes = 0;
+  /** Total length of the members. */
+  memberBytes = 0;
+  /** Memory of the scores in the map. Small integers take none. */
+  private scoreBytes = 0;
 
   /** Creates an empty tree. */
   constructor(owner: PartOwner) {
@@ -50,7 +52,7 @@ export class ScoreTree {
     first.absorb(leaf);
     leaf.forRange(0, leaf.size, (member, score) => {
       this.scores.set(member, score);
-      this.contentBytes += contentBytesOf(member, score);
+      this.count(member, score, 1);
     });
     this.tree.resized(first, leaf.size);
   }
@@ -67,7 +69,7 @@ export class ScoreTree {
     for (const leaf of ordered) {
       yield;
       leaf.forRange(0, leaf.size, (member, score) => {
-        this.contentBytes += contentBytesOf(member, score);
+        this.count(member, score, 1);
         if (!this.scores.set(member, score)) throw new RangeError('a member comes twice');
       });
     }
@@ -80,7 +82,8 @@ export class ScoreTree {
 
   /** Estimated memory in bytes, assuming members of average length. */
   get memoryBytes(): number {
-    const { size, contentBytes } = this;
+    const { size } = this;
+    const contentBytes = this.memberBytes + this.scoreBytes;
     const map = size <= onePartMax ? mapBytes(size) : size * mapEntryBytes;
     return treeBytes + this.partList.count * leafBytes + map + size * elementBytes + contentBytes;
   }
@@ -106,7 +109,7 @@ export class ScoreTree {
     const leaf = this.leafFor(own, score);
     this.tree.willChange(leaf);
     leaf.insert(leaf.placeOf(own, score), own, score);
-    this.contentBytes += contentBytesOf(own, score);
+    this.count(own, score, 1);
     this.tree.resized(leaf, 1);
     return former === undefined;
   }
@@ -128,7 +131,7 @@ export class ScoreTree {
       rest -= some;
       leaf.forRange(offset, offset + some, (member, score) => {
         this.scores.delete(member);
-        this.contentBytes -= contentBytesOf(member, score);
+        this.count(member, score, -1);
       });
       if (some === leaf.size && leaf.parent !== null) {
         this.tree.removeLeaf(leaf);
@@ -173,7 +176,7 @@ export class ScoreTree {
     const leaf = this.leafFor(member, score);
     this.tree.willChange(leaf);
     const [taken] = leaf.remove(leaf.placeOf(member, score), 1) as [string];
-    this.contentBytes -= contentBytesOf(taken, score);
+    this.count(taken, score, -1);
     this.tree.resized(leaf, -1);
     return taken;
   }
@@ -187,17 +190,14 @@ export class ScoreTree {
         firstScore < score || (firstScore === score && firstMember <= member),
     );
   }
+
+  private count(member: string, score: number, sign: 1 | -1): void {
+    const isSmall = score === (score | 0) && !Object.is(score, -0);
+    this.memberBytes += sign * member.length;
+    if (!isSmall) this.scoreBytes += sign * heapNumberBytes;
+  }
 }
 
 function firstScoreOf({ firstScore }: ScoreLeaf): number {
   return firstScore;
-}
-
-/**
- * Memory of an element apart from its positions: the characters of the member, and a number in the
- * map unless the score is a small integer.
- */
-function contentBytesOf(member: string, score: number): number {
-  const isSmall = score === (score | 0) && !Object.is(score, -0);
-  return member.length + (isSmall ? 0 : heapNumberBytes);
 }

@@ -2,6 +2,7 @@ import { sizePeaksOf, storedSizePeaks } from '../encoding/size-peaks.ts';
 import type { SizePeaks, StoredSizePeaks } from '../encoding/size-peaks.ts';
 import type { MapPage } from '../map/partitioned-map.ts';
 import { objectBytes, stringBytes } from '../memory/heap-bytes.ts';
+import { usageBytes } from '../memory/usage-bytes.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/at-once.ts';
 import type { Part } from '../part/part.ts';
@@ -32,6 +33,13 @@ export const sortedSetContentHeader = 3;
 const onePageMax = 512;
 
 const setBytes = objectBytes(compactValueFields + 2);
+const usageModel = {
+  valueBytes: 64,
+  packedElementsMax: 128,
+  packedBytesMax: 4096,
+  packedElementBytes: 6,
+  elementBytes: 84,
+};
 
 /** An element of a sorted set. */
 export type ScoredMember = readonly [member: string, score: number];
@@ -62,6 +70,14 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     const { body, storedPeaks } = this;
     const fixed = typeof storedPeaks === 'number' ? setBytes : setBytes + objectBytes(2);
     return fixed + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
+  }
+
+  /** As `memoryBytes`, but from the content alone. */
+  get usageBytes(): number {
+    const { body, size } = this;
+    let textBytes = typeof body === 'string' ? 0 : body.memberBytes;
+    if (typeof body === 'string') this.forRange(0, size, ({ length }) => (textBytes += length));
+    return usageBytes(usageModel, size, textBytes);
   }
 
   /** The largest size so far, for OBJECT ENCODING. */
@@ -290,6 +306,7 @@ export type ReadonlySortedSetValue = Pick<
   | 'type'
   | 'size'
   | 'memoryBytes'
+  | 'usageBytes'
   | 'peaks'
   | 'scoreOf'
   | 'rankOf'

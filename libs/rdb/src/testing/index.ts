@@ -6,3 +6,4 @@ export { crc64 } from '../primitives/crc64.ts';
 export { RdbWriter } from '../primitives/rdb-writer.ts';
 export { rdbTypes } from '../values/rdb-types.ts';
 export { sampleFile, sampleValues } from './sample-file.ts';
+export { sealBytes } from '../payload/payload.ts';

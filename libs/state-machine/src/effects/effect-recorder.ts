@@ -25,6 +25,10 @@ export class EffectRecorder implements Effects, KeyObserver {
     this.#replacement = commands;
   }
 
+  replaceAll(commands: readonly (readonly string[])[]): void {
+    this.#replacement = commands;
+  }
+
   /** Call it before a logged command runs, and {@link end} or {@link failed} after it. */
   begin(command: DataCommand, args: readonly string[]): void {
     this.#stream.beginGroup();

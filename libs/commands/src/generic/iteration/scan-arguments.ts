@@ -1,3 +1,4 @@
+import { cappedDigits } from '@kiwi/datatypes';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
 import { globMatch } from './glob-match.ts';
@@ -27,7 +28,7 @@ export function scanCursor(text: string): number {
   const match = cursorPattern.exec(text);
   if (match === null) throw invalidCursor;
   const [, sign, digits = '0'] = match;
-  const value = BigInt(digits);
+  const value = cappedDigits(digits);
   if (value > uint64Max) throw invalidCursor;
   // A negative number wraps around, as unsigned integers in C do.
   return Number(sign === '-' ? BigInt.asUintN(64, -value) : value);

@@ -1,3 +1,5 @@
+import { revision } from '@kiwi/keyspace';
+import type { ReadonlyValue } from '@kiwi/keyspace';
 import { integerArgument } from '../../table/arguments.ts';
 import { syntaxError } from '../../table/command-error.ts';
 import type { DataCommand } from '../../table/command.ts';
@@ -17,13 +19,24 @@ export const memoryUsage: DataCommand = {
   since: '4.0.0',
   summary: 'Estimates how many bytes of memory a key takes with its value.',
   complexity: 'O(N) where N is the number of samples.',
-  handler: ({ db }, args, reply) => {
+  handler: ({ db, keyspace }, args, reply) => {
     checkSamples(args);
-    const bytes = db.memoryOf(args[2] as string);
-    if (bytes === undefined) reply.null();
-    else reply.integer(Math.round(bytes));
+    const key = args[2] as string;
+    const bytes = db.memoryOf(key);
+    if (bytes === undefined) return reply.null();
+    const ownShare = keyspace.revision >= revision.second ? historyBytes(db.peek(key)) : 0;
+    reply.integer(Math.round(bytes - ownShare));
   },
 };
+
+/**
+ * The share of a value's memory that depends on how this node holds it. A script must not see it.
+ * Streams and long strings have none, because checkpoints keep their parts as they are.
+ */
+function historyBytes(value: ReadonlyValue | undefined): number {
+  const hasForms = typeof value === 'object' && 'usageBytes' in value;
+  return hasForms ? value.memoryBytes - value.usageBytes : 0;
+}
 
 function checkSamples(args: readonly string[]): void {
   for (let i = 3; i < args.length; i += 2) {

@@ -83,7 +83,7 @@ function expireHandler(name: string, time: FieldTime): CommandHandler {
       }
     }
     if (hash !== undefined) fieldsExpired(db, key, hash, changes);
-    effects?.replace(...fieldEffects(db, key, fields));
+    effects?.replaceAll(fieldEffects(db, key, fields));
   };
 }
 

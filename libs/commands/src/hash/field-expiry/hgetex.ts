@@ -94,7 +94,7 @@ export const hgetex: DataCommand = {
     if (changes.persisted > 0) db.notify('h', 'hpersist', key);
     if (hash !== undefined) fieldsExpired(db, key, hash, changes);
     if (persist) effects?.replace(['HPERSIST', key, 'FIELDS', String(fields.length), ...fields]);
-    else effects?.replace(...fieldEffects(db, key, fields));
+    else effects?.replaceAll(fieldEffects(db, key, fields));
   },
 };
 

@@ -98,7 +98,7 @@ export const hsetex: DataCommand = {
       }
       if (hash !== undefined) fieldsExpired(db, key, hash, changes);
     }
-    effects?.replace(['HSET', key, ...args.slice(first)], ...fieldEffects(db, key, fields));
+    effects?.replaceAll([['HSET', key, ...args.slice(first)], ...fieldEffects(db, key, fields)]);
     reply.integer(1);
   },
 };

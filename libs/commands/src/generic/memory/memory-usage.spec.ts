@@ -1,0 +1,61 @@
+import { describe, expect, it } from '@jest/globals';
+import { revision } from '@kiwi/keyspace';
+import { MemoryCheckpoint } from '@kiwi/keyspace/testing';
+import { dataCommands } from '../../data-commands.ts';
+import { containerOf } from '../../table/container.ts';
+import { CommandRunner } from '../../testing/run.ts';
+import { memoryUsage } from './memory-usage.ts';
+
+const memory = containerOf({ name: 'memory', group: 'server', since: '', summary: '' }, [
+  memoryUsage,
+]);
+const start = () => new CommandRunner([...dataCommands, memory]);
+const usageOf = (runner: CommandRunner) => Number(runner.raw(2, 'MEMORY', 'USAGE', 'k').slice(1));
+const names = (count: number) => Array.from({ length: count }, (_, i) => `element ${i}`);
+
+/** The commands that add and remove elements, and what an element needs before it. */
+const types: [add: string, remove: string, prefix: (name: string) => string[]][] = [
+  ['RPUSH', 'RPOP', () => []],
+  ['SADD', 'SREM', () => []],
+  ['ZADD', 'ZREM', () => ['1.5']],
+  ['HSET', 'HDEL', (name) => [name]],
+];
+
+describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
+  function filled(count: number): CommandRunner {
+    const runner = start();
+    runner.run(add, 'k', ...names(count).flatMap((name) => [...prefix(name), name]));
+    return runner;
+  }
+
+  function restarted({ keyspace }: CommandRunner): CommandRunner {
+    const [checkpoint, runner] = [new MemoryCheckpoint(), start()];
+    checkpoint.write(keyspace.beginCut());
+    checkpoint.loadInto(runner.keyspace);
+    return runner;
+  }
+
+  it.each([12, 50, 100, 700])('is the same for %i elements, whatever came before', (count) => {
+    const shrunk = filled(3_000);
+    shrunk.run(
+      remove,
+      'k',
+      ...(add === 'RPUSH' ? [`${3_000 - count}`] : names(3_000).slice(count)),
+    );
+    const expected = usageOf(filled(count));
+    expect([usageOf(shrunk), usageOf(restarted(shrunk))]).toEqual([expected, expected]);
+  });
+
+  it.each([3, 5_000])('is near the memory that %i elements take', (count) => {
+    const runner = restarted(filled(count));
+    const ratio = usageOf(runner) / (runner.db.memoryOf('k') as number);
+    expect(Math.abs(ratio - 1)).toBeLessThan(0.15);
+  });
+
+  it('is the memory on this node in a log of the first revision', () => {
+    const runner = filled(200);
+    runner.keyspace.revision = revision.first;
+    expect(usageOf(runner)).toBe(runner.db.memoryOf('k'));
+    expect(usageOf(runner)).not.toBe(usageOf(filled(200)));
+  });
+});

@@ -15,6 +15,8 @@ export function refusalOfGrowth(
   command: RegisteredCommand,
   args: readonly string[],
 ): string | null {
+  // The first attempt may have been executed, and an error would deny that.
+  if (session.guest?.ticket?.isRetry === true) return null;
   const { clientState } = session.context.memory;
   const { scripts } = session.context.replica.stateMachine;
   // The commands before it in its transaction may add as much as they hold.

@@ -16,7 +16,7 @@ import { scriptInfo } from './script-info.ts';
 import { waitAofArguments, waitArguments } from './wait-arguments.ts';
 
 const notAllowed = 'ERR This Redis command is not allowed from script';
-const differsByMember = `${notAllowed}: every member of the cluster runs the script, and they would get different replies`;
+const differsByMember = `${notAllowed}: every member of the cluster runs the script, and they could get different replies`;
 export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
 /**

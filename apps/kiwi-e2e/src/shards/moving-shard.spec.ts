@@ -14,7 +14,9 @@ const flags = [
   '--cluster-replicas=1',
   '--server-request-timeout-ms=20000',
 ];
-const [counter = '', queue = ''] = ['counter', 'queue'].map((name) => keyOfShard(0, 2, name));
+const [counter = '', queue = '', stream = ''] = ['counter', 'queue', 'stream'].map((name) =>
+  keyOfShard(0, 2, name),
+);
 /** It pauses several times. */
 const slowIncrement = "local n = redis.call('INCR', KEYS[1]) for i = 1, 3e7 do end return n";
 const connections = new Connections();
@@ -45,11 +47,21 @@ it('connections keep their state while their shard leaves and returns', async ()
   const open = (shard = 0) => connections.open(first.port + shard);
   const [client, watcher, subscriber] = [await open(), await open(), await open()];
   const waiters = [await open(0), await open(1)];
+  const readers = [await open(0), await open(1)];
+  const askers = [client, await open(1)];
   await subscriber('SUBSCRIBE', 'news');
   const across = async (move: () => Promise<unknown>, count: number) => {
     await watcher('WATCH', counter);
     const popped = waiters.map((waiter) => waiter('BLPOP', queue, '0'));
+    const read = readers.map((reader) => reader('XREAD', 'BLOCK', '0', 'STREAMS', stream, '$'));
+    for (const asker of askers) {
+      const bothWait = async () => /blocked_clients:2/.test(String(await asker('INFO', 'clients')));
+      await waitUntil('both clients of a process wait', bothWait);
+    }
     await move();
+    await client('XADD', stream, `${count}-0`, 'f', 'v');
+    const entries = [[stream, [[`${count}-0`, ['f', 'v']]]]];
+    expect(await Promise.all(read)).toEqual([entries, entries]);
     expect(await client('EVAL', slowIncrement, '1', counter)).toBe(count);
     expect(await watcher.pipeline(['MULTI'], ['INCR', counter], ['EXEC'])).toEqual([
       'OK',

@@ -320,6 +320,7 @@ export class Session implements ReplicaClient, Caller {
   waitBegan(args: readonly string[]): void {
     this.hasWaitBegun = true;
     this.access.blockedArgs = args;
+    this.guest?.waitBegan(args);
   }
 
   /** Ends the wait for keys with this reply. Returns false when there is none. */

@@ -13,8 +13,8 @@ export function clientFields(context: ServerContext): InfoFields {
     longestInput = Math.max(longestInput, session.queryBufferBytes);
     longestOutput = Math.max(longestOutput, session.outputBufferBytes);
     if (session.subscriptions.isActive) subscribers++;
-    // A client counts together with its keys. Those of a forwarded wait are in another process.
-    const isOnItsWay = session.isBlocked && session.pending > 0 && !session.hasWaitBegun;
+    // A client counts together with its keys.
+    const isOnItsWay = session.isBlocked && !session.hasWaitBegun;
     if (session.waitsForClient && !isOnItsWay) blocked++;
   }
   const blockingKeys = keysWaitedFor(context);

@@ -9,7 +9,11 @@ export type CallKind = 'read' | 'write' | 'unrepeatable';
 /** A command or a transaction on its way to a shard. */
 export class ForwardedCall {
   readonly kind: CallKind;
-  readonly request: string | Buffer;
+  request: string | Buffer;
+  /** Whether the request would mean something else if it ran later, like XREAD with `$`. */
+  dependsOnStart = false;
+  /** How many members were lost while they ran it, without a word about it. */
+  silences = 0;
   /** How many replies come before the one that counts. */
   leadingReplies = 0;
   /** Whether CLIENT CACHING came before it. */
@@ -36,9 +40,18 @@ export class ForwardedCall {
   afterReply: (() => void)[] | null = null;
   reply: RawReply | null = null;
   onReply: ((reply: RawReply) => void) | null = null;
+  onWaiting: (() => void) | null = null;
 
   constructor(kind: CallKind, request: string | Buffer) {
     this.kind = kind;
     this.request = request;
+  }
+
+  /** It waits in its shard. At another member, `request` would wait for the same. */
+  waitBegan(request: string): void {
+    this.request = request;
+    this.dependsOnStart = false;
+    this.silences = 0;
+    this.onWaiting?.();
   }
 }

@@ -13,6 +13,7 @@ export function stateRequest(session: Session, listens: boolean): string {
     ...{ address, name, db, readOnly, noTouch },
     user: describedUser(session.access.user),
     protocol: session.reply.protocol,
+    reportsWaits: true,
     isMonitor: listens && session.isMonitor,
     tracking: listens && tracking !== null ? tracking.options : null,
   };

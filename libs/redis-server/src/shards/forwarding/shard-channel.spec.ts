@@ -186,3 +186,35 @@ it('a shard of an earlier release goes on without a fence', () => {
   shard.close(false);
   expect(shard.received()).toMatch(/^@ticket .* A$/);
 });
+
+it.each([true, false])('a wait goes on where it began (orderly: %s)', (isOrderly) => {
+  const shard = channelTo(true);
+  const call = Object.assign(shard.send('read', 'from now'), { dependsOnStart: true });
+  for (let i = 0; i < 5; i++) {
+    shard.answer('@1\r\nw\r\n@9\r\nbfrom 7-0\r\n');
+    shard.close(isOrderly);
+    expect([shard.received(), call.reply]).toEqual(['from 7-0', null]);
+  }
+});
+
+it('a wait whose start is unknown ends with an error, once a member may have begun it', () => {
+  const shard = channelTo(true);
+  const call = Object.assign(shard.send('read', 'from now'), { dependsOnStart: true });
+  shard.close(false);
+  expect(call.reply).toBeNull();
+  shard.answer('@1\r\nw\r\n');
+  shard.close(false);
+  expect(call.reply).toMatch(/^-CLUSTERDOWN .* position in the stream/);
+});
+
+it('a read that silences one member after another is given up', () => {
+  const shard = channelTo(true);
+  const calls = [shard.send('read', 'slow'), shard.send('read', 'next')];
+  for (let i = 0; i < 3; i++) {
+    expect(calls[0]?.reply).toBeNull();
+    shard.answer('@1\r\nw\r\n');
+    shard.close(false);
+  }
+  expect(calls[0]?.reply).toMatch(/^-CLUSTERDOWN/);
+  expect(shard.received()).toBe('next');
+});

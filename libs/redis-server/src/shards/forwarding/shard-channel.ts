@@ -44,6 +44,9 @@ const retryMsMax = 250;
 /** An older count is asked for again, because it makes the shard refuse more retries. */
 const serialAgeMsMax = 10_000;
 
+/** A read that is slow enough makes each member look lost, and must not go round forever. */
+const silencesMax = 3;
+
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs'>;
 
 /** The client's side of a channel. */
@@ -265,6 +268,7 @@ export class ShardChannel {
   }
 
   #noticed(notice: string): void {
+    if (notice[0] === guestNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
     if (notice !== guestNotice.welcome) return this.#owner.notice(this.#shard, notice);
     this.#isWelcome = true;
     this.#attempt = 0;
@@ -279,7 +283,10 @@ export class ShardChannel {
     for (const [position, call] of calls.entries()) {
       if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
       if (this.#isWelcome || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
+      const mayHaveBegun = this.#isWelcome && position < this.#sent;
+      if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
       const isOvertaken = call.kind === 'read' && position < lastChange;
+      if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.#shard);
       const reply = isOvertaken ? notExecuted(this.#shard) : this.#finalReplyTo(call, nowMs);
       if (reply === null) this.#calls.push(call);
       else answer(call, reply);
@@ -295,7 +302,8 @@ export class ShardChannel {
   #finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
     const isLate = nowMs - (call.strandedSinceMs ?? nowMs) >= this.#network.requestTimeoutMs;
     if (!call.isInDoubt) {
-      return call.replyIfDropped ?? (isLate ? notExecuted(this.#shard) : null);
+      const isInVain = isLate || call.silences >= silencesMax;
+      return call.replyIfDropped ?? (isInVain ? notExecuted(this.#shard) : null);
     }
     const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;
     return mayRetry ? null : outcomeUnknown(this.#shard);
@@ -328,6 +336,10 @@ function answer(call: ForwardedCall, reply: RawReply): void {
 
 function notExecuted(shard: number): string {
   return `-CLUSTERDOWN No member of shard ${shard} answered; the command was not executed\r\n`;
+}
+
+function positionUnknown(shard: number): string {
+  return `-CLUSTERDOWN A member of shard ${shard} was lost before it had told the position in the stream; read again from the last id that you know\r\n`;
 }
 
 function outcomeUnknown(shard: number): string {

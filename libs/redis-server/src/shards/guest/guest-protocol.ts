@@ -39,6 +39,8 @@ export interface GuestState {
   readonly noTouch: boolean;
   readonly isMonitor: boolean;
   readonly tracking: TrackingOptions | null;
+  /** Whether the client's process knows `guestNotice.waiting`. Earlier releases do not. */
+  readonly reportsWaits?: boolean;
 }
 
 /**
@@ -52,6 +54,8 @@ export const guestNotice = {
   message: 'm',
   /** Keys that have changed, or null for all, as JSON. */
   invalidation: 'i',
+  /** The next call waits. Its request follows, in a form that means the same at any later time. */
+  waiting: 'b',
 } as const;
 
 export function encodeNotice(kind: string, content = ''): string {

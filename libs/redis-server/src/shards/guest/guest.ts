@@ -18,6 +18,7 @@ export class Guest {
   ticket: Ticket | null = null;
   /** For a retry: `Receipts.serial` before its first attempt, if the sender has told it. */
   #serialBefore = Infinity;
+  #reportsWaits = false;
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
     const socket = new GuestSocket(stream, () => this.dismiss()).once('close', onClosed);
@@ -86,6 +87,15 @@ export class Guest {
     }
   }
 
+  /** Tells the client's process how to continue a wait at another member. */
+  waitBegan(args: readonly string[]): void {
+    if (!this.#reportsWaits) return;
+    const request = encodeCommand(args).toString('latin1');
+    // A pushed message could come after the reply, and would seem to belong to the next call.
+    this.session.reply.raw(encodeNotice(guestNotice.waiting, request));
+    setImmediate(() => this.session.flush());
+  }
+
   /** Returns the ticket of the present command, if it has one. */
   takeTicket(): Ticket | null {
     const { ticket } = this;
@@ -137,6 +147,7 @@ export class Guest {
     const { session } = this;
     const { address, name, db, readOnly, noTouch } = state;
     Object.assign(session, { address, name, db, readOnly, noTouch });
+    this.#reportsWaits = state.reportsWaits === true;
     session.reply.protocol = protocol;
     session.access.actAs(userDescribedBy(user) as User);
     if (isMonitor) session.monitor();

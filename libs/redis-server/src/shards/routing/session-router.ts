@@ -149,6 +149,8 @@ export class SessionRouter {
 
   #block(shard: number, command: RegisteredCommand, args: readonly string[]): void {
     const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
+    call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
+    call.onWaiting = () => (this.#session.hasWaitBegun = true);
     call.onReply = () => (this.#blocked = null);
     this.#blocked = { shard, call };
     this.#session.block(command, args);
@@ -177,6 +179,10 @@ export class SessionRouter {
     this.channels.stateVersion++;
     return this.whenAnswered(here);
   }
+}
+
+function isRelativeId(arg: string): boolean {
+  return arg === '$' || arg === '+';
 }
 
 function frameOf(args: readonly string[], parser: RequestParser): string | Buffer {

@@ -40,6 +40,7 @@ it.each([3, 1_500_000])(
     cluster.heal();
     expect(await guest.answers()).toMatch(/^-CLUSTERDOWN/);
     expect(await everywhere(lost, 'GET', 'k')).toEqual(['$3\r\nnew\r\n']);
+    expect(leader.replica.stateMachine.uploads.list()).toEqual([]);
   },
 );
 
@@ -95,4 +96,21 @@ it('a node that finds a fence in a snapshot tells applied batches from skipped o
   expect(await applied.answers()).toMatch(/^-INDETERMINATE The command took effect/);
   expect(await guest.answers()).toMatch(/^-CLUSTERDOWN/);
   expect(await skipped.answers()).toBe(':1\r\n');
+});
+
+it('a fence ends the wait of its guest, and other clients of that node go on waiting', async () => {
+  cluster = await MemoryCluster.start(3);
+  const [leader, node] = [await cluster.leader(), await cluster.follower()];
+  const [guest, other] = [cluster.client(node), cluster.client(node)];
+  const fence = node.replica.fences.fenceOf(guest);
+  const moved = guest.block('BLMOVE', 'from', 'to', 'LEFT', 'LEFT', '0');
+  const popped = other.block('BLPOP', 'from', '0');
+  await cluster.until(() => leader.replica.stateMachine.waiters.size === 2);
+  await log(leader, fence);
+  await cluster.client(leader).run('RPUSH', 'from', 'a', 'b');
+  expect([await moved, await popped]).toEqual([
+    expect.stringMatching(/^-CLUSTERDOWN/),
+    '*2\r\n$4\r\nfrom\r\n$1\r\na\r\n',
+  ]);
+  expect(await everywhere(node, 'EXISTS', 'to')).toEqual([':0\r\n']);
 });

@@ -172,6 +172,8 @@ export class LargeCommands {
       reply?.error(tooSlow);
       return 'done';
     });
+    // A time-out or a fence may still withdraw the command, and nothing would take its upload.
+    this.#abort(upload);
     command.submitted();
   }
 

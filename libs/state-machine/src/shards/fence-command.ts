@@ -15,7 +15,8 @@ export function fenceArguments({ node, incarnation, guest }: Fence): string[] {
 
 /**
  * The logged command `FENCE`. No batch that the member has sent without knowing of it is applied
- * afterwards. When the member learns of it, it sends the rest of these batches again.
+ * afterwards. Its waits end, too. When the member learns of it, it submits again what belongs to
+ * its other clients.
  */
 export function fenceCommand(machine: KiwiStateMachine): DataCommand {
   return {
@@ -33,6 +34,8 @@ export function fenceCommand(machine: KiwiStateMachine): DataCommand {
       const [node = 0, incarnation = 0, guest = 0] = args.slice(1).map(Number);
       const run = { node, incarnation };
       if (machine.origins.fence(run) === 'began') machine.runBegan(run);
+      // A command that waits could otherwise be served by a later write of its own client.
+      machine.giveUp(run);
       machine.onFence({ ...run, guest });
       reply.ok();
     },

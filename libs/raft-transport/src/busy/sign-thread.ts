@@ -30,6 +30,7 @@ export interface SignThreadOrder {
 
 /** A peer may be busy itself. More signs than this would tell it nothing new. */
 const unansweredMax = 4;
+const reconnectMs = 2_000;
 
 interface Connection {
   readonly session: ClientHttp2Session;
@@ -38,19 +39,29 @@ interface Connection {
 
 const { beats, intervalMs, busyTimeoutMs, path } = workerData as SignThreadData;
 const watch = new StallWatch(busyTimeoutMs);
-/** By address. They last as long as the stall. */
+/** By address. They are open in advance, because a handshake on a busy machine takes too long. */
 const connections = new Map<string, Connection>();
 let order: SignThreadOrder = { targets: [], certificate: null };
 
-parentPort?.on('message', (next: SignThreadOrder) => (order = next));
-setInterval(() => {
+parentPort?.on('message', follow);
+// A peer closes a connection that has been idle for a minute.
+setInterval(() => follow(order), reconnectMs);
+// Between two looks, a running event loop beats at least once.
+setInterval(look, 1.5 * intervalMs);
+
+function follow(next: SignThreadOrder): void {
+  order = next;
+  const wanted = new Set(order.targets.map(({ address }) => address));
+  for (const [address, { session }] of connections) if (!wanted.has(address)) session.destroy();
+  for (const address of wanted) if (!connections.has(address)) open(address);
+}
+
+function look(): void {
   const { user, system } = process.cpuUsage();
   const sample = { nowMs: performance.now(), cpuMs: (user + system) / 1000 };
-  const state = watch.observe({ ...sample, beats: Atomics.load(beats, 0) });
-  if (state === 'busy') order.targets.forEach(sendSign);
-  else if (state === 'running') for (const { session } of connections.values()) session.destroy();
-  // Between two looks, a running event loop beats at least once.
-}, 1.5 * intervalMs);
+  if (watch.observe({ ...sample, beats: Atomics.load(beats, 0) }) !== 'busy') return;
+  for (const target of order.targets) sendSign(target);
+}
 
 function sendSign({ address, message }: SignTarget): void {
   const connection = connections.get(address) ?? open(address);

@@ -1,5 +1,5 @@
 /** A process that uses less of one processor than this does not compute. */
-const busyShareMin = 0.05;
+const busyShareMin = 0.03;
 
 export interface StallSample {
   readonly nowMs: number;

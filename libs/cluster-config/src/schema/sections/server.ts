@@ -254,7 +254,10 @@ export const serverSettings: readonly Setting[] = [
     min: 100,
     max: 3_600_000,
     unit: 'ms',
-    doc: 'How long a command waits for a leader and for its commit. Then the client gets an error.',
+    doc:
+      'How long a command waits for a leader and for its commit. Then the client gets an error. ' +
+      'The time does not run while earlier writes of the node are being committed, or while a ' +
+      'slow command delays everybody.',
   },
   {
     section: 'server',

@@ -12,6 +12,8 @@ const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
  * whichever members are away, and they decide the revision of the rules that commands follow.
  */
 export class EnabledFeatures {
+  /** Called when an entry has enabled these features. */
+  onEnabled: (features: readonly LogFeature[]) => void = () => undefined;
   readonly #keyspace: Keyspace;
   #features = new Set<LogFeature>();
 
@@ -29,7 +31,9 @@ export class EnabledFeatures {
   }
 
   enable(features: readonly LogFeature[]): void {
-    this.replaceWith([...this.#features, ...features]);
+    const added = features.filter((feature) => !this.has(feature));
+    this.replaceWith([...this.#features, ...added]);
+    if (added.length > 0) this.onEnabled(added);
   }
 
   /** Restores the features of a checkpoint. */

@@ -50,6 +50,7 @@ describe('administration', () => {
         nodeId: 2,
         version: expect.any(String),
         committed: {},
+        logFeatures: expect.arrayContaining(['secondRevision']),
       });
       const address = `127.0.0.1:${waiting.port}`;
       expect(await call(1, 'AddLearner', { address })).toEqual({ nodeId: 2, address });

@@ -18,7 +18,7 @@ import { RedisServer } from '@kiwi/redis-server';
 import { Replica } from '@kiwi/replica';
 import { memoryCapacity, memoryFacts, shardCapacity } from '../limits/memory-capacity.ts';
 import { stateMemory } from '../limits/state-memory.ts';
-import { logFeaturesOfShards, ScriptEngine } from '@kiwi/state-machine';
+import { logFeatures, logFeaturesOfShards, ScriptEngine } from '@kiwi/state-machine';
 import { loadLua } from '@kiwi/scripting/node';
 import { Exposure } from '../access/exposure.ts';
 import { FailedLogins } from '../access/failed-logins.ts';
@@ -278,6 +278,7 @@ export async function assemble(
     consensus: raft,
     remote,
     found: () => founding.found(raft),
+    enabledFeatures: () => replica.stateMachine.features.list(),
   });
   const control: AdminPort['cluster'] = {
     execute: (request) =>
@@ -387,6 +388,7 @@ export async function assemble(
     adminService({
       port: adminView,
       access,
+      logFeatures,
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),
   );

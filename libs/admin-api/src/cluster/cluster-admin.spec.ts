@@ -38,6 +38,18 @@ describe('ClusterAdmin', () => {
     expect(added).toEqual({ nodeId: 9, address: 'h9:1' });
   });
 
+  test('adds no node whose release lacks a log feature in use', async () => {
+    const cluster = new FakeCluster(1);
+    cluster.enabledFeatures = ['clock', 'later'];
+    const address = cluster.launch(2);
+    for (const request of [add(2, address), change({ addVoters: [{ nodeId: 2, address }] })]) {
+      await expect(cluster.node('1').execute(request)).rejects.toThrow('an earlier release');
+    }
+    cluster.identities.set(address, { nodeId: 2, members: [], logFeatures: ['later', 'clock'] });
+    await cluster.node('1').execute(add(2, address));
+    expect(cluster.calls).toEqual(['1: add 2 for promotion']);
+  });
+
   test('waits for a leader to be elected', async () => {
     const cluster = new FakeCluster(3);
     cluster.leader = null;

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterError } from './cluster-error.ts';
-import type { ConsensusNode, RemoteNodes } from './cluster-ports.ts';
+import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.ts';
 import type { ClusterAnswer, ClusterRequest, NewMember } from './cluster-request.ts';
 import { clusterErrorOf } from './consensus-errors.ts';
 import {
@@ -8,6 +8,7 @@ import {
   checkIdentity,
   checkIsNew,
   checkMembersReachable,
+  checkRelease,
   checkVoterRemains,
   findMember,
 } from './membership-checks.ts';
@@ -19,6 +20,8 @@ export interface ClusterAdminOptions {
   readonly remote: RemoteNodes;
   /** Makes this node, which is not a member of any cluster, the first member of a new one. */
   readonly found: () => Promise<void>;
+  /** The log features that a new member must support. Default: none. */
+  readonly enabledFeatures?: () => readonly string[];
   /**
    * How long to retry a request while there is no leader or another change is in progress. Default:
    * 10 s.
@@ -49,6 +52,7 @@ export class ClusterAdmin {
   readonly #consensus: ConsensusNode;
   readonly #remote: RemoteNodes;
   readonly #found: () => Promise<void>;
+  readonly #enabledFeatures: () => readonly string[];
   readonly #timeoutMs: number;
   readonly #retryMs: number;
   /**
@@ -61,6 +65,7 @@ export class ClusterAdmin {
     this.#consensus = options.consensus;
     this.#remote = options.remote;
     this.#found = options.found;
+    this.#enabledFeatures = options.enabledFeatures ?? (() => []);
     this.#timeoutMs = options.timeoutMs ?? 10_000;
     this.#retryMs = options.retryMs ?? 50;
   }
@@ -169,7 +174,7 @@ export class ClusterAdmin {
     const { members } = this.#consensus.status.membership;
     checkMembersReachable(members);
     checkIsNew(members, null, address);
-    const identity = await this.#remote.identify(address);
+    const identity = await this.#identify(address);
     const known = members.find(({ id }) => id === String(request.nodeId ?? identity.nodeId));
     if (known !== undefined) {
       const parts = { consensus: this.#consensus, remote: this.#remote };
@@ -183,6 +188,12 @@ export class ClusterAdmin {
     const member = { id: String(nodeId), address };
     await this.#consensus.addLearner(member, { promoteWhenCaughtUp: promote });
     return { nodeId, address };
+  }
+
+  async #identify(address: string): Promise<NodeIdentity> {
+    const identity = await this.#remote.identify(address);
+    checkRelease(identity, this.#enabledFeatures(), address);
+    return identity;
   }
 
   async #remove(nodeId: number): Promise<void> {
@@ -210,7 +221,7 @@ export class ClusterAdmin {
     const added = [...request.addVoters, ...request.addLearners];
     await Promise.all(
       added.map(async ({ nodeId, address }) =>
-        checkIdentity(await this.#remote.identify(address), nodeId, address),
+        checkIdentity(await this.#identify(address), nodeId, address),
       ),
     );
     await this.#consensus.changeMembership({

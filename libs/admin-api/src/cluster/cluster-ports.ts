@@ -57,6 +57,8 @@ export interface NodeIdentity {
   }[];
   /** The last entry that it knows to be committed. */
   readonly committed?: { readonly index: number; readonly term: number } | null;
+  /** The log features that its release supports. Earlier releases report none. */
+  readonly logFeatures?: readonly string[];
 }
 
 /** Access to other nodes by the address for peers. */

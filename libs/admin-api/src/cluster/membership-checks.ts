@@ -66,6 +66,20 @@ export function checkIdentity(
   return identity.nodeId;
 }
 
+/**
+ * A node of an earlier release would count as a voter once it has the log, and stop when it applies
+ * it. @throws ClusterError
+ */
+export function checkRelease(
+  { logFeatures = [] }: NodeIdentity,
+  enabledFeatures: readonly string[],
+  address: string,
+): void {
+  if (enabledFeatures.every((feature) => logFeatures.includes(feature))) return;
+  const text = `the node at ${address} runs an earlier release of Kiwi, which cannot apply the log of this cluster; upgrade it first`;
+  throw new ClusterError('wrong_node', text);
+}
+
 /** Validates everything in a change that depends only on the members. @throws ClusterError */
 export function checkChange(
   members: Members,

@@ -39,13 +39,15 @@ export interface AdminServiceOptions {
   readonly port: AdminPort;
   /** Executes a request on this node without forwarding it (`ClusterAdmin.executeHere`). */
   readonly executeHere: (request: ClusterRequest) => Promise<ClusterAnswer>;
+  /** The log features that this release supports. Default: none. */
+  readonly logFeatures?: readonly string[];
   /** Who may call the methods. Default: everybody. */
   readonly access?: AdminAccess;
 }
 
 /** The methods of `kiwi.admin.v1.Admin`, for `addService` of a gRPC server. */
 export function adminService(options: AdminServiceOptions): UntypedServiceImplementation {
-  const { port, executeHere, access = openAccess } = options;
+  const { port, executeHere, access = openAccess, logFeatures = [] } = options;
   const check = (purpose: AccessPurpose, call: ServerUnaryCall<unknown, object>): void => {
     const refusal = access.refusalOf(purpose, callerOf(call));
     if (refusal !== null) throw new ClusterError(refusal.reason, refusal.message);
@@ -68,7 +70,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
         return respond();
       });
   return {
-    Identify: read('identity', () => identityMessage(port)),
+    Identify: read('identity', () => ({ ...identityMessage(port), logFeatures })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),
     Metrics: read('metrics', () => port.metrics()),

@@ -13,6 +13,7 @@ interface FakeMember {
 export class FakeCluster implements RemoteNodes {
   members: FakeMember[];
   leader: string | null = '1';
+  enabledFeatures: readonly string[] = [];
   /** The calls to leaders. */
   readonly calls: string[] = [];
   /** The nodes that answer, by address. */
@@ -41,6 +42,7 @@ export class FakeCluster implements RemoteNodes {
         consensus,
         remote: this,
         found: () => Promise.resolve(void this.calls.push(`${id}: found`)),
+        enabledFeatures: () => this.enabledFeatures,
         timeoutMs: 300,
         retryMs: 5,
       });

@@ -24,6 +24,8 @@ export class FeatureEnabling {
 
   constructor(host: FeatureEnablingHost) {
     this.#host = host;
+    host.stateMachine.features.onEnabled = (features) =>
+      host.logger.info('log_features_enabled', { features });
   }
 
   /** Call it before any batch is sent, so that the first command already follows the new rules. */
@@ -34,7 +36,7 @@ export class FeatureEnabling {
 
   /** Call it ten times a second. */
   refresh(): void {
-    const { consensus, stateMachine, clocks, logger } = this.#host;
+    const { consensus, stateMachine, clocks } = this.#host;
     if (!consensus.isLeader) return;
     const isMissing = (feature: LogFeature): boolean =>
       !stateMachine.features.has(feature) && !this.#appended.includes(feature);
@@ -44,7 +46,6 @@ export class FeatureEnabling {
     if (features.length === 0) return;
     if (consensus.raft.offer([encodeFeaturesEntry(features, clocks.now())]) !== 'accepted') return;
     this.#appended = [...this.#appended, ...features];
-    logger.debug('log_features_appended', { features });
   }
 
   #mayEnable(feature: LogFeature): boolean {

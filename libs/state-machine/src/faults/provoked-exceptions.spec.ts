@@ -92,19 +92,21 @@ describe('no exception comes from', () => {
 
   it('more effects than a function can have arguments', () => {
     const { run } = start();
-    const count = 140_000;
+    const count = 35_000;
     const ids = Array.from({ length: count }, (_, i) => `1-${i}`);
     const fields = ['FIELDS', String(count)];
     for (const id of ids) run(['XADD', 's', id, 'f', 'v']);
     run(['XGROUP', 'CREATE', 's', 'g', '0']);
-    const replies = [
+    const commands = [
       ['HSETEX', 'h', 'EX', '9', ...fields, ...ids.flatMap((id) => [id, 'v'])],
       ['HEXPIRE', 'h', '8', ...fields, ...ids],
       ['HGETEX', 'h', 'EX', '7', ...fields, ...ids],
       ['XREADGROUP', 'GROUP', 'g', 'a', 'STREAMS', 's', '>'],
       ['XCLAIM', 's', 'g', 'b', '0', ...ids, 'JUSTID'],
       ['XAUTOCLAIM', 's', 'g', 'c', '0', '0', 'COUNT', String(count), 'JUSTID'],
-    ].map(run);
+    ];
+    // The arguments of this call fill most of the stack, so that fewer effects would overflow it.
+    const replies = Reflect.apply(() => commands.map(run), null, Array(95_000)) as string[];
     expect(replies.map(([type]) => type).join('')).toBe(':*****');
   });
 });

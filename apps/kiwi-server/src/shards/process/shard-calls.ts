@@ -5,7 +5,14 @@ import type { ClusterMap, Machine, RebalancingStep } from '@kiwi/sharding';
 export interface ShardCalls {
   /** Each side learns the news of the other. */
   gossip(map: ClusterMap): ClusterMap;
-  describe(nothing: null): { machine: Machine; map: ClusterMap; memberId: number; isIdle: boolean };
+  describe(nothing: null): {
+    machine: Machine;
+    map: ClusterMap;
+    memberId: number;
+    isIdle: boolean;
+    /** Earlier releases report none. */
+    logFeatures?: readonly string[];
+  };
   /** A new machine asks to be added. */
   addMachine(address: string): Promise<unknown>;
   /** To the leader of a shard. Rejects with the reason when it has to wait. */

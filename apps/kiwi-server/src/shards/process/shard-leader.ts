@@ -71,6 +71,10 @@ export class ShardLeader {
     if (type === 'add' && answer?.memberId !== member) {
       throw new Error(`machine ${machine} ${answer === null ? 'does not answer' : 'is not ready'}`);
     }
+    const enabled = this.#parts.replica.stateMachine.features.list();
+    if (type === 'add' && !enabled.every((feature) => answer?.logFeatures?.includes(feature))) {
+      throw new Error(`machine ${machine} runs an earlier release`);
+    }
     if (type === 'remove' && answer?.isIdle === false) {
       throw new Error(`machine ${machine} finishes the commands of its clients`);
     }

@@ -5,6 +5,7 @@ import type { ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
 import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
+import { logFeatures } from '@kiwi/state-machine';
 import type { NodeParts } from '../../assembly/assemble.ts';
 import { memberOn } from '../machine/machines.ts';
 import type { ProcessMessage, StartMessage } from '../machine/process-messages.ts';
@@ -166,7 +167,7 @@ export class ShardNode implements ShardNetwork {
     gossip: (map) => this.peers.learn(map),
     describe: () => {
       const { map, isIdle, peers } = this;
-      return { machine: peers.own, map, isIdle, memberId: this.#parts.replica.node };
+      return { machine: peers.own, map, isIdle, logFeatures, memberId: this.#parts.replica.node };
     },
     addMachine: (address) => this.admin.add(address),
     takeStep: async (step) => {

@@ -11,6 +11,7 @@ import { readRedisConf } from './sources/redis-conf-file.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
 import { checkAccess, renamedCommandsOf, usersOf } from './validation/access.ts';
+import { checkBackup } from './validation/backup.ts';
 import { checkMembers, checkOwnMember } from './validation/cluster-members.ts';
 import {
   checkOwnPort,
@@ -61,6 +62,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   checkRecovery(merged);
   checkSkipCommands(merged);
   checkSecret(merged);
+  checkBackup(merged);
   checkListeners(merged, findings);
   checkTls(merged);
   checkAccess(merged);

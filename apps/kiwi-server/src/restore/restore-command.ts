@@ -102,7 +102,7 @@ async function restore(
       ? restoreGroup(job, { index: 0, count: 1 }, path, members)
       : restoreMachines(job, path, cluster);
   const restored = await restoring.finally(() => clearInterval(timer));
-  const { keys, index, clusterId } = restored;
+  const { keys, index, clusterId, loss } = restored;
   const { timeMs, remarks } = restoredMoment(shards, restored.timeMs);
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const entry = index === null ? '' : ` (log entry ${index})`;
@@ -110,6 +110,9 @@ async function restore(
   process.stdout.write(
     `Restored ${keys} keys as of ${textOf(timeMs)}${entry} in ${seconds} s.\n` +
       remarks.map((line) => `${line}\n`).join('') +
+      (loss === null
+        ? ''
+        : `Warning: the cluster lacked data of the Redis it followed: ${loss}\n`) +
       `${resolve(path)} belongs to the new cluster ${clusterId}.\n` +
       (cluster.shards === 1 ? '' : `Start it with --shards ${cluster.shards}.\n`) +
       (remark === undefined ? '' : `${remark}\n`),

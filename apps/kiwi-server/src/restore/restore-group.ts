@@ -16,6 +16,8 @@ export interface Restored {
   /** The last log entry. Null when there are several logs. */
   readonly index: number | null;
   readonly clusterId: string;
+  /** See `RestoredState.loss`. The new cluster follows no Redis, so it will not tell. */
+  readonly loss: string | null;
 }
 
 /** A backup, and who hears how far its restore has come. */
@@ -38,19 +40,20 @@ export async function restoreGroup(
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
     const { state, files } = await load(job, first, directory.checkpointDirectory);
-    let { timeMs } = state;
+    let { timeMs, loss } = state;
     state.keepSlots(slots);
     for (let shard = first + 1; shard <= shardOfSlot(slots.last, count); shard++) {
       const other = await load(job, shard, join(directory.unfinished, `shard-${shard}`));
       state.copySlots(other.state, slots);
       timeMs = Math.max(timeMs, other.state.timeMs);
+      loss ??= other.state.loss;
       await other.files.close();
     }
     const { clusterId } = directory;
     const snapshot = await state.saveFor(clusterId, members);
     await files.close();
     await directory.finish(snapshot);
-    return { keys: state.keys, timeMs, index: count === 1 ? state.index : null, clusterId };
+    return { keys: state.keys, timeMs, index: count === 1 ? state.index : null, clusterId, loss };
   } catch (error) {
     await directory.abandon();
     throw error;

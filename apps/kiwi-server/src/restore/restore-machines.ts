@@ -29,7 +29,7 @@ export async function restoreMachines(
     join(directory.unfinished, cluster.isStandalone ? '' : `node-${id}`);
   const machines = cluster.machines.map((one) => machineAt(one)).sort((a, b) => a.id - b.id);
   const map = foundingMap(machines, cluster.shards, cluster.replicas);
-  const total = { keys: 0, timeMs: 0, index: null, clusterId: '' };
+  const total = { keys: 0, timeMs: 0, index: null, clusterId: '', loss: null as string | null };
   try {
     for (const [index, record] of map.shards.entries()) {
       const voters = machines.filter(({ id }) => votersOf(record).includes(id));
@@ -44,6 +44,7 @@ export async function restoreMachines(
       for (const copy of copies) await cp(original, copy, { recursive: true });
       total.keys += restored.keys;
       total.timeMs = Math.max(total.timeMs, restored.timeMs);
+      total.loss ??= restored.loss;
       total.clusterId ||= restored.clusterId;
     }
     for (const { id } of machines) {

@@ -59,6 +59,11 @@ export class RestoredState {
     return this.#stateMachine.executor.nowMs;
   }
 
+  /** Why the data differ from those of the Redis that the cluster followed. Null if they do not. */
+  get loss(): string | null {
+    return this.#stateMachine.followed.state?.loss?.reason ?? null;
+  }
+
   get keys(): number {
     return this.keyspace.databases.reduce((sum, { size }) => sum + size, 0);
   }

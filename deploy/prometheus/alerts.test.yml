@@ -88,6 +88,7 @@ tests:
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '900x200' }
+      - { series: 'kiwi_backup_lost_files{job="kiwi",instance="a"}', values: '3x200' }
       - { series: 'kiwi_following_data_missing{job="kiwi",instance="a"}', values: '1x200' }
       - {
           series: 'kiwi_certificate_expiry_timestamp_seconds{job="kiwi",instance="a"}',
@@ -112,6 +113,7 @@ tests:
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }
           - { labels: '{alertname="KiwiBackupFails"}', value: 1 }
+          - { labels: '{alertname="KiwiBackupLostFiles"}', value: 1 }
           - { labels: '{alertname="KiwiFollowingLacksData"}', value: 1 }
           - { labels: '{alertname="KiwiCertificateExpires"}', value: 1 }
           - { labels: '{alertname="KiwiOpenToNetwork"}', value: 1 }

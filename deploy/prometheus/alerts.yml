@@ -128,6 +128,14 @@ groups:
           summary: '{{ $labels.instance }} cannot copy new writes to the backup.'
           description: A restore would lack them. INFO persistence gives the reason (backup_last_error).
 
+      - alert: KiwiBackupLostFiles
+        expr: kiwi_backup_lost_files > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} misses files of the backup.'
+          description: Some earlier moments cannot be restored. Exempt the backup from lifecycle rules.
+
       - alert: KiwiFollowingLacksData
         expr: kiwi_following_data_missing == 1
         labels: { severity: critical }

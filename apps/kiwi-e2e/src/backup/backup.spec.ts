@@ -1,4 +1,5 @@
-import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { cp, mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
@@ -7,6 +8,7 @@ import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { runKiwi } from '../harness/run-program.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { findLosses, WriteLedger, writeLoad } from '../harness/write-load.ts';
 
 let folder: string;
@@ -39,6 +41,10 @@ it('an accidental FLUSHALL is undone, with everything that was acknowledged befo
   await (await cluster.leader()).kill();
   await cluster.leader();
   await new Promise((resolve) => setTimeout(resolve, 500));
+  // Nothing before the first checkpoint can be restored.
+  const hasCheckpoint = async () =>
+    (await readdir(join(place, 'checkpoints'))).some((name) => name.endsWith('.json'));
+  await waitUntil('the backup has begun', hasCheckpoint, 30_000);
   isStopped = true;
   await load;
   expect(ledger.acknowledged.size).toBeGreaterThan(0);
@@ -90,6 +96,38 @@ it('after the loss of a majority, the data of a survivor begin a new cluster', a
   await restored.launch();
   expect(await ask(restored.node(0), 'DEBUG', 'DIGEST')).toBe(digest);
 }, 240_000);
+
+it('files that something else removes are replaced, and show wherever the operator looks', async () => {
+  const cluster = await KiwiCluster.start(1, [`--backup-target=${place}`]);
+  clusters.push(cluster);
+  const node = cluster.node(0);
+  const kiwi = async (command: string) =>
+    (await runKiwi(command, '--address', `127.0.0.1:${node.port}`)).output;
+  for (const value of ['old', 'new']) {
+    await ask(node, 'SET', 'key', value);
+    await kiwi('backup');
+  }
+  const [oldest = ''] = (await readdir(join(place, 'checkpoints'))).sort();
+  for (const path of ['kiwi-backup.json', 'data', `checkpoints/${oldest}`]) {
+    await rm(join(place, path), { recursive: true });
+  }
+  expect(await kiwi('backup')).toContain('has removed or archived');
+  expect(await ask(node, 'INFO', 'persistence')).toMatch(/backup_lost_files:[1-9]/);
+  expect(await kiwi('doctor')).toContain('which were removed or archived');
+  const restored = await runKiwi('restore', place, '--data-dir', join(folder, 'data'));
+  expect(restored.output).toContain('Restored 1 keys');
+}, 240_000);
+
+it('a node ends although the directory of its backup hangs', async () => {
+  // Opening a named pipe waits for its other end.
+  execFileSync('mkfifo', [join(place, 'kiwi-backup.json')]);
+  const cluster = await KiwiCluster.start(1, [`--backup-target=${place}`]);
+  clusters.push(cluster);
+  const node = cluster.node(0);
+  expect(await ask(node, 'SET', 'key', 'value')).toBe('OK');
+  await node.stop();
+  expect(node.output).toMatch(/backup_incomplete[^]*node_stopped/);
+}, 60_000);
 
 it('a deletion of several megabytes is listed and undone, alone or in a transaction', async () => {
   const cluster = await KiwiCluster.start(1, [`--backup-target=${place}`]);

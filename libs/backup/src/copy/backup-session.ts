@@ -132,6 +132,12 @@ export class BackupSession {
   async #copyCheckpoint(isWanted: boolean): Promise<boolean> {
     const { source, target, inventory, retention, release, wallClock } = this.#parts;
     const { clusterId } = source;
+    // Nothing before the first checkpoint can be restored, so it waits for no check.
+    if (inventory.checkpoints.length === 0) {
+      if (!(await this.#copyHeld())) return false;
+      await this.#verify();
+      return true;
+    }
     await claimTarget(target, { clusterId, release });
     for (const folder of ['', checkpointFolder, dataFolder, logFolder]) {
       await target.removeUnfinished(folder);

@@ -98,6 +98,8 @@ export interface BackupSample {
   readonly failures: number;
   readonly checkpoints: number;
   readonly copiedBytes: number;
+  /** Files that something else has removed or archived. Omitted means none. */
+  readonly lostFiles?: number;
   /** Why the last attempt failed. Null or omitted if it succeeded. */
   readonly lastError?: string | null;
 }

@@ -104,6 +104,12 @@ export const persistenceMetrics: readonly MetricDefinition[] = [
     ({ lastError }) => (lastError ? 1 : 0),
   ),
   ofBackup(
+    'kiwi_backup_lost_files',
+    'gauge',
+    'Files of the backup that something else has removed or archived.',
+    ({ lostFiles = 0 }) => lostFiles,
+  ),
+  ofBackup(
     'kiwi_backup_checkpoints_total',
     'counter',
     'Checkpoints copied to the backup.',

@@ -12,6 +12,7 @@ export const otherProjects = Object.keys(manifest.dependencies);
 export const entryPoints = {
   kiwi: join(root, 'apps/kiwi-server/dist/main.js'),
   'watchdog-thread': join(root, 'apps/kiwi-server/dist/watchdog/watchdog-thread.js'),
+  'sign-thread': join(root, 'libs/raft-transport/dist/busy/sign-thread.js'),
 };
 
 /** Libraries read their version from their own package.json, which is not in the package. */

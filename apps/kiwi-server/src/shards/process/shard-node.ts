@@ -29,6 +29,8 @@ export class ShardNode implements ShardNetwork {
   readonly users: UsersCopy;
   readonly admin: MachineAdmin;
   isServing = false;
+  /** Whether the present member is no voter, or has not caught up since it became one. */
+  #isNewcomer = false;
   /** How many shards have a member on this machine, and so share its memory. At least one. */
   localShards = 1;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
@@ -121,10 +123,22 @@ export class ShardNode implements ShardNetwork {
     const { raft, replica, persistence, redis } = this.#parts;
     const own = raft.membership.members.find(({ id }) => Number(id) === replica.node);
     const wasServing = this.isServing;
-    this.isServing = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
+    const isVoter = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
+    this.#isNewcomer = own?.role !== 'voter' || (this.#isNewcomer && !this.#hasCaughtUp);
+    this.isServing = isVoter && !this.#isNewcomer;
     if (this.isServing !== wasServing) redis.shardSessions.servingChanged();
     redis.shardSessions.tick();
     this.#member?.leader.tick();
+  }
+
+  /**
+   * A new voter may still replay old entries. Subscribers have got the messages of those through
+   * another member, and would get them twice.
+   */
+  get #hasCaughtUp(): boolean {
+    const { raft, replica } = this.#parts;
+    const { appliedIndex, commitIndex } = raft.status;
+    return appliedIndex >= commitIndex && !replica.stateMachine.isPaused;
   }
 
   open(shard: number, attempt: number): { stream: ShardStream; isRemote: boolean } | null {

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { NodeId } from '@kiwi/raft-core';
 import type { BusySignOptions, TransportSettings } from '../transport-options.ts';
@@ -7,8 +6,9 @@ import type { NodeServices } from '../wire/services.ts';
 import type { SignThreadData, SignThreadOrder, SignTarget } from './sign-thread.ts';
 
 const tokenBytes = 24;
-/** The thread's program lies beside this module, in the sources and in the build. */
-const program = new URL(`./sign-thread${extname(import.meta.url)}`, import.meta.url);
+/** The thread's program lies beside this module, in the sources, the build and a bundle. */
+const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+const program = new URL(`./sign-thread.${extension}`, import.meta.url);
 
 /**
  * Tells the peers that this node is alive while a long computation blocks its event loop. Only

@@ -17,8 +17,8 @@ export interface EntriesPart<V> extends Part, Iterable<[string, V]> {
 }
 
 /**
- * One part of a `PartitionedMap`. It is a Map itself, so access to an entry is as fast as with a plain
- * Map. It keeps its number for life.
+ * One part of a `PartitionedMap`. It is a Map itself, so access to an entry is as fast as with a
+ * plain Map. It keeps its number for life.
  */
 export class MapPart<V> extends NameMap<V> implements EntriesPart<V> {
   readonly index: number;

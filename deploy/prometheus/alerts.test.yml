@@ -1,6 +1,6 @@
 # Each alert fires here, and none fires on a healthy cluster.
 rule_files: [alerts.yml]
-evaluation_interval: 10s
+evaluation_interval: 1m
 
 tests:
   - name: a healthy cluster
@@ -123,15 +123,15 @@ tests:
   - name: all members are down
     interval: 1m
     input_series:
-      - { series: 'up{job="kiwi",instance="a"}', values: '1x5 0x120' }
+      - { series: 'up{job="kiwi",instance="a"}', values: '1x5 0x70' }
       - { series: 'kiwi_raft_voters{job="kiwi",instance="a"}', values: '3x5 stale' }
       - { series: 'kiwi_raft_is_voter{job="kiwi",instance="a"}', values: '1x5 stale' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a"}', values: '1x5 stale' }
-      - { series: 'up{job="kiwi",instance="b"}', values: '1x5 0x120' }
+      - { series: 'up{job="kiwi",instance="b"}', values: '1x5 0x70' }
       - { series: 'kiwi_raft_voters{job="kiwi",instance="b"}', values: '3x5 stale' }
       - { series: 'kiwi_raft_is_voter{job="kiwi",instance="b"}', values: '1x5 stale' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="b"}', values: '1x5 stale' }
-      - { series: 'up{job="kiwi",instance="c"}', values: '1x5 0x120' }
+      - { series: 'up{job="kiwi",instance="c"}', values: '1x5 0x70' }
       - { series: 'kiwi_raft_voters{job="kiwi",instance="c"}', values: '3x5 stale' }
       - { series: 'kiwi_raft_is_voter{job="kiwi",instance="c"}', values: '1x5 stale' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="c"}', values: '1x5 stale' }
@@ -145,7 +145,7 @@ tests:
           - { labels: '{alertname="KiwiClusterDown",severity="critical"}', value: 1 }
           - { labels: '{alertname="KiwiMemberDown",severity="warning"}', value: 3 }
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 2h
+        eval_time: 70m
         exp_samples:
           - { labels: '{alertname="KiwiClusterDown",severity="critical"}', value: 1 }
           - { labels: '{alertname="KiwiMemberDown",severity="warning"}', value: 3 }

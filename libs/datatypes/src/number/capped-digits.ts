@@ -2,8 +2,8 @@
 const digitsMax = 20;
 
 /**
- * The value of decimal digits, or 2^64 if they are more than 64 bits can have. `BigInt` alone would take minutes for a
- * long text, or throw.
+ * The value of decimal digits, or 2^64 if they are more than 64 bits can have. `BigInt` alone would
+ * take minutes for a long text, or throw.
  */
 export function cappedDigits(digits: string): bigint {
   const first = digits.search(/[1-9]/);

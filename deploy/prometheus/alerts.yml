@@ -141,7 +141,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} lacks data of the Redis that it follows.'
-          description: A takeover would lose them. INFO replication gives the reason (kiwi_master_link_fault).
+          description: A takeover would lose them. INFO replication gives the reason.
 
       - alert: KiwiCertificateExpires
         expr: kiwi_certificate_expiry_timestamp_seconds - time() < 14 * 86400

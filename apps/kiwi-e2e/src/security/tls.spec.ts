@@ -117,4 +117,27 @@ withPrograms('a cluster that speaks only TLS', () => {
     expect([await term(), errors]).toEqual([termBefore, []]);
     client.disconnect();
   }, 60_000);
+
+  it('keeps its leader while a slow command blocks every member', async () => {
+    const client = new Redis({ port: cluster.node(0).port, host: '127.0.0.1', tls: { ca } });
+    const term = async () => /raft_term:\d+/.exec(await client.info('raft'))?.[0];
+    const termBefore = await term();
+    await client.rpush(
+      'numbers',
+      ...Array.from({ length: 20_000 }, (_, i) => (i * 7_919) % 20_000),
+    );
+    const longestElectionTimeoutMs = 2_000;
+    for (let [count, tookMs] = [1, 0]; tookMs < 1.25 * longestElectionTimeoutMs;) {
+      const sorts = Array.from({ length: count }, () => ['sort', 'numbers', 'store', 'sorted']);
+      const startedMs = performance.now();
+      expect((await client.multi(sorts).exec())?.at(-1)).toEqual([null, 20_000]);
+      tookMs = performance.now() - startedMs;
+      count = Math.ceil(count * Math.min(4, (1.5 * longestElectionTimeoutMs) / tookMs));
+    }
+    // It needs a follower, and those apply the command after the leader.
+    expect(await client.set('after', '1')).toBe('OK');
+    expect(termBefore).toEqual(expect.any(String));
+    expect(await term()).toBe(termBefore);
+    client.disconnect();
+  }, 90_000);
 });

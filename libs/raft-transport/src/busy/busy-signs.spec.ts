@@ -15,7 +15,8 @@ afterEach(async () => {
 describe('a peer whose event loop is blocked by a computation', () => {
   it('stays connected and gives signs, which nobody else can give, until it is stopped', async () => {
     const node = await local.start('a', { timing: { pingIntervalMs: 50, silenceMaxMs: 1_500 } });
-    child = await new ChildNode('b', 0, { busyTimeoutMs: 60_000 }).untilListening();
+    child = new ChildNode('b', 0, { busyTimeoutMs: 60_000 });
+    await child.untilListening();
     child.order({ setPeers: [{ id: 'a', address: node.address }] });
     await until(() => child.events.includes('connected'), 'the child to be connected');
     // Its thread needs a moment to start.

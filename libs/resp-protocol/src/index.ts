@@ -10,3 +10,4 @@ export type { ReplySink } from './reply-sink.ts';
 export { defaultRequestLimits, replayRequestLimits } from './request-limits.ts';
 export type { RequestLimits } from './request-limits.ts';
 export { RequestParser } from './request-parser.ts';
+export { splitInlineArguments } from './inline-arguments.ts';

@@ -6,12 +6,8 @@ export { DeferredReply } from './vm/deferred-reply.ts';
 export { isFunctionName } from './vm/function-registration.ts';
 export type { FunctionInfo } from './vm/function-registration.ts';
 export { FunctionLibraryError, ScriptSyntaxError, ScriptVm } from './vm/script-vm.ts';
-export type {
-  CompiledScript,
-  FunctionLibrary,
-  ScriptCall,
-  ScriptVmOptions,
-} from './vm/script-vm.ts';
+export type { CompiledScript, FunctionLibrary, ScriptVmOptions } from './vm/script-vm.ts';
+export type { ScriptCall } from './vm/script-call.ts';
 export { budgetSpent } from './vm/work-budget.ts';
 export type { WasmModule } from './wasm/web-assembly.ts';
 export { sha1 } from './vm/sha1.ts';

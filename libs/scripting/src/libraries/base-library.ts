@@ -3,7 +3,9 @@ import type { LuaStatePointer } from '../lua/lua-api.ts';
 import { readOnlyError } from '../lua/read-only-tables.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
 import type { LuaContext } from '../vm/lua-context.ts';
-import { cString, requireTable } from './library-arguments.ts';
+import { cString, intArgument, isGiven, requireTable, textArgument } from './library-arguments.ts';
+import { parseInBase } from './parse-in-base.ts';
+import { TextBuilder } from './text-builder.ts';
 
 /** Passes all results of a call on. */
 const allResults = -1;
@@ -11,11 +13,26 @@ const allResults = -1;
 const heapBytesPerUnit = 16;
 /** `setpause` and `setstepmul` of Lua, in percent. */
 const defaultPace = 200;
-const spaces = /^[ \t\n\v\f\r]+|[ \t\n\v\f\r]+$/g;
+/** Lua's messages show at most 60 bytes of a chunk's name. */
+const chunkNameBytesMax = 1000;
+const unitsPerPiece = 20;
+const noSource = "bad argument #1 to 'loadstring' (string expected, got no value)";
+/** The first byte of compiled code. */
+const compiledMark = 0x1b;
 
 /** Global functions of Lua that Redis changes, or that need 64-bit integers. */
 export function baseFunctions(context: LuaContext): Readonly<Record<string, HostFunction>> {
   const fail = (state: LuaStatePointer, text: string): never => context.machine.raise(state, text);
+  /** Later revisions pay for each round of the collector instead. */
+  const chargeCollection = (): void => {
+    if (context.isFirstRevision) context.charge(context.machine.heapBytes / heapBytesPerUnit);
+  };
+  /** The optional second argument. The first revision takes 0 for one that is no number. */
+  const secondInt = (state: LuaStatePointer, name: string, fallback: number): number => {
+    if (!isGiven(context, state, 2)) return fallback;
+    if (!context.isFirstRevision) return intArgument(context, state, 2, name);
+    return Math.trunc(context.machine.api.lua_tonumber(state, 2));
+  };
 
   return {
     /** Returns the text of an error instead of its table, as Redis does. */
@@ -46,12 +63,12 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
             api.lua_gc(state, garbage.count, 0) + api.lua_gc(state, garbage.countRest, 0) / 1024;
           break;
         case 'collect':
-          context.charge(machine.heapBytes / heapBytesPerUnit);
+          chargeCollection();
           api.lua_gc(state, garbage.collect, 0);
           break;
         case 'step':
-          context.charge(machine.heapBytes / heapBytesPerUnit);
-          result = api.lua_gc(state, garbage.step, api.lua_tonumber(state, 2));
+          chargeCollection();
+          result = api.lua_gc(state, garbage.step, secondInt(state, 'collectgarbage', 0));
           break;
         case 'stop':
         case 'restart':
@@ -93,8 +110,7 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
       const { machine } = context;
       const { api } = machine;
       const type = api.lua_type(state, 1);
-      const hasBase = api.lua_type(state, 2) > luaType.nil;
-      const base = hasBase ? Math.trunc(api.lua_tonumber(state, 2)) : 10;
+      const base = secondInt(state, 'tonumber', 10);
       if (base === 10) {
         if (type === luaType.none) fail(state, "bad argument #1 to 'tonumber' (value expected)");
         const isNumber = api.lua_isnumber(state, 1) !== 0;
@@ -114,6 +130,7 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
       if (!(base >= 2 && base <= 36)) {
         fail(state, "bad argument #2 to 'tonumber' (base out of range)");
       }
+      context.surcharge(2 * (text as string).length);
       const value = parseInBase(cString(text as string), base);
       if (value === null) api.lua_pushnil(state);
       else api.lua_pushnumber(state, value);
@@ -123,15 +140,19 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
     /** Accepts source code only: compiled code could break out of Lua. */
     loadstring(state) {
       const { machine } = context;
-      const { api } = machine;
-      const source = machine.text(state, 1);
-      if (source === null) {
-        fail(state, "bad argument #1 to 'loadstring' (string expected, got no value)");
-      }
-      const name = machine.text(state, 2) ?? (source as string);
-      return loadText(context, state, source as string, name, api);
+      const source = context.isFirstRevision
+        ? (machine.text(state, 1) ?? fail(state, noSource))
+        : textArgument(context, state, 1, 'loadstring');
+      const name = machine.text(state, 2) ?? source;
+      const text = new TextBuilder(context, state);
+      text.add(source);
+      return loadText(context, state, text, source.charCodeAt(0), name);
     },
 
+    /**
+     * Reads all pieces before it compiles. So no script runs, and no collection, while the parser
+     * holds a name that the collector does not know (CVE-2025-49844).
+     */
     load(state) {
       const { machine } = context;
       const { api } = machine;
@@ -139,19 +160,22 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
         fail(state, "bad argument #1 to 'load' (function expected)");
       }
       const name = machine.text(state, 2) ?? '=(load)';
-      const pieces: string[] = [];
+      const source = new TextBuilder(context, state);
+      let firstByte = 0;
       for (;;) {
         api.lua_pushvalue(state, 1);
-        api.lua_call(state, 0, 1);
+        context.surcharge(unitsPerPiece);
+        source.whileHeld(name.length, () => api.lua_call(state, 0, 1));
         const type = api.lua_type(state, -1);
         const piece = type === luaType.nil ? '' : machine.text(state, -1);
         if (piece === null)
           machine.raiseWithoutPlace(state, 'reader function must return a string');
         if (piece === '') break;
-        pieces.push(piece as string);
+        if (source.length === 0) firstByte = (piece as string).charCodeAt(0);
+        source.add(piece as string);
         api.lua_settop(state, -2);
       }
-      return loadText(context, state, pieces.join(''), name, api);
+      return loadText(context, state, source, firstByte, name);
     },
   };
 }
@@ -159,35 +183,39 @@ export function baseFunctions(context: LuaContext): Readonly<Record<string, Host
 function loadText(
   context: LuaContext,
   state: LuaStatePointer,
-  source: string,
-  name: string,
-  api: LuaContext['machine']['api'],
+  source: TextBuilder,
+  firstByte: number,
+  fullName: string,
 ): number {
   const { machine } = context;
+  const { api } = machine;
+  const name = fullName.slice(0, chunkNameBytesMax);
   context.charge(source.length);
-  if (source.startsWith('\x1b')) {
+  if (firstByte === compiledMark) {
     api.lua_pushnil(state);
     machine.pushText(state, `${chunkId(name)}:1: unexpected symbol near 'char(27)'`);
     return 2;
   }
-  if (compileChunk(context, state, source, name) === 0) return 1;
+  source.push();
+  if (compileChunk(context, state, name) === 0) return 1;
   api.lua_pushnil(state);
   api.lua_insert(state, -2);
   return 2;
 }
 
-/** Compiles a chunk and pushes it as a function, or the error message. Returns 0 on success. */
+/**
+ * Replaces the source at the top of the stack with its function, or with the error message. Returns
+ * 0 on success.
+ */
 export function compileChunk(
   { machine }: LuaContext,
   state: LuaStatePointer,
-  source: string,
   name: string,
 ): number {
   const { api } = machine;
-  machine.pushText(state, source);
   const address = machine.addressOf(state, -1);
   const length = machine.lengthOfLast;
-  const chunkName = machine.scratchText(name.slice(0, 1000));
+  const chunkName = machine.scratchText(name);
   const status = api.luaL_loadbuffer(state, address, length, chunkName);
   api.lua_remove(state, -2);
   return status;
@@ -199,22 +227,4 @@ function chunkId(name: string): string {
   const [line = ''] = name.split(/[\r\n]/);
   const isCut = line.length < name.length || line.length > 45;
   return `[string "${line.slice(0, 45)}${isCut ? '...' : ''}"]`;
-}
-
-/** As C's `strtoul` with 64 bits: null if anything follows the number. */
-function parseInBase(text: string, base: number): number | null {
-  let rest = text.replace(spaces, '').toLowerCase();
-  const isNegative = rest.startsWith('-');
-  if (isNegative || rest.startsWith('+')) rest = rest.slice(1);
-  if (base === 16 && /^0x[0-9a-f]/.test(rest)) rest = rest.slice(2);
-  if (rest === '') return null;
-  let value = 0n;
-  for (const character of rest) {
-    const digit = Number.parseInt(character, 36);
-    if (!(digit < base)) return null;
-    value = value * BigInt(base) + BigInt(digit);
-  }
-  const largest = 2n ** 64n - 1n;
-  if (value > largest) return Number(largest);
-  return Number(isNegative ? BigInt.asUintN(64, -value) : value);
 }

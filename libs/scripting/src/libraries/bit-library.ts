@@ -31,6 +31,7 @@ export function bitLibrary(context: LuaContext): LuaLibrary {
     (name: string, compute: (a: number, b: number) => number) => (state: LuaStatePointer) => {
       let value = argument(state, 1, name);
       const count = context.machine.api.lua_gettop(state);
+      context.surcharge(2 * count);
       for (let i = 2; i <= count; i++) value = compute(value, argument(state, i, name));
       return push(state, value);
     };

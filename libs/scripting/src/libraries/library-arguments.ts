@@ -1,6 +1,14 @@
 import { luaType, typeNames } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext } from '../vm/lua-context.ts';
+import { BudgetSpent } from '../vm/work-budget.ts';
+import { toCInt, toCLong } from './c-integers.ts';
+
+/** A string in Lua's memory. */
+export interface Subject {
+  readonly address: number;
+  readonly length: number;
+}
 
 /** Raises `bad argument #n to 'name' (...)`, as Lua's own libraries do. */
 export function badArgument(
@@ -11,6 +19,15 @@ export function badArgument(
   reason: string,
 ): never {
   return machine.raise(state, `bad argument #${index} to '${name}' (${reason})`);
+}
+
+/**
+ * Raises an error for a call that is beyond a fixed limit. In the first revision such a call ends
+ * the script, so no `pcall` catches the error there.
+ */
+export function refuse(context: LuaContext, state: LuaStatePointer, message: string): never {
+  if (context.isFirstRevision) throw new BudgetSpent(message);
+  return context.machine.raise(state, message);
 }
 
 function badType(
@@ -33,6 +50,46 @@ export function numberArgument(
   const { api } = context.machine;
   if (api.lua_isnumber(state, index) === 0) badType(context, state, index, name, 'number');
   return api.lua_tonumber(state, index);
+}
+
+/** As `luaL_checkint`. The first revision leaves the number as it is, also a fraction or NaN. */
+export function intArgument(
+  context: LuaContext,
+  state: LuaStatePointer,
+  index: number,
+  name: string,
+): number {
+  const value = numberArgument(context, state, index, name);
+  return context.isFirstRevision ? value : toCInt(value);
+}
+
+/** As `luaL_checkinteger`, which has 64 bits. Otherwise like {@link intArgument}. */
+export function longArgument(
+  context: LuaContext,
+  state: LuaStatePointer,
+  index: number,
+  name: string,
+): number {
+  const value = numberArgument(context, state, index, name);
+  return context.isFirstRevision ? value : toCLong(value);
+}
+
+/** Whether an optional argument is neither missing nor nil. */
+export function isGiven({ machine }: LuaContext, state: LuaStatePointer, index: number): boolean {
+  return machine.api.lua_type(state, index) > luaType.nil;
+}
+
+/** A string argument where it is, for functions that read only a part of it. */
+export function subjectArgument(
+  context: LuaContext,
+  state: LuaStatePointer,
+  index: number,
+  name: string,
+): Subject {
+  const { machine } = context;
+  const address = machine.addressOf(state, index);
+  if (address === 0) badType(context, state, index, name, 'string');
+  return { address, length: machine.lengthOfLast };
 }
 
 export function textArgument(

@@ -3,6 +3,8 @@ import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext, LuaLibrary } from '../vm/lua-context.ts';
 import { LuaReply } from '../vm/lua-reply.ts';
 import { sha1 } from '../vm/sha1.ts';
+import { toCInt } from './c-integers.ts';
+import { refuse } from './library-arguments.ts';
 
 /** Takes the reply to a command of a script. */
 export interface ScriptReply extends ReplySink {
@@ -35,6 +37,11 @@ const replicationFlags = { REPL_NONE: 0, REPL_SLAVE: 1, REPL_REPLICA: 1, REPL_AO
 const unitsPerCall = 150;
 const unitsPerArgument = 30;
 const argumentBytesPerUnit = 16;
+const argumentBytesMax = 256 * 1024 * 1024;
+
+const unitsPerLogMessage = 500;
+/** A longer message of `redis.log` is cut. */
+const logBytesMax = 16 * 1024;
 
 /** The global `redis`. */
 export class RedisLibrary implements LuaLibrary {
@@ -105,7 +112,12 @@ export class RedisLibrary implements LuaLibrary {
 
   /** The arguments of a command as Redis converts them; null if one has another type. */
   #arguments(state: LuaStatePointer): string[] | null {
-    const args = this.#context.machine.stack.texts(state);
+    const { stack } = this.#context.machine;
+    const textBytes = stack.textBytes(state);
+    if (textBytes > argumentBytesMax) refuse(this.#context, state, 'not enough memory');
+    // A command may keep its arguments, so the budget also limits what a script can store at once.
+    this.#context.surcharge(textBytes);
+    const args = stack.texts(state);
     if (args === null) return null;
     let bytes = 0;
     for (let i = 0; i < args.length; i++) bytes += (args[i] as string).length;
@@ -145,20 +157,34 @@ export class RedisLibrary implements LuaLibrary {
     if (api.lua_isnumber(state, 1) === 0) {
       this.#fail(state, 'First argument must be a number (log level).');
     }
-    const level = Math.trunc(api.lua_tonumber(state, 1));
+    const level = Math.trunc(this.#int(state));
     if (level < logLevels.LOG_DEBUG || level > logLevels.LOG_WARNING) {
       this.#fail(state, 'Invalid debug level.');
     }
-    const parts: string[] = [];
-    for (let i = 2; i <= count; i++) parts.push(machine.text(state, i) ?? '');
-    this.#host?.log(level, parts.join(' '));
+    this.#context.surcharge(unitsPerLogMessage + unitsPerArgument * count);
+    let message = '';
+    for (let i = 2; i <= count; i++) {
+      const part = machine.text(state, i) ?? '';
+      if (message.length < logBytesMax) message += i === 2 ? part : ` ${part}`;
+    }
+    message = message.slice(0, logBytesMax);
+    this.#context.surcharge(message.length);
+    // NaN passes the check in the first revision.
+    this.#host?.log(level || 0, message);
     return 0;
+  }
+
+  /** The first argument, which Redis assigns to an `int`. That is negative if it is out of range. */
+  #int(state: LuaStatePointer): number {
+    const value = this.#context.machine.api.lua_tonumber(state, 1);
+    if (this.#context.isFirstRevision) return value;
+    return Math.abs(value) < 2 ** 31 ? toCInt(value) : -1;
   }
 
   #setProtocol(state: LuaStatePointer): number {
     const { api } = this.#context.machine;
     if (api.lua_gettop(state) !== 1) this.#fail(state, 'redis.setresp() requires one argument.');
-    const version = api.lua_tonumber(state, 1);
+    const version = this.#int(state);
     if (version !== 2 && version !== 3) this.#fail(state, 'RESP version must be 2 or 3.');
     this.#context.protocol = version as 2 | 3;
     return 0;
@@ -168,7 +194,7 @@ export class RedisLibrary implements LuaLibrary {
   #setReplication(state: LuaStatePointer): number {
     const { api } = this.#context.machine;
     if (api.lua_gettop(state) !== 1) this.#fail(state, 'redis.set_repl() requires one argument.');
-    const flags = api.lua_tonumber(state, 1);
+    const flags = this.#int(state);
     if (flags < 0 || flags > replicationFlags.REPL_ALL || !Number.isInteger(flags)) {
       const text = 'Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.';
       this.#fail(state, text);

@@ -1,8 +1,16 @@
-import { luaType } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext, LuaLibrary } from '../vm/lua-context.ts';
-import { toInt64 } from '../vm/write-result.ts';
-import { badArgument, numberArgument, textArgument } from './library-arguments.ts';
+import { toCLong, toInt64, withBitsOfUnsigned } from './c-integers.ts';
+import {
+  badArgument,
+  isGiven,
+  longArgument,
+  numberArgument,
+  refuse,
+  subjectArgument,
+  textArgument,
+} from './library-arguments.ts';
+import { TextBuilder } from './text-builder.ts';
 
 /** Integers may have up to this many bytes. */
 const integerBytesMax = 32;
@@ -14,6 +22,8 @@ const sizes: Readonly<Record<string, number>> = {
   ...{ f: 4, d: 8, x: 1, c: 1 },
 };
 
+const isDigit = (code: number): boolean => code >= 48 && code <= 57;
+
 interface Field {
   readonly option: string;
   readonly size: number;
@@ -24,6 +34,7 @@ interface Field {
 
 /** Work for each value. */
 const unitsPerValue = 40;
+const unitsPerOption = 10;
 
 /** The global `struct` (Roberto Ierusalimschy's library). */
 export class StructLibrary implements LuaLibrary {
@@ -51,10 +62,10 @@ export class StructLibrary implements LuaLibrary {
     let alignment = 1;
     for (let at = 0; at < format.length;) {
       const option = format[at++] as string;
-      const digits = /^\d+/.exec(format.slice(at))?.[0] ?? '';
-      const takesNumber = 'iIc!'.includes(option);
-      if (takesNumber) at += digits.length;
-      const number = takesNumber && digits !== '' ? Number(digits) : null;
+      const digitsAt = at;
+      if ('iIc!'.includes(option)) while (isDigit(format.charCodeAt(at))) at++;
+      this.#context.surcharge(unitsPerOption + at - digitsAt);
+      const number = at > digitsAt ? Number(format.slice(digitsAt, at)) : null;
       if (number !== null && number > 2 ** 31 - 1) {
         this.#context.machine.raise(state, 'integral size overflow');
       }
@@ -91,17 +102,14 @@ export class StructLibrary implements LuaLibrary {
   }
 
   #pack(state: LuaStatePointer): number {
-    const { machine } = this.#context;
-    const pieces: string[] = [];
-    let length = 0;
+    const result = new TextBuilder(this.#context, state);
     let argument = 1;
     const add = (piece: string): void => {
-      pieces.push(piece);
-      length += piece.length;
       this.#context.charge(unitsPerValue + piece.length / 16);
+      result.add(piece);
     };
     const format = textArgument(this.#context, state, 1, 'pack');
-    for (const field of this.#fields(state, 'pack', format, () => length)) {
+    for (const field of this.#fields(state, 'pack', format, () => result.length)) {
       const { option, size, padding, isLittleEndian } = field;
       add('\0'.repeat(padding));
       if (option === 'x') add('\0');
@@ -114,25 +122,35 @@ export class StructLibrary implements LuaLibrary {
         }
         add(text.slice(0, wanted));
       } else {
+        this.#context.surcharge(4 * size);
         const value = numberArgument(this.#context, state, ++argument, 'pack');
         add(
           option === 'f' || option === 'd'
             ? packFloat(value, field)
-            : packInteger(value, size, isLittleEndian),
+            : packInteger(this.#asSigned(value), size, isLittleEndian),
         );
       }
     }
-    machine.pushText(state, pieces.join(''));
+    result.push();
     return 1;
+  }
+
+  /** C converts a number that is not negative to an `unsigned long`, which goes up to 2^64. */
+  #asSigned(value: number): number {
+    return this.#context.isFirstRevision ? value : withBitsOfUnsigned(value);
   }
 
   #unpack(state: LuaStatePointer): number {
     const { machine } = this.#context;
     const { api } = machine;
     const format = textArgument(this.#context, state, 1, 'unpack');
-    const data = textArgument(this.#context, state, 2, 'unpack');
-    const start =
-      api.lua_type(state, 3) > luaType.nil ? numberArgument(this.#context, state, 3, 'unpack') : 1;
+    const data = subjectArgument(this.#context, state, 2, 'unpack');
+    const slice = (from: number, length: number): string =>
+      // A position or a length can be NaN in the first revision.
+      Number.isNaN(from + length) ? '' : machine.textAt(data.address + from, length);
+    const start = isGiven(this.#context, state, 3)
+      ? longArgument(this.#context, state, 3, 'unpack')
+      : 1;
     if (start < 1) badArgument(this.#context, state, 3, 'unpack', 'offset must be 1 or greater');
     let at = Math.trunc(start) - 1;
     const results = api.lua_gettop(state);
@@ -140,14 +158,17 @@ export class StructLibrary implements LuaLibrary {
       const { option, padding } = field;
       let { size } = field;
       at += padding;
+      if (option !== 'c') this.#context.surcharge(4 * size);
       this.#context.charge(unitsPerValue);
       if (api.lua_checkstack(state, 2) === 0) machine.raise(state, 'too many results');
       const isTooShort = at + size > data.length || at > data.length;
       if (isTooShort) badArgument(this.#context, state, 2, 'unpack', 'data string too short');
       if (option === 's') {
-        const end = data.indexOf('\0', at);
-        if (end === -1) machine.raise(state, 'unfinished string in data');
-        machine.pushText(state, data.slice(at, end));
+        // Lua puts a zero behind each string.
+        const end = machine.bytes.indexOf(0, data.address + (at || 0)) - data.address;
+        this.#context.surcharge((end - at) / 16);
+        if (end >= data.length) machine.raise(state, 'unfinished string in data');
+        machine.pushText(state, slice(at || 0, end - (at || 0)));
         at = end + 1;
         continue;
       }
@@ -155,19 +176,21 @@ export class StructLibrary implements LuaLibrary {
         if (size === 0) {
           const hasSize = api.lua_gettop(state) > results && api.lua_isnumber(state, -1) !== 0;
           if (!hasSize) machine.raise(state, "format 'c0' needs a previous size");
-          size = Math.trunc(api.lua_tonumber(state, -1));
+          const given = api.lua_tonumber(state, -1);
+          size = this.#context.isFirstRevision ? Math.trunc(given) : toCLong(given);
           api.lua_settop(state, -2);
           if (size < 0 || at + size > data.length) {
             badArgument(this.#context, state, 2, 'unpack', 'data string too short');
           }
         }
-        machine.pushText(state, data.slice(at, at + size));
+        machine.pushText(state, slice(at, size));
       } else if (option !== 'x') {
         const isFloat = option === 'f' || option === 'd';
-        api.lua_pushnumber(
-          state,
-          isFloat ? unpackFloat(data, at, field) : unpackInteger(data, at, field),
-        );
+        if (isFloat && Number.isNaN(at)) refuse(this.#context, state, 'data string too short');
+        const bytes = Number.isNaN(at)
+          ? slice(0, Math.min(1, data.length)).repeat(size)
+          : slice(at, size);
+        api.lua_pushnumber(state, (isFloat ? unpackFloat : unpackInteger)(bytes, field));
       }
       at += size;
     }
@@ -195,18 +218,18 @@ export class StructLibrary implements LuaLibrary {
 
 function packInteger(value: number, size: number, isLittleEndian: boolean): string {
   let rest = BigInt.asUintN(64, BigInt(toInt64(value)));
-  const codes = Array.from({ length: size }, () => {
-    const byte = Number(rest & 0xffn);
-    rest >>= 8n;
-    return byte;
-  });
-  return String.fromCharCode(...(isLittleEndian ? codes : codes.reverse()));
+  let text = '';
+  for (let i = 0; i < size; i++, rest >>= 8n) {
+    const byte = String.fromCharCode(Number(rest & 0xffn));
+    text = isLittleEndian ? text + byte : byte + text;
+  }
+  return text;
 }
 
-function unpackInteger(data: string, at: number, { option, size, isLittleEndian }: Field): number {
+function unpackInteger(data: string, { option, size, isLittleEndian }: Field): number {
   let value = 0n;
   for (let i = 0; i < size; i++) {
-    const byte = data.charCodeAt(isLittleEndian ? at + size - 1 - i : at + i);
+    const byte = data.charCodeAt(isLittleEndian ? size - 1 - i : i) || 0;
     value = (value << 8n) | BigInt(byte);
   }
   const isSigned = option === option.toLowerCase();
@@ -220,8 +243,8 @@ function packFloat(value: number, { size, isLittleEndian }: Field): string {
   return (isLittleEndian ? bytes : bytes.reverse()).toString('latin1');
 }
 
-function unpackFloat(data: string, at: number, { size, isLittleEndian }: Field): number {
-  const bytes = Buffer.from(data.slice(at, at + size), 'latin1');
+function unpackFloat(data: string, { size, isLittleEndian }: Field): number {
+  const bytes = Buffer.from(data, 'latin1');
   if (!isLittleEndian) bytes.reverse();
   return size === 4 ? bytes.readFloatLE() : bytes.readDoubleLE();
 }

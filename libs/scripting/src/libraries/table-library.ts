@@ -1,7 +1,7 @@
 import { globalsIndex, luaType } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext, LuaLibrary } from '../vm/lua-context.ts';
-import { numberArgument, requireTable } from './library-arguments.ts';
+import { intArgument, requireTable } from './library-arguments.ts';
 
 const original = globalsIndex - 1;
 
@@ -17,6 +17,10 @@ export function tableLibrary(context: LuaContext): LuaLibrary {
     }
   };
 
+  /** NaN is 0 in every revision, because no move would ever reach it. */
+  const positionOf = (state: LuaStatePointer, name: string): number =>
+    Math.trunc(intArgument(context, state, 2, name)) || 0;
+
   return {
     name: 'table',
     functions: {
@@ -28,7 +32,7 @@ export function tableLibrary(context: LuaContext): LuaLibrary {
         const count = api.lua_gettop(state);
         if (count === 2) api.lua_rawseti(state, 1, end);
         else if (count === 3) {
-          const position = Math.trunc(numberArgument(context, state, 2, 'insert'));
+          const position = positionOf(state, 'insert');
           move(state, Math.max(end, position), position, -1);
           api.lua_rawseti(state, 1, position);
         } else machine.raise(state, "wrong number of arguments to 'insert'");
@@ -38,10 +42,7 @@ export function tableLibrary(context: LuaContext): LuaLibrary {
         const { api } = context.machine;
         requireTable(context, state, 1, 'remove');
         const end = api.lua_objlen(state, 1);
-        const position =
-          api.lua_type(state, 2) > luaType.nil
-            ? Math.trunc(numberArgument(context, state, 2, 'remove'))
-            : end;
+        const position = api.lua_type(state, 2) > luaType.nil ? positionOf(state, 'remove') : end;
         if (position < 1 || position > end) return 0;
         api.lua_rawgeti(state, 1, position);
         move(state, position, end, 1);

@@ -22,6 +22,8 @@ it('never writes to its constants, so memory images leave them out', () => {
     onHostCall: () => undefined,
     onError: () => undefined,
     onBytes: () => undefined,
+    onRounds: () => undefined,
+    onQuestion: () => 0,
     onOutOfMemory: () => {
       throw new Error('not enough memory');
     },

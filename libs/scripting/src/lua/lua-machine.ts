@@ -1,21 +1,29 @@
-import { arenaHeaderBytes, encodeAllocator } from '../wasm/allocator.ts';
-import { creditAddress } from '../wasm/credit.ts';
+import { arenaHeaderBytes, encodeAllocator, limitAt } from '../wasm/allocator.ts';
+import { creditAddress, loopCreditAddress } from '../wasm/credit.ts';
 import { wrapHostFunctions } from '../wasm/host-functions.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
 import { webAssembly } from '../wasm/web-assembly.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
 import { countMask, garbage, luaType } from './lua-api.ts';
 import type { LuaApi, LuaStatePointer } from './lua-api.ts';
-import { markedAt, readOnlyErrorAddress, stateOffsets } from './lua-layout.ts';
+import {
+  calledValueAt,
+  mailbox,
+  markedAt,
+  nativeFunctionAt,
+  readOnlyErrorAddress,
+  stateOffsets,
+} from './lua-layout.ts';
 import { LuaMemory } from './lua-memory.ts';
 import { firstVariable } from './lua-module.ts';
 import { LuaStack } from './lua-stack.ts';
 import type { MemoryImage } from './memory-image.ts';
-import { creditUsed } from './metering.ts';
+import { creditUsed, loopCreditUsed } from './metering.ts';
 import { readOnlyError, readOnlyMark } from './read-only-tables.ts';
 import { runtimeImports } from './runtime-imports.ts';
+import type { WorkMeter } from './work-meter.ts';
 
-/** Memory for a script, in bytes. */
+/** Memory for a script, in bytes, unless {@link LuaMachine.allow} grants more. */
 export const heapBytesMax = 64 * 1024 * 1024;
 
 /** Bytes between two calls of `WorkMeter.onBytes`. */
@@ -24,31 +32,12 @@ const creditBytes = 16 * 1024;
 /** Strings up to this length pass through a fixed buffer. */
 const scratchBytes = 1024 * 1024;
 
+/** Shorter texts are copied out of Lua for the price of the call. */
+const longTextBytes = 256;
+
 /** The status of a state that waits for `lua_resume`. */
 const yielded = 1;
 const instructionBytes = 4;
-
-/** When the machine reports work. */
-export interface WorkMeter {
-  /** Instructions between two reports. */
-  readonly interval: number;
-  /**
-   * Called after each interval. May throw to end the run, which no `pcall` of a script catches. May
-   * call {@link LuaMachine.pause}.
-   */
-  readonly onInterval: (state: LuaStatePointer) => void;
-  /** Called before each host function. May throw likewise. */
-  readonly onHostCall: () => void;
-  /** Called when an error is raised. May throw likewise. */
-  readonly onError: () => void;
-  /**
-   * Called with the bytes that instructions have allocated, hashed, compared or looked through
-   * since the last call. May throw likewise.
-   */
-  readonly onBytes: (bytes: number) => void;
-  /** Called when memory runs out where no `pcall` can catch it. Must throw. */
-  readonly onOutOfMemory: () => never;
-}
 
 /**
  * Lua 5.1 in one WebAssembly instance, with host functions and exact limits of memory and work.
@@ -73,26 +62,23 @@ export class LuaMachine {
   /** The error handler of the paused run. */
   #errorHandler = 0;
   #isPaused = false;
+  readonly #onRounds: WorkMeter['onRounds'];
 
-  constructor(
-    module: WasmModule,
-    functions: readonly HostFunction[],
-    { interval, onInterval, onHostCall, onError, onBytes, onOutOfMemory }: WorkMeter,
-  ) {
-    const chargeCredit = (): void => {
-      const { words } = this.memory;
-      const overdrawn = -(words[creditAddress >> 2] as number);
-      words[creditAddress >> 2] = creditBytes;
-      onBytes(creditBytes + overdrawn);
+  constructor(module: WasmModule, functions: readonly HostFunction[], meter: WorkMeter) {
+    const { interval, onInterval, onHostCall, onError, onBytes, onRounds } = meter;
+    this.#onRounds = onRounds;
+    const exit = (status: number): void => {
+      if (status === creditUsed) onBytes(this.#renew(creditAddress));
+      else if (status === loopCreditUsed) onRounds(this.#renew(loopCreditAddress));
+      else if (status >= 0) meter.onOutOfMemory();
+      else {
+        const answer = meter.onQuestion(status, this.wordAt(mailbox.state));
+        this.memory.words[mailbox.answer >> 2] = answer;
+      }
     };
     const instance = new webAssembly.Instance(
       module,
-      runtimeImports(
-        module,
-        () => this.api,
-        onError,
-        (status) => (status === creditUsed ? chargeCredit() : onOutOfMemory()),
-      ),
+      runtimeImports(module, () => this.api, onError, exit),
     );
     // V8 keeps the exports in a hash table. The fields of a prototype become constants in its code.
     const api = Object.create({ ...instance.exports }) as LuaApi;
@@ -114,7 +100,7 @@ export class LuaMachine {
       new webAssembly.Module(encodeAllocator(this.#arena)),
       {
         env: { memory: api.memory },
-        host: { creditUsed: chargeCredit },
+        host: { creditUsed: () => exit(creditUsed), cannotGrow },
       },
     );
     const top = this.#arena + arenaHeaderBytes;
@@ -144,8 +130,23 @@ export class LuaMachine {
     api.lua_sethook(this.state, allocatorIndex + 1, countMask, interval);
   }
 
-  /** No string can be longer. */
-  readonly textBytesMax = heapBytesMax;
+  /** Fills a credit, and returns how much of it was used. */
+  #renew(address: number): number {
+    const used = creditBytes - this.wordAt(address);
+    this.memory.words[address >> 2] = creditBytes;
+    return used;
+  }
+
+  /** Sets the limit of memory until the next {@link restore}. */
+  allow(bytes: number): void {
+    this.memory.words[(this.#arena + limitAt) >> 2] = this.#arena + arenaHeaderBytes + bytes;
+  }
+
+  /** The index of the running C function in the table of functions. */
+  runningFunction(state: LuaStatePointer): number {
+    const value = this.wordAt(this.wordAt(state + stateOffsets.call) + calledValueAt);
+    return this.wordAt(this.wordAt(value) + nativeFunctionAt);
+  }
 
   /** The memory as bytes. Valid until Lua allocates again. */
   get bytes(): LuaMemory['bytes'] {
@@ -176,8 +177,11 @@ export class LuaMachine {
   restore({ credit, staticData, heap }: MemoryImage): void {
     this.#isPaused = false;
     const usedUpTo = this.wordAt(this.#arena);
-    const { bytes, words } = this.memory;
     const heapEnd = this.#heapStart + heap.length;
+    // The image may come from a machine whose memory had grown.
+    this.memory.growTo(heapEnd);
+    const { bytes, words } = this.memory;
+    words[loopCreditAddress >> 2] = creditBytes;
     words[creditAddress >> 2] = credit;
     bytes.set(staticData, firstVariable);
     bytes.set(heap, this.#heapStart);
@@ -249,16 +253,30 @@ export class LuaMachine {
 
   /** Pushes a byte string. */
   pushText(state: LuaStatePointer, text: string): void {
-    const { length } = text;
-    if (length <= scratchBytes) {
-      this.memory.writeText(this.#scratch, text);
-      this.api.lua_pushlstring(state, this.#scratch, length);
-      return;
-    }
-    const address = this.api.lua_newuserdata(state, length);
+    const address = this.#roomFor(state, text.length);
     this.memory.writeText(address, text);
+    this.#pushFrom(state, address, text.length);
+  }
+
+  /** Pushes one string with the bytes of all blocks. */
+  pushBlocks(state: LuaStatePointer, blocks: readonly Uint8Array[]): void {
+    const length = blocks.reduce((sum, block) => sum + block.length, 0);
+    const address = this.#roomFor(state, length);
+    let at = address;
+    for (const block of blocks) {
+      this.bytes.set(block, at);
+      at += block.length;
+    }
+    this.#pushFrom(state, address, length);
+  }
+
+  #roomFor(state: LuaStatePointer, length: number): number {
+    return length <= scratchBytes ? this.#scratch : this.api.lua_newuserdata(state, length);
+  }
+
+  #pushFrom(state: LuaStatePointer, address: number, length: number): void {
     this.api.lua_pushlstring(state, address, length);
-    this.api.lua_remove(state, -2);
+    if (address !== this.#scratch) this.api.lua_remove(state, -2);
   }
 
   /**
@@ -282,6 +300,7 @@ export class LuaMachine {
   }
 
   textAt(address: number, length: number): string {
+    if (length >= longTextBytes) this.#onRounds(length / 2);
     return this.memory.textAt(address, length);
   }
 
@@ -350,4 +369,9 @@ export class LuaMachine {
   isString(state: LuaStatePointer, index: number): boolean {
     return this.api.lua_type(state, index) === luaType.string;
   }
+}
+
+/** Other nodes have the memory, so this one must not let the script see an error. */
+function cannotGrow(): never {
+  throw new Error('the system has no memory left for a script');
 }

@@ -9,6 +9,7 @@ type Latin1Buffer = Buffer & {
 
 /** Below this length, a loop is faster than a call of Buffer's method. */
 const longTextBytes = 32;
+const pageBytes = 65_536;
 
 /** The memory of a WebAssembly instance as bytes and numbers, and the byte strings in it. */
 export class LuaMemory {
@@ -46,6 +47,11 @@ export class LuaMemory {
     this.#bytes = Buffer.from(buffer) as Latin1Buffer;
     this.#words = new Int32Array(buffer);
     this.#doubles = new Float64Array(buffer);
+  }
+
+  growTo(end: number): void {
+    const missing = end - this.bytes.length;
+    if (missing > 0) this.#memory.grow(Math.ceil(missing / pageBytes));
   }
 
   writeText(address: number, text: string): void {

@@ -1,6 +1,7 @@
-import { insertCode } from '../wasm/insert-code.ts';
+import { insertCode, onlyPositionOf } from '../wasm/insert-code.ts';
 import { webAssembly } from '../wasm/web-assembly.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
+import { corrections } from './corrections.ts';
 import { importedFunctions } from './lua-layout.ts';
 import { metering } from './metering.ts';
 import { readOnlyChecks } from './read-only-tables.ts';
@@ -16,7 +17,7 @@ const expectedChecksum = 0xfd16eb88;
 
 /**
  * The constants of the module end with the error messages of the C library. No code writes below
- * this address, except to the credit of a script.
+ * this address, except to the credits of a script and the mailbox.
  */
 export const firstVariable = 24_808;
 
@@ -40,21 +41,9 @@ export function compileLua(file: Uint8Array): WasmModule {
     );
   }
   const bytes = Uint8Array.from(file);
-  const positions = positionsOf(sampledHash, bytes);
-  if (positions.length !== 1) throw new Error('liblua5.1.wasm: the string hash was not found');
-  bytes[(positions[0] as number) + shiftOffset] = fullHashShift;
-  const insertions = new Map([...metering, ...readOnlyChecks]);
+  bytes[onlyPositionOf(sampledHash, bytes) + shiftOffset] = fullHashShift;
+  const insertions = [...metering, ...readOnlyChecks, ...corrections];
   return new webAssembly.Module(insertCode(bytes, importedFunctions, insertions));
-}
-
-function positionsOf(pattern: readonly number[], bytes: Uint8Array): number[] {
-  const positions: number[] = [];
-  for (let at = bytes.indexOf(pattern[0] as number); at !== -1;) {
-    const start = at;
-    if (pattern.every((byte, i) => bytes[start + i] === byte)) positions.push(start);
-    at = bytes.indexOf(pattern[0] as number, start + 1);
-  }
-  return positions;
 }
 
 function crc32(bytes: Uint8Array): number {

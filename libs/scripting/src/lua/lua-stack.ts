@@ -1,7 +1,7 @@
 import { formatDouble } from '@kiwi/datatypes';
 import { luaType } from './lua-api.ts';
 import type { LuaStatePointer } from './lua-api.ts';
-import { stateOffsets, typeAt, valueBytes } from './lua-layout.ts';
+import { stateOffsets, textLengthAt, typeAt, valueBytes } from './lua-layout.ts';
 import type { LuaMemory } from './lua-memory.ts';
 import { TextCache } from './text-cache.ts';
 
@@ -40,6 +40,22 @@ export class LuaStack {
       else return null;
     }
     return texts;
+  }
+
+  /** The bytes of all strings among the arguments of the running function. */
+  textBytes(state: LuaStatePointer): number {
+    const { words } = this.#memory;
+    const top = words[(state + stateOffsets.top) >> 2] as number;
+    let bytes = 0;
+    for (let at = words[(state + stateOffsets.base) >> 2] as number; at < top; at += valueBytes) {
+      if (words[(at + typeAt) >> 2] === luaType.string) bytes += lengthAt(words, at);
+    }
+    return bytes;
+  }
+
+  /** The length of the last value, which must be a string. */
+  lastLength(state: LuaStatePointer): number {
+    return lengthAt(this.#memory.words, this.#last(state));
   }
 
   /** The type of the last value. */
@@ -84,4 +100,8 @@ export class LuaStack {
     this.#cache.refresh(words);
     return words[this.#last(state) >> 2] as number;
   }
+}
+
+function lengthAt(words: Int32Array, value: number): number {
+  return words[((words[value >> 2] as number) + textLengthAt) >> 2] as number;
 }

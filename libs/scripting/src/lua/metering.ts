@@ -1,4 +1,4 @@
-import { takeCredit } from '../wasm/credit.ts';
+import { loopCreditAddress, takeCredit } from '../wasm/credit.ts';
 import type { Insertion } from '../wasm/insert-code.ts';
 import {
   call,
@@ -9,10 +9,11 @@ import {
   shiftRight,
   subtract,
 } from '../wasm/instructions.ts';
-import { luaFunctions, stateOffsets } from './lua-layout.ts';
+import { functionCount, luaFunctions, stateOffsets } from './lua-layout.ts';
 
-/** The argument with which the module's `exit` means that the credit is used up. */
+/** The arguments with which the module's `exit` means that a credit is used up. */
 export const creditUsed = -1;
+export const loopCreditUsed = -2;
 
 const charge = (...cost: readonly (readonly number[])[]): number[] =>
   takeCredit(cost.flat(), [...constant(creditUsed), ...call(luaFunctions.exit)]);
@@ -23,27 +24,63 @@ const valuesFrom = (local: number): number[] => [
   ...[...constant(2), ...shiftRight],
 ];
 
+const allLoops = { loopsFrom: 0 };
+
 /** Makes Lua charge a script for instructions whose time depends on the size of its data. */
-export const metering: ReadonlyMap<number, Insertion> = new Map<number, Insertion>([
+const bySize: readonly Insertion[] = [
   // Each string is hashed when it is made, also one that exists already.
-  [luaFunctions.luaS_newlstr, { atStart: charge(get(2)) }],
+  { into: luaFunctions.luaS_newlstr, at: 'start', code: charge(get(2)) },
   // A text that serves as a number is read to its end.
-  [
-    luaFunctions.luaO_str2d,
-    { atStart: charge(get(0), call(luaFunctions.strlen), constant(2), shiftLeft) },
-  ],
-  [luaFunctions.strcmp, { inLoops: charge(constant(2)), loops: 1 }],
+  {
+    into: luaFunctions.luaO_str2d,
+    at: 'start',
+    code: charge(get(0), call(luaFunctions.strlen), constant(2), shiftLeft),
+  },
+  { into: luaFunctions.strcmp, at: allLoops, code: charge(constant(2)) },
   // The way to the next element leads over all deleted ones.
-  [luaFunctions.lua_next, { inLoops: charge(constant(24)), loops: 3 }],
+  { into: luaFunctions.lua_next, at: allLoops, code: charge(constant(24)) },
   // Each metatable on the way to a field is a round.
-  [luaFunctions.luaV_gettable, { inLoops: charge(constant(16)), loops: 1 }],
-  [luaFunctions.luaV_settable, { inLoops: charge(constant(16)), loops: 1 }],
-  [luaFunctions.tconcat, { inLoops: charge(constant(16)), loops: 1 }],
+  { into: luaFunctions.luaV_gettable, at: allLoops, code: charge(constant(16)) },
+  { into: luaFunctions.luaV_settable, at: allLoops, code: charge(constant(16)) },
+  { into: luaFunctions.tconcat, at: allLoops, code: charge(constant(16)) },
   // The last element is searched for.
-  [luaFunctions.luaH_getn, { atStart: charge(constant(60)) }],
+  { into: luaFunctions.luaH_getn, at: 'start', code: charge(constant(60)) },
   // A number is written with `sprintf`.
-  [luaFunctions.luaV_tostring, { atStart: charge(constant(200)) }],
+  { into: luaFunctions.luaV_tostring, at: 'start', code: charge(constant(200)) },
   // Parameters and results are copied.
-  [luaFunctions.luaD_precall, { atStart: charge(valuesFrom(1)) }],
-  [luaFunctions.luaD_poscall, { atStart: charge(valuesFrom(1)) }],
+  { into: luaFunctions.luaD_precall, at: 'start', code: charge(valuesFrom(1)) },
+  { into: luaFunctions.luaD_poscall, at: 'start', code: charge(valuesFrom(1)) },
+];
+
+/** The first loops of these functions are paid otherwise: by the instruction, or by the byte. */
+const paidLoops = new Map<number, number>([
+  [luaFunctions.luaV_execute, 2],
+  [luaFunctions.luaS_newlstr, 1],
+  [luaFunctions.lua_next, Infinity],
+  [luaFunctions.memcpy, Infinity],
+  [luaFunctions.memset, Infinity],
+  [luaFunctions.strcmp, Infinity],
+  [luaFunctions.strlen, Infinity],
 ]);
+
+/** A round of these functions handles one byte, and costs as much. Others cost four. */
+const byteLoops: readonly number[] = [
+  ...[luaFunctions.luaL_addlstring, luaFunctions.memcmp],
+  ...[luaFunctions.str_lower, luaFunctions.str_reverse, luaFunctions.str_upper],
+];
+
+/**
+ * Every other loop of the module pays for each round: those of the compiler, the collector, the
+ * libraries and the hash tables. So no choice of data makes Lua work without a limit.
+ */
+const byRound = Array.from({ length: functionCount }, (_, into): Insertion => ({
+  into,
+  at: { loopsFrom: paidLoops.get(into) ?? 0 },
+  code: takeCredit(
+    constant(byteLoops.includes(into) ? 1 : 4),
+    [...constant(loopCreditUsed), ...call(luaFunctions.exit)],
+    loopCreditAddress,
+  ),
+}));
+
+export const metering: readonly Insertion[] = [...bySize, ...byRound];

@@ -9,18 +9,16 @@ export const readOnlyMark = 0x80;
 
 const [state, table] = [0, 1];
 
-const refuseWrite: Insertion = {
-  atStart: [
-    ...[get(table), loadByte(markedAt), constant(readOnlyMark), and],
-    when(get(state), constant(readOnlyErrorAddress), constant(0), call(luaFunctions.luaG_runerror)),
-  ].flat(),
-};
+const refuseWrite = [
+  ...[get(table), loadByte(markedAt), constant(readOnlyMark), and],
+  when(get(state), constant(readOnlyErrorAddress), constant(0), call(luaFunctions.luaG_runerror)),
+].flat();
 
 /**
  * Adds read-only tables to Lua 5.1, which has none. Every assignment and every raw write passes
  * through one of these functions.
  */
-export const readOnlyChecks: ReadonlyMap<number, Insertion> = new Map([
-  [luaFunctions.luaH_set, refuseWrite],
-  [luaFunctions.luaH_setnum, refuseWrite],
-]);
+export const readOnlyChecks: readonly Insertion[] = [
+  { into: luaFunctions.luaH_set, at: 'start', code: refuseWrite },
+  { into: luaFunctions.luaH_setnum, at: 'start', code: refuseWrite },
+];

@@ -5,11 +5,14 @@ import type { LuaApi } from './lua-api.ts';
 /** Thrown to unwind the C stack, where C would call `longjmp`. */
 class LongJump extends Error {}
 
+/** Lua has called for something that scripts lack, such as a file. */
+export class MissingImport extends Error {}
+
 const longJump = new LongJump('longjmp');
 
 /**
- * What the module expects of its surroundings (Emscripten's runtime). It calls `exit` when its
- * credit is used up, and when an error has nobody who catches it. Scripts need only error
+ * What the module expects of its surroundings (Emscripten's runtime). It calls `exit` when a
+ * credit is used up, to ask the host, and when an error has nobody who catches it. Scripts need only error
  * handling: they have no files, environment or clock, so every other function throws.
  */
 export function runtimeImports(
@@ -57,7 +60,7 @@ export function runtimeImports(
     (imports[group] ??= {})[name] =
       implemented[name] ??
       (() => {
-        throw new Error(`a script reached ${name}, which does not exist here`);
+        throw new MissingImport(`a script reached ${name}, which does not exist here`);
       });
   }
   return imports;

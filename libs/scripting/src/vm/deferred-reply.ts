@@ -1,11 +1,39 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
 
-type Part = (reply: ReplySink) => void;
+/** Writes one part of a reply. */
+type Writer<Value> = (reply: ReplySink, value: Value) => void;
+
+const writers: { readonly [Name in keyof Values]: Writer<Values[Name]> } = {
+  ok: (reply) => reply.ok(),
+  simple: (reply, text) => reply.simple(text),
+  error: (reply, line) => reply.error(line),
+  integer: (reply, value) => reply.integer(value),
+  bulkOrNull: (reply, value) => reply.bulkOrNull(value),
+  nullArray: (reply) => reply.nullArray(),
+  array: (reply, length) => reply.array(length),
+  map: (reply, entries) => reply.map(entries),
+  set: (reply, length) => reply.set(length),
+  push: (reply, length) => reply.push(length),
+  double: (reply, text) => reply.double(text),
+  boolean: (reply, value) => reply.boolean(value),
+  bigNumber: (reply, decimal) => reply.bigNumber(decimal),
+  verbatim: (reply, [format, text]) => reply.verbatim(format, text),
+};
+
+type Values = Record<'ok' | 'nullArray', null> &
+  Record<'simple' | 'error' | 'double' | 'bigNumber', string> &
+  Record<'array' | 'map' | 'set' | 'push', number> & {
+    integer: number | bigint;
+    bulkOrNull: string | null | undefined;
+    boolean: boolean;
+    verbatim: readonly [format: string, text: string];
+  };
 
 /** Keeps a reply until it is complete. */
 export class DeferredReply implements ReplySink {
   protocol: 2 | 3 = 2;
-  #parts: Part[] = [];
+  /** Each writer is followed by its value. A closure for each would need five times the memory. */
+  #parts: unknown[] = [];
 
   start(protocol: 2 | 3): void {
     this.protocol = protocol;
@@ -13,55 +41,60 @@ export class DeferredReply implements ReplySink {
   }
 
   writeTo(reply: ReplySink): void {
-    for (const part of this.#parts) part(reply);
+    const parts = this.#parts;
+    for (let i = 0; i < parts.length; i += 2) (parts[i] as Writer<unknown>)(reply, parts[i + 1]);
+  }
+
+  #add<Value>(writer: Writer<Value>, value: Value): void {
+    this.#parts.push(writer, value);
   }
 
   ok(): void {
-    this.#parts.push((reply) => reply.ok());
+    this.#add(writers.ok, null);
   }
   simple(text: string): void {
-    this.#parts.push((reply) => reply.simple(text));
+    this.#add(writers.simple, text);
   }
   error(line: string): void {
-    this.#parts.push((reply) => reply.error(line));
+    this.#add(writers.error, line);
   }
   integer(value: number | bigint): void {
-    this.#parts.push((reply) => reply.integer(value));
+    this.#add(writers.integer, value);
   }
   bulk(value: string): void {
-    this.#parts.push((reply) => reply.bulk(value));
+    this.#add(writers.bulkOrNull, value);
   }
   bulkOrNull(value: string | null | undefined): void {
-    this.#parts.push((reply) => reply.bulkOrNull(value));
+    this.#add(writers.bulkOrNull, value);
   }
   null(): void {
-    this.#parts.push((reply) => reply.null());
+    this.#add(writers.bulkOrNull, null);
   }
   nullArray(): void {
-    this.#parts.push((reply) => reply.nullArray());
+    this.#add(writers.nullArray, null);
   }
   array(length: number): void {
-    this.#parts.push((reply) => reply.array(length));
+    this.#add(writers.array, length);
   }
   map(entries: number): void {
-    this.#parts.push((reply) => reply.map(entries));
+    this.#add(writers.map, entries);
   }
   set(length: number): void {
-    this.#parts.push((reply) => reply.set(length));
+    this.#add(writers.set, length);
   }
   push(length: number): void {
-    this.#parts.push((reply) => reply.push(length));
+    this.#add(writers.push, length);
   }
   double(text: string): void {
-    this.#parts.push((reply) => reply.double(text));
+    this.#add(writers.double, text);
   }
   boolean(value: boolean): void {
-    this.#parts.push((reply) => reply.boolean(value));
+    this.#add(writers.boolean, value);
   }
   bigNumber(decimal: string): void {
-    this.#parts.push((reply) => reply.bigNumber(decimal));
+    this.#add(writers.bigNumber, decimal);
   }
   verbatim(format: string, text: string): void {
-    this.#parts.push((reply) => reply.verbatim(format, text));
+    this.#add(writers.verbatim, [format, text]);
   }
 }

@@ -1,6 +1,8 @@
+import type { NameMap } from '@kiwi/datatypes';
 import { globalsIndex, luaType, registryIndex } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
+import { guardTable } from './globals.ts';
 import type { LuaContext } from './lua-context.ts';
 
 /** What a library said about one of its functions. */
@@ -17,6 +19,14 @@ const knownFlags = new Set([
   'allow-cross-slot-keys',
 ]);
 
+/** The fields of `redis` while a library is loaded. */
+const loadingFields = (
+  'register_function log LOG_DEBUG LOG_VERBOSE LOG_NOTICE LOG_WARNING ' +
+  'REDIS_VERSION REDIS_VERSION_NUM'
+).split(' ');
+
+const unitsPerFlag = 20;
+
 /** Where the registry keeps the functions of a library, by name. */
 const functionsField = 'functions';
 
@@ -29,7 +39,7 @@ export function isFunctionName(name: string): boolean {
 export class FunctionRegistration {
   readonly #context: LuaContext;
   /** The functions so far; null while no library is loaded. */
-  #found: Map<string, FunctionInfo> | null = null;
+  #found: NameMap<FunctionInfo> | null = null;
 
   constructor(context: LuaContext) {
     this.#context = context;
@@ -39,7 +49,7 @@ export class FunctionRegistration {
   readonly functions: readonly HostFunction[] = [this.#register];
 
   /** Makes `redis` what a library sees while it is loaded: it cannot run commands. */
-  startLoading(state: LuaStatePointer, found: Map<string, FunctionInfo>): void {
+  startLoading(state: LuaStatePointer, found: NameMap<FunctionInfo>): void {
     const { machine } = this.#context;
     const { api } = machine;
     this.#found = found;
@@ -52,6 +62,37 @@ export class FunctionRegistration {
     machine.pushFunction(state, this.#register);
     machine.setProtectedField(state, -2, 'register_function');
     api.lua_settop(state, -2);
+  }
+
+  /**
+   * Replaces the globals with what Redis shows to a library that is loading. Call it after
+   * {@link startLoading}.
+   * @param onUndefined called when the library reads anything else
+   */
+  restrictGlobals(state: LuaStatePointer, onUndefined: HostFunction): void {
+    const { machine } = this.#context;
+    const { api } = machine;
+    api.lua_createtable(state, 0, 1);
+    api.lua_createtable(state, 0, 0);
+    machine.getField(state, globalsIndex, 'redis');
+    for (const name of loadingFields) {
+      machine.getField(state, -1, name);
+      machine.setProtectedField(state, -3, name);
+    }
+    api.lua_settop(state, -2);
+    guardTable(machine, onUndefined);
+    machine.setField(state, 'redis');
+    guardTable(machine, onUndefined);
+    api.lua_replace(state, globalsIndex);
+  }
+
+  /** Removes `redis.register_function` from the library whose memory is restored. */
+  hide(state: LuaStatePointer): void {
+    const { machine } = this.#context;
+    machine.getField(state, globalsIndex, 'redis');
+    machine.api.lua_pushnil(state);
+    machine.setProtectedField(state, -2, 'register_function');
+    machine.api.lua_settop(state, -2);
   }
 
   endLoading(): void {
@@ -180,6 +221,7 @@ export class FunctionRegistration {
     }
     const flags: string[] = [];
     while (type === luaType.table) {
+      this.#context.surcharge(unitsPerFlag);
       api.lua_rawgeti(state, -1, flags.length + 1);
       const flag = machine.isString(state, -1) ? machine.text(state, -1) : null;
       const isEnd = api.lua_type(state, -1) === luaType.nil;

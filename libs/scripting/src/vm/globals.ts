@@ -27,17 +27,26 @@ export function removeForbiddenGlobals(machine: LuaMachine): void {
  */
 export function protectGlobals(machine: LuaMachine, onUndefined: HostFunction): void {
   const { api, state } = machine;
-  api.lua_createtable(state, 0, 1);
-  machine.pushFunction(state, onUndefined);
-  machine.setField(state, '__index');
-  machine.setReadOnly(state, -1, true);
-  api.lua_setmetatable(state, globalsIndex);
+  api.lua_pushvalue(state, globalsIndex);
+  guardTable(machine, onUndefined);
+  api.lua_settop(state, -2);
   // `_G` is one of them.
   for (const name of globalNames(machine)) {
     machine.getField(state, globalsIndex, name);
     if (api.lua_type(state, -1) === luaType.table) machine.setReadOnly(state, -1, true);
     api.lua_settop(state, -2);
   }
+}
+
+/** Makes the table at the top of the stack read-only, and a missing field an error. */
+export function guardTable(machine: LuaMachine, onUndefined: HostFunction): void {
+  const { api, state } = machine;
+  api.lua_createtable(state, 0, 1);
+  machine.pushFunction(state, onUndefined);
+  machine.setField(state, '__index');
+  machine.setReadOnly(state, -1, true);
+  api.lua_setmetatable(state, -2);
+  machine.setReadOnly(state, -1, true);
 }
 
 /** The metamethod `__index` of the globals. */

@@ -9,6 +9,14 @@ export interface LuaContext {
   protocol: 2 | 3;
   /** Charges a script for work that one of its instructions causes. */
   charge(units: number): void;
+  /** Like `charge`, for work that is free in the first revision. */
+  surcharge(units: number): void;
+  /** Whether the script runs by the rules of the first revision; see `ScriptCall.revision`. */
+  readonly isFirstRevision: boolean;
+  /** The memory that Lua may use, in bytes. */
+  readonly heapBytesMax: number;
+  /** What library functions hold outside of Lua while they run code of the script, in bytes. */
+  heldBytes: number;
 }
 
 export type LuaConstant = string | number | boolean | null;

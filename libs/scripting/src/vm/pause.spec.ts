@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '../node/load-lua.ts';
 import { ScriptVm } from './script-vm.ts';
-import type { ScriptCall } from './script-vm.ts';
+import type { ScriptCall } from './script-call.ts';
 
 const vm = new ScriptVm({ module: loadLua(), redisVersion: '7.2.4' });
 

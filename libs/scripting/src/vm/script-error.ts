@@ -8,6 +8,13 @@ const whatAt = 12;
 const sourceAt = 16;
 const lineAt = 20;
 
+/** An error or a status is one line of a reply. A longer one is cut. */
+const lineBytesMax = 1024 * 1024;
+
+export function lineOf(text: string): string {
+  return text.length > lineBytesMax ? `${text.slice(0, lineBytesMax)}...` : text;
+}
+
 /** An error that a script did not catch. */
 export interface ScriptError {
   /** The whole error line: code and text. */

@@ -1,34 +1,15 @@
+import { NameMap } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { baseFunctions, compileChunk } from '../libraries/base-library.ts';
-import { bitLibrary } from '../libraries/bit-library.ts';
-import { JsonLibrary } from '../libraries/json/json-library.ts';
-import { MathLibrary } from '../libraries/math-library.ts';
-import { MsgpackLibrary } from '../libraries/msgpack-library.ts';
-import { RedisLibrary } from '../libraries/redis-library.ts';
-import type { ScriptHost } from '../libraries/redis-library.ts';
-import { StringLibrary } from '../libraries/string-library.ts';
-import { StructLibrary } from '../libraries/struct-library.ts';
-import { tableLibrary } from '../libraries/table-library.ts';
+import { compileChunk } from '../libraries/base-library.ts';
 import { globalsIndex, luaType } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
-import { LuaMachine } from '../lua/lua-machine.ts';
 import type { MemoryImage } from '../lua/memory-image.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
 import { DeferredReply } from './deferred-reply.ts';
-import { FunctionRegistration } from './function-registration.ts';
 import type { FunctionInfo } from './function-registration.ts';
-import { protectGlobals, raiseUndefinedGlobal, removeForbiddenGlobals } from './globals.ts';
-import { functionsOf, installLibrary } from './lua-context.ts';
-import type { LuaContext, LuaLibrary } from './lua-context.ts';
-import { describeError, placeOf, readError } from './script-error.ts';
-import {
-  BudgetSpent,
-  bytesPerUnit,
-  unitsPerError,
-  unitsPerHostCall,
-  WorkBudget,
-  workInterval,
-} from './work-budget.ts';
+import { Sandbox } from './sandbox.ts';
+import type { ScriptCall } from './script-call.ts';
+import { lineOf, placeOf, readError } from './script-error.ts';
 import { writeResult } from './write-result.ts';
 
 /** Position on the main stack of every image. */
@@ -57,27 +38,6 @@ export interface CompiledScript {
   readonly image: MemoryImage;
 }
 
-export interface ScriptCall {
-  readonly keys: readonly string[];
-  readonly args: readonly string[];
-  readonly host: ScriptHost;
-  /**
-   * The work that the script may do without a pause, in units of about one Lua instruction. Without
-   * `pauseAfter`, that is all its work.
-   */
-  readonly budget: number;
-  /**
-   * The work after which the script pauses as soon as it can, so that the host can do something
-   * else. It cannot pause within a `pcall`, a coroutine, a metamethod or a function that Lua's
-   * libraries call. Default: never.
-   */
-  readonly pauseAfter?: number;
-  /** For `math.random`: 32 bits. */
-  readonly seed: number;
-  /** The script's name in error messages. */
-  readonly name: string;
-}
-
 /** A library of functions, after its code has run. */
 export interface FunctionLibrary {
   readonly image: MemoryImage;
@@ -97,87 +57,38 @@ export class ScriptSyntaxError extends Error {}
  * only on the script, its arguments and the replies to its commands, and is the same on every node.
  */
 export class ScriptVm {
-  readonly #machine: LuaMachine;
-  readonly #budget = new WorkBudget(() => this.#machine.hastenReport());
-  readonly #redis: RedisLibrary;
-  readonly #json: JsonLibrary;
-  readonly #math: MathLibrary;
-  readonly #functions: FunctionRegistration;
-  readonly #context: LuaContext;
+  readonly #sandbox: Sandbox;
   /** The script may run out of work or memory in the middle of a table that it returns. */
   readonly #result = new DeferredReply();
-  /** The memory before any script. */
-  readonly #base: MemoryImage;
   #paused: ScriptCall | null = null;
 
   constructor({ module, redisVersion }: ScriptVmOptions) {
-    const { charge } = this.#budget;
-    const context = { charge, protocol: 2 } as LuaContext & { machine: LuaMachine };
-    this.#context = context;
-    const redis = new RedisLibrary(context, redisVersion);
-    const json = new JsonLibrary(context);
-    const math = new MathLibrary(context);
-    const string = new StringLibrary(context);
-    this.#redis = redis;
-    this.#json = json;
-    this.#math = math;
-    const registration = new FunctionRegistration(context);
-    this.#functions = registration;
-    const libraries: readonly LuaLibrary[] = [
-      ...[redis, json, math, string, new MsgpackLibrary(context), new StructLibrary(context)],
-      ...[tableLibrary(context), bitLibrary(context)],
-    ];
-    const globals = baseFunctions(context);
-    const onUndefined = (state: number): never => raiseUndefinedGlobal(context.machine, state);
-    const onError = (state: number): number => describeError(context.machine, state);
-    this.#budget.start(Infinity);
-    const machine = new LuaMachine(
-      module,
-      [
-        ...[...libraries.flatMap(functionsOf), ...string.hidden, ...Object.values(globals)],
-        ...[...registration.functions, onUndefined, onError],
-      ],
-      {
-        interval: workInterval,
-        onInterval: (state) => {
-          charge(workInterval);
-          if (this.#budget.isPauseDue) machine.pause(state);
-        },
-        onHostCall: () => charge(unitsPerHostCall),
-        onError: () => charge(unitsPerError),
-        onBytes: (bytes) => charge(bytes / bytesPerUnit),
-        onOutOfMemory: () => {
-          throw new BudgetSpent('not enough memory');
-        },
-      },
-    );
-    this.#machine = machine;
-    context.machine = machine;
-    const { api, state } = machine;
-    removeForbiddenGlobals(machine);
-    api.lua_pushvalue(state, globalsIndex);
-    for (const library of libraries) installLibrary(context, state, library);
-    for (const [name, host] of Object.entries(globals)) {
-      machine.pushFunction(state, host);
-      machine.setField(state, name);
-    }
-    machine.pushFunction(state, onError);
-    machine.setField(state, '__redis__err__handler');
-    api.lua_settop(state, 0);
-    protectGlobals(machine, onUndefined);
-    machine.pushFunction(state, onError);
-    this.#base = machine.save();
+    this.#sandbox = new Sandbox(module, redisVersion);
   }
 
-  /** @throws ScriptSyntaxError */
+  get #machine(): Sandbox['machine'] {
+    return this.#sandbox.machine;
+  }
+
+  /**
+   * The image is the same for all revisions, so that it does not matter when a node compiled it.
+   *
+   * @throws ScriptSyntaxError
+   */
   compile(source: string): CompiledScript {
-    const machine = this.#machine;
-    machine.restore(this.#base);
+    const sandbox = this.#sandbox;
+    sandbox.begin(sandbox.base, 1);
     this.#compile(source, chunkName);
-    this.#addTable('KEYS');
-    this.#addTable('ARGV');
-    machine.api.lua_pushvalue(machine.state, scriptAt);
-    return { image: machine.save() };
+    sandbox.budget.start(Infinity);
+    const machine = this.#machine;
+    try {
+      this.#addTable('KEYS');
+      this.#addTable('ARGV');
+      machine.api.lua_pushvalue(machine.state, scriptAt);
+      return { image: machine.save() };
+    } catch (error) {
+      throw new ScriptSyntaxError(sandbox.reasonOf(error));
+    }
   }
 
   /** Adds a global table, and leaves it on the stack. */
@@ -192,14 +103,17 @@ export class ScriptVm {
   #compile(source: string, name: string): void {
     const machine = this.#machine;
     const { state } = machine;
-    this.#budget.start(loadUnits);
+    this.#sandbox.budget.start(loadUnits);
+    let message: string | null;
     try {
-      if (compileChunk(this.#context, state, source, name) === 0) return;
+      machine.pushText(state, source);
+      if (compileChunk(this.#sandbox, state, name) === 0) return;
+      message = machine.text(state, -1);
     } catch (error) {
-      if (error instanceof BudgetSpent) throw new ScriptSyntaxError('the script is too long');
-      throw error;
+      this.#sandbox.reasonOf(error);
+      message = 'the script is too long';
     }
-    throw new ScriptSyntaxError(machine.text(state, -1) ?? 'not enough memory');
+    throw new ScriptSyntaxError(lineOf(message ?? 'not enough memory'));
   }
 
   /** Whether the last script has paused. Until it has ended, no other script can run. */
@@ -220,35 +134,67 @@ export class ScriptVm {
   }
 
   /**
-   * Runs the code of a library, which registers its functions.
+   * Runs the code of a library, which registers its functions. The result is the same for all
+   * revisions, so that it does not matter when a node loaded it.
    *
    * @throws ScriptSyntaxError, or a FunctionLibraryError if the code fails
    */
   loadLibrary(source: string): FunctionLibrary {
-    const machine = this.#machine;
-    const { api, state } = machine;
-    machine.restore(this.#base);
-    const found = new Map<string, FunctionInfo>();
+    const sandbox = this.#sandbox;
+    sandbox.begin(sandbox.base, 1);
     this.#compile(source, libraryChunkName);
-    this.#budget.start(loadUnits);
-    this.#functions.startLoading(state, found);
+    const functions = new NameMap<FunctionInfo>();
+    return this.#whileLoading(functions, () => {
+      this.#runLibrary();
+      sandbox.budget.start(Infinity);
+      return { image: this.#machine.save(), functions };
+    });
+  }
+
+  /**
+   * Tries the code of a library as Redis loads it: with no global but `redis`, and with nothing in
+   * that but what registers functions and logs. {@link loadLibrary} shows it all globals.
+   *
+   * @throws ScriptSyntaxError, or a FunctionLibraryError if the code fails
+   */
+  checkLibrary(source: string): void {
+    const sandbox = this.#sandbox;
+    sandbox.begin(sandbox.base, 1);
+    this.#whileLoading(new NameMap(), () => {
+      sandbox.registration.restrictGlobals(this.#machine.state, sandbox.onUndefined);
+      this.#compile(source, libraryChunkName);
+      sandbox.follow(2);
+      sandbox.budget.start(loadUnits);
+      this.#runLibrary();
+    });
+  }
+
+  #whileLoading<T>(found: NameMap<FunctionInfo>, load: () => T): T {
+    const sandbox = this.#sandbox;
+    sandbox.budget.start(loadUnits);
     try {
-      if (api.lua_pcall(state, 0, 0, errorHandlerAt) !== 0) {
-        throw new FunctionLibraryError(readError(machine, state).message);
-      }
+      sandbox.registration.startLoading(this.#machine.state, found);
+      return load();
     } catch (error) {
-      if (error instanceof BudgetSpent) throw new FunctionLibraryError(`ERR ${error.message}`);
-      throw error;
+      if (error instanceof FunctionLibraryError || error instanceof ScriptSyntaxError) throw error;
+      throw new FunctionLibraryError(`ERR ${sandbox.reasonOf(error)}`);
     } finally {
-      this.#functions.endLoading();
+      sandbox.registration.endLoading();
     }
-    return { image: machine.save(), functions: found };
+  }
+
+  #runLibrary(): void {
+    const machine = this.#machine;
+    if (machine.api.lua_pcall(machine.state, 0, 0, errorHandlerAt) === 0) return;
+    throw new FunctionLibraryError(lineOf(readError(machine, machine.state).message));
   }
 
   /** Calls a function of a library. Otherwise like {@link run}. */
   callFunction({ image }: FunctionLibrary, call: ScriptCall, reply: ReplySink): number {
     return this.#execute(image, call, reply, (state) => {
-      this.#functions.push(state, call.name);
+      const { registration, isFirstRevision } = this.#sandbox;
+      if (!isFirstRevision) registration.hide(state);
+      registration.push(state, call.name);
       this.#pushTexts(call.keys);
       this.#pushTexts(call.args);
       return 2;
@@ -258,7 +204,7 @@ export class ScriptVm {
   /** Continues the paused script. Otherwise like {@link run}. */
   resume(reply: ReplySink): number {
     const call = this.#pausedCall();
-    this.#budget.start(call.budget, call.pauseAfter);
+    this.#sandbox.budget.start(call.budget, call.pauseAfter);
     return this.#proceed(call, reply, null);
   }
 
@@ -266,15 +212,22 @@ export class ScriptVm {
   stop(message: string, reply: ReplySink): void {
     const { name } = this.#pausedCall();
     const machine = this.#machine;
-    machine.stop();
-    writeError(reply, message, name, placeOf(machine, machine.state, 0));
+    let place: string | null = null;
+    try {
+      machine.stop();
+      place = placeOf(machine, machine.state, 0);
+    } catch (error) {
+      // Lua's memory or the budget can be too full to find the place.
+      this.#sandbox.reasonOf(error);
+    }
+    writeError(reply, message, name, place);
     this.abandon();
   }
 
   /** Forgets the paused script, if there is one. */
   abandon(): void {
     this.#paused = null;
-    this.#redis.connect(null);
+    this.#sandbox.redis.connect(null);
   }
 
   #pausedCall(): ScriptCall {
@@ -290,11 +243,10 @@ export class ScriptVm {
     prepare: (state: LuaStatePointer) => number,
   ): number {
     if (this.#paused !== null) throw new Error('another script has paused');
-    this.#machine.restore(image);
-    this.#budget.start(call.budget, call.pauseAfter);
-    this.#redis.connect(call.host);
-    this.#json.reset();
-    this.#math.seed(call.seed);
+    const sandbox = this.#sandbox;
+    sandbox.begin(image, call.revision ?? 2, call.seed);
+    sandbox.budget.start(call.budget, call.pauseAfter);
+    sandbox.redis.connect(call.host);
     return this.#proceed(call, reply, prepare);
   }
 
@@ -319,24 +271,24 @@ export class ScriptVm {
         writeError(reply, message, call.name, place);
       }
     } catch (error) {
-      if (!(error instanceof BudgetSpent)) throw error;
-      writeError(reply, `ERR ${error.message}`, call.name, null);
+      writeError(reply, `ERR ${this.#sandbox.reasonOf(error)}`, call.name, null);
     } finally {
-      if (this.#paused === null) this.#redis.connect(null);
+      if (this.#paused === null) this.#sandbox.redis.connect(null);
     }
-    return this.#budget.used;
+    return this.#sandbox.budget.used;
   }
 
   #writeResult(reply: ReplySink): void {
     const { state, stack } = this.#machine;
     if (stack.lastType(state) !== luaType.table) {
-      writeResult(this.#context, state, reply);
+      writeResult(this.#sandbox, state, reply);
       return;
     }
     const result = this.#result;
     result.start(reply.protocol);
-    writeResult(this.#context, state, result);
+    writeResult(this.#sandbox, state, result);
     result.writeTo(reply);
+    result.start(reply.protocol);
   }
 
   /** Puts texts into a global table, or replaces a table that is too small for them. */
@@ -360,7 +312,7 @@ export class ScriptVm {
   #addTexts(index: number, values: readonly string[]): void {
     const machine = this.#machine;
     const { api, state, stack } = machine;
-    this.#budget.charge(values.length);
+    this.#sandbox.budget.charge(values.length);
     for (let i = 0; i < values.length; i++) {
       const value = values[i] as string;
       machine.pushText(state, value);
@@ -371,5 +323,5 @@ export class ScriptVm {
 }
 
 function writeError(reply: ReplySink, message: string, name: string, place: string | null): void {
-  reply.error(`${message} script: ${name}${place === null ? '' : `, on ${place}.`}`);
+  reply.error(`${lineOf(message)} script: ${name}${place === null ? '' : `, on ${place}.`}`);
 }

@@ -1,20 +1,25 @@
 import { formatDouble } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { toInt64 } from '../libraries/c-integers.ts';
 import { luaType } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { LuaContext } from './lua-context.ts';
-
-const int64Min = -(2n ** 63n);
+import { lineOf } from './script-error.ts';
+import { BudgetSpent } from './work-budget.ts';
 
 /** Tables nested deeper than this are an error, as in Redis. */
 const depthMax = 1000;
 
-/** A number as C converts it to a signed 64-bit integer on x86-64. */
-export function toInt64(value: number): number | bigint {
-  const whole = Math.trunc(value);
-  if (Number.isSafeInteger(whole)) return whole + 0;
-  if (!(Math.abs(whole) < 2 ** 63)) return int64Min;
-  return BigInt(whole);
+/** A table may hold one string or table many times, so Lua's memory does not limit a result. */
+const resultBytesMax = 256 * 1024 * 1024;
+const bytesPerValue = 32;
+const unitsPerTable = 60;
+
+/** Pays for a part of the result, before it is copied out of Lua. */
+function hold(context: LuaContext, bytes: number): void {
+  context.surcharge(bytes / 4);
+  context.heldBytes += bytes;
+  if (context.heldBytes > resultBytesMax) throw new BudgetSpent('the result is too large');
 }
 
 /**
@@ -30,6 +35,7 @@ export function writeResult(
   const { machine } = context;
   const { api, stack } = machine;
   context.charge(1);
+  hold(context, bytesPerValue);
   if (depth > depthMax || api.lua_checkstack(state, 4) === 0) {
     reply.error('ERR reached lua stack limit');
     api.lua_settop(state, -2);
@@ -37,6 +43,7 @@ export function writeResult(
   }
   switch (stack.lastType(state)) {
     case luaType.string:
+      hold(context, stack.lastLength(state));
       reply.bulk(stack.lastText(state));
       break;
     case luaType.number:
@@ -69,6 +76,7 @@ function writeTable(
 ): void {
   const { machine } = context;
   const { api } = machine;
+  context.surcharge(unitsPerTable);
   /** Pushes a field and tells whether it has the type; else it is popped. */
   const has = (name: string, type: number): boolean => {
     machine.getField(state, -1, name);
@@ -77,7 +85,8 @@ function writeTable(
     return false;
   };
   const popText = (): string => {
-    const text = machine.text(state, -1) as string;
+    const text = lineOf(machine.text(state, -1) as string);
+    hold(context, 4 * text.length);
     api.lua_settop(state, -2);
     return text;
   };
@@ -95,6 +104,7 @@ function writeTable(
     machine.getField(state, -2, 'string');
     const [format, text] = [machine.text(state, -2), machine.text(state, -1)];
     api.lua_settop(state, -4);
+    hold(context, (format?.length ?? 0) + (text?.length ?? 0));
     if (format === null || text === null) reply.array(0);
     else reply.verbatim(format.slice(0, 3), text);
   } else writeArray(context, state, reply, depth);

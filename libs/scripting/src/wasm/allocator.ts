@@ -41,7 +41,8 @@ import {
  */
 
 const classCount = 128;
-const limitAt = 4;
+/** Where the header has the address at which the arena ends. */
+export const limitAt = 4;
 const freeListsAt = 8;
 
 /** Bytes at the start of the arena that belong to the allocator. */
@@ -52,10 +53,11 @@ export const hasFreedAddress = 12;
 
 const pageShift = 16;
 
-const [creditUsed, sizeClass, take, release, reallocate] = [0, 1, 2, 3, 4];
+const [creditUsed, cannotGrow, sizeClass, take, release, reallocate] = [0, 1, 2, 3, 4, 5];
 
 /**
- * The module for an arena that starts at `arena`. It imports `host.creditUsed` and exports `alloc`.
+ * The module for an arena that starts at `arena`. It exports `alloc`, and imports `host.creditUsed`
+ * and `host.cannotGrow`. The latter must throw, because the script would go on elsewhere.
  */
 export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
   const [size, bits] = [0, 1];
@@ -81,7 +83,7 @@ export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
     ...[get(end), memoryPages, constant(pageShift), shiftLeft, isAbove],
     when(
       ...[get(end), constant(2 ** pageShift - 1), add, constant(pageShift), shiftRight],
-      ...[memoryPages, subtract, growMemory, constant(-1), isEqual, when(constant(0), finish)],
+      ...[memoryPages, subtract, growMemory, constant(-1), isEqual, when(call(cannotGrow))],
     ),
     ...[constant(arena), get(end), store(), get(block)],
   ];
@@ -116,7 +118,11 @@ export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
   ];
   return encodeModule({
     importsMemory: true,
-    imports: [{ module: 'host', name: 'creditUsed', signature: { parameters: 0, results: 0 } }],
+    imports: ['creditUsed', 'cannotGrow'].map((name) => ({
+      module: 'host',
+      name,
+      signature: { parameters: 0, results: 0 },
+    })),
     functions: [
       { signature: { parameters: 1, results: 1 }, locals: 1, code: sizeClassCode.flat() },
       { signature: { parameters: 1, results: 1 }, locals: 4, code: takeCode.flat() },

@@ -43,6 +43,17 @@ export function unsigned(value: number): number[] {
   return bytes;
 }
 
+/** Reads an unsigned LEB128 integer. */
+export function readUnsigned(bytes: Uint8Array, start: number): { value: number; next: number } {
+  let value = 0;
+  let at = start;
+  for (let shift = 0; ; shift += 7) {
+    const byte = bytes[at++] as number;
+    value += (byte & 0x7f) * 2 ** shift;
+    if (byte < 0x80) return { value, next: at };
+  }
+}
+
 /** A signed LEB128 integer. */
 export function signed(value: number): number[] {
   const bytes: number[] = [];

@@ -1,24 +1,26 @@
-import { unsigned } from './encoder.ts';
-import { loop } from './instructions.ts';
+import { readUnsigned, unsigned } from './encoder.ts';
+import { findLoops } from './find-loops.ts';
 
 /** Code to add to a function of a module. It must leave the stack as it was. */
 export interface Insertion {
-  /** Runs when the function is called. */
-  readonly atStart?: readonly number[];
-  /** Runs in each round of each loop. */
-  readonly inLoops?: readonly number[];
-  /** The number of loops of the function, which is checked. */
-  readonly loops?: number;
+  /** The index of the function. */
+  readonly into: number;
+  /**
+   * Where the code runs: when the function is called, in each round of its loops from the one with
+   * this index on, or after instructions that the function has exactly once.
+   */
+  readonly at: 'start' | { readonly loopsFrom: number } | { readonly after: readonly number[] };
+  readonly code: readonly number[];
 }
 
 const headerBytes = 8;
 const codeSection = 10;
 
-/** Returns a module with code added to some of its functions, which are named by their index. */
+/** Returns a module with code added to some of its functions. */
 export function insertCode(
   module: Uint8Array,
   importedFunctions: number,
-  insertions: ReadonlyMap<number, Insertion>,
+  insertions: readonly Insertion[],
 ): Uint8Array<ArrayBuffer> {
   for (let at = headerBytes; at < module.length;) {
     const size = readUnsigned(module, at + 1);
@@ -42,7 +44,7 @@ export function insertCode(
 function changeBodies(
   section: Uint8Array,
   importedFunctions: number,
-  insertions: ReadonlyMap<number, Insertion>,
+  insertions: readonly Insertion[],
 ): Uint8Array {
   const count = readUnsigned(section, 0);
   const parts = [section.subarray(0, count.next)];
@@ -50,32 +52,39 @@ function changeBodies(
   for (let i = 0; i < count.value; i++) {
     const size = readUnsigned(section, at);
     const end = size.next + size.value;
-    const insertion = insertions.get(importedFunctions + i);
-    if (insertion === undefined) parts.push(section.subarray(at, end));
-    else {
-      const body = changeBody(section.subarray(size.next, end), insertion);
-      parts.push(Uint8Array.from(unsigned(body.length)), body);
-    }
+    const own = insertions.filter(({ into }) => into === importedFunctions + i);
+    const body = changeBody(section.subarray(size.next, end), own);
+    parts.push(Uint8Array.from(unsigned(body.length)), body);
     at = end;
   }
   return Buffer.concat(parts);
 }
 
-function changeBody(body: Uint8Array, insertion: Insertion): Uint8Array {
-  const { atStart = [], inLoops = [], loops = 0 } = insertion;
-  const start = endOfLocals(body);
-  const parts = [body.subarray(0, start), Uint8Array.from(atStart)];
-  let from = start;
-  let found = 0;
-  for (let at = start; inLoops.length > 0 && at < body.length; at++) {
-    if (body[at] !== loop[0] || body[at + 1] !== loop[1]) continue;
-    parts.push(body.subarray(from, at + loop.length), Uint8Array.from(inLoops));
-    from = at + loop.length;
-    found++;
+function changeBody(body: Uint8Array, insertions: readonly Insertion[]): Uint8Array {
+  const places = insertions
+    .flatMap(({ at, code }) => positionsOf(at, body).map((position) => ({ position, code })))
+    .sort((a, b) => a.position - b.position);
+  const parts: Uint8Array[] = [];
+  let from = 0;
+  for (const { position, code } of places) {
+    parts.push(body.subarray(from, position), Uint8Array.from(code));
+    from = position;
   }
-  // The same bytes could mean something else in the middle of an instruction.
-  if (found !== loops) throw new Error(`a function has ${found} loops instead of ${loops}`);
   return Buffer.concat([...parts, body.subarray(from)]);
+}
+
+function positionsOf(at: Insertion['at'], body: Uint8Array): number[] {
+  if (at === 'start') return [endOfLocals(body)];
+  if ('loopsFrom' in at) return findLoops(body, endOfLocals(body)).slice(at.loopsFrom);
+  return [onlyPositionOf(at.after, body) + at.after.length];
+}
+
+/** @throws Error unless the bytes have the pattern exactly once */
+export function onlyPositionOf(pattern: readonly number[], bytes: Uint8Array): number {
+  const [all, wanted] = [Buffer.from(bytes), Buffer.from(pattern)];
+  const position = all.indexOf(wanted);
+  if (position !== -1 && position === all.lastIndexOf(wanted)) return position;
+  throw new Error(`the module does not have the code ${wanted.toString('hex')} exactly once`);
 }
 
 /** Behind the declarations of local variables, which are pairs of a number and a type. */
@@ -84,15 +93,4 @@ function endOfLocals(body: Uint8Array): number {
   let at = groups.next;
   for (let i = 0; i < groups.value; i++) at = readUnsigned(body, at).next + 1;
   return at;
-}
-
-/** Reads an unsigned LEB128 integer. */
-function readUnsigned(bytes: Uint8Array, start: number): { value: number; next: number } {
-  let value = 0;
-  let at = start;
-  for (let shift = 0; ; shift += 7) {
-    const byte = bytes[at++] as number;
-    value += (byte & 0x7f) * 2 ** shift;
-    if (byte < 0x80) return { value, next: at };
-  }
 }

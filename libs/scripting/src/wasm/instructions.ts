@@ -9,6 +9,7 @@ export const constant = (value: number): number[] => [0x41, ...signed(value)];
 export const load = (offset = 0): number[] => [0x28, 2, ...unsigned(offset)];
 export const loadByte = (offset = 0): number[] => [0x2d, 0, ...unsigned(offset)];
 export const store = (offset = 0): number[] => [0x36, 2, ...unsigned(offset)];
+export const storeDouble = (offset = 0): number[] => [0x39, 3, ...unsigned(offset)];
 export const call = (index: number): number[] => [0x10, ...unsigned(index)];
 export const when = (...body: number[][]): number[] => [0x04, 0x40, ...body.flat(), 0x0b];
 /** The beginning of a loop without a result. */
@@ -24,6 +25,7 @@ export const subtract = [0x6b];
 export const and = [0x71];
 export const shiftLeft = [0x74];
 export const shiftRight = [0x76];
+export const drop = [0x1a];
 export const select = [0x1b];
 export const finish = [0x0f];
 export const memoryPages = [0x3f, 0];

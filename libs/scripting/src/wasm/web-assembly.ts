@@ -7,6 +7,7 @@ export interface WasmModule {
 
 export interface WasmMemory {
   readonly buffer: ArrayBuffer;
+  grow(pages: number): number;
 }
 
 export interface WasmTable {
@@ -28,6 +29,8 @@ interface WebAssemblyApi {
     new (bytes: Uint8Array): WasmModule;
     imports(module: WasmModule): readonly WasmImport[];
   };
+  /** The class of traps. */
+  readonly RuntimeError: new () => Error;
   readonly Instance: new (
     module: WasmModule,
     imports: WasmImports,

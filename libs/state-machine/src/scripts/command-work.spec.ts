@@ -1,6 +1,6 @@
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { describe, expect, it } from '@jest/globals';
-import { Keyspace } from '@kiwi/keyspace';
+import { Keyspace, revision } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { Executor } from '../executor.ts';
@@ -9,7 +9,8 @@ import { ScriptEngine } from './script-engine.ts';
 const table = new CommandTable(dataCommands);
 const scripts = new ScriptEngine({ lua: loadLua, commands: () => table });
 const all = new CommandTable([...dataCommands, ...scripts.commands]);
-const executor = new Executor(new Keyspace(), () => undefined);
+const keyspace = new Keyspace();
+const executor = new Executor(keyspace, () => undefined);
 
 function run(...args: string[]): string {
   const reply = new ReplyEncoder();
@@ -47,7 +48,9 @@ describe('the work of a command in a script', () => {
 
   it('is refused before it begins when the script may not do it', () => {
     const source = `redis.call('setrange', 'huge', 500000000, 'x')`;
+    keyspace.revision = revision.first;
     expect(run('EVAL', source, '0')).toContain('used up its budget of work');
+    keyspace.revision = revision.second;
     expect(run('EXISTS', 'huge')).toBe(':0\r\n');
   });
 });

@@ -1,6 +1,7 @@
 import { keyArguments } from '@kiwi/commands';
 import type { CommandContext, CommandInfo } from '@kiwi/commands';
 import { stringBytesMax } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import type { ReadonlyValue } from '@kiwi/keyspace';
 
 /** Bytes of a string that cost as much as one element. */
@@ -9,6 +10,8 @@ const bytesPerElement = 32;
 const defaultPage = 10;
 /** Work to compare a key or an element with a pattern. */
 const unitsPerKey = 50;
+const namesPerPart = 1024;
+const unitsPerName = 10;
 /** Work to read one HyperLogLog. */
 const hyperLogLogUnits = 4_000;
 
@@ -33,19 +36,38 @@ const smallest =
     return sizes.length === 0 ? 0 : units * sizes.length * Math.min(...sizes);
   };
 
+/**
+ * Work of a command that stores what it reads. From the second revision on, a unit buys about two
+ * bytes, so that a script cannot fill the memory between two pauses.
+ */
+const storing =
+  (first: Work, later: Work): Work =>
+  (context, args, command) =>
+    (context.keyspace.revision >= revision.second ? later : first)(context, args, command);
+
 /** Units for each element that one page of a scan visits. */
 const page: Work = (context, args, command) => {
   const option = args.findIndex((arg) => arg.toLowerCase() === 'count');
   const count = option === -1 ? defaultPage : Number(args[option + 1]);
   const [size = context.db.size] = sizesOf(context, args, command);
-  return unitsPerKey * Math.min(count, size) || 0;
+  const units = unitsPerKey * Math.min(count, size) || 0;
+  // The first revision refunds work for a negative count.
+  if (context.keyspace.revision < revision.second) return units;
+  // A page of a collection looks at all names of one of its parts, whatever the count is.
+  const part = command.name === 'scan' ? 0 : Math.min(size, namesPerPart);
+  return Math.max(0, units) + unitsPerName * part;
 };
 
 /** Units for a string that grows to hold a bit. Null bytes fill the gap. */
-function growth({ db }: CommandContext, [, key = '']: readonly string[], bit: number): number {
+function growth(
+  { db, keyspace }: CommandContext,
+  [, key = '']: readonly string[],
+  bit: number,
+): number {
   // The command refuses such an offset, and its error tells more.
   if (bit >= stringBytesMax * 8) return 0;
-  return Math.max(0, bit / 8 / bytesPerElement - sizeOf(db.peek(key))) || 0;
+  const elements = Math.max(0, bit / 8 / bytesPerElement - sizeOf(db.peek(key))) || 0;
+  return keyspace.revision >= revision.second ? (elements * bytesPerElement) / 2 : elements;
 }
 
 /** The growth by BITFIELD, whose offsets follow types such as `u8`; `#1` counts whole fields. */
@@ -61,15 +83,21 @@ const bitfield: Work = (context, args) => {
 const works: Readonly<Record<string, Work>> = {
   keys: ({ db }) => (unitsPerKey / 2) * db.size,
   ...{ scan: page, hscan: page, sscan: page, zscan: page },
-  ...{ sort: all(60), sort_ro: all(60), copy: all(20), dump: all(8) },
+  ...{ sort: all(60), sort_ro: all(60), copy: storing(all(20), all(40)), dump: all(8) },
   ...{ lpos: all(2), lrem: all(4), linsert: all(2) },
-  ...{ sdiff: all(20), sdiffstore: all(30), sunion: all(20), sunionstore: all(30) },
+  ...{
+    sdiff: all(20),
+    sdiffstore: storing(all(30), all(50)),
+    sunion: all(20),
+    sunionstore: storing(all(30), all(50)),
+  },
   ...{ sinter: smallest(60), sintercard: smallest(60), sinterstore: smallest(60) },
   ...{ zdiff: all(60), zdiffstore: all(80), zunion: all(60), zunionstore: all(80) },
   ...{ zinter: smallest(60), zintercard: smallest(20), zinterstore: smallest(80) },
   ...{ geosearch: all(20), geosearchstore: all(40), georadius: all(40), georadius_ro: all(20) },
   ...{ georadiusbymember: all(40), georadiusbymember_ro: all(20) },
-  ...{ bitcount: all(1), bitpos: all(1), bitop: all(4) },
+  ...{ bitcount: all(1), bitpos: all(1), bitop: storing(all(4), all(16)) },
+  zrangestore: storing(() => 0, all(40)),
   bitfield,
   setbit: (context, args) => growth(context, args, Number(args[2])),
   setrange: (context, args) => growth(context, args, 8 * Number(args[2])),

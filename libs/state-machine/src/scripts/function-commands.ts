@@ -1,5 +1,6 @@
 import { CommandError, containerOf, globMatch, helpLines } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import type { Revision } from '@kiwi/keyspace';
 import { readFunctionPayload, writeFunctionPayload } from '@kiwi/rdb';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { StoredLibrary } from './function-store.ts';
@@ -78,12 +79,13 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           since: '7.0.0',
           summary: 'Adds a library of functions.',
           complexity: 'O(1) (considering compilation time is redundant)',
-          handler: (_, args, reply) => {
+          handler: ({ keyspace }, args, reply) => {
             const options = args.slice(2, -1);
             const unknown = options.find((option) => option.toLowerCase() !== 'replace');
             if (unknown !== undefined)
               throw new CommandError(`ERR Unknown option given: ${unknown}`);
-            reply.bulk(functions.add(args.at(-1) as string, options.length > 0));
+            const request = { command: 'load', rules: keyspace.revision } as const;
+            reply.bulk(functions.add(args.at(-1) as string, options.length > 0, request));
           },
         },
         {
@@ -111,8 +113,9 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           summary: 'Deletes all libraries and functions.',
           complexity: 'O(N) where N is the number of functions deleted',
           handler: (_, args, reply) => {
+            if (args.length > 3) throw tooManyArguments(args);
             const isKnown = args.length === 2 || /^a?sync$/i.test(args[2] as string);
-            if (args.length > 3 || !isKnown) {
+            if (!isKnown) {
               throw new CommandError('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
             }
             functions.clear();
@@ -128,7 +131,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           since: '7.0.0',
           summary: 'Adds the libraries of a value that FUNCTION DUMP returned.',
           complexity: 'O(N) where N is the number of functions on the payload',
-          handler: (_, args, reply) => restore(engine, args, reply),
+          handler: ({ keyspace }, args, reply) => restore(engine, keyspace.revision, args, reply),
         },
         {
           ...subcommand,
@@ -224,9 +227,21 @@ function writeRunning({ control, runningMs }: ScriptEngine, reply: ReplySink): v
   reply.integer(Math.round(runningMs()));
 }
 
-function restore({ functions }: ScriptEngine, args: readonly string[], reply: ReplySink): void {
+function tooManyArguments([, name]: readonly string[]): CommandError {
+  return new CommandError(
+    `ERR unknown subcommand or wrong number of arguments for '${name}'. Try FUNCTION HELP.`,
+  );
+}
+
+function restore(
+  { functions }: ScriptEngine,
+  rules: Revision,
+  args: readonly string[],
+  reply: ReplySink,
+): void {
+  if (args.length > 4) throw tooManyArguments(args);
   const policy = (args[3] ?? 'append').toLowerCase();
-  if (args.length > 4 || !['flush', 'append', 'replace'].includes(policy)) {
+  if (!['flush', 'append', 'replace'].includes(policy)) {
     throw new CommandError(
       'ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.',
     );
@@ -235,7 +250,8 @@ function restore({ functions }: ScriptEngine, args: readonly string[], reply: Re
   if (sources === null) throw new CommandError('ERR DUMP payload version or checksum are wrong');
   functions.atomically(() => {
     if (policy === 'flush') functions.clear();
-    for (const source of sources) functions.add(source, policy === 'replace');
+    for (const source of sources)
+      functions.add(source, policy === 'replace', { command: 'restore', rules });
   });
   reply.ok();
 }

@@ -1,12 +1,10 @@
 import { CommandError } from '@kiwi/commands';
 import { NameMap } from '@kiwi/datatypes';
-import {
-  FunctionLibraryError,
-  imageBytes,
-  isFunctionName,
-  ScriptSyntaxError,
-} from '@kiwi/scripting';
-import type { FunctionInfo, FunctionLibrary } from '@kiwi/scripting';
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
+import { FunctionLibraryError, imageBytes, ScriptSyntaxError } from '@kiwi/scripting';
+import type { FunctionInfo, FunctionLibrary, ScriptVm } from '@kiwi/scripting';
+import { parseLibraryHeader } from './library-header.ts';
 
 /**
  * Limit for all libraries together. A short library can fill a large memory image, and only its
@@ -22,22 +20,31 @@ export interface StoredLibrary {
   readonly name: string;
   readonly source: string;
   readonly library: FunctionLibrary;
+  /** The names of its functions by their lower case. */
+  readonly names: NameMap<string>;
 }
 
 /** A function and its library. */
 export interface StoredFunction {
+  /** As the library spells it. */
+  readonly name: string;
   readonly library: FunctionLibrary;
   readonly info: FunctionInfo;
 }
 
+/** Why a library is added. One that was accepted before must be accepted again. */
+export interface LibraryRequest {
+  readonly command: 'load' | 'restore';
+  readonly rules: Revision;
+}
+
 /** Libraries of functions by name. They are replicated state, like scripts. */
 export class FunctionStore {
-  readonly #load: (code: string) => FunctionLibrary;
+  readonly #vm: () => ScriptVm;
   #libraries = new NameMap<StoredLibrary>();
 
-  /** @param load runs the code of a library, without its header */
-  constructor(load: (code: string) => FunctionLibrary) {
-    this.#load = load;
+  constructor(vm: () => ScriptVm) {
+    this.#vm = vm;
   }
 
   get libraries(): readonly StoredLibrary[] {
@@ -51,31 +58,48 @@ export class FunctionStore {
     return bytes;
   }
 
-  find(name: string): StoredFunction | undefined {
+  /** The exact name comes first, because the first revision accepts names that differ in case. */
+  find(name: string, rules: Revision): StoredFunction | undefined {
     for (const { library } of this.#libraries.values()) {
       const info = library.functions.get(name);
-      if (info !== undefined) return { library, info };
+      if (info !== undefined) return { name, library, info };
+    }
+    if (rules < revision.second) return undefined;
+    const lowerCase = name.toLowerCase();
+    for (const { names } of this.#libraries.values()) {
+      const spelling = names.get(lowerCase);
+      if (spelling !== undefined) return this.find(spelling, rules);
     }
     return undefined;
   }
 
   /**
    * Loads a library and returns its name.
-   * @param isLimited false for a library that was accepted before, and at the first revision
+   * @param request none for a library of a checkpoint
    */
-  add(source: string, replaces: boolean, isLimited = false): string {
-    const { name, code } = parseHeader(source);
+  add(source: string, replaces: boolean, request?: LibraryRequest): string {
+    const isLimited = request !== undefined && request.rules >= revision.second;
+    const isStrict = isLimited && request.command === 'load';
+    const { name, code } = parseLibraryHeader(
+      source,
+      isLimited && !isStrict ? undefined : request?.rules,
+    );
     if (!replaces && this.#libraries.has(name)) {
-      throw new CommandError(`ERR Library '${name}' already exists`);
+      const shown = request?.command === 'restore' ? name : `'${name}'`;
+      throw new CommandError(`ERR Library ${shown} already exists`);
     }
-    const library = this.#run(code);
+    const library = this.#run(code, isStrict);
+    const others = this.libraries.filter((other) => other.name !== name);
+    const names = new NameMap<string>();
     for (const one of library.functions.keys()) {
-      const owner = this.libraries.find((other) => other.library.functions.has(one));
-      if (owner !== undefined && owner.name !== name) {
-        throw new CommandError(`ERR Function ${one} already exists`);
-      }
+      const lowerCase = one.toLowerCase();
+      const isTaken = others.some((other) =>
+        isStrict ? other.names.has(lowerCase) : other.library.functions.has(one),
+      );
+      if (isTaken) throw new CommandError(`ERR Function ${one} already exists`);
+      names.set(lowerCase, one);
     }
-    const stored = { name, source, library };
+    const stored = { name, source, library, names };
     const replaced = this.#libraries.get(name);
     const growth = bytesOf(stored) - (replaced === undefined ? 0 : bytesOf(replaced));
     if (isLimited && growth > 0 && this.memoryBytes + growth > librariesBytesMax) throw noRoom;
@@ -102,10 +126,11 @@ export class FunctionStore {
     }
   }
 
-  #run(code: string): FunctionLibrary {
+  #run(code: string, isStrict: boolean): FunctionLibrary {
     let library: FunctionLibrary;
     try {
-      library = this.#load(code);
+      if (isStrict) this.#vm().checkLibrary(code);
+      library = this.#vm().loadLibrary(code);
     } catch (error) {
       if (error instanceof ScriptSyntaxError) {
         throw new CommandError(`ERR Error compiling function: ${error.message}`);
@@ -122,30 +147,4 @@ export class FunctionStore {
 
 function bytesOf({ source, library }: StoredLibrary): number {
   return source.length + imageBytes(library.image);
-}
-
-/** Reads `#!lua name=<name>`. The code keeps its line numbers. */
-function parseHeader(source: string): { readonly name: string; readonly code: string } {
-  const end = source.indexOf('\n');
-  if (!source.startsWith('#!')) throw new CommandError('ERR Missing library metadata');
-  if (end === -1) throw new CommandError('ERR Invalid library metadata');
-  const [engine = '', ...options] = source.slice(2, end).split(' ').filter(Boolean);
-  let name: string | null = null;
-  for (const option of options) {
-    if (!option.toLowerCase().startsWith('name=')) {
-      throw new CommandError(`ERR Invalid metadata value given: ${option}`);
-    }
-    if (name !== null) {
-      throw new CommandError('ERR Invalid metadata value, name argument was given multiple times');
-    }
-    name = option.slice('name='.length);
-  }
-  if (name === null) throw new CommandError('ERR Library name was not given');
-  if (!isFunctionName(name)) {
-    throw new CommandError(
-      'ERR Library names can only contain letters, numbers, or underscores(_) and must be at least one character long',
-    );
-  }
-  if (engine.toLowerCase() !== 'lua') throw new CommandError(`ERR Engine '${engine}' not found`);
-  return { name, code: source.slice(end) };
 }

@@ -7,6 +7,7 @@ import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
 import { encodeScriptEntry } from '../entry/script-entry.ts';
 import type { ScriptOrder } from '../entry/script-entry.ts';
+import { logFeatures } from '../log-features.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { transactionFrames } from '../sessions/session-frames.ts';
 import { ScriptEngine } from './script-engine.ts';
@@ -162,6 +163,16 @@ describe('short scripts', () => {
     expect(node.get('a')).toBe(2);
     node.steer();
     expect(node.get('a')).toBe(4);
+  });
+
+  it('in one transaction get as much work as Redis does in a second, from the second revision on', () => {
+    const node = new Follower();
+    node.transaction(counting(20_000_000));
+    expect(node.get('a')).toBeUndefined();
+    node.finish();
+    node.machine.features.enable(logFeatures);
+    node.transaction(counting(20_000_000));
+    expect(node.get('a')).toBe(1);
   });
 
   it('in one transaction share one limit, because it does not pause', () => {

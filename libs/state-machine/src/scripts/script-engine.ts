@@ -54,7 +54,7 @@ export interface ScriptRequest {
 /** Runs scripts within log entries and reads, and keeps those that EVALSHA finds. */
 export class ScriptEngine {
   readonly store = new ScriptStore();
-  readonly functions = new FunctionStore((code) => this.#machine().loadLibrary(code));
+  readonly functions = new FunctionStore(() => this.#machine());
   /** EVAL, FCALL, SCRIPT, FUNCTION and so on. */
   readonly commands: readonly DataCommand[];
   /** Receives the messages that scripts publish. */
@@ -170,15 +170,15 @@ export class ScriptEngine {
     if (this.control.continue(request.reply)) return;
     const { args, reply, isReadOnly } = request;
     const name = args[1] as string;
-    const found = this.functions.find(name);
+    const found = this.functions.find(name, request.context.keyspace.revision);
     if (found === undefined) throw new CommandError('ERR Function not found');
     const keyCount = keyCountOf(args, badKeyCount);
     const { flags } = found.info;
     if (isReadOnly && !flags.includes('no-writes')) {
       throw new CommandError('ERR Can not execute a script with write flag using *_ro command.');
     }
-    const call = this.#callOf(request, keyCount, flags, name);
-    this.#ran(request, call, name, this.#machine().callFunction(found.library, call, reply));
+    const call = this.#callOf(request, keyCount, flags, found.name);
+    this.#ran(request, call, found.name, this.#machine().callFunction(found.library, call, reply));
   }
 
   /** SCRIPT LOAD. Returns the SHA-1. */
@@ -246,10 +246,20 @@ export class ScriptEngine {
       onDenied: this.#deny,
     });
     const keys = args.slice(3, 3 + keyCount);
-    const limits = this.work.limitsOf(this.isLogged(), () => this.mayMoveToLog(args));
+    const rules = context.keyspace.revision;
+    const limits = this.work.limitsOf(this.isLogged(), () => this.mayMoveToLog(args), rules);
     if (limits === null) throw commandPaused;
-    const { budget, pauseAfter = budget } = limits;
-    return { keys, args: args.slice(3 + keyCount), host, budget, pauseAfter, seed, name };
+    const { budget, pauseAfter } = limits;
+    return {
+      keys,
+      args: args.slice(3 + keyCount),
+      host,
+      budget,
+      pauseAfter,
+      seed,
+      name,
+      revision: rules,
+    };
   }
 
   #machine(): ScriptVm {

@@ -1,3 +1,6 @@
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
+
 /**
  * Work after which a script pauses as soon as it can, and after which an entry pauses between its
  * commands: some 5 to 25 ms. All limits count units of about one Lua instruction. They are part of
@@ -6,10 +9,11 @@
 const restAfter = 1_000_000;
 
 /**
- * Maximum work without a pause: some 50 to 250 ms, during which the node does nothing else. That is
- * well below an election time-out.
+ * Maximum work without a pause. It is about what Redis does in a second, and takes some 2 to 10 s.
+ * The node does nothing else meanwhile, so this must stay well below `cluster.busy_timeout_ms`.
  */
-const unpausedMax = 10_000_000;
+const unpausedMax = 500_000_000;
+const firstUnpausedMax = 10_000_000;
 
 /** Maximum work of a script that pauses: some 5 to 25 s. */
 export const scriptUnitsMax = 1_000_000_000;
@@ -17,11 +21,8 @@ export const scriptUnitsMax = 1_000_000_000;
 /** The limits of one script; see `ScriptCall`. */
 export interface ScriptLimits {
   readonly budget: number;
-  readonly pauseAfter?: number;
+  readonly pauseAfter: number;
 }
-
-const pausing: ScriptLimits = { budget: unpausedMax, pauseAfter: restAfter };
-const unpaused: ScriptLimits = { budget: unpausedMax };
 
 /** Maximum work of reads in one turn of the event loop, if they can be moved to the log. */
 const readsPerTurn = 4 * restAfter;
@@ -33,8 +34,8 @@ export class ScriptWork {
   #sinceRest = 0;
   #readsInTurn = 0;
   /**
-   * The work that the scripts of the running transaction may still do together, because it cannot
-   * pause. Scripts outside the log have a limit of their own, because only the client's node runs
+   * The work that the scripts of the running transaction have done. They share one limit, because
+   * it cannot pause. Scripts outside the log have a limit of their own, because only the client's node runs
    * them.
    */
   #transaction: { logged: number; reads: number } | null = null;
@@ -53,7 +54,7 @@ export class ScriptWork {
   }
 
   transactionBegins(): void {
-    this.#transaction = { logged: unpausedMax, reads: unpausedMax };
+    this.#transaction = { logged: 0, reads: 0 };
   }
 
   transactionEnds(): void {
@@ -61,23 +62,26 @@ export class ScriptWork {
   }
 
   /** Null: the script must not run now, but in the log. */
-  limitsOf(isLogged: boolean, mayMoveToLog: () => boolean): ScriptLimits | null {
+  limitsOf(isLogged: boolean, mayMoveToLog: () => boolean, rules: Revision): ScriptLimits | null {
+    const budget = rules >= revision.second ? unpausedMax : firstUnpausedMax;
     const transaction = this.#transaction;
     if (transaction !== null) {
-      return { budget: Math.max(0, isLogged ? transaction.logged : transaction.reads) };
+      const left = Math.max(0, budget - (isLogged ? transaction.logged : transaction.reads));
+      return { budget: left, pauseAfter: left };
     }
-    if (isLogged) return pausing;
-    if (!mayMoveToLog()) return unpaused;
-    return this.#readsInTurn < readsPerTurn ? pausing : null;
+    if (isLogged) return { budget, pauseAfter: restAfter };
+    if (!mayMoveToLog()) return { budget, pauseAfter: budget };
+    return this.#readsInTurn < readsPerTurn ? { budget, pauseAfter: restAfter } : null;
   }
 
   done(isLogged: boolean, units: number): void {
-    if (this.#transaction !== null) this.#transaction[isLogged ? 'logged' : 'reads'] -= units;
+    if (this.#transaction !== null) this.#transaction[isLogged ? 'logged' : 'reads'] += units;
     if (!isLogged) {
       this.#readsInTurn += units;
       return;
     }
-    this.logged += units;
+    // A script of the first revision can report NaN.
+    this.logged += units || 0;
     this.#sinceRest += units;
   }
 }

@@ -2,6 +2,7 @@ import { parseDouble } from '@kiwi/datatypes';
 import type { LuaStatePointer } from '../../lua/lua-api.ts';
 import type { LuaContext } from '../../vm/lua-context.ts';
 import { badArgument, textArgument } from '../library-arguments.ts';
+import { TextBuilder } from '../text-builder.ts';
 import { depthCeiling } from './json-settings.ts';
 import type { JsonSettings } from './json-settings.ts';
 
@@ -27,18 +28,24 @@ const tokenNames: Readonly<Record<string, string>> = {
 };
 
 type Token =
-  | { readonly kind: 'string'; readonly text: string }
+  | { readonly kind: 'string'; readonly text: TextBuilder }
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'true' | 'false' | 'null' | 'end' | 'error'; readonly reason?: string }
   | { readonly kind: 'sign'; readonly sign: string };
 
 /** Work for each value beside its text. */
 const unitsPerRead = 40;
+const unitsPerEscape = 4;
+const unitsPerUnicodeEscape = 30;
+
+const isSpace = (code: number): boolean => code === 32 || code === 10 || code === 13 || code === 9;
+const shortInteger = /-?\d{1,15}(?![\w.])/y;
 
 /** One call of `cjson.decode`. */
 export class JsonDecoder {
   readonly #context: LuaContext;
   readonly #settings: Readonly<JsonSettings>;
+  #state: LuaStatePointer = 0;
   #text = '';
   #at = 0;
   /** Where the last token began, for messages. */
@@ -54,8 +61,10 @@ export class JsonDecoder {
     if (machine.api.lua_gettop(state) !== 1) {
       badArgument(this.#context, state, 1, 'decode', 'expected 1 argument');
     }
+    this.#state = state;
     this.#text = textArgument(this.#context, state, 1, 'decode');
     this.#context.charge(this.#text.length / 4);
+    this.#context.surcharge(this.#text.length / 2);
     if (/^(?:\0|[^\0]\0)/.test(this.#text)) {
       this.#fail(state, 'JSON parser does not support UTF-16 or UTF-32');
     }
@@ -85,7 +94,7 @@ export class JsonDecoder {
     const { machine } = this.#context;
     const { api } = machine;
     this.#context.charge(unitsPerRead);
-    if (token.kind === 'string') machine.pushText(state, token.text);
+    if (token.kind === 'string') token.text.push();
     else if (token.kind === 'number') api.lua_pushnumber(state, token.value);
     else if (token.kind === 'true') api.lua_pushboolean(state, 1);
     else if (token.kind === 'false') api.lua_pushboolean(state, 0);
@@ -97,7 +106,7 @@ export class JsonDecoder {
 
   #descend(state: LuaStatePointer, depth: number): void {
     const { api } = this.#context.machine;
-    const isTooDeep = depth > Math.min(this.#settings.decodeDepth, depthCeiling);
+    const isTooDeep = depth > this.#settings.decodeDepth || depth > depthCeiling;
     if (!isTooDeep && api.lua_checkstack(state, 3) !== 0) return;
     this.#fail(state, `Found too many nested data structures (${depth}) at character ${this.#at}`);
   }
@@ -128,7 +137,7 @@ export class JsonDecoder {
     if (token.kind === 'sign' && token.sign === '}') return;
     for (;;) {
       if (token.kind !== 'string') this.#unexpected(state, 'object key string', token);
-      machine.pushText(state, (token as { text: string }).text);
+      token.text.push();
       token = this.#token();
       if (token.kind !== 'sign' || token.sign !== ':') this.#unexpected(state, 'colon', token);
       this.#read(state, this.#token(), depth);
@@ -144,7 +153,7 @@ export class JsonDecoder {
 
   #token(): Token {
     const text = this.#text;
-    while (/[ \t\r\n]/.test(text[this.#at] ?? '')) this.#at++;
+    while (isSpace(text.charCodeAt(this.#at))) this.#at++;
     this.#tokenAt = this.#at;
     const character = text[this.#at];
     if (character === undefined) return { kind: 'end' };
@@ -163,6 +172,12 @@ export class JsonDecoder {
   }
 
   #numeral(): Token {
+    shortInteger.lastIndex = this.#at;
+    if (shortInteger.test(this.#text)) {
+      const value = Number(this.#text.slice(this.#at, shortInteger.lastIndex));
+      this.#at = shortInteger.lastIndex;
+      return { kind: 'number', value };
+    }
     const sticky =
       /[-+]?(?:0x[0-9a-f]+(?:\.[0-9a-f]*)?(?:p[-+]?\d+)?|inf(?:inity)?|nan|\d+\.?\d*(?:e[-+]?\d+)?|\.\d+(?:e[-+]?\d+)?)/iy;
     sticky.lastIndex = this.#at;
@@ -172,6 +187,7 @@ export class JsonDecoder {
     if (numeral === undefined || (!isPlain && !this.#settings.decodesInvalidNumbers)) {
       return { kind: 'error', reason: startsLikeNumber ? 'invalid number' : 'invalid token' };
     }
+    this.#context.surcharge(unitsPerRead + numeral.length);
     this.#at += numeral.length;
     if (/nan/i.test(numeral)) return { kind: 'number', value: NaN };
     return { kind: 'number', value: parseDouble(numeral) ?? Number(numeral) };
@@ -179,7 +195,7 @@ export class JsonDecoder {
 
   #string(): Token {
     const text = this.#text;
-    let result = '';
+    const result = new TextBuilder(this.#context, this.#state);
     let from = ++this.#at;
     for (;;) {
       const character = text[this.#at];
@@ -188,25 +204,26 @@ export class JsonDecoder {
         return { kind: 'error', reason: 'unexpected end of string' };
       }
       if (character === '"') {
-        result += text.slice(from, this.#at++);
+        result.add(text.slice(from, this.#at++));
         return { kind: 'string', text: result };
       }
       if (character !== '\\') {
         this.#at++;
         continue;
       }
-      result += text.slice(from, this.#at);
+      result.add(text.slice(from, this.#at));
       const escaped = text[this.#at + 1] ?? '';
+      this.#context.surcharge(escaped === 'u' ? unitsPerUnicodeEscape : unitsPerEscape);
       if (escaped === 'u') {
         const decoded = decodeUnicode(text, this.#at);
         if (decoded === null) {
           this.#tokenAt = this.#at;
           return { kind: 'error', reason: 'invalid unicode escape code' };
         }
-        result += decoded.text;
+        result.add(decoded.text);
         this.#at += decoded.length;
       } else if (escaped in unescapes) {
-        result += unescapes[escaped];
+        result.add(unescapes[escaped] as string);
         this.#at += 2;
       } else {
         this.#tokenAt = this.#at;

@@ -1,12 +1,13 @@
 import { luaType, typeNames } from '../../lua/lua-api.ts';
 import type { LuaStatePointer } from '../../lua/lua-api.ts';
 import type { LuaContext } from '../../vm/lua-context.ts';
-import { badArgument } from '../library-arguments.ts';
-import { formatFloat } from '../string-format.ts';
+import { badArgument, refuse } from '../library-arguments.ts';
+import { formatFloat, unitsOfFloat } from '../string/string-format.ts';
+import { escapesOf, TextBuilder } from '../text-builder.ts';
 import { depthCeiling } from './json-settings.ts';
 import type { JsonSettings } from './json-settings.ts';
 
-const escapes: Readonly<Record<string, string>> = {
+const shortEscapes: Readonly<Record<string, string>> = {
   '"': '\\"',
   '\\': '\\\\',
   '/': '\\/',
@@ -17,8 +18,15 @@ const escapes: Readonly<Record<string, string>> = {
   '\r': '\\r',
 };
 
-/** Work for each value beside its text. */
-const unitsPerWrite = 80;
+const escapes = escapesOf((character, code) => {
+  const isControl = code < 32 || code === 127;
+  const long = isControl ? `\\u${code.toString(16).padStart(4, '0')}` : undefined;
+  return shortEscapes[character] ?? long;
+});
+
+/** Work for each value beside its text, in the first revision and later. */
+const firstUnitsPerWrite = 80;
+const unitsPerWrite = 25;
 
 /** One call of `cjson.encode`. */
 export class JsonEncoder {
@@ -35,39 +43,38 @@ export class JsonEncoder {
     if (machine.api.lua_gettop(state) !== 1) {
       badArgument(this.#context, state, 1, 'encode', 'expected 1 argument');
     }
-    const pieces: string[] = [];
-    this.#write(state, pieces, 0);
-    const text = pieces.join('');
-    this.#context.charge(text.length / 4);
-    machine.pushText(state, text);
+    const result = new TextBuilder(this.#context, state);
+    this.#write(state, result, 0);
+    this.#context.charge(result.length / 4);
+    result.push();
     return 1;
   }
 
   /** Writes the value at the top of the stack and leaves it there. */
-  #write(state: LuaStatePointer, pieces: string[], depth: number): void {
+  #write(state: LuaStatePointer, result: TextBuilder, depth: number): void {
     const { machine } = this.#context;
     const { api } = machine;
-    this.#context.charge(unitsPerWrite);
+    this.#context.charge(this.#context.isFirstRevision ? firstUnitsPerWrite : unitsPerWrite);
     const type = api.lua_type(state, -1);
     switch (type) {
       case luaType.string:
-        pieces.push(encodeText(machine.text(state, -1) as string));
+        addText(result, machine.text(state, -1) as string);
         return;
       case luaType.number:
-        pieces.push(this.#number(state, api.lua_tonumber(state, -1)));
+        result.add(this.#number(state, api.lua_tonumber(state, -1)));
         return;
       case luaType.boolean:
-        pieces.push(api.lua_toboolean(state, -1) === 1 ? 'true' : 'false');
+        result.add(api.lua_toboolean(state, -1) === 1 ? 'true' : 'false');
         return;
       case luaType.table:
-        this.#writeTable(state, pieces, depth + 1);
+        this.#writeTable(state, result, depth + 1);
         return;
       case luaType.nil:
-        pieces.push('null');
+        result.add('null');
         return;
       case luaType.lightUserData:
         if (api.lua_topointer(state, -1) === 0) {
-          pieces.push('null');
+          result.add('null');
           return;
         }
     }
@@ -81,50 +88,55 @@ export class JsonEncoder {
       this.#fail(state, 'Cannot serialise number: must not be NaN or Inf');
     }
     const precision = settings.numberPrecision;
+    // Only the first revision accepts NaN as a precision.
+    if (Number.isNaN(precision)) refuse(this.#context, state, 'the precision is not a number');
+    if (Number.isInteger(value) && value > 0 && value < 10 ** precision) return String(value);
+    this.#context.surcharge(unitsOfFloat(value, precision));
     return formatFloat(value, { flags: '', width: 0, precision, conversion: 'g' });
   }
 
-  #writeTable(state: LuaStatePointer, pieces: string[], depth: number): void {
+  #writeTable(state: LuaStatePointer, result: TextBuilder, depth: number): void {
     const { api } = this.#context.machine;
-    const isTooDeep = depth > Math.min(this.#settings.encodeDepth, depthCeiling);
+    const isTooDeep = depth > this.#settings.encodeDepth || depth > depthCeiling;
     if (isTooDeep || api.lua_checkstack(state, 3) === 0) {
       this.#fail(state, `Cannot serialise, excessive nesting (${depth})`);
     }
     const length = this.#arrayLength(state);
     if (length > 0) {
-      pieces.push('[');
+      result.add('[');
       for (let i = 1; i <= length; i++) {
-        if (i > 1) pieces.push(',');
+        if (i > 1) result.add(',');
         api.lua_rawgeti(state, -1, i);
-        this.#write(state, pieces, depth);
+        this.#write(state, result, depth);
         api.lua_settop(state, -2);
       }
-      pieces.push(']');
-    } else this.#writeObject(state, pieces, depth);
+      result.add(']');
+    } else this.#writeObject(state, result, depth);
   }
 
-  #writeObject(state: LuaStatePointer, pieces: string[], depth: number): void {
+  #writeObject(state: LuaStatePointer, result: TextBuilder, depth: number): void {
     const { machine } = this.#context;
     const { api } = machine;
-    pieces.push('{');
+    result.add('{');
     let isFirst = true;
     api.lua_pushnil(state);
     while (api.lua_next(state, -2) !== 0) {
-      if (!isFirst) pieces.push(',');
+      if (!isFirst) result.add(',');
       isFirst = false;
       const type = api.lua_type(state, -2);
       if (type === luaType.number) {
-        pieces.push('"', this.#number(state, api.lua_tonumber(state, -2)), '":');
+        result.add(`"${this.#number(state, api.lua_tonumber(state, -2))}":`);
       } else if (type === luaType.string) {
-        pieces.push(encodeText(machine.text(state, -2) as string), ':');
+        addText(result, machine.text(state, -2) as string);
+        result.add(':');
       } else {
         const found = typeNames[type];
         this.#fail(state, `Cannot serialise ${found}: table key must be a number or string`);
       }
-      this.#write(state, pieces, depth);
+      this.#write(state, result, depth);
       api.lua_settop(state, -2);
     }
-    pieces.push('}');
+    result.add('}');
   }
 
   /** The length of the table as an array; 0 if it is an object. */
@@ -141,6 +153,7 @@ export class JsonEncoder {
       }
       largest = Math.max(largest, key);
       count++;
+      this.#context.surcharge(2);
     }
     const { sparseRatio, sparseSafe, convertsSparse } = this.#settings;
     if (sparseRatio > 0 && largest > count * sparseRatio && largest > sparseSafe) {
@@ -156,17 +169,8 @@ export class JsonEncoder {
   }
 }
 
-function encodeText(text: string): string {
-  let isPlain = true;
-  for (let i = 0; i < text.length && isPlain; i++) {
-    const code = text.charCodeAt(i);
-    isPlain = code >= 32 && code !== 34 && code !== 47 && code !== 92 && code !== 127;
-  }
-  if (isPlain) return `"${text}"`;
-  return `"${Array.from(text, (one) => {
-    const known = escapes[one];
-    const code = one.charCodeAt(0);
-    if (known !== undefined) return known;
-    return code < 32 || code === 127 ? `\\u${code.toString(16).padStart(4, '0')}` : one;
-  }).join('')}"`;
+function addText(result: TextBuilder, text: string): void {
+  result.add('"');
+  result.addEscaped(text, escapes);
+  result.add('"');
 }

@@ -1,11 +1,13 @@
 import { luaType } from '../../lua/lua-api.ts';
 import type { LuaStatePointer } from '../../lua/lua-api.ts';
 import type { LuaContext, LuaLibrary } from '../../vm/lua-context.ts';
-import { badArgument, numberArgument } from '../library-arguments.ts';
+import { badArgument, intArgument, isGiven, textArgument } from '../library-arguments.ts';
 import { JsonDecoder } from './json-decoder.ts';
 import { JsonEncoder } from './json-encoder.ts';
 import { defaults } from './json-settings.ts';
 import type { JsonSettings } from './json-settings.ts';
+
+const intMax = 2 ** 31 - 1;
 
 /** The global `cjson` (lua-cjson 2.1). Its settings last until the end of the script. */
 export class JsonLibrary implements LuaLibrary {
@@ -34,16 +36,15 @@ export class JsonLibrary implements LuaLibrary {
       new JsonDecoder(this.#context, this.#settings).decode(state),
     new: (state: LuaStatePointer) => this.#instance(state),
     encode_max_depth: (state: LuaStatePointer) =>
-      this.#integerSetting(state, 'encode_max_depth', 'encodeDepth', 1, 2 ** 31 - 1),
+      this.#integerSetting(state, 'encode_max_depth', 'encodeDepth', 1, intMax),
     decode_max_depth: (state: LuaStatePointer) =>
-      this.#integerSetting(state, 'decode_max_depth', 'decodeDepth', 1, 2 ** 31 - 1),
+      this.#integerSetting(state, 'decode_max_depth', 'decodeDepth', 1, intMax),
     encode_number_precision: (state: LuaStatePointer) =>
       this.#integerSetting(state, 'encode_number_precision', 'numberPrecision', 1, 14),
     encode_keep_buffer: (state: LuaStatePointer) => {
       const { api } = this.#context.machine;
-      if (api.lua_gettop(state) > 0) {
-        this.#settings.keepsBuffer = api.lua_toboolean(state, 1) === 1;
-      }
+      this.#settings.keepsBuffer =
+        this.#switch(state, 'encode_keep_buffer') ?? this.#settings.keepsBuffer;
       api.lua_pushboolean(state, Number(this.#settings.keepsBuffer));
       return 1;
     },
@@ -51,10 +52,9 @@ export class JsonLibrary implements LuaLibrary {
     encode_invalid_numbers: (state: LuaStatePointer) => {
       const { machine } = this.#context;
       const { api } = machine;
-      if (api.lua_gettop(state) > 0) {
-        const isNull = machine.isString(state, 1) && machine.text(state, 1) === 'null';
-        this.#settings.encodesInvalidNumbers = isNull ? 'null' : api.lua_toboolean(state, 1) === 1;
-      }
+      const isNull = machine.isString(state, 1) && machine.text(state, 1) === 'null';
+      const given = isNull ? 'null' : this.#switch(state, 'encode_invalid_numbers');
+      if (given !== null) this.#settings.encodesInvalidNumbers = given;
       const value = this.#settings.encodesInvalidNumbers;
       if (value === 'null') machine.pushText(state, value);
       else api.lua_pushboolean(state, Number(value));
@@ -62,9 +62,8 @@ export class JsonLibrary implements LuaLibrary {
     },
     decode_invalid_numbers: (state: LuaStatePointer) => {
       const { api } = this.#context.machine;
-      if (api.lua_gettop(state) > 0) {
-        this.#settings.decodesInvalidNumbers = api.lua_toboolean(state, 1) === 1;
-      }
+      this.#settings.decodesInvalidNumbers =
+        this.#switch(state, 'decode_invalid_numbers') ?? this.#settings.decodesInvalidNumbers;
       api.lua_pushboolean(state, Number(this.#settings.decodesInvalidNumbers));
       return 1;
     },
@@ -83,6 +82,30 @@ export class JsonLibrary implements LuaLibrary {
     return 1;
   }
 
+  /** The first argument as a boolean, which may be written `on` or `off`. Null without one. */
+  #switch(state: LuaStatePointer, name: string): boolean | null {
+    const context = this.#context;
+    const { api } = context.machine;
+    if (context.isFirstRevision ? api.lua_gettop(state) === 0 : !isGiven(context, state, 1))
+      return null;
+    if (context.isFirstRevision || api.lua_type(state, 1) === luaType.boolean) {
+      return api.lua_toboolean(state, 1) === 1;
+    }
+    const word = textArgument(context, state, 1, name);
+    if (word === 'on' || word === 'off') return word === 'on';
+    return badArgument(context, state, 1, name, `invalid option '${word}'`);
+  }
+
+  #integer(state: LuaStatePointer, index: number, name: string, min: number, max = intMax): number {
+    const context = this.#context;
+    const value = Math.trunc(intArgument(context, state, index, name));
+    // The first revision checks no other argument than the first.
+    if ((value < min || value > max) && (index === 1 || !context.isFirstRevision)) {
+      badArgument(context, state, 1, name, `expected integer between ${min} and ${max}`);
+    }
+    return value;
+  }
+
   #integerSetting(
     state: LuaStatePointer,
     name: string,
@@ -92,12 +115,7 @@ export class JsonLibrary implements LuaLibrary {
   ): number {
     const { api } = this.#context.machine;
     if (api.lua_gettop(state) > 0 && api.lua_type(state, 1) !== luaType.nil) {
-      const value = Math.trunc(numberArgument(this.#context, state, 1, name));
-      if (value < min || value > max) {
-        const reason = `expected integer between ${min} and ${max}`;
-        badArgument(this.#context, state, 1, name, reason);
-      }
-      this.#settings[key] = value;
+      this.#settings[key] = this.#integer(state, 1, name, min, max);
     }
     api.lua_pushnumber(state, this.#settings[key]);
     return 1;
@@ -108,13 +126,13 @@ export class JsonLibrary implements LuaLibrary {
     const settings = this.#settings;
     const name = 'encode_sparse_array';
     if (api.lua_type(state, 1) > luaType.nil) {
-      settings.convertsSparse = api.lua_toboolean(state, 1) === 1;
+      settings.convertsSparse = this.#switch(state, name) === true;
     }
     if (api.lua_type(state, 2) > luaType.nil) {
-      settings.sparseRatio = Math.trunc(numberArgument(this.#context, state, 2, name));
+      settings.sparseRatio = this.#integer(state, 2, name, 0);
     }
     if (api.lua_type(state, 3) > luaType.nil) {
-      settings.sparseSafe = Math.trunc(numberArgument(this.#context, state, 3, name));
+      settings.sparseSafe = this.#integer(state, 3, name, 0);
     }
     api.lua_pushboolean(state, Number(settings.convertsSparse));
     api.lua_pushnumber(state, settings.sparseRatio);

@@ -29,17 +29,30 @@ const classes: Readonly<Record<string, ByteSet>> = {
 
 export const anyByte = setOf(() => true);
 
+const singles = Array.from({ length: 256 }, (_, byte) => setOf((other) => other === byte));
+
 export function single(byte: number): ByteSet {
-  return setOf((other) => other === byte);
+  return singles[byte] as ByteSet;
 }
+
+const escapedClasses = singles.map((itself, byte) => {
+  const character = String.fromCharCode(byte);
+  const known = classes[character.toLowerCase()];
+  if (known === undefined) return itself;
+  return isLower(byte) ? known : complement(known.slice());
+});
 
 /** The class `%letter`; an upper-case letter is the complement, any other character itself. */
 export function escapedClass(character: string): ByteSet {
-  const known = classes[character.toLowerCase()];
-  if (known === undefined) return single(character.charCodeAt(0));
-  return character === character.toLowerCase() ? known : complement(known);
+  return escapedClasses[character.charCodeAt(0)] as ByteSet;
 }
 
+/** Turns a set into its complement, and returns it. */
 export function complement(set: ByteSet): ByteSet {
-  return set.map((isMember) => 1 - isMember);
+  for (let byte = 0; byte < 256; byte++) set[byte] = 1 - (set[byte] as number);
+  return set;
+}
+
+export function addAll(set: ByteSet, other: ByteSet): void {
+  for (let byte = 0; byte < 256; byte++) set[byte] ||= other[byte] as number;
 }

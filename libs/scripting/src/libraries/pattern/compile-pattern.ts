@@ -1,4 +1,4 @@
-import { anyByte, complement, escapedClass, single } from './character-class.ts';
+import { addAll, anyByte, complement, escapedClass, single } from './character-class.ts';
 import type { ByteSet } from './character-class.ts';
 
 /** A pattern that does not make sense. Lua reports it only when matching gets there. */
@@ -103,7 +103,7 @@ function bracketAt(pattern: string, start: number): { set: ByteSet; next: number
     if (character === '%') {
       const escaped = pattern[at + 1];
       if (escaped === undefined) return null;
-      escapedClass(escaped).forEach((isMember, byte) => (set[byte] ||= isMember));
+      addAll(set, escapedClass(escaped));
       at += 2;
     } else if (
       pattern[at + 1] === '-' &&

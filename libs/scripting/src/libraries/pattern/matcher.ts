@@ -1,3 +1,4 @@
+import type { LuaMemory } from '../../lua/lua-memory.ts';
 import { PatternError } from './compile-pattern.ts';
 import type { CompiledPattern, PatternItem } from './compile-pattern.ts';
 
@@ -22,20 +23,22 @@ export interface Capture {
  */
 export class Matcher {
   readonly captures: Capture[] = [];
-  readonly #bytes: Uint8Array;
+  readonly #memory: LuaMemory;
+  #bytes: Uint8Array;
   readonly #start: number;
   readonly #end: number;
   readonly #items: readonly PatternItem[];
   readonly #charge: (units: number) => void;
 
   constructor(
-    bytes: Uint8Array,
+    memory: LuaMemory,
     start: number,
     end: number,
     pattern: CompiledPattern,
     charge: (units: number) => void,
   ) {
-    this.#bytes = bytes;
+    this.#memory = memory;
+    this.#bytes = memory.bytes;
     this.#start = start;
     this.#end = end;
     this.#items = pattern.items;
@@ -44,7 +47,9 @@ export class Matcher {
 
   /** The end of a match that begins at `at`; -1 without one. */
   matchAt(at: number): number {
-    this.captures.length = 0;
+    // The memory may have grown since the last match, which leaves an empty view.
+    if (this.#bytes.length === 0) this.#bytes = this.#memory.bytes;
+    if (this.captures.length > 0) this.captures.length = 0;
     return this.#match(at, 0, 0);
   }
 

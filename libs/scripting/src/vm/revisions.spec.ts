@@ -1,0 +1,104 @@
+import { describe, expect, it } from '@jest/globals';
+import { ReplyEncoder } from '@kiwi/resp-protocol';
+import { loadLua } from '../node/load-lua.ts';
+import { plainCall } from '../testing/extreme-calls.ts';
+import { ScriptVm } from './script-vm.ts';
+
+const module = loadLua();
+const newVm = (): ScriptVm => new ScriptVm({ module, redisVersion: '7.2.4' });
+const shared = newVm();
+const spent = 'used up its budget of work';
+
+function run(source: string, revision: 1 | 2, budget = 10_000_000, vm = shared): string {
+  const reply = new ReplyEncoder();
+  vm.run(vm.compile(source), { ...plainCall, budget, revision }, reply);
+  return reply.take().toString('latin1');
+}
+
+describe('the second revision answers as Redis, and the first keeps its result', () => {
+  it.each([
+    [`('abc'):sub(2, 2^32)`, '', 'bc'],
+    [`('abc'):byte(-2^40, 2^40)`, 'nil', '97'],
+    [`select(2^32 + 2, 'a', 'b')`, 'bad argument', 'b'],
+    [`table.remove({'a', 'b'}, 2^32 + 1)`, 'nil', 'a'],
+    [`#('a'):rep(1/0)`, spent, '0'],
+    [`(('aaa'):gsub('a', 'b', 1.5))`, 'bba', 'baa'],
+    [`('abc'):find('b', 1/0)`, 'nil', '2'],
+    [`('%x'):format(2^63 + 2^62)`, '8000000000000000', 'c000000000000000'],
+    [`cjson.decode_invalid_numbers('off')`, 'true', 'false'],
+    [`cjson.null`, 'userdata: 0', 'userdata: (nil)'],
+  ])('%s', (expression, first, second) => {
+    const source = `local value = ${expression} return tostring(value)`;
+    expect(run(source, 1)).toContain(first === '' ? '$0\r\n' : first);
+    expect(run(source, 2)).toBe(`$${second.length}\r\n${second}\r\n`);
+  });
+
+  it.each([
+    ['unpack({1, 2, 3}, 0, 2147483647)', 'too many results to unpack'],
+    [String.raw`cmsgpack.unpack(('\145'):rep(7000) .. '\1')`, 'stack overflow'],
+  ])('%s is an error, which only the second lets a script catch', (call, message) => {
+    const source = `return select(2, pcall(function() ${call} end))`;
+    expect(run(source, 1)).toMatch(new RegExp(`^-ERR ${message}`));
+    expect(run(source, 2)).toMatch(new RegExp(`^\\$.*\r\n.*${message}`));
+  });
+
+  it('charges a search for the distance that it covers', () => {
+    const source = `local s, n = ('123456789,'):rep(2e4), 0
+      for at = 1, #s, 10 do n = n + s:find(',', at, true) - at end return n`;
+    expect(run(source, 1)).toContain(spent);
+    expect(run(source, 2)).toBe(':180000\r\n');
+  });
+});
+
+describe.each([1, 2] as const)('revision %i', (revision) => {
+  it.each([
+    ['return table.remove({1}, 0/0)', '$-1\r\n'],
+    ['local t = {1} table.insert(t, 0/0, 2) return t[0]', ':2\r\n'],
+    [`return tostring(tonumber(('f'):rep(1e6), 16))`, '1.844674407371e+19'],
+    [`return tonumber('1' .. (' '):rep(2e5) .. '1', 16)`, '$-1\r\n'],
+    [`local s = ('x'):rep(2e4) return #s:gsub('.', s)`, '-ERR'],
+    [`return #('%#.99g'):format(1.2345e-4)`, ':104\r\n'],
+    [
+      `string.rep('', 1/0) pcall(function() while true do table.insert({}, -2e6, 1) error() end end) return 1`,
+      ':1',
+    ],
+    [
+      `return #loadstring('return [' .. ('='):rep(1e5) .. '[a]' .. ('='):rep(1e5) .. ']')()`,
+      ':1\r\n',
+    ],
+    [
+      `local n = 0 return load(function() collectgarbage() n = n + 1 return ({'return ', '7'})[n] end)()`,
+      ':7\r\n',
+    ],
+  ])('ends %s', (source, reply) => {
+    expect(run(source, revision, 20_000_000)).toContain(reply);
+  });
+
+  it('replaces captures alike whether or not the memory grows meanwhile', () => {
+    const source = `local a, b = ('x'):rep(7e6), ('x'):rep(1e6) .. 'y'
+      return select(2, (b .. b .. b):gsub('(x+)y', '%1'))`;
+    const vm = newVm();
+    expect([run(source, revision, 1e9, vm), run(source, revision, 1e9, vm)]).toEqual([
+      ':3\r\n',
+      ':3\r\n',
+    ]);
+  });
+});
+
+describe('the second revision charges for', () => {
+  it.each([
+    ['the compiler', `loadstring('return ' .. ('a or '):rep(2e4) .. 'a')`],
+    ['keys that collide', `local t = {} for i = 1, 2e4 do t[2^52 + i * (2^32 - 1)] = 1 end`],
+    [
+      'variable arguments',
+      `local function f(...) for i = 1, 1e4 do local t = select('#', ...) end end f(unpack({}, 1, 7000))`,
+    ],
+    ['a search for a long text', `('a'):rep(1e6):find(('a'):rep(1e4) .. 'b', 1, true)`],
+    [
+      'one string that a result holds many times',
+      `local s, t = ('x'):rep(1e6), {} for i = 1, 1e3 do t[i] = s end return t`,
+    ],
+  ])('%s', (_, source) => {
+    expect(run(`local _ = 0; ${source}`, 2)).toContain(spent);
+  });
+});

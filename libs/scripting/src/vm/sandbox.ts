@@ -1,0 +1,141 @@
+import { baseFunctions } from '../libraries/base-library.ts';
+import { bitLibrary } from '../libraries/bit-library.ts';
+import { JsonLibrary } from '../libraries/json/json-library.ts';
+import { MathLibrary } from '../libraries/math-library.ts';
+import { MsgpackLibrary } from '../libraries/msgpack/msgpack-library.ts';
+import { RedisLibrary } from '../libraries/redis-library.ts';
+import { StringLibrary } from '../libraries/string/string-library.ts';
+import { StructLibrary } from '../libraries/struct-library.ts';
+import { tableLibrary } from '../libraries/table-library.ts';
+import { globalsIndex } from '../lua/lua-api.ts';
+import { heapBytesMax as firstHeapBytesMax, LuaMachine } from '../lua/lua-machine.ts';
+import type { MemoryImage } from '../lua/memory-image.ts';
+import { MissingImport } from '../lua/runtime-imports.ts';
+import type { WorkMeter } from '../lua/work-meter.ts';
+import type { HostFunction } from '../wasm/host-functions.ts';
+import { webAssembly } from '../wasm/web-assembly.ts';
+import type { WasmModule } from '../wasm/web-assembly.ts';
+import { answer } from './answers.ts';
+import { FunctionRegistration } from './function-registration.ts';
+import { protectGlobals, raiseUndefinedGlobal, removeForbiddenGlobals } from './globals.ts';
+import { functionsOf, installLibrary } from './lua-context.ts';
+import type { LuaContext, LuaLibrary } from './lua-context.ts';
+import { describeError } from './script-error.ts';
+import {
+  BudgetSpent,
+  bytesPerUnit,
+  unitsPerError,
+  unitsPerHostCall,
+  WorkBudget,
+  workInterval,
+} from './work-budget.ts';
+
+const heapBytesMax = 256 * 1024 * 1024;
+
+/** A Lua machine with the libraries of Redis, and the budget that they charge. */
+export class Sandbox implements LuaContext {
+  machine: LuaMachine;
+  protocol: 2 | 3 = 2;
+  isFirstRevision = true;
+  heapBytesMax = firstHeapBytesMax;
+  heldBytes = 0;
+  readonly budget = new WorkBudget(() => this.machine.hastenReport());
+  readonly charge = this.budget.charge;
+  readonly surcharge = this.budget.surcharge;
+  readonly redis: RedisLibrary;
+  readonly registration = new FunctionRegistration(this);
+  readonly onUndefined: HostFunction = (state) => raiseUndefinedGlobal(this.machine, state);
+  /** The memory before any script. It has the error handler on its stack. */
+  readonly base: MemoryImage;
+  readonly #json = new JsonLibrary(this);
+  readonly #math = new MathLibrary(this);
+  readonly #string = new StringLibrary(this);
+  readonly #newMachine: () => LuaMachine;
+  /** Whether Lua may have written where a restored image does not reach. */
+  #isDamaged = false;
+
+  constructor(module: WasmModule, redisVersion: string) {
+    this.redis = new RedisLibrary(this, redisVersion);
+    const string = this.#string;
+    const libraries: readonly LuaLibrary[] = [
+      ...[this.redis, this.#json, this.#math, string],
+      ...[new MsgpackLibrary(this), new StructLibrary(this), tableLibrary(this), bitLibrary(this)],
+    ];
+    const globals = baseFunctions(this);
+    const onError: HostFunction = (state) => describeError(this.machine, state);
+    const functions = [
+      ...[...libraries.flatMap(functionsOf), ...string.hidden, ...Object.values(globals)],
+      ...[...this.registration.functions, this.onUndefined, onError],
+    ];
+    this.#newMachine = () => {
+      this.budget.start(Infinity);
+      return new LuaMachine(module, functions, this.#meter());
+    };
+    const machine = this.#newMachine();
+    this.machine = machine;
+    const { api, state } = machine;
+    removeForbiddenGlobals(machine);
+    api.lua_pushvalue(state, globalsIndex);
+    for (const library of libraries) installLibrary(this, state, library);
+    for (const [name, host] of Object.entries({ ...globals, __redis__err__handler: onError })) {
+      machine.pushFunction(state, host);
+      machine.setField(state, name);
+    }
+    api.lua_settop(state, 0);
+    protectGlobals(machine, this.onUndefined);
+    machine.pushFunction(state, onError);
+    this.base = machine.save();
+  }
+
+  #meter(): WorkMeter {
+    const { charge, surcharge, budget } = this;
+    return {
+      interval: workInterval,
+      onInterval: (state) => {
+        charge(workInterval);
+        if (budget.isPauseDue) this.machine.pause(state);
+      },
+      onHostCall: () => charge(unitsPerHostCall),
+      onError: () => charge(unitsPerError),
+      onBytes: (bytes) => charge(bytes / bytesPerUnit),
+      onRounds: (bytes) => surcharge(bytes / bytesPerUnit),
+      onQuestion: (question, state) => answer(this, question, state),
+      onOutOfMemory: () => {
+        throw new BudgetSpent('not enough memory');
+      },
+    };
+  }
+
+  /** Begins a run that depends on nothing that ran before. */
+  begin(image: MemoryImage, revision: 1 | 2, seed = 0): void {
+    // The memory of a machine never shrinks, so a large one is given back as a whole.
+    if (this.#isDamaged || this.machine.heapBytes > firstHeapBytesMax)
+      this.machine = this.#newMachine();
+    this.#isDamaged = false;
+    this.machine.restore(image);
+    this.follow(revision);
+    this.heldBytes = 0;
+    this.#json.reset();
+    this.#string.cache.reset();
+    this.#math.seed(seed);
+  }
+
+  /** Sets the rules for the rest of the run. */
+  follow(revision: 1 | 2): void {
+    this.isFirstRevision = this.budget.isFirstRevision = revision === 1;
+    this.heapBytesMax = revision === 1 ? firstHeapBytesMax : heapBytesMax;
+    this.machine.allow(this.heapBytesMax);
+  }
+
+  /**
+   * Why a run has ended with an exception, if it does so on every node.
+   * @throws the exception otherwise
+   */
+  reasonOf(error: unknown): string {
+    if (error instanceof BudgetSpent) return error.message;
+    if (!(error instanceof webAssembly.RuntimeError || error instanceof MissingImport)) throw error;
+    this.#isDamaged = true;
+    // V8's own text may change with its release.
+    return 'the script made Lua fail';
+  }
+}

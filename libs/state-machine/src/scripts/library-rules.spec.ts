@@ -1,0 +1,47 @@
+import { describe, expect, it } from '@jest/globals';
+import { revision } from '@kiwi/keyspace';
+import { ScriptVm } from '@kiwi/scripting';
+import { loadLua } from '@kiwi/scripting/node';
+import { FunctionStore } from './function-store.ts';
+
+const vm = new ScriptVm({ module: loadLua(), redisVersion: '7.2.4' });
+const newStore = (): FunctionStore => new FunctionStore(() => vm);
+const first = { command: 'load', rules: revision.first } as const;
+const second = { command: 'load', rules: revision.second } as const;
+
+const libraryOf = (header: string, name: string, code = ''): string =>
+  `#!${header}\n${code} redis.register_function('${name}', function() return 1 end)`;
+
+describe('from the second revision on', () => {
+  it('the case of a function name does not matter', () => {
+    const store = newStore();
+    store.add(libraryOf('lua name=a', 'test'), false, first);
+    expect(store.find('TEST', revision.first)).toBeUndefined();
+    expect(store.find('TEST', revision.second)?.name).toBe('test');
+    const other = libraryOf('lua name=b', 'Test');
+    expect(() => store.add(other, false, second)).toThrow('Function Test already exists');
+    store.add(other, false, first);
+    expect(store.find('Test', revision.second)?.name).toBe('Test');
+  });
+
+  it('the header is split like a command', () => {
+    const quoted = libraryOf('lua name="q"', 'f');
+    expect(() => newStore().add(quoted, false, first)).toThrow('Library names can only');
+    expect(newStore().add(quoted, false, second)).toBe('q');
+    const spaced = libraryOf(' lua name=s', 'f');
+    expect(newStore().add(spaced, false, first)).toBe('s');
+    expect(() => newStore().add(spaced, false, second)).toThrow('Invalid metadata value');
+    expect([quoted, spaced].map((source) => newStore().add(source, false))).toEqual(['q', 's']);
+  });
+
+  it.each([
+    ['tonumber', `tonumber('1')`],
+    ['setresp', 'redis.setresp(3)'],
+  ])('a new library does not see %s while it loads, and a stored one does', (name, code) => {
+    const source = libraryOf('lua name=a', 'f', code);
+    expect(() => newStore().add(source, false, second)).toThrow(`global variable '${name}'`);
+    for (const request of [first, { ...second, command: 'restore' } as const, undefined]) {
+      expect(newStore().add(source, false, request)).toBe('a');
+    }
+  });
+});

@@ -136,7 +136,7 @@ describe('the limits of a script', () => {
   });
 
   it('restrict its memory', () => {
-    const source = `local t = {} for i = 1, 100 do t[i] = ('x'):rep(1e6) .. i end return #t`;
+    const source = `local t = {} local s = ('x'):rep(1e6) for i = 1, 300 do t[i] = s .. i end return #t`;
     expect(run(vm, source, { budget: 1e9 }).reply).toContain('not enough memory');
   });
 

@@ -72,6 +72,8 @@ export const luaFunctions = {
   memcmp: 491,
   strcmp: 503,
   strlen: 507,
+  dlmalloc: 535,
+  free: 538,
 } as const;
 export const importedFunctions = 27;
 /** The index after the last function. */

@@ -218,7 +218,12 @@ export class LuaMachine {
 
   get #canPause(): boolean {
     // The one call is that of the host.
-    return this.bytes.readUInt16LE(this.state + stateOffsets.nativeCalls) === 1;
+    return this.nativeCalls(this.state) === 1;
+  }
+
+  /** The number of nested calls that take room on V8's stack. Lua allows 200. */
+  nativeCalls(state: LuaStatePointer): number {
+    return this.bytes.readUInt16LE(state + stateOffsets.nativeCalls);
   }
 
   /** Continues a paused run. Returns the same as its `lua_pcall`. */

@@ -2,6 +2,7 @@ import { insertCode, onlyPositionOf } from '../wasm/insert-code.ts';
 import { webAssembly } from '../wasm/web-assembly.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
 import { corrections } from './corrections.ts';
+import { jumpTables } from './jump-tables.ts';
 import { importedFunctions } from './lua-layout.ts';
 import { metering } from './metering.ts';
 import { readOnlyChecks } from './read-only-tables.ts';
@@ -42,7 +43,7 @@ export function compileLua(file: Uint8Array): WasmModule {
   }
   const bytes = Uint8Array.from(file);
   bytes[onlyPositionOf(sampledHash, bytes) + shiftOffset] = fullHashShift;
-  const insertions = [...metering, ...readOnlyChecks, ...corrections];
+  const insertions = [...metering, ...readOnlyChecks, ...corrections, ...jumpTables];
   return new webAssembly.Module(insertCode(bytes, importedFunctions, insertions));
 }
 

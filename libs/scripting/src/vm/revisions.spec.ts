@@ -12,7 +12,7 @@ const spent = 'used up its budget of work';
 function run(source: string, revision: 1 | 2, budget = 10_000_000, vm = shared): string {
   const reply = new ReplyEncoder();
   vm.run(vm.compile(source), { ...plainCall, budget, revision }, reply);
-  return reply.take().toString('latin1');
+  return reply.take().toString();
 }
 
 describe('the second revision answers as Redis, and the first keeps its result', () => {
@@ -52,6 +52,15 @@ describe('the second revision answers as Redis, and the first keeps its result',
 
 describe.each([1, 2] as const)('revision %i', (revision) => {
   it.each([
+    ['local function f() coroutine.wrap(f)() end f()', 'C stack overflow'],
+    [
+      `local function f(n) return n == 0 and 0 or 1 + select(2, pcall(f, n - 1)) end return f(150)`,
+      ':150',
+    ],
+    [
+      `local function f() pcall(cjson.decode, ('['):rep(999)) string.gsub('a', 'a', f) end f()`,
+      'C stack overflow',
+    ],
     ['return table.remove({1}, 0/0)', '$-1\r\n'],
     ['local t = {1} table.insert(t, 0/0, 2) return t[0]', ':2\r\n'],
     [`return tostring(tonumber(('f'):rep(1e6), 16))`, '1.844674407371e+19'],

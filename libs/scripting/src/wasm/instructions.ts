@@ -3,6 +3,7 @@ import { signed, unsigned } from './encoder.ts';
 /** Instructions of WebAssembly as bytes (Core Specification, chapter 5, "Instructions"). */
 
 export const get = (local: number): number[] => [0x20, ...unsigned(local)];
+export const getGlobal = (index: number): number[] => [0x23, ...unsigned(index)];
 export const set = (local: number): number[] => [0x21, ...unsigned(local)];
 export const tee = (local: number): number[] => [0x22, ...unsigned(local)];
 export const constant = (value: number): number[] => [0x41, ...signed(value)];

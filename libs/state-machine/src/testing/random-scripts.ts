@@ -53,7 +53,9 @@ export function randomScript(random: () => number): string[] {
   if (kind < 0.13) return ['SCRIPT', 'FLUSH'];
   // The script exceeds its work limit, and what it wrote remains.
   if (kind < 0.131) {
-    return ['EVAL', "pcall(function() while true do redis.call('incr', 'endless') end end)", '0'];
+    // PFCOUNT costs much work and takes little time.
+    const round = `redis.call('incr', 'endless') redis.call('pfcount'${", 'none'".repeat(50)})`;
+    return ['EVAL', `pcall(function() while true do ${round} end end)`, '0'];
   }
   if (kind < 0.14) return ['EVAL', longScript, '0', String(Math.floor(random() * 6))];
   const lines = Array.from({ length: 1 + Math.floor(random() * 4) }, () => pick(statements));

@@ -106,7 +106,9 @@ export class JsonDecoder {
 
   #descend(state: LuaStatePointer, depth: number): void {
     const { api } = this.#context.machine;
-    const isTooDeep = depth > this.#settings.decodeDepth || depth > depthCeiling;
+    const isTooDeep =
+      depth > this.#settings.decodeDepth ||
+      depth > depthCeiling(this.#context.machine.nativeCalls(state));
     if (!isTooDeep && api.lua_checkstack(state, 3) !== 0) return;
     this.#fail(state, `Found too many nested data structures (${depth}) at character ${this.#at}`);
   }

@@ -97,7 +97,9 @@ export class JsonEncoder {
 
   #writeTable(state: LuaStatePointer, result: TextBuilder, depth: number): void {
     const { api } = this.#context.machine;
-    const isTooDeep = depth > this.#settings.encodeDepth || depth > depthCeiling;
+    const isTooDeep =
+      depth > this.#settings.encodeDepth ||
+      depth > depthCeiling(this.#context.machine.nativeCalls(state));
     if (isTooDeep || api.lua_checkstack(state, 3) === 0) {
       this.#fail(state, `Cannot serialise, excessive nesting (${depth})`);
     }

@@ -24,4 +24,6 @@ export const defaults: JsonSettings = {
 };
 
 /** Deeper structures would need more of V8's stack than there is for certain. */
-export const depthCeiling = 1000;
+export function depthCeiling(nativeCalls: number): number {
+  return nativeCalls <= 50 ? 1000 : 100;
+}

@@ -77,6 +77,13 @@ describe('an error reply', () => {
   });
 });
 
+it('a script that nests coroutines without end does not stop the state machine', () => {
+  const member = new FaultyMember(loadLua);
+  const scripts = ['local function f() coroutine.wrap(f)() end f()', "redis.call('SET', 'a', 1)"];
+  member.machine.apply([batchOf(1, framesOf(...scripts.map((script) => ['EVAL', script, '0'])))]);
+  expect(member.existing('a')).toEqual(['a']);
+});
+
 it('another thread sees which command runs', () => {
   const member = new FaultyMember(loadLua);
   const seen = new ApplyPosition(member.machine.executor.position.memory);

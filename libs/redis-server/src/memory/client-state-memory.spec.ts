@@ -163,6 +163,19 @@ describe('what clients create besides data', () => {
     expect(await send('SCRIPT', 'EXISTS', ...sources.slice(0, 2).map(sha1))).toBe(known);
   });
 
+  it('limits libraries by the memory that they fill, from the second revision on', async () => {
+    const send = await start(Infinity);
+    const loadOf = (i: number) => [
+      ...['FUNCTION', 'LOAD'],
+      `#!lua name=l${i}\nlocal s = '${'x'.repeat(1024)}' for i = 1, 12 do s = s .. s end
+        redis.register_function('f${i}', function() return #s end)`,
+    ];
+    let count = 0;
+    expect(await untilRefused(() => send(...loadOf(count++)))).toContain('128 MiB together');
+    server.redis.context.keyspace.revision = revision.first;
+    expect(await send(...loadOf(count))).toBe(`"l${count}"`);
+  });
+
   it('limits the names of a client', async () => {
     const send = await start();
     const name = longName(0, 4097);

@@ -1,13 +1,11 @@
 // Runs the benchmark of a library: npm run bench -- library NAME.
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
-
-const libs = new URL('../../libs/', import.meta.url);
+import { manifestOf, projectNames } from '../package/workspace.mjs';
 
 /** The Nx targets by name. `bench-steps` of keyspace is called `keyspace-steps`. */
 const targets = new Map(
-  readdirSync(libs).flatMap((library) => {
-    const { nx } = JSON.parse(readFileSync(new URL(`${library}/package.json`, libs), 'utf8'));
+  projectNames().flatMap((library) => {
+    const { nx } = manifestOf(library);
     return Object.keys(nx?.targets ?? {})
       .filter((target) => target.startsWith('bench'))
       .map((target) => [target.replace('bench', library), `${library}:${target}`]);

@@ -9,20 +9,19 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { folderOf, manifestOf, root } from '../package/workspace.mjs';
 import { publishedManifest } from './published-manifest.mjs';
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
 const compiler = join(root, 'node_modules', '.bin', 'tsc');
 
 /**
- * Packs `libs/<name>` and returns the path of the tarball. The library is compiled from scratch,
+ * Packs a library and returns the path of the tarball. The library is compiled from scratch,
  * starting with its exports, so that the package contains neither test code nor leftovers of older
  * builds. There are no source maps, because the sources are not in the package.
  */
 export function packLibrary(name, folder) {
-  const library = join(root, 'libs', name);
-  const manifest = JSON.parse(readFileSync(join(library, 'package.json'), 'utf8'));
+  const library = folderOf(name);
+  const manifest = manifestOf(name);
   // Within the repository, because the compiler would otherwise not find @types/node.
   mkdirSync(join(root, 'dist'), { recursive: true });
   const stage = mkdtempSync(join(root, 'dist', `pack-${name}-`));
@@ -84,8 +83,7 @@ function copyProtoFiles(library, stage) {
 }
 
 function versionOf(name) {
-  const file = join(root, 'libs', name.replace('@kiwi/', ''), 'package.json');
-  return JSON.parse(readFileSync(file, 'utf8')).version;
+  return manifestOf(name).version;
 }
 
 function run(program, args, cwd) {

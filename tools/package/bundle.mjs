@@ -12,7 +12,7 @@ export const otherProjects = Object.keys(manifest.dependencies);
 export const entryPoints = {
   kiwi: join(root, 'apps/kiwi-server/dist/main.js'),
   'watchdog-thread': join(root, 'apps/kiwi-server/dist/watchdog/watchdog-thread.js'),
-  'sign-thread': join(root, 'libs/raft-transport/dist/busy/sign-thread.js'),
+  'sign-thread': join(root, 'libs/raft/raft-transport/dist/busy/sign-thread.js'),
 };
 
 /** Libraries read their version from their own package.json, which is not in the package. */
@@ -33,7 +33,7 @@ export function copyConsole(folder) {
   for (const files of ['page', 'dist/browser']) {
     const copy = join(folder, 'console', files);
     rmSync(copy, { recursive: true, force: true });
-    cpSync(join(root, 'libs/console', files), copy, {
+    cpSync(join(root, 'libs/operation/console', files), copy, {
       recursive: true,
       filter: (file) => !/\.d\.ts$|tsbuildinfo$/.test(file),
     });

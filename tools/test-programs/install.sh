@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the programs that some tests use beside Node.js (libs/test-needs/src/programs.ts), as far
+# Installs the programs that some tests use beside Node.js (libs/testing/test-needs/src/programs.ts), as far
 # as they are missing. Expects Debian on x64, root, and micromamba (https://mamba.readthedocs.io)
 # for the releases that Debian lacks.
 set -euo pipefail

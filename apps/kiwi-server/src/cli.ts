@@ -11,19 +11,18 @@ import {
   sampleConfiguration,
 } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { KiwiError } from '@kiwi/kernel';
+import { checkShardCount } from '@kiwi/data-directory';
+import { KiwiError, release } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
+import { LoadingWatch } from '@kiwi/process-limits';
 import { endProcess } from './end-process.ts';
 import { loadConfiguration } from './load-configuration.ts';
-import { LoadingWatch } from './limits/loading-watch.ts';
 import { checkPlatform } from './platform.ts';
-import { release } from './release.ts';
 import { reportReady } from './service-manager.ts';
+import { Supervisor } from './shards/machine/supervisor.ts';
 import { onHangUp, stopSignal } from './signals.ts';
 import { stopServer } from './stop-server.ts';
-import { checkShardCount } from './shards/machine/machine-file.ts';
-import { Supervisor } from './shards/machine/supervisor.ts';
 
 /** Executes `kiwi serve` and ends the process. */
 export async function runCli(argv: readonly string[]): Promise<void> {

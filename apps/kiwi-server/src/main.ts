@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { replaceEngineFlags } from './limits/engine-flags.ts';
+import { replaceEngineFlags } from '@kiwi/process-limits';
 
 const argv = process.argv.slice(2);
 
@@ -12,7 +12,7 @@ async function isClusterCommand(): Promise<boolean> {
 
 if (argv[0] === 'full-sync') {
   // A node waits for it, so it loads as little as possible.
-  const { fullSyncCommand } = await import('./transfer/full-sync-command.ts');
+  const { fullSyncCommand } = await import('@kiwi/migration');
   await fullSyncCommand(argv.slice(1));
 } else if (!(await isClusterCommand())) {
   // Call it before importing anything large, because everything loaded up to here is loaded twice.

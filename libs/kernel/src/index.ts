@@ -2,3 +2,5 @@ export { ConfigError, KiwiError, NetworkError, StorageError } from './errors.ts'
 export type { KiwiErrorKind } from './errors.ts';
 export { silentLogger } from './logger.ts';
 export type { LogFields, Logger } from './logger.ts';
+export { release } from './release.ts';
+export { transferError } from './transfer-error.ts';

@@ -1,13 +1,13 @@
 // Runs one case in this process and sends back its memory usage; see main.mjs.
 import { existsSync, readFileSync } from 'node:fs';
-import { dataCommands, CommandTable } from '../../../libs/commands/dist/index.js';
-import { Keyspace } from '../../../libs/keyspace/dist/index.js';
+import { dataCommands, CommandTable } from '../../../libs/data/commands/dist/index.js';
+import { Keyspace } from '../../../libs/data/keyspace/dist/index.js';
 import {
   NullReply,
   RequestParser,
   replayRequestLimits,
-} from '../../../libs/resp-protocol/dist/index.js';
-import { Executor } from '../../../libs/state-machine/dist/index.js';
+} from '../../../libs/redis/resp-protocol/dist/index.js';
+import { Executor } from '../../../libs/data/state-machine/dist/index.js';
 import { encode } from '../operation/request.mjs';
 import { benchCases } from './cases.mjs';
 

@@ -11,12 +11,12 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** The files with the cases of each part, next to the code they measure. */
 const parts = {
-  parse: 'libs/resp-protocol/bench/parse.mjs',
-  encode: 'libs/resp-protocol/bench/encode.mjs',
-  apply: 'libs/state-machine/bench/apply.mjs',
-  script: 'libs/scripting/bench/run.mjs',
-  append: 'libs/log-storage/bench/append.mjs',
-  step: 'libs/raft-core/bench/step.mjs',
+  parse: 'node_modules/@kiwi/resp-protocol/bench/parse.mjs',
+  encode: 'node_modules/@kiwi/resp-protocol/bench/encode.mjs',
+  apply: 'node_modules/@kiwi/state-machine/bench/apply.mjs',
+  script: 'node_modules/@kiwi/scripting/bench/run.mjs',
+  append: 'node_modules/@kiwi/log-storage/bench/append.mjs',
+  step: 'node_modules/@kiwi/raft-core/bench/step.mjs',
 };
 
 const help = `npm run bench -- micro [options] [part ...]

@@ -1,66 +1,71 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { ClusterAdmin, GrpcRemoteNodes, adminService, createAdminApi } from '@kiwi/admin-api';
+import { adminService, ClusterAdmin, createAdminApi, GrpcRemoteNodes } from '@kiwi/admin-api';
 import type { AdminApi, AdminPort } from '@kiwi/admin-api';
 import type { Backup } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
+import { otherAddresses, ownMember } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { Console } from '@kiwi/console';
 import { CommandTable, dataCommands } from '@kiwi/commands';
+import { Console } from '@kiwi/console';
+import { BacklogFile, ClusterIdFile, isProtected, LastAddress } from '@kiwi/data-directory';
+import type { Founding, NodeData } from '@kiwi/data-directory';
 import { StaticDiscovery } from '@kiwi/discovery';
+import { release } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
+import {
+  AclFile,
+  algorithmsOf,
+  basicAuthorization,
+  Certificates,
+  ClusterSecrets,
+  Exposure,
+  FailedLogins,
+  isMemberProof,
+  memberProof,
+  UserAccess,
+} from '@kiwi/listener';
+import {
+  adminDefinition,
+  Announcements,
+  clusterControl,
+  ClusterJoiner,
+  ClusterView,
+  followMembership,
+  ReturningMember,
+  watchPeers,
+} from '@kiwi/membership';
+import type { PeerWatch } from '@kiwi/membership';
+import { FullSyncFiles } from '@kiwi/migration';
+import {
+  AdminView,
+  auditRecovery,
+  ConsoleView,
+  logRaftEvents,
+  PersistenceReport,
+  raftParameters,
+  RedisNodeView,
+  ServerMetrics,
+} from '@kiwi/node-status';
 import { AuditLog, KiwiMetrics } from '@kiwi/observability';
+import { memoryCapacity, memoryFacts, shardCapacity, stateMemory } from '@kiwi/process-limits';
 import { RaftNode, systemClock } from '@kiwi/raft-core';
 import type { Member } from '@kiwi/raft-core';
 import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
 import { RedisServer } from '@kiwi/redis-server';
 import { Replica } from '@kiwi/replica';
-import { memoryCapacity, memoryFacts, shardCapacity } from '../limits/memory-capacity.ts';
-import { stateMemory } from '../limits/state-memory.ts';
-import { logFeatures, logFeaturesOfShards, ScriptEngine } from '@kiwi/state-machine';
+import { nodeBackup } from '@kiwi/restore';
 import { loadLua } from '@kiwi/scripting/node';
-import { Exposure } from '../access/exposure.ts';
-import { FailedLogins } from '../access/failed-logins.ts';
-import { isProtected } from '../access/protected-mode.ts';
-import { UserAccess, basicAuthorization } from '../access/user-access.ts';
-import { nodeBackup } from '../backup/node-backup.ts';
-import { release } from '../release.ts';
-import { FullSyncFiles } from '../transfer/full-sync-files.ts';
-import { Certificates } from '../tls/certificates.ts';
-import { algorithmsOf } from '../tls/tls-options.ts';
-import { ClusterSecrets } from '../access/cluster-secrets.ts';
-import { isMemberProof, memberProof } from '../access/member-proof.ts';
-import { AdminView } from '../views/admin-view.ts';
-import { clusterControl } from '../views/cluster-control.ts';
-import { ClusterView } from '../views/cluster-view.ts';
-import { ConsoleView } from '../views/console-view.ts';
-import { RedisNodeView } from '../views/redis-node-view.ts';
-import { PersistenceReport } from '../views/persistence-report.ts';
-import { ServerMetrics } from '../views/server-metrics.ts';
-import { AclFile } from './acl-file.ts';
-import { adminDefinition } from './admin-definition.ts';
-import { Announcements } from './announcements.ts';
-import { BacklogFile } from './backlog-file.ts';
-import { ClusterIdFile } from './cluster-id.ts';
-import { ClusterJoiner } from './cluster-joiner.ts';
-import type { Founding } from './founding.ts';
-import { LastAddress } from './last-address.ts';
-import { otherAddresses, ownMember } from './members.ts';
-import type { NodeData } from './open-data.ts';
+import { shardRoutes } from '@kiwi/shard-node';
+import type { ShardNode } from '@kiwi/shard-node';
+import { logFeatures, logFeaturesOfShards, ScriptEngine } from '@kiwi/state-machine';
 import { peerChannel } from './peer-channel.ts';
 import { pubSubPeers } from './pubsub-peers.ts';
-import { followMembership, watchPeers } from './peer-health.ts';
-import type { PeerWatch } from './peer-health.ts';
-import { auditRecovery, logRaftEvents } from './raft-events.ts';
-import { raftParameters } from './raft-parameters.ts';
-import { snapshotOptions } from './snapshot-options.ts';
-import { ReturningMember } from './returning-member.ts';
 import { RewritableConfig } from './rewritable-config.ts';
 import { serverSettings } from './server-settings.ts';
 import { ShutdownRequest } from './shutdown-request.ts';
-import type { ShardNode } from '../shards/process/shard-node.ts';
-import { shardRoutes } from '../shards/process/shard-routes.ts';
+import { snapshotOptions } from './snapshot-options.ts';
 
 /**
  * Maximum clock drift that lease reads tolerate, as documented for `read_mode`. Quartz clocks are

@@ -1,19 +1,16 @@
 import type { Configuration } from '@kiwi/cluster-config';
+import { Founding, isDamage, openData, reportProtection } from '@kiwi/data-directory';
+import { release } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { reportProtection } from '../access/protected-mode.ts';
-import { release } from '../release.ts';
+import { NodePorts } from '@kiwi/listener';
+import { assertNoDataLost, rebuildFromPeers, withAdvice } from '@kiwi/membership';
+import { startupLines } from '@kiwi/node-status';
+import { reportLimits } from '@kiwi/process-limits';
+import type { ShardNode } from '@kiwi/shard-node';
+import { ApplyWatchdog } from '../watchdog/apply-watchdog.ts';
 import { assemble } from './assemble.ts';
 import type { NodeParts } from './assemble.ts';
-import { startupLines } from './banner.ts';
-import { Founding } from './founding.ts';
-import { NodePorts } from '../ports/node-ports.ts';
-import { reportLimits } from '../limits/report-limits.ts';
-import { isDamage } from './damage.ts';
-import { openData } from './open-data.ts';
-import { rebuildFromPeers, withAdvice } from './rebuild-from-peers.ts';
 import { withTimeout } from './with-timeout.ts';
-import { ApplyWatchdog } from '../watchdog/apply-watchdog.ts';
-import type { ShardNode } from '../shards/process/shard-node.ts';
 
 /** Time for pending replies when the node stops. */
 const drainTimeoutMs = 5_000;
@@ -92,7 +89,9 @@ export class KiwiServer {
     logger: Logger,
     shard: ShardNode | null,
   ): Promise<KiwiServer> {
-    const data = await openData(configuration, logger);
+    const data = await openData(configuration, logger, () =>
+      assertNoDataLost(configuration, logger),
+    );
     let server: KiwiServer | null = null;
     try {
       const founding = await Founding.open(configuration.dataDirectory);
@@ -115,7 +114,9 @@ export class KiwiServer {
    */
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
     const [old, logger] = [this.#parts, this.#logger];
-    const data = await openData(configuration, logger);
+    const data = await openData(configuration, logger, () =>
+      assertNoDataLost(configuration, logger),
+    );
     const founding = await Founding.open(configuration.dataDirectory);
     const parts = await assemble(configuration, data, founding, logger, old.shard, old);
     const successor = new KiwiServer(configuration, parts, founding, logger, this.#ports);

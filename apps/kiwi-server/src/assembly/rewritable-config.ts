@@ -1,9 +1,9 @@
 import { open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { decodeText, parseConfig, rewriteFile } from '@kiwi/cluster-config';
+import { syncDirectory } from '@kiwi/data-directory';
 import type { ConfigChange, ConfigFile } from '@kiwi/redis-server';
 import { parameterRules } from './parameters.ts';
-import { syncDirectory } from './sync-directory.ts';
 
 /**
  * The configuration file of this process, for CONFIG REWRITE. Renaming a new file to it makes the

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import type { Configuration } from '@kiwi/cluster-config';
+import { clientsAllowedBy, openFilesLimit } from '@kiwi/process-limits';
 import { messageBytesCeiling } from '@kiwi/raft-transport';
 import { defaultSettings, parseParameters } from '@kiwi/redis-server';
 import type { ServerSettings } from '@kiwi/redis-server';
-import { clientsAllowedBy, openFilesLimit } from '../limits/open-files.ts';
 
 /** For the entry's header and the SELECT before a command. */
 const entrySlackBytes = 1024;

@@ -1,7 +1,7 @@
+import { transferError } from '@kiwi/kernel';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { kiwiAddress, nodeOptions, nodeOptionsHelp } from '../transfer/kiwi-address.ts';
 import { parseOptions } from '../transfer/parse-options.ts';
-import { transferError } from '../transfer/transfer-error.ts';
 import { LoadConnection } from './load-connection.ts';
 import { measureLoad } from './measure-load.ts';
 import type { LoadFigures } from './measure-load.ts';

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
+import { transferError } from '@kiwi/kernel';
+import { openSocket } from '@kiwi/migration';
+import type { ServerAddress } from '@kiwi/migration';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { openSocket } from '../transfer/open-socket.ts';
-import type { ServerAddress } from '../transfer/server-address.ts';
-import { transferError } from '../transfer/transfer-error.ts';
 import { ReplyCounter } from './reply-counter.ts';
 
 /** A connection that sends commands in batches and only counts the replies. */

@@ -1,20 +1,21 @@
 import { resolve } from 'node:path';
 import { parseMember } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
+import { transferError } from '@kiwi/kernel';
+import {
+  findCommands,
+  isDestructive,
+  locateShards,
+  openSources,
+  restoredMoment,
+  restoreGroup,
+  restoreMachines,
+  restorePointOf,
+  textOf,
+} from '@kiwi/restore';
+import type { FoundCommand, LocatedShard, NewCluster } from '@kiwi/restore';
 import { shardsMax } from '@kiwi/sharding';
 import { parseOptions } from '../transfer/parse-options.ts';
-import { transferError } from '../transfer/transfer-error.ts';
-import { findCommands, isDestructive } from './find-commands.ts';
-import type { FoundCommand } from './find-commands.ts';
-import { locateShards } from './locate-shards.ts';
-import type { LocatedShard } from './locate-shards.ts';
-import { restoreGroup } from './restore-group.ts';
-import { restoreMachines } from './restore-machines.ts';
-import type { NewCluster } from './restore-machines.ts';
-import { restorePointOf } from './restore-point.ts';
-import { openSources } from './restore-source.ts';
-import { restoredMoment } from './restored-moment.ts';
-import { textOf } from './time-text.ts';
 
 const help = `Usage: kiwi restore BACKUP --data-dir DIRECTORY [options]
 

@@ -1,13 +1,11 @@
 import { stat } from 'node:fs/promises';
+import { copyCheckpoint } from '@kiwi/data-directory';
+import { transferError } from '@kiwi/kernel';
+import { connectRedis, downloadRdb, writeRdbFile } from '@kiwi/migration';
 import type { Redis } from 'ioredis';
 import { stopSignal } from '../signals.ts';
-import { copyCheckpoint } from './checkpoint-copy.ts';
-import { connectRedis } from './redis-connection.ts';
 import { kiwiAddress, nodeOptions, nodeOptionsHelp } from './kiwi-address.ts';
-import { downloadRdb } from './download-rdb.ts';
 import { parseOptions } from './parse-options.ts';
-import { transferError } from './transfer-error.ts';
-import { writeRdbFile } from './write-rdb-file.ts';
 
 const help = `Usage: kiwi export FILE [options]
 

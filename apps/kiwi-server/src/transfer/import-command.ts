@@ -1,17 +1,18 @@
-import { askPassword } from './ask-password.ts';
-import { ImportSummary } from './import-summary.ts';
-import { LineConnection } from './line-connection.ts';
-import { restoreKeys } from './restore-keys.ts';
+import { transferError } from '@kiwi/kernel';
+import {
+  askPassword,
+  FollowedRedisSource,
+  ImportSummary,
+  isServerUrl,
+  LineConnection,
+  openSource,
+  restoreKeys,
+  resumedSource,
+} from '@kiwi/migration';
+import type { ImportSource, ServerAddress } from '@kiwi/migration';
 import { stopSignal } from '../signals.ts';
 import { kiwiAddress, nodeOptions, nodeOptionsHelp } from './kiwi-address.ts';
-import { isServerUrl } from './server-address.ts';
-import type { ServerAddress } from './server-address.ts';
-import { FollowedRedisSource } from './sources/followed-redis-source.ts';
-import type { ImportSource } from './sources/import-source.ts';
-import { openSource } from './sources/open-source.ts';
-import { resumedSource } from './sources/resumed-source.ts';
 import { parseOptions } from './parse-options.ts';
-import { transferError } from './transfer-error.ts';
 
 const help = `Usage: kiwi import SOURCE [options]
 

@@ -1,8 +1,8 @@
 import { namedNode, ownNode } from '@kiwi/cli';
 import type { NodeOptions } from '@kiwi/cli';
+import { parseServerAddress } from '@kiwi/migration';
+import type { ServerAddress } from '@kiwi/migration';
 import { loadClientConfiguration } from '../load-configuration.ts';
-import { parseServerAddress } from './server-address.ts';
-import type { ServerAddress } from './server-address.ts';
 
 const defaultPort = 7379;
 

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { ParseArgsConfig } from 'node:util';
-import { transferError } from './transfer-error.ts';
+import { transferError } from '@kiwi/kernel';
 
 /**
  * Reads the command line of `kiwi <command>`.

@@ -1,10 +1,13 @@
 import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import type { Logger } from '@kiwi/kernel';
-import { availableMemoryBytes } from '../../limits/available-memory.ts';
-import { engineEnvironment, engineFlags } from '../../limits/engine-flags.ts';
-import { configuredHeapBytes } from '../../limits/heap-limit.ts';
-import type { ProcessMessage, SupervisorMessage } from './process-messages.ts';
+import {
+  availableMemoryBytes,
+  configuredHeapBytes,
+  engineEnvironment,
+  engineFlags,
+} from '@kiwi/process-limits';
+import type { ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
 
 /** The delay before a restart doubles while the process keeps ending early. */
 const restartMinMs = 100;

@@ -1,15 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
+import { openMachineFile, writeMachineFile } from '@kiwi/data-directory';
+import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { startupLines } from '@kiwi/node-status';
+import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
-import { startupLines } from '../../assembly/banner.ts';
 import { reportReady } from '../../service-manager.ts';
 import { stopSignal } from '../../signals.ts';
-import { openMachineFile, writeMachineFile } from './machine-file.ts';
-import type { MachineFile } from './machine-file.ts';
-import type { ProcessMessage } from './process-messages.ts';
 import { SupervisedProcess } from './supervised-process.ts';
 
 /** News that arrive within this time are passed on and saved together. */

@@ -1,23 +1,17 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Logger } from '@kiwi/kernel';
-import { createLogger } from '@kiwi/observability';
+import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
+import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
+import type { Logger } from '@kiwi/kernel';
+import { assertNoDataLost } from '@kiwi/membership';
+import { createLogger } from '@kiwi/observability';
+import { LoadingWatch } from '@kiwi/process-limits';
+import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
+import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
-import { assertNoDataLost } from '../../assembly/lost-data.ts';
-import { otherAddresses } from '../../assembly/members.ts';
-import { LoadingWatch } from '../../limits/loading-watch.ts';
 import { onHangUp, stopSignal } from '../../signals.ts';
 import { stopServer } from '../../stop-server.ts';
-import { memberDirectory, storedMemberIds } from '../machine/member-directory.ts';
-import type {
-  ProcessMessage,
-  StartMessage,
-  SupervisorMessage,
-} from '../machine/process-messages.ts';
-import { Gossip } from './gossip.ts';
-import { memberConfiguration } from './member-configuration.ts';
-import { ShardNode } from './shard-node.ts';
 
 const tickMs = 100;
 

@@ -1,0 +1,11 @@
+export { clusterControl } from './cluster-control.ts';
+export { ClusterView } from './cluster-view.ts';
+export { adminDefinition } from './joining/admin-definition.ts';
+export { ClusterJoiner } from './joining/cluster-joiner.ts';
+export { assertNoDataLost } from './joining/lost-data.ts';
+export { rebuildFromPeers, withAdvice } from './joining/rebuild-from-peers.ts';
+export { ReturningMember } from './joining/returning-member.ts';
+export { Announcements } from './peers/announcements.ts';
+export type { Announced } from './peers/announcements.ts';
+export { followMembership, silenceMs, watchPeers } from './peers/peer-health.ts';
+export type { PeerWatch } from './peers/peer-health.ts';

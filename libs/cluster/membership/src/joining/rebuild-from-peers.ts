@@ -1,0 +1,79 @@
+import { mkdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { otherAddresses } from '@kiwi/cluster-config';
+import type { Configuration } from '@kiwi/cluster-config';
+import { RebuiltMark, syncDirectory } from '@kiwi/data-directory';
+import { StorageError } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
+import { AuditLog } from '@kiwi/observability';
+import { remoteNodes } from './remote-nodes.ts';
+
+const retryMs = 1_000;
+
+/**
+ * Rebuilds this node, whose data is damaged. First the other members make it a learner, so that its
+ * earlier acknowledgements no longer count. Then its data is moved aside. When the node starts
+ * without data, the leader sends it everything and makes it a voter again. Retries until a leader
+ * has agreed.
+ *
+ * @throws StorageError with the damage when there are no other members
+ */
+export async function rebuildFromPeers(
+  configuration: Configuration,
+  damage: StorageError,
+  logger: Logger,
+): Promise<void> {
+  const { dataDirectory, cluster } = configuration;
+  const peers = otherAddresses(configuration);
+  if (peers.length === 0) throw withAdvice(damage, 'Restore a backup: there is no other member.');
+  logger.error('data_damaged', { error: damage, dataDirectory });
+  await askUntilAgreed(peers, configuration, logger);
+  // Leave the mark before moving the data. Without it, a node that dies in between would start with
+  // the members of its configuration.
+  await new RebuiltMark(dataDirectory).leave(cluster.nodeId);
+  const movedTo = await putAside(dataDirectory);
+  const nodeId = String(cluster.nodeId);
+  new AuditLog(logger).record('recovery_started', { nodeId, damage: damage.code, movedTo });
+}
+
+/** The same error with advice for operators. */
+export function withAdvice(damage: StorageError, advice: string): StorageError {
+  const { code, message, details } = damage;
+  return new StorageError(code, `${message} ${advice}`, { cause: damage, details });
+}
+
+async function askUntilAgreed(
+  peers: readonly string[],
+  configuration: Configuration,
+  logger: Logger,
+): Promise<void> {
+  const { nodeId } = configuration.cluster;
+  const remote = await remoteNodes(configuration, logger);
+  for (;;) {
+    for (const peer of peers) {
+      try {
+        await remote.ask(peer, { type: 'rebuildMember', nodeId });
+        return;
+      } catch (error) {
+        logger.warn('rebuild_refused', { peer, error });
+      }
+    }
+    await pause(retryMs);
+  }
+}
+
+async function putAside(dataDirectory: string): Promise<string> {
+  const stamp = new Date().toISOString().replaceAll(/[:.]/g, '-');
+  const aside = join(dataDirectory, `damaged-${stamp}`);
+  await mkdir(aside);
+  for (const name of ['log', 'checkpoint']) {
+    await rename(join(dataDirectory, name), join(aside, name)).catch(
+      (error: NodeJS.ErrnoException) => {
+        if (error.code !== 'ENOENT') throw error;
+      },
+    );
+  }
+  await syncDirectory(dataDirectory);
+  return aside;
+}

@@ -1,0 +1,145 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import type { ClusterRequest, NodeIdentity } from '@kiwi/admin-api';
+import { LastAddress } from '@kiwi/data-directory';
+import { silentLogger } from '@kiwi/kernel';
+import type { Membership } from '@kiwi/raft-core';
+import { ClusterView } from '../cluster-view.ts';
+import { ReturningMember } from './returning-member.ts';
+
+const self = { id: 3, host: 'new', port: 1, address: 'new:1' };
+const membership: Membership = {
+  members: ['one:1', 'two:1', 'old:1'].map((address, i) => ({
+    id: String(i + 1),
+    address,
+    role: 'voter',
+  })),
+  outgoing: [],
+};
+
+/** The identity of node 1, which leads these members. */
+function leading(
+  ...members: readonly (readonly [nodeId: number, address: string])[]
+): NodeIdentity {
+  const all = [[1, 'one:1'] as const, ...members];
+  return {
+    nodeId: 1,
+    members: all.map(([nodeId, address]) => {
+      return { nodeId, address, isLeader: nodeId === 1, isSelf: nodeId === 1 };
+    }),
+  };
+}
+
+describe('a member that no leader contacts', () => {
+  let directory: string;
+  let lastAddress: LastAddress;
+  let view: ClusterView;
+  let status: { id: string; leader: string | null };
+  let answers: Map<string, NodeIdentity>;
+  let asked: [string, ClusterRequest][];
+  let member: ReturningMember;
+  let announced: Map<string, string>;
+  let dialed: string[];
+  beforeEach(async () => {
+    directory = await mkdtemp(join(tmpdir(), 'kiwi-returning-'));
+    lastAddress = await LastAddress.open(directory);
+    view = new ClusterView({ membership, on: () => () => undefined }, self);
+    status = { id: '3', leader: null };
+    answers = new Map();
+    asked = [];
+    const remote = {
+      identify: (address: string) => {
+        const answer = answers.get(address);
+        return answer === undefined ? Promise.reject(new Error('gone')) : Promise.resolve(answer);
+      },
+      ask: (address: string, request: ClusterRequest) => {
+        asked.push([address, request]);
+        return Promise.resolve(null);
+      },
+    };
+    [announced, dialed] = [new Map(), []];
+    const link = { roundTripMs: null, pendingBytes: 0 };
+    const transport = {
+      status: {
+        peers: [
+          { id: '1', address: 'one:2', state: 'connected' as const, ...link },
+          { id: '2', address: 'two:1', state: 'disconnected' as const, ...link },
+        ],
+      },
+      announcedAddressOf: (id: string) => announced.get(id) ?? null,
+      alsoDial: (id: string, address: string) => void dialed.push(`${id} ${address}`),
+    };
+    const raft = { status };
+    const logger = silentLogger;
+    member = new ReturningMember({
+      raft,
+      remote,
+      transport,
+      view,
+      lastAddress,
+      seeds: () => ['seed:1'],
+      logger,
+    });
+  });
+  afterEach(() => rm(directory, { recursive: true }));
+
+  it('changes nothing while no node knows a leader', async () => {
+    answers.set('two:1', { nodeId: 2, members: [{ nodeId: 2, address: 'two:1', isSelf: true }] });
+    expect(await member.look()).toBe(false);
+    expect([asked, view.isMember]).toEqual([[], true]);
+  });
+
+  it('asks the leader, found through any node, to record its new address', async () => {
+    const follower = { ...leading([2, 'two:1'], [3, 'old:1']), nodeId: 2 };
+    answers.set('seed:1', follower).set('one:1', leading([2, 'two:1'], [3, 'old:1']));
+    await member.look();
+    expect(asked).toEqual([
+      ['one:1', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
+    ]);
+  });
+
+  it('looks for a lost peer at a seed, and where the peer says that it has moved', async () => {
+    const second = { ...leading([2, 'two:1'], [3, 'old:1']), nodeId: 2 };
+    answers.set('seed:1', second).set('two:2', second);
+    announced.set('2', 'two:2');
+    await member.look();
+    expect(dialed).toEqual(['2 seed:1', '2 two:2']);
+  });
+
+  it('does not look for a peer that has lost its data, or is behind a proxy', async () => {
+    answers.set('seed:1', { nodeId: 2, members: [] });
+    answers.set('behind:1', { ...leading([2, 'behind:1'], [3, 'old:1']), nodeId: 2 });
+    announced.set('2', 'behind:1');
+    await member.look();
+    expect(dialed).toEqual([]);
+  });
+
+  it('asks a leader that has found it to record its new address', async () => {
+    await lastAddress.note('old:1');
+    status.leader = '1';
+    await member.look();
+    expect(asked).toEqual([
+      ['one:2', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
+    ]);
+  });
+
+  it('does not ask at its old address, because others may reach it by another one', async () => {
+    await lastAddress.note('new:1');
+    expect((await LastAddress.open(directory)).address).toBe('new:1');
+    answers.set('one:1', leading([3, 'proxy:1']));
+    await member.look();
+    expect(asked).toEqual([]);
+  });
+
+  it('counts as removed when the leader does not list it, until a leader contacts it', async () => {
+    answers.set('one:1', leading([2, 'two:1']));
+    await member.look();
+    expect(view.isMember).toBe(false);
+    expect(view.absence).toContain('node 3 was removed from its cluster');
+    status.leader = '1';
+    expect(await member.look()).toBe(true);
+    expect(view.isMember).toBe(true);
+  });
+});

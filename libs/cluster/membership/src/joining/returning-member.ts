@@ -1,0 +1,152 @@
+import type { ClusterRequest, NodeIdentity } from '@kiwi/admin-api';
+import type { LastAddress } from '@kiwi/data-directory';
+import type { Logger } from '@kiwi/kernel';
+import type { RaftNode } from '@kiwi/raft-core';
+import type { GrpcTransport } from '@kiwi/raft-transport';
+import type { ClusterView } from '../cluster-view.ts';
+
+/** Delay between two checks. It doubles up to the maximum while there is no leader. */
+const lookMinMs = 1_000;
+const lookMaxMs = 8_000;
+
+export interface ReturningMemberOptions {
+  readonly raft: { readonly status: Pick<RaftNode['status'], 'id' | 'leader'> };
+  readonly remote: {
+    identify(address: string): Promise<NodeIdentity>;
+    ask(address: string, request: ClusterRequest): Promise<unknown>;
+  };
+  readonly transport: Pick<GrpcTransport, 'announcedAddressOf' | 'alsoDial'> & {
+    readonly status: Pick<GrpcTransport['status'], 'peers'>;
+  };
+  readonly view: ClusterView;
+  readonly lastAddress: LastAddress;
+  /** Addresses where other members may be found, in addition to those in the log. */
+  readonly seeds: () => readonly string[];
+  readonly logger: Logger;
+}
+
+/**
+ * Helps a member that no leader contacts. The others may know it by an old address, or may have
+ * removed it while it was away. Then no leader contacts it, so it must ask them.
+ *
+ * Only a majority can change an address in the log. If that has moved, the members first find each
+ * other through their seeds and elect a leader. Then each of them asks it to record its address.
+ */
+export class ReturningMember {
+  readonly #options: ReturningMemberOptions;
+  #timer: NodeJS.Timeout | null = null;
+  #isStopped = false;
+  #lastRefusal = '';
+
+  constructor(options: ReturningMemberOptions) {
+    this.#options = options;
+  }
+
+  start(waitMs = lookMinMs): void {
+    if (this.#isStopped) return;
+    this.#timer = setTimeout(() => {
+      void this.look().then((isSettled) =>
+        this.start(isSettled ? lookMinMs : Math.min(2 * waitMs, lookMaxMs)),
+      );
+    }, waitMs);
+    this.#timer.unref();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+  }
+
+  /** Finds the cause and corrects it if possible. Returns true when there is no problem. */
+  async look(): Promise<boolean> {
+    const { raft, view, lastAddress } = this.#options;
+    const { id, address } = view.self;
+    const { leader } = raft.status;
+    try {
+      if (leader === null) {
+        await this.#findMovedPeers();
+        await this.#askOthers();
+        return false;
+      }
+      view.hearsOfLeader();
+      if (view.find(String(id))?.address === address) await lastAddress.note(address);
+      else if (leader === raft.status.id) await this.#askToBeMoved(address);
+      else if ((lastAddress.address ?? address) !== address) {
+        const link = this.#options.transport.status.peers.find((peer) => peer.id === leader);
+        if (link?.state === 'connected') await this.#askToBeMoved(link.address);
+      }
+      return true;
+    } catch (error) {
+      this.#warn(error as Error);
+      return false;
+    }
+  }
+
+  /** Tells the transport where the peers answer that it cannot reach. */
+  async #findMovedPeers(): Promise<void> {
+    const { transport, remote, view, seeds } = this.#options;
+    const lost = transport.status.peers.filter(({ state }) => state !== 'connected');
+    if (lost.length === 0) return;
+    const configured = seeds();
+    const announced = lost.flatMap(({ id }) => transport.announcedAddressOf(id) ?? []);
+    const look = async (address: string) => {
+      const identity = await remote.identify(address).catch(() => null);
+      // A node that has lost its data has lost its votes, too.
+      if (!identity?.members.some(({ nodeId }) => nodeId === view.self.id)) return;
+      const own = identity.members.find(({ nodeId }) => nodeId === identity.nodeId);
+      // A peer that has not moved may be known by another address on purpose, as behind a proxy.
+      if (own?.address === address && !configured.includes(address)) return;
+      const peer = String(identity.nodeId);
+      if (lost.some(({ id }) => id === peer)) transport.alsoDial(peer, address);
+    };
+    await Promise.all(Array.from(new Set([...configured, ...announced]), look));
+  }
+
+  async #askOthers(): Promise<void> {
+    const { view, lastAddress, logger } = this.#options;
+    const { id, address } = view.self;
+    const leader = await this.#findLeader();
+    if (leader === null) return;
+    const known = leader.identity.members.find(({ nodeId }) => nodeId === id);
+    if (known === undefined) {
+      if (view.isMember) {
+        view.removedByOthers();
+        logger.error('member_removed', { nodeId: id, reason: view.absence });
+      }
+    } else if (known.address !== address && lastAddress.address !== address) {
+      await this.#askToBeMoved(leader.address);
+    }
+  }
+
+  /** The leader that any of the others follows, if it answers. */
+  async #findLeader(): Promise<{ address: string; identity: NodeIdentity } | null> {
+    const { remote, view, seeds } = this.#options;
+    const members = view.members.filter(({ id }) => id !== view.self.id);
+    const addresses = new Set([...members.map(({ address }) => address), ...seeds()]);
+    const identify = (address: string) => remote.identify(address).catch(() => null);
+    const answers = await Promise.all(Array.from(addresses, identify));
+    for (const answer of answers) {
+      const leader = answer?.members.find(({ isLeader }) => isLeader);
+      if (leader === undefined) continue;
+      const identity = await identify(leader.address);
+      const isLeading = identity?.members.some(({ isLeader, isSelf }) => isLeader && isSelf);
+      if (identity !== null && isLeading === true) return { address: leader.address, identity };
+    }
+    return null;
+  }
+
+  async #askToBeMoved(leader: string): Promise<void> {
+    const { remote, view, logger } = this.#options;
+    const { id: nodeId, address } = view.self;
+    await remote.ask(leader, { type: 'addMember', nodeId, address, promote: true });
+    this.#lastRefusal = '';
+    logger.info('address_changed', { nodeId, address });
+  }
+
+  /** Log the same reason only once. */
+  #warn({ message }: Error): void {
+    if (message === this.#lastRefusal) return;
+    this.#lastRefusal = message;
+    this.#options.logger.warn('return_failed', { reason: message });
+  }
+}

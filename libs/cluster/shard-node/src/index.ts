@@ -1,0 +1,5 @@
+export { Gossip } from './gossip.ts';
+export { memberConfiguration } from './member-configuration.ts';
+export type { ProcessMessage, StartMessage, SupervisorMessage } from './process-messages.ts';
+export { ShardNode } from './shard-node.ts';
+export { shardRoutes } from './shard-routes.ts';

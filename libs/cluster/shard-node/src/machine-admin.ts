@@ -1,0 +1,106 @@
+import { ClusterError } from '@kiwi/admin-api';
+import type { AdminPort, ClusterAnswer, ClusterRequest, NewMember } from '@kiwi/admin-api';
+import { memberOn, parseMember } from '@kiwi/cluster-config';
+import type { LinkAddress } from '@kiwi/shard-transport';
+import { isGone, machineOf, machinesOf, strandedShards, withMachine } from '@kiwi/sharding';
+import type { Machine } from '@kiwi/sharding';
+import type { ShardPeers } from './shard-peers.ts';
+
+/** With shards, operators add and remove machines. Rebalancing changes the members of shards. */
+export class MachineAdmin {
+  readonly #shard: number;
+  readonly #peers: ShardPeers;
+
+  constructor(shard: number, peers: ShardPeers) {
+    this.#shard = shard;
+    this.#peers = peers;
+  }
+
+  /** @param group executes requests in the Raft group of this process */
+  async execute(request: ClusterRequest, group: AdminPort['cluster']): Promise<ClusterAnswer> {
+    const { members } = this.#peers.recordOf(this.#shard);
+    switch (request.type) {
+      case 'addMember':
+        // A member that returns at a new address asks for this itself.
+        if (members.some(({ id }) => id === request.nodeId)) return group.execute(request);
+        return this.add(request.address);
+      case 'removeMember':
+        return this.#remove(request.nodeId);
+      case 'transferLeader': {
+        const member = members.find(({ id }) => machineOf(id) === request.target);
+        return group.execute({ ...request, target: member?.id ?? request.target });
+      }
+      case 'rebuildMember':
+        return group.execute(request);
+      default:
+        throw new ClusterError(
+          'refused',
+          'with shards, use "kiwi add", "kiwi remove" and "kiwi rebalance"',
+        );
+    }
+  }
+
+  /** Adds the machine at an address, or keeps one that was to be removed. */
+  async add(address: string): Promise<NewMember> {
+    const peers = this.#peers;
+    if (peers.map.clusterId === '') {
+      throw new ClusterError('no_leader', 'this machine is not part of a running cluster yet');
+    }
+    const { machine, map } = await peers
+      .call(firstProcessAt(address), 'describe', null)
+      .catch((cause: Error) => {
+        throw new ClusterError('unreachable', cause.message, { cause });
+      });
+    const isNew = map.machines.length === 0;
+    if (!isNew && map.clusterId !== peers.map.clusterId) {
+      throw new ClusterError('wrong_node', `the machine at ${address} belongs to another cluster`);
+    }
+    const known = peers.map.machines.find(({ id }) => id === machine.id);
+    if (known !== undefined && !(isNew ? isGone(peers.map, known) : known.isLeaving)) {
+      const text = `machine ${known.id} at ${memberOn(known, 0).address} is a member already`;
+      throw new ClusterError('already_member', text);
+    }
+    await this.#announce({ ...machine, version: (known?.version ?? 0) + 1 });
+    return { nodeId: machine.id, address };
+  }
+
+  async #remove(id: number): Promise<null> {
+    const { map } = this.#peers;
+    const machine = machinesOf(map).find((one) => one.id === id);
+    if (machine === undefined) {
+      const ids = machinesOf(map).map((one) => one.id);
+      throw new ClusterError(
+        'unknown_member',
+        `there is no machine ${id}; the machines are ${ids.join(', ')}`,
+      );
+    }
+    const leaving = { ...machine, isLeaving: true, version: machine.version + 1 };
+    const [stranded] = strandedShards(withMachine(map, leaving));
+    if (stranded !== undefined) {
+      const text = `no other machine can take shard ${stranded} from machine ${id}; add one first`;
+      throw new ClusterError('refused', text);
+    }
+    await this.#announce(leaving);
+    return null;
+  }
+
+  /** Tells the machines at once, so that the operator's next command may go to any of them. */
+  async #announce(machine: Machine): Promise<void> {
+    const peers = this.#peers;
+    const map = peers.learn(withMachine(peers.map, machine));
+    const tell = ({ id }: Machine) => peers.call(peers.addressOf(id, 0), 'gossip', map);
+    await Promise.allSettled(machinesOf(map).map(tell));
+  }
+}
+
+/** The process of shard 0 at `host:port`. @throws ClusterError for any other text */
+export function firstProcessAt(address: string): LinkAddress {
+  const member = parseMember(`1:${address}`);
+  if (typeof member === 'string') {
+    throw new ClusterError(
+      'invalid_request',
+      `"${address}" is not an address such as 10.0.0.4:7379`,
+    );
+  }
+  return { host: member.host, port: member.port, shard: 0, isLocal: false };
+}

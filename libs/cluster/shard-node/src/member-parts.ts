@@ -1,0 +1,17 @@
+import type { Certificates, ClusterSecrets } from '@kiwi/listener';
+import type { PeerWatch } from '@kiwi/membership';
+import type { RaftNode } from '@kiwi/raft-core';
+import type { RedisServer } from '@kiwi/redis-server';
+import type { Replica } from '@kiwi/replica';
+
+/** The parts of the member of a shard that this process runs. */
+export interface MemberParts {
+  readonly raft: RaftNode;
+  readonly replica: Replica;
+  readonly redis: RedisServer;
+  readonly peerWatch: PeerWatch;
+  readonly secrets: ClusterSecrets;
+  /** Null without TLS. */
+  readonly certificates: Certificates | null;
+  readonly persistence: { readonly loading: object | null };
+}

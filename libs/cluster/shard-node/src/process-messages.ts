@@ -1,0 +1,29 @@
+import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
+import type { MachineFile } from '@kiwi/data-directory';
+import type { ClusterMap } from '@kiwi/sharding';
+
+/** The first message to the process of a shard. Unlike flags, it is in no process list. */
+export interface StartMessage {
+  readonly type: 'start';
+  readonly shard: number;
+  /** Of the machine. */
+  readonly configuration: Configuration;
+  readonly argv: readonly string[];
+  readonly file: MachineFile;
+  /** What CONFIG SET has changed since the machine started: names and values in turns. */
+  readonly parameters: readonly string[];
+}
+
+export type SupervisorMessage =
+  | StartMessage
+  | { readonly type: 'map'; readonly map: ClusterMap }
+  | { readonly type: 'log'; readonly log: LogConfiguration };
+
+export type ProcessMessage =
+  /** It waits for its `StartMessage`. */
+  | { readonly type: 'hello' }
+  | { readonly type: 'listening' }
+  /** A client has sent SHUTDOWN. */
+  | { readonly type: 'shutdown' }
+  | { readonly type: 'map'; readonly map: ClusterMap }
+  | { readonly type: 'parameters'; readonly parameters: readonly string[] };

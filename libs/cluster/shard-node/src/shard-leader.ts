@@ -1,0 +1,150 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { memberOn } from '@kiwi/cluster-config';
+import type { Logger } from '@kiwi/kernel';
+import { systemClock } from '@kiwi/raft-core';
+import { machineOf, newestPerMachine, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
+import type { RebalancingStep, ShardMember } from '@kiwi/sharding';
+import type { MemberParts } from './member-parts.ts';
+import type { ShardPeers } from './shard-peers.ts';
+
+/** How long a voter must be healthy to be steady, and how far a member may lag. */
+const steadyMs = 2_000;
+const lagMs = 1_000;
+/** How long the leaders must stay as they are before one hands over. The map spreads meanwhile. */
+const calmMs = 1_000;
+/** Writes pause during a hand-over, so one that failed is not repeated soon. */
+const handOverRetryMs = 30_000;
+
+/** What a member does for the cluster while it leads its shard. */
+export class ShardLeader {
+  readonly #shard: number;
+  readonly #parts: Pick<MemberParts, 'raft' | 'peerWatch' | 'replica'>;
+  readonly #peers: ShardPeers;
+  readonly #logger: Logger;
+  /** The term and members of the last look, and an index at which they are committed. */
+  #seen = { state: '', index: 0 };
+  /** The commit index at two recent moments, the earlier one first. */
+  #commits = { earlier: Infinity, later: Infinity, laterMs: 0 };
+  #leaders = '';
+  #calmFromMs = 0;
+
+  constructor(shard: number, parts: MemberParts, peers: ShardPeers, logger: Logger) {
+    this.#shard = shard;
+    this.#parts = parts;
+    this.#peers = peers;
+    this.#logger = logger;
+  }
+
+  /** Call it ten times a second. */
+  tick(): void {
+    if (this.#publish()) this.#spreadLeaders();
+  }
+
+  /** @throws Error that says why the step has to wait */
+  async take(step: RebalancingStep): Promise<void> {
+    const { raft } = this.#parts;
+    const id = String(step.member);
+    await this.#checkProcess(step);
+    if (!this.#publish()) throw new Error('its leader or its members are changing');
+    const { members } = this.#peers.recordOf(this.#shard);
+    const obstacle = obstacleOf(step, members);
+    if (obstacle !== null) throw new Error(obstacle);
+    const demote = step.replaced === null ? [] : [String(step.replaced)];
+    if (demote.includes(raft.status.id) && members.filter(({ isVoter }) => isVoter).length > 1) {
+      await raft.transferLeadership();
+      throw new Error('its leader hands over');
+    }
+    const { address } = memberOn(this.#peers.machine(machineOf(step.member)), this.#shard);
+    if (step.type === 'add') await raft.addLearner({ id, address });
+    else if (step.type === 'promote') await raft.changeMembership({ promote: [id], demote });
+    else await raft.remove(id);
+    this.#logger.info('shard_rebalanced', { step: step.type, member: step.member });
+    while (raft.role === 'leader' && !this.#publish()) await pause(10);
+  }
+
+  /** A new member must be there, and the clients of a leaving one must have moved on. */
+  async #checkProcess({ type, member }: RebalancingStep): Promise<void> {
+    if (type === 'promote') return;
+    const machine = machineOf(member);
+    const address = this.#peers.addressOf(machine, this.#shard);
+    const answer = await this.#peers.call(address, 'describe', null).catch(() => null);
+    if (type === 'add' && answer?.memberId !== member) {
+      throw new Error(`machine ${machine} ${answer === null ? 'does not answer' : 'is not ready'}`);
+    }
+    const enabled = this.#parts.replica.stateMachine.features.list();
+    if (type === 'add' && !enabled.every((feature) => answer?.logFeatures?.includes(feature))) {
+      throw new Error(`machine ${machine} runs an earlier release`);
+    }
+    if (type === 'remove' && answer?.isIdle === false) {
+      throw new Error(`machine ${machine} finishes the commands of its clients`);
+    }
+  }
+
+  /**
+   * Enters the shard into the map. Returns false on a follower, and while the members are not
+   * committed: a machine deletes its data when the map says that it was removed.
+   */
+  #publish(): boolean {
+    const { raft, replica } = this.#parts;
+    if (raft.role !== 'leader') return false;
+    const { id, term, membership, lastIndex, commitIndex } = raft.status;
+    const state = JSON.stringify([term, membership]);
+    if (state !== this.#seen.state) this.#seen = { state, index: lastIndex };
+    if (commitIndex < this.#seen.index || membership.outgoing.length > 0) return false;
+    const peers = this.#peers;
+    const known = peers.recordOf(this.#shard);
+    const removed = newestPerMachine((membership.removed ?? []).map(Number));
+    const record = { ...known, term, leader: Number(id), members: this.#members(), removed };
+    if (JSON.stringify(record) !== JSON.stringify(known)) {
+      peers.learn(withShard(peers.map, this.#shard, { ...record, version: known.version + 1 }));
+    }
+    if (this.#shard === 0 && peers.map.clusterId === '') {
+      peers.learn({ ...peers.map, clusterId: replica.stateMachine.cluster.id });
+    }
+    return known.term <= term;
+  }
+
+  #members(): ShardMember[] {
+    const { status } = this.#parts.raft;
+    const nowMs = systemClock.now();
+    if (nowMs - this.#commits.laterMs >= lagMs) {
+      const isRecent = nowMs - this.#commits.laterMs < 2 * lagMs;
+      const earlier = isRecent ? this.#commits.later : status.commitIndex;
+      this.#commits = { earlier, later: status.commitIndex, laterMs: nowMs };
+    }
+    const healthOf = (id: string, isVoter: boolean): ShardMember['health'] => {
+      if (id === status.id) return 'steady';
+      const health = this.#parts.peerWatch.monitor.health(id);
+      if (health?.state === 'failed') return 'down';
+      const matchIndex = status.peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
+      // A steady voter gets leaderships and forwarded clients, so it must answer without pauses. A
+      // learner only has to answer now: on a busy machine, it might otherwise never be promoted.
+      const isSettled =
+        health?.state === 'healthy' && (!isVoter || nowMs - health.sinceMs >= steadyMs);
+      return isSettled && matchIndex >= this.#commits.earlier ? 'steady' : 'up';
+    };
+    return status.membership.members
+      .map(({ id, role }) => ({
+        id: Number(id),
+        isVoter: role === 'voter',
+        health: healthOf(id, role === 'voter'),
+      }))
+      .sort((a, b) => a.id - b.id);
+  }
+
+  /** Every leader computes the same hand-over from the map. The one that it names makes it. */
+  #spreadLeaders(): void {
+    const { map } = this.#peers;
+    const nowMs = systemClock.now();
+    const leaders = map.shards.map(({ term }) => term).join();
+    if (leaders !== this.#leaders) [this.#leaders, this.#calmFromMs] = [leaders, nowMs + calmMs];
+    if (nowMs < this.#calmFromMs) return;
+    const handOver = nextHandOver(map);
+    const isOwn = handOver?.shard === this.#shard;
+    this.#calmFromMs = nowMs + (isOwn ? handOverRetryMs : calmMs);
+    if (!isOwn) return;
+    this.#parts.raft
+      .transferLeadership(String(handOver.to))
+      .catch((error: unknown) => this.#logger.info('hand_over_failed', { error }));
+  }
+}

@@ -1,0 +1,216 @@
+import type { Condition } from '@kiwi/admin-api';
+import { memberOn } from '@kiwi/cluster-config';
+import type { Logger } from '@kiwi/kernel';
+import { adoptUsers, setParameters } from '@kiwi/redis-server';
+import type { ShardNetwork } from '@kiwi/redis-server';
+import { ShardTransport } from '@kiwi/shard-transport';
+import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
+import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
+import { logFeatures } from '@kiwi/state-machine';
+import { MachineAdmin } from './machine-admin.ts';
+import type { ProcessMessage, StartMessage } from './process-messages.ts';
+import type { ShardCalls } from './shard-calls.ts';
+import { ShardLeader } from './shard-leader.ts';
+import type { MemberParts } from './member-parts.ts';
+import { ShardPeers } from './shard-peers.ts';
+import { readUsers, UsersCopy } from './users-copy.ts';
+
+/**
+ * What the process of a shard has in addition to an ordinary node. It outlives the node's parts,
+ * which are replaced when the shard moves away.
+ */
+export class ShardNode implements ShardNetwork {
+  readonly index: number;
+  readonly count: number;
+  readonly machine: number;
+  readonly requestTimeoutMs: number;
+  readonly transport: ShardTransport;
+  readonly peers: ShardPeers;
+  readonly users: UsersCopy;
+  readonly admin: MachineAdmin;
+  isServing = false;
+  /** Whether the present member is no voter, or has not caught up since it became one. */
+  #isNewcomer = false;
+  /** How many shards have a member on this machine, and so share its memory. At least one. */
+  localShards = 1;
+  /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
+  askedMachines: readonly Machine[];
+  readonly #logger: Logger;
+  readonly #tellSupervisor: (message: ProcessMessage) => void;
+  #firstParameters: readonly string[];
+  #member: { readonly parts: MemberParts; readonly leader: ShardLeader } | null = null;
+
+  constructor(
+    start: StartMessage,
+    tellSupervisor: (message: ProcessMessage) => void,
+    logger: Logger,
+  ) {
+    const { shard, configuration, file } = start;
+    this.index = shard;
+    this.count = configuration.cluster.shards;
+    this.machine = file.machine;
+    this.askedMachines = file.map.machines;
+    this.requestTimeoutMs = configuration.server.requestTimeoutMs;
+    this.#logger = logger;
+    this.#tellSupervisor = tellSupervisor;
+    this.#firstParameters = start.parameters;
+    this.transport = new ShardTransport({
+      identity: () => ({
+        clusterId: this.map.clusterId,
+        shardCount: this.count,
+        shard,
+        secrets: this.#parts.secrets.current.accepted,
+      }),
+      secureContext: () => (configuration.tls.members && this.#parts.certificates?.context) || null,
+      onSession: (stream) => this.#parts.redis.shardSessions.admit(stream),
+      onCall: (method, argument) => {
+        if (!Object.hasOwn(this.#calls, method))
+          throw new Error(`this release has no call ${method}`);
+        return this.#calls[method as keyof ShardCalls](argument as never);
+      },
+      onFailure: ({ host, port }, reason) => logger.info('shard_link_down', { host, port, reason }),
+    });
+    this.peers = new ShardPeers(configuration, file.map, this.transport);
+    this.users = new UsersCopy(this.peers);
+    this.admin = new MachineAdmin(shard, this.peers);
+    this.peers.onNews(() => this.#countLocalShards());
+    this.#countLocalShards();
+  }
+
+  get map(): ClusterMap {
+    return this.peers.map;
+  }
+
+  /** The id that this machine's member of the shard has, or will have, according to the map. */
+  get dueMemberId(): number {
+    return memberIdOn(this.machine, this.peers.recordOf(this.index).removed);
+  }
+
+  /** Where the processes of this shard listen on the other machines, according to the map. */
+  get otherAddresses(): string[] {
+    const others = this.map.machines.filter(({ id }) => id !== this.machine);
+    return others.map((machine) => memberOn(machine, this.index).address);
+  }
+
+  /** Whether the present member has left its shard for good. */
+  get isRemoved(): boolean {
+    return this.#parts.replica.node < this.dueMemberId;
+  }
+
+  /** Whether no client depends on the present member. */
+  get isIdle(): boolean {
+    return !this.isServing && this.#parts.redis.shardSessions.isIdle;
+  }
+
+  get hasData(): boolean {
+    return this.#parts.raft.status.lastIndex > 0;
+  }
+
+  /** Whether Raft may hear from a member. One that has lost its disk must not vote again. */
+  listensTo(member: number): boolean {
+    return this.askedMachines.some(({ id }) => id === machineOf(member)) || this.hasData;
+  }
+
+  /** Call it before these parts get any connection. */
+  use(parts: MemberParts): void {
+    this.#member = { parts, leader: new ShardLeader(this.index, parts, this.peers, this.#logger) };
+    setParameters(parts.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
+    this.#firstParameters = [];
+  }
+
+  /** Call it ten times a second, once the node has started. */
+  tick(): void {
+    const { raft, replica, persistence, redis } = this.#parts;
+    const own = raft.membership.members.find(({ id }) => Number(id) === replica.node);
+    const wasServing = this.isServing;
+    const isVoter = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
+    this.#isNewcomer = own?.role !== 'voter' || (this.#isNewcomer && !this.#hasCaughtUp);
+    this.isServing = isVoter && !this.#isNewcomer;
+    if (this.isServing !== wasServing) redis.shardSessions.servingChanged();
+    redis.shardSessions.tick();
+    this.#member?.leader.tick();
+  }
+
+  /**
+   * A new voter may still replay old entries. Subscribers have got the messages of those through
+   * another member, and would get them twice.
+   */
+  get #hasCaughtUp(): boolean {
+    const { raft, replica } = this.#parts;
+    const { appliedIndex, commitIndex } = raft.status;
+    return appliedIndex >= commitIndex && !replica.stateMachine.isPaused;
+  }
+
+  open(shard: number, attempt: number): { stream: ShardStream; isRemote: boolean } | null {
+    const voters = this.peers.votersOf(shard);
+    const voter = voters[attempt % voters.length];
+    return voter === undefined
+      ? null
+      : { stream: this.transport.open(voter), isRemote: !voter.isLocal };
+  }
+
+  isNear(shard: number): boolean {
+    return this.peers.isNear(shard);
+  }
+
+  async spreadParameters(args: readonly string[]): Promise<string | null> {
+    const { peers } = this;
+    const { processes } = peers;
+    const results = await Promise.allSettled(
+      processes.map((one) => peers.call(one, 'setParameters', args)),
+    );
+    const missed = processes.find(({ isLocal }, i) => isLocal && results[i]?.status === 'rejected');
+    if (missed === undefined) return null;
+    return `INDETERMINATE The process of shard ${missed.shard} did not confirm the change; repeat it`;
+  }
+
+  /** Whether this port can serve. Null: that depends on the node's own member. */
+  readiness(): Condition | null {
+    const own = this.map.machines.find(({ id }) => id === this.machine);
+    const leaderless = this.map.shards.findIndex(({ leader }) => leader === null);
+    const notReady = (reason: string) => ({ ok: false, reason });
+    if (own === undefined) return notReady('this machine has not been added to a cluster');
+    if (isGone(this.map, own)) return notReady('this machine was removed from its cluster');
+    if (leaderless >= 0) return notReady(`shard ${leaderless} has no leader yet`);
+    if (!this.users.areKnown)
+      return notReady('shard 0, which keeps the users, has not answered yet');
+    return this.isServing ? null : { ok: true, reason: null };
+  }
+
+  readonly #calls: ShardCalls = {
+    gossip: (map) => this.peers.learn(map),
+    describe: () => {
+      const { map, isIdle, peers } = this;
+      return { machine: peers.own, map, isIdle, logFeatures, memberId: this.#parts.replica.node };
+    },
+    addMachine: (address) => this.admin.add(address),
+    takeStep: async (step) => {
+      await this.#member?.leader.take(step);
+      return this.map;
+    },
+    readUsers: (digest) => {
+      if (!this.isServing) throw new Error('this process does not serve shard 0');
+      return readUsers(this.#parts.replica, digest);
+    },
+    adoptUsers: ({ users, replaces }) => {
+      if (!this.isServing) throw new Error('this process does not serve shard 0');
+      return adoptUsers(this.#parts.replica, users, replaces);
+    },
+    refreshUsers: () => this.users.refresh(),
+    setParameters: (args) => {
+      const refusal = setParameters(this.#parts.redis.context, args);
+      if (refusal !== null) throw new Error(refusal);
+      this.#tellSupervisor({ type: 'parameters', parameters: args.slice(2) });
+    },
+  };
+
+  get #parts(): MemberParts {
+    if (this.#member === null) throw new Error('the node is not assembled yet');
+    return this.#member.parts;
+  }
+
+  #countLocalShards(): void {
+    const members = this.map.shards.flatMap((shard) => shard.members);
+    this.localShards = members.filter(({ id }) => machineOf(id) === this.machine).length || 1;
+  }
+}

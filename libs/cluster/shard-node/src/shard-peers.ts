@@ -1,0 +1,98 @@
+import { localAddress, ownMachine } from '@kiwi/cluster-config';
+import type { Configuration } from '@kiwi/cluster-config';
+import type { LinkAddress, ShardTransport } from '@kiwi/shard-transport';
+import { allShards, machineOf, machinesOf, mergeMaps } from '@kiwi/sharding';
+import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/sharding';
+import type { ShardCalls } from './shard-calls.ts';
+
+const callTimeoutMs = 3_000;
+
+/** What a process knows about the other processes of its cluster, and calls to them. */
+export class ShardPeers {
+  readonly own: Machine;
+  readonly #local: { readonly host: string; readonly port: number };
+  readonly #transport: ShardTransport;
+  readonly #listeners: (() => void)[] = [];
+  #map: ClusterMap;
+
+  constructor(configuration: Configuration, map: ClusterMap, transport: ShardTransport) {
+    this.own = ownMachine(configuration);
+    // A certificate names the address that the other machines use.
+    this.#local = configuration.tls.members ? this.own : localAddress(configuration);
+    this.#transport = transport;
+    this.#map = map;
+  }
+
+  get map(): ClusterMap {
+    return this.#map;
+  }
+
+  recordOf(shard: number): ShardRecord {
+    return this.#map.shards[shard] as ShardRecord;
+  }
+
+  /** Takes over what is newer in another map, and returns the result. */
+  learn(news: ClusterMap): ClusterMap {
+    const before = this.#map;
+    this.#map = mergeMaps(before, news);
+    if (this.#map !== before) for (const listener of this.#listeners) listener();
+    return this.#map;
+  }
+
+  onNews(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** @throws Error when the machine is unknown */
+  machine(id: number): Machine {
+    const machine = this.#map.machines.find((one) => one.id === id);
+    if (machine === undefined) throw new Error(`machine ${id} is not known here`);
+    return machine;
+  }
+
+  addressOf(machine: number, shard: number): LinkAddress {
+    const isLocal = machine === this.own.id;
+    const { host, port } = isLocal ? this.#local : this.machine(machine);
+    return { host, port: port + shard, shard, isLocal };
+  }
+
+  /** Of all machines and shards, this process included. */
+  get processes(): LinkAddress[] {
+    const shards = allShards(this.#map.shards.length);
+    const ids = new Set([this.own.id, ...machinesOf(this.#map).map(({ id }) => id)]);
+    return [...ids].flatMap((id) => shards.map((shard) => this.addressOf(id, shard)));
+  }
+
+  /** The voters of a shard, the best first: that on this machine, the leader, then the others. */
+  votersOf(shard: number): LinkAddress[] {
+    const { leader, members } = this.recordOf(shard);
+    const ranked = ({ id, health }: ShardMember) => {
+      const address = this.addressOf(machineOf(id), shard);
+      const isDoubtful = health === 'down' || this.#transport.hasFailed(address);
+      return { address, rank: isDoubtful ? 3 : address.isLocal ? 0 : id === leader ? 1 : 2 };
+    };
+    const isKnown = (id: number) => this.#map.machines.some((one) => one.id === machineOf(id));
+    return members
+      .filter(({ id, isVoter }) => isVoter && isKnown(id))
+      .map(ranked)
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ address }) => address);
+  }
+
+  /** Whether a healthy voter of a shard runs on this machine. */
+  isNear(shard: number): boolean {
+    const own = this.recordOf(shard).members.find(({ id }) => machineOf(id) === this.own.id);
+    if (own?.isVoter !== true || own.health !== 'steady') return false;
+    return !this.#transport.hasFailed(this.addressOf(this.own.id, shard));
+  }
+
+  call<M extends keyof ShardCalls>(
+    address: LinkAddress,
+    method: M,
+    argument: Parameters<ShardCalls[M]>[0],
+    timeoutMs = callTimeoutMs,
+  ): Promise<Awaited<ReturnType<ShardCalls[M]>>> {
+    const result = this.#transport.call(address, method, argument, timeoutMs);
+    return result as Promise<Awaited<ReturnType<ShardCalls[M]>>>;
+  }
+}

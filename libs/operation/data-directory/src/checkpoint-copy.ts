@@ -1,0 +1,64 @@
+import { link, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { release, StorageError, transferError } from '@kiwi/kernel';
+
+/** The node may replace its checkpoint while the files are linked. */
+const attemptsMax = 10;
+const folderPrefix = '.kiwi-export-';
+
+/** A node's newest checkpoint, which stays readable while the node makes others. */
+export interface CheckpointCopy {
+  readonly checkpoint: CheckpointStorage;
+  remove(): Promise<void>;
+}
+
+/**
+ * Gives the files of a checkpoint second names. That takes no space, and the files never change, so
+ * the node is not disturbed.
+ *
+ * @param target where to create the copy, on the same file system
+ */
+export async function copyCheckpoint(
+  dataDirectory: string,
+  target = dataDirectory,
+): Promise<CheckpointCopy> {
+  const source = join(dataDirectory, 'checkpoint');
+  for (let attempt = 1; ; attempt++) {
+    const directory = await mkdtemp(join(target, folderPrefix));
+    const remove = () => rm(directory, { recursive: true, force: true });
+    try {
+      const names = await readdir(source);
+      // An unfinished manifest is still written to.
+      for (const name of names.filter((each) => /^(?:segment-\d+\.seg|manifest-\d+)$/.test(each))) {
+        await link(join(source, name), join(directory, name));
+      }
+      const checkpoint = await CheckpointStorage.open({ directory, release });
+      return {
+        checkpoint,
+        remove: async () => {
+          await checkpoint.close();
+          await remove();
+        },
+      };
+    } catch (error) {
+      await remove();
+      const isReplaced =
+        (error as NodeJS.ErrnoException).code === 'ENOENT' || error instanceof StorageError;
+      if (isReplaced && attempt < attemptsMax) continue;
+      throw transferError(
+        `The checkpoint in ${source} cannot be read: ${(error as Error).message}`,
+        error,
+      );
+    }
+  }
+}
+
+/** Removes the copies that killed exports have left. They would keep old files on the disk. */
+export async function removeCopies(dataDirectory: string): Promise<void> {
+  for (const name of await readdir(dataDirectory)) {
+    if (!name.startsWith(folderPrefix)) continue;
+    // The export may have run as another user. Its folder must not keep the node from starting.
+    await rm(join(dataDirectory, name), { recursive: true }).catch(() => undefined);
+  }
+}

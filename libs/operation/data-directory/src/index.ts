@@ -1,0 +1,27 @@
+export { copyCheckpoint, removeCopies } from './checkpoint-copy.ts';
+export { isDamage } from './damage.ts';
+export { BacklogFile } from './files/backlog-file.ts';
+export { ClusterIdFile } from './files/cluster-id.ts';
+export { Founding } from './files/founding.ts';
+export { LastAddress } from './files/last-address.ts';
+export {
+  isLoopback,
+  isProtected,
+  mainBindings,
+  markProtected,
+  reportProtection,
+} from './files/protected-mode.ts';
+export type { Served } from './files/protected-mode.ts';
+export { syncDirectory } from './files/sync-directory.ts';
+export { openData } from './open-data.ts';
+export type { NodeData } from './open-data.ts';
+export { RebuiltMark } from './rebuilding/rebuilt-mark.ts';
+export {
+  checkShardCount,
+  foundingFile,
+  openMachineFile,
+  readMachineFile,
+  writeMachineFile,
+} from './shards/machine-file.ts';
+export type { MachineFile } from './shards/machine-file.ts';
+export { memberDirectory, storedMemberIds } from './shards/member-directory.ts';

@@ -1,0 +1,93 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { foundingMachines, ownMachine } from '@kiwi/cluster-config';
+import type { Configuration } from '@kiwi/cluster-config';
+import { StorageError } from '@kiwi/kernel';
+import { foundingMap, votersOf, withMachine } from '@kiwi/sharding';
+import type { ClusterMap, Machine } from '@kiwi/sharding';
+import { replaceFile } from '../files/replace-file.ts';
+import { syncDirectory } from '../files/sync-directory.ts';
+
+const fileName = 'shards.json';
+const format = 1;
+
+/** What a machine with shards keeps beside their data. */
+export interface MachineFile {
+  readonly machine: number;
+  /** The first voters of each shard. Empty lists on a machine that joined later. */
+  readonly founders: readonly (readonly number[])[];
+  readonly map: ClusterMap;
+}
+
+/**
+ * Reads or creates the file, and enters the present addresses and zone of this machine.
+ * @throws StorageError when the directory belongs to another machine or number of shards
+ */
+export async function openMachineFile(configuration: Configuration): Promise<MachineFile> {
+  const { cluster, dataDirectory } = configuration;
+  await checkShardCount(configuration);
+  const stored =
+    (await readMachineFile(dataDirectory)) ??
+    foundingFile(
+      cluster.nodeId,
+      foundingMap(foundingMachines(configuration), cluster.shards, cluster.replicas),
+    );
+  if (stored.machine !== cluster.nodeId) {
+    throw mismatch(
+      `${dataDirectory} belongs to node ${stored.machine}, not to node ${cluster.nodeId}.`,
+    );
+  }
+  const file = { ...stored, map: withOwnMachine(stored.map, ownMachine(configuration)) };
+  await writeMachineFile(dataDirectory, file);
+  return file;
+}
+
+export function foundingFile(machine: number, map: ClusterMap): MachineFile {
+  return { machine, founders: map.shards.map(votersOf), map };
+}
+
+/** @throws StorageError when the stored data has another number of shards than is configured */
+export async function checkShardCount({ cluster, dataDirectory }: Configuration): Promise<void> {
+  const stored = existsSync(join(dataDirectory, 'log'))
+    ? 1
+    : (await readMachineFile(dataDirectory))?.map.shards.length;
+  if (stored === undefined || stored === cluster.shards) return;
+  throw mismatch(
+    `${dataDirectory} was created with cluster.shards = ${stored}, not ${cluster.shards}. ` +
+      'To change the number, move the data to a new cluster (docs/shards.md).',
+  );
+}
+
+/** Null if there is none. */
+export async function readMachineFile(directory: string): Promise<MachineFile | null> {
+  const path = join(directory, fileName);
+  if (!existsSync(path)) return null;
+  try {
+    const file = JSON.parse(await readFile(path, 'utf8')) as MachineFile & { format: unknown };
+    if (file.format !== format) throw new Error(`it has the format ${String(file.format)}`);
+    if (file.founders.length !== file.map.shards.length) throw new Error('it is incomplete');
+    return file;
+  } catch (cause) {
+    const text = `${path} cannot be read: ${(cause as Error).message}`;
+    throw new StorageError('KIWI_STORAGE_FORMAT', text, { cause });
+  }
+}
+
+export async function writeMachineFile(directory: string, file: MachineFile): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await replaceFile(join(directory, fileName), `${JSON.stringify({ format, ...file })}\n`);
+  await syncDirectory(directory);
+}
+
+function withOwnMachine(map: ClusterMap, own: Machine): ClusterMap {
+  const known = map.machines.find(({ id }) => id === own.id);
+  if (known === undefined) return map;
+  const present = { ...own, isLeaving: known.isLeaving, version: known.version };
+  if (JSON.stringify(present) === JSON.stringify(known)) return map;
+  return withMachine(map, { ...present, version: known.version + 1 });
+}
+
+function mismatch(text: string): StorageError {
+  return new StorageError('KIWI_SHARDS_MISMATCH', text);
+}

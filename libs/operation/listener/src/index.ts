@@ -1,0 +1,9 @@
+export { AclFile } from './access/acl-file.ts';
+export { ClusterSecrets } from './access/cluster-secrets.ts';
+export { Exposure } from './access/exposure.ts';
+export { FailedLogins } from './access/failed-logins.ts';
+export { isMemberProof, memberProof } from './access/member-proof.ts';
+export { basicAuthorization, UserAccess } from './access/user-access.ts';
+export { NodePorts } from './ports/node-ports.ts';
+export { Certificates } from './tls/certificates.ts';
+export { algorithmsOf } from './tls/tls-options.ts';

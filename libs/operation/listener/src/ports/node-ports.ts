@@ -1,0 +1,192 @@
+import type { Socket } from 'node:net';
+import type { AdminApi } from '@kiwi/admin-api';
+import { ownMember } from '@kiwi/cluster-config';
+import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
+import type { Logger } from '@kiwi/kernel';
+import { spareConnections } from '@kiwi/process-limits';
+import type { GrpcTransport } from '@kiwi/raft-transport';
+import { PortMultiplexer } from '@kiwi/redis-server';
+import type { ConnectionHandler, PortHandlers, Protocol, RedisServer } from '@kiwi/redis-server';
+import type { Certificates } from '../tls/certificates.ts';
+import { servesPlainGrpc } from '../tls/plain-grpc.ts';
+import { tlsHandshakes } from '../tls/tls-handshakes.ts';
+import { listenOnAll, listenUnix } from './listen.ts';
+import type { Listener } from './listen.ts';
+import { refuseGrpc, refuseHttp, refuseResp } from './refusals.ts';
+
+/** The parts that serve connections. */
+export interface ServedParts {
+  readonly redis: RedisServer;
+  readonly transport: GrpcTransport;
+  readonly admin: AdminApi;
+  /** Null without TLS. */
+  readonly certificates: Certificates | null;
+  /** Null in a cluster with one shard. */
+  readonly shard: {
+    readonly index: number;
+    readonly transport: { attach(socket: Socket): void };
+  } | null;
+}
+
+type Handlers = Readonly<Record<Protocol, ConnectionHandler>>;
+
+/** The ports of a node, and which protocols each of them serves. */
+export class NodePorts {
+  readonly #configuration: Configuration;
+  #parts: ServedParts;
+  readonly #logger: Logger;
+  readonly #listeners: Listener[] = [];
+  /** Number of connections on all ports. */
+  #connections = 0;
+
+  constructor(configuration: Configuration, parts: ServedParts, logger: Logger) {
+    this.#configuration = configuration;
+    this.#parts = parts;
+    this.#logger = logger;
+  }
+
+  /**
+   * Opens one port for everything, and separate ports for gRPC and HTTP if they are configured.
+   * Returns the port for clients, or 0 without one.
+   */
+  async open(): Promise<number> {
+    const { server, tls } = this.#configuration;
+    const { raftPort, adminPort, unixSocket } = server;
+    const resp: ConnectionHandler = (socket) => this.#parts.redis.attach(socket);
+    const grpc: ConnectionHandler = (socket) => this.#parts.transport.server.attach(socket);
+    const http: ConnectionHandler = (socket) => this.#parts.admin.attach(socket);
+    const handlers: Handlers = {
+      resp,
+      grpc: this.#hasOwnGrpcPort ? refuseGrpc : grpc,
+      http:
+        adminPort === 0 ? http : this.#probesOnly('HTTP has a port of its own: server.admin_port.'),
+    };
+    const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
+    this.#parts.redis.context.settings.port = port;
+    // With shards, the first process serves it for the whole machine.
+    if (tls.port !== 0 && (this.#parts.shard?.index ?? 0) === 0)
+      await this.#listen('', tls.port, { ...handlers, grpc: refuseGrpc }, 'required');
+    if (unixSocket !== '') {
+      const accept = this.#limited((socket) => this.#parts.redis.attach(socket, unixSocket));
+      this.#listeners.push(await listenUnix(unixSocket, server.unixSocketPermissions, accept));
+    }
+    if (raftPort !== 0) {
+      const elsewhere = refuseHttp('This port serves gRPC only.');
+      await this.#listen(server.raftBinding, raftPort, {
+        resp: refuseResp('This port serves gRPC only'),
+        grpc,
+        http: elsewhere,
+      });
+    }
+    // The HTTP server itself explains to others what is wrong.
+    if (adminPort !== 0)
+      await this.#listen(server.adminBinding, adminPort, {
+        resp: http,
+        grpc: refuseGrpc,
+        http,
+      });
+    return port;
+  }
+
+  /**
+   * Accepts no more connections but keeps the existing ones. Resolves when all of them are closed.
+   */
+  async close(): Promise<void> {
+    await Promise.all(this.#listeners.map((listener) => listener.close()));
+  }
+
+  /** New connections go to these parts from now on. */
+  serve(parts: ServedParts): void {
+    this.#parts = parts;
+  }
+
+  /** Closes the remaining connections. */
+  cut(): void {
+    for (const listener of this.#listeners) listener.cut();
+  }
+
+  /** False when the others know this node by its main port, to which another port is mapped. */
+  get #hasOwnGrpcPort(): boolean {
+    const { server, cluster } = this.#configuration;
+    if (server.raftPort === 0) return false;
+    return !cluster.enabled || ownMember(this.#configuration).port === server.raftPort;
+  }
+
+  /**
+   * Returns the port, which the system chooses for 0.
+   * @param ownBinding empty for the addresses of the main port
+   */
+  async #listen(
+    ownBinding: string,
+    port: number,
+    handlers: Handlers,
+    clients = this.#configuration.tls.clients,
+  ): Promise<number> {
+    const { binding, extraBindings } = this.#configuration.server;
+    const multiplexer = new PortMultiplexer(
+      this.#withLinks(this.#plain(handlers, clients)),
+      this.#parts.redis.context.newcomers,
+      this.#tls(handlers, clients),
+    );
+    const accept = this.#limited((socket) => multiplexer.accept(socket));
+    const hosts = ownBinding === '' ? [binding, ...extraBindings] : [ownBinding];
+    const listener = await listenOnAll(hosts, port, accept);
+    this.#listeners.push(listener);
+    return listener.port;
+  }
+
+  /** The processes of other shards connect where members do. */
+  #withLinks(handlers: Handlers): PortHandlers {
+    const { shard } = this.#parts;
+    if (shard === null || handlers.grpc === refuseGrpc) return handlers;
+    return { ...handlers, link: (socket) => shard.transport.attach(socket) };
+  }
+
+  /** Probes of Kubernetes and load balancers come in plain HTTP to the port of the clients. */
+  #probesOnly(refusal: string): ConnectionHandler {
+    return (socket) => this.#parts.admin.attachProbe(socket, refusal);
+  }
+
+  /** For connections without TLS. */
+  #plain(handlers: Handlers, clients: TlsConfiguration['clients']): Handlers {
+    const grpc = servesPlainGrpc(this.#configuration.tls) ? handlers.grpc : refuseGrpc;
+    if (clients !== 'required') return { ...handlers, grpc };
+    return {
+      resp: refuseResp('This node serves only TLS connections'),
+      grpc,
+      http: this.#probesOnly('This node serves only TLS connections: use https://.'),
+    };
+  }
+
+  #tls(handlers: Handlers, clients: TlsConfiguration['clients']): ConnectionHandler | null {
+    const { certificates, redis } = this.#parts;
+    const { clientCertificates } = this.#configuration.tls;
+    if (certificates === null) return null;
+    const served: Handlers =
+      clients === 'off'
+        ? {
+            resp: refuseResp('This node serves no clients over TLS'),
+            grpc: handlers.grpc,
+            http: refuseHttp('This node serves no clients over TLS.'),
+          }
+        : handlers;
+    const inner = new PortMultiplexer(this.#withLinks(served), redis.context.newcomers);
+    return tlsHandshakes(certificates, clientCertificates, this.#logger, (socket) =>
+      inner.accept(socket),
+    );
+  }
+
+  /** Closes connections that would use up the file descriptors needed by the node itself. */
+  #limited(accept: ConnectionHandler): (socket: Socket) => void {
+    const { newcomers, settings } = this.#parts.redis.context;
+    return (socket) => {
+      if (this.#connections >= settings.maxclients + spareConnections) {
+        newcomers.cut(socket);
+        return;
+      }
+      this.#connections++;
+      socket.once('close', () => this.#connections--);
+      accept(socket);
+    };
+  }
+}

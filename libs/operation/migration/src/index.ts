@@ -1,0 +1,16 @@
+export { askPassword } from './ask-password.ts';
+export { downloadRdb } from './download-rdb.ts';
+export { fullSyncCommand } from './full-sync-command.ts';
+export { FullSyncFiles } from './full-sync-files.ts';
+export { ImportSummary } from './import-summary.ts';
+export { LineConnection } from './line-connection.ts';
+export { openSocket } from './open-socket.ts';
+export { connectRedis } from './redis-connection.ts';
+export { restoreKeys } from './restore-keys.ts';
+export { isServerUrl, parseServerAddress } from './server-address.ts';
+export type { ServerAddress } from './server-address.ts';
+export { FollowedRedisSource } from './sources/followed-redis-source.ts';
+export type { ImportSource } from './sources/import-source.ts';
+export { openSource } from './sources/open-source.ts';
+export { resumedSource } from './sources/resumed-source.ts';
+export { writeRdbFile } from './write-rdb-file.ts';

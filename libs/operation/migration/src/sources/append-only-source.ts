@@ -1,0 +1,76 @@
+import { createReadStream } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { transferError } from '@kiwi/kernel';
+import { RdbFileWriter, readRdbInBatches } from '@kiwi/rdb';
+import { CommandReplay } from './command-replay.ts';
+import type { ImportRecord, ImportSource } from './import-source.ts';
+
+const pieceBytes = 1024 * 1024;
+
+/**
+ * Executes the commands of an append-only file in memory and returns the resulting keys. So the
+ * file's FLUSHALL or INCR cannot harm what Kiwi already holds, and an import can be repeated.
+ */
+export async function appendOnlySource(name: string): Promise<ImportSource> {
+  const replay = new CommandReplay();
+  const files = name.endsWith('.manifest') ? await filesOf(name) : [name];
+  for (const [i, file] of files.entries()) {
+    for await (const piece of createReadStream(file, { highWaterMark: pieceBytes })) {
+      replay.feed(piece as Buffer, file);
+    }
+    // Only the last file can have been cut off by a crash.
+    replay.endFile(file, i === files.length - 1);
+  }
+  let written = 0;
+  const keyspace = replay.keyspace;
+  const total = keyspace.databases.reduce((sum, { size }) => sum + size, 0);
+
+  function* rdbFile(): Generator<Buffer, void, undefined> {
+    const writer = new RdbFileWriter();
+    for (const source of replay.functions.values()) writer.function(source);
+    for (const database of keyspace.databases) {
+      for (const key of database.keys()) {
+        const value = database.peek(key);
+        if (value === undefined) continue;
+        writer.key(database.index, key, value, database.deadline(key));
+        written++;
+        if (writer.length >= pieceBytes) yield writer.take();
+      }
+    }
+    yield writer.take();
+    yield writer.end();
+  }
+
+  async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
+    yield replay.leftOut;
+    yield* readRdbInBatches(rdbFile());
+  }
+
+  return {
+    batches: batches(),
+    progress: () => `${Math.floor((100 * written) / Math.max(1, total))} %`,
+  };
+}
+
+/** The files that a manifest names, in the order of their commands. */
+async function filesOf(manifest: string): Promise<readonly string[]> {
+  const lines = (await readFile(manifest, 'utf8')).split('\n').filter((line) => line.trim() !== '');
+  const files = lines.map((line, i) => {
+    const [, quoted, plain, sequence, type] =
+      /^file (?:"((?:[^"\\]|\\.)*)"|(\S+)) seq (\d+) type ([bhi])\b/.exec(line) ?? [];
+    const file = quoted?.replace(/\\(.)/g, '$1') ?? plain;
+    if (file === undefined || file.includes('/')) {
+      throw transferError(`${manifest}: line ${i + 1} names no file of an append-only file`);
+    }
+    return {
+      file: join(dirname(manifest), file),
+      order: type === 'b' ? 0 : Number(sequence),
+      type,
+    };
+  });
+  return files
+    .filter(({ type }) => type !== 'h')
+    .sort((a, b) => a.order - b.order)
+    .map(({ file }) => file);
+}

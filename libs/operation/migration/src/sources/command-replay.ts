@@ -1,0 +1,181 @@
+import {
+  checkArity,
+  clientCallOf,
+  CommandTable,
+  dataCommands,
+  defaultEncodingLimits,
+} from '@kiwi/commands';
+import type { CommandContext, DataCommand } from '@kiwi/commands';
+import { transferError } from '@kiwi/kernel';
+import { Keyspace } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
+import { decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
+import type { RdbRecord } from '@kiwi/rdb';
+import { NullReply, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
+import { nameOf } from '../import-summary.ts';
+import type { ImportRecord } from './import-source.ts';
+
+/** Before every deadline, so that keys live until the file deletes them. */
+const beforeDeadlinesMs = 1;
+
+/** Any later command may depend on what a replay has left out, so it leaves out nothing. */
+const useRdbFile = 'Import an RDB file or the running server instead: both skip what Kiwi lacks.';
+
+/** Some commands reply with an error instead of throwing one. */
+class FailingReply extends NullReply {
+  override error(line = ''): void {
+    throw new Error(line);
+  }
+}
+
+/** Executes the commands of append-only files on a keyspace of its own. */
+export class CommandReplay {
+  readonly keyspace = new Keyspace();
+  /** The source code of each library of functions, by name. */
+  readonly functions = new Map<string, string>();
+  /** What the files hold beside keys and functions, and the import must mention. */
+  readonly leftOut: ImportRecord[] = [];
+  readonly #table = new CommandTable(dataCommands);
+  readonly #context: CommandContext;
+  readonly #reply = new FailingReply();
+  /** The commands since MULTI; null outside of a transaction. */
+  #transaction: string[][] | null = null;
+  #rdb: RdbParser | null = null;
+  #commands: RequestParser | null = null;
+  #offset = 0;
+
+  constructor() {
+    this.keyspace.clock.nowMs = this.keyspace.clock.appliedMs = beforeDeadlinesMs;
+    this.#context = {
+      db: this.keyspace.databases[0] as Database,
+      keyspace: this.keyspace,
+      // As in a Redis that loads the file, a time to live counts from now.
+      nowMs: Date.now(),
+      random: () => 0,
+      encodingLimits: defaultEncodingLimits,
+      blocking: null,
+    };
+  }
+
+  /** Reads a piece of a file. A file can begin with an RDB file. */
+  feed(piece: Buffer, file: string): void {
+    if (this.#commands === null && this.#rdb === null) {
+      if (piece[0] === 0x52 || piece[0] === 0x56) this.#rdb = new RdbParser();
+      else this.#commands = new RequestParser(replayRequestLimits);
+    }
+    let rest = piece;
+    if (this.#rdb !== null && this.#commands === null) {
+      const rdb = this.#rdb;
+      rdb.feed(piece);
+      for (let record = rdb.next(); record !== null; record = rdb.next()) this.#load(record, file);
+      if (!rdb.isDone) return;
+      this.#commands = new RequestParser(replayRequestLimits);
+      this.#offset = rdb.offset;
+      rest = rdb.rest();
+    }
+    this.#run(rest, file);
+  }
+
+  /** Ends a file. The last one may end within a command or a transaction, which is left out. */
+  endFile(file: string, isLast: boolean): void {
+    if (this.#commands === null) this.#rdb?.end();
+    const cut = this.#transaction !== null ? 'a transaction' : 'a command';
+    if (this.#transaction !== null || (this.#commands?.buffered ?? 0) > 0) {
+      if (!isLast) throw transferError(`${file} is incomplete: it ends within ${cut}`);
+      this.leftOut.push({ kind: 'note', text: `${file} ends within ${cut}, which is left out.` });
+    }
+    this.#transaction = null;
+    this.#rdb = null;
+    this.#commands = null;
+    this.#offset = 0;
+    this.#context.db = this.keyspace.databases[0] as Database;
+  }
+
+  #load(record: RdbRecord, file: string): void {
+    if (record.kind === 'function') this.#addFunctions(record.source);
+    if (record.kind === 'module' && record.key === null) this.leftOut.push(record);
+    else if (record.kind === 'module' || record.kind === 'unsupported') {
+      const what = record.kind === 'module' ? `data of the module ${record.module}` : record.what;
+      throw transferError(
+        `${file} holds ${what} (${nameOf(record.key ?? '')}), which commands may use. ${useRdbFile}`,
+      );
+    }
+    if (record.kind !== 'key') return;
+    const database = this.#database(record.database, file);
+    if (record.deadlineMs === null) database.put(record.key, decodeValue(record));
+    else database.putUntil(record.key, decodeValue(record), record.deadlineMs);
+  }
+
+  #run(bytes: Buffer, file: string): void {
+    const parser = this.#commands as RequestParser;
+    parser.feed(bytes);
+    try {
+      for (let args = parser.next(); args !== null; args = parser.next()) {
+        this.#accept([...args], file);
+        this.#offset += parser.frameEnd - parser.frameStart;
+      }
+    } catch (error) {
+      const { message } = error as Error;
+      throw transferError(`${file}: at byte ${this.#offset}: ${message}`, error);
+    }
+  }
+
+  #accept(args: string[], file: string): void {
+    const name = (args[0] ?? '').toLowerCase();
+    // A line with the time of what follows.
+    if (name.startsWith('#')) return;
+    if (name === 'multi') this.#transaction = [];
+    else if (name === 'exec') {
+      for (const command of this.#transaction ?? []) this.#execute(command, file);
+      this.#transaction = null;
+    } else if (this.#transaction !== null) this.#transaction.push(args);
+    else this.#execute(args, file);
+  }
+
+  #execute(replicated: readonly string[], file: string): void {
+    const args = clientCallOf(replicated);
+    if (args === null) return;
+    const name = (args[0] ?? '').toLowerCase();
+    if (name === 'select') {
+      this.#context.db = this.#database(Number(args[1]), file);
+      return;
+    }
+    if (name === 'function') return this.#changeFunctions(args);
+    const call = `the command ${args.slice(0, 2).join(' ').slice(0, 60)}`;
+    const command = this.#table.resolve(args) as DataCommand | undefined;
+    if (command === undefined || !checkArity(command, args.length)) {
+      throw new Error(`${call} is unknown here. ${useRdbFile}`);
+    }
+    try {
+      command.handler(this.#context, command.portableArgs?.(args) ?? args, this.#reply);
+    } catch (cause) {
+      throw new Error(`${call} failed here: ${(cause as Error).message}. ${useRdbFile}`, { cause });
+    }
+  }
+
+  #changeFunctions(args: readonly string[]): void {
+    const action = (args[1] ?? '').toLowerCase();
+    if (action === 'load') this.#addFunctions(args.at(-1) ?? '');
+    else if (action === 'delete') this.functions.delete(args[2] ?? '');
+    else if (action === 'flush') this.functions.clear();
+    else if (action === 'restore') {
+      const sources = readFunctionPayload(args[2] ?? '');
+      if (sources === null) throw new Error('the payload of FUNCTION RESTORE is damaged');
+      if (/^flush$/i.test(args[3] ?? '')) this.functions.clear();
+      for (const source of sources) this.#addFunctions(source);
+    } else throw new Error(`FUNCTION ${action} is unknown here`);
+  }
+
+  #addFunctions(source: string): void {
+    const name = /^#!\S+[^\n]*\bname=(\S+)/.exec(source)?.[1] ?? '';
+    this.functions.set(name, source);
+  }
+
+  #database(index: number, file: string): Database {
+    const database = this.keyspace.databases[index];
+    if (database === undefined) {
+      throw transferError(`${file}: has keys in database ${index}, but Kiwi has only 16`);
+    }
+    return database;
+  }
+}

@@ -1,0 +1,110 @@
+import { open, rename, rm } from 'node:fs/promises';
+import { decodeCheckpointMeta } from '@kiwi/checkpoint';
+import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { transferError } from '@kiwi/kernel';
+import { KeyReader, LargeValue, largeValueOfPage } from '@kiwi/keyspace';
+import type { StoredKey } from '@kiwi/keyspace';
+import { RdbFileWriter } from '@kiwi/rdb';
+import { Pace } from './pace.ts';
+import { PageSpool } from './page-spool.ts';
+
+/** Bytes to collect before they are written. */
+const pieceBytes = 1024 * 1024;
+
+export interface WrittenFile {
+  readonly keys: number;
+  readonly bytes: number;
+  /** The position in the log that the file shows. */
+  readonly index: number;
+}
+
+/**
+ * Writes a checkpoint as an RDB file. Keeps one page or one large value in memory. The file gets
+ * its name when it is complete and durable.
+ */
+export async function writeRdbFile(
+  checkpoint: CheckpointStorage,
+  path: string,
+  onKeys: (keys: number) => void,
+  pace = new Pace(),
+): Promise<WrittenFile> {
+  const { current } = checkpoint;
+  if (current === null) throw transferError('The node has no checkpoint yet.');
+  const unfinished = `${path}.${process.pid}.tmp`;
+  const file = await open(unfinished, 'w');
+  const spool = await PageSpool.create(`${unfinished}.pages`);
+  try {
+    const { snapshot, scripts, following } = decodeCheckpointMeta(current.meta);
+    if (following?.data === 'partial') {
+      throw transferError('The cluster is still copying its data from a Redis. Export them later.');
+    }
+    const writer = new RdbFileWriter();
+    writer.aux('kiwi-log-index', String(snapshot.index));
+    for (const { kind, source } of scripts) if (kind === 'library') writer.function(source);
+    const writePiece = async () => {
+      await file.appendFile(writer.take());
+      await pace.rest();
+    };
+    const keys = await writeKeys(
+      checkpoint,
+      new KeyReader(current.header),
+      spool,
+      writer,
+      writePiece,
+      onKeys,
+    );
+    await file.appendFile(writer.end());
+    await file.sync();
+    const { size } = await file.stat();
+    await file.close();
+    await rename(unfinished, path);
+    return { keys, bytes: size, index: snapshot.index };
+  } catch (error) {
+    await file.close();
+    await rm(unfinished, { force: true });
+    throw error;
+  } finally {
+    await spool.remove();
+  }
+}
+
+async function writeKeys(
+  checkpoint: CheckpointStorage,
+  reader: KeyReader,
+  spool: PageSpool,
+  writer: RdbFileWriter,
+  writePiece: () => Promise<void>,
+  onKeys: (keys: number) => void,
+): Promise<number> {
+  const large: (StoredKey & { readonly value: LargeValue })[] = [];
+  let keys = 0;
+  const flush = async () => {
+    onKeys(keys);
+    if (writer.length >= pieceBytes) await writePiece();
+  };
+  for await (const pages of checkpoint.pages()) {
+    await spool.add(pages);
+    for (const page of pages) {
+      // Pages of other kinds hold commands that are still arriving.
+      if (!page.key.startsWith('k') || largeValueOfPage(page.key) !== null) continue;
+      for (const stored of reader.keysOf(page)) {
+        const { database, key, value, deadlineMs } = stored;
+        if (value instanceof LargeValue) large.push({ ...stored, value });
+        else {
+          writer.key(database, key, value, deadlineMs);
+          keys++;
+        }
+      }
+      await flush();
+    }
+  }
+  reader.end();
+  for (const { database, key, value, deadlineMs } of large) {
+    const whole = reader.readLargeValue(value, await spool.pagesOf(value.id));
+    writer.key(database, key, whole, deadlineMs);
+    keys++;
+    await flush();
+  }
+  onKeys(keys);
+  return keys;
+}

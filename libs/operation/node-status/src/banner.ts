@@ -1,0 +1,44 @@
+import { formatAddress, reachableHost } from '@kiwi/cluster-config';
+import type { Configuration } from '@kiwi/cluster-config';
+import { release } from '@kiwi/kernel';
+
+/**
+ * The notices of the configuration, followed by three lines that say what is served and how to
+ * connect.
+ */
+export function startupLines(configuration: Configuration, port: number): readonly string[] {
+  const { server, cluster, dataDirectory, notices } = configuration;
+  const what = cluster.enabled
+    ? cluster.joinsAs === null
+      ? `node ${cluster.nodeId} of ${cluster.members.length}`
+      : `node ${cluster.nodeId} of the cluster it joins`
+    : 'a standalone node';
+  const { binding } = server;
+  const reachable = reachableHost(binding);
+  const address = formatAddress(reachable, port);
+  const own = (host: string, ownPort: number) => formatAddress(reachableHost(host), ownPort);
+  const host = reachable === '127.0.0.1' ? '' : `-h ${reachable} `;
+  const httpAddress =
+    server.adminPort === 0 ? address : own(server.adminBinding || binding, server.adminPort);
+  const grpcAddress =
+    server.raftPort === 0 ? address : own(server.raftBinding || binding, server.raftPort);
+  const isShared = server.adminPort === 0 && server.raftPort === 0;
+  const protocols = isShared
+    ? 'Redis (RESP2 and RESP3), gRPC and HTTP on one port'
+    : `Redis (RESP2 and RESP3); gRPC on ${grpcAddress}, HTTP on ${httpAddress}`;
+  const durability = `Every write is in the Raft log, fsynced on a majority, before it is answered. Data: ${dataDirectory}`;
+  if (!server.tcp) {
+    const serves = `Kiwi ${release} serves ${what} on the Unix socket ${server.unixSocket}.`;
+    return [...notices, serves, durability, `Connect: redis-cli -s ${server.unixSocket}`];
+  }
+  const ways =
+    configuration.tls.clients === 'required'
+      ? `redis-cli --tls ${host}-p ${port} | browser https://${httpAddress}/ | grpcurl ${grpcAddress} list`
+      : `redis-cli ${host}-p ${port} | browser http://${httpAddress}/ | grpcurl -plaintext ${grpcAddress} list`;
+  return [
+    ...notices,
+    `Kiwi ${release} serves ${what} on ${formatAddress(binding, port)}: ${protocols}.`,
+    durability,
+    `Connect: ${ways}`,
+  ];
+}

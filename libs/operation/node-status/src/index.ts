@@ -1,0 +1,8 @@
+export { AdminView } from './admin-view.ts';
+export { startupLines } from './banner.ts';
+export { ConsoleView } from './console-view.ts';
+export { PersistenceReport } from './persistence-report.ts';
+export { auditRecovery, logRaftEvents } from './raft-events.ts';
+export { raftParameters } from './raft-parameters.ts';
+export { RedisNodeView } from './redis-node-view.ts';
+export { ServerMetrics } from './server-metrics.ts';

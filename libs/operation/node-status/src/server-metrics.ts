@@ -1,0 +1,207 @@
+import type { PeerHealthMonitor } from '@kiwi/discovery';
+import type { Exposure } from '@kiwi/listener';
+import { silenceMs } from '@kiwi/membership';
+import {
+  bytesBounds,
+  commandSecondsBounds,
+  countBounds,
+  FastHistogram,
+  fsyncSecondsBounds,
+} from '@kiwi/observability';
+import type {
+  AccessSample,
+  BackupSample,
+  ClientSample,
+  ClockSample,
+  CommandSample,
+  DataSample,
+  FollowingSample,
+  LogSample,
+  MetricsSource,
+  PersistenceSample,
+  RaftSample,
+} from '@kiwi/observability';
+import { systemClock } from '@kiwi/raft-core';
+import type { RaftNode } from '@kiwi/raft-core';
+import type { RedisServer } from '@kiwi/redis-server';
+import type { Clocks, ReplicaObserver } from '@kiwi/replica';
+import { diskSpace } from './disk-space.ts';
+import type { PersistenceReport } from './persistence-report.ts';
+
+/** The parts that provide figures for a scrape. */
+export interface MeasuredParts {
+  readonly raft: RaftNode;
+  readonly server: RedisServer;
+  readonly health: PeerHealthMonitor;
+  readonly persistence: PersistenceReport;
+  readonly clocks: Clocks;
+  readonly exposure: Exposure;
+  readonly dataDirectory: string;
+}
+
+/**
+ * Collects the figures of the hot path, and returns them with those of the other parts for a
+ * scrape.
+ */
+export class ServerMetrics implements MetricsSource, ReplicaObserver {
+  readonly #writeSeconds = new FastHistogram(commandSecondsBounds);
+  readonly #readSeconds = new FastHistogram(commandSecondsBounds);
+  readonly #localSeconds = new FastHistogram(commandSecondsBounds);
+  readonly #commandsPerBatch = new FastHistogram(countBounds);
+  readonly #fsyncSeconds = new FastHistogram(fsyncSecondsBounds);
+  readonly #entriesPerWrite = new FastHistogram(countBounds);
+  readonly #entryBytes = new FastHistogram(bytesBounds);
+  #elections = 0;
+  #leaderChanges = 0;
+  #parts: MeasuredParts | null = null;
+
+  /** Sets the parts to read from. */
+  attach(parts: MeasuredParts): void {
+    this.#parts = parts;
+    parts.raft.on('election', () => this.#elections++);
+    parts.raft.on('leader', ({ leader }) => {
+      if (leader !== null) this.#leaderChanges++;
+    });
+  }
+
+  writeBatch(operations: number, ms: number): void {
+    this.#writeSeconds.observe(ms / 1000, operations);
+    this.#commandsPerBatch.observe(operations);
+  }
+
+  readBatch(operations: number, ms: number): void {
+    this.#readSeconds.observe(ms / 1000, operations);
+  }
+
+  /** Records one synced write of the log. */
+  logWrite(ms: number, entries: number, bytes: number): void {
+    this.#fsyncSeconds.observe(ms / 1000);
+    this.#entriesPerWrite.observe(entries);
+    this.#entryBytes.observe(entries === 0 ? 0 : bytes / entries, entries);
+  }
+
+  raft(): RaftSample {
+    const { raft, health } = this.#attached();
+    const status = raft.status;
+    const voters = status.membership.members.filter(({ role }) => role === 'voter');
+    return {
+      role: status.role,
+      term: status.term,
+      leader: status.leader,
+      commitIndex: status.commitIndex,
+      appliedIndex: status.appliedIndex,
+      lastIndex: status.lastIndex,
+      suspended: status.suspended !== null,
+      voters: voters.length,
+      isVoter: voters.some(({ id }) => id === status.id),
+      electionsStarted: this.#elections,
+      leaderChanges: this.#leaderChanges,
+      peers: status.membership.members
+        .filter((member) => member.id !== status.id)
+        .map((member) => {
+          const progress = status.peers.find((peer) => peer.id === member.id);
+          return {
+            id: member.id,
+            matchIndex: progress?.matchIndex ?? null,
+            lagEntries: progress === undefined ? null : status.lastIndex - progress.matchIndex,
+            lastContactMs: silenceMs(health, member.id, systemClock.now()),
+            roundTripMs: health.health(member.id)?.roundTripMs ?? null,
+          };
+        }),
+    };
+  }
+
+  /** Arrival to reply, in seconds, by kind of command. */
+  get latencySeconds(): CommandSample['latencySeconds'] {
+    return { read: this.#readSeconds, write: this.#writeSeconds, local: this.#localSeconds };
+  }
+
+  clients(): ClientSample {
+    const { statistics, sessions, newcomers } = this.#attached().server.context;
+    return {
+      connected: sessions.size + newcomers.size,
+      connectionsAccepted: statistics.connectionsReceived,
+      connectionsRejected: statistics.connectionsRejected,
+      loginsFailed: statistics.authenticationFailures,
+      bytesIn: statistics.bytesIn,
+      bytesOut: statistics.bytesOut,
+    };
+  }
+
+  commands(): CommandSample {
+    const { commands, statistics } = this.#attached().server.context;
+    return {
+      totals: commands.all.flatMap((command) =>
+        [command, ...(command.subcommands?.values() ?? [])]
+          .filter((one) => one.calls > 0)
+          .map((one) => ({
+            name: one.info.name,
+            calls: one.calls,
+            failures: one.rejectedCalls,
+          })),
+      ),
+      latencySeconds: this.latencySeconds,
+      errors: statistics.errors,
+    };
+  }
+
+  log(): LogSample {
+    return {
+      fsyncSeconds: this.#fsyncSeconds,
+      entriesPerWrite: this.#entriesPerWrite,
+      entryBytes: this.#entryBytes,
+      commandsPerBatch: this.#commandsPerBatch,
+    };
+  }
+
+  persistence(): PersistenceSample {
+    return this.#attached().persistence.sample();
+  }
+
+  backup(): BackupSample | null {
+    return this.#attached().persistence.backup;
+  }
+
+  following(): FollowingSample | null {
+    const { stateMachine, leader } = this.#attached().server.context.replica;
+    const { state } = stateMachine.followed;
+    if (state === null) return null;
+    return { isLinked: state.isLinked && leader !== null, isDataMissing: state.loss !== undefined };
+  }
+
+  clocks(): ClockSample {
+    const { offsetMs, logAheadMs } = this.#attached().clocks;
+    return { offsetMs, logAheadMs };
+  }
+
+  access(): AccessSample {
+    return this.#attached().exposure.sample();
+  }
+
+  data(): DataSample {
+    const { server, dataDirectory } = this.#attached();
+    const { keyspace, replica, sessions } = server.context;
+    const { totalBytes } = replica.memory.capacity;
+    return {
+      keys: sumOf(keyspace.databases, ({ size }) => size),
+      expiringKeys: sumOf(keyspace.databases, ({ expiring }) => expiring),
+      memoryBytes: keyspace.memoryBytes,
+      memoryBytesMax: Number.isFinite(totalBytes) ? totalBytes : null,
+      hits: keyspace.lookups.hits,
+      misses: keyspace.lookups.misses,
+      expired: replica.statistics.expiredKeys,
+      evicted: replica.statistics.evictedKeys,
+      blockedClients: sumOf([...sessions], ({ waitsForClient }) => (waitsForClient ? 1 : 0)),
+      disk: diskSpace(dataDirectory),
+    };
+  }
+
+  #attached(): MeasuredParts {
+    if (this.#parts === null) throw new Error('the metrics are not attached to a server yet');
+    return this.#parts;
+  }
+}
+
+function sumOf<T>(items: readonly T[], valueOf: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + valueOf(item), 0);
+}

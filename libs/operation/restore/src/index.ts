@@ -1,0 +1,12 @@
+export { nodeBackup } from './backup/node-backup.ts';
+export { findCommands, isDestructive } from './find-commands.ts';
+export type { FoundCommand } from './find-commands.ts';
+export { locateShards } from './locate-shards.ts';
+export type { LocatedShard } from './locate-shards.ts';
+export { restoreGroup } from './restore-group.ts';
+export { restoreMachines } from './restore-machines.ts';
+export type { NewCluster } from './restore-machines.ts';
+export { restorePointOf } from './restore-point.ts';
+export { openSources } from './restore-source.ts';
+export { restoredMoment } from './restored-moment.ts';
+export { textOf } from './time-text.ts';

@@ -1,0 +1,130 @@
+import type { RestorePlan } from '@kiwi/backup';
+import { transferError } from '@kiwi/kernel';
+import type { Entry, LogIndex } from '@kiwi/raft-core';
+import { batchBefore } from '@kiwi/state-machine';
+import { bufferOf, findCommands, firstCopyOf, lastCommand } from './find-commands.ts';
+import type { FoundCommand } from './find-commands.ts';
+import type { RestorePoint } from './restore-point.ts';
+import type { RestoreSource } from './restore-source.ts';
+import { textOf } from './time-text.ts';
+import { endOf, passagesOf } from './timeline.ts';
+import type { Passage } from './timeline.ts';
+
+type Cut = (entries: readonly Entry[]) => readonly Entry[];
+
+/** How to reach a moment: a checkpoint, and the entries after it up to the moment. */
+export interface Route extends RestorePlan {
+  readonly cut: Cut;
+  /** The command that is undone, or null. */
+  readonly command: FoundCommand | null;
+  /** It is known to have all writes up to this time. Infinity if an entry names the moment. */
+  readonly completeMs: number;
+  /** Whether that is before the wanted time, which the user has accepted. */
+  readonly isShort: boolean;
+}
+
+/**
+ * Finds the way to a moment.
+ *
+ * @throws KiwiError when the backup does not have it, with what is missing
+ */
+export async function locate(source: RestoreSource, point: RestorePoint): Promise<Route> {
+  if (point.type === 'end') return routeToEnd(source);
+  if (point.type === 'time') return routeToTime(source, point.timeMs, point.orEarlier === true);
+  if (point.type === 'entry') return routeToEntry(source, point.index);
+  const command = await commandAt(source, point);
+  const { index, position } = command;
+  const cut: Cut = (entries) =>
+    entries
+      .filter((entry) => entry.index <= index)
+      .map((entry) => {
+        if (entry.index < index) return entry;
+        return { ...entry, data: batchBefore(bufferOf(entry.data), position) };
+      });
+  return { ...routeTo(source, index - 1, index), cut, command };
+}
+
+function routeToEnd(source: RestoreSource): Route {
+  const { index, timeMs } = endOf(source);
+  return { ...routeTo(source, index), completeMs: timeMs };
+}
+
+function routeToEntry(source: RestoreSource, index: LogIndex): Route {
+  if (endOf(source).index < index) throw transferError(`The backup ends before entry ${index}.`);
+  return routeTo(source, index);
+}
+
+async function routeToTime(
+  source: RestoreSource,
+  timeMs: number,
+  orEarlier: boolean,
+): Promise<Route> {
+  const { found, isUncertain } = await passagesOf(source, timeMs);
+  const { before, after } = found[0] as Passage;
+  const end = endOf(source);
+  // Entries that are missing have no known time. They may be from before the moment.
+  const neededIndex = before.timeMs >= timeMs ? before.index : (after ?? end).index;
+  const route = routeTo(source, before.index, neededIndex);
+  const completeMs = isUncertain ? before.timeMs : Math.min(timeMs, after?.timeMs ?? end.timeMs);
+  const isShort = isUncertain || completeMs < timeMs;
+  if (!isShort || orEarlier) return { ...route, completeMs, isShort };
+  if (isUncertain) {
+    const entries = found.map((one) => one.before.index).join(' or ');
+    throw transferError(
+      `The cluster's clock was set back, so the log does not tell where ${textOf(timeMs)} is. ` +
+        `It is at or after entry ${entries}. Name an entry with --to, or add --or-earlier to ` +
+        `restore up to entry ${before.index} of ${textOf(before.timeMs)}.`,
+    );
+  }
+  throw transferError(
+    `The backup is known to be complete only up to ${textOf(completeMs)}, which is before ` +
+      `${textOf(timeMs)}. If the cluster runs, "kiwi backup" completes it. Otherwise add ` +
+      '--or-earlier to restore what is there.',
+  );
+}
+
+async function commandAt(
+  source: RestoreSource,
+  point: Extract<RestorePoint, { type: 'command' | 'position' }>,
+): Promise<FoundCommand> {
+  const { log } = source.catalog;
+  if (point.type === 'command') {
+    const command = await lastCommand(source, point.words);
+    if (command !== null) return command;
+    throw transferError(`The stored log has no command ${point.words.join(' ')}.`);
+  }
+  const { index, commandCount } = point;
+  const piece = log.find(({ firstIndex, lastIndex }) => firstIndex <= index && lastIndex >= index);
+  for await (const command of findCommands(source, piece ? [piece] : [], () => true)) {
+    if (command.index === index && command.position.commandCount === commandCount) {
+      return firstCopyOf(source, command);
+    }
+  }
+  throw transferError(`The stored log has no command at ${index}:${commandCount}.`);
+}
+
+/**
+ * The way to an entry, which is included.
+ * @param neededIndex the log must reach up to here without a gap
+ */
+function routeTo(source: RestoreSource, index: LogIndex, neededIndex = index): Route {
+  const plan = source.plan((checkpoint) => checkpoint.index <= index);
+  if (plan === null) {
+    const first = textOf(source.catalog.checkpoints[0]?.timeMs ?? 0);
+    throw transferError(`The backup does not reach back so far. It begins at ${first}.`);
+  }
+  const last = plan.log.at(-1) ?? { ...plan.checkpoint, lastIndex: plan.checkpoint.index };
+  if (last.lastIndex < neededIndex) {
+    throw transferError(
+      `The stored log is incomplete: the entries from ${last.lastIndex + 1} on are missing. ` +
+        `You can restore everything before them by --at "${textOf(last.timeMs)}".`,
+    );
+  }
+  return {
+    ...plan,
+    cut: (entries) => entries.filter((entry) => entry.index <= index),
+    command: null,
+    completeMs: Infinity,
+    isShort: false,
+  };
+}

@@ -1,0 +1,122 @@
+import { copyFile, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { RestorePlan, StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
+import { decodeCheckpointMeta } from '@kiwi/checkpoint';
+import { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { release } from '@kiwi/kernel';
+import { KeyReader } from '@kiwi/keyspace';
+import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
+import type { Entry, LogIndex, LogStorage } from '@kiwi/raft-core';
+import { entryTimeMs } from '@kiwi/state-machine';
+import type { RestoreSource } from './restore-source.ts';
+
+const pieceBytes = 8 * 1024 * 1024;
+
+/**
+ * Reads the data of a stopped node like a backup: its newest checkpoint and its log. The last
+ * entries may never have been committed. They are included, because without a majority nobody can
+ * say.
+ */
+export class NodeDataReader implements RestoreSource {
+  readonly remark =
+    'It lacks the writes that had not reached this node. Its last ones may be there although no ' +
+    'client got an answer.';
+  readonly progress = null;
+  readonly clusterId: string;
+  readonly catalog: RestoreSource['catalog'];
+  readonly #checkpoints: CheckpointStorage;
+  readonly #log: LogStorage;
+
+  private constructor(
+    checkpoints: CheckpointStorage,
+    log: LogStorage,
+    clusterId: string,
+    catalog: RestoreSource['catalog'],
+  ) {
+    this.#checkpoints = checkpoints;
+    this.#log = log;
+    this.clusterId = clusterId;
+    this.catalog = catalog;
+  }
+
+  /** @throws StorageError when the node is running, or its data are damaged */
+  static async open(directory: string): Promise<NodeDataReader> {
+    const path = join(directory, 'log');
+    const Log = (await storedLogEngine(path)) === 'leveldb' ? LevelLogStorage : SegmentLogStorage;
+    const log = new Log({ directory: path });
+    const { firstIndex, lastIndex } = await log.open();
+    try {
+      const checkpoints = await CheckpointStorage.open({
+        directory: join(directory, 'checkpoint'),
+        release,
+      });
+      const { current } = checkpoints;
+      const meta = current === null ? null : decodeCheckpointMeta(current.meta);
+      const timeMs = current === null ? 0 : new KeyReader(current.header).appliedMs;
+      const { index = 0, term = 0 } = meta?.snapshot ?? {};
+      return new NodeDataReader(checkpoints, log, meta?.clusterId || '(unknown)', {
+        checkpoints: [{ index, term, timeMs }],
+        log: await piecesOf(log, Math.max(firstIndex, index + 1), lastIndex, timeMs),
+      });
+    } catch (error) {
+      await log.close();
+      throw error;
+    }
+  }
+
+  plan(isEarlyEnough: (checkpoint: StoredCheckpoint) => boolean): RestorePlan | null {
+    const { checkpoints, log } = this.catalog;
+    const checkpoint = checkpoints.find(isEarlyEnough);
+    return checkpoint === undefined ? null : { checkpoint, log };
+  }
+
+  async *entries(
+    log: readonly StoredLogPiece[],
+  ): AsyncGenerator<readonly Entry[], void, undefined> {
+    for (const piece of log) yield await this.entriesOf(piece);
+  }
+
+  async entriesOf({ firstIndex, lastIndex }: StoredLogPiece): Promise<readonly Entry[]> {
+    const entries = await this.#log.read(firstIndex, lastIndex, Infinity);
+    return entries.filter(({ kind }) => kind === 'command');
+  }
+
+  async fetchCheckpoint(
+    _checkpoint: StoredCheckpoint,
+    directory: string,
+    onBytes: (bytes: number) => void = () => undefined,
+  ): Promise<void> {
+    await mkdir(directory, { recursive: true, mode: 0o700 });
+    const held = this.#checkpoints.hold();
+    for (const { name, path, bytes } of held?.files ?? []) {
+      await copyFile(path, join(directory, name));
+      onBytes(bytes);
+    }
+    await held?.release();
+  }
+
+  async close(): Promise<void> {
+    await this.#checkpoints.close();
+    await this.#log.close();
+  }
+}
+
+async function piecesOf(
+  log: LogStorage,
+  firstIndex: LogIndex,
+  lastIndex: LogIndex,
+  checkpointMs: number,
+): Promise<readonly StoredLogPiece[]> {
+  const pieces: StoredLogPiece[] = [];
+  let timeMs = checkpointMs;
+  for (let next = firstIndex; next <= lastIndex;) {
+    const entries = await log.read(next, lastIndex, pieceBytes);
+    const last = entries.at(-1);
+    if (last === undefined) break;
+    const timed = entries.findLast(({ kind }) => kind === 'command');
+    if (timed !== undefined) timeMs = entryTimeMs(timed.data);
+    pieces.push({ firstIndex: next, lastIndex: last.index, term: last.term, timeMs });
+    next = last.index + 1;
+  }
+  return pieces;
+}

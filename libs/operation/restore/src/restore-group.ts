@@ -1,0 +1,78 @@
+import { join } from 'node:path';
+import { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { release } from '@kiwi/kernel';
+import type { NewMember } from '@kiwi/raft-core';
+import { shardOfSlot, slotsOf } from '@kiwi/sharding';
+import type { Shard } from '@kiwi/sharding';
+import type { LocatedShard } from './locate-shards.ts';
+import { NewDataDirectory } from './new-data-directory.ts';
+import { RestoredState } from './restored-state.ts';
+import { textOf } from './time-text.ts';
+
+export interface Restored {
+  readonly keys: number;
+  /** Of the newest write. */
+  readonly timeMs: number;
+  /** The last log entry. Null when there are several logs. */
+  readonly index: number | null;
+  readonly clusterId: string;
+  /** See `RestoredState.loss`. The new cluster follows no Redis, so it will not tell. */
+  readonly loss: string | null;
+}
+
+/** A backup, and who hears how far its restore has come. */
+export interface RestoreJob {
+  readonly shards: readonly LocatedShard[];
+  onProgress(text: string): void;
+}
+
+/** Creates the data directory of one Raft group from the shards of a backup that have its slots. */
+export async function restoreGroup(
+  job: RestoreJob,
+  target: Shard,
+  path: string,
+  members: readonly NewMember[],
+): Promise<Restored> {
+  const count = job.shards.length;
+  const slots = slotsOf(target);
+  const first = shardOfSlot(slots.first, count);
+  const directory = await NewDataDirectory.create(path);
+  try {
+    // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
+    const { state, files } = await load(job, first, directory.checkpointDirectory);
+    let { timeMs, loss } = state;
+    state.keepSlots(slots);
+    for (let shard = first + 1; shard <= shardOfSlot(slots.last, count); shard++) {
+      const other = await load(job, shard, join(directory.unfinished, `shard-${shard}`));
+      state.copySlots(other.state, slots);
+      timeMs = Math.max(timeMs, other.state.timeMs);
+      loss ??= other.state.loss;
+      await other.files.close();
+    }
+    const { clusterId } = directory;
+    const snapshot = await state.saveFor(clusterId, members);
+    await files.close();
+    await directory.finish(snapshot);
+    return { keys: state.keys, timeMs, index: count === 1 ? state.index : null, clusterId, loss };
+  } catch (error) {
+    await directory.abandon();
+    throw error;
+  }
+}
+
+async function load(job: RestoreJob, index: number, directory: string) {
+  const { source, route } = job.shards[index] as LocatedShard;
+  const count = job.shards.length;
+  const prefix = count === 1 ? '' : `shard ${index}, `;
+  let bytes = 0;
+  await source.fetchCheckpoint(route.checkpoint, directory, (more) => {
+    bytes += more;
+    job.onProgress(`${prefix}checkpoint: ${Math.round(bytes / 1024 / 1024)} MiB`);
+  });
+  const files = await CheckpointStorage.open({ directory, release });
+  const state = new RestoredState(files, count === 1 ? null : { index, count });
+  await state.replay(source, route, () =>
+    job.onProgress(`${prefix}log: up to ${textOf(state.timeMs)}`),
+  );
+  return { state, files };
+}

@@ -1,0 +1,69 @@
+import { cp, open, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { machineAt, memberOn } from '@kiwi/cluster-config';
+import type { MemberAddress } from '@kiwi/cluster-config';
+import { foundingFile, memberDirectory, writeMachineFile } from '@kiwi/data-directory';
+import { foundingMap, votersOf } from '@kiwi/sharding';
+import { NewDataDirectory } from './new-data-directory.ts';
+import { restoreGroup } from './restore-group.ts';
+import type { Restored, RestoreJob } from './restore-group.ts';
+
+/** A new cluster with shards. */
+export interface NewCluster {
+  readonly machines: readonly MemberAddress[];
+  /** A standalone machine uses the data directory itself. Others use a folder in it. */
+  readonly isStandalone: boolean;
+  readonly shards: number;
+  readonly replicas: number;
+}
+
+/** Creates the data directories of all machines, each with the shards that it is to have. */
+export async function restoreMachines(
+  job: RestoreJob,
+  path: string,
+  cluster: NewCluster,
+): Promise<Restored> {
+  const directory = await NewDataDirectory.create(path);
+  const folderOf = (id: number) =>
+    join(directory.unfinished, cluster.isStandalone ? '' : `node-${id}`);
+  const machines = cluster.machines.map((one) => machineAt(one)).sort((a, b) => a.id - b.id);
+  const map = foundingMap(machines, cluster.shards, cluster.replicas);
+  const total = { keys: 0, timeMs: 0, index: null, clusterId: '', loss: null as string | null };
+  try {
+    for (const [index, record] of map.shards.entries()) {
+      const voters = machines.filter(({ id }) => votersOf(record).includes(id));
+      const members = voters.map((one) => ({
+        id: String(one.id),
+        address: memberOn(one, index).address,
+      }));
+      const [original = '', ...copies] = voters.map(({ id }) =>
+        memberDirectory(folderOf(id), index, id),
+      );
+      const restored = await restoreGroup(job, { index, count: cluster.shards }, original, members);
+      for (const copy of copies) await cp(original, copy, { recursive: true });
+      total.keys += restored.keys;
+      total.timeMs = Math.max(total.timeMs, restored.timeMs);
+      total.loss ??= restored.loss;
+      total.clusterId ||= restored.clusterId;
+    }
+    for (const { id } of machines) {
+      await writeMachineFile(
+        folderOf(id),
+        foundingFile(id, { ...map, clusterId: total.clusterId }),
+      );
+    }
+    await syncTree(directory.unfinished);
+    await directory.moveIntoPlace(await readdir(directory.unfinished));
+    return total;
+  } catch (error) {
+    await directory.abandon();
+    throw error;
+  }
+}
+
+async function syncTree(directory: string): Promise<void> {
+  for (const name of await readdir(directory, { recursive: true })) {
+    const file = await open(join(directory, name));
+    await file.sync().finally(() => file.close());
+  }
+}

@@ -1,0 +1,51 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { encodeFeaturesEntry, followingArguments, logFeatures } from '@kiwi/state-machine';
+import { batchEntry } from '@kiwi/state-machine/testing';
+import type { RestoreSource } from './restore-source.ts';
+import { RestoredState } from './restored-state.ts';
+
+it('a script that had paused at the moment of the restore runs to its end', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'kiwi-restored-'));
+  const files = await CheckpointStorage.open({ directory, release: '1.0.0' });
+  const script = "for i = 1, 30000 do redis.call('SET', 'key' .. i, i) end";
+  const origin = { node: 1, incarnation: 1, sequence: 1 };
+  const data = batchEntry([{ db: 0, args: ['EVAL', script, '0'] }], origin, 1_800_000_000_000, 1);
+  const source: Pick<RestoreSource, 'entries'> = {
+    async *entries() {
+      yield [{ index: 1, term: 1, kind: 'command', data }];
+    },
+  };
+  const state = new RestoredState(files);
+  await state.replay(source, { log: [], cut: (entries) => entries });
+  expect([state.keys, state.index]).toEqual([30_000, 1]);
+  await state.saveFor('new', [{ id: '1', address: 'a:1' }]);
+  expect(files.current?.pages).toBeGreaterThan(0);
+  await files.close();
+  await rm(directory, { recursive: true });
+});
+
+it('tells that the cluster lacked data of the Redis that it followed', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'kiwi-restored-'));
+  const files = await CheckpointStorage.open({ directory, release: '1.0.0' });
+  const commands = [
+    ['REPLICAOF', '127.0.0.1', '6379'],
+    followingArguments.link('one', ''),
+    followingArguments.halt('one', 'MSETEX is unknown'),
+  ].map((args) => ({ db: 0, args }));
+  const origin = { node: 1, incarnation: 1, sequence: 1 };
+  const log = [encodeFeaturesEntry(logFeatures, 1), batchEntry(commands, origin, 2, 1)];
+  const source: Pick<RestoreSource, 'entries'> = {
+    async *entries() {
+      yield log.map((data, i) => ({ index: i + 1, term: 1, kind: 'command', data }));
+    },
+  };
+  const state = new RestoredState(files);
+  await state.replay(source, { log: [], cut: (entries) => entries });
+  expect(state.loss).toBe('MSETEX is unknown');
+  await files.close();
+  await rm(directory, { recursive: true });
+});

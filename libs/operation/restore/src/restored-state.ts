@@ -1,0 +1,152 @@
+import { randomInt } from 'node:crypto';
+import { CheckpointStore } from '@kiwi/checkpoint';
+import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
+import { release, transferError } from '@kiwi/kernel';
+import { Keyspace, slotCount } from '@kiwi/keyspace';
+import type { Database, ReadonlyValue } from '@kiwi/keyspace';
+import { foundingSnapshot, systemClock } from '@kiwi/raft-core';
+import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
+import { sessionCommands } from '@kiwi/redis-server';
+import { loadLua } from '@kiwi/scripting/node';
+import type { Shard, SlotRange } from '@kiwi/sharding';
+import { encodeScriptEntry, KiwiStateMachine, ScriptEngine } from '@kiwi/state-machine';
+import type { Route } from './locate.ts';
+import { readAhead } from './read-ahead.ts';
+import type { RestoreSource } from './restore-source.ts';
+
+/** The state of a backup in memory: a checkpoint, and the entries after it. */
+export class RestoredState {
+  readonly keyspace = new Keyspace(randomInt(2 ** 32));
+  readonly #stateMachine: KiwiStateMachine;
+  readonly #store: CheckpointStore;
+  #index = 0;
+  #term = 0;
+
+  /** @param shard that the backup is of; null if its cluster had only one */
+  constructor(files: CheckpointStorage, shard: Shard | null = null) {
+    const { keyspace } = this;
+    const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, shard, commands: () => all });
+    const logged = [...dataCommands, ...scripts.commands];
+    const all = new CommandTable([...logged, ...sessionCommands]);
+    this.#stateMachine = new KiwiStateMachine({
+      keyspace,
+      commands: new CommandTable(logged),
+      scripts,
+      // No batch in the log is of this process.
+      local: { node: 0, incarnation: 0, execute: () => undefined, gap: () => undefined },
+    });
+    this.#store = new CheckpointStore({
+      files,
+      release,
+      keyspace,
+      stateMachine: this.#stateMachine,
+      now: () => systemClock.now(),
+      wallClock: Date.now,
+      nextTurn: () => new Promise((resolve) => setImmediate(resolve)),
+      onReplaced: () => undefined,
+    });
+  }
+
+  /** The last log entry that it includes. */
+  get index(): number {
+    return this.#index;
+  }
+
+  /** The log's clock, in Unix ms. */
+  get timeMs(): number {
+    return this.#stateMachine.executor.nowMs;
+  }
+
+  /** Why the data differ from those of the Redis that the cluster followed. Null if they do not. */
+  get loss(): string | null {
+    return this.#stateMachine.followed.state?.loss?.reason ?? null;
+  }
+
+  get keys(): number {
+    return this.keyspace.databases.reduce((sum, { size }) => sum + size, 0);
+  }
+
+  /** Loads the checkpoint and applies the log up to the wanted moment. */
+  async replay(
+    source: Pick<RestoreSource, 'entries'>,
+    { log, cut }: Pick<Route, 'log' | 'cut'>,
+    onProgress: () => void = () => undefined,
+  ): Promise<void> {
+    const snapshot = await this.#store.open();
+    [this.#index, this.#term] = [snapshot?.index ?? 0, snapshot?.term ?? 0];
+    const { skips } = this.#stateMachine;
+    const stored = source.entries(log, this.#index);
+    for await (const entries of readAhead(stored, (read) => skips.readAhead(read))) {
+      const wanted = cut(entries);
+      this.#apply(wanted);
+      onProgress();
+      if (wanted.length < entries.length) break;
+    }
+    this.#finishScript();
+    if (this.#stateMachine.followed.state?.data === 'partial') {
+      throw transferError(
+        'At this moment, the cluster was receiving all data from the Redis that it followed, and ' +
+          'had only some of them. Restore another moment.',
+      );
+    }
+  }
+
+  /** Deletes the keys of all other slots. */
+  keepSlots({ first, last }: SlotRange): void {
+    for (const database of this.keyspace.databases) {
+      for (let slot = 0; slot < slotCount; slot++) {
+        if (slot >= first && slot <= last) continue;
+        for (const key of [...database.keysOfSlot(slot)]) database.delete(key);
+      }
+    }
+  }
+
+  /** Adds the keys that another state has in these slots. */
+  copySlots(other: RestoredState, { first, last }: SlotRange): void {
+    for (const from of other.keyspace.databases) {
+      const to = this.keyspace.databases[from.index] as Database;
+      for (let slot = first; slot <= last; slot++) {
+        for (const key of from.keysOfSlot(slot)) {
+          // A large value knows its pages in the other checkpoint. A copy does not.
+          const value = copyOf(from.peek(key) as ReadonlyValue);
+          const deadlineMs = from.deadline(key);
+          if (deadlineMs === null) to.put(key, value);
+          else to.putUntil(key, value, deadlineMs);
+        }
+      }
+    }
+  }
+
+  /** Lets a script end that had paused at this moment, because half of it must never be seen. */
+  #finishScript(): void {
+    while (this.#stateMachine.isPaused) {
+      const data = encodeScriptEntry('continue', this.timeMs);
+      this.#apply([{ index: this.#index, term: this.#term, kind: 'command', data }]);
+    }
+  }
+
+  #apply(entries: readonly Entry[]): void {
+    const last = entries.at(-1);
+    if (last === undefined) return;
+    this.#stateMachine.apply(entries);
+    [this.#index, this.#term] = [last.index, last.term];
+  }
+
+  /**
+   * Writes the state as the first checkpoint of a new cluster. It keeps data, scripts and users,
+   * but nothing about the clients, nodes and replication of the old cluster.
+   */
+  async saveFor(clusterId: string, members: readonly NewMember[]): Promise<SnapshotMeta> {
+    const { scripts, users, cluster, followed } = this.#stateMachine;
+    this.#stateMachine.receipts.replaceWith(null);
+    followed.following.replaceWith(null);
+    this.#stateMachine.restoreEffects(null);
+    const [storedScripts, storedUsers] = [scripts?.list() ?? [], users.list()];
+    this.#stateMachine.replaced(this.#index, [], [], [], [], storedScripts, storedUsers);
+    cluster.replaceWith(clusterId);
+    const snapshot = foundingSnapshot(this.#index, Math.max(1, this.#term), members);
+    await this.#store.save(snapshot);
+    return snapshot;
+  }
+}

@@ -1,1 +1,0 @@
-export { randomScript } from './random-scripts.ts';

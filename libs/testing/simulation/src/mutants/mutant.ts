@@ -1,0 +1,24 @@
+/** An edit of the source. `find` must occur exactly once. */
+export interface Edit {
+  /** Relative to `libs/raft/raft-core/src/core`. */
+  readonly file: string;
+  readonly find: string;
+  readonly replace: string;
+}
+
+/** A bug that occurred in some Raft implementation, put into ours on purpose. */
+export interface Mutant {
+  readonly name: string;
+  /**
+   * The origin: one of the 26 pitfalls collected from other implementations, a Jepsen finding, or a
+   * paper.
+   */
+  readonly origin: string;
+  readonly edits: readonly Edit[];
+  /**
+   * The spec below `libs/raft/raft-core/src` that must find the bug. It is set if no simulation run can
+   * show the bug, because the bug only costs time or concerns something that is not simulated.
+   * Without a spec, the simulation must find the bug.
+   */
+  readonly spec?: string;
+}

@@ -117,9 +117,9 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   }
 
   clients(): ClientSample {
-    const { statistics, sessions, newcomers } = this.#attached().server.context;
+    const { statistics, sessions, pendingConnections } = this.#attached().server.context;
     return {
-      connected: sessions.size + newcomers.size,
+      connected: sessions.size + pendingConnections.size,
       connectionsAccepted: statistics.connectionsReceived,
       connectionsRejected: statistics.connectionsRejected,
       loginsFailed: statistics.authenticationFailures,

@@ -25,7 +25,7 @@ describe('the example of the README', () => {
         grpc: (socket) => socket.destroy(),
         http: (socket) => socket.end('HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n'),
       },
-      redis.context.newcomers,
+      redis.context.pendingConnections,
     );
     const listener = createServer({ allowHalfOpen: true }, (socket) => front.accept(socket));
     await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));

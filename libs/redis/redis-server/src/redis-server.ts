@@ -15,15 +15,15 @@ import { CommandRegistry } from './commands/command-registry.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { ClientStateMemory } from './memory/client-state-memory.ts';
 import { Backlog } from './replication/backlog.ts';
-import { Followers } from './replication/followers.ts';
+import { DownstreamReplicas } from './replication/downstream-replicas.ts';
 import type { FullSyncSource } from './replication/full-sync.ts';
 import type { SavedBacklog } from './replication/saved-backlog.ts';
 import { MemoryReport } from './memory/memory-report.ts';
-import { RedisFollower } from './following/redis-follower.ts';
+import { UpstreamLink } from './following/upstream-link.ts';
 import { ServerMemory } from './memory/server-memory.ts';
 import { Monitors } from './monitors.ts';
 import { KeyspaceNotifications } from './notifications/keyspace-notifications.ts';
-import { Newcomers } from './listener/newcomers.ts';
+import { PendingConnections } from './listener/pending-connections.ts';
 import type { NodeView } from './node-view.ts';
 import { withoutCheckpoints } from './persistence-view.ts';
 import type { PersistenceView } from './persistence-view.ts';
@@ -75,7 +75,7 @@ export interface RedisServerOptions {
   readonly configFile?: ConfigFile;
   /** For Redis replicas, which cannot begin to follow without it. */
   readonly fullSync?: FullSyncSource;
-  /** What `Followers.save` returned when this node stopped. */
+  /** What `DownstreamReplicas.save` returned when this node stopped. */
   readonly savedBacklog?: SavedBacklog | null;
   /** For the start, and for ACL LOAD and ACL SAVE, which are refused without it. */
   readonly userFile?: UserFile;
@@ -104,7 +104,7 @@ const switchNoticeMs = 2_000;
 export class RedisServer {
   readonly context: ServerContext;
   readonly shardSessions: ShardSessions;
-  readonly #follower: RedisFollower;
+  readonly #upstream: UpstreamLink;
   #sweep: NodeJS.Timeout | null = null;
 
   constructor(options: RedisServerOptions) {
@@ -181,8 +181,9 @@ export class RedisServer {
       startedMs,
       commands,
       sessions,
-      newcomers:
-        predecessor?.newcomers ?? new Newcomers({ settings, sessions, statistics, wallClock }),
+      pendingConnections:
+        predecessor?.pendingConnections ??
+        new PendingConnections({ settings, sessions, statistics, wallClock }),
       setParameters: predecessor?.setParameters ?? new Set(),
       configFile: options.configFile ?? null,
       access: createAccessControl(options, commands.table, sessions),
@@ -200,7 +201,7 @@ export class RedisServer {
       tracking,
       monitors: predecessor?.monitors ?? new Monitors(wallClock),
       pause: predecessor?.pause ?? new ClientPause(wallClock),
-      followers: new Followers({
+      followers: new DownstreamReplicas({
         replica: options.replica,
         backlog,
         statistics,
@@ -219,7 +220,7 @@ export class RedisServer {
       onAuthenticationFailed: options.onAuthenticationFailed ?? (() => undefined),
     };
     this.shardSessions = new ShardSessions(this.context);
-    this.#follower = new RedisFollower({
+    this.#upstream = new UpstreamLink({
       shards,
       replica: options.replica,
       logger: options.logger.child({ component: 'following' }),
@@ -240,7 +241,7 @@ export class RedisServer {
       for (const session of this.context.sessions) session.checkOutputLimit();
     }, idleSweepMs);
     this.#sweep.unref();
-    this.#follower.start();
+    this.#upstream.start();
     void this.context.access.configured.start();
   }
 
@@ -249,16 +250,16 @@ export class RedisServer {
    * allow half-open sockets, because a client may end its side first.
    */
   attach(socket: Socket, unixSocket: string | null = null): void {
-    const { access, statistics, settings, newcomers, shards } = this.context;
+    const { access, statistics, settings, pendingConnections, shards } = this.context;
     if (shards?.users.areKnown === false) return void this.#attachLater(socket, unixSocket, shards);
     statistics.connectionsReceived++;
-    const hasPlace = newcomers.leave(socket);
+    const hasPlace = pendingConnections.leave(socket);
     if (unixSocket === null && !access.admits(socket.remoteAddress)) {
-      newcomers.refuse(socket, `DENIED ${protectedModeText}`);
+      pendingConnections.refuse(socket, `DENIED ${protectedModeText}`);
       return;
     }
-    if (!hasPlace && newcomers.isFull) {
-      newcomers.refuse(socket);
+    if (!hasPlace && pendingConnections.isFull) {
+      pendingConnections.refuse(socket);
       return;
     }
     socket.setNoDelay(true);
@@ -277,7 +278,11 @@ export class RedisServer {
       await pause(usersLookMs);
     if (socket.destroyed) return;
     if (users.areKnown) this.attach(socket, unixSocket);
-    else this.context.newcomers.refuse(socket, 'LOADING This node has not reached shard 0 yet');
+    else
+      this.context.pendingConnections.refuse(
+        socket,
+        'LOADING This node has not reached shard 0 yet',
+      );
   }
 
   /** Stops, and leaves the connections to a server that has this one as its `predecessor`. */
@@ -312,12 +317,12 @@ export class RedisServer {
 
   #stopTimers(): void {
     if (this.#sweep !== null) clearInterval(this.#sweep);
-    this.#follower.stop();
+    this.#upstream.stop();
   }
 
   #closeIdle(): void {
-    const { settings, sessions, newcomers } = this.context;
-    newcomers.closeOverdue();
+    const { settings, sessions, pendingConnections } = this.context;
+    pendingConnections.closeOverdue();
     if (settings.timeoutS === 0) return;
     const oldest = this.context.wallClock() - settings.timeoutS * 1000;
     for (const session of sessions) {

@@ -125,7 +125,7 @@ export class NodePorts {
     const { binding, extraBindings } = this.#configuration.server;
     const multiplexer = new PortMultiplexer(
       this.#withLinks(this.#plain(handlers, clients)),
-      this.#parts.redis.context.newcomers,
+      this.#parts.redis.context.pendingConnections,
       this.#tls(handlers, clients),
     );
     const accept = this.#limited((socket) => multiplexer.accept(socket));
@@ -170,7 +170,7 @@ export class NodePorts {
             http: refuseHttp('This node serves no clients over TLS.'),
           }
         : handlers;
-    const inner = new PortMultiplexer(this.#withLinks(served), redis.context.newcomers);
+    const inner = new PortMultiplexer(this.#withLinks(served), redis.context.pendingConnections);
     return tlsHandshakes(certificates, clientCertificates, this.#logger, (socket) =>
       inner.accept(socket),
     );
@@ -178,10 +178,10 @@ export class NodePorts {
 
   /** Closes connections that would use up the file descriptors needed by the node itself. */
   #limited(accept: ConnectionHandler): (socket: Socket) => void {
-    const { newcomers, settings } = this.#parts.redis.context;
+    const { pendingConnections, settings } = this.#parts.redis.context;
     return (socket) => {
       if (this.#connections >= settings.maxclients + spareConnections) {
-        newcomers.cut(socket);
+        pendingConnections.cut(socket);
         return;
       }
       this.#connections++;

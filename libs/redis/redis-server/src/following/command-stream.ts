@@ -1,7 +1,7 @@
 import type { FollowedStep } from '@kiwi/replica';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import type { StreamPosition } from '@kiwi/state-machine';
-import { LastingFault } from './lasting-fault.ts';
+import { PermanentError } from './permanent-error.ts';
 import type { SourceCommands } from './source-commands.ts';
 
 /** Limits of a transaction: those of Redis's own clients. */
@@ -41,7 +41,7 @@ export class CommandStream {
 
   /**
    * The next piece with about `bytesMax` bytes, or null when more must arrive.
-   * @throws LastingFault for a command that Kiwi does not have
+   * @throws PermanentError for a command that Kiwi does not have
    */
   next(bytesMax: number): StreamPiece | null {
     let isQuestion = false;
@@ -72,7 +72,7 @@ export class CommandStream {
       if (step !== null) this.#steps.push(step);
       this.#bytes += step?.frame.length ?? 0;
       if (this.#bytes > transactionBytesMax)
-        throw new LastingFault('it sent a transaction above 512 MB');
+        throw new PermanentError('it sent a transaction above 512 MB');
     }
     return name === 'REPLCONF' && /^getack$/i.test(args[1] ?? '');
   }

@@ -3,7 +3,7 @@ import type { Logger } from '@kiwi/kernel';
 import { RdbParser, payloadOf } from '@kiwi/rdb';
 import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { FollowedStep } from '@kiwi/replica';
-import { LastingFault } from './lasting-fault.ts';
+import { PermanentError } from './permanent-error.ts';
 import type { PieceQueue } from './piece-queue.ts';
 import type { SourceCommands } from './source-commands.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -74,8 +74,8 @@ function stepOf(record: RdbRecord, commands: SourceCommands): FollowedStep | nul
   throw lacking(`data of the module ${record.module}`, record.key);
 }
 
-function lacking(what: string, key: string): LastingFault {
-  return new LastingFault(`it has ${what} in the key ${JSON.stringify(key)}, which Kiwi lacks`);
+function lacking(what: string, key: string): PermanentError {
+  return new PermanentError(`it has ${what} in the key ${JSON.stringify(key)}, which Kiwi lacks`);
 }
 
 /** The next file would be as unreadable as this one, and each costs the Redis a fork. */
@@ -84,7 +84,7 @@ function lasting<T>(read: () => T): T {
     return read();
   } catch (error) {
     if (!(error instanceof StorageError)) throw error;
-    throw new LastingFault(`its data cannot be read: ${error.message.replace(/\.$/, '')}`);
+    throw new PermanentError(`its data cannot be read: ${error.message.replace(/\.$/, '')}`);
   }
 }
 

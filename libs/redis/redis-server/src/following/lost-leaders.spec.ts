@@ -10,7 +10,7 @@ import { digestOf } from '../commands/debug/data-digest.ts';
 import { defaultSettings } from '../settings.ts';
 import { contentOf } from '../testing/redis-copy.ts';
 import { until } from '../testing/until.ts';
-import { RedisFollower } from './redis-follower.ts';
+import { UpstreamLink } from './upstream-link.ts';
 
 const describeWithRedis = needs(describe, 'redis-server-7.2');
 const failovers = 6;
@@ -19,7 +19,7 @@ describeWithRedis('Members that lose their leader', () => {
   let redis: OracleServer;
   let source: RespClient;
   let cluster: MemoryCluster;
-  let followers: readonly RedisFollower[];
+  let upstreams: readonly UpstreamLink[];
 
   beforeEach(async () => {
     // The load fills the default backlog of 1 MB within a slow election.
@@ -29,17 +29,17 @@ describeWithRedis('Members that lose their leader', () => {
     });
     source = await RespClient.connect({ port: redis.port });
     cluster = await MemoryCluster.start(3, {}, { clock: systemClock });
-    followers = cluster.nodes.map(
+    upstreams = cluster.nodes.map(
       ({ replica }) =>
-        new RedisFollower({
+        new UpstreamLink({
           shards: null,
           ...{ replica, logger: silentLogger, settings: defaultSettings, tls: () => ({}) },
         }),
     );
-    for (const follower of followers) follower.start();
+    for (const upstream of upstreams) upstream.start();
   });
   afterEach(async () => {
-    for (const follower of followers) follower.stop();
+    for (const upstream of upstreams) upstream.stop();
     await source.close();
     await Promise.all([cluster.stop(), redis.stop()]);
   });

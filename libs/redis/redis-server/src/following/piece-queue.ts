@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FollowedStep, Replica } from '@kiwi/replica';
-import { FailedCommand } from './lasting-fault.ts';
+import { FailedCommand } from './permanent-error.ts';
 
 /** Pieces on their way into the log. More would only fill memory. */
 const bytesMax = 8 * 1024 * 1024;

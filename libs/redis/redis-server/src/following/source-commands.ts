@@ -6,7 +6,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { encodePublish } from '@kiwi/state-machine';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
 import type { Shard } from '@kiwi/sharding';
-import { LastingFault } from './lasting-fault.ts';
+import { PermanentError } from './permanent-error.ts';
 import { shareOf } from '../shards/replication/followed-share.ts';
 
 /** Redis also replicates commands that have no effect on data. */
@@ -26,12 +26,12 @@ export class SourceCommands {
   /**
    * Null for a command without an effect.
    * @param frame the command as RESP if it has arrived like that
-   * @throws LastingFault for a command or a database that Kiwi does not have
+   * @throws PermanentError for a command or a database that Kiwi does not have
    */
   step(received: readonly string[], db: number, frame: Buffer | null = null): FollowedStep | null {
     const name = (received[0] ?? '').toLowerCase();
     if (ignored.has(name)) return null;
-    if (!(db < databaseCount)) throw new LastingFault(`it uses database ${db}, and Kiwi has 16`);
+    if (!(db < databaseCount)) throw new PermanentError(`it uses database ${db}, and Kiwi has 16`);
     if (name === 'publish' || name === 'spublish') {
       // Subscribers listen to all shards, so one of them is enough.
       return (this.#shard?.index ?? 0) === 0 ? publication(received, db) : null;
@@ -50,7 +50,7 @@ export class SourceCommands {
     const command = this.#commands.clientCommandOf(args);
     if (command !== undefined && checkArity(command, args.length)) return command;
     const name = JSON.stringify(args[0] ?? '');
-    throw new LastingFault(`it sent the command ${name}, which Kiwi does not have`);
+    throw new PermanentError(`it sent the command ${name}, which Kiwi does not have`);
   }
 }
 

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { ServerStatistics } from '../server-statistics.ts';
 import { SessionRegistry } from '../session/session-registry.ts';
 import { defaultSettings } from '../settings.ts';
-import { Newcomers } from './newcomers.ts';
+import { PendingConnections } from './pending-connections.ts';
 import { PortMultiplexer, detectProtocol } from './port-multiplexer.ts';
 import type { ConnectionHandler, Protocol } from './port-multiplexer.ts';
 
@@ -74,13 +74,13 @@ describe('PortMultiplexer', () => {
   afterEach(() => new Promise<void>((resolve) => server?.close(() => resolve())));
 
   async function open(handlers: Record<Protocol, ConnectionHandler>): Promise<Socket> {
-    const newcomers = new Newcomers({
+    const pendingConnections = new PendingConnections({
       settings: defaultSettings,
       sessions: new SessionRegistry(),
       statistics: new ServerStatistics(),
       wallClock: Date.now,
     });
-    const multiplexer = new PortMultiplexer(handlers, newcomers);
+    const multiplexer = new PortMultiplexer(handlers, pendingConnections);
     server = createServer({ allowHalfOpen: true }, (socket) => multiplexer.accept(socket));
     await new Promise<void>((resolve) => server?.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Newcomers } from './newcomers.ts';
+import type { PendingConnections } from './pending-connections.ts';
 
 /** The protocol of a connection. */
 export type Protocol = 'resp' | 'grpc' | 'http';
@@ -59,23 +59,27 @@ const tlsRefusal = '-ERR This port does not speak TLS\r\n';
 
 /**
  * Serves all protocols of a node on one port. It passes each connection to RESP, gRPC or HTTP/1.1.
- * Until its protocol is known, a connection is one of the `newcomers`.
+ * Until its protocol is known, a connection is one of the `pendingConnections`.
  */
 export class PortMultiplexer {
   readonly #handlers: PortHandlers;
-  readonly #newcomers: Newcomers;
+  readonly #pendingConnections: PendingConnections;
   readonly #tls: ConnectionHandler | null;
 
   /** @param tls receives connections that begin with a TLS handshake; null refuses them */
-  constructor(handlers: PortHandlers, newcomers: Newcomers, tls: ConnectionHandler | null = null) {
+  constructor(
+    handlers: PortHandlers,
+    pendingConnections: PendingConnections,
+    tls: ConnectionHandler | null = null,
+  ) {
     this.#handlers = handlers;
-    this.#newcomers = newcomers;
+    this.#pendingConnections = pendingConnections;
     this.#tls = tls;
   }
 
   /** Accepts a new connection. */
   accept(socket: Socket): void {
-    this.#newcomers.enter(socket);
+    this.#pendingConnections.enter(socket);
     let received: Buffer | null = null;
     const onError = (): void => void socket.destroy();
     const onEnd = (): void => void socket.destroy();
@@ -92,7 +96,7 @@ export class PortMultiplexer {
       const isLink = received[0] === linkStart && this.#handlers.link !== undefined;
       const protocol = isTls ? null : isLink ? 'link' : detectProtocol(received);
       if (!isTls && protocol === null) {
-        if (isFirst) this.#newcomers.hasBegun(socket);
+        if (isFirst) this.#pendingConnections.hasBegun(socket);
         return;
       }
       socket.off('data', onData);
@@ -102,9 +106,9 @@ export class PortMultiplexer {
       if (protocol === 'grpc') socket.allowHalfOpen = false;
       socket.pause();
       socket.unshift(received);
-      // A Redis client stays a newcomer until `RedisServer.attach`, which checks whether it was
+      // A Redis client stays pending until `RedisServer.attach`, which checks whether it was
       // within the limit.
-      if (protocol !== 'resp') this.#newcomers.leave(socket);
+      if (protocol !== 'resp') this.#pendingConnections.leave(socket);
       if (protocol === null) this.#tls?.(socket);
       else this.#handlers[protocol]?.(socket);
     };

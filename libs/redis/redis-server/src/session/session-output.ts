@@ -93,10 +93,10 @@ export class SessionOutput {
     const session = this.#session;
     const { settings, wallClock, logger } = session.context;
     const { normal, slave, pubsub } = settings.outputLimits;
-    const follower = session.isReplica ? session.follower : null;
+    const downstream = session.isReplica ? session.downstream : null;
     const isListening = session.subscriptions.isActive || session.isMonitor;
-    const limit = follower !== null ? slave : isListening ? pubsub : normal;
-    const bytes = follower?.unsentBytes ?? this.#queue.bytes;
+    const limit = downstream !== null ? slave : isListening ? pubsub : normal;
+    const bytes = downstream?.unsentBytes ?? this.#queue.bytes;
     if (!this.#limitWatch.isExceeded(limit, bytes, wallClock())) return;
     logger.warn('output_buffer_limit', { client: session.address, bytes });
     session.destroy();

@@ -13,7 +13,7 @@ import { SessionOutput } from './session-output.ts';
 import { SessionReply } from './session-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import { receive } from './shared-reads.ts';
-import type { Follower } from '../replication/follower.ts';
+import type { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { Caller, SuspendedCall } from '../statistics/caller.ts';
 import type { SessionTracking } from '../tracking/session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
@@ -77,7 +77,7 @@ export class Session implements ReplicaClient, Caller {
   /** Not null while CLIENT TRACKING is on. */
   tracking: SessionTracking | null = null;
   /** What a Redis replica on this connection said about itself, and what it has received. */
-  follower: Follower | null = null;
+  downstream: DownstreamReplica | null = null;
   lastCommand = 'NULL';
   lastInteractionMs: number;
   readonly #socket: Socket;
@@ -146,7 +146,9 @@ export class Session implements ReplicaClient, Caller {
 
   /** Whether it is a Redis replica that has the data or waits for them. */
   get isReplica(): boolean {
-    return this.follower !== null && (this.follower.position ?? this.follower.merging) !== null;
+    return (
+      this.downstream !== null && (this.downstream.position ?? this.downstream.merging) !== null
+    );
   }
 
   /** Whether a blocking command has no reply yet. */
@@ -425,7 +427,7 @@ export class Session implements ReplicaClient, Caller {
   #drained(): void {
     this.#output.pump();
     if (!this.#output.hasRoom) return;
-    this.follower?.drained();
+    this.downstream?.drained();
     this.router?.channels.resume();
     this.#takePostponed();
     if (this.#output.isDraining) {

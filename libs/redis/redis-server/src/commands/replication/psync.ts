@@ -1,5 +1,5 @@
 import { integerArgument } from '@kiwi/commands';
-import type { Continuation } from '../../replication/followers.ts';
+import type { Continuation } from '../../replication/downstream-replicas.ts';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 

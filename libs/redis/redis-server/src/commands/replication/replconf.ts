@@ -30,26 +30,26 @@ export const replconf: SessionCommand = {
 };
 
 /** There is no reply, and none for an error either. */
-function acknowledge({ follower, context }: Session, offset: string): void {
-  if (follower === null || !/^\d{1,15}$/.test(offset)) return;
-  follower.acknowledged = { offset: Number(offset), timeMs: context.wallClock() };
+function acknowledge({ downstream, context }: Session, offset: string): void {
+  if (downstream === null || !/^\d{1,15}$/.test(offset)) return;
+  downstream.acknowledged = { offset: Number(offset), timeMs: context.wallClock() };
 }
 
 function setOption(session: Session, name: string, value: string): void {
-  const follower = session.context.followers.of(session);
+  const downstream = session.context.followers.of(session);
   switch (name.toLowerCase()) {
     case 'listening-port':
-      follower.port = Number(integerArgument(value));
+      downstream.port = Number(integerArgument(value));
       return;
     case 'ip-address':
-      follower.address = value.slice(0, 255);
+      downstream.address = value.slice(0, 255);
       return;
     case 'capa':
-      if (value.toLowerCase() === 'psync2') follower.knowsNewIds = true;
+      if (value.toLowerCase() === 'psync2') downstream.knowsNewIds = true;
       if (value === 'all-shards' && session.router !== null) session.router.forwardsAll = true;
       return;
     case 'rdb-only':
-      follower.wantsOnlyData = integerArgument(value) === 1;
+      downstream.wantsOnlyData = integerArgument(value) === 1;
       return;
     case 'rdb-filter-only':
       if (value !== '') throw new CommandError('ERR Kiwi always sends all data');

@@ -4,7 +4,7 @@ import type { InfoFields } from './info-sections.ts';
 
 /** INFO clients. */
 export function clientFields(context: ServerContext): InfoFields {
-  const { sessions, newcomers, settings, replica, monitors } = context;
+  const { sessions, pendingConnections, settings, replica, monitors } = context;
   let longestInput = 0;
   let longestOutput = 0;
   let subscribers = 0;
@@ -19,7 +19,7 @@ export function clientFields(context: ServerContext): InfoFields {
   }
   const blockingKeys = keysWaitedFor(context);
   return [
-    ['connected_clients', sessions.size + newcomers.size],
+    ['connected_clients', sessions.size + pendingConnections.size],
     ['cluster_connections', context.node.members.filter((one) => one.contactMs !== null).length],
     ['maxclients', settings.maxclients],
     ['client_recent_max_input_buffer', longestInput],

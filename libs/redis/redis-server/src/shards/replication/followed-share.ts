@@ -1,14 +1,14 @@
 import type { DataCommand } from '@kiwi/commands';
 import type { Shard } from '@kiwi/sharding';
 import { isSlotOf, slotsOfCall } from '@kiwi/state-machine';
-import { LastingFault } from '../../following/lasting-fault.ts';
+import { PermanentError } from '../../following/permanent-error.ts';
 
 /** Commands that treat each key by itself, with their number of arguments per key. */
 const divisible: Readonly<Record<string, number>> = { del: 1, unlink: 1, mset: 2, msetnx: 2 };
 
 /**
  * What a shard applies of a write of the followed Redis. Null when it concerns only other shards.
- * @throws LastingFault when the write moves data between this shard and another
+ * @throws PermanentError when the write moves data between this shard and another
  */
 export function shareOf(
   shard: Shard,
@@ -21,7 +21,9 @@ export function shareOf(
   const width = divisible[command.name];
   if (width === undefined) {
     const name = command.name.toUpperCase();
-    throw new LastingFault(`it sent ${name} with keys of different shards; they need a {hash tag}`);
+    throw new PermanentError(
+      `it sent ${name} with keys of different shards; they need a {hash tag}`,
+    );
   }
   return args.filter((_, i) => i === 0 || isOwn[Math.floor((i - 1) / width)]);
 }

@@ -20,9 +20,9 @@ export function mergedStreamId({ map }: ShardNetwork): string {
  */
 export const sendMergedStream: SpanningCommand = async (call) => {
   const { session } = call;
-  const follower = session.context.followers.of(session);
-  if (follower.merging === null) {
-    const end = (follower.merging = new AbortController());
+  const downstream = session.context.followers.of(session);
+  if (downstream.merging === null) {
+    const end = (downstream.merging = new AbortController());
     setMaxListeners(0, end.signal);
     send(call, end.signal).catch((error: unknown) => {
       if (session.closed) return;
@@ -36,18 +36,20 @@ export const sendMergedStream: SpanningCommand = async (call) => {
 
 async function send(call: SpanningCall, signal: AbortSignal): Promise<void> {
   const { session, router, command } = call;
-  const follower = session.context.followers.of(session);
+  const downstream = session.context.followers.of(session);
   const feeds = await openFeeds(call, signal);
   const { head } = feeds[0] as ShardFeed;
   const bytes = feeds.reduce((sum, { keyBytes }) => sum + keyBytes, head.length + rdbEndBytes);
   const position = `+FULLRESYNC ${mergedStreamId(router.network)} 0\r\n`;
-  await follower.send(Buffer.from(`${command.info.name === 'psync' ? position : ''}$${bytes}\r\n`));
-  await follower.send(head);
-  for (const feed of feeds) for await (const piece of feed.keys()) await follower.send(piece);
-  await follower.send(rdbEnd);
+  await downstream.send(
+    Buffer.from(`${command.info.name === 'psync' ? position : ''}$${bytes}\r\n`),
+  );
+  await downstream.send(head);
+  for (const feed of feeds) for await (const piece of feed.keys()) await downstream.send(piece);
+  await downstream.send(rdbEnd);
   await Promise.all(
     feeds.map(async (feed) => {
-      for await (const piece of feed.writes()) await follower.send(piece);
+      for await (const piece of feed.writes()) await downstream.send(piece);
     }),
   );
 }

@@ -42,7 +42,7 @@ export class ShardFeed {
       // The guest's welcome has two lines.
       if ((await connection.line().catch(() => null)) === null) continue;
       await connection.line();
-      if (session.follower?.wantsOnlyData) await connection.ask('REPLCONF', 'rdb-only', '1');
+      if (session.downstream?.wantsOnlyData) await connection.ask('REPLCONF', 'rdb-only', '1');
       const feed = new ShardFeed(shard, connection);
       await feed.#readHead(session.lastCommand === 'sync' ? ['SYNC'] : ['PSYNC', '?', '-1']);
       return feed;

@@ -8,7 +8,7 @@ import { CommandStream } from './command-stream.ts';
 import { loadSnapshot } from './full-resync.ts';
 import { startReplication } from './handshake.ts';
 import type { Continuation } from './handshake.ts';
-import { LastingFault } from './lasting-fault.ts';
+import { PermanentError } from './permanent-error.ts';
 import { PieceQueue } from './piece-queue.ts';
 import { SourceCommands } from './source-commands.ts';
 import { SourceConnection } from './source-connection.ts';
@@ -19,17 +19,17 @@ const pieceBytes = 256 * 1024;
 /** As in Redis. It also keeps the connection alive. */
 const acknowledgeMs = 1_000;
 
-export type FollowerSettings = Pick<
+export type UpstreamSettings = Pick<
   ServerSettings,
   'port' | 'masteruser' | 'masterauth' | 'tlsReplication'
 >;
 
-export interface SourceLinkOptions {
+export interface UpstreamReaderOptions {
   readonly replica: Replica;
   /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: ShardNetwork | null;
   readonly logger: Logger;
-  readonly settings: FollowerSettings;
+  readonly settings: UpstreamSettings;
   /** Null for a connection without TLS. */
   readonly tls: ConnectionOptions | null;
 }
@@ -38,8 +38,8 @@ export interface SourceLinkOptions {
  * One connection of the leader to the followed Redis. It takes what it receives into the log, until
  * the connection or the leadership ends.
  */
-export class SourceLink {
-  readonly #options: SourceLinkOptions;
+export class UpstreamReader {
+  readonly #options: UpstreamReaderOptions;
   readonly #commands: SourceCommands;
   readonly #id: string;
   readonly #signal: AbortSignal;
@@ -47,7 +47,7 @@ export class SourceLink {
   #failure: Error | null = null;
 
   /** @param id the link in the replicated state */
-  constructor(options: SourceLinkOptions, id: string, signal: AbortSignal) {
+  constructor(options: UpstreamReaderOptions, id: string, signal: AbortSignal) {
     this.#options = options;
     this.#commands = new SourceCommands(options.replica.stateMachine.commands, options.shards);
     this.#id = id;
@@ -80,12 +80,12 @@ export class SourceLink {
     const { followed, stateMachine } = this.#options.replica;
     const { shards } = this.#options;
     if (shards !== null && replicationId === mergedStreamId(shards)) {
-      throw new LastingFault('it belongs to this cluster');
+      throw new PermanentError('it belongs to this cluster');
     }
     await followed.change(followingArguments.resync(this.#id, replicationId));
     const { state } = stateMachine.followed;
     if (state?.link === this.#id && state.data !== 'partial') {
-      throw new LastingFault('it belongs to this cluster');
+      throw new PermanentError('it belongs to this cluster');
     }
     const pieces = this.#pieces(connection, 0);
     return loadSnapshot(connection, this.#commands, pieces, this.#options.logger);

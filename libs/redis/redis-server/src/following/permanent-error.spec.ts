@@ -11,7 +11,7 @@ import { defaultSettings } from '../settings.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { PartialRedis } from '../testing/partial-redis.ts';
 import { until } from '../testing/until.ts';
-import { RedisFollower } from './redis-follower.ts';
+import { UpstreamLink } from './upstream-link.ts';
 
 const itWithRedis = needs(it, newestRedis.program);
 
@@ -104,12 +104,12 @@ itWithRedis(
     );
     cleanups.push(() => cluster.stop());
     for (const { replica } of cluster.nodes) {
-      const follower = new RedisFollower({
+      const upstream = new UpstreamLink({
         ...{ replica, shards: null, logger: silentLogger },
         ...{ settings: defaultSettings, tls: () => ({}) },
       });
-      follower.start();
-      cleanups.push(() => follower.stop());
+      upstream.start();
+      cleanups.push(() => upstream.stop());
     }
     const [first] = cluster.nodes as [MemoryNode];
     const { replicaOf, followed } = first.replica.stateMachine;

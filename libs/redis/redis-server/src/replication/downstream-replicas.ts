@@ -6,7 +6,7 @@ import type { Session } from '../session/session.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { ServerStatistics } from '../server-statistics.ts';
 import type { Backlog } from './backlog.ts';
-import { Follower } from './follower.ts';
+import { DownstreamReplica } from './downstream-replica.ts';
 import type { FullSyncSource } from './full-sync.ts';
 import type { SavedBacklog } from './saved-backlog.ts';
 
@@ -24,7 +24,7 @@ const trimEveryBytes = 64 * 1024;
 /** For a client that wants the data but not the stream. */
 const noId = '0'.repeat(40);
 
-export interface FollowersOptions {
+export interface DownstreamReplicasOptions {
   readonly replica: Replica;
   readonly backlog: Backlog;
   readonly statistics: ServerStatistics;
@@ -45,17 +45,17 @@ export interface Continuation {
 }
 
 /** The Redis replicas that follow this node, and the part of the stream that they may need. */
-export class Followers {
+export class DownstreamReplicas {
   readonly backlog: Backlog;
-  readonly #options: FollowersOptions;
-  readonly #followers = new Map<Session, Follower>();
+  readonly #options: DownstreamReplicasOptions;
+  readonly #replicas = new Map<Session, DownstreamReplica>();
   #isSending = false;
   /** The offset at which the backlog is trimmed next. */
   #trimAt = 0;
   #prolongedMs = 0;
   #saved: SavedBacklog | null;
 
-  constructor(options: FollowersOptions) {
+  constructor(options: DownstreamReplicasOptions) {
     this.#options = options;
     this.backlog = options.backlog;
     this.#saved = options.savedBacklog;
@@ -65,13 +65,13 @@ export class Followers {
   }
 
   /** Those that have the data and receive changes, or wait for that. */
-  get all(): readonly Follower[] {
-    return [...this.#followers.values()].filter(({ position }) => position !== null);
+  get all(): readonly DownstreamReplica[] {
+    return [...this.#replicas.values()].filter(({ position }) => position !== null);
   }
 
   /** What this connection said about itself with REPLCONF. */
-  of(session: Session): Follower {
-    return (session.follower ??= new Follower(session, this.backlog));
+  of(session: Session): DownstreamReplica {
+    return (session.downstream ??= new DownstreamReplica(session, this.backlog));
   }
 
   /** What the next run of this node should know. Null when there is no stream. */
@@ -82,13 +82,13 @@ export class Followers {
 
   /** Whether this connection belongs to the stream. */
   includes(session: Session): boolean {
-    return this.#followers.has(session);
+    return this.#replicas.has(session);
   }
 
   /** Answers SYNC, or PSYNC with `continuation`. The connection then belongs to the stream. */
   add(session: Session, continuation: Continuation | 'sync' | null): void {
-    const follower = this.of(session);
-    this.#followers.set(session, follower);
+    const downstream = this.of(session);
+    this.#replicas.set(session, downstream);
     const signs = setInterval(() => session.sendBytes(Buffer.from('\n')), signOfLifeMs);
     let isAnswered = false;
     const answer = (line: string) => {
@@ -96,7 +96,7 @@ export class Followers {
       clearInterval(signs);
       if (line !== '') session.sendBytes(Buffer.from(`${line}\r\n`));
     };
-    this.#begin(session, follower, continuation, answer).catch((error: unknown) => {
+    this.#begin(session, downstream, continuation, answer).catch((error: unknown) => {
       this.#options.logger.warn('full_sync_failed', { client: session.address, error });
       if (isAnswered) session.destroy();
       else {
@@ -108,15 +108,15 @@ export class Followers {
   }
 
   remove(session: Session): void {
-    session.follower?.merging?.abort();
-    session.follower?.drained();
-    this.#followers.delete(session);
+    session.downstream?.merging?.abort();
+    session.downstream?.drained();
+    this.#replicas.delete(session);
   }
 
   /** Call it every second. */
   tick(): void {
     const now = this.#options.wallClock();
-    for (const [session, { acknowledged, isOnline }] of this.#followers) {
+    for (const [session, { acknowledged, isOnline }] of this.#replicas) {
       if (isOnline && acknowledged !== null && now - acknowledged.timeMs > silenceMaxMs) {
         this.#options.logger.warn('replica_silent', { client: session.address });
         session.destroy();
@@ -130,7 +130,7 @@ export class Followers {
 
   async #begin(
     session: Session,
-    follower: Follower,
+    downstream: DownstreamReplica,
     continuation: Continuation | 'sync' | null,
     answer: (line: string) => void,
   ): Promise<void> {
@@ -138,7 +138,7 @@ export class Followers {
     const { synchronizations } = statistics;
     const { effects } = replica.stateMachine;
     const namesPosition = continuation !== 'sync';
-    if (follower.wantsOnlyData) return this.#sendAll(session, follower, answer, namesPosition);
+    if (downstream.wantsOnlyData) return this.#sendAll(session, downstream, answer, namesPosition);
     // After this entry, this node has everything that other nodes may have sent.
     await this.#prolong();
     if (continuation !== null && continuation !== 'sync') {
@@ -146,22 +146,22 @@ export class Followers {
       if (this.#canContinue(continuation)) {
         synchronizations.partial++;
         logger.info('replica_continues', { client: session.address, offset });
-        answer(follower.knowsNewIds ? `+CONTINUE ${effects.id}` : '+CONTINUE');
-        follower.follow(offset - 1);
+        answer(downstream.knowsNewIds ? `+CONTINUE ${effects.id}` : '+CONTINUE');
+        downstream.follow(offset - 1);
         return;
       }
       synchronizations.refused++;
     }
     // From now on, the backlog keeps what follows the file.
-    follower.position = effects.offset;
-    await this.#sendAll(session, follower, answer, namesPosition);
-    follower.follow(follower.position);
+    downstream.position = effects.offset;
+    await this.#sendAll(session, downstream, answer, namesPosition);
+    downstream.follow(downstream.position);
   }
 
   /** @param namesPosition whether the replica expects the position of the file in the stream */
   async #sendAll(
     session: Session,
-    follower: Follower,
+    downstream: DownstreamReplica,
     answer: (line: string) => void,
     namesPosition: boolean,
   ): Promise<void> {
@@ -170,17 +170,17 @@ export class Followers {
     const file = await fullSync(() => this.#isFileUrgent());
     try {
       const { position, bytes } = file;
-      if (!follower.wantsOnlyData) {
+      if (!downstream.wantsOnlyData) {
         if (position === null || position.id !== replica.stateMachine.effects.id) {
           throw new Error('the stream ended meanwhile');
         }
-        follower.position = position.offset;
+        downstream.position = position.offset;
       }
       statistics.synchronizations.full++;
       logger.info('full_sync', { client: session.address, bytes, ...position });
       const { id, offset } = position ?? { id: noId, offset: 0 };
       answer(namesPosition ? `+FULLRESYNC ${id} ${offset}` : '');
-      await follower.sendFile(file);
+      await downstream.sendFile(file);
     } finally {
       file.release();
     }
@@ -211,11 +211,11 @@ export class Followers {
     const { backlog } = this;
     backlog.append(bytes);
     if (backlog.end >= this.#trimAt) this.#trim();
-    if (this.#isSending || this.#followers.size === 0) return;
+    if (this.#isSending || this.#replicas.size === 0) return;
     this.#isSending = true;
     setImmediate(() => {
       this.#isSending = false;
-      for (const follower of this.#followers.values()) follower.sendStream();
+      for (const downstream of this.#replicas.values()) downstream.sendStream();
     });
   }
 
@@ -235,6 +235,6 @@ export class Followers {
     const saved = this.#saved;
     this.#saved = null;
     if (saved !== null && saved.id === id) this.backlog.restore(saved);
-    for (const [session, { position }] of this.#followers) if (position !== null) session.destroy();
+    for (const [session, { position }] of this.#replicas) if (position !== null) session.destroy();
   }
 }

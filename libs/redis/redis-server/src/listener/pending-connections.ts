@@ -18,12 +18,12 @@ const silentMsMax = 10 * 60_000;
 const firstLineMsMax = 10_000;
 
 /** Unix ms. */
-interface Newcomer {
+interface PendingConnection {
   readonly sinceMs: number;
   deadlineMs: number;
 }
 
-export interface NewcomersOptions {
+export interface PendingConnectionsOptions {
   readonly settings: ServerSettings;
   readonly sessions: SessionRegistry;
   readonly statistics: ServerStatistics;
@@ -38,13 +38,13 @@ const limitReached = 'ERR max number of clients reached';
  * clients, and `timeout` and `tcp-keepalive` apply to them. A connection beyond `maxclients` may
  * still be an HTTP request or another node, so it has a second to show that.
  */
-export class Newcomers {
-  readonly #options: NewcomersOptions;
+export class PendingConnections {
+  readonly #options: PendingConnectionsOptions;
   /** Connections within the limit. */
-  readonly #sockets = new Map<Socket, Newcomer>();
+  readonly #sockets = new Map<Socket, PendingConnection>();
   readonly #beyondLimit = new Set<Socket>();
 
-  constructor(options: NewcomersOptions) {
+  constructor(options: PendingConnectionsOptions) {
     this.#options = options;
   }
 
@@ -76,8 +76,8 @@ export class Newcomers {
 
   /** The first bytes have arrived, but do not show the protocol yet. */
   hasBegun(socket: Socket): void {
-    const newcomer = this.#sockets.get(socket);
-    if (newcomer !== undefined) newcomer.deadlineMs = this.#options.wallClock() + firstLineMsMax;
+    const pending = this.#sockets.get(socket);
+    if (pending !== undefined) pending.deadlineMs = this.#options.wallClock() + firstLineMsMax;
   }
 
   /**

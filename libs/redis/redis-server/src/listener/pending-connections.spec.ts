@@ -7,7 +7,7 @@ import { until } from '../testing/until.ts';
 import { ServerStatistics } from '../server-statistics.ts';
 import { SessionRegistry } from '../session/session-registry.ts';
 import { defaultSettings } from '../settings.ts';
-import { Newcomers } from './newcomers.ts';
+import { PendingConnections } from './pending-connections.ts';
 import { PortMultiplexer } from './port-multiplexer.ts';
 
 /** A node's port that allows one client. */
@@ -25,7 +25,7 @@ describe('connections with an unknown protocol', () => {
         grpc: (socket) => socket.destroy(),
         http: (socket) => void socket.resume().end('HTTP/1.1 200 OK\r\n\r\n'),
       },
-      redis.context.newcomers,
+      redis.context.pendingConnections,
     );
     listener = createServer({ allowHalfOpen: true }, (socket) => multiplexer.accept(socket));
     await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
@@ -47,11 +47,11 @@ describe('connections with an unknown protocol', () => {
     return new Promise((resolve) => socket.once('close', () => resolve(received)));
   }
 
-  const newcomers = () => server.redis.context.newcomers;
+  const pendingConnections = () => server.redis.context.pendingConnections;
 
   it('count as clients; beyond the limit only other protocols are served', async () => {
     const first = dial();
-    await until(() => newcomers().size === 1);
+    await until(() => pendingConnections().size === 1);
     expect(await dial('PING\r\n')).toBe('-ERR max number of clients reached\r\n');
     expect(await dial('GET / HTTP/1.1\r\n')).toContain('200 OK');
     expect(await dial()).toBe('-ERR max number of clients reached\r\n');
@@ -62,10 +62,10 @@ describe('connections with an unknown protocol', () => {
 
   it('are closed after `timeout`, even in the middle of a first line', async () => {
     const client = dial('GET /never-ends');
-    await until(() => newcomers().size === 1);
+    await until(() => pendingConnections().size === 1);
     server.settings.timeoutS = 1;
     expect(await client).toBe('');
-    await until(() => newcomers().size === 0);
+    await until(() => pendingConnections().size === 0);
   });
 
   it('are accepted as soon as `maxclients` is raised', async () => {
@@ -78,21 +78,21 @@ describe('connections with an unknown protocol', () => {
   });
 });
 
-describe('Newcomers', () => {
+describe('PendingConnections', () => {
   it('have ten minutes to send the first byte, and then ten seconds to show their protocol', () => {
     let now = 1_000_000;
-    const newcomers = new Newcomers({
+    const pendingConnections = new PendingConnections({
       settings: defaultSettings,
       sessions: new SessionRegistry(),
       statistics: new ServerStatistics(),
       wallClock: () => now,
     });
     const [silent, begun] = [new Socket(), new Socket()];
-    for (const socket of [silent, begun]) newcomers.enter(socket);
-    newcomers.hasBegun(begun);
+    for (const socket of [silent, begun]) pendingConnections.enter(socket);
+    pendingConnections.hasBegun(begun);
     const openAfter = (ms: number): boolean[] => {
       now += ms;
-      newcomers.closeOverdue();
+      pendingConnections.closeOverdue();
       return [silent, begun].map((socket) => !socket.destroyed);
     };
     expect(openAfter(10_000)).toEqual([true, true]);

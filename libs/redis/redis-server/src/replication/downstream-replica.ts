@@ -6,7 +6,7 @@ import type { FullSync } from './full-sync.ts';
 const windowBytes = 1024 * 1024;
 
 /** A Redis replica, or a tool that acts like one. */
-export class Follower {
+export class DownstreamReplica {
   /** Where it can be reached, if it said so. */
   address = '';
   port = 0;

@@ -5,22 +5,22 @@ import type { Logger } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 import { followingArguments } from '@kiwi/state-machine';
 import type { StoredFollowing } from '@kiwi/state-machine';
-import { FailedCommand, LastingFault } from './lasting-fault.ts';
-import { SourceLink } from './source-link.ts';
-import type { FollowerSettings } from './source-link.ts';
+import { FailedCommand, PermanentError } from './permanent-error.ts';
+import { UpstreamReader } from './upstream-reader.ts';
+import type { UpstreamSettings } from './upstream-reader.ts';
 import type { ShardNetwork } from '../shards/shard-network.ts';
 
 const lookMs = 100;
 const retryMs = 1_000;
 const unknownStream = '0'.repeat(40);
 
-export interface RedisFollowerOptions {
+export interface UpstreamLinkOptions {
   readonly replica: Replica;
   /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: ShardNetwork | null;
   readonly logger: Logger;
   /** Read at each new connection. */
-  readonly settings: FollowerSettings;
+  readonly settings: UpstreamSettings;
   /** The certificates for connections with TLS. */
   readonly tls: () => ConnectionOptions;
 }
@@ -38,13 +38,13 @@ interface Attempt {
  * Keeps the cluster linked to the Redis that it follows (REPLICAOF). Only the leader has a link. A
  * new leader continues at the position in the replicated state.
  */
-export class RedisFollower {
-  readonly #options: RedisFollowerOptions;
+export class UpstreamLink {
+  readonly #options: UpstreamLinkOptions;
   readonly #replica: Replica;
   #timer: NodeJS.Timeout | null = null;
   #attempt: Attempt | null = null;
 
-  constructor(options: RedisFollowerOptions) {
+  constructor(options: UpstreamLinkOptions) {
     this.#options = options;
     this.#replica = options.replica;
   }
@@ -89,7 +89,7 @@ export class RedisFollower {
       }
       if (!isOpen || signal.aborted) continue;
       const next: Error = await this.#link(attempt).catch((error: Error) => error);
-      if (next instanceof LastingFault) {
+      if (next instanceof PermanentError) {
         this.#options.logger.error('following_halted', { host, port, error: next });
         return this.#halt(attempt, next);
       }
@@ -100,8 +100,8 @@ export class RedisFollower {
     }
   }
 
-  /** Records a lasting fault, and tries until the log has it or this node no longer leads. */
-  async #halt({ link, end: { signal } }: Attempt, fault: LastingFault): Promise<void> {
+  /** Records a permanent error, and tries until the log has it or this node no longer leads. */
+  async #halt({ link, end: { signal } }: Attempt, fault: PermanentError): Promise<void> {
     while (link !== null && this.#state?.link === link && !signal.aborted) {
       try {
         const changes = this.#changesFor(link, fault);
@@ -113,7 +113,7 @@ export class RedisFollower {
     }
   }
 
-  #changesFor(link: string, fault: LastingFault): readonly (readonly string[])[] {
+  #changesFor(link: string, fault: PermanentError): readonly (readonly string[])[] {
     const { message } = fault;
     if (this.#replica.logFeatures.isSupported('secondRevision')) {
       return [followingArguments.halt(link, message)];
@@ -134,7 +134,7 @@ export class RedisFollower {
       throw new Error('another node has taken over');
     }
     const options = { ...this.#options, tls: settings.tlsReplication ? tls() : null };
-    return new SourceLink(options, link, end.signal).run(state);
+    return new UpstreamReader(options, link, end.signal).run(state);
   }
 
   /**
@@ -160,7 +160,7 @@ export class RedisFollower {
   }
 }
 
-/** Whether an attempt is still wanted. REPLICAOF and a lasting fault remove the link. */
+/** Whether an attempt is still wanted. REPLICAOF and a permanent error remove the link. */
 function isFor({ host, port, link }: Attempt, state: StoredFollowing): boolean {
   if (state.loss?.isHalted === true) return false;
   return host === state.host && port === state.port && (link === null || state.link !== '');

@@ -2,10 +2,10 @@
  * The followed Redis cannot be followed until somebody changes something, so trying again would
  * only burden it.
  */
-export class LastingFault extends Error {}
+export class PermanentError extends Error {}
 
 /** A command that has succeeded on the Redis has failed in Kiwi. */
-export class FailedCommand extends LastingFault {
+export class FailedCommand extends PermanentError {
   /** Up to here, the cluster has all writes. */
   readonly offset: number;
 

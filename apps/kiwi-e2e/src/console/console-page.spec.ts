@@ -42,26 +42,26 @@ withChromium('the web console in a browser', () => {
     async () => {
       const page = await open('/');
       const verdict = page.getByRole('status').first();
-      await verdict.getByText('All 3 members are well').waitFor();
+      await verdict.getByText('All 3 members are healthy').waitFor();
       const leader = await cluster.leader();
       const old = cluster.nodes.indexOf(leader) + 1;
       await page.getByRole('row', { name: `Node ${old} Leader` }).waitFor();
 
       await leader.kill();
-      await verdict.getByText(`Node ${old} does not answer`).waitFor();
+      await verdict.getByText(`Node ${old} is unreachable`).waitFor();
       const next = cluster.nodes.indexOf(await cluster.leader()) + 1;
       expect(next).not.toBe(old);
-      await verdict.getByText(`Node ${next} leads since`).waitFor();
+      await verdict.getByText(`Leader: node ${next} since`).waitFor();
       await page.getByRole('row', { name: `Node ${next} Leader` }).waitFor();
-      await page.getByText(`Node ${next} leads, elected in term`).waitFor();
+      await page.getByText(`Node ${next} was elected leader in term`).waitFor();
       await page
         .getByRole('row', { name: `Node ${old}` })
-        .getByText('Does not answer')
+        .getByText('Unreachable')
         .waitFor();
 
       leader.launch();
       await leader.ready(longMs);
-      await verdict.getByText('All 3 members are well').waitFor();
+      await verdict.getByText('All 3 members are healthy').waitFor();
       await page.context().close();
     },
     testMs,

@@ -57,20 +57,20 @@ class Page {
     const leads =
       leaderId === null || mode === 'standalone'
         ? ''
-        : `Node ${leaderId} leads${since === undefined ? '' : ` since ${time(since.atMs, update.atMs)}`}, term ${term}. `;
+        : `Leader: node ${leaderId}${since === undefined ? '' : ` since ${time(since.atMs, update.atMs)}`}, term ${term}. `;
     tell({ ...verdict, detail: leads + verdict.detail });
   }
 
   #lost(): void {
     const since =
-      this.#last === null ? '' : ` Last heard ${duration(Date.now() - this.#last.atMs)} ago.`;
+      this.#last === null ? '' : ` Last update ${duration(Date.now() - this.#last.atMs)} ago.`;
     const others = this.#last?.members.filter(({ isSelf }) => !isSelf) ?? [];
     const advice =
-      others.length === 0 ? '' : ' The others may be well; their pages are linked below.';
+      others.length === 0 ? '' : ' The others may be healthy; their pages are linked below.';
     tell({
       level: 'trouble',
-      title: 'This node does not answer',
-      detail: `Trying again every second.${since}${advice}`,
+      title: 'This node is unreachable',
+      detail: `Retrying every second.${since}${advice}`,
     });
   }
 }
@@ -80,7 +80,7 @@ function tell({ level, title, detail }: Verdict): void {
   verdict.dataset['level'] = level;
   setText(byId('verdict-title'), title);
   setText(byId('verdict-detail'), detail);
-  document.title = level === 'well' ? 'Kiwi' : `${title} – Kiwi`;
+  document.title = level === 'healthy' ? 'Kiwi' : `${title} – Kiwi`;
 }
 
 async function start(): Promise<void> {
@@ -102,6 +102,6 @@ async function start(): Promise<void> {
 }
 
 start().catch(() => {
-  tell({ level: 'trouble', title: 'This node does not answer', detail: 'Trying again.' });
+  tell({ level: 'trouble', title: 'This node is unreachable', detail: 'Retrying.' });
   setTimeout(() => location.reload(), 3_000);
 });

@@ -20,8 +20,8 @@ test('a failover is told once, although every node reports it', () => {
     event(3_100, 3, 'member_health_changed', { member: '2', from: 'suspected', to: 'failed' }),
   ]);
   expect(told.map(({ text }) => text)).toEqual([
-    'Node 2 does not answer',
-    'Node 3 leads, elected in term 2',
+    'Node 2 is unreachable',
+    'Node 3 was elected leader in term 2',
     'There is no leader',
   ]);
 });

@@ -16,22 +16,22 @@ const tellings: Readonly<Record<string, Telling>> = {
   leader_changed: ({ leader, term }) =>
     leader === null
       ? ['bad', 'There is no leader']
-      : ['good', `Node ${leader} leads, elected in term ${term}`],
+      : ['good', `Node ${leader} was elected leader in term ${term}`],
   member_joined: ({ member, address }) => ['good', `Node ${member} joined from ${address}`],
   member_left: ({ member }) => ['neutral', `Node ${member} left the cluster`],
   member_health_changed: ({ member, to }) =>
     to === 'healthy'
-      ? ['good', `Node ${member} answers again`]
+      ? ['good', `Node ${member} is reachable again`]
       : to === 'failed'
-        ? ['bad', `Node ${member} does not answer`]
+        ? ['bad', `Node ${member} is unreachable`]
         : ['neutral', `Node ${member} is ${to}`],
-  node_started: ({ version }, node) => ['neutral', `Node ${node} started with release ${version}`],
-  checkpoint_installed: (_fields, node) => ['neutral', `Node ${node} received the data again`],
+  node_started: ({ version }, node) => ['neutral', `Node ${node} started with version ${version}`],
+  checkpoint_installed: (_fields, node) => ['neutral', `Node ${node} installed a snapshot`],
   disk_failed: ({ error }, node) => ['bad', `The disk of node ${node} refuses writes: ${error}`],
-  disk_recovered: (_fields, node) => ['good', `The disk of node ${node} works again`],
+  disk_recovered: (_fields, node) => ['good', `The disk of node ${node} has recovered`],
   recovery_started: ({ damage }, node) => [
     'bad',
-    `Node ${node} had damaged data (${damage}) and copies that of the others`,
+    `Node ${node} had damaged data (${damage}) and is recovering from its peers`,
   ],
   recovery_finished: (_fields, node) => ['good', `Node ${node} has recovered and votes again`],
 };

@@ -46,12 +46,30 @@ function cluster(
 
 describe('the first line of the page', () => {
   test.each([
-    ['three members that work', cluster(3), 'well', 'All 3 members are well', /One voter may fail/],
-    ['five members', cluster(5), 'well', 'All 5 members are well', /2 voters may fail/],
-    ['two members', cluster(2), 'well', 'All 2 members are well', /If another voter fails/],
-    ['one node', cluster(1, [], { mode: 'standalone' }), 'well', 'This node is well', /alone/],
-    ['one silent', cluster(3, [2]), 'attention', 'Node 2 does not answer', /2 of 3 .+ stop\.$/],
-    ['two silent of five', cluster(5, [2, 4]), 'attention', 'Node 2 and 4 do not answer', /3 of 5/],
+    [
+      'three members that work',
+      cluster(3),
+      'healthy',
+      'All 3 members are healthy',
+      /One voter may fail/,
+    ],
+    ['five members', cluster(5), 'healthy', 'All 5 members are healthy', /2 voters may fail/],
+    ['two members', cluster(2), 'healthy', 'All 2 members are healthy', /If another voter fails/],
+    [
+      'one node',
+      cluster(1, [], { mode: 'standalone' }),
+      'healthy',
+      'This node is healthy',
+      /Standalone/,
+    ],
+    ['one silent', cluster(3, [2]), 'attention', 'Node 2 is unreachable', /2 of 3 .+ stop\.$/],
+    [
+      'two silent of five',
+      cluster(5, [2, 4]),
+      'attention',
+      'Nodes 2 and 4 are unreachable',
+      /3 of 5/,
+    ],
     [
       'no majority',
       cluster(3, [2, 3], { leaderId: null }),
@@ -101,6 +119,6 @@ describe('the first line of the page', () => {
 });
 
 test('the verdict names its shard, which may be on other machines', () => {
-  expect(verdictOf(cluster(3, [], { shard: 2 })).title).toBe('Shard 2: All 3 members are well');
+  expect(verdictOf(cluster(3, [], { shard: 2 })).title).toBe('Shard 2: All 3 members are healthy');
   expect(verdictOf(cluster(0, [], { shard: 0 })).title).toBe('Shard 0 is not on this machine');
 });

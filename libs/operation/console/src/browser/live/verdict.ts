@@ -2,7 +2,7 @@ import type { ConsoleMember, ConsoleUpdate } from '../console-data.ts';
 import { percent } from '../view/format.ts';
 
 export interface Verdict {
-  readonly level: 'well' | 'attention' | 'trouble';
+  readonly level: 'healthy' | 'attention' | 'trouble';
   readonly title: string;
   readonly detail: string;
 }
@@ -10,14 +10,14 @@ export interface Verdict {
 /** From this share on, a disk or the memory is nearly full. */
 const nearlyFull = 0.9;
 
-/** Whether the cluster is well, in one line, and what follows from it. */
+/** Whether the cluster is healthy, in one line, and what follows from it. */
 export function verdictOf(update: ConsoleUpdate): Verdict {
   const { shard, members } = update;
   const verdict = verdictOfGroup(update);
   if (shard === undefined) return verdict;
   if (members.length > 0) return { ...verdict, title: `Shard ${shard}: ${verdict.title}` };
   return {
-    level: 'well',
+    level: 'healthy',
     title: `Shard ${shard} is not on this machine`,
     detail: 'This port forwards commands. “kiwi members” says where the shard is.',
   };
@@ -36,21 +36,21 @@ function verdictOfGroup({ members, leaderId, mode }: ConsoleUpdate): Verdict {
   const silent = members.filter((member) => !isUp(member));
   if (silent.length > 0) {
     const who = silent.map(({ id }) => id).join(' and ');
-    const verb = silent.length === 1 ? 'does' : 'do';
+    const subject = silent.length === 1 ? `Node ${who} is` : `Nodes ${who} are`;
     return {
       level: 'attention',
-      title: `Node ${who} ${verb} not answer`,
-      detail: `${up.length} of ${voters.length} voters are up, so reads and writes go on. ${reserve(spare)}`,
+      title: `${subject} unreachable`,
+      detail: `${up.length} of ${voters.length} voters are up, so reads and writes continue. ${reserve(spare)}`,
     };
   }
   const problem = members.flatMap(problemsOf)[0];
   if (problem !== undefined) return { level: 'attention', ...problem };
   if (mode === 'standalone') {
-    return { level: 'well', title: 'This node is well', detail: 'It works alone, without copies.' };
+    return { level: 'healthy', title: 'This node is healthy', detail: 'Standalone, no replicas.' };
   }
   const all = members.length === 1 ? 'The only member' : `All ${members.length} members`;
-  const title = `${all} ${members.length === 1 ? 'is' : 'are'} well`;
-  return { level: 'well', title, detail: reserve(spare) };
+  const title = `${all} ${members.length === 1 ? 'is' : 'are'} healthy`;
+  return { level: 'healthy', title, detail: reserve(spare) };
 }
 
 /** A member that is only suspected may answer in a moment. */
@@ -60,7 +60,7 @@ function withoutLeader(up: number, voters: number, majority: number): Verdict {
   const detail =
     up < majority
       ? `${up} of ${voters} voters are up, and ${majority} are needed. Start the others: until then, reads and writes wait.`
-      : 'The members elect one, which takes about a second. Until then, reads and writes wait.';
+      : 'An election is in progress, which takes about a second. Until then, reads and writes wait.';
   return { level: 'trouble', title: 'The cluster has no leader', detail };
 }
 
@@ -81,7 +81,7 @@ export function problemsOf({ id, state }: ConsoleMember): readonly Omit<Verdict,
   }
   if (loading) {
     problems.push({
-      title: `Node ${id} loads its data`,
+      title: `Node ${id} is loading its data`,
       detail: 'It serves as soon as it is done.',
     });
   }
@@ -89,11 +89,11 @@ export function problemsOf({ id, state }: ConsoleMember): readonly Omit<Verdict,
     problems.push({ title: `Node ${id} needs attention`, detail: `${capital(warning)}.` });
   }
   if (diskBytes !== null && diskUsedBytes !== null && diskUsedBytes > nearlyFull * diskBytes) {
-    const detail = `${percent(diskUsedBytes / diskBytes)} are used. A full disk stops the node.`;
+    const detail = `${percent(diskUsedBytes / diskBytes)} is used. A full disk stops the node.`;
     problems.push({ title: `The disk of node ${id} is nearly full`, detail });
   }
   if (memoryBytesMax !== null && memoryBytes > nearlyFull * memoryBytesMax) {
-    const detail = `${percent(memoryBytes / memoryBytesMax)} are used. At the limit, it evicts keys or refuses writes.`;
+    const detail = `${percent(memoryBytes / memoryBytesMax)} is used. At the limit, it evicts keys or refuses writes.`;
     problems.push({ title: `The memory of node ${id} is nearly full`, detail });
   }
   return problems;

@@ -27,7 +27,7 @@ export class BiggestKeys {
   #hasBegun = false;
 
   constructor() {
-    const title = element('h2', {}, 'Biggest keys');
+    const title = element('h2', {}, 'Largest keys');
     const content = [title, this.#list, this.#note, this.#start];
     this.root = element('section', { class: 'panel' }, ...content);
   }

@@ -12,7 +12,12 @@ export class EventList {
   #shown = '';
 
   constructor() {
-    this.root = element('section', { class: 'panel' }, element('h2', {}, 'Lately'), this.#list);
+    this.root = element(
+      'section',
+      { class: 'panel' },
+      element('h2', {}, 'Recent events'),
+      this.#list,
+    );
   }
 
   show(history: ClusterHistory, nowMs: number): void {
@@ -23,7 +28,7 @@ export class EventList {
     const items = events.map(({ atMs, text, tone }) =>
       element('li', { 'data-tone': tone }, element('time', {}, time(atMs, nowMs)), text),
     );
-    const none = element('li', {}, 'Nothing since the nodes started.');
+    const none = element('li', {}, 'No events since the nodes started.');
     this.#list.replaceChildren(...(items.length > 0 ? items : [none]));
   }
 }

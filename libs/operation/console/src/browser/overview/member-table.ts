@@ -16,15 +16,16 @@ import { linePath } from './chart-paths.ts';
 import type { Series } from './chart-paths.ts';
 
 const columns = [
-  ['state', 'State'],
+  ['state', 'Status'],
   ['load', 'Commands/s'],
   ['latency', 'Write p99'],
-  ['lag', 'Behind'],
+  ['lag', 'Lag'],
   ['trip', 'Round trip'],
-  ['memory', 'Memory'],
-  ['disk', 'Disk, write p99'],
+  ['memory', 'Memory used'],
+  ['disk', 'Disk used'],
+  ['fsync', 'Fsync p99'],
   ['clients', 'Clients'],
-  ['uptime', 'Running for'],
+  ['uptime', 'Uptime'],
 ] as const;
 
 type Column = (typeof columns)[number][0];
@@ -124,14 +125,14 @@ function fill(
   const { id, state, isSelf, isLeader } = member;
   const point = history.latest(String(id));
   const problem = problemsOf(member)[0];
-  const level = problem === undefined ? 'well' : 'attention';
+  const level = problem === undefined ? 'healthy' : 'attention';
   root.className = isUp(member) ? level : 'trouble';
   const release = state === null ? '' : ` · ${state.version}`;
-  setText(address, `${member.address}${release}${isSelf ? ' · this page' : ''}`);
+  setText(address, `${member.address}${release}${isSelf ? ' · this node' : ''}`);
   if (!isSelf) setAttributes(address, { href: consoleOf(member, self) });
   setText(role, isLeader ? 'Leader' : member.role === 'voter' ? 'Voter' : 'Learner');
   setAttributes(role, { 'data-role': isLeader ? 'leader' : member.role });
-  const trouble = isUp(member) ? (problem?.title ?? 'Well') : 'Does not answer';
+  const trouble = isUp(member) ? (problem?.title ?? 'Healthy') : 'Unreachable';
   const behind = leader?.state?.lagEntries[id];
   const texts: Readonly<Record<Column, string>> = {
     state: trouble,
@@ -143,7 +144,8 @@ function fill(
     disk:
       state === null || state.diskBytes === null || state.diskUsedBytes === null
         ? unknown
-        : `${percent(state.diskUsedBytes / state.diskBytes)}, ${milliseconds(point?.diskMs ?? null)}`,
+        : percent(state.diskUsedBytes / state.diskBytes),
+    fsync: milliseconds(point?.diskMs ?? null),
     clients: state === null ? unknown : clients(state),
     uptime: state === null ? unknown : duration(state.uptimeMs),
   };
@@ -163,10 +165,10 @@ function consoleOf({ address }: ConsoleMember, self: ConsoleMember | undefined):
 }
 
 const clients = ({ clients: all, blockedClients }: NodeState): string =>
-  blockedClients === 0 ? count(all) : `${count(all)}, ${count(blockedClients)} wait`;
+  blockedClients === 0 ? count(all) : `${count(all)} (${count(blockedClients)} blocked)`;
 
 const lag = (entries: number): string =>
-  entries === 0 ? 'nothing' : entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;
+  entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;
 
 /** The highest value touches the upper edge, except for a margin as wide as the line. */
 function sparkline(values: Series): string {

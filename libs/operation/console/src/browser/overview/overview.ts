@@ -34,7 +34,7 @@ export class Overview {
     format: milliseconds,
   });
   readonly #memory = new TimeChart({
-    title: 'Memory of the data',
+    title: 'Memory used',
     series: [{ label: 'memory', className: 'data' }],
     isStacked: true,
     scaleOf: bytesScale,
@@ -119,7 +119,7 @@ export class Overview {
     this.#keys.show({
       value: latest === null ? unknown : count(latest),
       note: [
-        ...(hits + misses > 0 ? [`${percent(hits / (hits + misses))} of lookups find theirs`] : []),
+        ...(hits + misses > 0 ? [`hit rate ${percent(hits / (hits + misses))}`] : []),
         ...(evicted > 0 ? [`${shortCount(evicted)} evicted`] : []),
       ].join(', '),
       series: [keys],

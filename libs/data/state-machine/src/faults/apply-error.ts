@@ -5,7 +5,7 @@ export class ApplyError extends Error {
   readonly code = 'KIWI_APPLY_FAILED';
 }
 
-export const stuckEntryAdvice = 'See "A command that stops the cluster" in docs/operations.md.';
+export const stuckEntryAdvice = 'See "A command that stops the cluster" in docs/recovery.md.';
 
 /** For an unexpected exception. */
 export function applyErrorAt(position: ApplyPosition, cause: unknown): ApplyError {

@@ -26,7 +26,7 @@ export function memberFindings(view: ClusterView, one: MemberView): readonly Fin
     warn('member_not_ready', `does not serve clients: ${reason}.`, why, 'Its log has the details.');
   }
   for (const warning of readiness?.warnings ?? []) {
-    const advice = 'See "Clocks" and "Upgrade" in docs/operations.md.';
+    const advice = 'See "Clocks" in docs/operations.md, and docs/upgrades.md.';
     warn('member_warning', `warns: ${warning}`, 'It works, but not as it should.', advice);
   }
   const lag = lagOf(view, one);

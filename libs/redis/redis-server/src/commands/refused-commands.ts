@@ -2,7 +2,7 @@ import { lookUp } from '@kiwi/datatypes';
 
 const modules = 'Kiwi loads no modules';
 const replication =
-  'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/operations.md)';
+  'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/members.md)';
 const migration =
   'keys do not move within a Kiwi cluster; use DUMP and RESTORE to copy a key to another server';
 const slots = 'the slots of a Kiwi cluster follow from cluster.shards (docs/shards.md)';

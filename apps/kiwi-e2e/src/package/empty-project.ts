@@ -9,18 +9,12 @@ import type { RunningProgram } from '../harness/child-process.ts';
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const environment = { ...process.env, NODE_OPTIONS: '' };
 
-/** Creates tarballs of libraries. Returns their paths in the order of the names. */
-export function packLibraries(names: readonly string[], folder: string): readonly string[] {
-  const main = join(root, 'tools', 'pack', 'main.mjs');
+/** Creates the tarballs of packages and of the libraries that they need. Returns their paths. */
+export function pack(names: readonly string[], folder: string): readonly string[] {
+  const main = join(root, 'tools', 'package', 'main.mjs');
   return run(process.execPath, [main, ...names, '--to', folder], root)
     .trim()
     .split('\n');
-}
-
-/** Creates the tarball of the server with everything in it. Returns its path. */
-export function packServer(folder: string): string {
-  const output = run('npm', ['pack', '--silent', '--pack-destination', folder], root);
-  return join(folder, output.trim().split('\n').at(-1) ?? '');
 }
 
 /** A user's project: a folder outside the workspace with only a package.json. */
@@ -90,6 +84,13 @@ export class EmptyProject {
   }
 }
 
+/** The first block of code in a page, which must be JavaScript to run as pasted. */
+export function firstExample(page: string): string {
+  const [, language, code = ''] = /^```(\w*)\n(.*?)^```$/ms.exec(page) ?? [];
+  if (language !== 'js') throw new Error('the first example of the page is not JavaScript');
+  return code;
+}
+
 /** The first TypeScript block under a heading of a README. */
 export function exampleBelow(readme: string, heading: string): string {
   const section = readme.split(/^## /m).find((part) => part.startsWith(`${heading}\n`));
@@ -100,7 +101,7 @@ export function exampleBelow(readme: string, heading: string): string {
 
 function run(program: string, args: readonly string[], cwd: string): string {
   try {
-    const options = { cwd, env: environment, encoding: 'utf8', timeout: 60_000 } as const;
+    const options = { cwd, env: environment, encoding: 'utf8', timeout: 120_000 } as const;
     return execFileSync(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   } catch (error) {
     const { stdout, stderr } = error as { stdout: string; stderr: string };

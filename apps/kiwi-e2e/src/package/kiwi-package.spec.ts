@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { freePorts } from '../harness/free-ports.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { EmptyProject, packServer } from './empty-project.ts';
+import { EmptyProject, pack } from './empty-project.ts';
 
 const manifest = JSON.parse(
   readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8'),
@@ -14,8 +14,7 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
   let project: EmptyProject;
   beforeAll(async () => {
     project = await EmptyProject.create();
-    const tarball = packServer(project.folder);
-    await project.install([tarball], Object.keys(manifest.dependencies));
+    await project.install(pack(['kiwi'], project.folder), Object.keys(manifest.dependencies));
   }, 180_000);
   afterAll(() => project.remove());
 

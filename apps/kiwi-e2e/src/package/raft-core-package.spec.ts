@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { EmptyProject, exampleBelow, packLibraries } from './empty-project.ts';
+import { EmptyProject, exampleBelow, pack } from './empty-project.ts';
 
 const counterHeading = 'A replicated counter on three nodes in one process';
 
@@ -10,7 +10,7 @@ describe('@kiwi/raft-core, installed from its tarball in an empty project', () =
   let readme: string;
   beforeAll(async () => {
     project = await EmptyProject.create();
-    [tarball = ''] = packLibraries(['raft-core'], project.folder);
+    [tarball = ''] = pack(['raft-core'], project.folder);
     await project.install([tarball]);
     readme = await project.read('node_modules/@kiwi/raft-core/README.md');
   }, 120_000);

@@ -2,9 +2,21 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import type { RunningProgram } from '../harness/child-process.ts';
 import { freePorts } from '../harness/free-ports.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { EmptyProject, exampleBelow, packLibraries } from './empty-project.ts';
+import { EmptyProject, exampleBelow, firstExample, pack } from './empty-project.ts';
 
-const libraries = ['kernel', 'raft-core', 'raft-transport', 'log-storage', 'checkpoint-storage'];
+/** The libraries for other projects, and what the first example of each README prints. */
+const printed = {
+  'checkpoint-storage': 'slot-17 42',
+  kernel: 'KIWI_CONFIG_INVALID',
+  'log-storage': 'hello',
+  'raft-core': "{ type: 'committed', index: 2, result: 5 }",
+  'raft-transport': 'a: 7 hello',
+  rdb: 'session 1900000000000 abc',
+  'resp-protocol': '+PONG',
+  scripting: String.raw`"$6\r\nhello!\r\n"`,
+  simulation: 'committed',
+};
+const libraries = Object.keys(printed);
 const ofOthers = [
   '@grpc/grpc-js',
   '@grpc/proto-loader',
@@ -12,6 +24,7 @@ const ofOthers = [
   'grpc-health-check',
   'level',
   'msgpackr',
+  'wasmoon-lua5.1',
 ];
 
 /** A process of the README's program, with its output. */
@@ -21,14 +34,65 @@ interface Counter {
   readonly output: () => string;
 }
 
-describe('raft-core, raft-transport, log-storage and checkpoint-storage, installed from their tarballs', () => {
-  let project: EmptyProject;
+interface Manifest {
+  readonly exports: Record<string, unknown>;
+  readonly dependencies: Record<string, string>;
+  readonly peerDependencies: Record<string, string>;
+}
+
+let project: EmptyProject;
+beforeAll(async () => {
+  project = await EmptyProject.create();
+  await project.install(pack(libraries, project.folder), ofOthers);
+}, 180_000);
+afterAll(() => project.remove());
+
+const readmeOf = (name: string) => project.read(`node_modules/@kiwi/${name}/README.md`);
+const manifestOf = async (name: string) =>
+  JSON.parse(await project.read(`node_modules/@kiwi/${name}/package.json`)) as Manifest;
+
+describe.each(Object.entries(printed))('@kiwi/%s, installed from its tarball', (name, output) => {
+  it('runs the first example of its README as pasted, and the process ends', async () => {
+    await project.write(`${name}.mjs`, firstExample(await readmeOf(name)));
+    expect(project.node(`${name}.mjs`)).toContain(output);
+  }, 60_000);
+
+  it('names the tarballs that it needs, and asks no registry for them', async () => {
+    const needed = new Set([name]);
+    for (const library of needed) {
+      const { dependencies, peerDependencies } = await manifestOf(library);
+      expect(Object.keys(dependencies).join()).not.toContain('@kiwi');
+      for (const peer of Object.keys(peerDependencies)) needed.add(peer.replace('@kiwi/', ''));
+    }
+    const [, named = ''] = /npm install .*kiwi-\{?([\w,-]+)\}?-\*/.exec(await readmeOf(name)) ?? [];
+    expect(new Set(named.split(','))).toEqual(needed);
+  });
+});
+
+describe('the libraries, installed from their tarballs', () => {
+  it('load and type-check with all their exports', async () => {
+    const lines: string[] = [];
+    for (const name of await project.files('node_modules/@kiwi')) {
+      const paths = Object.keys((await manifestOf(name)).exports);
+      for (const path of paths.filter((path) => !path.endsWith('.json'))) {
+        lines.push(`export * as m${lines.length} from '@kiwi/${name}${path.slice(1)}';`);
+      }
+    }
+    await project.write('exports.ts', lines.join('\n'));
+    await project.compile('exports.ts');
+    expect(project.node('exports.js')).toBe('');
+  }, 60_000);
+
+  it('contain the programs of their threads', async () => {
+    const files = await project.files('node_modules/@kiwi/raft-transport/dist/busy');
+    expect(files).toContain('sign-thread.js');
+  });
+});
+
+describe('raft-core, raft-transport, log-storage and checkpoint-storage together', () => {
   const counters: Counter[] = [];
   beforeAll(async () => {
-    project = await EmptyProject.create();
-    const tarballs = packLibraries(libraries, project.folder);
-    await project.install(tarballs, ofOthers);
-    const readme = await project.read('node_modules/@kiwi/raft-core/README.md');
+    const readme = await readmeOf('raft-core');
     await project.write(
       'counter.ts',
       exampleBelow(readme, 'The same over gRPC, in three processes'),
@@ -36,7 +100,6 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage, install
     await project.compile('counter.ts');
   }, 180_000);
   afterEach(() => Promise.all(counters.splice(0).map(({ child }) => killed(child))));
-  afterAll(() => project.remove());
 
   function start(id: string, members: readonly string[]): Counter {
     const child = project.start('counter.js', [id, ...members]);

@@ -1,0 +1,82 @@
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { compile, npmPack } from './programs.mjs';
+import { publishedManifest } from './published-manifest.mjs';
+import { folderOf, manifestOf, root } from './workspace.mjs';
+
+/**
+ * Packs libraries and returns the paths of the tarballs. Each library is compiled from scratch,
+ * starting with its exports, so that the package contains neither test code nor leftovers of older
+ * builds. There are no source maps, because the sources are not in the package.
+ */
+export function packLibraries(names, destination) {
+  // It is within the repository, because the compiler would otherwise not find @types/node.
+  mkdirSync(join(root, 'dist'), { recursive: true });
+  const stage = mkdtempSync(join(root, 'dist', 'stage-'));
+  try {
+    const folders = names.map((name) => stageLibrary(name, join(stage, name)));
+    compile(folders);
+    return npmPack(folders, destination);
+  } finally {
+    rmSync(stage, { recursive: true, force: true });
+  }
+}
+
+/** Fills a folder with everything but the compiled code. */
+function stageLibrary(name, folder) {
+  const library = folderOf(name);
+  const manifest = manifestOf(name);
+  mkdirSync(folder);
+  writeJson(join(folder, 'package.json'), publishedManifest(manifest));
+  writeJson(join(folder, 'tsconfig.json'), projectOf(library, manifest, folder));
+  cpSync(join(library, 'README.md'), join(folder, 'README.md'));
+  cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+  // A library reads the nearest `proto/`, which in the repository is the one at the root.
+  const extras = { proto: join(root, 'proto'), docs: join(library, 'docs') };
+  for (const [extra, source] of Object.entries(extras)) {
+    if (manifest.files.includes(extra)) cpSync(source, join(folder, extra), { recursive: true });
+  }
+  return folder;
+}
+
+function projectOf(library, manifest, folder) {
+  const config = join(library, 'tsconfig.lib.json');
+  const { references = [] } = JSON.parse(readFileSync(config, 'utf8'));
+  return {
+    extends: config,
+    files: entryPointsOf(library, manifest).map((source) => join(library, source)),
+    include: [],
+    references: references.map(({ path }) => ({ path: join(library, path) })),
+    compilerOptions: {
+      rootDir: join(library, 'src'),
+      outDir: join(folder, 'dist'),
+      tsBuildInfoFile: join(folder, '.tsbuildinfo'),
+      composite: false,
+      incremental: true,
+      declaration: true,
+      declarationMap: false,
+      sourceMap: false,
+    },
+  };
+}
+
+/** The exports, and the programs of threads, which no file imports. */
+function entryPointsOf(library, manifest) {
+  const exported = Object.values(manifest.exports).flatMap((to) => to['@kiwi/source'] ?? []);
+  const threads = readdirSync(join(library, 'src'), { recursive: true })
+    .filter((file) => file.endsWith('-thread.ts'))
+    .map((file) => join('src', file));
+  return [...exported, ...threads];
+}
+
+function writeJson(path, value) {
+  writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`);
+}

@@ -3,4 +3,5 @@ export type { KiwiErrorKind } from './errors.ts';
 export { silentLogger } from './logger.ts';
 export type { LogFields, Logger } from './logger.ts';
 export { release } from './release.ts';
+export { proofOf, provenSecret } from './secret-proof.ts';
 export { transferError } from './transfer-error.ts';

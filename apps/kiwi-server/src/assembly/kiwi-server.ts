@@ -1,6 +1,6 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import { Founding, isDamage, openData, reportProtection } from '@kiwi/data-directory';
-import { release } from '@kiwi/kernel';
+import { release, withTimeout } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
 import { assertNoDataLost, rebuildFromPeers, withAdvice } from '@kiwi/membership';
@@ -9,8 +9,10 @@ import { reportLimits } from '@kiwi/process-limits';
 import type { ShardNode } from '@kiwi/shard-node';
 import { ApplyWatchdog } from '../watchdog/apply-watchdog.ts';
 import { assemble } from './assemble.ts';
-import type { NodeParts } from './assemble.ts';
-import { withTimeout } from './with-timeout.ts';
+import type { NodeInput } from './node-context.ts';
+import type { NodeParts } from './node-parts.ts';
+import { realWorld } from './world.ts';
+import type { World } from './world.ts';
 
 /** Time for pending replies when the node stops. */
 const drainTimeoutMs = 5_000;
@@ -38,19 +40,19 @@ export class KiwiServer {
   /** Resolves when a client has requested the end of the process. */
   readonly shutdown: Promise<string>;
   readonly #configuration: Configuration;
+  readonly #world: World;
   readonly #parts: NodeParts;
   readonly #logger: Logger;
   readonly #ports: NodePorts;
   readonly #watchdog: ApplyWatchdog;
 
   private constructor(
-    configuration: Configuration,
+    { configuration, world, logger, founding }: NodeInput,
     parts: NodeParts,
-    founding: Founding,
-    logger: Logger,
     ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' })),
   ) {
     this.#configuration = configuration;
+    this.#world = world;
     this.#parts = parts;
     this.#ports = ports;
     this.#logger = logger;
@@ -71,22 +73,24 @@ export class KiwiServer {
   static async start(
     configuration: Configuration,
     logger: Logger,
+    world: World = realWorld(),
     shard: ShardNode | null = null,
   ): Promise<KiwiServer> {
     try {
-      return await KiwiServer.#startOnce(configuration, logger, shard);
+      return await KiwiServer.#startOnce(configuration, logger, world, shard);
     } catch (error) {
       if (!isDamage(error)) throw error;
       if (!configuration.cluster.recoverFromPeers)
         throw withAdvice(error, adviceFor(configuration));
       await rebuildFromPeers(configuration, error, logger);
-      return KiwiServer.#startOnce(configuration, logger, shard);
+      return KiwiServer.#startOnce(configuration, logger, world, shard);
     }
   }
 
   static async #startOnce(
     configuration: Configuration,
     logger: Logger,
+    world: World,
     shard: ShardNode | null,
   ): Promise<KiwiServer> {
     const data = await openData(configuration, logger, () =>
@@ -95,9 +99,10 @@ export class KiwiServer {
     let server: KiwiServer | null = null;
     try {
       const founding = await Founding.open(configuration.dataDirectory);
-      const parts = await assemble(configuration, data, founding, logger, shard, null);
+      const input = { configuration, world, logger, data, founding, shard, predecessor: null };
+      const parts = await assemble(input);
       shard?.use(parts);
-      server = new KiwiServer(configuration, parts, founding, logger);
+      server = new KiwiServer(input, parts);
       await server.#start(data.isBeginningAnew);
       return server;
     } catch (error) {
@@ -113,13 +118,22 @@ export class KiwiServer {
    * clients' connections stay open.
    */
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
-    const [old, logger] = [this.#parts, this.#logger];
+    const [old, world, logger] = [this.#parts, this.#world, this.#logger];
     const data = await openData(configuration, logger, () =>
       assertNoDataLost(configuration, logger),
     );
     const founding = await Founding.open(configuration.dataDirectory);
-    const parts = await assemble(configuration, data, founding, logger, old.shard, old);
-    const successor = new KiwiServer(configuration, parts, founding, logger, this.#ports);
+    const input = {
+      configuration,
+      world,
+      logger,
+      data,
+      founding,
+      shard: old.shard,
+      predecessor: old,
+    };
+    const parts = await assemble(input);
+    const successor = new KiwiServer(input, parts, this.#ports);
     await successor.#startParts();
     await successor.loaded;
     old.redis.handOver(parts.redis);
@@ -179,7 +193,7 @@ export class KiwiServer {
   async #completeBackup(): Promise<void> {
     const { backup } = this.#parts;
     if (backup === null) return;
-    await withTimeout(backupTimeoutMs, backup.stop()).catch((error: unknown) =>
+    await withTimeout(this.#world.clock, backupTimeoutMs, backup.stop()).catch((error: unknown) =>
       this.#logger.warn('backup_incomplete', { error }),
     );
   }
@@ -189,14 +203,14 @@ export class KiwiServer {
     const { raft } = this.#parts;
     const others = raft.membership.members.filter(({ role }) => role === 'voter').length - 1;
     if (raft.role !== 'leader' || others === 0) return;
-    await withTimeout(handOverTimeoutMs, raft.transferLeadership()).catch((error: unknown) =>
-      this.#logger.info('hand_over_failed', { error }),
+    await withTimeout(this.#world.clock, handOverTimeoutMs, raft.transferLeadership()).catch(
+      (error: unknown) => this.#logger.info('hand_over_failed', { error }),
     );
   }
 
   async #checkpoint(): Promise<void> {
-    await withTimeout(checkpointTimeoutMs, this.#parts.raft.snapshot()).catch((error: unknown) =>
-      this.#logger.warn('checkpoint_skipped', { error }),
+    await withTimeout(this.#world.clock, checkpointTimeoutMs, this.#parts.raft.snapshot()).catch(
+      (error: unknown) => this.#logger.warn('checkpoint_skipped', { error }),
     );
   }
 
@@ -250,6 +264,6 @@ export class KiwiServer {
 
 function adviceFor({ cluster }: Configuration): string {
   return cluster.enabled
-    ? 'Start the node with --recover-from-peers to have it rebuilt from the other members (docs/operations.md).'
-    : 'Restore a backup (docs/operations.md).';
+    ? 'Start the node with --recover-from-peers to have it rebuilt from the other members (docs/recovery.md).'
+    : 'Restore a backup (docs/backup.md).';
 }

@@ -24,7 +24,7 @@ function look(): void {
   reportAt += Math.min(3 * reportAt, 60_000 / lookMs);
   const line =
     `kiwi: The node has been applying ${position.describe()} for ${(looks * lookMs) / 1000} s. ` +
-    'If it does not end, see "A command that stops the cluster" in docs/operations.md.\n';
+    'If it does not end, see "A command that stops the cluster" in docs/recovery.md.\n';
   try {
     // The logger and `process.stderr` would wait for the main thread.
     writeSync(standardError, line);

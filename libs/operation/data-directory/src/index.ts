@@ -1,5 +1,8 @@
 export { copyCheckpoint, removeCopies } from './checkpoint-copy.ts';
 export { isDamage } from './damage.ts';
+export { exists, readText } from './disk/disk.ts';
+export type { Disk, DiskSpace, NodeLog } from './disk/disk.ts';
+export { realDisk } from './disk/real-disk.ts';
 export { BacklogFile } from './files/backlog-file.ts';
 export { ClusterIdFile } from './files/cluster-id.ts';
 export { Founding } from './files/founding.ts';

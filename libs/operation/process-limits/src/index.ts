@@ -3,6 +3,9 @@ export { engineEnvironment, engineFlags, replaceEngineFlags } from './engine-fla
 export { configuredHeapBytes } from './heap-limit.ts';
 export { LoadingWatch } from './loading-watch.ts';
 export { memoryCapacity, memoryFacts, shardCapacity } from './memory-capacity.ts';
+export type { NodeCapacity } from './memory-capacity.ts';
 export { clientsAllowedBy, openFilesLimit, spareConnections } from './open-files.ts';
+export { processFacts } from './process-facts.ts';
+export type { ProcessFacts } from './process-facts.ts';
 export { reportLimits } from './report-limits.ts';
 export { stateMemory } from './state-memory.ts';

@@ -10,6 +10,7 @@ import { LoadingWatch } from '@kiwi/process-limits';
 import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
 import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
+import { realWorld } from '../../assembly/world.ts';
 import { onHangUp, stopSignal } from '../../signals.ts';
 import { stopServer } from '../../stop-server.ts';
 
@@ -55,7 +56,7 @@ async function serve(start: StartMessage, node: ShardNode, logger: Logger): Prom
   const stored = await storedMemberIds(configuration.dataDirectory, shard);
   const nextMember = () =>
     memberConfiguration(start, node.map, Math.max(node.dueMemberId, ...stored));
-  const starting = KiwiServer.start(nextMember(), logger, node);
+  const starting = KiwiServer.start(nextMember(), logger, realWorld(), node);
   const first = await Promise.race([signal, loading.exceeded, starting]);
   if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
   void first.loaded.then(() => loading.stop());

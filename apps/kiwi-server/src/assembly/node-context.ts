@@ -1,0 +1,45 @@
+import { ownMember } from '@kiwi/cluster-config';
+import type { Configuration } from '@kiwi/cluster-config';
+import type { Founding, NodeData } from '@kiwi/data-directory';
+import type { Logger } from '@kiwi/kernel';
+import { ServerMetrics } from '@kiwi/node-status';
+import { AuditLog } from '@kiwi/observability';
+import { memoryCapacity, shardCapacity } from '@kiwi/process-limits';
+import type { NodeCapacity } from '@kiwi/process-limits';
+import type { ShardNode } from '@kiwi/shard-node';
+import type { NodeParts } from './node-parts.ts';
+import type { World } from './world.ts';
+
+/** What a node is assembled from. */
+export interface NodeInput {
+  readonly configuration: Configuration;
+  readonly world: World;
+  readonly logger: Logger;
+  readonly data: NodeData;
+  readonly founding: Founding;
+  /** Null in a cluster with one shard. */
+  readonly shard: ShardNode | null;
+  /** The parts whose clients the new ones take over, or null. */
+  readonly predecessor: NodeParts | null;
+}
+
+/** What all steps of the assembly share. */
+export interface NodeContext extends NodeInput {
+  readonly nodeId: string;
+  readonly self: ReturnType<typeof ownMember>;
+  readonly audit: AuditLog;
+  readonly metrics: ServerMetrics;
+  readonly memory: NodeCapacity;
+}
+
+export function nodeContext(input: NodeInput): NodeContext {
+  const { configuration, world, logger, shard } = input;
+  return {
+    ...input,
+    nodeId: String(configuration.cluster.nodeId),
+    self: ownMember(configuration),
+    audit: new AuditLog(logger),
+    metrics: new ServerMetrics(),
+    memory: shard === null ? memoryCapacity(world.process) : shardCapacity(world.process, shard),
+  };
+}

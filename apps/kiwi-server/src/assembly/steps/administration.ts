@@ -1,0 +1,108 @@
+import { adminService, createAdminApi } from '@kiwi/admin-api';
+import type { AdminApi } from '@kiwi/admin-api';
+import { Console } from '@kiwi/console';
+import { release } from '@kiwi/kernel';
+import { Exposure, isMemberProof, UserAccess } from '@kiwi/listener';
+import { AdminView, ConsoleView } from '@kiwi/node-status';
+import { KiwiMetrics } from '@kiwi/observability';
+import { shardRoutes } from '@kiwi/shard-node';
+import { logFeatures } from '@kiwi/state-machine';
+import type { NodeContext } from '../node-context.ts';
+import type { ConsensusParts } from './consensus.ts';
+import type { MembershipParts } from './membership.ts';
+import type { RedisParts } from './redis.ts';
+import type { TransportParts } from './transport.ts';
+
+export interface AdministrationParts {
+  readonly admin: AdminApi;
+  readonly console: Console;
+}
+
+type EarlierParts = TransportParts & ConsensusParts & MembershipParts & RedisParts;
+
+/** Creates what operators use: metrics, the admin service over gRPC and HTTP, and the console. */
+export async function assembleAdministration(
+  node: NodeContext,
+  parts: EarlierParts,
+): Promise<AdministrationParts> {
+  const { configuration, world, logger, shard, self, audit, metrics } = node;
+  const { cluster, server } = configuration;
+  const { transport, secrets, adminMethods, clusterAdmin, redis } = parts;
+  attachMetrics(node, parts);
+  const adminView = createAdminView(node, parts);
+  transport.server.followReadiness(async () => (await adminView.ready()).ok);
+  const access = new UserAccess({
+    context: redis.context,
+    publicMetrics: server.publicMetrics,
+    isMember: (proof) => isMemberProof(proof, secrets.current.accepted, world.clock.wallClock()),
+  });
+  transport.server.addService(
+    adminMethods,
+    adminService({
+      port: adminView,
+      access,
+      logFeatures,
+      executeHere: (request) => clusterAdmin.executeHere(request),
+    }),
+  );
+  const console = new Console(
+    new ConsoleView({
+      nodeId: cluster.nodeId,
+      admin: adminView,
+      metrics,
+      redis,
+      transport,
+      access,
+    }),
+    world.clock.wallClock,
+  );
+  audit.onRecord = (name, fields) => console.happened(name, fields);
+  const admin = await createAdminApi({
+    logger: logger.child({ component: 'admin' }),
+    port: adminView,
+    routes: [...console.routes, ...(shard === null ? [] : shardRoutes(shard.peers))],
+    access,
+    hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
+  });
+  return { admin, console };
+}
+
+function attachMetrics({ configuration, metrics }: NodeContext, parts: EarlierParts): void {
+  const { raft, replica, redis, peerWatch, persistence, secrets, certificates } = parts;
+  metrics.attach({
+    raft,
+    server: redis,
+    health: peerWatch.monitor,
+    persistence,
+    clocks: replica.clocks,
+    exposure: new Exposure(configuration, redis.context, secrets, certificates),
+    dataDirectory: configuration.dataDirectory,
+  });
+}
+
+function createAdminView(
+  { configuration, shard, metrics }: NodeContext,
+  parts: EarlierParts,
+): AdminView {
+  const { cluster } = configuration;
+  const { raft, replica, view, control, peerWatch, persistence, backup, joiner } = parts;
+  return new AdminView({
+    nodeId: cluster.nodeId,
+    clustered: cluster.enabled,
+    raft,
+    view,
+    cluster: control,
+    shard,
+    health: peerWatch.monitor,
+    persistence,
+    backup,
+    metrics: new KiwiMetrics({
+      source: metrics,
+      version: release,
+      labels: shard === null ? {} : { shard: shard.index },
+    }),
+    clocks: replica.clocks,
+    areWritesStuck: () => replica.areWritesStuck,
+    joinRefusal: () => joiner.refusal,
+  });
+}

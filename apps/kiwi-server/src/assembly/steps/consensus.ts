@@ -1,0 +1,219 @@
+import type { Backup } from '@kiwi/backup';
+import { CheckpointStore } from '@kiwi/checkpoint';
+import type { Configuration } from '@kiwi/cluster-config';
+import { CommandTable, dataCommands } from '@kiwi/commands';
+import type { Founding } from '@kiwi/data-directory';
+import { StaticDiscovery } from '@kiwi/discovery';
+import { randomUuid, release } from '@kiwi/kernel';
+import { Keyspace } from '@kiwi/keyspace';
+import { followMembership } from '@kiwi/membership';
+import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
+import { stateMemory } from '@kiwi/process-limits';
+import { RaftNode } from '@kiwi/raft-core';
+import type { Member } from '@kiwi/raft-core';
+import { Replica } from '@kiwi/replica';
+import { nodeBackup } from '@kiwi/restore';
+import { loadLua } from '@kiwi/scripting/node';
+import { ScriptEngine } from '@kiwi/state-machine';
+import type { NodeContext } from '../node-context.ts';
+import { peerChannel } from '../peer-channel.ts';
+import { snapshotOptions } from '../snapshot-options.ts';
+import type { TransportParts } from './transport.ts';
+
+/**
+ * Maximum clock drift that lease reads tolerate, as documented for `read_mode`. Quartz clocks are
+ * off by less than a thousandth.
+ */
+const maxClockDrift = 0.05;
+
+/**
+ * Time for a failover beyond the longest election time-out. A waiting command is answered within
+ * this time after its own time-out.
+ */
+const failoverMs = 1_000;
+
+/** The levels of `redis.log`, from debug to warning. */
+const scriptLogLevels = ['debug', 'debug', 'info', 'warn'] as const;
+
+export interface ConsensusParts {
+  readonly keyspace: Keyspace;
+  readonly replica: Replica;
+  readonly raft: RaftNode;
+  readonly persistence: PersistenceReport;
+  /** Null without one. */
+  readonly backup: Backup | null;
+}
+
+/** What consensus needs from the Redis server, which is assembled after it. */
+interface RedisHooks {
+  readonly commands: ConstructorParameters<typeof ScriptEngine>[0]['commands'];
+  readonly logWritten: (ms: number) => void;
+}
+
+/** Creates the replicated data: the keyspace, Raft, checkpoints and the backup. */
+export async function assembleConsensus(
+  node: NodeContext,
+  peers: TransportParts,
+  redis: RedisHooks,
+): Promise<ConsensusParts> {
+  const { configuration, world, logger, data, shard, audit, metrics } = node;
+  const keyspace = new Keyspace(world.random.bytes(4).readUInt32LE());
+  const replica = createReplica(node, peers, keyspace, redis);
+  const checkpoints = createCheckpoints(node, keyspace, replica, () => raft);
+  const raft: RaftNode = await createRaft(
+    node,
+    peers,
+    replica,
+    checkpoints,
+    (ms, entries, bytes) => {
+      metrics.logWrite(ms, entries, bytes);
+      redis.logWritten(ms);
+      backup?.written(bytes);
+    },
+  );
+  logRaftEvents(raft, logger.child({ component: 'raft' }), audit);
+  followMembership(raft, peers.peerWatch.monitor, audit);
+  if (data.isBeginningAnew) auditRecovery(raft, audit);
+  replica.start(raft);
+  const backup = nodeBackup(
+    configuration.backup,
+    {
+      raft,
+      log: data.storage,
+      checkpoints: data.checkpoints,
+      cluster: replica.stateMachine.cluster,
+    },
+    shard,
+    logger.child({ component: 'backup' }),
+  );
+  const persistence = new PersistenceReport({
+    raft,
+    keyspace,
+    store: checkpoints,
+    files: data.checkpoints,
+    logDirectory: data.logDirectory,
+    backup,
+    logger: logger.child({ component: 'checkpoint' }),
+  });
+  return { keyspace, replica, raft, persistence, backup };
+}
+
+function createReplica(
+  node: NodeContext,
+  { transport, announcements, clusterId }: TransportParts,
+  keyspace: Keyspace,
+  { commands }: RedisHooks,
+): Replica {
+  const { configuration, world, logger, data, shard, metrics, memory } = node;
+  const { cluster, server, raft: raftLimits } = configuration;
+  const scriptLog = logger.child({ component: 'script' });
+  const scripts = new ScriptEngine({
+    lua: loadLua,
+    shard,
+    commands,
+    onLog: (level, text) => scriptLog[scriptLogLevels[level] ?? 'info'](text),
+  });
+  const replica = new Replica({
+    node: cluster.nodeId,
+    incarnation: data.incarnation,
+    keyspace,
+    commands: new CommandTable([...dataCommands, ...scripts.commands]),
+    scripts,
+    peers: peerChannel(transport),
+    logFeaturesOf: (member) => announcements.logFeaturesOf(member),
+    hasAnnounced: (member) => announcements.of(member) !== null,
+    skipCommands: cluster.skipCommands,
+    // A backup must know whose it is.
+    ...((cluster.enabled || configuration.backup.target !== '') && {
+      newClusterId: () => randomUuid(world.random),
+    }),
+    clock: world.clock,
+    wallClock: world.clock.wallClock,
+    random: world.random.next,
+    atEndOfTurn: world.clock.atEndOfTurn,
+    logger: logger.child({ component: 'replica' }),
+    limits: {
+      requestTimeoutMs: server.requestTimeoutMs,
+      waitGraceMs: cluster.electionTimeoutMaxMs + failoverMs,
+      batchBytesMax: raftLimits.entryBytesMax,
+      unsentBytesMax: memory.unsentBytesMax,
+    },
+    observer: metrics,
+  });
+  replica.stateMachine.cluster.onKnown = (id) => {
+    transport.clusterId = id;
+    clusterId.note(id).catch((error: unknown) => logger.error('cluster_id_not_saved', { error }));
+  };
+  return replica;
+}
+
+function createCheckpoints(
+  { world, logger, data, memory }: NodeContext,
+  keyspace: Keyspace,
+  replica: Replica,
+  raft: () => RaftNode,
+): CheckpointStore {
+  return new CheckpointStore({
+    files: data.checkpoints,
+    release,
+    keyspace,
+    stateMachine: replica.stateMachine,
+    now: world.clock.now,
+    wallClock: world.clock.wallClock,
+    nextTurn: () => new Promise((resolve) => world.clock.atEndOfTurn(resolve)),
+    onReplaced: () => replica.stateReplaced(),
+    memory: stateMemory(keyspace, memory),
+    // Errors are reported by the event `snapshotFailed`.
+    onDamaged: () =>
+      void raft()
+        .snapshot({ evenIfCurrent: true })
+        .catch(() => undefined),
+    logger: logger.child({ component: 'checkpoint' }),
+  });
+}
+
+async function createRaft(
+  { configuration, world, data, founding, nodeId }: NodeContext,
+  { transport }: TransportParts,
+  replica: Replica,
+  checkpoints: CheckpointStore,
+  onWrite: (ms: number, entries: number, bytes: number) => void,
+): Promise<RaftNode> {
+  const { cluster, server, raft: raftLimits } = configuration;
+  return new RaftNode({
+    id: nodeId,
+    members: data.isBeginningAnew ? [] : await firstMembers(configuration, founding),
+    storage: data.storage,
+    transport,
+    clock: world.clock,
+    random: world.random,
+    stateMachine: replica.stateMachine,
+    snapshots: snapshotOptions(configuration.checkpoint, checkpoints, data.checkpoints),
+    heartbeatIntervalMs: cluster.heartbeatIntervalMs,
+    electionTimeoutMinMs: cluster.electionTimeoutMinMs,
+    electionTimeoutMaxMs: cluster.electionTimeoutMaxMs,
+    busyTimeoutMs: cluster.busyTimeoutMs,
+    leaseReads: server.readMode === 'lease' ? { maxClockDrift } : null,
+    trailingPeers: raftLimits.trailingPeers,
+    limits: {
+      inflightBytesMax: raftLimits.inflightBytesMax,
+      uncommittedBytesMax: raftLimits.uncommittedBytesMax,
+    },
+    readStamp: () => replica.readStamp(),
+    onWrite,
+  });
+}
+
+/** Empty for a node that joins a cluster, because the cluster tells it the members. */
+async function firstMembers(
+  configuration: Configuration,
+  founding: Founding,
+): Promise<readonly Member[]> {
+  const { joinsAs } = configuration.cluster;
+  if (joinsAs !== null) {
+    const { id, address } = joinsAs;
+    return founding.isFounder ? [{ id: String(id), address, role: 'voter' }] : [];
+  }
+  const members = await new StaticDiscovery(configuration).members();
+  return members.map((member) => ({ ...member, role: 'voter' }));
+}

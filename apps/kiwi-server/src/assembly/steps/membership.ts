@@ -1,0 +1,65 @@
+import { ClusterAdmin, GrpcRemoteNodes } from '@kiwi/admin-api';
+import type { AdminPort } from '@kiwi/admin-api';
+import { otherAddresses } from '@kiwi/cluster-config';
+import { LastAddress } from '@kiwi/data-directory';
+import { basicAuthorization, memberProof } from '@kiwi/listener';
+import { adminDefinition, ClusterJoiner, ClusterView, ReturningMember } from '@kiwi/membership';
+import type { NodeContext } from '../node-context.ts';
+import type { ConsensusParts } from './consensus.ts';
+import type { TransportParts } from './transport.ts';
+
+export interface MembershipParts {
+  readonly adminMethods: ReturnType<typeof adminDefinition>;
+  readonly clusterAdmin: ClusterAdmin;
+  /** Executes requests to change the cluster. With shards, they concern whole machines. */
+  readonly control: AdminPort['cluster'];
+  readonly view: ClusterView;
+  readonly joiner: ClusterJoiner;
+  readonly returning: ReturningMember;
+}
+
+/** Creates what joins a cluster, returns to it, and changes its members. */
+export async function assembleMembership(
+  node: NodeContext,
+  { transport, credentials, secrets }: TransportParts,
+  { raft, replica }: ConsensusParts,
+  password: () => string,
+): Promise<MembershipParts> {
+  const { configuration, world, logger, data, founding, shard, self } = node;
+  const adminMethods = adminDefinition();
+  const remote = new GrpcRemoteNodes(adminMethods, {
+    credentials,
+    authorization: () => basicAuthorization(password()),
+    memberProof: () => memberProof(secrets.current.accepted, world.clock.wallClock()),
+  });
+  const clusterAdmin = new ClusterAdmin({
+    consensus: raft,
+    remote,
+    found: () => founding.found(raft),
+    enabledFeatures: () => replica.stateMachine.features.list(),
+  });
+  const control: AdminPort['cluster'] = {
+    execute: (request) =>
+      shard?.admin.execute(request, clusterAdmin) ?? clusterAdmin.execute(request),
+  };
+  const view = new ClusterView(raft, self);
+  const joiner = new ClusterJoiner({
+    raft,
+    remote,
+    self,
+    logger: logger.child({ component: 'join' }),
+  });
+
+  const lastAddress = await LastAddress.open(configuration.dataDirectory);
+  if (data.isNew) await lastAddress.note(self.address);
+  const returning = new ReturningMember({
+    raft,
+    remote,
+    view,
+    lastAddress,
+    transport,
+    seeds: () => [...otherAddresses(configuration), ...(shard?.otherAddresses ?? [])],
+    logger: logger.child({ component: 'join' }),
+  });
+  return { adminMethods, clusterAdmin, control, view, joiner, returning };
+}

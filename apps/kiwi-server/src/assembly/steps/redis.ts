@@ -1,0 +1,100 @@
+import { resolve } from 'node:path';
+import { BacklogFile, isProtected } from '@kiwi/data-directory';
+import { AclFile, algorithmsOf, FailedLogins } from '@kiwi/listener';
+import { clusterControl } from '@kiwi/membership';
+import { FullSyncFiles } from '@kiwi/migration';
+import { raftParameters, RedisNodeView } from '@kiwi/node-status';
+import { RedisServer } from '@kiwi/redis-server';
+import type { ServerSettings } from '@kiwi/redis-server';
+import type { NodeContext } from '../node-context.ts';
+import { pubSubPeers } from '../pubsub-peers.ts';
+import { RewritableConfig } from '../rewritable-config.ts';
+import { serverSettings } from '../server-settings.ts';
+import { ShutdownRequest } from '../shutdown-request.ts';
+import type { ConsensusParts } from './consensus.ts';
+import type { MembershipParts } from './membership.ts';
+import type { TransportParts } from './transport.ts';
+
+export interface RedisParts {
+  readonly redis: RedisServer;
+  readonly shutdown: ShutdownRequest;
+  readonly backlogFile: BacklogFile;
+}
+
+/** Creates the server for Redis clients. */
+export async function assembleRedis(
+  node: NodeContext,
+  peers: TransportParts,
+  consensus: ConsensusParts,
+  membership: MembershipParts,
+): Promise<RedisParts> {
+  const { configuration, world, logger, shard, predecessor, audit, memory } = node;
+  const { transport, certificates } = peers;
+  const { keyspace, replica, persistence } = consensus;
+  const failedLogins = new FailedLogins(audit, world.clock.now);
+  const shutdown = new ShutdownRequest();
+  const fullSyncs = await FullSyncFiles.open({
+    dataDirectory: configuration.dataDirectory,
+    save: () => persistence.save(),
+  });
+  const backlogFile = new BacklogFile(configuration.dataDirectory);
+  const settings = await settingsOf(node);
+  const redis = new RedisServer({
+    shards: shard,
+    predecessor: predecessor?.redis.context ?? null,
+    pubSubPeers: pubSubPeers(transport),
+    replica,
+    keyspace,
+    settings,
+    memoryCapacity: memory,
+    ...(settings.configFile !== '' && {
+      configFile: new RewritableConfig(settings.configFile, world.process.env, world.process.argv),
+    }),
+    persistence,
+    fullSync: (isUrgent) => fullSyncs.create(isUrgent),
+    savedBacklog: await backlogFile.load(),
+    onShutdown: ({ save }) => shutdown.request(save),
+    node: nodeView(node, peers, consensus, membership),
+    logger: logger.child({ component: 'redis' }),
+    wallClock: world.clock.wallClock,
+    ...(settings.aclFile !== '' && { userFile: new AclFile(settings.aclFile) }),
+    usersRecord: new AclFile(resolve(configuration.machineDirectory, 'configured-users')),
+    sourceTls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
+    onAuthenticationFailed: (client, user) => failedLogins.record(client, user),
+  });
+  return { redis, shutdown, backlogFile };
+}
+
+async function settingsOf({
+  configuration,
+  data,
+  shard,
+  predecessor,
+}: NodeContext): Promise<ServerSettings> {
+  const isNew = shard !== null || (data.isNew && !data.isBeginningAnew);
+  const protectedMode = await isProtected(configuration, isNew);
+  const settings =
+    predecessor?.redis.context.settings ??
+    Object.assign(serverSettings(configuration), { protectedMode });
+  // The successor of a member has another directory.
+  return Object.assign(settings, { dataDirectory: resolve(configuration.dataDirectory) });
+}
+
+function nodeView(
+  { configuration, nodeId, self }: NodeContext,
+  { transport, peerWatch, announced, announcements }: TransportParts,
+  { raft }: ConsensusParts,
+  { view, control, joiner }: MembershipParts,
+): RedisNodeView {
+  return new RedisNodeView({
+    nodeId,
+    raft,
+    view,
+    health: peerWatch.monitor,
+    cluster: clusterControl(control, joiner),
+    raftParameters: raftParameters(configuration, self.address),
+    announced,
+    announcements,
+    transport,
+  });
+}

@@ -1,0 +1,77 @@
+import { ClusterIdFile } from '@kiwi/data-directory';
+import { Certificates, ClusterSecrets } from '@kiwi/listener';
+import { Announcements, watchPeers } from '@kiwi/membership';
+import type { PeerWatch } from '@kiwi/membership';
+import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
+import { logFeaturesOfShards } from '@kiwi/state-machine';
+import type { NodeContext } from '../node-context.ts';
+
+/** The longest request of the admin service has a few addresses. */
+const adminRequestBytesMax = 64 * 1024;
+
+export interface TransportParts {
+  readonly transport: GrpcTransport;
+  /** Null without TLS. */
+  readonly certificates: Certificates | null;
+  readonly credentials: ReturnType<typeof memberCredentials>;
+  readonly secrets: ClusterSecrets;
+  readonly clusterId: ClusterIdFile;
+  readonly peerWatch: PeerWatch;
+  /** The address that clients are given for this node. */
+  readonly announced: { readonly host: string; readonly port: number };
+  readonly announcements: Announcements;
+}
+
+/** Creates the connections to the other members, and what the node learns over them. */
+export async function assembleTransport(
+  node: NodeContext,
+  listensTo: (peer: string) => boolean,
+): Promise<TransportParts> {
+  const { configuration, world, logger, shard, predecessor, nodeId, self, audit } = node;
+  const { cluster, server } = configuration;
+  const certificates =
+    predecessor?.certificates ??
+    (configuration.tls.certificate === ''
+      ? null
+      : await Certificates.open(configuration.tls, logger.child({ component: 'tls' })));
+  const ofMembers = configuration.tls.members ? certificates : null;
+  const credentials = memberCredentials(ofMembers && (() => ofMembers.context));
+  const secrets = await ClusterSecrets.open(cluster, logger.child({ component: 'transport' }));
+  const clusterId = await ClusterIdFile.open(configuration.dataDirectory);
+  const transport = new GrpcTransport({
+    credentials,
+    clusterId: clusterId.id,
+    secrets: () => secrets.current,
+    accepts: (peer) => listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
+    id: nodeId,
+    address: self.address,
+    logger: logger.child({ component: 'transport' }),
+    reflection: server.grpcReflection,
+    limits: { messageBytesMax: messageBytesCeiling, requestBytesMax: adminRequestBytesMax },
+    timing: { pingIntervalMs: cluster.heartbeatIntervalMs },
+    busySigns: {
+      busyTimeoutMs: cluster.busyTimeoutMs,
+      ...(ofMembers !== null && { certificate: () => ofMembers.outgoing }),
+    },
+  });
+  const peerWatch = watchPeers({ cluster, transport, clock: world.clock, audit });
+  const announced = {
+    host: cluster.announceHost === '' ? self.host : cluster.announceHost,
+    port: cluster.announcePort === 0 ? server.port : cluster.announcePort,
+  };
+  const announcements = new Announcements(
+    transport,
+    announced,
+    shard === null ? [] : logFeaturesOfShards,
+  );
+  return {
+    transport,
+    certificates,
+    credentials,
+    secrets,
+    clusterId,
+    peerWatch,
+    announced,
+    announcements,
+  };
+}

@@ -1,0 +1,29 @@
+import { Worker } from 'node:worker_threads';
+import type { WorkerOptions } from 'node:worker_threads';
+import { realDisk } from '@kiwi/data-directory';
+import type { Disk } from '@kiwi/data-directory';
+import { realClock, realRandomness } from '@kiwi/kernel';
+import type { Clock, Randomness } from '@kiwi/kernel';
+import { processFacts } from '@kiwi/process-limits';
+import type { ProcessFacts } from '@kiwi/process-limits';
+
+/** Everything outside a node. A node reaches it only through this, so each part can be replaced. */
+export interface World {
+  readonly clock: Clock;
+  readonly random: Randomness;
+  readonly disk: Disk;
+  readonly process: ProcessFacts;
+  /** With null, the node gives no signs of life and no report while a command blocks it. */
+  readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
+}
+
+/** This process and its machine. */
+export function realWorld(): World {
+  return {
+    clock: realClock,
+    random: realRandomness,
+    disk: realDisk,
+    process: processFacts(),
+    startThread: (file, options) => new Worker(file, options),
+  };
+}

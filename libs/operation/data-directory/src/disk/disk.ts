@@ -1,0 +1,72 @@
+import type { FileSystem } from '@kiwi/checkpoint-storage';
+import type { Logger } from '@kiwi/kernel';
+import type { LogEngine, NodeIdentityStore } from '@kiwi/log-storage';
+import type { LogStorage } from '@kiwi/raft-core';
+
+/**
+ * Everything that a node does with files: the file system that its checkpoints use, whole small
+ * files, and its log. Errors have the `code` of the operating system, such as `ENOENT`.
+ */
+export interface Disk extends FileSystem {
+  readFile(path: string): Promise<Buffer>;
+  /** Writes a file completely or not at all. It is durable when this resolves. */
+  replaceFile(path: string, content: FileContent, options?: ReplaceOptions): Promise<void>;
+  /** As `readFile`, for a command that must keep its place in a transaction. */
+  readFileNow(path: string): Buffer;
+  /** As `replaceFile`, for such a command. Several processes may replace the same file. */
+  replaceFileNow(path: string, content: Uint8Array): void;
+  /** Removes a file, or a directory with its content. It succeeds if there is neither. */
+  removeAll(path: string): Promise<void>;
+  /** Takes the permissions for a directory from everybody but its owner. */
+  makePrivate(directory: string): Promise<void>;
+  /** The space of the disk that holds the directory, or null if it is not known. */
+  space(directory: string): DiskSpace | null;
+  /** The log in a directory, not yet opened. While it is open, nobody else can open it. */
+  logStorage(options: LogOptions): Promise<NodeLog>;
+}
+
+/** Text is written as UTF-8. The parts of an array follow each other. */
+export type FileContent = string | Uint8Array | readonly (string | Uint8Array)[];
+
+export interface ReplaceOptions {
+  /** The file is the operator's. It keeps its permissions, and several processes may replace it. */
+  readonly isShared?: boolean;
+}
+
+export interface DiskSpace {
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+}
+
+export interface LogOptions {
+  readonly directory: string;
+  /** The engine for a new directory. An existing one keeps its own. */
+  readonly engine: LogEngine;
+  readonly logger: Logger;
+  readonly wallClock: () => number;
+}
+
+/** A log that also stores which node it belongs to. */
+export interface NodeLog extends LogStorage {
+  readonly identity: Pick<NodeIdentityStore, 'check' | 'claim' | 'bumpIncarnation'>;
+}
+
+/** The parts of a file's content, as bytes. */
+export function partsOf(content: FileContent): Uint8Array[] {
+  return [content].flat().map((part) => (typeof part === 'string' ? Buffer.from(part) : part));
+}
+
+/** Whether a file or directory has this path. */
+export async function exists(disk: Pick<Disk, 'size'>, path: string): Promise<boolean> {
+  return (await disk.size(path)) !== null;
+}
+
+/** The text of a file, or null if it does not exist. */
+export async function readText(disk: Pick<Disk, 'readFile'>, path: string): Promise<string | null> {
+  try {
+    return (await disk.readFile(path)).toString('utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}

@@ -1,0 +1,108 @@
+import {
+  closeSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from 'node:fs';
+import { chmod, open, readFile, rename, rm, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { nodeFileSystem } from '@kiwi/checkpoint-storage';
+import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
+import { partsOf } from './disk.ts';
+import type { Disk, DiskSpace, FileContent, LogOptions, NodeLog, ReplaceOptions } from './disk.ts';
+
+/** Files contain data and password hashes. */
+const ownerOnly = 0o600;
+
+/** The file system of this machine. */
+export const realDisk: Disk = {
+  ...nodeFileSystem,
+  readFile: (path) => readFile(path),
+  replaceFile,
+  readFileNow: (path) => readFileSync(path),
+  replaceFileNow,
+  removeAll: (path) => rm(path, { recursive: true, force: true }),
+  makePrivate,
+  space,
+  logStorage,
+};
+
+async function replaceFile(
+  path: string,
+  content: FileContent,
+  { isShared = false }: ReplaceOptions = {},
+): Promise<void> {
+  // With one writer the name is fixed, so that the next attempt replaces what a crash has left.
+  const temporary = isShared ? `${path}.${process.pid}.tmp` : `${path}.tmp`;
+  const mode = isShared ? (await stat(path)).mode & 0o777 : ownerOnly;
+  try {
+    const file = await open(temporary, 'w', mode);
+    try {
+      // The umask may have removed permissions.
+      if (isShared) await file.chmod(mode);
+      for (const part of partsOf(content)) await file.writeFile(part);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined);
+    throw error;
+  }
+  await nodeFileSystem.syncDirectory(dirname(path));
+}
+
+function replaceFileNow(path: string, content: Uint8Array): void {
+  const temporary = `${path}.${process.pid}.tmp`;
+  try {
+    withFile(temporary, 'w', (file) => {
+      writeFileSync(file, content);
+      fsyncSync(file);
+    });
+    renameSync(temporary, path);
+  } catch (error) {
+    rmSync(temporary, { force: true });
+    throw error;
+  }
+  withFile(dirname(path), 'r', fsyncSync);
+}
+
+function withFile(path: string, flags: string, use: (file: number) => void): void {
+  const file = openSync(path, flags, ownerOnly);
+  try {
+    use(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+async function makePrivate(directory: string): Promise<void> {
+  const { mode } = await stat(directory);
+  if ((mode & 0o077) !== 0) await chmod(directory, 0o700);
+}
+
+function space(directory: string): DiskSpace | null {
+  try {
+    const { bavail, blocks, bsize } = statfsSync(directory);
+    return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
+  } catch {
+    return null;
+  }
+}
+
+async function logStorage({
+  directory,
+  engine: configured,
+  logger,
+  wallClock,
+}: LogOptions): Promise<NodeLog> {
+  const engine = (await storedLogEngine(directory)) ?? configured;
+  if (engine !== configured) logger.warn('log_engine_kept', { directory, engine, configured });
+  const options = { directory, wallClock, logger: logger.child({ component: 'storage' }) };
+  return engine === 'leveldb' ? new LevelLogStorage(options) : new SegmentLogStorage(options);
+}

@@ -1,0 +1,29 @@
+import { configuredHeapBytes } from './heap-limit.ts';
+import { memoryFacts } from './memory-capacity.ts';
+import type { MemoryFacts } from './memory-capacity.ts';
+import { openFilesLimit } from './open-files.ts';
+
+/** What a node knows about the process that it runs in. */
+export interface ProcessFacts extends MemoryFacts {
+  /** The value of `--max-old-space-size` in bytes, or null without that flag. */
+  readonly configuredHeapBytes: number | null;
+  /** How many files and connections the process may have open. */
+  readonly openFilesLimit: number;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The arguments that the configuration was read from. */
+  readonly argv: readonly string[];
+  /** The path of the script `kiwi`, for child processes. Null if the node may start none. */
+  readonly program: string | null;
+}
+
+/** The facts of this process. */
+export function processFacts(): ProcessFacts {
+  return {
+    ...memoryFacts(),
+    configuredHeapBytes: configuredHeapBytes(),
+    openFilesLimit: openFilesLimit(),
+    env: process.env,
+    argv: process.argv.slice(2),
+    program: process.argv[1] ?? null,
+  };
+}

@@ -7,6 +7,8 @@ export type { Reply } from './reply.ts';
 export { ReplyDecoder, ReplyFormatError } from './reply-decoder.ts';
 export { ReplyEncoder } from './reply-encoder.ts';
 export type { ReplySink } from './reply-sink.ts';
+export { contentOf, ReplySplitter, textOf, typeOf } from './reply-splitter.ts';
+export type { RawReply } from './reply-splitter.ts';
 export { defaultRequestLimits, replayRequestLimits } from './request-limits.ts';
 export type { RequestLimits } from './request-limits.ts';
 export { RequestParser } from './request-parser.ts';

@@ -1,0 +1,93 @@
+import type { Socket } from 'node:net';
+import { transferError } from '@kiwi/kernel';
+import { encodeCommand } from '@kiwi/resp-protocol';
+import { logIn, LoginError } from './log-in.ts';
+import { openSocket } from './open-socket.ts';
+import { hostAndPort } from './server-address.ts';
+import type { ServerAddress } from './server-address.ts';
+
+const dialMsMax = 10_000;
+const keepAliveMs = 30_000;
+const lineBytesMax = 64 * 1024;
+
+/**
+ * Opens a connection and logs in. The caller reads the socket in the way that suits its commands.
+ *
+ * @throws KiwiError that names the server and the reason
+ */
+export async function connect(address: ServerAddress): Promise<Socket> {
+  let socket: Socket | undefined;
+  try {
+    if (address.path !== undefined) {
+      throw new Error(`the address must not name a database other than 0. Remove ${address.path}.`);
+    }
+    socket = await dial(address);
+    await admit(socket, address);
+    return socket;
+  } catch (error) {
+    socket?.destroy();
+    const { message } = error as Error;
+    throw transferError(`Cannot connect to ${hostAndPort(address)}: ${message}`, error);
+  }
+}
+
+/** Whether the server asks for a password that the address lacks. `connect` reports other faults. */
+export function needsPassword(address: ServerAddress): Promise<boolean> {
+  return connect(address).then(
+    (socket) => {
+      socket.destroy();
+      return false;
+    },
+    ({ cause }: Error) => cause instanceof LoginError && cause.reason === 'required',
+  );
+}
+
+async function dial({ host, port, isEncrypted, tls = {} }: ServerAddress): Promise<Socket> {
+  const overdue = new AbortController();
+  const timer = setTimeout(() => overdue.abort(new Error('it does not answer')), dialMsMax);
+  try {
+    const socket = await openSocket({ host, port, tls: isEncrypted ? tls : null }, overdue.signal);
+    return socket.setKeepAlive(true, keepAliveMs);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Logs in, and accepts the refusals that do not keep a client from its work. */
+async function admit(socket: Socket, { user, password }: ServerAddress): Promise<void> {
+  const ask = (...args: readonly string[]) =>
+    askLine(
+      socket,
+      args.map((text) => Buffer.from(text).toString('latin1')),
+    );
+  try {
+    // A user with `nopass` logs in with any password.
+    await logIn(ask, { user, password: password ?? (user === null ? null : '') });
+  } catch (error) {
+    if (!(error instanceof LoginError)) throw error;
+    if (error.reason === 'unusable' && error.reply.startsWith('NOPERM')) return;
+    const isOpen = /without any password configured|no password is set/.test(error.reply);
+    if (error.reason !== 'refused' || (password !== null && !isOpen)) throw error;
+    await logIn(ask, { user: null, password: null });
+  }
+}
+
+/** Sends a command whose reply is one line, and leaves no listener on the socket. */
+function askLine(socket: Socket, args: readonly string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let line = '';
+    const finish = (error?: Error) => {
+      socket.off('data', receive).off('error', finish).off('close', closed);
+      if (error === undefined) resolve(line.slice(0, line.indexOf('\n')).trimEnd());
+      else reject(error);
+    };
+    const closed = () => finish(new Error('it closed the connection'));
+    const receive = (chunk: Buffer) => {
+      line += chunk.toString('latin1');
+      if (line.includes('\n')) finish();
+      else if (line.length > lineBytesMax) finish(new Error('it sent a line without an end'));
+    };
+    socket.on('data', receive).on('error', finish).on('close', closed);
+    socket.write(encodeCommand(args));
+  });
+}

@@ -19,6 +19,7 @@ export type { FullSync, FullSyncSource } from './replication/full-sync.ts';
 export type { SavedBacklog } from './replication/saved-backlog.ts';
 export { defaultSettings } from './settings.ts';
 export type { ServerSettings } from './settings.ts';
+export { refusedCommands } from './commands/refused-commands.ts';
 export { sessionCommands } from './commands/session-commands.ts';
 export type { RegisteredCommand } from './commands/command-registry.ts';
 export { reachReadPoint } from './access/catch-up.ts';

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { CommandStats } from './command-stats.ts';
 import { ErrorCounter } from './error-counter.ts';
@@ -264,23 +263,5 @@ describe('the table of metrics', () => {
       expect(name.endsWith('_total')).toBe(type === 'counter');
     }
     expect(new Set(metricTable.map((m) => m.name)).size).toBe(metricTable.length);
-  });
-
-  test('equals the one in the README', () => {
-    const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-    const rows = readme.split('\n').filter((line) => line.startsWith('| `kiwi_'));
-    const expected = metricTable.map(({ name, type, labels, help }) => {
-      const shown = labels.map((label) => `\`${label}\``).join(' ');
-      return ['', `\`${name}\``, type, shown, help, ''];
-    });
-    expected.push([
-      '',
-      '`kiwi_build_info`',
-      'gauge',
-      '`version`',
-      'Constant 1, labelled with the release.',
-      '',
-    ]);
-    expect(rows.map((row) => row.split('|').map((cell) => cell.trim()))).toEqual(expected);
   });
 });

@@ -15,7 +15,7 @@ const storage = 'Raft stores the members in its log';
  * Redis commands that Kiwi does not support, with alternatives. A subcommand is written as
  * `container|sub`.
  */
-const refused: Readonly<Record<string, string>> = {
+export const refusedCommands: Readonly<Record<string, string>> = {
   'module|load': modules,
   'module|loadex': modules,
   'module|unload': modules,
@@ -44,7 +44,7 @@ const refused: Readonly<Record<string, string>> = {
 
 /** Whether Redis has a command with this full name in lower case, but Kiwi does not. */
 export function isRefusedCommand(fullName: string): boolean {
-  return Object.hasOwn(refused, fullName);
+  return Object.hasOwn(refusedCommands, fullName);
 }
 
 /**
@@ -54,8 +54,8 @@ export function isRefusedCommand(fullName: string): boolean {
 export function refusalOf(args: readonly string[]): string | null {
   const name = (args[0] as string).toLowerCase();
   const full = `${name}|${(args[1] ?? '').toLowerCase()}`;
-  const found = lookUp(refused, name) === undefined ? full : name;
-  const reason = lookUp(refused, found);
+  const found = lookUp(refusedCommands, name) === undefined ? full : name;
+  const reason = lookUp(refusedCommands, found);
   if (reason === undefined) return null;
   return `ERR ${found.replace('|', ' ').toUpperCase()} is not supported: ${reason}`;
 }

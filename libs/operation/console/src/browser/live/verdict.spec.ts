@@ -82,7 +82,7 @@ describe('the first line of the page', () => {
       cluster(3, [2], { leaderId: null }),
       'trouble',
       'The cluster has no leader',
-      /elect one/,
+      /An election is in progress/,
     ],
     ['no members', cluster(0), 'attention', 'This node is not a member of a cluster', /kiwi add/],
     [

@@ -19,6 +19,7 @@ const joinCluster: SessionCommand = {
   ...raftCommand,
   name: 'raft.cluster|join',
   arity: -3,
+  syntax: 'address...',
   summary: 'Joins this node, which must be new, to the cluster of the first address that responds.',
   complexity: 'O(N) where N is the number of addresses',
   run: (session, args) =>

@@ -6,6 +6,7 @@ const add: SessionCommand = {
   ...raftCommand,
   name: 'raft.node|add',
   arity: 4,
+  syntax: 'id:integer address',
   summary:
     'Adds the node at host:port. Id 0 means the id that the node was started with. Returns its id and address.',
   run(session, args) {
@@ -27,6 +28,7 @@ const remove: SessionCommand = {
   ...raftCommand,
   name: 'raft.node|remove',
   arity: 3,
+  syntax: 'id:integer',
   summary: 'Removes a node. A leader first hands over leadership.',
   run(session, args) {
     const id = parseNodeId(args[2] as string);

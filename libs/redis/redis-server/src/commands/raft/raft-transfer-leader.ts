@@ -5,6 +5,7 @@ export const raftTransferLeader: SessionCommand = {
   ...raftCommand,
   name: 'raft.transfer_leader',
   arity: -1,
+  syntax: '[id:integer]',
   summary: 'Moves leadership to a node, or to the most up-to-date voter.',
   run(session, args) {
     if (args.length > 2) {

@@ -1,0 +1,9 @@
+import { expect, it } from '@jest/globals';
+import { runProgram } from '../harness/run-program.ts';
+import { root } from './repository-files.ts';
+
+it('docs/reference matches the source, and describes every log event', async () => {
+  const args = ['tools/reference/main.mjs', '--check'];
+  const result = await runProgram(process.execPath, args, { cwd: root, timeoutMs: 55_000 });
+  expect(result).toEqual({ code: 0, output: '' });
+});

@@ -1,0 +1,48 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import ts from 'typescript';
+
+export const root = fileURLToPath(new URL('../..', import.meta.url));
+
+const notInTheServer = /^(node_modules|dist|out-tsc|testing|examples|kiwi-e2e)$|\.spec\.ts$/;
+
+function* filesIn(folder) {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    if (notInTheServer.test(entry.name)) continue;
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) yield* filesIn(path);
+    else if (path.endsWith('.ts')) yield path;
+  }
+}
+
+const sources = ['apps', 'libs']
+  .flatMap((folder) => [...filesIn(join(root, folder))])
+  .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
+
+/**
+ * Passes every syntax node of the server's source to `read`, and collects what it returns. Only the
+ * files that match `hint` are parsed.
+ */
+export function collect(hint, read) {
+  const found = [];
+  const visit = (node) => {
+    const item = read(node);
+    if (item !== null) found.push(item);
+    ts.forEachChild(node, visit);
+  };
+  for (const { path, text } of sources.filter((source) => hint.test(source.text))) {
+    visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true));
+  }
+  return found;
+}
+
+/** The properties of an object literal whose values are string literals. Empty for other nodes. */
+export function stringsOf(node) {
+  if (!ts.isObjectLiteralExpression(node)) return {};
+  return Object.fromEntries(
+    node.properties
+      .filter((one) => ts.isPropertyAssignment(one) && ts.isStringLiteralLike(one.initializer))
+      .map(({ name, initializer }) => [name.getText(), initializer.text]),
+  );
+}

@@ -46,6 +46,18 @@ describe('the work of a command in a script', () => {
     expect(unitsOf(`'setbit', 'new bits', 7000000, 1`)).toBeGreaterThan(20_000);
   });
 
+  it.each(['hscan', 'sscan', 'zscan'])('of %s includes the part that a page looks at', (scan) => {
+    run('HSET', 'hscan', ...members.flatMap((member) => [member, '1']));
+    run('SADD', 'sscan', ...members);
+    run('ZADD', 'zscan', ...members.flatMap((member) => ['1', member]));
+    const call = `'${scan}', '${scan}', 0, 'match', 'none', 'count', 1`;
+    keyspace.revision = revision.first;
+    const first = unitsOf(call);
+    keyspace.revision = revision.second;
+    expect(first).toBeLessThan(1000);
+    expect(unitsOf(call)).toBeGreaterThan(10_000);
+  });
+
   it('is refused before it begins when the script may not do it', () => {
     const source = `redis.call('setrange', 'huge', 500000000, 'x')`;
     keyspace.revision = revision.first;

@@ -16,7 +16,6 @@ import { executeSessionCommand } from './execute-session-command.ts';
 import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
 import { notAMember, outOfMemory } from './session-transactions.ts';
-import { here } from '../shards/routing/route.ts';
 
 // Redis's exact texts, because clients compare them.
 const notAuthenticated = 'NOAUTH Authentication required.';
@@ -77,19 +76,10 @@ export class CommandDispatcher {
     }
     session.lastCommand = command.info.name;
     let refusal = this.#refusalOfClient(command, args);
-    const route = router === null || refusal !== null ? here : router.routeOf(command, args);
-    if (route === here) refusal ??= this.#refusalOfNode(command, args);
-    else if (typeof route === 'string') {
-      command.rejectedCalls++;
-      // As in Redis Cluster, EXEC has the same error as a single command.
-      if (command.info.name === 'exec') session.transactions.reset();
-      session.transactions.failed();
-      session.refuse(route);
-      return true;
-    } else if (router?.keepsOrder(route) === false) {
-      session.barrier = 'shards';
-      return false;
-    }
+    const placement = router === null || refusal !== null ? 'here' : router.place(command, args);
+    const isHere = placement === 'here';
+    if (isHere) refusal ??= this.#refusalOfNode(command, args);
+    else if (placement !== 'away') return placement === 'refused';
     if (refusal === null && (!context.catchUp.isDone || context.access.configured.arePending)) {
       const outcome = (this.#presentUsers ??= new PresentUsers(session)).check(command);
       if (outcome === mustWait) return false;
@@ -101,7 +91,7 @@ export class CommandDispatcher {
       return true;
     }
     if (context.pause.isActive && context.pause.holds(session, command)) return false;
-    const evaluation = router?.withScript(command, args, route) ?? null;
+    const evaluation = router?.withScript(command, args) ?? null;
     if (evaluation !== null) command = context.commands.find(evaluation[0] as string) ?? command;
     const portable = evaluation ?? command.data?.portableArgs?.(args) ?? null;
     if (portable !== null) {
@@ -110,11 +100,11 @@ export class CommandDispatcher {
       this.#parser.inline = true;
     }
     if (session.transactions.isOpen && command.session?.runsInTransaction !== true) {
-      session.transactions.queue(command, args, this.#parser, route === here);
+      session.transactions.queue(command, args, this.#parser, isHere);
       return true;
     }
-    if (route !== here) {
-      router?.send(route, command, args, this.#parser);
+    if (!isHere) {
+      router?.send(command, args, this.#parser);
       return true;
     }
     if (command.data === null) this.#runSession(command, args);
@@ -160,7 +150,7 @@ export class CommandDispatcher {
     return this.#refusalOfLogged(logFeature) ?? refusalOfGrowth(session, command, args);
   }
 
-  /** For session commands that need the log. */
+  /** Checks a session command that needs the log. */
   #refusalOfLogged(feature: LogFeature): string | null {
     const { context } = this.#session;
     if (context.persistence.loading !== null) return loadingError;

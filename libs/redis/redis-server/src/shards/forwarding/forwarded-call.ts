@@ -1,4 +1,4 @@
-import type { RawReply } from './reply-splitter.ts';
+import type { RawReply } from '@kiwi/resp-protocol';
 
 /**
  * What happens to a call whose member is lost before it has answered. A `read` is repeated. A
@@ -18,7 +18,7 @@ export class ForwardedCall {
   leadingReplies = 0;
   /** Whether CLIENT CACHING came before it. */
   isCachingGiven = false;
-  /** For a transaction: the `ShardChannel.epoch` in which its keys were watched. */
+  /** The `ShardChannel.epoch` in which the keys of a transaction were watched. */
   watchEpoch: number | null = null;
   /** The number of its ticket, or 0 without one. */
   sequence = 0;
@@ -28,7 +28,7 @@ export class ForwardedCall {
   isInDoubt = false;
   /** With a ticket: when the first attempt that may have run was sent, in monotonic ms. */
   firstSentMs = 0;
-  /** With a ticket: `Receipts.serial` of the shard at some moment before that attempt. */
+  /** The shard's `Receipts.serial` at some moment before that attempt. Only a ticket uses it. */
   serialBefore = 0;
   /** Its reply if it is not executed where it is now. Null: it goes to another member. */
   replyIfDropped: string | null = null;

@@ -1,6 +1,9 @@
 /** Where a command goes: the index of a shard, one of the values below, or an error line. */
 export type Route = number | string;
 
+/** What the dispatcher must know of a route. Only the router looks at the route itself. */
+export type Placement = 'here' | 'away' | 'later' | 'refused';
+
 /** It runs as on a node without shards. */
 export const here = -1;
 /** It must wait for the replies to the client's earlier commands. */

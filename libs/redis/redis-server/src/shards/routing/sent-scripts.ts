@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
 
-/** For one connection. Beyond these, EVALSHA gets NOSCRIPT in a shard that lacks a script. */
+/**
+ * A connection remembers this many scripts. Beyond these, EVALSHA gets NOSCRIPT in a shard that
+ * lacks a script.
+ */
 const scriptsMax = 1_000;
 const sourceBytesMax = 4 * 1024 * 1024;
 

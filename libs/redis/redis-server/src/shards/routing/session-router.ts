@@ -1,4 +1,29 @@
-import { encodeCommand, ReplyEncoder } from '@kiwi/resp-protocol';
+/**
+ * The router decides in which shard each command of a client runs, and sends it there.
+ *
+ * Steps:
+ *
+ * 1. `place` finds the route: from the slot of the command's keys, or from its name if it has none.
+ * 2. A command for the shard of this process runs here, as on a node without shards.
+ * 3. `send` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
+ *    command for several shards runs alone, and asks each of them (`spanning/`).
+ * 4. `ReplyOrder` writes the replies in the order of the commands.
+ *
+ * Invariants:
+ *
+ * - Commands that run here come before all forwarded ones that have no reply yet. Their replies go
+ *   straight to the client, so they cannot take a later place in `ReplyOrder`.
+ * - Commands for one shard take effect in the client's order. So those for this process's shard
+ *   are in flight either here or at a guest, never at both.
+ * - A command that changes the connection's state waits for all earlier replies. Guests get the new
+ *   state before the next call.
+ *
+ * Detours: by the first invariant, a pipeline that mixes shards would stop at each command for this
+ * process's shard. So after a command for another shard, the next `detours` of them go to a guest
+ * in this same process, and so do further ones while replies are outstanding. A single command, a
+ * blocking command and a client with tracking take no detour.
+ */
+import { encodeCommand, ReplyEncoder, textOf } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { allShards, shardOfSlot } from '@kiwi/sharding';
 import { noSlot, severalSlots, slotOfCall } from '@kiwi/state-machine';
@@ -7,22 +32,17 @@ import type { RegisteredCommand } from '../../commands/command-registry.ts';
 import { ownFrame } from '../../session/command-frame.ts';
 import type { Session } from '../../session/session.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
-import { textOf } from '../forwarding/reply-splitter.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { movedTo } from '../shard-topology.ts';
 import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts';
 import { crossSlot, here, later, spanning } from './route.ts';
-import type { Route } from './route.ts';
+import type { Placement, Route } from './route.ts';
 import { TransactionRouter } from './transaction-router.ts';
 import { SentScripts } from './sent-scripts.ts';
 
 /** Longer frames are forwarded as buffers, because a string has a maximum length. */
 const textFrameBytesMax = 64 * 1024;
-/**
- * After a command for another shard, this many of this process's shard go through a channel, too. A
- * pipeline would otherwise have to wait each time it changes between the two ways.
- */
 const detours = 64;
 
 /** Connection commands that neither depend on earlier commands nor matter to guests. */
@@ -30,17 +50,18 @@ const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
 
-/** Decides in which shard each command of a client runs, and sends it there. */
 export class SessionRouter {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
   readonly transactions: TransactionRouter;
   /** Set by CLUSTER FORWARD: the client is served as in mode `proxy`. */
   forwardsAll = false;
-  /** Not null while messages wait for the confirmation of a subscription. */
+  /** The messages that wait for the confirmation of a subscription, or null. */
   heldMessages: string[] | null = null;
   readonly #session: Session;
   #scripts: SentScripts | null = null;
+  /** The route of the command that was placed last. */
+  #route = here;
   #detoursLeft = 0;
   #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
 
@@ -56,7 +77,31 @@ export class SessionRouter {
     return this.#session.context.settings.mode === 'redirect' && !this.forwardsAll;
   }
 
-  routeOf(command: RegisteredCommand, args: readonly string[]): Route {
+  /**
+   * Finds the route of the client's next command. It answers a command that no shard can run with
+   * an error, and sets the session's barrier for one that must come again later.
+   */
+  place(command: RegisteredCommand, args: readonly string[]): Placement {
+    const session = this.#session;
+    const route = this.#routeOf(command, args);
+    if (typeof route === 'string') {
+      command.rejectedCalls++;
+      // As in Redis Cluster, EXEC has the same error as a single command.
+      if (command.info.name === 'exec') session.transactions.reset();
+      session.transactions.failed();
+      session.refuse(route);
+      return 'refused';
+    }
+    // A guest must not overtake the commands that run in this process.
+    if (route === later || (route === this.network.index && session.pending > 0)) {
+      session.barrier = 'shards';
+      return 'later';
+    }
+    this.#route = route;
+    return route === here ? 'here' : 'away';
+  }
+
+  #routeOf(command: RegisteredCommand, args: readonly string[]): Route {
     if (command.data === null || command.info.keys.length === 0) {
       return this.#routeWithoutKeys(command, args);
     }
@@ -94,20 +139,21 @@ export class SessionRouter {
     return this.#session.unanswered > 0 ? later : route;
   }
 
-  /** Whether a command may take this route while earlier ones run in this process. */
-  keepsOrder(route: Route): boolean {
-    return route !== later && (route !== this.network.index || this.#session.pending === 0);
-  }
-
   /** An EVAL to run instead of an EVALSHA whose shard may lack the script, or null. */
-  withScript({ info }: RegisteredCommand, args: readonly string[], route: number): string[] | null {
+  withScript({ info }: RegisteredCommand, args: readonly string[]): string[] | null {
     if (info.group !== 'scripting' || this.redirects) return null;
     this.#scripts ??= new SentScripts();
-    return this.#scripts.replacementOf(info.name, args, route, !this.#session.transactions.isOpen);
+    return this.#scripts.replacementOf(
+      info.name,
+      args,
+      this.#route,
+      !this.#session.transactions.isOpen,
+    );
   }
 
-  /** Sends a command on a route that leads away from here. `parser` holds its frame. */
-  send(route: number, command: RegisteredCommand, args: string[], parser: RequestParser): void {
+  /** Sends the command that was placed `away`. `parser` holds its frame. */
+  send(command: RegisteredCommand, args: string[], parser: RequestParser): void {
+    const route = this.#route;
     const { data, info } = command;
     if (route === spanning) runSpanning(this.#session, this, command, args);
     else if (data === null) {

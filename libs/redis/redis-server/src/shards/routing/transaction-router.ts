@@ -1,12 +1,11 @@
 import { keySlot } from '@kiwi/keyspace';
-import { encodeCommand } from '@kiwi/resp-protocol';
+import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import { shardOfSlot } from '@kiwi/sharding';
 import { commonSlot, noSlot, slotOfCall } from '@kiwi/state-machine';
 import type { Session } from '../../session/session.ts';
 import type { QueuedCommand, TransactionQueue } from '../../session/transaction-queue.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
-import { textOf, typeOf } from '../forwarding/reply-splitter.ts';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
 import { here } from './route.ts';
 import type { Route } from './route.ts';
@@ -87,7 +86,7 @@ export class TransactionRouter {
     this.#watchedSlot = noSlot;
   }
 
-  /** EXEC. */
+  /** Runs EXEC. */
   forward(shard: number): void {
     const session = this.#session;
     const { channels } = this.#router;

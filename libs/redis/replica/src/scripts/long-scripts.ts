@@ -1,3 +1,29 @@
+/**
+ * A long script runs in steps, so that heartbeats go out between them and SCRIPT KILL can end it.
+ * The log decides how far it runs.
+ *
+ * Steps:
+ *
+ * 1. The script pauses after a fixed amount of work, which every node counts alike. The state
+ *    machine keeps it, and holds back the entries that come after it.
+ * 2. At the end of the turn, the leader appends an entry that lets it go on to its next pause. If
+ *    the script has written and the memory is used up, the entry stops it instead.
+ * 3. For SCRIPT KILL, a node asks the leader to append an entry with the script's number. It asks
+ *    again until the log has decided, and only then answers its client.
+ * 4. When the script has ended, the entries that were held back are applied in their order.
+ *
+ * A script that only reads begins outside the log. If it takes long, `LongReads` moves it there.
+ *
+ * Invariants:
+ *
+ * - Only an entry continues or ends a script. So all nodes end it at the same point, and a restart
+ *   repeats the same steps. The local clock decides only when other clients get `-BUSY`.
+ * - No other command sees the state in the middle of a script, and no checkpoint begins there.
+ * - A kill names its script, so a late one cannot end the next. It has no effect on a script that
+ *   has written by the time the kill is applied.
+ * - A leader continues a script only when its last entry for one is applied. A new leader needs to
+ *   know nothing but that the state machine is paused.
+ */
 import type { CommandError } from '@kiwi/commands';
 import type { Clock } from '@kiwi/raft-core';
 import { encodeScriptEntry, killErrorOf } from '@kiwi/state-machine';
@@ -40,13 +66,6 @@ interface Kill {
   readonly decided: (error: CommandError | null) => void;
 }
 
-/**
- * Lets long scripts go on, and kills them.
- *
- * A long script pauses at the same points on every node. At each pause the leader appends an entry
- * that lets it go on, or one that ends it. So all nodes agree on how far it came, and heartbeats
- * are sent in between.
- */
 export class LongScripts {
   readonly #host: LongScriptsHost;
   /** The last entry that this node appended as leader of a term. */

@@ -17,7 +17,7 @@ export interface BlockingOperation {
   readonly command: DataCommand;
   readonly args: readonly string[];
   readonly db: number;
-  /** Monotonic ms from which its time-out counts. */
+  /** Its time-out counts from this time, in monotonic ms. */
   readonly submittedMs: number;
 }
 
@@ -41,7 +41,7 @@ export interface BlockedOperationsHost {
 }
 
 interface Blocked extends BlockingOperation {
-  /** Monotonic ms at which the command times out. */
+  /** The command times out at this time, in monotonic ms. */
   readonly untilMs: number;
   cancelTimer: () => void;
 }

@@ -40,13 +40,13 @@ export class Patience {
   readonly #delays: Delay[] = [];
   #refreshedMs: number;
   #busySigns = 0;
-  /** Until when another member counts as busy. */
+  /** Another member counts as busy until this time. */
   #peerBusyMs = -Infinity;
   #appliedSequence = 0;
-  /** When a batch of this node was last applied. */
+  /** A batch of this node was last applied at this time. */
   #progressMs = -Infinity;
   #leaderlessMs = -Infinity;
-  /** Since when batches wait for a known leader without progress. */
+  /** Since this time, batches wait for a known leader without progress. */
   #stillSinceMs = Infinity;
 
   constructor(host: PatienceHost) {

@@ -1,3 +1,29 @@
+/**
+ * A command that may wait, such as BLPOP, waits in the replicated state (`Waiters` in
+ * `@kiwi/state-machine`). This file takes the start and the end of each wait through the log.
+ *
+ * Steps:
+ *
+ * 1. The command gets a number and goes into the log. Where it is applied, it either finds its data
+ *    and replies, or becomes a waiter on every node. `BlockedOperations` keeps its client and timer.
+ * 2. The entry that brings an element also serves the first waiter, on every node alike.
+ * 3. A time-out, CLIENT UNBLOCK or a closed connection only submits the end of the wait. Whichever
+ *    of element and end comes first in the log decides the reply.
+ * 4. If the log has not decided `waitGraceMs` after the time-out, the client gets an error. An heir
+ *    takes its place, as it does for a closed connection.
+ * 5. The leader ends all waits of a node that has been silent for `lostNodeMs`. If that node is
+ *    alive, it submits them again, with their first deadline and with `$` resolved.
+ *
+ * Invariants:
+ *
+ * - Only an entry begins, serves or ends a wait, so all nodes agree on who gets an element.
+ * - A client is told that nothing was found only after the log has ended its wait.
+ * - A client gets one reply. An heir that is served pushes the element back, if the command has a
+ *   reverse (`commandThatGivesBack`). Only this node knows its heirs, so its crash loses that
+ *   element, like a reply on its way to the client.
+ * - No wait outlives its client for long: the end is submitted until the log has it, and the first
+ *   batch of a node's next run ends the waits of the earlier one.
+ */
 import { waitTimeoutOf } from '@kiwi/commands';
 import type { CommandTable, DataCommand } from '@kiwi/commands';
 import type { Clock, PeerStatus } from '@kiwi/raft-core';
@@ -19,7 +45,7 @@ type Ending = (reply: RewindableReply) => void;
 /** A command that was submitted to the log and may have to be answered before it is applied. */
 interface Submitted {
   readonly operation: Operation;
-  /** Monotonic ms. */
+  /** The time is in monotonic ms. */
   readonly answerByMs: number;
 }
 
@@ -34,11 +60,6 @@ export interface WaitingCommandsHost {
   readonly answered: AnsweredClients;
 }
 
-/**
- * Takes the commands of this node's clients that may wait through the log: their start, their end,
- * and the end of those whose node is lost. The waiting commands are replicated state; see `Waiters`
- * in `@kiwi/state-machine`.
- */
 export class WaitingCommands {
   /** The commands that currently wait. */
   readonly blocked: BlockedOperations;

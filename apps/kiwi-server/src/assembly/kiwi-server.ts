@@ -156,7 +156,7 @@ export class KiwiServer {
     await this.#handOver();
     if (shutdown.save) await this.#checkpoint();
     await this.#stopConsensus();
-    const backlog = redis.context.followers.save();
+    const backlog = redis.saveBacklog();
     if (backlog !== null) {
       await backlogFile.save(backlog).catch((error: unknown) => {
         this.#logger.warn('replication_backlog_not_saved', { error });

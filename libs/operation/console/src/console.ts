@@ -2,7 +2,7 @@ import { parseBasic } from '@kiwi/admin-api';
 import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { requestBytesMax } from './browser/console-data.ts';
 import type { ConsoleSession } from './browser/console-data.ts';
-import type { LocalConnection } from './commands/local-connection.ts';
+import type { LocalClient, ServerLine } from './commands/local-connection.ts';
 import { readCommandRequest } from './commands/read-request.ts';
 import { runCommands } from './commands/run-commands.ts';
 import { pageHeaders, pageRoutes } from './page-routes.ts';
@@ -20,8 +20,8 @@ export interface ConsolePort extends ObservedNode {
   readonly access: AdminAccess;
   /** Describes the user with this name to the page. */
   session(user: string): ConsoleSession;
-  /** Serves a connection of the Redis protocol. */
-  connect(connection: LocalConnection): void;
+  /** Opens a connection to the Redis server. */
+  connect(client: LocalClient): ServerLine;
 }
 
 const measureEveryMs = 1_000;

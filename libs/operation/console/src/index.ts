@@ -1,6 +1,6 @@
 export { consoleCommands } from './browser/console-data.ts';
 export type { ConsoleSession, NodeState } from './browser/console-data.ts';
-export type { LocalConnection } from './commands/local-connection.ts';
+export type { LocalClient, ServerLine } from './commands/local-connection.ts';
 export { Console } from './console.ts';
 export type { ConsolePort } from './console.ts';
 export type { ClusterKnowledge, ConsolePeers } from './stream/cluster-watch.ts';

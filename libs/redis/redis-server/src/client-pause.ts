@@ -1,3 +1,4 @@
+import type { Cancel, Clock } from '@kiwi/kernel';
 import type { RegisteredCommand } from './commands/command-registry.ts';
 import type { Session } from './session/session.ts';
 
@@ -13,18 +14,17 @@ export class ClientPause {
   isActive = false;
   #mode: PauseMode = 'write';
   #untilMs = 0;
-  #timer: NodeJS.Timeout | null = null;
+  #cancelTimer: Cancel | null = null;
   readonly #waiting = new Set<Session>();
-  readonly #wallClock: () => number;
+  readonly #clock: Clock;
 
-  /** @param wallClock Unix ms */
-  constructor(wallClock: () => number) {
-    this.#wallClock = wallClock;
+  constructor(clock: Clock) {
+    this.#clock = clock;
   }
 
   /** Starts a pause. It never shortens or relaxes one already in effect. */
   pause(mode: PauseMode, durationMs: number): void {
-    const untilMs = this.#wallClock() + durationMs;
+    const untilMs = this.#clock.wallClock() + durationMs;
     this.#mode = this.isActive && this.#mode === 'all' ? 'all' : mode;
     this.#untilMs = this.isActive ? Math.max(this.#untilMs, untilMs) : untilMs;
     this.isActive = true;
@@ -34,8 +34,8 @@ export class ClientPause {
   /** Ends the pause, if any. The held commands run in order of arrival. */
   unpause(): void {
     this.isActive = false;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const session of waiting) session.resume();
@@ -61,14 +61,13 @@ export class ClientPause {
    * A pause may be longer than the longest possible timer, so set the timer again until it ends.
    */
   #schedule(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    const restMs = this.#untilMs - this.#wallClock();
+    this.#cancelTimer?.();
+    const restMs = this.#untilMs - this.#clock.wallClock();
     if (restMs <= 0) {
       this.unpause();
       return;
     }
-    this.#timer = setTimeout(() => this.#schedule(), Math.min(restMs, 2 ** 31 - 1));
-    this.#timer.unref();
+    this.#cancelTimer = this.#clock.schedule(Math.min(restMs, 2 ** 31 - 1), () => this.#schedule());
   }
 }
 

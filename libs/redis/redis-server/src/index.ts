@@ -1,11 +1,16 @@
 export { AccessControl } from './access/access-control.ts';
 export { adoptUsers } from './access/adopt-users.ts';
-export { isOwnMachine, protectedModeText } from './access/own-machine.ts';
+export { protectedModeText } from './access/own-machine.ts';
 export type { UserFile } from './access/user-file.ts';
 export { settableParameters } from './commands/server/config-parameters.ts';
 export { parseParameters } from './config-file.ts';
 export type { ConfigChange, ConfigFile } from './config-file.ts';
 export { redisVersion } from './compatibility.ts';
+export type { ClientSocket } from './connection/client-socket.ts';
+export type { InProcessClient, InProcessLine } from './connection/in-process-connection.ts';
+export { realProcess } from './environment/process-view.ts';
+export type { ProcessView } from './environment/process-view.ts';
+export type { ServerEnvironment } from './environment/server-environment.ts';
 export { PortMultiplexer, detectProtocol } from './listener/port-multiplexer.ts';
 export type { ConnectionHandler, PortHandlers, Protocol } from './listener/port-multiplexer.ts';
 export type { ClusterControl, MemberView, NodeView } from './node-view.ts';

@@ -1,6 +1,6 @@
 /** Progress of loading at the start. */
 export interface LoadingProgress {
-  /** Unix ms. */
+  /** The time is in Unix ms. */
   readonly startedAtMs: number;
   readonly totalBytes: number;
   readonly loadedBytes: number;
@@ -12,7 +12,7 @@ export interface BackupProgress {
   readonly isCopying: boolean;
   /** Age of the oldest write that is not copied yet. */
   readonly lagMs: number;
-  /** Unix ms; null before the first time. */
+  /** The time of the last success in Unix ms, or null if there was none. */
   readonly lastSuccessMs: number | null;
   /** Why the last attempt failed. Null if it succeeded. */
   readonly lastError: string | null;
@@ -40,11 +40,11 @@ export interface PersistenceView {
   readonly lastSaveDurationMs: number | null;
   /** Why the last checkpoint failed. Null if it succeeded. */
   readonly lastSaveFailed: string | null;
-  /** Number of checkpoints since the process started. */
+  /** The number of checkpoints since the process started. */
   readonly saves: number;
-  /** Number of key changes since the start of the newest checkpoint. */
+  /** The number of key changes since the start of the newest checkpoint. */
   readonly changesSinceSave: number;
-  /** Number of keys loaded from the checkpoint at the start. */
+  /** The number of keys loaded from the checkpoint at the start. */
   readonly loadedKeys: number;
   /** Size of the newest checkpoint in bytes, or 0 if there is none. */
   readonly checkpointBytes: number;

@@ -16,7 +16,6 @@ describe('the example of the README', () => {
       node,
       settings: { ...defaultSettings },
       logger,
-      wallClock: Date.now,
     });
     redis.start();
     const front = new PortMultiplexer(

@@ -1,8 +1,7 @@
-import type { Socket } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { dataCommands } from '@kiwi/commands';
-import type { Logger } from '@kiwi/kernel';
+import { pause, repeat, stoppableClock } from '@kiwi/kernel';
+import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Replica } from '@kiwi/replica';
 import { CatchUp, reachReadPoint } from './access/catch-up.ts';
@@ -11,6 +10,12 @@ import { protectedModeText } from './access/own-machine.ts';
 import type { UserFile } from './access/user-file.ts';
 import { ClientPause } from './client-pause.ts';
 import type { ConfigFile } from './config-file.ts';
+import type { ClientSocket } from './connection/client-socket.ts';
+import { InProcessConnection } from './connection/in-process-connection.ts';
+import type { InProcessClient, InProcessLine } from './connection/in-process-connection.ts';
+import { SocketConnection } from './connection/socket-connection.ts';
+import { environmentOf } from './environment/server-environment.ts';
+import type { ServerEnvironment } from './environment/server-environment.ts';
 import { CommandRegistry } from './commands/command-registry.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { ClientStateMemory } from './memory/client-state-memory.ts';
@@ -23,7 +28,7 @@ import { UpstreamLink } from './following/upstream-link.ts';
 import { ServerMemory } from './memory/server-memory.ts';
 import { Monitors } from './monitors.ts';
 import { KeyspaceNotifications } from './notifications/keyspace-notifications.ts';
-import { PendingConnections } from './listener/pending-connections.ts';
+import { limitReached, PendingConnections } from './listener/pending-connections.ts';
 import type { NodeView } from './node-view.ts';
 import { withoutCheckpoints } from './persistence-view.ts';
 import type { PersistenceView } from './persistence-view.ts';
@@ -47,15 +52,17 @@ import type { ServerSettings } from './settings.ts';
 import type { ShardNetwork } from './shards/shard-network.ts';
 import { ShardSessions } from './shards/shard-sessions.ts';
 
-export interface RedisServerOptions {
+/** Each part of the environment is the real one by default. */
+export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly replica: Replica;
   readonly keyspace: Keyspace;
   readonly node: NodeView;
-  /** In a cluster with several shards. */
+  /** Only a cluster with several shards has this. */
   readonly shards?: ShardNetwork | null;
   /**
    * The server of this process whose shard has moved away. This one shares everything about
-   * clients with it, and gets them by its `handOver`. Both must have the same `settings`.
+   * clients with it, and gets them by its `handOver`. Both must have the same `settings`. This
+   * one also goes on with its timers.
    */
   readonly predecessor?: ServerContext | null;
   /** Without it there are no checkpoints, and SAVE is rejected. */
@@ -67,17 +74,13 @@ export interface RedisServerOptions {
   /** How much data this node can hold. Default: only `maxmemory` is a limit. */
   readonly memoryCapacity?: MemoryCapacity;
   readonly logger: Logger;
-  /** Unix ms, possibly with fractions. */
-  readonly wallClock: () => number;
-  /** Monotonic ms, with fractions. */
-  readonly now?: () => number;
-  /** For CONFIG REWRITE, which is rejected without it. */
+  /** CONFIG REWRITE writes to it, and is rejected without it. */
   readonly configFile?: ConfigFile;
-  /** For Redis replicas, which cannot begin to follow without it. */
+  /** Creates the files for Redis replicas, which cannot begin to follow without it. */
   readonly fullSync?: FullSyncSource;
-  /** What `DownstreamReplicas.save` returned when this node stopped. */
+  /** What `saveBacklog` returned when this node stopped. */
   readonly savedBacklog?: SavedBacklog | null;
-  /** For the start, and for ACL LOAD and ACL SAVE, which are refused without it. */
+  /** The server reads its users from it at the start. ACL LOAD and ACL SAVE need it. */
   readonly userFile?: UserFile;
   /** Tells the next start whether the configured users have changed. */
   readonly usersRecord?: UserFile;
@@ -91,11 +94,10 @@ export interface RedisServerOptions {
   readonly onShutdown?: (options: ShutdownOptions) => void;
 }
 
-const atEndOfTurn = (task: () => void) => void setImmediate(task);
-
 /** How long a new client waits for the first copy of the users, and how often it looks. */
 const usersWaitMs = 5_000;
 const usersLookMs = 50;
+const usersUnknown = 'LOADING This node has not reached shard 0 yet';
 const shuttingDown = 'UNBLOCKED this node is shutting down';
 const idleSweepMs = 1_000;
 const switchNoticeMs = 2_000;
@@ -105,25 +107,31 @@ export class RedisServer {
   readonly context: ServerContext;
   readonly shardSessions: ShardSessions;
   readonly #upstream: UpstreamLink;
-  #sweep: NodeJS.Timeout | null = null;
+  /** Unlike `context.clock`, it goes on after the server has stopped. */
+  readonly #clock: Clock;
+  #cancelSweep: Cancel | null = null;
 
   constructor(options: RedisServerOptions) {
     const { shards = null, predecessor } = options;
-    const startedMs = predecessor?.startedMs ?? options.wallClock();
+    const environment = environmentOf(options);
+    const { random, process, dial } = environment;
+    this.#clock = environment.clock;
+    const clock = predecessor?.clock ?? stoppableClock(environment.clock);
+    const { now, wallClock, atEndOfTurn } = clock;
+    const startedMs = predecessor?.startedMs ?? wallClock();
     options.replica.stateMachine.executor.useEncodingLimits(options.settings);
     const sessions = predecessor?.sessions ?? new SessionRegistry();
     const backlog = new Backlog();
     const persistence = options.persistence ?? withoutCheckpoints(startedMs);
-    const { settings, wallClock } = options;
+    const { settings } = options;
     options.replica.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
     const commands = new CommandRegistry(
       [...dataCommands, ...(options.replica.stateMachine.scripts?.commands ?? [])],
       sessionCommands,
     );
-    const statistics = predecessor?.statistics ?? new ServerStatistics();
+    const statistics = predecessor?.statistics ?? new ServerStatistics(process);
     const slowLog = new SlowLog(wallClock, () => settings.slowLogLengthMax);
     const latency = new LatencyMonitor(wallClock);
-    const now = options.now ?? (() => performance.now());
     const { lookups } = options.keyspace;
     const counted = { commands, settings, statistics, slowLog, latency, lookups, now };
     const observer = new CommandObserver(counted);
@@ -138,7 +146,7 @@ export class RedisServer {
     const { keyspace, replica } = options;
     const held = predecessor?.memory.clientState.held ?? { transactions: 0, watches: 0 };
     const clientState = new ClientStateMemory({ keyspace, replica, pubsub, tracking, held });
-    const memory = new ServerMemory(keyspace, replica, sessions, backlog, clientState);
+    const memory = new ServerMemory(keyspace, replica, sessions, backlog, clientState, process);
     replica.memory.limit(
       settings,
       () => memory.otherBytes,
@@ -153,7 +161,7 @@ export class RedisServer {
       node: options.node,
       pubsub,
       settings,
-      later: (task) => void setTimeout(task, switchNoticeMs).unref(),
+      later: (task) => void clock.schedule(switchNoticeMs, task),
     });
     options.replica.onLeader(() => sentinelMaster.leaderChanged());
     const { stateMachine } = options.replica;
@@ -165,6 +173,9 @@ export class RedisServer {
       };
     }
     this.context = {
+      ...environment,
+      clock,
+      wallClock,
       replica: options.replica,
       keyspace: options.keyspace,
       node: options.node,
@@ -177,16 +188,15 @@ export class RedisServer {
       }),
       settings,
       logger: options.logger,
-      wallClock,
       startedMs,
       commands,
       sessions,
       pendingConnections:
         predecessor?.pendingConnections ??
-        new PendingConnections({ settings, sessions, statistics, wallClock }),
+        new PendingConnections({ settings, sessions, statistics, clock }),
       setParameters: predecessor?.setParameters ?? new Set(),
       configFile: options.configFile ?? null,
-      access: createAccessControl(options, commands.table, sessions),
+      access: createAccessControl(options, commands.table, sessions, { clock, process }),
       catchUp: new CatchUp(
         () => shards?.users.refresh() ?? reachReadPoint(options.replica),
         () => shards?.users.areKnown ?? (options.node.isMember && persistence.loading === null),
@@ -200,14 +210,15 @@ export class RedisServer {
       notifications: new KeyspaceNotifications(options.keyspace, pubsub, persistence, settings),
       tracking,
       monitors: predecessor?.monitors ?? new Monitors(wallClock),
-      pause: predecessor?.pause ?? new ClientPause(wallClock),
-      followers: new DownstreamReplicas({
+      pause: predecessor?.pause ?? new ClientPause(clock),
+      downstreamReplicas: new DownstreamReplicas({
         replica: options.replica,
         backlog,
         statistics,
         settings,
         logger: options.logger,
-        wallClock,
+        clock,
+        random,
         fullSync: options.fullSync ?? null,
         savedBacklog: options.savedBacklog ?? null,
       }),
@@ -225,6 +236,9 @@ export class RedisServer {
       replica: options.replica,
       logger: options.logger.child({ component: 'following' }),
       settings,
+      clock,
+      random,
+      dial,
       tls: options.sourceTls ?? (() => ({})),
     });
   }
@@ -232,15 +246,14 @@ export class RedisServer {
   start(): void {
     const { replica, logger } = this.context;
     const memoryReport = new MemoryReport(replica.memory, logger);
-    this.#sweep = setInterval(() => {
+    this.#cancelSweep = repeat(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
       this.context.rates.sample();
       this.context.catchUp.begin();
       this.#closeIdle();
-      this.context.followers.tick();
+      this.context.downstreamReplicas.tick();
       for (const session of this.context.sessions) session.checkOutputLimit();
-    }, idleSweepMs);
-    this.#sweep.unref();
+    });
     this.#upstream.start();
     void this.context.access.configured.start();
   }
@@ -249,40 +262,57 @@ export class RedisServer {
    * Adds a RESP connection, either over TCP or over the Unix socket at this path. The listener must
    * allow half-open sockets, because a client may end its side first.
    */
-  attach(socket: Socket, unixSocket: string | null = null): void {
-    const { access, statistics, settings, pendingConnections, shards } = this.context;
+  attach(socket: ClientSocket, unixSocket: string | null = null): void {
+    const { access, settings, pendingConnections, shards } = this.context;
     if (shards?.users.areKnown === false) return void this.#attachLater(socket, unixSocket, shards);
-    statistics.connectionsReceived++;
     const hasPlace = pendingConnections.leave(socket);
-    if (unixSocket === null && !access.admits(socket.remoteAddress)) {
-      pendingConnections.refuse(socket, `DENIED ${protectedModeText}`);
-      return;
-    }
-    if (!hasPlace && pendingConnections.isFull) {
-      pendingConnections.refuse(socket);
-      return;
-    }
+    const isAdmitted = unixSocket !== null || access.admits(socket.remoteAddress);
+    const refusal = this.#welcome(isAdmitted, hasPlace);
+    if (refusal !== null) return pendingConnections.refuse(socket, refusal);
     socket.setNoDelay(true);
     if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
-    new Session(this.context, socket, unixSocket);
+    new Session(this.context, new SocketConnection(socket, unixSocket), unixSocket);
+  }
+
+  /** Adds a client in this process. It has the same users and limits as any other. */
+  connectInProcess(client: InProcessClient): InProcessLine {
+    const { access, statistics, shards } = this.context;
+    const connection = new InProcessConnection(client);
+    const refusal =
+      shards?.users.areKnown === false
+        ? usersUnknown
+        : this.#welcome(access.admits(client.remote.host), false);
+    if (refusal === null) new Session(this.context, connection);
+    else {
+      statistics.connectionsRejected++;
+      connection.write(`-${refusal}\r\n`);
+      connection.end();
+    }
+    return connection;
+  }
+
+  /** Counts a new client. Returns an error line if it is not served. */
+  #welcome(isAdmitted: boolean, hasPlace: boolean): string | null {
+    const { statistics, pendingConnections } = this.context;
+    statistics.connectionsReceived++;
+    if (!isAdmitted) return `DENIED ${protectedModeText}`;
+    return !hasPlace && pendingConnections.isFull ? limitReached : null;
   }
 
   /** Nobody can be admitted before this process has learned the users from shard 0. */
   async #attachLater(
-    socket: Socket,
+    socket: ClientSocket,
     unixSocket: string | null,
     { users }: ShardNetwork,
   ): Promise<void> {
+    const { clock, pendingConnections } = this.context;
     socket.on('error', () => socket.destroy());
+    pendingConnections.hold(socket);
     for (let ms = 0; ms < usersWaitMs && !users.areKnown; ms += usersLookMs)
-      await pause(usersLookMs);
+      await pause(clock, usersLookMs);
     if (socket.destroyed) return;
     if (users.areKnown) this.attach(socket, unixSocket);
-    else
-      this.context.pendingConnections.refuse(
-        socket,
-        'LOADING This node has not reached shard 0 yet',
-      );
+    else pendingConnections.refuse(socket, usersUnknown);
   }
 
   /** Stops, and leaves the connections to a server that has this one as its `predecessor`. */
@@ -298,7 +328,12 @@ export class RedisServer {
     if (threshold > 0 && ms >= threshold) latency.note('log-fsync', ms);
   }
 
-  /** Answers all received commands and closes all connections. */
+  /** Returns what the next run needs as `savedBacklog`, or null if there is no stream. */
+  saveBacklog(): SavedBacklog | null {
+    return this.context.downstreamReplicas.save();
+  }
+
+  /** Answers all received commands and closes all connections. No timer is left afterwards. */
   async stop(timeoutMs: number): Promise<void> {
     this.#stopTimers();
     const { sessions, replica } = this.context;
@@ -310,13 +345,16 @@ export class RedisServer {
       session.router?.unblock((reply) => reply.error(shuttingDown));
       session.end();
     }
-    const deadline = Date.now() + timeoutMs;
-    while (sessions.size > 0 && Date.now() < deadline) await pause(5);
+    const clock = this.#clock;
+    const deadline = clock.now() + timeoutMs;
+    while (sessions.size > 0 && clock.now() < deadline) await pause(clock, 5);
     for (const session of sessions) session.destroy();
+    this.context.pendingConnections.close();
+    this.context.clock.stop();
   }
 
   #stopTimers(): void {
-    if (this.#sweep !== null) clearInterval(this.#sweep);
+    this.#cancelSweep?.();
     this.#upstream.stop();
   }
 

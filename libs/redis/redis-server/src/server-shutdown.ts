@@ -20,7 +20,7 @@ export interface ServerShutdownOptions {
  */
 export class ServerShutdown {
   readonly #options: ServerShutdownOptions;
-  /** Number of requests that wait for their checkpoint. */
+  /** The number of requests that wait for their checkpoint. */
   #waiting = 0;
   #aborts = 0;
   #stopping = false;

@@ -1,5 +1,6 @@
 import { unshared } from '@kiwi/datatypes';
 import type { RegisteredCommand } from './commands/command-registry.ts';
+import type { ProcessView } from './environment/process-view.ts';
 import { EventLoopStatistics } from './statistics/event-loop.ts';
 
 /** Scripts can invent the first words of errors. Beyond these limits they count as `other`. */
@@ -20,16 +21,20 @@ export class ServerStatistics {
    */
   readonly synchronizations = { full: 0, partial: 0, refused: 0 };
   authenticationFailures = 0;
-  /** Number of denied commands, by the kind of missing permission. */
+  /** The number of denied commands, by the kind of missing permission. */
   readonly accessDenials = { command: 0, key: 0, channel: 0 };
-  readonly eventLoop = new EventLoopStatistics();
+  readonly eventLoop: EventLoopStatistics;
   /**
    * The command that is currently running for a client of this node. Error replies count as its
    * failures.
    */
   running: RegisteredCommand | null = null;
-  /** Number of error replies by their first word. */
+  /** The number of error replies by their first word. */
   readonly errors = new Map<string, number>();
+
+  constructor(process: ProcessView) {
+    this.eventLoop = new EventLoopStatistics(process);
+  }
 
   /** @param suspended the command that failed, if none is running */
   countError(line: string, suspended: RegisteredCommand | null = null): void {
@@ -44,7 +49,7 @@ export class ServerStatistics {
     this.errors.set(prefix, (this.errors.get(prefix) ?? 0) + 1);
   }
 
-  /** CONFIG RESETSTAT. */
+  /** Runs CONFIG RESETSTAT. */
   reset(): void {
     this.connectionsReceived = 0;
     this.connectionsRejected = 0;

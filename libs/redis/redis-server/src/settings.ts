@@ -52,16 +52,16 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
   streamNodeEntriesMax: number;
   hllSparseBytesMax: number;
   sanitizeDumpPayload: 'no' | 'yes' | 'clients';
-  /** Maximum number of entries in ACL LOG. */
+  /** The maximum number of entries in ACL LOG. */
   aclLogLengthMax: number;
   maxclients: number;
   /** Upper limit for `maxclients`, so that enough file descriptors are left for the node itself. */
   readonly clientsMax: number;
-  /** Maximum size of a bulk string in a request, in bytes. */
+  /** The maximum size of a bulk string in a request, in bytes. */
   bulkBytesMax: number;
   /**
-   * Maximum size of a request's frame in bytes. The log and the messages between nodes must be able
-   * to carry it.
+   * The maximum size of a request's frame in bytes. The log and the messages between nodes must be
+   * able to carry it.
    */
   readonly commandBytesMax: number;
   /** A connection with more unparsed input than this is closed. */
@@ -89,12 +89,13 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
   /** Classes of keyspace notifications, with `A` expanded; see `parseEventClasses`. */
   notifyKeyspaceEvents: string;
   /**
-   * Maximum number of keys tracked for client-side caching. Above it, the oldest ones are dropped,
-   * and their readers get an invalidation.
+   * The maximum number of keys tracked for client-side caching. Above it, the oldest ones are
+   * dropped, and their readers get an invalidation.
    */
   trackingTableKeysMax: number;
   /**
-   * Maximum age in ms of the state that reads after READONLY may see. 0: always the newest state.
+   * The maximum age in ms of the state that reads after READONLY may see. 0: always the newest
+   * state.
    */
   readonlyMaxAgeMs: number;
   /** The name of the master in SENTINEL MASTERS. */

@@ -24,9 +24,9 @@ export interface ReplicaOptions {
   /** Creates the id of a new cluster. Default: the cluster gets none. */
   readonly newClusterId?: () => string;
   readonly clock: Clock;
-  /** Unix ms. */
+  /** Returns the time in Unix ms. */
   readonly wallClock: () => number;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
   /** Runs a task once at the end of the current turn of the event loop. */
   readonly atEndOfTurn: (task: () => void) => void;
@@ -45,7 +45,7 @@ export interface ReplicaObserver {
 }
 
 export interface ReplicaLimits {
-  /** Maximum time that an operation waits before its client gets an error. */
+  /** The maximum time that an operation waits before its client gets an error. */
   readonly requestTimeoutMs: number;
   /**
    * How long after its own time-out a waiting command (BLPOP …) is answered at the latest when the
@@ -53,7 +53,7 @@ export interface ReplicaLimits {
    * `requestTimeoutMs`.
    */
   readonly waitGraceMs: number;
-  /** Maximum number of this node's batches in flight. */
+  /** The maximum number of this node's batches in flight. */
   readonly batchesInFlightMax: number;
   /** A batch of this size accepts no more operations. */
   readonly batchBytesMax: number;

@@ -1,4 +1,4 @@
-import { silentLogger } from '@kiwi/kernel';
+import { silentLogger, stoppableClock } from '@kiwi/kernel';
 import { KiwiStateMachine } from '@kiwi/state-machine';
 import type { LocalBatches } from '@kiwi/state-machine';
 import { BatchWindow } from './batching/batch-window.ts';
@@ -96,11 +96,18 @@ function foundationOf(options: ReplicaOptions, local: LocalBatches, endOfTurn: (
   const turn = new Turn(options.atEndOfTurn, endOfTurn);
   const answered = new AnsweredClients(turn);
   const runner = new OperationRunner(answered);
-  const base = { ...options, logger, limits, run, statistics, stateMachine, consensus };
-  const shared = { ...base, logFeatures, turn, answered, runner };
+  const clock = ownClockOf(options);
+  const base = { ...options, clock, logger, limits, run, statistics, stateMachine, consensus };
+  const shared = { ...base, outerClock: options.clock, logFeatures, turn, answered, runner };
   const progress = new ReplicationProgress(shared);
   const clocks = new Clocks(shared);
   return { ...shared, progress, clocks };
+}
+
+/** The timers of the parts end when the replica stops. */
+function ownClockOf({ clock, wallClock, atEndOfTurn }: ReplicaOptions) {
+  const [now, schedule] = [clock.now.bind(clock), clock.schedule.bind(clock)];
+  return stoppableClock({ now, schedule, wallClock, atEndOfTurn });
 }
 
 function lanesOf(foundation: Foundation) {

@@ -2,9 +2,9 @@ import type { WriteBatch } from './batching/write-batch.ts';
 
 /** Plain counters for INFO and metrics. */
 export class ReplicaStatistics {
-  /** Number of this node's applied batches. */
+  /** The number of this node's applied batches. */
   batches = 0;
-  /** Number of operations in these batches. */
+  /** The number of operations in these batches. */
   batchedOperations = 0;
   /** Keys deleted because their deadline had passed. */
   expiredKeys = 0;

@@ -1,4 +1,3 @@
-import { Socket } from 'node:net';
 import { ReplyDecoder, encodeCommand } from '@kiwi/resp-protocol';
 import type { Reply } from '@kiwi/resp-protocol';
 
@@ -8,6 +7,22 @@ export interface RemoteEnd {
   readonly port: number | null;
 }
 
+/** The console's end of a connection to the Redis server. */
+export interface ServerLine {
+  send(bytes: Buffer): void;
+  destroy(): void;
+}
+
+/** The server's view of a client in its own process. */
+export interface LocalClient {
+  readonly remote: RemoteEnd;
+  received(bytes: Buffer): void;
+  closed(): void;
+}
+
+/** Opens a connection to the Redis server of this process. */
+export type Connect = (client: LocalClient) => ServerLine;
+
 /** Why a connection gave no reply. */
 export class ConnectionEndedError extends Error {}
 
@@ -15,7 +30,8 @@ export class ConnectionEndedError extends Error {}
  * A Redis client within this process. The server treats it like any other connection: the same
  * sessions, users and limits.
  */
-export class LocalConnection extends Socket {
+export class LocalConnection {
+  readonly #line: ServerLine;
   readonly #replyBytesMax: number;
   readonly #decoder = new ReplyDecoder();
   readonly #replies: Reply[] = [];
@@ -24,19 +40,19 @@ export class LocalConnection extends Socket {
   #progressed: () => void = () => undefined;
 
   /** @param replyBytesMax the connection ends when all its replies together are longer */
-  constructor(remote: RemoteEnd, replyBytesMax: number) {
-    super();
-    // Getters of the prototype, which ask the system.
-    Object.defineProperty(this, 'remoteAddress', { value: remote.host });
-    Object.defineProperty(this, 'remotePort', { value: remote.port ?? undefined });
+  constructor(connect: Connect, remote: RemoteEnd, replyBytesMax: number) {
     this.#replyBytesMax = replyBytesMax;
-    this.once('close', () => this.#fail('The node closed the connection.'));
+    this.#line = connect({
+      remote,
+      received: (bytes) => this.#received(bytes),
+      closed: () => this.#fail('The node closed the connection.'),
+    });
   }
 
   /** Sends commands and returns their replies in order. Rejects with a ConnectionEndedError. */
   async run(commands: readonly (readonly string[])[]): Promise<readonly Reply[]> {
     const frames = commands.map((args) => encodeCommand(args));
-    this.emit('data', Buffer.concat(frames));
+    this.#line.send(Buffer.concat(frames));
     while (this.#replies.length < commands.length) {
       if (this.#failure !== null) throw this.#failure;
       await new Promise<void>((resolve) => (this.#progressed = resolve));
@@ -47,12 +63,14 @@ export class LocalConnection extends Socket {
   /** Ends the connection. Commands without a reply fail with this text. */
   giveUp(reason: string): void {
     this.#fail(reason);
-    this.destroy();
+    this.close();
   }
 
-  override _write(chunk: Buffer | string, encoding: BufferEncoding, written: () => void): void {
-    const bytes = typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
-    written();
+  close(): void {
+    this.#line.destroy();
+  }
+
+  #received(bytes: Buffer): void {
     this.#receivedBytes += bytes.length;
     if (this.#receivedBytes > this.#replyBytesMax) {
       const mebibytes = this.#replyBytesMax / 1024 / 1024;
@@ -63,14 +81,6 @@ export class LocalConnection extends Socket {
       this.#replies.push(reply);
     }
     this.#progressed();
-  }
-
-  override _writev(
-    chunks: { chunk: Buffer | string; encoding: BufferEncoding }[],
-    written: () => void,
-  ): void {
-    for (const { chunk, encoding } of chunks) this._write(chunk, encoding, () => undefined);
-    written();
   }
 
   #fail(reason: string): void {

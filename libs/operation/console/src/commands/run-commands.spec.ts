@@ -1,21 +1,23 @@
 import { describe, expect, test } from '@jest/globals';
 import { RequestParser } from '@kiwi/resp-protocol';
-import type { LocalConnection } from './local-connection.ts';
+import type { Connect } from './local-connection.ts';
 import { runCommands } from './run-commands.ts';
 
 const caller = { remote: { host: '10.0.0.9', port: 4711 }, credentials: null };
+const ignore = () => undefined;
 
 /** A server that answers each command with this text, in pieces of one byte. */
-function server(answer: (args: readonly string[]) => string, seen: string[][] = []) {
-  return (connection: LocalConnection): void => {
+function server(answer: (args: readonly string[]) => string, seen: string[][] = []): Connect {
+  return (client) => {
     const parser = new RequestParser();
-    connection.on('data', (chunk: Buffer) => {
+    const send = (chunk: Buffer): void => {
       parser.feed(chunk);
       for (let args = parser.next(); args !== null; args = parser.next()) {
         seen.push([...args]);
-        for (const character of answer(args)) connection.write(character, 'latin1');
+        for (const character of answer(args)) client.received(Buffer.from(character, 'latin1'));
       }
-    });
+    };
+    return { send, destroy: ignore };
   };
 }
 
@@ -57,15 +59,16 @@ describe('runCommands', () => {
   });
 
   test('gives up if the server closes the connection', async () => {
-    const connect = (connection: LocalConnection): void => void connection.destroy();
+    const connect: Connect = (client) => ({ send: () => client.closed(), destroy: ignore });
     const replies = await runCommands(connect, caller, one);
     expect(replies).toEqual([{ error: 'ERR The node closed the connection.' }]);
   });
 
   test('drops a reply that no page can show', async () => {
-    const connect = (connection: LocalConnection): void => {
-      connection.on('data', () => void connection.write(Buffer.alloc(17 * 1024 * 1024, '+')));
-    };
+    const connect: Connect = (client) => ({
+      send: () => client.received(Buffer.alloc(17 * 1024 * 1024, '+')),
+      destroy: ignore,
+    });
     const replies = await runCommands(connect, caller, one);
     expect(replies).toEqual([{ error: expect.stringContaining('longer than 16 MiB') }]);
   });

@@ -2,7 +2,7 @@ import type { BasicCredentials } from '@kiwi/admin-api';
 import type { Reply } from '@kiwi/resp-protocol';
 import type { CommandReply } from '../browser/console-data.ts';
 import { ConnectionEndedError, LocalConnection } from './local-connection.ts';
-import type { RemoteEnd } from './local-connection.ts';
+import type { Connect, RemoteEnd } from './local-connection.ts';
 
 /** Maximum size of all replies to one request. */
 const replyBytesMax = 16 * 1024 * 1024;
@@ -24,21 +24,19 @@ export interface CommandCaller {
 /**
  * Runs commands on a new connection of the user, one after the other. The reply to each is in its
  * place. If the login fails, its error is the reply to all.
- * @param connect gives the connection to the Redis server
  */
 export async function runCommands(
-  connect: (connection: LocalConnection) => void,
+  connect: Connect,
   { remote, credentials }: CommandCaller,
   { database, commands }: CommandRequest,
   timeoutMs = defaultTimeoutMs,
 ): Promise<readonly CommandReply[]> {
-  const connection = new LocalConnection(remote, replyBytesMax);
+  const connection = new LocalConnection(connect, remote, replyBytesMax);
   const timer = setTimeout(() => {
     const text = `There is no reply after ${timeoutMs / 1000} s. A change may still happen.`;
     connection.giveUp(text);
   }, timeoutMs);
   try {
-    connect(connection);
     const login = credentials === null ? [] : ['AUTH', credentials.name, credentials.password];
     const opening = [['HELLO', '2', ...login, 'SETNAME', 'kiwi-console']];
     if (database !== 0) opening.push(['SELECT', String(database)]);
@@ -50,7 +48,7 @@ export async function runCommands(
     return commands.map(() => ({ error: `ERR ${error.message}` }));
   } finally {
     clearTimeout(timer);
-    connection.destroy();
+    connection.close();
   }
 }
 

@@ -1,6 +1,7 @@
 import { AccessCheck, commandRuleCheck, hashPassword } from '@kiwi/access-control';
 import type { CommandRuleCheck, User } from '@kiwi/access-control';
 import type { CommandTable } from '@kiwi/commands';
+import type { ProcessView } from '../environment/process-view.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { AccessLog } from './access-log.ts';
 import type { ConfiguredUsers } from './configured-users.ts';
@@ -13,6 +14,7 @@ export interface AccessControlOptions {
   readonly commands: CommandTable;
   readonly settings: Pick<ServerSettings, 'requirepass' | 'protectedMode' | 'renamedCommands'>;
   readonly log: AccessLog;
+  readonly process: ProcessView;
 }
 
 /** Decides who may use this node, and for what. All protocols use it. */
@@ -24,13 +26,15 @@ export class AccessControl {
   /** Null if all commands have their names. */
   readonly renamed: RenamedCommands | null;
   readonly #settings: AccessControlOptions['settings'];
+  readonly #process: ProcessView;
   /** The user `default` of this node, and the values from which it was derived. */
   #default: { readonly user: User; readonly from: User; readonly requirepass: string } | null =
     null;
 
-  constructor({ users, commands, settings, log }: AccessControlOptions) {
+  constructor({ users, commands, settings, log, process }: AccessControlOptions) {
     this.configured = users;
     this.#settings = settings;
+    this.#process = process;
     this.log = log;
     this.check = new AccessCheck(() => commands);
     this.checkRule = commandRuleCheck(commands, isForeignName);
@@ -54,7 +58,7 @@ export class AccessControl {
     return user;
   }
 
-  /** By name. */
+  /** Lists the users in the order of their names. */
   get users(): readonly User[] {
     return this.configured.inForce.all.map((user) =>
       user.name === 'default' ? this.defaultUser : user,
@@ -79,7 +83,11 @@ export class AccessControl {
    * serves only its own machine.
    */
   admits(address: string | undefined): boolean {
-    return !this.#settings.protectedMode || !this.defaultUser.isOpen || isOwnMachine(address);
+    return (
+      !this.#settings.protectedMode ||
+      !this.defaultUser.isOpen ||
+      isOwnMachine(address, this.#process)
+    );
   }
 
   /** Whether a user may run all commands of the category `@admin`. */

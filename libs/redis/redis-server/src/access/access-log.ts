@@ -24,7 +24,7 @@ export interface AccessLogEntry extends AccessDenial {
 /** Equal denials within this time are combined if they are among the newest entries. */
 const groupingMs = 60_000;
 const comparedMax = 10;
-/** Maximum stored length of names and keys, because clients choose them. */
+/** The maximum stored length of names and keys, because clients choose them. */
 const textLengthMax = 1024;
 
 /** The latest denials on this node. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { User, Users } from '@kiwi/access-control';
-import { silentLogger } from '@kiwi/kernel';
+import { realClock, silentLogger } from '@kiwi/kernel';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { ServerSettings } from '../settings.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
@@ -22,6 +22,7 @@ describe('A node with configured users', () => {
         users: names.map((name) => new User(name)),
         record: { read, write: (written) => (text = written) },
         logger: silentLogger,
+        clock: realClock,
         onSettled: () => undefined,
         cluster: {
           copy,

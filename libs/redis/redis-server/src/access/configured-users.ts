@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import { formatUserFile, Users } from '@kiwi/access-control';
 import type { StoredUser, User } from '@kiwi/access-control';
-import type { Logger } from '@kiwi/kernel';
+import { pause } from '@kiwi/kernel';
+import type { Logger, Timers } from '@kiwi/kernel';
 import type { UserFile } from './user-file.ts';
 
 /** The pause between two attempts to give the cluster the users. */
@@ -23,12 +23,13 @@ export interface ClusterUsers {
 }
 
 export interface ConfiguredUsersOptions {
-  /** Those of the ACL file or of `server.users`. */
+  /** The users of the ACL file or of `server.users`. */
   readonly users: readonly User[];
   readonly cluster: ClusterUsers;
   /** Keeps the digest of the configured users that this node has dealt with last. */
   readonly record: UserFile | null;
   readonly logger: Logger;
+  readonly clock: Timers;
   /** Called when the users of the cluster take over. */
   readonly onSettled: () => void;
 }
@@ -83,7 +84,7 @@ export class ConfiguredUsers {
     for (let ms = retryMs; this.#isRunning && this.#pending !== null; ms += retryMs) {
       const failure = await this.#options.cluster.adopt(this.#pending.list(), this.#replaces);
       if (failure === null) this.#takeClusterUsers();
-      else await pause(Math.min(ms, retryMsMax), null, { ref: false });
+      else await pause(this.#options.clock, Math.min(ms, retryMsMax));
     }
   }
 

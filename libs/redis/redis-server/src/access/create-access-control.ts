@@ -1,6 +1,7 @@
 import { commandRuleCheck } from '@kiwi/access-control';
 import type { CommandTable } from '@kiwi/commands';
 import type { RedisServerOptions } from '../redis-server.ts';
+import type { ServerContext } from '../session/server-context.ts';
 import type { SessionRegistry } from '../session/session-registry.ts';
 import { AccessControl } from './access-control.ts';
 import { AccessLog } from './access-log.ts';
@@ -18,6 +19,7 @@ export function createAccessControl(
   options: RedisServerOptions,
   commands: CommandTable,
   sessions: SessionRegistry,
+  { clock, process }: Pick<ServerContext, 'clock' | 'process'>,
 ): AccessControl {
   const { settings, predecessor, userFile = null, usersRecord = null, logger } = options;
   const cluster = options.shards?.users ?? usersInOwnLog(options);
@@ -28,6 +30,7 @@ export function createAccessControl(
       cluster,
       record: usersRecord,
       logger,
+      clock,
       onSettled: () => {
         for (const session of sessions) session.access.clusterUsersTookOver();
       },
@@ -36,8 +39,8 @@ export function createAccessControl(
     users.clusterChanged();
     for (const session of sessions) session.access.usersChanged();
   };
-  const log = new AccessLog(options.wallClock, () => settings.aclLogLengthMax);
-  return new AccessControl({ users, commands, settings, log });
+  const log = new AccessLog(clock.wallClock, () => settings.aclLogLengthMax);
+  return new AccessControl({ users, commands, settings, log, process });
 }
 
 function usersInOwnLog({ replica, node, persistence }: RedisServerOptions): ClusterUsers {

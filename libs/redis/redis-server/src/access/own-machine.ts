@@ -1,15 +1,13 @@
-import { networkInterfaces } from 'node:os';
+import type { ProcessView } from '../environment/process-view.ts';
 
 const loopback = /^(?:(?:::ffff:)?127\.\d+\.\d+\.\d+|::1)$/i;
 
 /** Whether a connection comes from this machine, by the address of its other side. */
-export function isOwnMachine(address: string | undefined): boolean {
+export function isOwnMachine(address: string | undefined, process: ProcessView): boolean {
   if (address === undefined) return false;
   if (loopback.test(address)) return true;
   const plain = address.replace(/^::ffff:/i, '').replace(/%.*$/, '');
-  return Object.values(networkInterfaces()).some(
-    (ends) => ends?.some((end) => end.address === plain) === true,
-  );
+  return process.ownAddresses().includes(plain);
 }
 
 /** The answer to others while the node has no password. */

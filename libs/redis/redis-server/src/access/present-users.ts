@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { pause } from '@kiwi/kernel';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import type { Session } from '../session/session.ts';
 
@@ -24,11 +24,11 @@ export class PresentUsers {
 
   /** An error line, `mustWait`, or null if a command may run. */
   check({ data, session: own, whileBusy }: RegisteredCommand): string | typeof mustWait | null {
-    const { access, catchUp, node, shards } = this.#session.context;
+    const { access, catchUp, clock, node, shards } = this.#session.context;
     const isLogged = own?.logged !== undefined;
     // The configured users would get lost by a change of users, or undo it.
     if (isLogged && own.logFeature === undefined && access.configured.arePending) {
-      const timeout = () => pause(configuredUsersWaitMs, usersPending, { ref: false });
+      const timeout = () => pause(clock, configuredUsersWaitMs).then(() => usersPending);
       return this.#wait(() =>
         Promise.race([access.configured.settled.then(() => null), timeout()]),
       );
@@ -48,7 +48,7 @@ export class PresentUsers {
       this.#failure = failure;
       session.resume();
       // The commands that have arrived meanwhile share the failure.
-      setImmediate(() => (this.#failure = null));
+      session.context.clock.atEndOfTurn(() => (this.#failure = null));
     });
     return mustWait;
   }

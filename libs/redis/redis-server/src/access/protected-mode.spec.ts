@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { realProcess } from '../environment/process-view.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { isOwnMachine } from './own-machine.ts';
 
@@ -33,13 +34,13 @@ describe('protected mode', () => {
 
 describe('isOwnMachine', () => {
   it.each(['127.0.0.1', '127.8.9.10', '::1', '::ffff:127.0.0.1'])('is true for %s', (address) => {
-    expect(isOwnMachine(address)).toBe(true);
+    expect(isOwnMachine(address, realProcess)).toBe(true);
   });
 
   it.each(['192.0.2.1', '2001:db8::1', '::ffff:192.0.2.1', '127.0.0.1.example', undefined])(
     'is false for %s',
     (address) => {
-      expect(isOwnMachine(address)).toBe(false);
+      expect(isOwnMachine(address, realProcess)).toBe(false);
     },
   );
 });

@@ -32,7 +32,7 @@ export class SessionAccess {
     return this.#hasLoggedIn || this.#session.context.access.defaultUser.isOpen;
   }
 
-  /** As on a new connection. */
+  /** Makes the client the user that a new connection has. */
   reset(): void {
     const { access, catchUp } = this.#session.context;
     this.#user = access.defaultUser;
@@ -42,7 +42,7 @@ export class SessionAccess {
     this.#update();
   }
 
-  /** For a guest, whose client has logged in at another process. */
+  /** A guest calls it, because its client has logged in at another process. */
   actAs(user: User): void {
     this.#user = user;
     this.#hasLoggedIn = true;
@@ -123,7 +123,8 @@ export class SessionAccess {
       if (listens && !after.isOpen) session.destroy();
     }
     this.#update();
-    if (session.isBlocked && !this.isFree) setImmediate(() => this.#checkBlocked());
+    if (session.isBlocked && !this.isFree)
+      session.context.clock.atEndOfTurn(() => this.#checkBlocked());
   }
 
   /**

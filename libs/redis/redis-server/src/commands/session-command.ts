@@ -20,7 +20,7 @@ export interface SessionCommand extends CommandInfo {
   readonly inSubscribedMode?: boolean;
   /** Runs immediately between MULTI and EXEC instead of being queued. */
   readonly runsInTransaction?: boolean;
-  /** For a container. Some subcommands may read keys. */
+  /** Only a container has subcommands. Some of them may read keys. */
   readonly subcommands?: readonly (SessionCommand | DataCommand)[];
   /**
    * For commands that change replicated state: returns the call that is logged instead of `run`.

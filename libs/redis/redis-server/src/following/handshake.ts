@@ -1,3 +1,4 @@
+import { logIn, LoginError } from '@kiwi/redis-client';
 import type { StreamPosition } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -15,27 +16,39 @@ export interface Continuation {
   readonly offset: number;
 }
 
-/** Signs in as a replica and asks for what comes after a position (null: for everything). */
+/** Logs in as a replica and asks for what comes after a position (null: for everything). */
 export async function startReplication(
   connection: SourceConnection,
-  { port, masteruser, masterauth }: HandshakeSettings,
+  settings: HandshakeSettings,
   position: StreamPosition | null,
 ): Promise<Continuation> {
-  if (masterauth !== '') {
-    const name = masteruser === '' ? [] : [masteruser];
-    const reply = await connection.ask('AUTH', ...name, masterauth);
-    if (!reply.startsWith('+')) throw new Error(`it refused masterauth: ${reply.slice(1)}`);
-  }
-  const greeting = await connection.ask('PING');
-  if (greeting.startsWith('-NOAUTH')) throw new Error('it needs a password: set masterauth');
-  if (!greeting.startsWith('+')) throw new Error(greeting.slice(1));
+  await logInAsReplica(connection, settings);
   // Older releases do not know all of these, and can do without.
-  await connection.ask('REPLCONF', 'listening-port', String(port));
+  await connection.ask('REPLCONF', 'listening-port', String(settings.port));
   await connection.ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'all-shards');
   // Valkey sends deadlines of hash fields only to a replica that knows them.
   await connection.ask('REPLCONF', 'version', valkeyVersion);
   const wanted = position === null ? ['?', '-1'] : [position.replicationId, nextAfter(position)];
   return continuationOf(await connection.ask('PSYNC', ...wanted), position);
+}
+
+/** Its errors name the setting that the operator must change. */
+async function logInAsReplica(
+  connection: SourceConnection,
+  { masteruser, masterauth }: HandshakeSettings,
+): Promise<void> {
+  const credentials = { user: masteruser || null, password: masterauth || null };
+  try {
+    await logIn((...args) => connection.ask(...args), credentials);
+  } catch (error) {
+    if (!(error instanceof LoginError)) throw error;
+    const messages = {
+      refused: `it refused masterauth: ${error.reply}`,
+      required: 'it needs a password: set masterauth',
+      unusable: error.reply,
+    };
+    throw new Error(messages[error.reason], { cause: error });
+  }
 }
 
 /** Redis counts bytes from 1. */

@@ -7,6 +7,7 @@ import type { MemoryNode } from '@kiwi/replica/testing';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
 import { digestOf } from '../commands/debug/data-digest.ts';
+import { environmentOf } from '../environment/server-environment.ts';
 import { defaultSettings } from '../settings.ts';
 import { contentOf } from '../testing/redis-copy.ts';
 import { until } from '../testing/until.ts';
@@ -32,6 +33,7 @@ describeWithRedis('Members that lose their leader', () => {
     upstreams = cluster.nodes.map(
       ({ replica }) =>
         new UpstreamLink({
+          ...environmentOf(),
           shards: null,
           ...{ replica, logger: silentLogger, settings: defaultSettings, tls: () => ({}) },
         }),

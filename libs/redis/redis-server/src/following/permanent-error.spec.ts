@@ -7,6 +7,7 @@ import { MemoryCluster } from '@kiwi/replica/testing';
 import type { MemoryNode } from '@kiwi/replica/testing';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
+import { environmentOf } from '../environment/server-environment.ts';
 import { defaultSettings } from '../settings.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { PartialRedis } from '../testing/partial-redis.ts';
@@ -105,6 +106,7 @@ itWithRedis(
     cleanups.push(() => cluster.stop());
     for (const { replica } of cluster.nodes) {
       const upstream = new UpstreamLink({
+        ...environmentOf(),
         ...{ replica, shards: null, logger: silentLogger },
         ...{ settings: defaultSettings, tls: () => ({}) },
       });

@@ -1,4 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { pause } from '@kiwi/kernel';
+import type { Timers } from '@kiwi/kernel';
 import type { FollowedStep, Replica } from '@kiwi/replica';
 import { FailedCommand } from './permanent-error.ts';
 
@@ -17,6 +18,7 @@ export interface PieceEnd {
 
 export interface PieceQueueOptions {
   readonly replica: Replica;
+  readonly clock: Timers;
   readonly link: string;
   /** The position in the replicated state. */
   readonly offset: number;
@@ -84,7 +86,10 @@ export class PieceQueue {
       await new Promise<void>((resolve) => (this.#progressed = resolve));
     }
     if (this.#failure !== null) throw this.#failure;
-    const { replica, signal } = this.#options;
-    while (replica.memory.isFull) await pause(roomCheckMs, undefined, { signal });
+    const { replica, clock, signal } = this.#options;
+    while (replica.memory.isFull) {
+      await pause(clock, roomCheckMs, signal);
+      signal.throwIfAborted();
+    }
   }
 }

@@ -1,56 +1,51 @@
-import { connect as connectPlain, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectEncrypted } from 'node:tls';
-import type { ConnectionOptions } from 'node:tls';
+import type { Timers } from '@kiwi/kernel';
+import type { Endpoint } from '@kiwi/redis-client';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import type { ServerEnvironment } from '../environment/server-environment.ts';
 
 /** Redis sends something at least every ten seconds. */
 const silenceMaxMs = 60_000;
+const silence = 'it sent nothing for a minute';
 /** Lines are replies and announcements. */
 const lineBytesMax = 64 * 1024;
 const lineFeed = 0x0a;
-
-/** How to reach a Redis. */
-export interface SourceAddress {
-  readonly host: string;
-  readonly port: number;
-  /** Null for a connection without TLS. */
-  readonly tls: ConnectionOptions | null;
-}
 
 /** A connection to a Redis that sends lines first, then data. It is read only as fast as used. */
 export class SourceConnection {
   readonly #socket: Duplex;
   readonly #chunks: AsyncIterator<Buffer>;
+  readonly #clock: Timers | null;
   #unread: Buffer | null = null;
 
-  constructor(socket: Duplex) {
+  /** @param clock with it, a read fails when the Redis stays silent for a minute */
+  constructor(socket: Duplex, clock: Timers | null = null) {
+    this.#clock = clock;
     this.#socket = socket;
     this.#chunks = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
   }
 
   /** Rejects when the connection fails or `signal` aborts, which also ends it later. */
   static async open(
-    { host, port, tls }: SourceAddress,
+    { clock, dial }: Pick<ServerEnvironment, 'clock' | 'dial'>,
+    endpoint: Endpoint,
     signal: AbortSignal,
   ): Promise<SourceConnection> {
     signal.throwIfAborted();
-    const socket =
-      tls === null
-        ? connectPlain({ host, port })
-        : connectEncrypted({ host, port, ...certificateName(host), ...tls });
-    socket.setNoDelay(true);
-    socket.setTimeout(silenceMaxMs, () =>
-      socket.destroy(new Error('it sent nothing for a minute')),
-    );
-    const abort = () => socket.destroy(new Error('no longer needed'));
-    signal.addEventListener('abort', abort, { once: true });
-    socket.once('close', () => signal.removeEventListener('abort', abort));
-    await new Promise<void>((resolve, reject) => {
-      socket.once(tls === null ? 'connect' : 'secureConnect', resolve);
-      socket.once('error', (error) => reject(firstOf(error)));
-    });
-    return new SourceConnection(socket);
+    const end = new AbortController();
+    const abort = () => end.abort(new Error('no longer needed'));
+    const forget = () => signal.removeEventListener('abort', abort);
+    signal.addEventListener('abort', abort);
+    const cancel = clock.schedule(silenceMaxMs, () => end.abort(new Error(silence)));
+    try {
+      const socket = await dial(endpoint, end.signal);
+      return new SourceConnection(socket.once('close', forget), clock);
+    } catch (error) {
+      forget();
+      throw error;
+    } finally {
+      cancel();
+    }
   }
 
   send(...args: readonly string[]): void {
@@ -84,7 +79,8 @@ export class SourceConnection {
     const unread = this.#unread;
     this.#unread = null;
     if (unread !== null) return unread;
-    const { value, done } = await this.#chunks.next();
+    const cancel = this.#clock?.schedule(silenceMaxMs, () => this.close(new Error(silence)));
+    const { value, done } = await this.#chunks.next().finally(cancel);
     if (done === true) throw new Error('it closed the connection');
     return value;
   }
@@ -98,14 +94,4 @@ export class SourceConnection {
   close(reason?: Error): void {
     this.#socket.destroy(reason);
   }
-}
-
-/** For a name with several addresses, Node.js reports one error without a text around theirs. */
-function firstOf(error: Error & { readonly errors?: readonly Error[] }): Error {
-  return error.errors?.[0] ?? error;
-}
-
-/** The name that the certificate must have. TLS does not allow an address there. */
-function certificateName(host: string): { readonly servername?: string } {
-  return isIP(host) === 0 ? { servername: host } : {};
 }

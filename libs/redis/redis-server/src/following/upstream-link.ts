@@ -1,10 +1,10 @@
-import { randomUUID } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
-import type { Logger } from '@kiwi/kernel';
+import { pause, randomUuid, repeat } from '@kiwi/kernel';
+import type { Cancel, Logger } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 import { followingArguments } from '@kiwi/state-machine';
 import type { StoredFollowing } from '@kiwi/state-machine';
+import type { ServerEnvironment } from '../environment/server-environment.ts';
 import { FailedCommand, PermanentError } from './permanent-error.ts';
 import { UpstreamReader } from './upstream-reader.ts';
 import type { UpstreamSettings } from './upstream-reader.ts';
@@ -14,7 +14,7 @@ const lookMs = 100;
 const retryMs = 1_000;
 const unknownStream = '0'.repeat(40);
 
-export interface UpstreamLinkOptions {
+export interface UpstreamLinkOptions extends Omit<ServerEnvironment, 'process'> {
   readonly replica: Replica;
   /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: ShardNetwork | null;
@@ -41,7 +41,7 @@ interface Attempt {
 export class UpstreamLink {
   readonly #options: UpstreamLinkOptions;
   readonly #replica: Replica;
-  #timer: NodeJS.Timeout | null = null;
+  #stopLooking: Cancel | null = null;
   #attempt: Attempt | null = null;
 
   constructor(options: UpstreamLinkOptions) {
@@ -50,12 +50,11 @@ export class UpstreamLink {
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#look(), lookMs);
-    this.#timer.unref();
+    this.#stopLooking = repeat(this.#options.clock, lookMs, () => this.#look());
   }
 
   stop(): void {
-    if (this.#timer !== null) clearInterval(this.#timer);
+    this.#stopLooking?.();
     this.#end();
   }
 
@@ -85,7 +84,7 @@ export class UpstreamLink {
     while (!signal.aborted) {
       const isOpen = await this.#open(attempt, fault?.message ?? '');
       if (fault !== null || !isOpen) {
-        await pause(retryMs, undefined, { signal }).catch(() => undefined);
+        await pause(this.#options.clock, retryMs, signal);
       }
       if (!isOpen || signal.aborted) continue;
       const next: Error = await this.#link(attempt).catch((error: Error) => error);
@@ -108,7 +107,7 @@ export class UpstreamLink {
         await Promise.all(changes.map((change) => this.#replica.followed.change(change)));
         return;
       } catch {
-        await pause(retryMs, undefined, { signal }).catch(() => undefined);
+        await pause(this.#options.clock, retryMs, signal);
       }
     }
   }
@@ -120,7 +119,7 @@ export class UpstreamLink {
     }
     // Members of an earlier release cannot halt, and have moved past a failed command. A position
     // in a stream that no Redis knows makes their next link copy everything again.
-    const ended = followingArguments.link(randomUUID(), message);
+    const ended = followingArguments.link(randomUuid(this.#options.random), message);
     if (!(fault instanceof FailedCommand) || this.#state?.data !== 'complete') return [ended];
     const position = { replicationId: unknownStream, offset: fault.offset, database: 0 };
     return [followingArguments.synced(link, position), ended];
@@ -149,7 +148,7 @@ export class UpstreamLink {
     if (attempt.link !== null && state?.link === attempt.link && !state.isLinked) {
       if (state.data !== 'partial' && state.fault === fault) return true;
     }
-    const id = randomUUID();
+    const id = randomUuid(this.#options.random);
     try {
       await this.#replica.followed.change(followingArguments.link(id, fault));
     } catch {

@@ -1,8 +1,10 @@
 import type { ConnectionOptions } from 'node:tls';
+import { repeat } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 import { followingArguments } from '@kiwi/state-machine';
 import type { StoredFollowing, StreamPosition } from '@kiwi/state-machine';
+import type { ServerEnvironment } from '../environment/server-environment.ts';
 import type { ServerSettings } from '../settings.ts';
 import { CommandStream } from './command-stream.ts';
 import { loadSnapshot } from './full-resync.ts';
@@ -16,7 +18,7 @@ import type { ShardNetwork } from '../shards/shard-network.ts';
 import { mergedStreamId } from '../shards/replication/merged-stream.ts';
 
 const pieceBytes = 256 * 1024;
-/** As in Redis. It also keeps the connection alive. */
+/** A Redis replica acknowledges this often, too. That also keeps the connection alive. */
 const acknowledgeMs = 1_000;
 
 export type UpstreamSettings = Pick<
@@ -24,7 +26,7 @@ export type UpstreamSettings = Pick<
   'port' | 'masteruser' | 'masterauth' | 'tlsReplication'
 >;
 
-export interface UpstreamReaderOptions {
+export interface UpstreamReaderOptions extends Pick<ServerEnvironment, 'clock' | 'dial'> {
   readonly replica: Replica;
   /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: ShardNetwork | null;
@@ -54,12 +56,16 @@ export class UpstreamReader {
     this.#signal = signal;
   }
 
-  /** Never resolves: it rejects with the reason for the end. */
+  /** It never resolves, and rejects with the reason for the end. */
   async run(state: StoredFollowing): Promise<never> {
-    const { logger, settings, tls } = this.#options;
+    const { logger, settings, tls, clock } = this.#options;
     const { host, port } = state;
-    const connection = await SourceConnection.open({ host, port, tls }, this.#signal);
-    const acknowledging = setInterval(() => this.#acknowledge(connection), acknowledgeMs);
+    const connection = await SourceConnection.open(
+      this.#options,
+      { host, port, tls },
+      this.#signal,
+    );
+    const stopAcknowledging = repeat(clock, acknowledgeMs, () => this.#acknowledge(connection));
     try {
       const known = state.data === 'complete' && state.loss === undefined ? state : null;
       const continuation = await startReplication(connection, settings, known);
@@ -71,7 +77,7 @@ export class UpstreamReader {
       // The connection may have ended before the failure could close it.
       throw this.#failure ?? error;
     } finally {
-      clearInterval(acknowledging);
+      stopAcknowledging();
       connection.close();
     }
   }
@@ -112,8 +118,9 @@ export class UpstreamReader {
   }
 
   #pieces(connection: SourceConnection, offset: number): PieceQueue {
+    const { replica, clock } = this.#options;
     return new PieceQueue({
-      ...{ replica: this.#options.replica, link: this.#id, offset, signal: this.#signal },
+      ...{ replica, clock, link: this.#id, offset, signal: this.#signal },
       onLost: (reason) => {
         this.#failure = reason;
         connection.close(reason);

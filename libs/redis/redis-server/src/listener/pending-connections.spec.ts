@@ -1,9 +1,11 @@
 import { Socket, connect, createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { realClock } from '@kiwi/kernel';
 import { RespClient } from '@kiwi/resp-protocol/testing';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { until } from '../testing/until.ts';
+import { realProcess } from '../environment/process-view.ts';
 import { ServerStatistics } from '../server-statistics.ts';
 import { SessionRegistry } from '../session/session-registry.ts';
 import { defaultSettings } from '../settings.ts';
@@ -84,8 +86,8 @@ describe('PendingConnections', () => {
     const pendingConnections = new PendingConnections({
       settings: defaultSettings,
       sessions: new SessionRegistry(),
-      statistics: new ServerStatistics(),
-      wallClock: () => now,
+      statistics: new ServerStatistics(realProcess),
+      clock: { ...realClock, wallClock: () => now },
     });
     const [silent, begun] = [new Socket(), new Socket()];
     for (const socket of [silent, begun]) pendingConnections.enter(socket);

@@ -1,4 +1,5 @@
-import type { Socket } from 'node:net';
+import type { Clock } from '@kiwi/kernel';
+import type { ClientSocket } from '../connection/client-socket.ts';
 import type { ServerStatistics } from '../server-statistics.ts';
 import type { SessionRegistry } from '../session/session-registry.ts';
 import type { ServerSettings } from '../settings.ts';
@@ -10,14 +11,14 @@ import type { ServerSettings } from '../settings.ts';
 const refusalMs = 1_000;
 
 /**
- * Maximum time that a connection may stay silent. Client libraries open some of their connections
- * early.
+ * The maximum time that a connection may stay silent. Client libraries open some of their
+ * connections early.
  */
 const silentMsMax = 10 * 60_000;
-/** Maximum time from the first byte until the protocol is known. */
+/** The maximum time from the first byte until the protocol is known. */
 const firstLineMsMax = 10_000;
 
-/** Unix ms. */
+/** Its times are Unix ms. */
 interface PendingConnection {
   readonly sinceMs: number;
   deadlineMs: number;
@@ -27,11 +28,10 @@ export interface PendingConnectionsOptions {
   readonly settings: ServerSettings;
   readonly sessions: SessionRegistry;
   readonly statistics: ServerStatistics;
-  /** Unix ms. */
-  readonly wallClock: () => number;
+  readonly clock: Clock;
 }
 
-const limitReached = 'ERR max number of clients reached';
+export const limitReached = 'ERR max number of clients reached';
 
 /**
  * Connections whose protocol is not known yet. Most will be Redis clients, so they count as
@@ -41,8 +41,11 @@ const limitReached = 'ERR max number of clients reached';
 export class PendingConnections {
   readonly #options: PendingConnectionsOptions;
   /** Connections within the limit. */
-  readonly #sockets = new Map<Socket, PendingConnection>();
-  readonly #beyondLimit = new Set<Socket>();
+  readonly #sockets = new Map<ClientSocket, PendingConnection>();
+  readonly #beyondLimit = new Set<ClientSocket>();
+  /** Connections that wait for a timer of the server, which ends with the server. */
+  readonly #waiting = new Set<ClientSocket>();
+  #isClosed = false;
 
   constructor(options: PendingConnectionsOptions) {
     this.#options = options;
@@ -59,40 +62,56 @@ export class PendingConnections {
     return sessions.size + this.size >= settings.maxclients;
   }
 
-  enter(socket: Socket): void {
-    const { settings, wallClock } = this.#options;
+  enter(socket: ClientSocket): void {
+    const { settings, clock } = this.#options;
     if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
     socket.once('close', () => this.leave(socket));
     if (!this.isFull) {
-      const sinceMs = wallClock();
+      const sinceMs = clock.wallClock();
       this.#sockets.set(socket, { sinceMs, deadlineMs: sinceMs + silentMsMax });
       return;
     }
     this.#beyondLimit.add(socket);
-    setTimeout(() => {
+    this.hold(socket);
+    this.#options.clock.schedule(refusalMs, () => {
       if (this.#beyondLimit.delete(socket)) this.refuse(socket);
-    }, refusalMs).unref();
+    });
   }
 
   /** The first bytes have arrived, but do not show the protocol yet. */
-  hasBegun(socket: Socket): void {
+  hasBegun(socket: ClientSocket): void {
     const pending = this.#sockets.get(socket);
-    if (pending !== undefined) pending.deadlineMs = this.#options.wallClock() + firstLineMsMax;
+    if (pending !== undefined)
+      pending.deadlineMs = this.#options.clock.wallClock() + firstLineMsMax;
   }
 
   /**
    * The protocol is known now, or the connection has closed. Returns whether it was within the
    * limit.
    */
-  leave(socket: Socket): boolean {
+  leave(socket: ClientSocket): boolean {
     this.#beyondLimit.delete(socket);
+    this.#waiting.delete(socket);
     return this.#sockets.delete(socket);
+  }
+
+  /** The connection waits for a timer until it leaves. `close` ends that wait. */
+  hold(socket: ClientSocket): void {
+    if (this.#isClosed) return socket.destroySoon();
+    this.#waiting.add(socket);
+    socket.once('close', () => this.#waiting.delete(socket));
+  }
+
+  /** The server has stopped, so no timer will end the connections that wait for one. */
+  close(): void {
+    this.#isClosed = true;
+    for (const socket of this.#waiting) socket.destroy();
   }
 
   /** Closes the connections that have taken too long. */
   closeOverdue(): void {
-    const { settings, wallClock } = this.#options;
-    const now = wallClock();
+    const { settings, clock } = this.#options;
+    const now = clock.wallClock();
     const oldest = settings.timeoutS === 0 ? 0 : now - settings.timeoutS * 1000;
     for (const [socket, { sinceMs, deadlineMs }] of this.#sockets) {
       if (sinceMs < oldest || deadlineMs < now) socket.destroy();
@@ -100,17 +119,20 @@ export class PendingConnections {
   }
 
   /** Rejects a client, and closes the connection after it has read the error. */
-  refuse(socket: Socket, error = limitReached): void {
+  refuse(socket: ClientSocket, error = limitReached): void {
     this.#options.statistics.connectionsRejected++;
     socket.on('error', () => socket.destroy());
     socket.end(`-${error}\r\n`);
     // Discard its input. Unread input would keep the half-closed connection open forever.
     socket.removeAllListeners('data').resume();
-    setTimeout(() => socket.destroy(), refusalMs).unref();
+    this.hold(socket);
+    this.#options.clock.schedule(refusalMs, () => socket.destroy());
   }
 
-  /** As `refuse`, but without waiting for the client, because no file descriptor is left. */
-  cut(socket: Socket): void {
+  /**
+   * Works like `refuse`, but without waiting for the client, because no file descriptor is left.
+   */
+  cut(socket: ClientSocket): void {
     this.#options.statistics.connectionsRejected++;
     socket.on('error', () => undefined);
     socket.write(`-${limitReached}\r\n`);

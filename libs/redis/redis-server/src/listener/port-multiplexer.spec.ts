@@ -2,6 +2,8 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { realClock } from '@kiwi/kernel';
+import { realProcess } from '../environment/process-view.ts';
 import { ServerStatistics } from '../server-statistics.ts';
 import { SessionRegistry } from '../session/session-registry.ts';
 import { defaultSettings } from '../settings.ts';
@@ -77,8 +79,8 @@ describe('PortMultiplexer', () => {
     const pendingConnections = new PendingConnections({
       settings: defaultSettings,
       sessions: new SessionRegistry(),
-      statistics: new ServerStatistics(),
-      wallClock: Date.now,
+      statistics: new ServerStatistics(realProcess),
+      clock: realClock,
     });
     const multiplexer = new PortMultiplexer(handlers, pendingConnections);
     server = createServer({ allowHalfOpen: true }, (socket) => multiplexer.accept(socket));

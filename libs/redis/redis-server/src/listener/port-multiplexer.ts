@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { ClientSocket } from '../connection/client-socket.ts';
 import type { PendingConnections } from './pending-connections.ts';
 
 /** The protocol of a connection. */
@@ -40,12 +41,12 @@ export function detectProtocol(start: Buffer): Protocol | null {
 }
 
 /** Receives a paused connection whose first bytes were put back. */
-export type ConnectionHandler = (socket: Socket) => void;
+export type ConnectionHandler<S = Socket> = (socket: S) => void;
 
 /** The handlers of a port. */
-export interface PortHandlers extends Readonly<Record<Protocol, ConnectionHandler>> {
+export interface PortHandlers<S = Socket> extends Readonly<Record<Protocol, ConnectionHandler<S>>> {
   /** For links between the processes of shards, if this port accepts them. */
-  readonly link?: ConnectionHandler | undefined;
+  readonly link?: ConnectionHandler<S> | undefined;
 }
 
 /** The first byte of such a link. */
@@ -59,18 +60,18 @@ const tlsRefusal = '-ERR This port does not speak TLS\r\n';
 
 /**
  * Serves all protocols of a node on one port. It passes each connection to RESP, gRPC or HTTP/1.1.
- * Until its protocol is known, a connection is one of the `pendingConnections`.
+ * Until its protocol is known, a connection belongs to `PendingConnections`.
  */
-export class PortMultiplexer {
-  readonly #handlers: PortHandlers;
+export class PortMultiplexer<S extends ClientSocket = Socket> {
+  readonly #handlers: PortHandlers<S>;
   readonly #pendingConnections: PendingConnections;
-  readonly #tls: ConnectionHandler | null;
+  readonly #tls: ConnectionHandler<S> | null;
 
   /** @param tls receives connections that begin with a TLS handshake; null refuses them */
   constructor(
-    handlers: PortHandlers,
+    handlers: PortHandlers<S>,
     pendingConnections: PendingConnections,
-    tls: ConnectionHandler | null = null,
+    tls: ConnectionHandler<S> | null = null,
   ) {
     this.#handlers = handlers;
     this.#pendingConnections = pendingConnections;
@@ -78,7 +79,7 @@ export class PortMultiplexer {
   }
 
   /** Accepts a new connection. */
-  accept(socket: Socket): void {
+  accept(socket: S): void {
     this.#pendingConnections.enter(socket);
     let received: Buffer | null = null;
     const onError = (): void => void socket.destroy();

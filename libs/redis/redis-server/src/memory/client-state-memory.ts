@@ -6,9 +6,9 @@ import type { TrackingTable } from '../tracking/tracking-table.ts';
 const mebibyte = 1024 * 1024;
 
 interface Limit {
-  /** For the error. */
+  /** The name that the error gives to what is limited. */
   readonly what: string;
-  /** Of the capacity of the heap. */
+  /** The limit, as a share of the heap's capacity. */
   readonly share: number;
   /** Only for replicated state, which a node reads from a checkpoint in one piece. */
   readonly bytesMax?: number;

@@ -1,6 +1,6 @@
-import { memoryUsage } from 'node:process';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Replica } from '@kiwi/replica';
+import type { ProcessView } from '../environment/process-view.ts';
 import type { Backlog } from '../replication/backlog.ts';
 import type { SessionRegistry } from '../session/session-registry.ts';
 import type { ClientStateMemory } from './client-state-memory.ts';
@@ -28,13 +28,14 @@ export class ServerMemory {
     sessions: SessionRegistry,
     backlog: Backlog,
     clientState: ClientStateMemory,
+    process: ProcessView,
   ) {
     this.clientState = clientState;
     this.#backlog = backlog;
     this.#keyspace = keyspace;
     this.#replica = replica;
     this.#sessions = sessions;
-    const { heapUsed, external } = memoryUsage();
+    const { heapUsed, external } = process.memoryUsage();
     this.startupBytes = Math.max(0, heapUsed + external - keyspace.memoryBytes);
   }
 

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { Session } from '../session/session.ts';
 
 /** Any pipeline ends in an unfinished command now and then. Up to this size, it is not counted. */
@@ -9,9 +8,8 @@ export class UnfinishedInput {
   readonly #session: Session;
   #bytes = 0;
 
-  constructor(session: Session, socket: Socket) {
+  constructor(session: Session) {
     this.#session = session;
-    socket.once('close', () => this.#hold(0));
   }
 
   /** Ends the connection with an error if there is no memory for this much. */
@@ -20,16 +18,13 @@ export class UnfinishedInput {
     const counted = bytes > freeBytes && !session.closed ? bytes : 0;
     if (counted === this.#bytes) return;
     const { clientState } = session.context.memory;
-    const refusal = clientState.refusalOf('transactions', counted - this.#bytes);
-    this.#hold(counted);
+    const grownBytes = counted - this.#bytes;
+    const refusal = session.closed ? null : clientState.refusalOf('transactions', grownBytes);
+    clientState.held.transactions += grownBytes;
+    this.#bytes = counted;
     // The command of a guest was accepted by the process of its client.
     if (refusal === null || session.guest !== null) return;
     session.answer(() => session.reply.error(refusal));
     session.end();
-  }
-
-  #hold(bytes: number): void {
-    this.#session.context.memory.clientState.held.transactions += bytes - this.#bytes;
-    this.#bytes = bytes;
   }
 }

@@ -8,7 +8,7 @@ export interface PubSubPeers {
   onMessage(handler: (payload: Uint8Array) => void): void;
 }
 
-/** For a single node. */
+/** A single node has no peers. */
 export const noPubSubPeers: PubSubPeers = {
   broadcast: () => undefined,
   onMessage: () => undefined,

@@ -7,7 +7,8 @@ import type { PubSubPeers } from './pubsub-peers.ts';
 import { Subscriptions } from './subscriptions.ts';
 
 /**
- * Maximum size of the messages that wait for the end of the turn. Above it they are sent at once.
+ * The maximum size of the messages that wait for the end of the turn. Above it they are sent at
+ * once.
  */
 const broadcastBytesMax = 1024 * 1024;
 

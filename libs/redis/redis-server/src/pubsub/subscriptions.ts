@@ -19,7 +19,7 @@ export class Subscriptions<S> {
   memoryBytes = 0;
   readonly #byName = new NameMap<Set<S>>();
 
-  /** Number of names with subscribers. */
+  /** The number of names with subscribers. */
   get size(): number {
     return this.#byName.size;
   }

@@ -1,9 +1,20 @@
+import { repeat } from '@kiwi/kernel';
 import type { Session } from '../session/session.ts';
 import type { Backlog } from './backlog.ts';
 import type { FullSync } from './full-sync.ts';
 
 /** A connection gets more of the stream while it has less unsent output than this. */
 const windowBytes = 1024 * 1024;
+
+const signOfLifeMs = 1_000;
+
+/**
+ * A replica that waits for an answer or for the file expects empty lines meanwhile. Returns a
+ * function that ends them.
+ */
+export function sendSignsOfLife(session: Session): () => void {
+  return repeat(session.context.clock, signOfLifeMs, () => session.sendBytes(Buffer.from('\n')));
+}
 
 /** A Redis replica, or a tool that acts like one. */
 export class DownstreamReplica {
@@ -20,7 +31,7 @@ export class DownstreamReplica {
   position: number | null = null;
   /** Whether it has all data and receives the stream. */
   isOnline = false;
-  /** Not null while it gets the merged stream of all shards instead. It ends that. */
+  /** Ends the merged stream of all shards. It is null unless the replica gets that stream. */
   merging: AbortController | null = null;
   readonly #session: Session;
   readonly #backlog: Backlog;

@@ -1,19 +1,16 @@
-import { randomBytes } from 'node:crypto';
-import type { Logger } from '@kiwi/kernel';
+import type { Clock, Logger, Randomness } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 import type { EffectStream } from '@kiwi/state-machine';
 import type { Session } from '../session/session.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { ServerStatistics } from '../server-statistics.ts';
 import type { Backlog } from './backlog.ts';
-import { DownstreamReplica } from './downstream-replica.ts';
+import { DownstreamReplica, sendSignsOfLife } from './downstream-replica.ts';
 import type { FullSyncSource } from './full-sync.ts';
 import type { SavedBacklog } from './saved-backlog.ts';
 
 /** Each prolongation of the stream contains a PING, which replicas expect every 10 seconds. */
 const prolongEveryMs = 10_000;
-/** A replica that waits for an answer or for the file expects a sign of life. */
-const signOfLifeMs = 1_000;
 /** A replica that has confirmed nothing for this time is considered dead, as in Redis. */
 const silenceMaxMs = 60_000;
 
@@ -21,19 +18,20 @@ const silenceMaxMs = 60_000;
 const patientBytesMax = 64 * 1024 * 1024;
 
 const trimEveryBytes = 64 * 1024;
-/** For a client that wants the data but not the stream. */
+/** A client that wants the data but not the stream gets this replication id. */
 const noId = '0'.repeat(40);
 
 export interface DownstreamReplicasOptions {
+  readonly clock: Clock;
+  readonly random: Randomness;
   readonly replica: Replica;
   readonly backlog: Backlog;
   readonly statistics: ServerStatistics;
   readonly settings: Readonly<ServerSettings>;
   readonly logger: Logger;
-  readonly wallClock: () => number;
   /** Null when this server keeps no checkpoints. */
   readonly fullSync: FullSyncSource | null;
-  /** From the last run of this node. */
+  /** The backlog that the last run of this node has saved. */
   readonly savedBacklog: SavedBacklog | null;
 }
 
@@ -64,7 +62,7 @@ export class DownstreamReplicas {
     effects.onMoved = () => this.#moved(effects);
   }
 
-  /** Those that have the data and receive changes, or wait for that. */
+  /** The replicas that have the data and receive changes, or wait for that. */
   get all(): readonly DownstreamReplica[] {
     return [...this.#replicas.values()].filter(({ position }) => position !== null);
   }
@@ -89,11 +87,11 @@ export class DownstreamReplicas {
   add(session: Session, continuation: Continuation | 'sync' | null): void {
     const downstream = this.of(session);
     this.#replicas.set(session, downstream);
-    const signs = setInterval(() => session.sendBytes(Buffer.from('\n')), signOfLifeMs);
+    const endSigns = sendSignsOfLife(session);
     let isAnswered = false;
     const answer = (line: string) => {
       isAnswered = true;
-      clearInterval(signs);
+      endSigns();
       if (line !== '') session.sendBytes(Buffer.from(`${line}\r\n`));
     };
     this.#begin(session, downstream, continuation, answer).catch((error: unknown) => {
@@ -115,7 +113,7 @@ export class DownstreamReplicas {
 
   /** Call it every second. */
   tick(): void {
-    const now = this.#options.wallClock();
+    const now = this.#options.clock.wallClock();
     for (const [session, { acknowledged, isOnline }] of this.#replicas) {
       if (isOnline && acknowledged !== null && now - acknowledged.timeMs > silenceMaxMs) {
         this.#options.logger.warn('replica_silent', { client: session.address });
@@ -200,9 +198,9 @@ export class DownstreamReplicas {
   }
 
   async #prolong(): Promise<void> {
-    const { replica, settings, wallClock } = this.#options;
-    this.#prolongedMs = wallClock();
-    const id = randomBytes(20).toString('hex');
+    const { replica, settings, clock, random } = this.#options;
+    this.#prolongedMs = clock.wallClock();
+    const id = random.bytes(20).toString('hex');
     await replica.prolongEffects(id, settings.replicationBacklogS * 1000);
   }
 
@@ -213,7 +211,7 @@ export class DownstreamReplicas {
     if (backlog.end >= this.#trimAt) this.#trim();
     if (this.#isSending || this.#replicas.size === 0) return;
     this.#isSending = true;
-    setImmediate(() => {
+    this.#options.clock.atEndOfTurn(() => {
       this.#isSending = false;
       for (const downstream of this.#replicas.values()) downstream.sendStream();
     });

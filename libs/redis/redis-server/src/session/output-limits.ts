@@ -24,8 +24,8 @@ export interface OutputLimits {
 const mebibyte = 1024 * 1024;
 
 /**
- * Redis's defaults. In addition, commands of a normal client wait until it has read earlier
- * replies.
+ * These are Redis's defaults. In addition, commands of a normal client wait until it has read
+ * earlier replies.
  */
 export const defaultOutputLimits: OutputLimits = {
   normal: { hardBytes: 0, softBytes: 0, softS: 0 },

@@ -1,47 +1,40 @@
-import type { Socket } from 'node:net';
-import { DirectWrites } from './direct-writes.ts';
+import type { Connection } from '../connection/connection.ts';
 
-/** Maximum size passed to the socket at a time. This part is copied. */
+/** The connection gets at most this much at a time, because that part is copied. */
 const windowBytes = 1024 * 1024;
 
 /**
  * The output that a connection has not yet accepted, as byte strings. Large replies are the stored
- * values themselves and need no additional memory here; only the next part for the socket is
+ * values themselves and need no additional memory here; only the next part for the connection is
  * copied. So a hundred unread replies with the same value of a hundred megabytes use its memory
  * only once.
  */
 export class OutputQueue {
-  readonly #socket: Socket;
-  readonly #direct: DirectWrites;
+  readonly #connection: Connection;
   #parts: string[] = [];
-  /** How much of the first part was passed to the socket. */
+  /** How much of the first part was passed to the connection. */
   #offset = 0;
   #queuedBytes = 0;
 
-  constructor(socket: Socket) {
-    this.#socket = socket;
-    this.#direct = new DirectWrites(socket);
+  constructor(connection: Connection) {
+    this.#connection = connection;
   }
 
   /** Everything that the client has not received. */
   get bytes(): number {
-    return this.#queuedBytes + this.#socket.writableLength + this.#direct.pendingBytes;
+    return this.#queuedBytes + this.#connection.unsentBytes;
   }
 
   get isEmpty(): boolean {
     return this.#queuedBytes === 0;
   }
 
-  /** Appends output, and passes on what the socket accepts now. */
+  /** Appends output, and passes on what the connection accepts now. */
   write(output: string | readonly string[]): void {
     const isSmall = typeof output === 'string' && output.length <= windowBytes;
-    if (isSmall && this.#queuedBytes === 0) {
-      const waiting = this.#socket.writableLength;
-      if (waiting === 0 && this.#direct.write(output)) return;
-      if (waiting < windowBytes) {
-        this.#socket.write(output, 'latin1');
-        return;
-      }
+    if (isSmall && this.#queuedBytes === 0 && this.#connection.unsentBytes < windowBytes) {
+      this.#connection.write(output);
+      return;
     }
     const parts = typeof output === 'string' ? [output] : output;
     for (const part of parts) {
@@ -51,18 +44,18 @@ export class OutputQueue {
     this.pump();
   }
 
-  /** As `write`, usually without a copy. */
+  /** Works like `write`, usually without a copy. */
   writeBytes(bytes: Buffer): void {
-    if (this.isEmpty) this.#socket.write(bytes);
+    if (this.isEmpty) this.#connection.write(bytes);
     else this.write(bytes.toString('latin1'));
   }
 
-  /** Passes on what the socket accepts now. Call it when the socket's buffer is empty. */
+  /** Passes on what the connection accepts now. Call it when the connection's buffer is empty. */
   pump(): void {
-    while (this.#queuedBytes > 0 && this.#socket.writableLength < windowBytes) {
+    while (this.#queuedBytes > 0 && this.#connection.unsentBytes < windowBytes) {
       const part = this.#parts[0] as string;
       const end = Math.min(part.length, this.#offset + windowBytes);
-      this.#socket.write(part.slice(this.#offset, end), 'latin1');
+      this.#connection.write(part.slice(this.#offset, end));
       this.#queuedBytes -= end - this.#offset;
       this.#offset = end;
       if (end < part.length) continue;

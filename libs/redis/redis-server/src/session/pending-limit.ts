@@ -1,4 +1,4 @@
-/** Maximum number of operations in flight per connection. Further input waits. */
+/** The maximum number of operations in flight per connection. Further input waits. */
 const pendingMax = 16_384;
 const pendingMin = 64;
 /** Target for the memory of their replies, estimated from the size of recent replies. */
@@ -16,7 +16,7 @@ const requestBytesMax = 1024 * 1024;
  * recent requests and replies.
  */
 export class PendingLimit {
-  /** Number of commands of the connection so far. */
+  /** The number of commands of the connection so far. */
   #dispatched = 0;
   #answered = 0;
   /**

@@ -3,9 +3,10 @@ import type { CatchUp } from '../access/catch-up.ts';
 import type { UserFile } from '../access/user-file.ts';
 import type { Replica } from '@kiwi/replica';
 import type { Keyspace } from '@kiwi/keyspace';
-import type { Logger } from '@kiwi/kernel';
+import type { Logger, StoppableClock } from '@kiwi/kernel';
 import type { ClientPause } from '../client-pause.ts';
 import type { CommandRegistry } from '../commands/command-registry.ts';
+import type { ServerEnvironment } from '../environment/server-environment.ts';
 import type { ServerMemory } from '../memory/server-memory.ts';
 import type { ConfigFile } from '../config-file.ts';
 import type { PendingConnections } from '../listener/pending-connections.ts';
@@ -28,7 +29,9 @@ import type { SessionRegistry } from './session-registry.ts';
 import type { ShardNetwork } from '../shards/shard-network.ts';
 
 /** What all sessions of a server share. */
-export interface ServerContext {
+export interface ServerContext extends ServerEnvironment {
+  /** Its timers end when the server stops. */
+  readonly clock: StoppableClock;
   readonly replica: Replica;
   readonly keyspace: Keyspace;
   readonly commands: CommandRegistry;
@@ -50,7 +53,7 @@ export interface ServerContext {
   readonly tracking: TrackingTable;
   readonly monitors: Monitors;
   readonly pause: ClientPause;
-  readonly followers: DownstreamReplicas;
+  readonly downstreamReplicas: DownstreamReplicas;
   readonly statistics: ServerStatistics;
   readonly rates: Rates;
   readonly slowLog: SlowLog;
@@ -63,7 +66,7 @@ export interface ServerContext {
   readonly persistence: PersistenceView;
   readonly shutdown: ServerShutdown;
   readonly logger: Logger;
-  /** Unix ms. */
+  /** The same as `clock.wallClock`. */
   readonly wallClock: () => number;
   readonly startedMs: number;
   /** Called after a failed AUTH, for the audit log. The user is null if no user has that name. */

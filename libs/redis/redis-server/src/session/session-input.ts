@@ -1,5 +1,5 @@
-import type { Socket } from 'node:net';
 import type { RequestParser } from '@kiwi/resp-protocol';
+import type { Connection } from '../connection/connection.ts';
 import { UnfinishedInput } from '../memory/unfinished-input.ts';
 import { CommandDispatcher } from './command-dispatcher.ts';
 import { InputGate } from './input-gate.ts';
@@ -8,14 +8,14 @@ import type { Session } from './session.ts';
 import type { SessionOutput } from './session-output.ts';
 
 /**
- * Input accepted after a command that waits. With more, the socket is not read, and a disconnect is
+ * Input accepted after a command that waits. With more, the connection is not read, and a disconnect is
  * noticed late.
  */
 const blockedInputBytesMax = 1024 * 1024;
 
 /** The parts of the session that its input uses. */
 export interface SessionInputParts {
-  readonly socket: Socket;
+  readonly connection: Connection;
   readonly parser: RequestParser;
   readonly output: SessionOutput;
   readonly pendingLimit: PendingLimit;
@@ -27,7 +27,7 @@ export interface SessionInputParts {
  */
 export class SessionInput {
   readonly #session: Session;
-  readonly #socket: Socket;
+  readonly #connection: Connection;
   readonly #parser: RequestParser;
   readonly #output: SessionOutput;
   readonly #pendingLimit: PendingLimit;
@@ -36,20 +36,20 @@ export class SessionInput {
   readonly #unfinished: UnfinishedInput;
   /** A command that had to wait. The parser still has its frame. */
   #held: string[] | null = null;
-  /** Whether reading from the socket is paused. */
+  /** Whether reading from the connection is paused. */
   #paused = false;
   /** The client has ended its side. Its earlier commands still run. */
   #ended = false;
 
-  constructor(session: Session, { socket, parser, output, pendingLimit }: SessionInputParts) {
+  constructor(session: Session, { connection, parser, output, pendingLimit }: SessionInputParts) {
     this.#session = session;
-    this.#socket = socket;
+    this.#connection = connection;
     this.#parser = parser;
     this.#output = output;
     this.#pendingLimit = pendingLimit;
     this.#dispatcher = new CommandDispatcher(session, parser);
     this.#gate = new InputGate(session, output, pendingLimit);
-    this.#unfinished = new UnfinishedInput(session, socket);
+    this.#unfinished = new UnfinishedInput(session);
   }
 
   /** Whether there may be commands that had to wait. */
@@ -80,6 +80,11 @@ export class SessionInput {
     if (this.#session.waitsForClient) this.#session.destroy();
     this.#ended = true;
     this.process();
+  }
+
+  /** The connection has closed. */
+  closed(): void {
+    this.#unfinished.changed(0);
   }
 
   /** Runs received commands until something holds the next one, and reads no more meanwhile. */
@@ -136,7 +141,7 @@ export class SessionInput {
   }
 
   /**
-   * Keeps reading while a command waits, because an unread socket does not report that the client
+   * Keeps reading while a command waits, because an unread connection does not report that the client
    * has disconnected.
    */
   #readsOnWhileWaiting(): boolean {
@@ -146,12 +151,12 @@ export class SessionInput {
   #pause(): void {
     if (this.#paused) return;
     this.#paused = true;
-    this.#socket.pause();
+    this.#connection.pause();
   }
 
   #resume(): void {
     if (!this.#paused) return;
     this.#paused = false;
-    this.#socket.resume();
+    this.#connection.resume();
   }
 }

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Connection } from '../connection/connection.ts';
 import { OutputLimitWatch } from './output-limits.ts';
 import { OutputQueue } from './output-queue.ts';
 import { pendingReplyBytesMax } from './pending-limit.ts';
@@ -22,10 +22,10 @@ export class SessionOutput {
   /** Messages that wait until the current reply is complete. */
   #pushes: string[] = [];
 
-  constructor(session: Session, socket: Socket, pendingLimit: PendingLimit) {
+  constructor(session: Session, connection: Connection, pendingLimit: PendingLimit) {
     this.#session = session;
     this.#pendingLimit = pendingLimit;
-    this.#queue = new OutputQueue(socket);
+    this.#queue = new OutputQueue(connection);
   }
 
   /** Bytes that the client has not received. */
@@ -33,7 +33,7 @@ export class SessionOutput {
     return this.#session.reply.length + this.#queue.bytes;
   }
 
-  /** Whether the socket has accepted everything that was flushed. */
+  /** Whether the connection has accepted everything that was flushed. */
   get isEmpty(): boolean {
     return this.#queue.isEmpty;
   }
@@ -52,7 +52,7 @@ export class SessionOutput {
   /** Sends a message that is not a reply, after the completed replies. */
   push(encoded: string): void {
     this.#pushes.push(encoded);
-    if (this.#pushes.length === 1) setImmediate(() => this.flush());
+    if (this.#pushes.length === 1) this.#session.context.clock.atEndOfTurn(() => this.flush());
   }
 
   /**
@@ -102,7 +102,7 @@ export class SessionOutput {
     session.destroy();
   }
 
-  /** The socket's buffer is empty, so pass on what it accepts now. */
+  /** The connection's buffer is empty, so pass on what it accepts now. */
   pump(): void {
     this.#queue.pump();
   }

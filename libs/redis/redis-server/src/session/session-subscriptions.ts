@@ -12,7 +12,7 @@ import type { Session } from './session.ts';
 export const subscriptionKinds = ['channel', 'pattern', 'shard'] as const;
 export type SubscriptionKind = (typeof subscriptionKinds)[number];
 
-/** Maximum number of channels and patterns per connection. */
+/** The maximum number of channels and patterns per connection. */
 const subscriptionsMax = 2 ** 20;
 
 interface Kind {
@@ -103,7 +103,7 @@ export class SessionSubscriptions implements Subscriber {
     this.#session.push(message.encoded(this.#session.reply.protocol));
   }
 
-  /** Without a reply. */
+  /** Subscribes without a reply to the client. */
   add(kind: SubscriptionKind, name: string): void {
     const { names, all } = this.#kinds[kind];
     names.add(name);
@@ -111,7 +111,7 @@ export class SessionSubscriptions implements Subscriber {
     this.isActive = true;
   }
 
-  /** Without a reply. */
+  /** Unsubscribes without a reply to the client. */
   remove(kind: SubscriptionKind, name: string): void {
     const { names, all } = this.#kinds[kind];
     if (!names.delete(name)) return;

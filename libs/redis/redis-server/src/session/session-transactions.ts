@@ -10,12 +10,12 @@ import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
 import { queuedHeapBytes, TransactionQueue } from './transaction-queue.ts';
 
-/** Maximum number of watched keys per connection. */
+/** The maximum number of watched keys per connection. */
 const watchedKeysMax = 2 ** 20;
 
 export const notAMember = 'CLUSTERDOWN This node is not a member of a cluster';
 
-/** Redis's text. */
+/** The text is that of Redis, because clients compare it. */
 export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
 const noFrame = Buffer.alloc(0);
@@ -51,7 +51,7 @@ export class SessionTransactions {
     return this.#queue;
   }
 
-  /** Number of queued commands, or -1 outside a transaction. */
+  /** The number of queued commands, or -1 outside a transaction. */
   get length(): number {
     return this.#queue?.length ?? -1;
   }
@@ -66,7 +66,7 @@ export class SessionTransactions {
     return this.#queue?.commands.some(({ command }) => changesSomething(command)) ?? false;
   }
 
-  /** MULTI. */
+  /** Runs MULTI. */
   begin(): void {
     const session = this.#session;
     if (this.#queue !== null) {
@@ -79,7 +79,7 @@ export class SessionTransactions {
     session.answer(() => session.reply.ok());
   }
 
-  /** DISCARD. */
+  /** Runs DISCARD. */
   discard(): void {
     const session = this.#session;
     if (this.#queue === null) {
@@ -90,7 +90,7 @@ export class SessionTransactions {
     this.#confirm();
   }
 
-  /** EXEC. */
+  /** Runs EXEC. */
   execute(): void {
     const session = this.#session;
     const queue = this.#queue;
@@ -140,7 +140,7 @@ export class SessionTransactions {
     this.#session.refuse(abortedBecause(line));
   }
 
-  /** WATCH. */
+  /** Runs WATCH. */
   watch(keys: readonly string[]): void {
     const session = this.#session;
     const { replica, memory } = session.context;
@@ -173,7 +173,7 @@ export class SessionTransactions {
     this.#watcher = this.#session.context.replica.nextWatcher();
   }
 
-  /** UNWATCH. */
+  /** Runs UNWATCH. */
   unwatch(): void {
     this.releaseWatch();
     this.#confirm();

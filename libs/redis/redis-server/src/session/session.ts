@@ -1,9 +1,9 @@
-import type { Socket } from 'node:net';
 import type { Operation, ReplicaClient } from '@kiwi/replica';
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
 import { SessionAccess } from '../access/session-access.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
+import type { Connection } from '../connection/connection.ts';
 import type { Barrier } from './input-gate.ts';
 import { PendingLimit } from './pending-limit.ts';
 import type { ReplyMode } from './reply-mode.ts';
@@ -12,7 +12,6 @@ import { SessionInput } from './session-input.ts';
 import { SessionOutput } from './session-output.ts';
 import { SessionReply } from './session-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
-import { receive } from './shared-reads.ts';
 import type { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { Caller, SuspendedCall } from '../statistics/caller.ts';
 import type { SessionTracking } from '../tracking/session-tracking.ts';
@@ -34,9 +33,9 @@ const lastReplyMs = 10_000;
 export class Session implements ReplicaClient, Caller {
   readonly id: number;
   context: ServerContext;
-  /** With shards: takes the commands of a client to their shards. */
+  /** Takes the commands of a client to their shards. It is null without shards. */
   readonly router: SessionRouter | null = null;
-  /** Not null if the client is connected to the process of another shard. */
+  /** The session is a guest if its client is connected to the process of another shard. */
   readonly guest: Guest | null;
   readonly reply: SessionReply;
   address: string;
@@ -74,25 +73,26 @@ export class Session implements ReplicaClient, Caller {
   /** State of MULTI, EXEC and WATCH. */
   readonly transactions: SessionTransactions;
   readonly subscriptions: SessionSubscriptions;
-  /** Not null while CLIENT TRACKING is on. */
+  /** The state of CLIENT TRACKING, or null while it is off. */
   tracking: SessionTracking | null = null;
   /** What a Redis replica on this connection said about itself, and what it has received. */
   downstream: DownstreamReplica | null = null;
   lastCommand = 'NULL';
   lastInteractionMs: number;
-  readonly #socket: Socket;
+  readonly #connection: Connection;
   readonly #parser: RequestParser;
   readonly #output: SessionOutput;
   readonly #input: SessionInput;
   /** Ends the wait for a later reply. Null without such a wait, or when it must not end early. */
   #unblock: ((reason: UnblockReason) => void) | null = null;
   #closing = false;
+  #isSendingLastReplies = false;
   #closed = false;
 
   /** @param unixSocket the path of the Unix socket; null for TCP */
   constructor(
     context: ServerContext,
-    socket: Socket,
+    connection: Connection,
     unixSocket: string | null = null,
     guest: Guest | null = null,
   ) {
@@ -102,27 +102,27 @@ export class Session implements ReplicaClient, Caller {
       this.router = new SessionRouter(this, context.shards);
     this.id = context.sessions.nextId();
     this.reply = new SessionReply(this, context.statistics);
-    this.#socket = socket;
+    this.#connection = connection;
     this.transactions = new SessionTransactions(this);
     this.subscriptions = new SessionSubscriptions(this, context.pubsub);
     this.unixSocket = unixSocket;
-    const ends = unixSocket === null ? null : `${unixSocket}:0`;
-    this.address = ends ?? endpoint(socket.remoteAddress, socket.remotePort);
-    this.localAddress = ends ?? endpoint(socket.localAddress, socket.localPort);
+    this.address = connection.address;
+    this.localAddress = connection.localAddress;
     this.createdMs = this.lastInteractionMs = context.wallClock();
     const { bulkBytesMax, commandBytesMax } = context.settings;
     this.#parser = new RequestParser({ bulkBytesMax, commandBytesMax });
     this.access = new SessionAccess(this);
     const pendingLimit = new PendingLimit();
-    const output = (this.#output = new SessionOutput(this, socket, pendingLimit));
-    this.#input = new SessionInput(this, { socket, parser: this.#parser, output, pendingLimit });
-    receive(socket, (bytes, isLent) => this.#input.received(bytes, isLent));
-    socket.on('drain', () => this.#drained());
-    socket.on('error', () => socket.destroy());
-    socket.on('end', () => this.#input.ended());
-    socket.on('close', () => this.#socketClosed());
+    const output = (this.#output = new SessionOutput(this, connection, pendingLimit));
+    const parser = this.#parser;
+    this.#input = new SessionInput(this, { connection, parser, output, pendingLimit });
     if (guest === null) context.sessions.add(this);
-    socket.resume();
+    connection.listen({
+      received: (bytes, isLent) => this.#input.received(bytes, isLent),
+      drained: () => this.#drained(),
+      ended: () => this.#input.ended(),
+      closed: () => this.#connectionClosed(),
+    });
   }
 
   /** Commands without a reply, in this process or in other shards. */
@@ -190,7 +190,8 @@ export class Session implements ReplicaClient, Caller {
   }
 
   /**
-   * RESET. The name and version of the client library are kept, because the library stays the same.
+   * Runs RESET. The name and version of the client library are kept, because the library stays the
+   * same.
    */
   reset(): void {
     this.db = 0;
@@ -210,7 +211,7 @@ export class Session implements ReplicaClient, Caller {
 
   /** Continues with the successor of its server; see `RedisServerOptions.predecessor`. */
   moveTo(context: ServerContext): void {
-    if (this.pending > 0 || this.context.followers.includes(this)) return this.abort();
+    if (this.pending > 0 || this.context.downstreamReplicas.includes(this)) return this.abort();
     const options = this.tracking?.options;
     this.context.tracking.stop(this);
     this.context = context;
@@ -239,7 +240,7 @@ export class Session implements ReplicaClient, Caller {
    */
   resume(): void {
     this.barrier = null;
-    setImmediate(() => {
+    this.context.clock.atEndOfTurn(() => {
       if (this.#closed) return;
       this.#input.process();
       this.#finishIfClosing();
@@ -275,12 +276,12 @@ export class Session implements ReplicaClient, Caller {
   /** Closes the connection at once, without running the rest of its input. */
   abort(): void {
     this.#closing = true;
-    this.#socket.destroy();
+    this.#connection.destroy();
   }
 
   /** Closes the connection at once. */
   destroy(): void {
-    this.#socket.destroy();
+    this.#connection.destroy();
   }
 
   /**
@@ -441,12 +442,11 @@ export class Session implements ReplicaClient, Caller {
     if (!this.#closing || this.#closed || this.barrier === 'laterReply' || this.unanswered > 0)
       return;
     this.#output.flush();
-    if (this.#socket.timeout !== lastReplyMs) {
-      // A client that never reads its last replies must not keep the connection forever.
-      this.#socket.setTimeout(lastReplyMs, () => this.#socket.destroy());
-    }
+    // A client that never reads its last replies must not keep the connection forever.
+    if (!this.#isSendingLastReplies) this.#connection.closeWhenStalled(lastReplyMs);
+    this.#isSendingLastReplies = true;
     // Close both sides at once, because the client may never end its own.
-    if (this.#output.isEmpty) this.#socket.destroySoon();
+    if (this.#output.isEmpty) this.#connection.end();
   }
 
   #endMonitor(): void {
@@ -454,24 +454,20 @@ export class Session implements ReplicaClient, Caller {
     this.context.monitors.remove(this);
   }
 
-  #socketClosed(): void {
+  #connectionClosed(): void {
     this.#closed = true;
     this.#closing = true;
+    this.#input.closed();
     this.#output.discard();
     if (this.postponed !== null) this.context.replica.takePostponed(this);
     this.transactions.reset();
     this.subscriptions.clear();
     this.#endMonitor();
     this.context.pause.forget(this);
-    this.context.followers.remove(this);
+    this.context.downstreamReplicas.remove(this);
     this.context.tracking.stop(this);
     if (this.isBlocked) this.context.replica.unblock(this, () => undefined);
     this.router?.channels.close();
     this.context.sessions.remove(this);
   }
-}
-
-function endpoint(host: string | undefined, port: number | undefined): string {
-  if (host === undefined || port === undefined) return '?:0';
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

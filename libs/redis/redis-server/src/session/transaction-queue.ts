@@ -4,7 +4,7 @@ import type { Publication, TransactionStep } from '@kiwi/state-machine';
 import type { LoggedCall } from './logged-call.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 
-/** Maximum size of the commands in one transaction, limited by the size of a log entry. */
+/** The maximum size of the commands in one transaction, limited by the size of a log entry. */
 const queuedBytesMax = 512 * 1024 * 1024;
 const queuedCommandsMax = 2 ** 20;
 
@@ -23,7 +23,7 @@ export interface QueuedCommandRunner {
    * else null.
    */
   refuse(queued: QueuedCommand): (() => void) | null;
-  /** See `loggedCallOf`. */
+  /** Returns the form in which the command enters the log; see `loggedCallOf`. */
   logged(queued: QueuedCommand): LoggedCall | null;
   /** Runs a connection command. */
   run(queued: QueuedCommand): void;

@@ -22,7 +22,7 @@ export interface CommandObserverOptions {
   readonly slowLog: SlowLog;
   readonly latency: LatencyMonitor;
   readonly lookups: Keyspace['lookups'];
-  /** Monotonic ms, with fractions. */
+  /** Returns monotonic ms, with fractions. */
   readonly now: () => number;
 }
 

@@ -11,13 +11,13 @@ const sampleEvery = 16;
 export class CommandTiming {
   failedCalls = 0;
   #calls = 0;
-  /** Number of calls included in `#microseconds` and the histogram. */
+  /** The number of calls included in `#microseconds` and the histogram. */
   #counted = 0;
   #microseconds = 0;
   #lastMicroseconds = 0;
   #histogram: LatencyHistogram | null = null;
 
-  /** Number of calls. */
+  /** The number of calls. */
   get calls(): number {
     return this.#calls;
   }

@@ -4,7 +4,7 @@ export type LatencyEvent = 'command' | 'fast-command' | 'log-fsync';
 const samplesMax = 160;
 
 export interface LatencySample {
-  /** Unix seconds. */
+  /** The time of the sample, in Unix seconds. */
   readonly atS: number;
   readonly ms: number;
 }

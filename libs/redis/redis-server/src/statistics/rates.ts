@@ -30,7 +30,7 @@ export class Rates {
     this.#readings = [...this.#readings, this.#reading()].slice(-1 - windowS);
   }
 
-  /** Per second. */
+  /** The commands per second. */
   get commands(): number {
     return Math.round(this.#rate(({ commands }) => commands));
   }

@@ -10,7 +10,7 @@ export interface ScriptCallsOptions {
   readonly commands: CommandRegistry;
   readonly settings: Pick<ServerSettings, 'latencyTracking'>;
   readonly statistics: ServerStatistics;
-  /** Monotonic ms, with fractions. */
+  /** Returns monotonic ms, with fractions. */
   readonly now: () => number;
 }
 

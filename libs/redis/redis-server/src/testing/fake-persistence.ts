@@ -18,7 +18,7 @@ export class FakePersistence implements PersistenceView {
   begun: () => void = () => undefined;
   readonly #waiting: { resolve: () => void; reject: (error: Error) => void }[] = [];
 
-  /** Number of requested checkpoints that have not ended. */
+  /** The number of requested checkpoints that have not ended. */
   get asked(): number {
     return this.#waiting.length;
   }

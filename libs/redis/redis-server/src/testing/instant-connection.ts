@@ -1,27 +1,35 @@
-import { Socket } from 'node:net';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import type { InProcessLine } from '../connection/in-process-connection.ts';
+import type { RedisServer } from '../redis-server.ts';
 
 /**
  * A client without a network. Both directions are delivered immediately, so tests can send a
  * command between two steps of the server.
  */
-export class InstantConnection extends Socket {
+export class InstantConnection {
   /** Everything that the server has sent, as a byte string. */
   received = '';
+  isClosed = false;
   /** Called for everything that the server sends. */
   onReceived: () => void = () => undefined;
+  readonly #line: InProcessLine;
+
+  constructor(server: RedisServer, host = '127.0.0.1') {
+    this.#line = server.connectInProcess({
+      remote: { host, port: 4711 },
+      received: (bytes) => {
+        this.received += bytes.toString('latin1');
+        this.onReceived();
+      },
+      closed: () => (this.isClosed = true),
+    });
+  }
 
   send(...args: readonly string[]): void {
-    this.emit('data', encodeCommand([...args]));
+    this.#line.send(encodeCommand(args));
   }
 
-  override _write(chunk: Buffer, _encoding: BufferEncoding, written: () => void): void {
-    this.received += chunk.toString('latin1');
-    written();
-    this.onReceived();
-  }
-
-  override _writev(chunks: { chunk: Buffer }[], written: () => void): void {
-    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), 'latin1', written);
+  destroy(): void {
+    this.#line.destroy();
   }
 }

@@ -3,13 +3,15 @@ import type { AddressInfo, Server } from 'node:net';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { silentLogger } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
-import { MemoryLogStorage, MemoryNetwork, RaftNode, systemClock } from '@kiwi/raft-core';
+import { MemoryLogStorage, MemoryNetwork, RaftNode } from '@kiwi/raft-core';
 import { Replica, noPeers } from '@kiwi/replica';
 import type { MemoryCapacity } from '@kiwi/replica';
 import { RespClient } from '@kiwi/resp-protocol/testing';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptEngine } from '@kiwi/state-machine';
 import type { UserFile } from '../access/user-file.ts';
+import { environmentOf } from '../environment/server-environment.ts';
+import type { ServerEnvironment } from '../environment/server-environment.ts';
 import type { ClusterControl, NodeView } from '../node-view.ts';
 import type { PersistenceView } from '../persistence-view.ts';
 import type { FullSync } from '../replication/full-sync.ts';
@@ -20,6 +22,8 @@ import type { ServerSettings } from '../settings.ts';
 import { memberView } from './member-view.ts';
 
 export interface MemoryServerOptions {
+  /** Replaces parts of the real environment, for the server and for its replica. */
+  readonly environment?: Partial<ServerEnvironment>;
   readonly settings?: Partial<ServerSettings>;
   /** Overrides for what the server reports about itself and its cluster. */
   readonly view?: Partial<NodeView>;
@@ -55,6 +59,8 @@ export class MemoryServer {
   }
 
   static async start(options: MemoryServerOptions = {}): Promise<MemoryServer> {
+    const environment = environmentOf(options.environment);
+    const { clock, random } = environment;
     const keyspace = new Keyspace();
     const scripts = new ScriptEngine({
       lua: loadLua,
@@ -67,10 +73,10 @@ export class MemoryServer {
       commands: new CommandTable([...dataCommands, ...scripts.commands]),
       scripts,
       peers: noPeers,
-      clock: systemClock,
-      wallClock: Date.now,
-      random: Math.random,
-      atEndOfTurn: (task) => void setImmediate(task),
+      clock,
+      wallClock: clock.wallClock,
+      random: random.next,
+      atEndOfTurn: clock.atEndOfTurn,
     });
     const raft = new RaftNode({
       id: '1',
@@ -89,7 +95,7 @@ export class MemoryServer {
       settings,
       node: { ...soleNode(raft), ...options.view },
       logger: silentLogger,
-      wallClock: Date.now,
+      ...environment,
       ...(options.persistence !== undefined && { persistence: options.persistence }),
       ...(options.dump !== undefined && {
         fullSync: async (isUrgent) => {
@@ -112,7 +118,7 @@ export class MemoryServer {
     return RespClient.connect({ port: this.port });
   }
 
-  /** Number of connections with watched keys in the replicated state. */
+  /** The number of connections with watched keys in the replicated state. */
   readonly watches = (): number => this.#replica.stateMachine.watches.list().length;
 
   async stop(): Promise<void> {

@@ -13,7 +13,7 @@ class Connection {
   received = '';
   readonly #socket: Socket;
   isClosed = false;
-  /** Number of bytes received when the unanswered command was sent. Null: no reply is due. */
+  /** The number of bytes received when the unanswered command was sent. Null: no reply is due. */
   awaiting: number | null = null;
   #onData: () => void = () => undefined;
 
@@ -70,7 +70,7 @@ async function numberOf(connection: Connection): Promise<string> {
   return id;
 }
 
-/** Number of blocked clients according to INFO. */
+/** The number of blocked clients according to INFO. */
 async function blockedClients(control: Connection): Promise<number> {
   const from = control.received.length;
   await control.send(['INFO', 'clients']);

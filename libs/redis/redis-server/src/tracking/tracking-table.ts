@@ -12,14 +12,14 @@ import type { TrackingOptions } from './tracking-options.ts';
 type ChangedKeys = NameMap<SessionTracking | null>;
 
 /**
- * Maximum number of keys in the table, even if the setting is higher or 0. A `Map` has room for
+ * The maximum number of keys in the table, even if the setting is higher or 0. A `Map` has room for
  * twice as many entries, but counts deleted ones until it is compacted.
  */
 const keysMax = 2 ** 23;
 
 /**
- * Maximum number of keys evicted individually at a time. Naming more of them would block the node
- * for too long.
+ * The maximum number of keys evicted individually at a time. Naming more of them would block the
+ * node for too long.
  */
 const evictedKeysMax = 10_000;
 
@@ -85,17 +85,17 @@ export class TrackingTable implements KeyObserver {
     this.#soon = soon;
   }
 
-  /** Number of connections that use tracking. */
+  /** The number of connections that use tracking. */
   get clientCount(): number {
     return this.#active.size;
   }
 
-  /** Number of keys read by these connections. */
+  /** The number of keys read by these connections. */
   get keyCount(): number {
     return this.#readers.size;
   }
 
-  /** Number of pairs of such a key and a connection. */
+  /** The number of pairs of such a key and a connection. */
   get itemCount(): number {
     let items = 0;
     for (const readers of this.#readers.values()) items += readers.size;

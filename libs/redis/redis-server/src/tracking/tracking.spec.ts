@@ -272,8 +272,8 @@ describe('CLIENT TRACKING', () => {
     { mode: 'that have read the key', options: [] },
     { mode: 'with BCAST', options: ['BCAST'] },
   ])('notifies clients $mode before it answers what they send next', async ({ options }) => {
-    const [tracking, writing] = [new InstantConnection(), new InstantConnection()];
-    for (const connection of [tracking, writing]) server.redis.attach(connection);
+    const tracking = new InstantConnection(server.redis);
+    const writing = new InstantConnection(server.redis);
     tracking.send('HELLO', '3');
     tracking.send('CLIENT', 'TRACKING', 'ON', ...options);
     tracking.send('GET', 'k');

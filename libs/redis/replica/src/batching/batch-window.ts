@@ -26,13 +26,13 @@ const skipsMax = 31;
 
 /** What is collected and what is in flight at the end of a turn. */
 export interface Traffic {
-  /** Number of collected operations that need a log entry. */
+  /** The number of collected operations that need a log entry. */
   readonly logged: number;
-  /** Number of the others. */
+  /** The number of collected operations that need no log entry. */
   readonly unlogged: number;
   /** Whether another batch may be sent to the log now. */
   readonly hasRoom: boolean;
-  /** Number of operations in batches that were sent and are not yet applied. */
+  /** The number of operations in batches that were sent and are not yet applied. */
   readonly inFlight: number;
   /** Whether earlier operations of this node are not answered yet. */
   readonly isBusy: boolean;
@@ -75,15 +75,15 @@ export class BatchWindow {
   #moreTurnsSinceMs = 0;
   #collected = 0;
 
-  /** When the batch for the log could first leave. Null before. */
+  /** The batch for the log could first leave at this time. It is null before that. */
   #readySinceMs: number | null = null;
   /** The recent maximum number of operations at a time. */
   #usual = 0;
-  /** When the batch began to wait for answered clients. Null if it does not. */
+  /** The batch began to wait for answered clients at this time. It is null if it does not wait. */
   #forClientsSinceMs: number | null = null;
   /** Whether the batch does not wait for them, because that was in vain recently. */
   #isSkipped = false;
-  /** Number of batches that will still not wait, and the number after the last vain wait. */
+  /** The number of batches that will still not wait, and the number after the last vain wait. */
   #skips = 0;
   #skipsLast = 0;
   /** Whether a timer for another decision is set. */

@@ -25,7 +25,7 @@ export class OpenBatches {
   readonly #reads: ReadLane;
   /** Collects writes, and reads that follow them. */
   #batch: WriteBatch | null = null;
-  /** Number of its operations from earlier turns. */
+  /** The number of its operations from earlier turns. */
   #earlier = 0;
   /** Reads of clients that have no write in flight. */
   #readOperations: Operation[] = [];

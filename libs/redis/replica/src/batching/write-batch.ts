@@ -17,7 +17,7 @@ interface Arrival {
 export class WriteBatch {
   operations: Operation[] = [];
   frames = new BatchBuilder();
-  /** Monotonic ms of the first operation. */
+  /** The time of the first operation, in monotonic ms. */
   readonly formedMs: number;
   /** Position in this node's sequence; 0 until first sent. */
   sequence = 0;
@@ -32,11 +32,11 @@ export class WriteBatch {
   /** Applied, or dropped before it was sent. */
   done = false;
   /**
-   * In ascending order. Empty for nearly all batches, because they are applied before
-   * `noteArrivals` is called.
+   * The arrivals are in ascending order. The list is empty for nearly all batches, because they are
+   * applied before `noteArrivals` is called.
    */
   readonly #arrivals: Arrival[] = [];
-  /** Number of operations counted in `#arrivals` so far. */
+  /** The number of operations counted in `#arrivals` so far. */
   #noted = 0;
   /** Whether `frames` contains commands that were removed from `operations`. */
   #isThinned = false;

@@ -19,7 +19,7 @@ export interface ClocksHost {
   readonly keyspace: Keyspace;
   readonly peers: PeerChannel;
   readonly clock: Clock;
-  /** Unix ms. */
+  /** Returns the time in Unix ms. */
   readonly wallClock: () => number;
   readonly logger: Logger;
   readonly logFeatures: LogFeatures;
@@ -104,7 +104,7 @@ export class Clocks {
     if (this.#host.consensus.isLeader) this.isLogBeingSet();
   }
 
-  /** When the log's clock will be right again. */
+  /** Says when the log's clock will be right again. */
   get #end(): string {
     const others = this.#host.logFeatures.unsupportedBy('clock');
     return others.length === 0

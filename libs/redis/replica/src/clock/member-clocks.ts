@@ -20,7 +20,7 @@ export interface MemberClocksHost {
   readonly consensus: Consensus;
   readonly peers: PeerChannel;
   readonly clock: Clock;
-  /** Unix ms. */
+  /** Returns the time in Unix ms. */
   readonly wallClock: () => number;
 }
 

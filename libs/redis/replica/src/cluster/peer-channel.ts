@@ -12,11 +12,11 @@ export const peerMessageKind = {
    * more, is overloaded, or lacks an earlier batch. No payload.
    */
   retry: 2,
-  /** Messages published by clients of the sender. Not for the replica. */
+  /** Messages published by clients of the sender. The replica ignores it. */
   published: 3,
-  /** The address at which clients reach the sender. Not for the replica. */
+  /** The address at which clients reach the sender. The replica ignores it. */
   announced: 4,
-  /** From or to the leader: a `MemoryReport`. */
+  /** Carries a `MemoryReport` from or to the leader. */
   memory: 5,
   /**
    * Asks the leader on how many other nodes the log is durable up to an index. Two float64: the
@@ -27,11 +27,11 @@ export const peerMessageKind = {
   progressAnswer: 7,
   /** Asks for the receiver's time. One float64: the question's number. */
   clockQuestion: 8,
-  /** Two float64: the question's number, Unix ms. */
+  /** The answer has two float64: the question's number, and Unix ms. */
   clockAnswer: 9,
-  /** Asks what a node shows in the web console. JSON. Not for the replica. */
+  /** Asks what a node shows in the web console. It carries JSON, and the replica ignores it. */
   consoleQuestion: 10,
-  /** JSON. Not for the replica. */
+  /** Carries the answer as JSON. The replica ignores it. */
   consoleReport: 11,
   /** Asks the leader to kill a script. One float64: its number. */
   killScript: 12,
@@ -51,7 +51,7 @@ export interface PeerChannel {
   onConnected(handler: (peer: NodeId) => void): void;
 }
 
-/** For a cluster with one node. */
+/** A cluster with one node has no peers. */
 export const noPeers: PeerChannel = {
   send: () => false,
   onMessage: () => undefined,

@@ -15,7 +15,7 @@ export interface LeaderLinkHost {
   readonly consensus: Consensus;
   readonly peers: PeerChannel;
   readonly clocks: LeaderClock;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
   readonly logger: Logger;
   readonly stateMachine: KiwiStateMachine;

@@ -15,7 +15,7 @@ import { postpone } from './postponed-reads.ts';
 export interface ReadLaneHost {
   readonly consensus: Consensus;
   readonly clock: Clock;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
   readonly stateMachine: KiwiStateMachine;
   readonly runner: OperationRunner;

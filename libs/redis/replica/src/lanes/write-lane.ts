@@ -35,7 +35,7 @@ export class WriteLane {
   #sent: WriteBatch[] = [];
   #lastSequence = 0;
   #unsentBytes = 0;
-  /** Monotonic ms at which the batches in flight are sent again. */
+  /** The batches in flight are sent again at this time, in monotonic ms. */
   #resendAtMs = Infinity;
   /** Withdraws what must not be sent. Null until this node has been fenced. */
   #thin: ((batch: WriteBatch) => void) | null = null;
@@ -64,7 +64,7 @@ export class WriteLane {
     return this.#sent;
   }
 
-  /** Number of operations in the batches that were sent and are not yet applied here. */
+  /** The number of operations in the batches that were sent and are not yet applied here. */
   get operationsInFlight(): number {
     return this.#sent.reduce((sum, { operations }) => sum + operations.length, 0);
   }

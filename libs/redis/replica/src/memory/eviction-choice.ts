@@ -3,8 +3,8 @@ import type { EvictionCandidate, Keyspace } from '@kiwi/keyspace';
 import type { MemorySettings } from './memory-limits.ts';
 
 /**
- * Maximum number of keys that one entry evicts, and approximate time limit for choosing them, so
- * that other work is not delayed.
+ * The maximum number of keys that one entry evicts, and approximate time limit for choosing them,
+ * so that other work is not delayed.
  */
 const evictedPerEntryMax = 1000;
 const choosingMsMax = 2;

@@ -22,9 +22,9 @@ export type MemoryPressure = (typeof memoryPressure)[keyof typeof memoryPressure
 /** What the guard needs of the replica. */
 export interface MemoryGuardHost {
   readonly keyspace: Keyspace;
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
-  /** Monotonic ms. */
+  /** Returns the time in monotonic ms. */
   readonly now: () => number;
   readonly isLeader: () => boolean;
   /**

@@ -12,9 +12,12 @@ export interface MemorySettings {
 
 /** How much a node can hold, regardless of `maxmemory`. */
 export interface MemoryCapacity {
-  /** For data on the JavaScript heap. V8 terminates a process whose heap reaches its limit. */
+  /**
+   * The limit for data on the JavaScript heap. V8 terminates a process whose heap reaches its
+   * limit.
+   */
   readonly heapBytes: number;
-  /** For everything that the node keeps in memory. */
+  /** The limit for everything that the node keeps in memory. */
   readonly totalBytes: number;
 }
 

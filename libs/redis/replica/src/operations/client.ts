@@ -17,10 +17,10 @@ export interface ReadTracker {
  */
 export interface ReplicaClient {
   readonly reply: RewindableReply;
-  /** Number of submitted operations without a reply. */
+  /** The number of submitted operations without a reply. */
   pending: number;
   /**
-   * Number of those that wait for the log. While there are any, further operations queue behind
+   * The number of those that wait for the log. While there are any, further operations queue behind
    * them.
    */
   pendingInLog: number;

@@ -21,7 +21,7 @@ export const largeFrameBytesMin = 1024 * 1024;
 /** Each part delays other commands only while its entry is processed: a few milliseconds. */
 const partBytes = 512 * 1024;
 /**
- * Maximum number of this node's parts in flight: while one is applied, the next one is being
+ * The maximum number of this node's parts in flight: while one is applied, the next one is being
  * written.
  */
 const partsUnderWayMax = 2;
@@ -47,7 +47,7 @@ interface LargeCommand {
   readonly effect: LoggedEffect;
   readonly submitted: () => void;
   submittedBytes: number;
-  /** Monotonic ms at which the last part was applied. */
+  /** The last part was applied at this time, in monotonic ms. */
   progressMs: number;
   isOver: boolean;
 }

@@ -64,7 +64,9 @@ export class LogSubmitter {
     });
   }
 
-  /** As `submitOwn`. Resolves when the frame is applied here, and rejects when it is lost. */
+  /**
+   * Works like `submitOwn`. Resolves when the frame is applied here, and rejects when it is lost.
+   */
   async commitOwn(frame: Buffer, applied: () => void): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       const done = () => {

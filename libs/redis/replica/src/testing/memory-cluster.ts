@@ -95,8 +95,8 @@ export class MemoryCluster {
   readonly peers: MemoryPeers;
   readonly #network: MemoryNetwork;
   /**
-   * Unix ms of each node's wall clock at the start. Tests may change it. In clusters with several
-   * nodes the clocks run, because the nodes compare them.
+   * The time of each node's wall clock at the start, in Unix ms. Tests may change it. In clusters
+   * with several nodes the clocks run, because the nodes compare them.
    */
   readonly wallClocks: number[] = [];
   /** Nodes of a release without log features. */

@@ -15,5 +15,5 @@ export const forAdmins = {
   categories: ['admin', 'slow', 'dangerous'],
 } as const;
 
-/** For subcommands that change something on every node. */
+/** The tips of subcommands that change something on every node. */
 export const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] as const;

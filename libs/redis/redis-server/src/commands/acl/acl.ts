@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { categories } from '@kiwi/access-control';
 import { CommandError, integerArgument, wrongSubcommandCall } from '@kiwi/commands';
 import { helpCommand } from '../help-command.ts';
@@ -43,7 +42,7 @@ const genPass: SessionCommand = {
   syntax: '[bits:integer]',
   arity: -2,
   summary: 'Returns a random password with this number of bits, in hexadecimal digits.',
-  run({ reply }, args) {
+  run({ reply, context }, args) {
     if (args.length > 3) throw wrongSubcommandCall(args);
     const bits = integerArgument(args[2] ?? String(bitsDefault));
     if (bits < 1 || bits > bitsMax) {
@@ -52,7 +51,7 @@ const genPass: SessionCommand = {
       );
     }
     const digits = Math.ceil(Number(bits) / 4);
-    const random = randomBytes(Math.ceil(digits / 2)).toString('hex');
+    const random = context.random.bytes(Math.ceil(digits / 2)).toString('hex');
     reply.bulk(random.slice(0, digits));
   },
 };

@@ -5,7 +5,7 @@ import type { Reply, RespClient } from '@kiwi/resp-protocol/testing';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 
-/** See `transcript`. */
+/** `transcript` explains the notation. */
 const scripts: Readonly<Record<string, string>> = {
   'first come, first served': `
     1~ BLPOP k 0

@@ -33,7 +33,7 @@ export function writeSlots({ reply }: Session, { slots, members }: GroupView): v
   }
 }
 
-/** For CLUSTER SHARDS. */
+/** Writes one shard of CLUSTER SHARDS. */
 export function writeShard(
   { reply, context: { node } }: Session,
   { slots, leader, members }: GroupView,
@@ -99,7 +99,7 @@ export function nodeLine(context: ServerContext, group: GroupView, member: Membe
   return `${clusterNodeId(member.id)} ${address} ${flags} ${master} 0 ${heard} ${group.term} ${link}${slots}`;
 }
 
-/** CLUSTER INFO. */
+/** Returns the text of CLUSTER INFO. */
 export function infoText(session: Session): string {
   const { context } = session;
   const groups = groupsOf(session);

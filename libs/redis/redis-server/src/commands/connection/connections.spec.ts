@@ -1,6 +1,6 @@
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 
-/** See `transcript`. */
+/** `transcript` explains the notation. */
 const scripts: Readonly<Record<string, string>> = {
   'CLIENT REPLY': `
     a: CLIENT REPLY ON

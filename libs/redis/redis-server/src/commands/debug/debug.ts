@@ -43,7 +43,7 @@ const help = helpLines('DEBUG', [
 ]);
 
 interface Subcommand {
-  /** Number of arguments after its name. */
+  /** The number of arguments after its name. */
   readonly countMin: number;
   readonly countMax: number;
   /** Whether it replies later, which is not possible in a transaction. */

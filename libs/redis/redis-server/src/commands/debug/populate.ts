@@ -3,7 +3,7 @@ import type { DataCommand } from '@kiwi/commands';
 import type { Replica, ReplicaClient } from '@kiwi/replica';
 import { ReplyEncoder, encodeCommand } from '@kiwi/resp-protocol';
 
-/** Maximum number of keys written at the same time. */
+/** The maximum number of keys written at the same time. */
 const keysAtATime = 1000;
 
 const set = dataCommands.find(({ name }) => name === 'set') as DataCommand;

@@ -1,5 +1,3 @@
-import { memoryUsage } from 'node:process';
-import { getHeapStatistics } from 'node:v8';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { SessionCommand } from '../session-command.ts';
 
@@ -24,14 +22,14 @@ export const memoryDoctor: SessionCommand = {
 };
 
 function adviceOf(context: ServerContext): string {
-  const { memory, settings, keyspace, sessions, replica } = context;
+  const { memory, settings, keyspace, sessions, replica, process } = context;
   const { totalBytes: capacityBytes } = replica.memory.capacity;
   if (keyspace.memoryBytes < emptyBytes) {
     return 'There is hardly any data on this node, so there is nothing to report.\n';
   }
   const found: string[] = [];
-  const { rss } = memoryUsage();
-  const { heap_size_limit: heapLimit, used_heap_size: heapUsed } = getHeapStatistics();
+  const { rss, heapUsed } = process.memoryUsage();
+  const heapLimit = process.heapLimitBytes();
   if (memory.peakBytes > memory.usedBytes * 1.5) {
     found.push(
       `Peak: the memory in use was once more than 1.5 times as large (${memory.peakBytes} bytes) as it is now (${memory.usedBytes}). ` +

@@ -1,22 +1,19 @@
-import { totalmem } from 'node:os';
-import { memoryUsage } from 'node:process';
-import { getHeapStatistics } from 'node:v8';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from '../server/info-sections.ts';
 
 /**
- * INFO memory. `allocator_*` describes V8's heap: the part in use, including garbage, and the part
- * reserved from the system.
+ * Returns the fields of INFO memory. `allocator_*` describes V8's heap: the part in use, including
+ * garbage, and the part reserved from the system.
  */
 export function memoryFields(context: ServerContext): InfoFields {
-  const { memory, settings, keyspace, replica } = context;
+  const { memory, settings, keyspace, replica, process } = context;
   const { capacity } = replica.memory;
   const { usedBytes, peakBytes, overheadBytes, startupBytes, datasetBytes } = memory;
-  const { rss, heapUsed, heapTotal, external } = memoryUsage();
+  const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
   const allocated = heapUsed + external;
   const resident = heapTotal + external;
   const maxmemory = settings.maxmemoryBytes;
-  const { heap_size_limit: heapLimit } = getHeapStatistics();
+  const heapLimit = process.heapLimitBytes();
   const { scripts } = replica.stateMachine;
   const scriptBytes = scripts?.store.memoryBytes ?? 0;
   const functionBytes = scripts?.functions.memoryBytes ?? 0;
@@ -36,8 +33,8 @@ export function memoryFields(context: ServerContext): InfoFields {
     ['allocator_allocated', allocated],
     ['allocator_active', resident],
     ['allocator_resident', resident],
-    ['total_system_memory', totalmem()],
-    ['total_system_memory_human', humanBytes(totalmem())],
+    ['total_system_memory', process.machineMemoryBytes()],
+    ['total_system_memory_human', humanBytes(process.machineMemoryBytes())],
     ['used_memory_lua', 0],
     ['used_memory_vm_eval', 0],
     ['used_memory_scripts_eval', scriptBytes],
@@ -84,7 +81,7 @@ function capacityField(bytes: number): number {
   return Number.isFinite(bytes) ? Math.round(bytes) : 0;
 }
 
-/** As Redis prints it: `1.50M`. */
+/** Formats a size as Redis does: `1.50M`. */
 export function humanBytes(bytes: number): string {
   const units = ['B', 'K', 'M', 'G', 'T'];
   let value = bytes;

@@ -1,10 +1,9 @@
-import { memoryUsage } from 'node:process';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 
 type Statistic = readonly [name: string, value: number | string | readonly Statistic[]];
 
-/** MEMORY STATS. Numbers become integers, strings become doubles, and lists become maps. */
+/** Runs MEMORY STATS. Numbers become integers, strings become doubles, and lists become maps. */
 export const memoryStats: SessionCommand = {
   name: 'memory|stats',
   arity: 2,
@@ -37,7 +36,7 @@ function write({ reply }: Session, statistics: readonly Statistic[]): void {
 function statisticsOf({ context }: Session): readonly Statistic[] {
   const { memory, keyspace } = context;
   const { usedBytes, peakBytes, startupBytes, datasetBytes } = memory;
-  const { rss, heapUsed, heapTotal, external } = memoryUsage();
+  const { rss, heapUsed, heapTotal, external } = context.process.memoryUsage();
   const allocated = heapUsed + external;
   const resident = heapTotal + external;
   const keys = keyspace.databases.reduce((count, { size }) => count + size, 0);

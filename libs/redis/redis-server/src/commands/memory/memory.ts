@@ -1,5 +1,3 @@
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { memoryUsage } from '@kiwi/commands';
 import { helpCommand } from '../help-command.ts';
 import type { SessionCommand } from '../session-command.ts';
@@ -21,13 +19,8 @@ const mallocStats: SessionCommand = {
   summary: 'Returns the heap statistics of V8.',
   complexity: 'O(N) where N is the number of spaces of the heap.',
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run({ reply }) {
-    const heap = Object.entries(getHeapStatistics()).map(([name, value]) => `${name}: ${value}`);
-    const spaces = getHeapSpaceStatistics().map(
-      (space) =>
-        `${space.space_name}: ${space.space_used_size} used of ${space.space_size}, ${space.space_available_size} available`,
-    );
-    reply.verbatim('txt', `${[...heap, ...spaces].join('\n')}\n`);
+  run({ reply, context }) {
+    reply.verbatim('txt', `${context.process.heapReport().join('\n')}\n`);
   },
 };
 
@@ -37,10 +30,8 @@ const purge: SessionCommand = {
   summary: 'Runs the garbage collector. The node serves nothing else meanwhile.',
   complexity: 'O(N) where N is the number of objects on the heap.',
   tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
-  run({ reply }) {
-    setFlagsFromString('--expose-gc');
-    const collect = runInNewContext('gc') as () => void;
-    collect();
+  run({ reply, context }) {
+    context.process.collectGarbage();
     reply.ok();
   },
 };

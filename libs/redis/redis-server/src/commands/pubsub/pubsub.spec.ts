@@ -5,7 +5,7 @@ import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { transcript } from '../../testing/transcript.ts';
 
-/** See `transcript`. */
+/** `transcript` explains the notation. */
 const scripts: Readonly<Record<string, string>> = {
   'channels and patterns': `
     a: SUBSCRIBE news sport news

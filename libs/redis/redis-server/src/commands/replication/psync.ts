@@ -15,11 +15,11 @@ const common = {
 
 /** The answer comes later and is not a reply: everything after it belongs to the stream. */
 function begin(session: Session, continuation: Continuation | 'sync' | null): void {
-  const { followers, replica } = session.context;
-  if (followers.includes(session)) return;
+  const { downstreamReplicas, replica } = session.context;
+  if (downstreamReplicas.includes(session)) return;
   if (replica.stateMachine.followed.state?.data === 'partial') {
     session.reply.error("NOMASTERLINK Can't SYNC while not connected with my master");
-  } else followers.add(session, continuation);
+  } else downstreamReplicas.add(session, continuation);
 }
 
 export const sync: SessionCommand = {

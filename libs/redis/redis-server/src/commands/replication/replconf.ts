@@ -36,7 +36,7 @@ function acknowledge({ downstream, context }: Session, offset: string): void {
 }
 
 function setOption(session: Session, name: string, value: string): void {
-  const downstream = session.context.followers.of(session);
+  const downstream = session.context.downstreamReplicas.of(session);
   switch (name.toLowerCase()) {
     case 'listening-port':
       downstream.port = Number(integerArgument(value));

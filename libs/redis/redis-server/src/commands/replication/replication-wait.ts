@@ -1,4 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 
 /** Interval for asking the leader again. */
@@ -7,9 +8,11 @@ const askEveryMs = 20;
 /** Waits until the entries currently applied here are durable on other nodes. */
 export class ReplicationWait {
   readonly #replica: Replica;
+  readonly #clock: Clock;
   readonly #index: number;
 
-  constructor(replica: Replica) {
+  constructor(replica: Replica, clock: Clock) {
+    this.#clock = clock;
     this.#replica = replica;
     this.#index = replica.stateMachine.appliedIndex;
   }
@@ -30,12 +33,13 @@ export class ReplicationWait {
     signal: AbortSignal,
   ): Promise<number> {
     const { progress } = this.#replica;
-    const deadline = timeoutMs === 0 ? Infinity : performance.now() + timeoutMs;
+    const clock = this.#clock;
+    const deadline = timeoutMs === 0 ? Infinity : clock.now() + timeoutMs;
     let count = this.known();
-    while (count < wanted && !isOver() && !signal.aborted && performance.now() < deadline) {
+    while (count < wanted && !isOver() && !signal.aborted && clock.now() < deadline) {
       const question = progress.ask(this.#index, (answer) => (count = Math.max(count, answer)));
-      const pauseMs = Math.min(askEveryMs, Math.max(0, deadline - performance.now()));
-      await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      const pauseMs = Math.min(askEveryMs, Math.max(0, deadline - clock.now()));
+      await pause(clock, pauseMs, signal);
       question.forget();
       count = Math.max(count, this.known());
     }

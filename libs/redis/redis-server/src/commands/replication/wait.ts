@@ -25,7 +25,7 @@ function waitFor(
   timeoutMs: number,
   write: (reply: SessionReply, count: number) => void,
 ): void {
-  const wait = new ReplicationWait(session.context.replica);
+  const wait = new ReplicationWait(session.context.replica, session.context.clock);
   const known = wait.known();
   if (known >= wanted || session.transactions.isRunning) {
     write(session.reply, known);

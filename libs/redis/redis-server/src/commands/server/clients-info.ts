@@ -2,7 +2,7 @@ import { NameSet } from '@kiwi/datatypes';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from './info-sections.ts';
 
-/** INFO clients. */
+/** Returns the fields of INFO clients. */
 export function clientFields(context: ServerContext): InfoFields {
   const { sessions, pendingConnections, settings, replica, monitors } = context;
   let longestInput = 0;

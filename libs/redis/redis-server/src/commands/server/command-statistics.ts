@@ -7,7 +7,10 @@ export function countedCommands({ commands }: ServerContext): readonly Registere
   return commands.all.flatMap((command) => [command, ...(command.subcommands?.values() ?? [])]);
 }
 
-/** INFO commandstats. Times cover the execution of a command, without the wait for the log. */
+/**
+ * Returns the fields of INFO commandstats. Times cover the execution of a command, without the wait
+ * for the log.
+ */
 export function commandStatistics(context: ServerContext): InfoFields {
   return countedCommands(context)
     .filter(({ calls, rejectedCalls }) => calls > 0 || rejectedCalls > 0)
@@ -22,12 +25,12 @@ export function commandStatistics(context: ServerContext): InfoFields {
     });
 }
 
-/** INFO errorstats. */
+/** Returns the fields of INFO errorstats. */
 export function errorStatistics({ statistics }: ServerContext): InfoFields {
   return [...statistics.errors].map(([prefix, count]) => [`errorstat_${prefix}`, `count=${count}`]);
 }
 
-/** INFO latencystats. */
+/** Returns the fields of INFO latencystats. */
 export function latencyStatistics(context: ServerContext): InfoFields {
   const { latencyTracking, latencyPercentiles } = context.settings;
   if (!latencyTracking) return [];

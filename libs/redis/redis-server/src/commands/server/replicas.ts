@@ -26,7 +26,7 @@ export function replicationOffset(
 
 /** On the leader, the other members that are reachable. On every node, its Redis replicas. */
 export function replicasOf(context: ServerContext): readonly ReplicaView[] {
-  const { node, replica, followers, wallClock } = context;
+  const { node, replica, downstreamReplicas, wallClock } = context;
   const members = replica.isLeader
     ? node.members.filter(({ id, reachable }) => id !== node.nodeId && reachable)
     : [];
@@ -35,7 +35,7 @@ export function replicasOf(context: ServerContext): readonly ReplicaView[] {
       ...{ host, port, isOnline: true, offset: replicationOffset(context, ackedIndex ?? 0) },
       silentMs: wallClock() - (contactMs ?? 0),
     })),
-    ...followers.all.map(({ host, port, isOnline, acknowledged }) => ({
+    ...downstreamReplicas.all.map(({ host, port, isOnline, acknowledged }) => ({
       ...{ host, port, isOnline, offset: acknowledged?.offset ?? 0 },
       silentMs: acknowledged === null ? 0 : wallClock() - acknowledged.timeMs,
     })),

@@ -5,9 +5,9 @@ import { replicasOf, replicationOffset } from './replicas.ts';
 import { redisMode } from './server-info.ts';
 
 /**
- * INFO replication. In mode `proxy`, every node serves reads and writes, so each reports itself as
- * a master. While the cluster follows a Redis, its nodes are replicas of that, and offsets are
- * those of the Redis. Otherwise see `replicationOffset`.
+ * Returns the fields of INFO replication. In mode `proxy`, every node serves reads and writes, so
+ * each reports itself as a master. While the cluster follows a Redis, its nodes are replicas of
+ * that, and offsets are those of the Redis. Otherwise see `replicationOffset`.
  */
 export function replicationFields(context: ServerContext): InfoFields {
   const { node, replica } = context;

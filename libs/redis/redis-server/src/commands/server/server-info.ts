@@ -1,11 +1,10 @@
-import process, { version as nodeVersion } from 'node:process';
 import { redisVersion } from '../../compatibility.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from './info-sections.ts';
 
-/** INFO server. */
+/** Returns the fields of INFO server. */
 export function serverFields(context: ServerContext): InfoFields {
-  const { settings, node } = context;
+  const { settings, node, process } = context;
   const uptimeS = Math.floor((context.wallClock() - context.startedMs) / 1000);
   return [
     ['redis_version', redisVersion],
@@ -14,10 +13,10 @@ export function serverFields(context: ServerContext): InfoFields {
     ['redis_git_dirty', 0],
     ['redis_mode', redisMode(context)],
     ['kiwi_version', node.kiwiVersion],
-    ['os', `${process.platform} ${process.arch}`],
+    ['os', process.system],
     ['arch_bits', 64],
     ['multiplexing_api', 'libuv'],
-    ['node_version', nodeVersion],
+    ['node_version', process.nodeVersion],
     ['process_id', process.pid],
     ['process_supervised', 'no'],
     ['run_id', node.runId],
@@ -25,7 +24,7 @@ export function serverFields(context: ServerContext): InfoFields {
     ['server_time_usec', Math.floor(context.wallClock() * 1000)],
     ['uptime_in_seconds', uptimeS],
     ['uptime_in_days', Math.floor(uptimeS / 86_400)],
-    ['executable', process.execPath],
+    ['executable', process.executable],
     ['config_file', settings.configFile],
     ['io_threads_active', 0],
   ];
@@ -38,8 +37,8 @@ export function redisMode(context: ServerContext): 'cluster' | 'standalone' {
   return isCluster ? 'cluster' : 'standalone';
 }
 
-/** INFO cpu. There are no child processes. */
-export function cpuFields(): InfoFields {
+/** Returns the fields of INFO cpu. There are no child processes. */
+export function cpuFields({ process }: ServerContext): InfoFields {
   const usage = process.cpuUsage();
   return [
     ['used_cpu_sys', (usage.system / 1e6).toFixed(6)],

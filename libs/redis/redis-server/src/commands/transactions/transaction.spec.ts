@@ -3,7 +3,7 @@ import { plainReply } from '@kiwi/resp-protocol/testing';
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 
-/** See `transcript`. */
+/** `transcript` explains the notation. */
 const scripts: Readonly<Record<string, string>> = {
   'queue and run': `
     1: MULTI

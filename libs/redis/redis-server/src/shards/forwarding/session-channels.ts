@@ -1,4 +1,5 @@
-import { encodeCommand } from '@kiwi/resp-protocol';
+import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
+import type { RawReply } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import type { Incarnation } from '@kiwi/state-machine';
 import { subscriptionKinds } from '../../session/session-subscriptions.ts';
@@ -9,8 +10,6 @@ import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { stateRequest } from './guest-state.ts';
 import { ReplyOrder } from './reply-order.ts';
-import { textOf, typeOf } from './reply-splitter.ts';
-import type { RawReply } from './reply-splitter.ts';
 import { ShardChannel } from './shard-channel.ts';
 import type { ChannelOwner } from './shard-channel.ts';
 
@@ -60,7 +59,8 @@ export class SessionChannels implements ChannelOwner {
   }
 
   to(shard: number): ShardChannel {
-    return (this.#channels[shard] ??= new ShardChannel(shard, this.#network, this));
+    const { context } = this.#session;
+    return (this.#channels[shard] ??= new ShardChannel(shard, this.#network, this, context));
   }
 
   /** Sends a call whose reply the client gets. */

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { StreamListener } from '@kiwi/sharding';
+import { environmentOf } from '../../environment/server-environment.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { ShardChannel } from './shard-channel.ts';
@@ -34,10 +35,20 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
     isNear: () => false,
     open: () => ({ stream, isRemote }),
   };
-  const channel = new ShardChannel(1, network, {
-    ...{ stateVersion: 0, stateFor: () => '', subscriptionsFor: () => [], needsGuest: () => false },
-    ...{ notice: ignore, progressed: ignore, guestLost: ignore },
-  });
+  const channel = new ShardChannel(
+    1,
+    network,
+    {
+      ...{
+        stateVersion: 0,
+        stateFor: () => '',
+        subscriptionsFor: () => [],
+        needsGuest: () => false,
+      },
+      ...{ notice: ignore, progressed: ignore, guestLost: ignore },
+    },
+    environmentOf(),
+  );
   const received = () => written.replaceAll(/[*$]\d+\r\n/g, '').replaceAll('\r\n', ' ');
   const answer = (text: string): void => {
     if (text !== '') listener?.data(Buffer.from(text));

@@ -26,17 +26,16 @@
  * Time only limits how long the channel tries. A shard with a member of an earlier release has no
  * fences, so there the first invariant rests on `retryWindowMs` and the second does not hold.
  */
-import { randomBytes } from 'node:crypto';
-import { byteString } from '@kiwi/resp-protocol';
+import { byteString, contentOf, ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
+import type { RawReply } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { retryWindowMs } from '@kiwi/state-machine';
+import type { ServerEnvironment } from '../../environment/server-environment.ts';
 import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
 import { LostWrites } from './lost-writes.ts';
 import { Queue } from './queue.ts';
-import { contentOf, ReplySplitter, textOf, typeOf } from './reply-splitter.ts';
-import type { RawReply } from './reply-splitter.ts';
 
 /** The delay between two attempts grows by this step, up to the maximum. */
 const retryStepMs = 10;
@@ -48,6 +47,7 @@ const serialAgeMsMax = 10_000;
 const silencesMax = 3;
 
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs'>;
+type Environment = Pick<ServerEnvironment, 'clock' | 'random'>;
 
 /** The client's side of a channel. */
 export interface ChannelOwner {
@@ -75,6 +75,7 @@ export class ShardChannel {
   readonly #shard: number;
   readonly #network: Members;
   readonly #owner: ChannelOwner;
+  readonly #environment: Environment;
   /** The calls without a reply. The present guest has received the first `#sent` of them. */
   readonly #calls = new Queue<ForwardedCall>();
   #sent = 0;
@@ -89,15 +90,21 @@ export class ShardChannel {
   #onPrepared: ((line: string) => void) | null = null;
   #stateVersion = -1;
   #attempt = 0;
-  #retry: NodeJS.Timeout | null = null;
+  #cancelRetry: (() => void) | null = null;
   #sender = '';
   #lastSequence = 0;
   #answeredSequence = 0;
 
-  constructor(shard: number, network: Members, owner: ChannelOwner) {
+  constructor(
+    shard: number,
+    network: Members,
+    owner: ChannelOwner,
+    { clock, random }: Environment,
+  ) {
     this.#shard = shard;
     this.#network = network;
     this.#owner = owner;
+    this.#environment = { clock, random };
   }
 
   /** The oldest call without a reply. */
@@ -119,7 +126,7 @@ export class ShardChannel {
 
   /** Opens a stream unless there is one, and sends what waits. */
   connect(): void {
-    if (this.#stream === null && this.#retry === null) this.#open();
+    if (this.#stream === null && this.#cancelRetry === null) this.#open();
     const stream = this.#stream;
     while (stream !== null && this.#sent < this.#calls.length) {
       const call = this.#calls.at(this.#sent) as ForwardedCall;
@@ -156,8 +163,8 @@ export class ShardChannel {
 
   /** Drops the guest and all calls. Lost writes stay known, because RESET keeps the client. */
   close(): void {
-    if (this.#retry !== null) clearTimeout(this.#retry);
-    this.#retry = null;
+    this.#cancelRetry?.();
+    this.#cancelRetry = null;
     const inFlight = this.#calls.takeAll().slice(0, this.#sent);
     if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithGuest();
     this.#dropGuest();
@@ -193,7 +200,7 @@ export class ShardChannel {
   #isPreparedFor({ kind }: ForwardedCall, hasTicket: boolean): boolean {
     if (this.#onPrepared !== null || this.lostWrites.nextFence !== undefined) return false;
     if (this.#introduction === null) return kind === 'read';
-    return !hasTicket || performance.now() - this.#introduction.atMs < serialAgeMsMax;
+    return !hasTicket || this.#environment.clock.now() - this.#introduction.atMs < serialAgeMsMax;
   }
 
   /** Sends the next fence, or else asks for the introduction. `connect` follows the reply. */
@@ -214,7 +221,7 @@ export class ShardChannel {
     const fields = line[0] === '+' ? line.slice(1).split(' ').map(Number) : [];
     const [node, incarnation = 0, guest = 0, serial = 0] = fields;
     if (node !== undefined) this.lostWrites.guest = { node, incarnation, guest };
-    this.#introduction = { serial, atMs: performance.now() };
+    this.#introduction = { serial, atMs: this.#environment.clock.now() };
   }
 
   /** `-ERR` comes from a shard without fences. After another error, the next call tries again. */
@@ -232,10 +239,10 @@ export class ShardChannel {
   }
 
   #ticketFor(call: ForwardedCall): string {
-    this.#sender ||= randomBytes(9).toString('base64url');
+    this.#sender ||= this.#environment.random.bytes(9).toString('base64url');
     call.sequence ||= ++this.#lastSequence;
     if (!call.isInDoubt) {
-      call.firstSentMs = performance.now();
+      call.firstSentMs = this.#environment.clock.now();
       call.serialBefore = this.#introduction?.serial ?? 0;
     }
     const retry = call.isInDoubt ? 1 : 0;
@@ -275,7 +282,7 @@ export class ShardChannel {
   }
 
   #closed(isOrderly: boolean): void {
-    const nowMs = performance.now();
+    const nowMs = this.#environment.clock.now();
     const calls = this.#calls.takeAll();
     const inFlight = isOrderly ? 0 : this.#sent;
     const lastChange = calls.slice(0, inFlight).findLastIndex(({ kind }) => kind !== 'read');
@@ -321,11 +328,11 @@ export class ShardChannel {
   }
 
   #later(action: () => void): void {
-    const delayMs = Math.min(retryMsMax, this.#attempt * retryStepMs);
-    this.#retry = setTimeout(() => {
-      this.#retry = null;
+    const delayMs = Math.min(retryMsMax, Math.max(1, this.#attempt * retryStepMs));
+    this.#cancelRetry = this.#environment.clock.schedule(delayMs, () => {
+      this.#cancelRetry = null;
       action();
-    }, delayMs);
+    });
   }
 }
 

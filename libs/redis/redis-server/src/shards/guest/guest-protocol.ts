@@ -31,7 +31,7 @@ export const guestRequest = {
 export interface GuestState {
   readonly address: string;
   readonly name: string;
-  /** See `describedUser`. */
+  /** The client's user, in the form of `describedUser`. */
   readonly user: string;
   readonly db: number;
   readonly protocol: 2 | 3;

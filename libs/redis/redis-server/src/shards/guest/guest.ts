@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { User } from '@kiwi/access-control';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
@@ -7,22 +6,25 @@ import type { Fence, Ticket } from '@kiwi/state-machine';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
 import { Session } from '../../session/session.ts';
+import { GuestConnection } from './guest-connection.ts';
 import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
 import type { GuestState } from './guest-protocol.ts';
-import { GuestSocket } from './guest-socket.ts';
 
 /** The session in this shard of a client that is connected to another process. */
 export class Guest {
   readonly session: Session;
-  /** For the next write. Null when its sender will never repeat it. */
+  /** The ticket of the next write. It is null when the sender will never repeat that write. */
   ticket: Ticket | null = null;
-  /** For a retry: `Receipts.serial` before its first attempt, if the sender has told it. */
+  /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
   #serialBefore = Infinity;
   #reportsWaits = false;
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
-    const socket = new GuestSocket(stream, () => this.dismiss()).once('close', onClosed);
-    this.session = new Session(context, socket as unknown as Socket, null, this);
+    const connection = new GuestConnection(stream, context.clock, {
+      endRequested: () => this.dismiss(),
+      closed: onClosed,
+    });
+    this.session = new Session(context, connection, null, this);
     this.session.authenticationChanged(true);
     stream.write(encodeNotice(guestNotice.welcome));
   }
@@ -93,7 +95,7 @@ export class Guest {
     const request = encodeCommand(args).toString('latin1');
     // A pushed message could come after the reply, and would seem to belong to the next call.
     this.session.reply.raw(encodeNotice(guestNotice.waiting, request));
-    setImmediate(() => this.session.flush());
+    this.session.context.clock.atEndOfTurn(() => this.session.flush());
   }
 
   /** Returns the ticket of the present command, if it has one. */

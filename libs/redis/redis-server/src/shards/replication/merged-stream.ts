@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
 import { allShards } from '@kiwi/sharding';
+import { sendSignsOfLife } from '../../replication/downstream-replica.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning/spanning-call.ts';
 import { rdbEndBytes, ShardFeed } from './shard-feed.ts';
 
-const signOfLifeMs = 1_000;
 /** A checksum of zero means that there is none. */
 const rdbEnd = Buffer.alloc(rdbEndBytes).fill(0xff, 0, 1);
 
@@ -20,7 +20,7 @@ export function mergedStreamId({ map }: ShardNetwork): string {
  */
 export const sendMergedStream: SpanningCommand = async (call) => {
   const { session } = call;
-  const downstream = session.context.followers.of(session);
+  const downstream = session.context.downstreamReplicas.of(session);
   if (downstream.merging === null) {
     const end = (downstream.merging = new AbortController());
     setMaxListeners(0, end.signal);
@@ -36,7 +36,7 @@ export const sendMergedStream: SpanningCommand = async (call) => {
 
 async function send(call: SpanningCall, signal: AbortSignal): Promise<void> {
   const { session, router, command } = call;
-  const downstream = session.context.followers.of(session);
+  const downstream = session.context.downstreamReplicas.of(session);
   const feeds = await openFeeds(call, signal);
   const { head } = feeds[0] as ShardFeed;
   const bytes = feeds.reduce((sum, { keyBytes }) => sum + keyBytes, head.length + rdbEndBytes);
@@ -58,7 +58,7 @@ async function openFeeds(
   { session, router: { network } }: SpanningCall,
   signal: AbortSignal,
 ): Promise<ShardFeed[]> {
-  const signs = setInterval(() => session.sendBytes(Buffer.from('\n')), signOfLifeMs);
+  const endSigns = sendSignsOfLife(session);
   try {
     const open = (shard: number) => ShardFeed.open(session, network, shard, signal);
     return await Promise.all(allShards(network.count).map(open));
@@ -67,6 +67,6 @@ async function openFeeds(
     session.refuse(`NOMASTERLINK ${(error as Error).message}`);
     throw error;
   } finally {
-    clearInterval(signs);
+    endSigns();
   }
 }

@@ -1,6 +1,5 @@
-import { ReplyEncoder } from '@kiwi/resp-protocol';
+import { contentOf, ReplyEncoder, textOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
-import { contentOf, textOf } from '../forwarding/reply-splitter.ts';
 import { isError, runHere, unlessLate } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
@@ -18,7 +17,7 @@ export const info: SpanningCommand = async (call) => {
   if (!keyspaceSection.test(own) && !replicationSection.test(own)) return own;
   const replies = await Promise.all(
     allShards(router.network.count).map((shard) =>
-      unlessLate(router.channels.ask(shard, 'read', ['INFO', 'keyspace', 'replication'])),
+      unlessLate(session, router.channels.ask(shard, 'read', ['INFO', 'keyspace', 'replication'])),
     ),
   );
   const texts = replies.filter((reply): reply is string => reply !== null && !isError(reply));

@@ -39,12 +39,12 @@ export function unsubscribe(kind: SubscriptionKind): SpanningCommand {
 
 /** Resolves when the guest in each shard is up to date. One that is late catches up later. */
 async function tellGuests(
-  { router: { channels } }: SpanningCall,
+  { session, router: { channels } }: SpanningCall,
   request: readonly string[] | null,
 ): Promise<void> {
   const confirmations = channels.distantShards.map((shard) => {
     if (request !== null) channels.to(shard).tell(encodeCommand(request));
-    return unlessLate(channels.ask(shard, 'read', [guestRequest.confirm]));
+    return unlessLate(session, channels.ask(shard, 'read', [guestRequest.confirm]));
   });
   await Promise.all(confirmations);
 }

@@ -3,7 +3,7 @@ import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import { askAll, isError } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
-/** Of an encoded integer or array. */
+/** Returns the value of an encoded integer, or the length of an encoded array. */
 const numberOf = (reply: string): number => Number.parseInt(reply.slice(1, 24));
 const sumOf = (replies: readonly string[]) => replies.reduce((sum, one) => sum + numberOf(one), 0);
 
@@ -24,7 +24,7 @@ export const dbSize = combining((replies) => `:${sumOf(replies)}\r\n`);
 
 export const keys = combining(joinArrays);
 
-/** For replies of the same shape that consist of integers: the smallest in each position. */
+/** Combines replies of the same shape by taking the smallest integer in each position. */
 export const smallest = combining((replies) => {
   const numbers = replies.map((reply) => (reply.match(/:\d+/g) ?? []).map(numberOf));
   let position = -1;
@@ -35,10 +35,10 @@ export const smallest = combining((replies) => {
 });
 
 /** Asks the shards in random order until one has a key. */
-export const randomKey: SpanningCommand = async ({ router, args }) => {
+export const randomKey: SpanningCommand = async ({ session, router, args }) => {
   const left = allShards(router.network.count);
   for (;;) {
-    const [shard = 0] = left.splice(Math.floor(Math.random() * left.length), 1);
+    const [shard = 0] = left.splice(Math.floor(session.context.random.next() * left.length), 1);
     const reply = await router.channels.ask(shard, 'read', args);
     if (left.length === 0 || !/^(?:\$-1|_)/.test(reply)) return reply;
   }

@@ -1,10 +1,10 @@
+import { textOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import type { RegisteredCommand } from '../../commands/command-registry.ts';
 import type { SessionCommand } from '../../commands/session-command.ts';
 import { executeSessionCommand } from '../../session/execute-session-command.ts';
 import type { Session } from '../../session/session.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
-import { textOf } from '../forwarding/reply-splitter.ts';
 import type { SessionRouter } from '../routing/session-router.ts';
 
 /** How long a command that can do without a shard waits for it. */
@@ -40,9 +40,9 @@ export function runHere({ session, command, args }: SpanningCall): string {
 }
 
 /** Null when the reply takes too long. */
-export function unlessLate(reply: Promise<string>): Promise<string | null> {
+export function unlessLate(session: Session, reply: Promise<string>): Promise<string | null> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, patienceMs, null);
-    reply.then(resolve, reject).finally(() => clearTimeout(timer));
+    const cancel = session.context.clock.schedule(patienceMs, () => resolve(null));
+    reply.then(resolve, reject).finally(cancel);
   });
 }

@@ -66,7 +66,7 @@ const getRedirection: SessionCommand = {
   run: (session) => session.reply.integer(redirectionOf(session)),
 };
 
-/** In Redis's order. */
+/** Lists the flags in Redis's order. */
 function flagsOf({ tracking: present }: Session): readonly string[] {
   if (present === null) return ['off'];
   const { prefixes, choice, noLoop } = present.options;

@@ -110,6 +110,6 @@ describe('direct writes', () => {
   });
 
   test('are not used without a system socket', () => {
-    expect(new DirectWrites(new PassThrough() as unknown as Socket).write('a')).toBe(false);
+    expect(new DirectWrites(new PassThrough()).write('a')).toBe(false);
   });
 });

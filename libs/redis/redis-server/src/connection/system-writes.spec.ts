@@ -41,7 +41,7 @@ class ExpectsRequest extends TestHandle {
   }
 }
 
-/** Like Node.js 24.22 and later. */
+/** This handle behaves like that of Node.js 24.22 and later. */
 class ReturnsRequest extends TestHandle {
   writeLatin1String(request: null, text: string): number | Request {
     if (request !== null) throw new Error('the process ends here');

@@ -94,7 +94,7 @@ describe('reads of a socket', () => {
   });
 
   test('use events without a system socket', () => {
-    const stream = new PassThrough() as unknown as Socket;
+    const stream = new PassThrough();
     expect(sharesReads(stream, () => undefined)).toBe(false);
   });
 
@@ -105,7 +105,7 @@ describe('reads of a socket', () => {
     for (const fields of unlike) {
       const socket = Object.assign(new PassThrough(), { _handle: handle }, fields);
       const received: string[] = [];
-      receive(socket as unknown as Socket, (bytes) => received.push(bytes.toString()));
+      receive(socket, (bytes) => received.push(bytes.toString()));
       socket.emit('data', Buffer.from('a'));
       expect(received).toEqual(['a']);
     }

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { SystemWrites } from './system-writes.ts';
 import type { WritableHandle, WriteRequest } from './system-writes.ts';
 
@@ -8,7 +8,7 @@ import type { WritableHandle, WriteRequest } from './system-writes.ts';
  */
 const textBytesMax = 16 * 1024;
 
-/** Shared, because all sockets of a process use the same Node.js. */
+/** All servers of a process share it, because it describes only their Node.js. */
 const writesOfThisNode = new SystemWrites();
 
 /**
@@ -17,13 +17,13 @@ const writesOfThisNode = new SystemWrites();
  * socket differs from what is expected, `write` returns false and does nothing.
  */
 export class DirectWrites {
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #writes: SystemWrites;
   /** TLS encrypts one write at a time, and only its stream knows when it is ready. */
   readonly #isEncrypted: boolean;
   #pendingBytes = 0;
 
-  constructor(socket: Socket, writes = writesOfThisNode) {
+  constructor(socket: Duplex, writes = writesOfThisNode) {
     this.#socket = socket;
     this.#writes = writes;
     this.#isEncrypted = 'encrypted' in socket;
@@ -61,7 +61,7 @@ export class DirectWrites {
   }
 }
 
-function handleOf(socket: Socket): WritableHandle | null {
+function handleOf(socket: Duplex): WritableHandle | null {
   const { _handle: handle } = socket as { _handle?: Partial<WritableHandle> | null };
   return typeof handle?.writeLatin1String === 'function' ? (handle as WritableHandle) : null;
 }

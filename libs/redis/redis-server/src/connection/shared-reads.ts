@@ -1,6 +1,6 @@
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 
-/** Maximum size of a read. Node.js uses 64 KiB; large values need fewer calls this way. */
+/** The maximum size of a read. Node.js uses 64 KiB; large values need fewer calls this way. */
 const readBytesMax = 256 * 1024;
 
 /** The buffer for reads of all sockets. Its content is copied before the next read. */
@@ -29,13 +29,13 @@ export type Receiver = (bytes: Buffer, isLent: boolean) => void;
  * Node.js stores the option elsewhere, or if the stream is not a system socket, `data` events
  * deliver everything. They also deliver bytes that were read before and put back.
  */
-export function receive(socket: Socket, received: Receiver): void {
+export function receive(socket: Duplex, received: Receiver): void {
   socket.on('data', (chunk: Buffer) => received(chunk, false));
   sharesReads(socket, received);
 }
 
 /** Returns whether the socket now uses the shared buffer. */
-export function sharesReads(socket: Socket, received: Receiver): boolean {
+export function sharesReads(socket: Duplex, received: Receiver): boolean {
   const handle = (socket as { _handle?: Partial<ReadableHandle> | null })._handle;
   if (typeof handle?.useUserBuffer !== 'function') return false;
   const fields = socket as unknown as Record<symbol, unknown>;

@@ -1,0 +1,65 @@
+import { networkInterfaces, totalmem } from 'node:os';
+import { performance } from 'node:perf_hooks';
+import process from 'node:process';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** What a server knows about its process and machine, mostly for INFO and MEMORY. */
+export interface ProcessView {
+  readonly pid: number;
+  readonly executable: string;
+  /** The operating system and the processor, such as `linux x64`. */
+  readonly system: string;
+  readonly nodeVersion: string;
+  /** The processor time since the start, in microseconds. */
+  cpuUsage(): { readonly user: number; readonly system: number };
+  /** The memory in use, in bytes. */
+  memoryUsage(): Readonly<Record<'rss' | 'heapUsed' | 'heapTotal' | 'external', number>>;
+  heapLimitBytes(): number;
+  machineMemoryBytes(): number;
+  /** The lines of MEMORY MALLOC-STATS. */
+  heapReport(): readonly string[];
+  collectGarbage(): void;
+  /** How often the event loop has turned since the start, and how long it was busy. */
+  eventLoop(): { readonly cycles: number; readonly busyMs: number };
+  /** The IP addresses of this machine. Protected mode admits clients from them. */
+  ownAddresses(): readonly string[];
+}
+
+/** The process that runs this code. */
+export const realProcess: ProcessView = {
+  pid: process.pid,
+  executable: process.execPath,
+  system: `${process.platform} ${process.arch}`,
+  nodeVersion: process.version,
+  cpuUsage: () => process.cpuUsage(),
+  memoryUsage: () => process.memoryUsage(),
+  heapLimitBytes: () => getHeapStatistics().heap_size_limit,
+  machineMemoryBytes: totalmem,
+  heapReport: () => [
+    ...Object.entries(getHeapStatistics()).map(([name, value]) => `${name}: ${value}`),
+    ...getHeapSpaceStatistics().map(
+      (space) =>
+        `${space.space_name}: ${space.space_used_size} used of ${space.space_size}, ${space.space_available_size} available`,
+    ),
+  ],
+  collectGarbage: () => garbageCollector()(),
+  eventLoop: () => ({
+    cycles: performance.nodeTiming.uvMetricsInfo.loopCount,
+    busyMs: performance.eventLoopUtilization().active,
+  }),
+  ownAddresses: () =>
+    Object.values(networkInterfaces()).flatMap((ends) => ends?.map((end) => end.address) ?? []),
+};
+
+/** The flag gives every new context a global `gc`, so it is set only for this moment. */
+function garbageCollector(): () => void {
+  const exposed = runInNewContext('globalThis.gc') as (() => void) | undefined;
+  if (exposed !== undefined) return exposed;
+  setFlagsFromString('--expose-gc');
+  try {
+    return runInNewContext('gc') as () => void;
+  } finally {
+    setFlagsFromString('--no-expose-gc');
+  }
+}

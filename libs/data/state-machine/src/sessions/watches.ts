@@ -77,6 +77,10 @@ export class Watches implements KeyObserver {
     this.#observeWhileNeeded();
   }
 
+  has(run: Incarnation, watcher: number): boolean {
+    return this.#setsOf(run)?.has(watcher) === true;
+  }
+
   /** Ends a watcher. Returns true when it watched keys and none of them has changed. */
   release(run: Incarnation, watcher: number): boolean {
     const sets = this.#setsOf(run);

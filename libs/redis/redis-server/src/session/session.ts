@@ -348,6 +348,7 @@ export class Session implements ReplicaClient, Caller {
   }
 
   settled(): void {
+    this.guest?.settled();
     if (this.#closed) {
       this.reply.discard();
       return;

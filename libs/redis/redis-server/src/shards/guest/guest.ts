@@ -18,6 +18,8 @@ export class Guest {
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
   #serialBefore = Infinity;
   #reportsWaits = false;
+  /** The watchers of the transactions that were submitted with a ticket and have no reply yet. */
+  readonly #watchers: number[] = [];
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
     const connection = new GuestConnection(stream, context.clock, {
@@ -123,6 +125,20 @@ export class Guest {
     });
     const frame = encodeCommand(args);
     replica.write(session, stateMachine.once, args, session.db, frame, 0, frame.length);
+    if (transaction !== null && transaction.watcher !== null)
+      this.#watchers.push(transaction.watcher);
+  }
+
+  /**
+   * Call it when operations have been answered. A transaction ends its own watch, but not if a fence
+   * or a time-out has withdrawn it.
+   */
+  settled(): void {
+    if (this.#watchers.length === 0 || this.session.pending > 0) return;
+    const { replica } = this.session.context;
+    for (const watcher of this.#watchers.splice(0)) {
+      if (replica.stateMachine.watches.has(replica, watcher)) replica.unwatch(watcher);
+    }
   }
 
   #introduce(): void {

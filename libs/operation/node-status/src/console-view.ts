@@ -6,7 +6,8 @@ import type {
   ConsolePort,
   ConsoleSession,
   LoadCounters,
-  LocalConnection,
+  LocalClient,
+  ServerLine,
   NodeState,
 } from '@kiwi/console';
 import type { GrpcTransport } from '@kiwi/raft-transport';
@@ -112,8 +113,8 @@ export class ConsoleView implements ConsolePort {
     };
   }
 
-  connect(connection: LocalConnection): void {
-    this.#options.redis.attach(connection);
+  connect(client: LocalClient): ServerLine {
+    return this.#options.redis.connectInProcess(client);
   }
 }
 

@@ -15,7 +15,7 @@ export { parseConfig } from './parse-config.ts';
 export type { ConfigurationSources } from './parse-config.ts';
 export { rewriteFile } from './rewrite/rewrite-file.ts';
 export type { TomlChange } from './rewrite/rewrite-toml.ts';
-export { settingFlags } from './schema/names.ts';
+export { settingFlags, settingPathOf } from './schema/names.ts';
 export { parseCommandLine } from './sources/command-line.ts';
 export type { CommandLine, CommandLineAction } from './sources/command-line.ts';
 export type { EffectiveSetting, Origin, OriginKind, SettingValue } from './sources/origin.ts';

@@ -1,4 +1,5 @@
 import { nearestName } from '../validation/nearest-name.ts';
+import { pathOf } from './setting.ts';
 import type { Setting } from './setting.ts';
 import { settings } from './settings.ts';
 
@@ -31,6 +32,12 @@ export const settingFlags: readonly string[] = settings.map(fullFlagOf);
 export const settingsByFlag: ReadonlyMap<string, Setting> = new Map(
   settings.flatMap((setting) => flagNamesOf(setting).map((name) => [name, setting] as const)),
 );
+
+/** Returns `server.port` for the flag `port`, and null for a name that is no setting's. */
+export function settingPathOf(flagName: string): string | null {
+  const setting = settingsByFlag.get(flagName);
+  return setting === undefined ? null : pathOf(setting);
+}
 
 /**
  * The flag that was probably meant by an unknown name: that of a setting with this synonym or key,

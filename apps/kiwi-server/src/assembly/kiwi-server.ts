@@ -1,7 +1,8 @@
+import type { Condition, NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
 import { Founding, isDamage, openData, reportProtection } from '@kiwi/data-directory';
-import { release, withTimeout } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
+import type { Logger, StoppableClock } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
 import { assertNoDataLost, rebuildFromPeers, withAdvice } from '@kiwi/membership';
 import { startupLines } from '@kiwi/node-status';
@@ -23,6 +24,9 @@ const backupTimeoutMs = 2_000;
 /** Time for a checkpoint when the node stops. It saves the next start the replay of the log. */
 const checkpointTimeoutMs = 8_000;
 
+/** The world of one node. Its timers end with the node, or with the last of its successors. */
+type OwnWorld = World & { readonly clock: StoppableClock };
+
 /** A running node. */
 export class KiwiServer {
   /**
@@ -40,14 +44,16 @@ export class KiwiServer {
   /** Resolves when a client has requested the end of the process. */
   readonly shutdown: Promise<string>;
   readonly #configuration: Configuration;
-  readonly #world: World;
+  readonly #world: OwnWorld;
   readonly #parts: NodeParts;
   readonly #logger: Logger;
   readonly #ports: NodePorts;
   readonly #watchdog: ApplyWatchdog;
+  #port = 0;
+  #ended: Promise<void> | null = null;
 
   private constructor(
-    { configuration, world, logger, founding }: NodeInput,
+    { configuration, world, logger, founding }: NodeInput & { readonly world: OwnWorld },
     parts: NodeParts,
     ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' })),
   ) {
@@ -90,15 +96,16 @@ export class KiwiServer {
   static async #startOnce(
     configuration: Configuration,
     logger: Logger,
-    world: World,
+    outside: World,
     shard: ShardNode | null,
   ): Promise<KiwiServer> {
-    const data = await openData(configuration, logger, () =>
+    const world = { ...outside, clock: stoppableClock(outside.clock) };
+    const data = await openData(configuration, world, logger, () =>
       assertNoDataLost(configuration, logger),
     );
     let server: KiwiServer | null = null;
     try {
-      const founding = await Founding.open(configuration.dataDirectory);
+      const founding = await Founding.open(configuration.dataDirectory, world);
       const input = { configuration, world, logger, data, founding, shard, predecessor: null };
       const parts = await assemble(input);
       shard?.use(parts);
@@ -107,10 +114,26 @@ export class KiwiServer {
       return server;
     } catch (error) {
       if (server !== null) await server.#abandon();
+      world.clock.stop();
       await data.checkpoints.close();
       await data.storage.close();
       throw error;
     }
+  }
+
+  /** The main port. It tells which one the system has chosen for port 0. */
+  get port(): number {
+    return this.#port;
+  }
+
+  /** The role, term and position of this node, as `kiwi status` shows them. */
+  get status(): NodeStatus {
+    return this.#parts.adminView.status();
+  }
+
+  /** Whether the node can serve clients, as `/readyz` answers. */
+  ready(): Promise<Condition> {
+    return this.#parts.adminView.ready();
   }
 
   /**
@@ -119,10 +142,10 @@ export class KiwiServer {
    */
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
     const [old, world, logger] = [this.#parts, this.#world, this.#logger];
-    const data = await openData(configuration, logger, () =>
+    const data = await openData(configuration, world, logger, () =>
       assertNoDataLost(configuration, logger),
     );
-    const founding = await Founding.open(configuration.dataDirectory);
+    const founding = await Founding.open(configuration.dataDirectory, world);
     const input = {
       configuration,
       world,
@@ -134,6 +157,7 @@ export class KiwiServer {
     };
     const parts = await assemble(input);
     const successor = new KiwiServer(input, parts, this.#ports);
+    successor.#port = this.#port;
     await successor.#startParts();
     await successor.loaded;
     old.redis.handOver(parts.redis);
@@ -147,7 +171,30 @@ export class KiwiServer {
   }
 
   /** Accepts no more connections, answers received commands, and closes the data. */
-  async stop(reason: string): Promise<void> {
+  stop(reason: string): Promise<void> {
+    return (this.#ended ??= this.#stop(reason).finally(this.#world.clock.stop));
+  }
+
+  /**
+   * Ends the node as the death of its process would. Clients and peers get no further byte, and the
+   * node hands nothing over and saves nothing. When this resolves, a node can start on the same
+   * ports and data. A node that is stopping completes that instead.
+   */
+  kill(): Promise<void> {
+    return (this.#ended ??= this.#kill().finally(this.#world.clock.stop));
+  }
+
+  async #kill(): Promise<void> {
+    const { raft, transport, shard } = this.#parts;
+    const closed = this.#ports.close();
+    this.#ports.cut();
+    shard?.transport.stop();
+    await Promise.all([transport.stop(), raft.stop()]);
+    await this.#abandon();
+    await closed;
+  }
+
+  async #stop(reason: string): Promise<void> {
     const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#parts;
     this.#logger.info('stopping', { reason });
     const closed = this.#ports.close();
@@ -181,7 +228,8 @@ export class KiwiServer {
   }
 
   async #stopConsensus(): Promise<void> {
-    const { persistence, raft, transport, secrets } = this.#parts;
+    const { persistence, fullSyncs, raft, transport, secrets } = this.#parts;
+    fullSyncs.stop();
     persistence.stop();
     await raft.stop();
     this.#watchdog.stop();
@@ -214,10 +262,14 @@ export class KiwiServer {
     );
   }
 
-  /** Stops the parts that are already running after a failed start. */
+  /** Stops everything except Raft at once, after a failed start or a kill. */
   async #abandon(): Promise<void> {
     const { redis, replica, admin, console, transport } = this.#parts;
     const { peerWatch, persistence, certificates, secrets } = this.#parts;
+    const { joiner, returning, fullSyncs } = this.#parts;
+    joiner.stop();
+    returning.stop();
+    fullSyncs.stop();
     persistence.stop();
     this.#watchdog.stop();
     const closed = this.#ports.close();
@@ -238,8 +290,9 @@ export class KiwiServer {
     const { server, cluster } = this.#configuration;
     const { maxclients } = redis.context.settings;
     const memory = replica.memory.capacity;
-    reportLimits(this.#logger, this.#configuration, { maxclients, memory });
+    reportLimits(this.#logger, this.#configuration, { maxclients, memory }, this.#world.process);
     const port = await this.#ports.open();
+    this.#port = port;
     await this.#startParts();
     void this.loaded.then(() => reportProtection(this.#configuration, redis.context, this.#logger));
     const address = `${server.binding}:${port}`;
@@ -254,7 +307,7 @@ export class KiwiServer {
   async #startParts(): Promise<void> {
     const { redis, raft, backup, persistence, returning } = this.#parts;
     redis.start();
-    this.#watchdog.start();
+    if (this.#world.startThread !== null) this.#watchdog.start(this.#world.startThread);
     await raft.start();
     backup?.start();
     this.loaded = persistence.started();

@@ -1,4 +1,4 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker, WorkerOptions } from 'node:worker_threads';
 import type { Logger } from '@kiwi/kernel';
 import type { ApplyPosition } from '@kiwi/state-machine';
 
@@ -16,9 +16,9 @@ export class ApplyWatchdog {
     this.#logger = logger;
   }
 
-  start(): void {
+  start(startThread: (file: URL, options: WorkerOptions) => Worker): void {
     const url = new URL('./watchdog-thread.js', import.meta.url);
-    this.#thread = new Worker(url, { workerData: this.#position.memory, execArgv: [], env: {} });
+    this.#thread = startThread(url, { workerData: this.#position.memory, execArgv: [], env: {} });
     this.#thread.on('error', (error) => this.#logger.error('watchdog_failed', { error }));
     this.#thread.unref();
   }

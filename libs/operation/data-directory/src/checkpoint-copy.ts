@@ -2,10 +2,11 @@ import { link, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { release, StorageError, transferError } from '@kiwi/kernel';
+import { realDisk } from './disk/real-disk.ts';
+import { dataFiles, folderPrefixes } from './layout.ts';
 
 /** The node may replace its checkpoint while the files are linked. */
 const attemptsMax = 10;
-const folderPrefix = '.kiwi-export-';
 
 /** A node's newest checkpoint, which stays readable while the node makes others. */
 export interface CheckpointCopy {
@@ -23,9 +24,9 @@ export async function copyCheckpoint(
   dataDirectory: string,
   target = dataDirectory,
 ): Promise<CheckpointCopy> {
-  const source = join(dataDirectory, 'checkpoint');
+  const source = join(dataDirectory, dataFiles.checkpoint);
   for (let attempt = 1; ; attempt++) {
-    const directory = await mkdtemp(join(target, folderPrefix));
+    const directory = await mkdtemp(join(target, folderPrefixes.export));
     const remove = () => rm(directory, { recursive: true, force: true });
     try {
       const names = await readdir(source);
@@ -55,10 +56,10 @@ export async function copyCheckpoint(
 }
 
 /** Removes the copies that killed exports have left. They would keep old files on the disk. */
-export async function removeCopies(dataDirectory: string): Promise<void> {
-  for (const name of await readdir(dataDirectory)) {
-    if (!name.startsWith(folderPrefix)) continue;
+export async function removeCopies(dataDirectory: string, disk = realDisk): Promise<void> {
+  for (const name of await disk.list(dataDirectory)) {
+    if (!name.startsWith(folderPrefixes.export)) continue;
     // The export may have run as another user. Its folder must not keep the node from starting.
-    await rm(join(dataDirectory, name), { recursive: true }).catch(() => undefined);
+    await disk.removeAll(join(dataDirectory, name)).catch(() => undefined);
   }
 }

@@ -2,6 +2,7 @@ export { copyCheckpoint, removeCopies } from './checkpoint-copy.ts';
 export { isDamage } from './damage.ts';
 export { exists, readText } from './disk/disk.ts';
 export type { Disk, DiskSpace, NodeLog } from './disk/disk.ts';
+export { memoryDisk } from './disk/memory-disk.ts';
 export { realDisk } from './disk/real-disk.ts';
 export { BacklogFile } from './files/backlog-file.ts';
 export { ClusterIdFile } from './files/cluster-id.ts';
@@ -16,8 +17,9 @@ export {
 } from './files/protected-mode.ts';
 export type { Served } from './files/protected-mode.ts';
 export { syncDirectory } from './files/sync-directory.ts';
+export { dataFiles, folderPrefixes } from './layout.ts';
 export { openData } from './open-data.ts';
-export type { NodeData } from './open-data.ts';
+export type { DataWorld, NodeData } from './open-data.ts';
 export { RebuiltMark } from './rebuilding/rebuilt-mark.ts';
 export {
   checkShardCount,

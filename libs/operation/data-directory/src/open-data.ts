@@ -1,17 +1,23 @@
-import { existsSync } from 'node:fs';
-import { chmod, mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import type { Configuration } from '@kiwi/cluster-config';
 import { release } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
-import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
+import type { Clock, Logger } from '@kiwi/kernel';
 import type { LogStorage, StoredLog } from '@kiwi/raft-core';
 import { assertLogMatchesCheckpoint } from './damage.ts';
+import { exists } from './disk/disk.ts';
+import type { Disk } from './disk/disk.ts';
+import { dataFiles } from './layout.ts';
 import { OpenedStorage } from './opened-storage.ts';
 import { RebuiltMark } from './rebuilding/rebuilt-mark.ts';
 import { RebuiltStorage } from './rebuilding/rebuilt-storage.ts';
+
+/** The parts of the outside world that a data directory uses. */
+export interface DataWorld {
+  readonly disk: Disk;
+  readonly clock: Clock;
+}
 
 export interface NodeData {
   readonly storage: LogStorage;
@@ -36,25 +42,32 @@ export interface NodeData {
  */
 export async function openData(
   configuration: Configuration,
+  world: DataWorld,
   logger: Logger,
   assertNoDataLost: () => Promise<void>,
 ): Promise<NodeData> {
-  const { dataDirectory } = configuration;
-  await keepPrivate(dataDirectory, logger);
-  const logDirectory = join(dataDirectory, 'log');
-  const storage = await logStorage(logDirectory, configuration, logger);
-  // LevelDB's lock prevents a second process from using the whole directory.
+  const { dataDirectory, cluster } = configuration;
+  const { disk, clock } = world;
+  await keepPrivate(disk, dataDirectory, logger);
+  const logDirectory = join(dataDirectory, dataFiles.log);
+  const storage = await disk.logStorage({
+    directory: logDirectory,
+    engine: cluster.logEngine,
+    logger,
+    wallClock: clock.wallClock,
+  });
+  // The lock of the log prevents a second process from using the whole directory.
   const stored = await storage.open();
   try {
-    const claim = { nodeId: String(configuration.cluster.nodeId) };
+    const claim = { nodeId: String(cluster.nodeId) };
     storage.identity.check(claim);
-    const mark = new RebuiltMark(dataDirectory);
+    const mark = new RebuiltMark(dataDirectory, disk);
     const isMarked = await mark.isThere();
     const isBeginningAnew = isMarked && stored.memberships.length === 0;
     const wasNeverUsed = stored.lastIndex === 0 && stored.hardState.term === 0;
     if (wasNeverUsed && !isBeginningAnew) await assertNoDataLost();
-    if (wasNeverUsed) warnOfRedisFiles(configuration.cluster.dataDir, logger);
-    const checkpoints = await openCheckpoints(dataDirectory, stored, logger);
+    if (wasNeverUsed) await warnOfRedisFiles(disk, cluster.dataDir, logger);
+    const checkpoints = await openCheckpoints(world, dataDirectory, stored, logger);
     try {
       // Nothing is written before all checks have passed, so a failed start leaves the data
       // unchanged.
@@ -83,48 +96,33 @@ export async function openData(
 }
 
 /** Whoever starts Kiwi in the directory of a Redis may expect it to load the data. */
-function warnOfRedisFiles(directory: string, logger: Logger): void {
+async function warnOfRedisFiles(disk: Disk, directory: string, logger: Logger): Promise<void> {
   for (const name of ['dump.rdb', 'appendonlydir', 'appendonly.aof']) {
     const file = join(directory, name);
-    if (!existsSync(file)) continue;
+    if (!(await exists(disk, file).catch(() => false))) continue;
     const advice = `Kiwi starts without these data. Load them with: kiwi import ${file}`;
     logger.warn('redis_file_not_loaded', { file, advice });
   }
 }
 
 /** Creates the directory if necessary. Only its owner may read it. */
-async function keepPrivate(directory: string, logger: Logger): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
-  const { mode } = await stat(directory);
-  if ((mode & 0o077) === 0) return;
+async function keepPrivate(disk: Disk, directory: string, logger: Logger): Promise<void> {
+  await disk.createDirectory(directory);
   // A directory that was mounted may belong to another user.
-  await chmod(directory, 0o700).catch((error: unknown) =>
-    logger.warn('data_directory_not_private', { directory, error }),
-  );
-}
-
-/** Uses the engine of an existing directory, or the configured one for a new directory. */
-async function logStorage(
-  directory: string,
-  { cluster }: Configuration,
-  logger: Logger,
-): Promise<LevelLogStorage | SegmentLogStorage> {
-  const stored = await storedLogEngine(directory);
-  const engine = stored ?? cluster.logEngine;
-  if (engine !== cluster.logEngine) {
-    logger.warn('log_engine_kept', { directory, engine, configured: cluster.logEngine });
-  }
-  const options = { directory, logger: logger.child({ component: 'storage' }) };
-  return engine === 'leveldb' ? new LevelLogStorage(options) : new SegmentLogStorage(options);
+  await disk
+    .makePrivate(directory)
+    .catch((error: unknown) => logger.warn('data_directory_not_private', { directory, error }));
 }
 
 async function openCheckpoints(
+  { disk }: DataWorld,
   dataDirectory: string,
   stored: StoredLog,
   logger: Logger,
 ): Promise<CheckpointStorage> {
   const checkpoints = await CheckpointStorage.open({
-    directory: join(dataDirectory, 'checkpoint'),
+    directory: join(dataDirectory, dataFiles.checkpoint),
+    fileSystem: disk,
     release,
     logger: logger.child({ component: 'checkpoint' }),
   });

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
-import { mkdir, open, rm } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
-import { removeCopies } from '@kiwi/data-directory';
-import { configuredHeapBytes } from '@kiwi/process-limits';
+import type { ReadableFile } from '@kiwi/checkpoint-storage';
+import { dataFiles, removeCopies } from '@kiwi/data-directory';
+import type { Disk } from '@kiwi/data-directory';
+import { repeat } from '@kiwi/kernel';
+import type { Timers } from '@kiwi/kernel';
 import type { FullSync } from '@kiwi/redis-server';
 import type { WrittenFullSync } from './full-sync-command.ts';
 
@@ -15,6 +16,12 @@ export interface FullSyncFilesOptions {
   readonly dataDirectory: string;
   /** Creates a checkpoint of everything applied so far. */
   readonly save: () => Promise<void>;
+  readonly disk: Disk;
+  readonly clock: Timers;
+  /** The script `kiwi`, which writes the file. With null, replicas are refused. */
+  readonly program: string | null;
+  /** The heap for that program. With null, it gets 4 GiB. */
+  readonly heapBytes: number | null;
 }
 
 /**
@@ -24,18 +31,19 @@ export interface FullSyncFilesOptions {
 export class FullSyncFiles {
   readonly #options: FullSyncFilesOptions;
   readonly #directory: string;
+  readonly #stopped = new AbortController();
   #writing: Promise<SharedFile> | null = null;
 
   private constructor(options: FullSyncFilesOptions) {
     this.#options = options;
-    this.#directory = join(options.dataDirectory, 'full-sync');
+    this.#directory = join(options.dataDirectory, dataFiles.fullSync);
   }
 
   /** Removes what an earlier run of the node may have left. */
   static async open(options: FullSyncFilesOptions): Promise<FullSyncFiles> {
     const files = new FullSyncFiles(options);
     await files.#clear();
-    await removeCopies(options.dataDirectory);
+    await removeCopies(options.dataDirectory, options.disk);
     return files;
   }
 
@@ -44,33 +52,40 @@ export class FullSyncFiles {
     return (await this.#writing).use();
   }
 
+  /** Ends the process that writes a file, if there is one. */
+  stop(): void {
+    this.#stopped.abort();
+  }
+
   async #write(isUrgent: () => boolean): Promise<SharedFile> {
-    const { dataDirectory, save } = this.#options;
+    const { disk, program, save } = this.#options;
+    if (program === null) throw new Error('this node cannot write an RDB file for a replica');
     await save();
-    await mkdir(this.#directory);
+    await disk.createDirectory(this.#directory);
     try {
       const path = join(this.#directory, 'dump.rdb');
-      const { position, bytes } = await convert(dataDirectory, path, isUrgent);
+      const job = { program, path, isUrgent, signal: this.#stopped.signal };
+      const { position, bytes } = await convert(this.#options, job);
       // The open file stays readable without its name.
-      return new SharedFile(await open(path, 'r'), bytes, position);
+      return new SharedFile(await disk.open(path), bytes, position);
     } finally {
       await this.#clear();
     }
   }
 
   #clear(): Promise<void> {
-    return rm(this.#directory, { recursive: true, force: true });
+    return this.#options.disk.removeAll(this.#directory);
   }
 }
 
 /** A file that is closed when its last reader has released it. */
 class SharedFile {
-  readonly #file: FileHandle;
+  readonly #file: ReadableFile;
   readonly #bytes: number;
   readonly #position: FullSync['position'];
   #readers = 0;
 
-  constructor(file: FileHandle, bytes: number, position: FullSync['position']) {
+  constructor(file: ReadableFile, bytes: number, position: FullSync['position']) {
     this.#file = file;
     this.#bytes = bytes;
     this.#position = position;
@@ -91,7 +106,7 @@ class SharedFile {
   async *#read(): AsyncGenerator<Buffer> {
     for (let at = 0; at < this.#bytes;) {
       const piece = Buffer.allocUnsafe(Math.min(pieceBytes, this.#bytes - at));
-      const { bytesRead } = await this.#file.read(piece, 0, piece.length, at);
+      const bytesRead = await this.#file.read(piece, at);
       if (bytesRead === 0) throw new Error('the RDB file ended early');
       at += bytesRead;
       yield piece.subarray(0, bytesRead);
@@ -99,24 +114,31 @@ class SharedFile {
   }
 }
 
+interface Conversion {
+  readonly program: string;
+  readonly path: string;
+  readonly isUrgent: () => boolean;
+  readonly signal: AbortSignal;
+}
+
 /**
  * Runs `fullSyncCommand` in a process of its own, with a lower priority. The pipe to it closes when
  * this process ends, however that happens.
  */
 function convert(
-  dataDirectory: string,
-  path: string,
-  isUrgent: () => boolean,
+  { dataDirectory, clock, heapBytes }: FullSyncFilesOptions,
+  { program, path, isUrgent, signal }: Conversion,
 ): Promise<WrittenFullSync> {
-  const heap = Math.ceil((configuredHeapBytes() ?? 2 ** 32) / 2 ** 20);
-  const program = [`--max-old-space-size=${heap}`, process.argv[1] as string];
-  const child = spawn(process.execPath, [...program, 'full-sync', dataDirectory, path], {
+  const heap = Math.ceil((heapBytes ?? 2 ** 32) / 2 ** 20);
+  const start = [`--max-old-space-size=${heap}`, program];
+  const child = spawn(process.execPath, [...start, 'full-sync', dataDirectory, path], {
     stdio: ['pipe', 'pipe', 'pipe'],
+    signal,
   });
   // The process may have ended, which `close` reports.
   child.stdin.on('error', () => undefined);
-  const urging = setInterval(() => isUrgent() && child.stdin.write('!'), urgencyCheckMs);
-  child.on('close', () => clearInterval(urging));
+  const stopUrging = repeat(clock, urgencyCheckMs, () => isUrgent() && child.stdin.write('!'));
+  child.on('close', stopUrging);
   return new Promise((resolve, reject) => {
     let output = '';
     let errors = '';

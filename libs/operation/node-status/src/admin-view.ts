@@ -2,11 +2,11 @@ import { ClusterError } from '@kiwi/admin-api';
 import type { AdminPort, BackupAnswer, Condition, MemberStatus, NodeStatus } from '@kiwi/admin-api';
 import type { Backup } from '@kiwi/backup';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
-import { KiwiError, release } from '@kiwi/kernel';
+import { KiwiError, release, withTimeout } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
 import type { ClusterView } from '@kiwi/membership';
 import type { KiwiMetrics } from '@kiwi/observability';
-import { systemClock } from '@kiwi/raft-core';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { Clocks } from '@kiwi/replica';
 import type { ShardNode } from '@kiwi/shard-node';
@@ -29,7 +29,8 @@ export class AdminView implements AdminPort {
   readonly #clocks: Clocks;
   readonly #areWritesStuck: () => boolean;
   readonly #joinRefusal: () => string | null;
-  readonly #startedMs = Date.now();
+  readonly #clock: Clock;
+  readonly #startedMs: number;
 
   constructor(options: {
     nodeId: number;
@@ -44,6 +45,7 @@ export class AdminView implements AdminPort {
     /** Null without a backup. */
     backup: Backup | null;
     metrics: KiwiMetrics;
+    clock: Clock;
     clocks: Clocks;
     areWritesStuck: () => boolean;
     /** Why the last attempt of this node to join a cluster was rejected, or null. */
@@ -59,6 +61,8 @@ export class AdminView implements AdminPort {
     this.#persistence = options.persistence;
     this.#backup = options.backup;
     this.#metrics = options.metrics;
+    this.#clock = options.clock;
+    this.#startedMs = options.clock.wallClock();
     this.#clocks = options.clocks;
     this.#areWritesStuck = options.areWritesStuck;
     this.#joinRefusal = options.joinRefusal;
@@ -94,7 +98,7 @@ export class AdminView implements AdminPort {
       ...(commitTerm !== null && { commitTerm }),
       lastApplied: raft.appliedIndex,
       lastIndex: raft.lastIndex,
-      uptimeMs: Date.now() - this.#startedMs,
+      uptimeMs: this.#clock.wallClock() - this.#startedMs,
     };
   }
 
@@ -110,7 +114,7 @@ export class AdminView implements AdminPort {
         address: member.address,
         role: member.role,
         health: isSelf ? 'healthy' : (health?.state ?? 'unknown'),
-        lastContactMs: isSelf ? 0 : silenceMs(this.#health, id, systemClock.now()),
+        lastContactMs: isSelf ? 0 : silenceMs(this.#health, id, this.#clock.now()),
         matchIndex: isSelf ? raft.lastIndex : (peer?.matchIndex ?? null),
         roundTripMs: health?.roundTripMs ?? null,
         isLeader: raft.leader === id,
@@ -149,23 +153,13 @@ export class AdminView implements AdminPort {
     const { suspended } = this.#raft.status;
     if (suspended !== null) return { ok: false, reason: suspended.message };
     if (this.#areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<Condition>((resolve) => {
-      timer = setTimeout(
-        () => resolve({ ok: false, reason: 'no read point was confirmed in time' }),
-        readinessTimeoutMs,
-      );
-    });
     const asked = this.#raft.readIndex().then(
       // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
       (): Condition => ({ ok: true, reason: null, warnings: this.warnings }),
       (error: Error): Condition => ({ ok: false, reason: error.message }),
     );
-    try {
-      return await Promise.race([asked, late]);
-    } finally {
-      clearTimeout(timer);
-    }
+    const late: Condition = { ok: false, reason: 'no read point was confirmed in time' };
+    return withTimeout(this.#clock, readinessTimeoutMs, asked).catch(() => late);
   }
 
   metrics(): Promise<{ readonly contentType: string; readonly text: string }> {

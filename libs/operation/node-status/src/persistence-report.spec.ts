@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import { silentLogger } from '@kiwi/kernel';
+import { realClock, silentLogger } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import { MemoryLogStorage, MemoryNetwork, RaftNode } from '@kiwi/raft-core';
 import { stateMachineOf } from '@kiwi/state-machine/testing';
@@ -41,7 +41,8 @@ async function replaying(directory: string) {
     keyspace,
     store,
     files,
-    logDirectory: directory,
+    measureLog: () => Promise.resolve(0),
+    clock: realClock,
     backup: null,
     logger,
   });

@@ -1,9 +1,8 @@
-import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Backup, BackupStatus } from '@kiwi/backup';
 import type { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import type { Logger } from '@kiwi/kernel';
+import { pause } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { PersistenceSample } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -21,7 +20,9 @@ export interface PersistenceReportOptions {
   readonly keyspace: Keyspace;
   readonly store: CheckpointStore;
   readonly files: CheckpointStorage;
-  readonly logDirectory: string;
+  /** Measures the size of the log on the disk. */
+  readonly measureLog: () => Promise<number>;
+  readonly clock: Clock;
   /** Null without a backup. */
   readonly backup: Backup | null;
   readonly logger: Logger;
@@ -33,30 +34,32 @@ export class PersistenceReport implements PersistenceView {
   readonly #keyspace: Keyspace;
   readonly #store: CheckpointStore;
   readonly #files: CheckpointStorage;
-  readonly #logDirectory: string;
+  readonly #measureLog: () => Promise<number>;
+  readonly #clock: Clock;
   readonly #backup: Backup | null;
   readonly #logger: Logger;
-  readonly #startedAtMs = Date.now();
+  readonly #startedAtMs: number;
   #isLoading = true;
   #checkpointLoaded = false;
   #loadedKeys = 0;
   #logBytes = 0;
   #snapshotsSent = 0;
-  #timer: NodeJS.Timeout | null = null;
-  #isStopped = false;
+  readonly #stopped = new AbortController();
 
   constructor(options: PersistenceReportOptions) {
     this.#raft = options.raft;
     this.#keyspace = options.keyspace;
     this.#store = options.store;
     this.#files = options.files;
-    this.#logDirectory = options.logDirectory;
+    this.#measureLog = options.measureLog;
+    this.#clock = options.clock;
+    this.#startedAtMs = options.clock.wallClock();
     this.#backup = options.backup;
     this.#logger = options.logger;
     options.raft.on('snapshot', ({ action }) => {
       if (action === 'sent') this.#snapshotsSent++;
     });
-    this.#measure();
+    void this.#measure();
   }
 
   /**
@@ -67,25 +70,24 @@ export class PersistenceReport implements PersistenceView {
     this.#checkpointLoaded = true;
     for (const { size } of this.#keyspace.databases) this.#loadedKeys += size;
     const { commitIndex, appliedIndex } = this.#raft.status;
-    const startedMs = Date.now();
+    const startedMs = this.#clock.wallClock();
     let toldMs = startedMs;
     while (this.#raft.status.appliedIndex < commitIndex && this.#raft.status.failed === null) {
-      await new Promise((resolve) => setTimeout(resolve, replayMs));
-      if (this.#isStopped) return;
-      if (Date.now() - toldMs < progressMs) continue;
-      toldMs = Date.now();
+      await pause(this.#clock, replayMs, this.#stopped.signal);
+      if (this.#stopped.signal.aborted) return;
+      if (this.#clock.wallClock() - toldMs < progressMs) continue;
+      toldMs = this.#clock.wallClock();
       this.#logger.info('log_replaying', { at: this.#raft.status.appliedIndex, to: commitIndex });
     }
     this.#isLoading = false;
-    const durationMs = Date.now() - startedMs;
+    const durationMs = this.#clock.wallClock() - startedMs;
     if (appliedIndex < commitIndex) {
       this.#logger.info('log_replayed', { from: appliedIndex + 1, to: commitIndex, durationMs });
     }
   }
 
   stop(): void {
-    this.#isStopped = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#stopped.abort();
   }
 
   get loading(): LoadingProgress | null {
@@ -159,29 +161,11 @@ export class PersistenceReport implements PersistenceView {
     };
   }
 
-  #measure(): void {
-    void bytesIn(this.#logDirectory).then((bytes) => {
-      this.#logBytes = bytes;
-      if (this.#isStopped) return;
-      this.#timer = setTimeout(() => this.#measure(), measureMs);
-      this.#timer.unref();
-    });
+  async #measure(): Promise<void> {
+    const { signal } = this.#stopped;
+    while (!signal.aborted) {
+      this.#logBytes = await this.#measureLog();
+      await pause(this.#clock, measureMs, signal);
+    }
   }
-}
-
-/**
- * The total size of all files in the directory and below. Files that disappear in the meantime
- * count as 0.
- */
-async function bytesIn(directory: string): Promise<number> {
-  const names = await readdir(directory, { recursive: true }).catch((): string[] => []);
-  const sizes = await Promise.all(
-    names.map((name) =>
-      stat(join(directory, name)).then(
-        (found) => (found.isFile() ? found.size : 0),
-        () => 0,
-      ),
-    ),
-  );
-  return sizes.reduce((sum, size) => sum + size, 0);
 }

@@ -1,20 +1,20 @@
-import { randomBytes } from 'node:crypto';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { release } from '@kiwi/kernel';
+import type { Clock, Randomness } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
 import type { Announced, Announcements, ClusterView } from '@kiwi/membership';
-import { systemClock } from '@kiwi/raft-core';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { ClusterControl, MemberView, NodeView } from '@kiwi/redis-server';
 
 /** The information for INFO, HELLO and CLUSTER, read from Raft on request. */
 export class RedisNodeView implements NodeView {
-  readonly runId = randomBytes(20).toString('hex');
+  readonly runId: string;
   readonly kiwiVersion = release;
   readonly nodeId: string;
   readonly cluster: ClusterControl;
   readonly raftParameters: Readonly<Record<string, string>>;
+  readonly #clock: Clock;
   readonly #raft: RaftNode;
   readonly #view: ClusterView;
   readonly #health: PeerHealthMonitor;
@@ -24,6 +24,8 @@ export class RedisNodeView implements NodeView {
 
   constructor(options: {
     nodeId: string;
+    clock: Clock;
+    random: Randomness;
     raft: RaftNode;
     view: ClusterView;
     cluster: ClusterControl;
@@ -34,6 +36,8 @@ export class RedisNodeView implements NodeView {
     announcements: Announcements;
     transport: GrpcTransport;
   }) {
+    this.runId = options.random.bytes(20).toString('hex');
+    this.#clock = options.clock;
     this.nodeId = options.nodeId;
     this.#raft = options.raft;
     this.#view = options.view;
@@ -78,6 +82,7 @@ export class RedisNodeView implements NodeView {
   }
 
   get members(): readonly MemberView[] {
+    const [nowMs, wallMs] = [this.#clock.now(), this.#clock.wallClock()];
     const acked = new Map(this.#raft.status.peers.map((peer) => [peer.id, peer.matchIndex]));
     const links = new Map(this.#transport.status.peers.map((peer) => [peer.id, peer]));
     return this.#view.members.map((member) => {
@@ -85,15 +90,15 @@ export class RedisNodeView implements NodeView {
       const isSelf = id === this.nodeId;
       const { host, port } = isSelf ? this.#announced : (this.#announcements.of(id) ?? member);
       const health = this.#health.health(id);
-      const silence = silenceMs(this.#health, id, systemClock.now());
+      const silence = silenceMs(this.#health, id, nowMs);
       return {
         id,
         host,
         port,
         role: member.role,
         reachable: isSelf || health?.state !== 'failed',
-        contactMs: silence === null ? null : Date.now() - silence,
-        ...(health && { reachableSinceMs: Date.now() - (systemClock.now() - health.sinceMs) }),
+        contactMs: silence === null ? null : wallMs - silence,
+        ...(health && { reachableSinceMs: wallMs - (nowMs - health.sinceMs) }),
         ackedIndex: acked.get(id) ?? null,
         unsentBytes: links.get(id)?.pendingBytes ?? 0,
       };

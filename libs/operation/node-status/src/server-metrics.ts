@@ -1,4 +1,6 @@
+import type { DiskSpace } from '@kiwi/data-directory';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
+import type { Clock } from '@kiwi/kernel';
 import type { Exposure } from '@kiwi/listener';
 import { silenceMs } from '@kiwi/membership';
 import {
@@ -21,11 +23,9 @@ import type {
   PersistenceSample,
   RaftSample,
 } from '@kiwi/observability';
-import { systemClock } from '@kiwi/raft-core';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { Clocks, ReplicaObserver } from '@kiwi/replica';
-import { diskSpace } from './disk-space.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
 /** The parts that provide figures for a scrape. */
@@ -36,7 +36,8 @@ export interface MeasuredParts {
   readonly persistence: PersistenceReport;
   readonly clocks: Clocks;
   readonly exposure: Exposure;
-  readonly dataDirectory: string;
+  readonly clock: Clock;
+  readonly diskSpace: () => DiskSpace | null;
 }
 
 /**
@@ -104,7 +105,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
             id: member.id,
             matchIndex: progress?.matchIndex ?? null,
             lagEntries: progress === undefined ? null : status.lastIndex - progress.matchIndex,
-            lastContactMs: silenceMs(health, member.id, systemClock.now()),
+            lastContactMs: silenceMs(health, member.id, this.#attached().clock.now()),
             roundTripMs: health.health(member.id)?.roundTripMs ?? null,
           };
         }),
@@ -179,7 +180,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   }
 
   data(): DataSample {
-    const { server, dataDirectory } = this.#attached();
+    const { server, diskSpace } = this.#attached();
     const { keyspace, replica, sessions } = server.context;
     const { totalBytes } = replica.memory.capacity;
     return {
@@ -192,7 +193,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
       expired: replica.statistics.expiredKeys,
       evicted: replica.statistics.evictedKeys,
       blockedClients: sumOf([...sessions], ({ waitsForClient }) => (waitsForClient ? 1 : 0)),
-      disk: diskSpace(dataDirectory),
+      disk: diskSpace(),
     };
   }
 

@@ -14,6 +14,10 @@ export interface ProcessFacts extends MemoryFacts {
   readonly argv: readonly string[];
   /** The path of the script `kiwi`, for child processes. Null if the node may start none. */
   readonly program: string | null;
+  /** Whether the process exists for this node. Only then do its metrics describe the process. */
+  readonly isOwn: boolean;
+  /** Ends the process, because the node has lost its state in memory. */
+  readonly crash: (error: unknown) => void;
 }
 
 /** The facts of this process. */
@@ -25,5 +29,12 @@ export function processFacts(): ProcessFacts {
     env: process.env,
     argv: process.argv.slice(2),
     program: process.argv[1] ?? null,
+    isOwn: true,
+    crash: (error) => {
+      // Nothing catches this error.
+      setImmediate(() => {
+        throw error;
+      });
+    },
   };
 }

@@ -1,9 +1,9 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import type { MemoryCapacity } from '@kiwi/replica';
-import { availableMemoryBytes } from './available-memory.ts';
 import { engineFlags } from './engine-flags.ts';
-import { configuredHeapBytes, heapLimitBytes } from './heap-limit.ts';
+import { configuredHeapBytes } from './heap-limit.ts';
+import type { ProcessFacts } from './process-facts.ts';
 
 const mebibyte = 1024 * 1024;
 /** The node warns if its heap is smaller than this share of the recommended size. */
@@ -22,12 +22,13 @@ export function reportLimits(
   logger: Logger,
   { server }: Configuration,
   { maxclients, memory }: NodeLimits,
+  facts: ProcessFacts,
 ): void {
   if (maxclients < server.maxclients) {
     const advice = `${server.maxclients} clients need a higher limit of open files (ulimit -n)`;
     logger.warn('maxclients_lowered', { maxclients, advice });
   }
-  const advice = heapAdvice();
+  const advice = heapAdvice(facts);
   logger.info('memory_limits', {
     dataMiB: Math.round(memory.totalBytes / mebibyte),
     onHeapMiB: Math.round(memory.heapBytes / mebibyte),
@@ -42,9 +43,10 @@ export function reportLimits(
 }
 
 /** Null when the heap has the recommended size or was chosen by the user. */
-function heapAdvice(): string | null {
-  const [flag = ''] = engineFlags(availableMemoryBytes());
+function heapAdvice(facts: ProcessFacts): string | null {
+  const [flag = ''] = engineFlags(facts.memoryBytes);
   const suitable = configuredHeapBytes([flag], '') ?? 0;
-  if (configuredHeapBytes() !== null || heapLimitBytes() > suitable * smallHeapShare) return null;
+  if (facts.configuredHeapBytes !== null || facts.heapLimitBytes > suitable * smallHeapShare)
+    return null;
   return `NODE_OPTIONS=${flag} allows more memory for large values and collections`;
 }

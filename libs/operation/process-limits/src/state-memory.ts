@@ -9,17 +9,13 @@ const bytesPerCheckpointByte = 1.5;
 export function stateMemory(
   keyspace: Pick<Keyspace, 'heapBytes' | 'memoryBytes'>,
   capacity: MemoryCapacity,
+  stateLost: StateMemory['stateLost'],
 ): StateMemory {
   return {
     // The part on the heap is not known in advance, so assume all of it.
     hasRoomFor: (bytes) =>
       keyspace.heapBytes + bytes <= capacity.heapBytes &&
       keyspace.memoryBytes + bytes * bytesPerCheckpointByte <= capacity.totalBytes,
-    stateLost: (error) => {
-      // Nothing catches this error, so the process ends.
-      setImmediate(() => {
-        throw error;
-      });
-    },
+    stateLost,
   };
 }

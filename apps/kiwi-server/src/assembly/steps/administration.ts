@@ -15,6 +15,7 @@ import type { TransportParts } from './transport.ts';
 
 export interface AdministrationParts {
   readonly admin: AdminApi;
+  readonly adminView: AdminView;
   readonly console: Console;
 }
 
@@ -64,10 +65,10 @@ export async function assembleAdministration(
     access,
     hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
   });
-  return { admin, console };
+  return { admin, adminView, console };
 }
 
-function attachMetrics({ configuration, metrics }: NodeContext, parts: EarlierParts): void {
+function attachMetrics({ configuration, world, metrics }: NodeContext, parts: EarlierParts): void {
   const { raft, replica, redis, peerWatch, persistence, secrets, certificates } = parts;
   metrics.attach({
     raft,
@@ -76,12 +77,13 @@ function attachMetrics({ configuration, metrics }: NodeContext, parts: EarlierPa
     persistence,
     clocks: replica.clocks,
     exposure: new Exposure(configuration, redis.context, secrets, certificates),
-    dataDirectory: configuration.dataDirectory,
+    clock: world.clock,
+    diskSpace: () => world.disk.space(configuration.dataDirectory),
   });
 }
 
 function createAdminView(
-  { configuration, shard, metrics }: NodeContext,
+  { configuration, world, shard, metrics }: NodeContext,
   parts: EarlierParts,
 ): AdminView {
   const { cluster } = configuration;
@@ -99,8 +101,10 @@ function createAdminView(
     metrics: new KiwiMetrics({
       source: metrics,
       version: release,
+      processMetrics: world.process.isOwn,
       labels: shard === null ? {} : { shard: shard.index },
     }),
+    clock: world.clock,
     clocks: replica.clocks,
     areWritesStuck: () => replica.areWritesStuck,
     joinRefusal: () => joiner.refusal,

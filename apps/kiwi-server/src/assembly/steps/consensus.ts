@@ -91,7 +91,8 @@ export async function assembleConsensus(
     keyspace,
     store: checkpoints,
     files: data.checkpoints,
-    logDirectory: data.logDirectory,
+    measureLog: () => world.disk.bytesIn(data.logDirectory),
+    clock: world.clock,
     backup,
     logger: logger.child({ component: 'checkpoint' }),
   });
@@ -162,7 +163,7 @@ function createCheckpoints(
     wallClock: world.clock.wallClock,
     nextTurn: () => new Promise((resolve) => world.clock.atEndOfTurn(resolve)),
     onReplaced: () => replica.stateReplaced(),
-    memory: stateMemory(keyspace, memory),
+    memory: stateMemory(keyspace, memory, world.process.crash),
     // Errors are reported by the event `snapshotFailed`.
     onDamaged: () =>
       void raft()

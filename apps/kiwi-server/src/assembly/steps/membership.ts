@@ -50,7 +50,7 @@ export async function assembleMembership(
     logger: logger.child({ component: 'join' }),
   });
 
-  const lastAddress = await LastAddress.open(configuration.dataDirectory);
+  const lastAddress = await LastAddress.open(configuration.dataDirectory, world.disk);
   if (data.isNew) await lastAddress.note(self.address);
   const returning = new ReturningMember({
     raft,

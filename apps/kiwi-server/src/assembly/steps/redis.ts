@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { BacklogFile, isProtected } from '@kiwi/data-directory';
+import { BacklogFile, dataFiles, isProtected } from '@kiwi/data-directory';
 import { AclFile, algorithmsOf, FailedLogins } from '@kiwi/listener';
 import { clusterControl } from '@kiwi/membership';
 import { FullSyncFiles } from '@kiwi/migration';
@@ -19,6 +19,7 @@ export interface RedisParts {
   readonly redis: RedisServer;
   readonly shutdown: ShutdownRequest;
   readonly backlogFile: BacklogFile;
+  readonly fullSyncs: FullSyncFiles;
 }
 
 /** Creates the server for Redis clients. */
@@ -36,8 +37,12 @@ export async function assembleRedis(
   const fullSyncs = await FullSyncFiles.open({
     dataDirectory: configuration.dataDirectory,
     save: () => persistence.save(),
+    disk: world.disk,
+    clock: world.clock,
+    program: world.process.program,
+    heapBytes: world.process.configuredHeapBytes,
   });
-  const backlogFile = new BacklogFile(configuration.dataDirectory);
+  const backlogFile = new BacklogFile(configuration.dataDirectory, world.disk);
   const settings = await settingsOf(node);
   const redis = new RedisServer({
     shards: shard,
@@ -59,21 +64,17 @@ export async function assembleRedis(
     clock: world.clock,
     random: world.random,
     ...(settings.aclFile !== '' && { userFile: new AclFile(settings.aclFile) }),
-    usersRecord: new AclFile(resolve(configuration.machineDirectory, 'configured-users')),
+    usersRecord: new AclFile(resolve(configuration.machineDirectory, dataFiles.configuredUsers)),
     sourceTls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
     onAuthenticationFailed: (client, user) => failedLogins.record(client, user),
   });
-  return { redis, shutdown, backlogFile };
+  return { redis, shutdown, backlogFile, fullSyncs };
 }
 
-async function settingsOf({
-  configuration,
-  data,
-  shard,
-  predecessor,
-}: NodeContext): Promise<ServerSettings> {
+async function settingsOf(node: NodeContext): Promise<ServerSettings> {
+  const { configuration, world, data, shard, predecessor } = node;
   const isNew = shard !== null || (data.isNew && !data.isBeginningAnew);
-  const protectedMode = await isProtected(configuration, isNew);
+  const protectedMode = await isProtected(configuration, isNew, world.disk);
   const settings =
     predecessor?.redis.context.settings ??
     Object.assign(serverSettings(configuration), { protectedMode });
@@ -82,13 +83,15 @@ async function settingsOf({
 }
 
 function nodeView(
-  { configuration, nodeId, self }: NodeContext,
+  { configuration, world, nodeId, self }: NodeContext,
   { transport, peerWatch, announced, announcements }: TransportParts,
   { raft }: ConsensusParts,
   { view, control, joiner }: MembershipParts,
 ): RedisNodeView {
   return new RedisNodeView({
     nodeId,
+    clock: world.clock,
+    random: world.random,
     raft,
     view,
     health: peerWatch.monitor,

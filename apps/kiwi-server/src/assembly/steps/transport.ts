@@ -37,7 +37,7 @@ export async function assembleTransport(
   const ofMembers = configuration.tls.members ? certificates : null;
   const credentials = memberCredentials(ofMembers && (() => ofMembers.context));
   const secrets = await ClusterSecrets.open(cluster, logger.child({ component: 'transport' }));
-  const clusterId = await ClusterIdFile.open(configuration.dataDirectory);
+  const clusterId = await ClusterIdFile.open(configuration.dataDirectory, world.disk);
   const transport = new GrpcTransport({
     credentials,
     clusterId: clusterId.id,

@@ -19,7 +19,9 @@ export interface Disk extends FileSystem {
   removeAll(path: string): Promise<void>;
   /** Takes the permissions for a directory from everybody but its owner. */
   makePrivate(directory: string): Promise<void>;
-  /** The space of the disk that holds the directory, or null if it is not known. */
+  /** The size of all files in a directory and below. One that disappears meanwhile counts as 0. */
+  bytesIn(directory: string): Promise<number>;
+  /** The space of the volume that holds the directory, or null if it is not known. */
   space(directory: string): DiskSpace | null;
   /** The log in a directory, not yet opened. While it is open, nobody else can open it. */
   logStorage(options: LogOptions): Promise<NodeLog>;
@@ -33,9 +35,10 @@ export interface ReplaceOptions {
   readonly isShared?: boolean;
 }
 
+/** As in `df`, space that is reserved for the system counts as neither. */
 export interface DiskSpace {
-  readonly freeBytes: number;
-  readonly totalBytes: number;
+  readonly bytes: number;
+  readonly usedBytes: number;
 }
 
 export interface LogOptions {

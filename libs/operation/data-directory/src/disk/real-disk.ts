@@ -8,8 +8,8 @@ import {
   statfsSync,
   writeFileSync,
 } from 'node:fs';
-import { chmod, open, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { chmod, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { nodeFileSystem } from '@kiwi/checkpoint-storage';
 import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
 import { partsOf } from './disk.ts';
@@ -27,6 +27,7 @@ export const realDisk: Disk = {
   replaceFileNow,
   removeAll: (path) => rm(path, { recursive: true, force: true }),
   makePrivate,
+  bytesIn,
   space,
   logStorage,
 };
@@ -86,10 +87,19 @@ async function makePrivate(directory: string): Promise<void> {
   if ((mode & 0o077) !== 0) await chmod(directory, 0o700);
 }
 
+async function bytesIn(directory: string): Promise<number> {
+  const names = await readdir(directory, { recursive: true }).catch((): string[] => []);
+  const found = await Promise.all(
+    names.map((name) => stat(join(directory, name)).catch(() => null)),
+  );
+  return found.reduce((sum, each) => sum + (each?.isFile() ? each.size : 0), 0);
+}
+
 function space(directory: string): DiskSpace | null {
   try {
-    const { bavail, blocks, bsize } = statfsSync(directory);
-    return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
+    const { bavail, bfree, blocks, bsize } = statfsSync(directory);
+    const usedBytes = (blocks - bfree) * bsize;
+    return { bytes: usedBytes + bavail * bsize, usedBytes };
   } catch {
     return null;
   }

@@ -1,10 +1,10 @@
-import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { RaftNode } from '@kiwi/raft-core';
 import { ClusterError } from '@kiwi/admin-api';
+import { exists } from '../disk/disk.ts';
+import { dataFiles } from '../layout.ts';
+import type { DataWorld } from '../open-data.ts';
 
-const fileName = 'founded';
 /** Time for the reply to the request before the connections close. */
 const answerMs = 50;
 
@@ -16,25 +16,20 @@ export class Founding {
   /** Resolves when the node must be stopped and assembled again. */
   readonly requested: Promise<void>;
   readonly isFounder: boolean;
+  readonly #world: DataWorld;
   readonly #path: string;
   #request: () => void = () => undefined;
 
-  private constructor(path: string, isFounder: boolean) {
+  private constructor(world: DataWorld, path: string, isFounder: boolean) {
+    this.#world = world;
     this.#path = path;
     this.isFounder = isFounder;
     this.requested = new Promise((resolve) => (this.#request = resolve));
   }
 
-  static async open(dataDirectory: string): Promise<Founding> {
-    const path = join(dataDirectory, fileName);
-    const isFounder = await readFile(path).then(
-      () => true,
-      (error: NodeJS.ErrnoException) => {
-        if (error.code === 'ENOENT') return false;
-        throw error;
-      },
-    );
-    return new Founding(path, isFounder);
+  static async open(dataDirectory: string, world: DataWorld): Promise<Founding> {
+    const path = join(dataDirectory, dataFiles.founded);
+    return new Founding(world, path, await exists(world.disk, path));
   }
 
   /**
@@ -46,13 +41,7 @@ export class Founding {
     if (membership.members.length > 0 || lastIndex > 0) {
       throw new ClusterError('already_member', `node ${id} is in a cluster already`);
     }
-    const file = await open(this.#path, 'w');
-    try {
-      await file.writeFile(`node ${id} founded its cluster\n`);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    void pause(answerMs).then(this.#request);
+    await this.#world.disk.replaceFile(this.#path, `node ${id} founded its cluster\n`);
+    this.#world.clock.schedule(answerMs, this.#request);
   }
 }

@@ -1,26 +1,28 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readText } from '../disk/disk.ts';
+import type { Disk } from '../disk/disk.ts';
+import { realDisk } from '../disk/real-disk.ts';
+import { dataFiles } from '../layout.ts';
 
 /**
  * The address for peers that this node had in its last run, stored in a file next to the log. It
  * shows whether the node has moved.
  */
 export class LastAddress {
+  readonly #disk: Disk;
   readonly #path: string;
   #address: string | null;
 
-  private constructor(path: string, address: string | null) {
+  private constructor(disk: Disk, path: string, address: string | null) {
+    this.#disk = disk;
     this.#path = path;
     this.#address = address;
   }
 
-  static async open(dataDirectory: string): Promise<LastAddress> {
-    const path = join(dataDirectory, 'address');
-    const address = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return null;
-      throw error;
-    });
-    return new LastAddress(path, address?.trim() ?? null);
+  static async open(dataDirectory: string, disk = realDisk): Promise<LastAddress> {
+    const path = join(dataDirectory, dataFiles.address);
+    const address = await readText(disk, path);
+    return new LastAddress(disk, path, address?.trim() ?? null);
   }
 
   /** Null when it is not known. */
@@ -30,8 +32,7 @@ export class LastAddress {
 
   async note(address: string): Promise<void> {
     if (this.#address === address) return;
-    await writeFile(`${this.#path}.tmp`, `${address}\n`);
-    await rename(`${this.#path}.tmp`, this.#path);
+    await this.#disk.replaceFile(this.#path, `${address}\n`);
     this.#address = address;
   }
 }

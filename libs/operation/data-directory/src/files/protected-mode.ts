@@ -1,9 +1,10 @@
-import { access, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Configuration, ServerConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
+import { exists } from '../disk/disk.ts';
+import { realDisk } from '../disk/real-disk.ts';
+import { dataFiles } from '../layout.ts';
 
-const markName = 'protected';
 const markText =
   'Without a password, this node serves only its own machine, unless server.protected_mode says otherwise.\n';
 
@@ -14,18 +15,17 @@ const markText =
 export async function isProtected(
   { server, dataDirectory }: Configuration,
   isNewDirectory: boolean,
+  disk = realDisk,
 ): Promise<boolean> {
-  if (isNewDirectory) await markProtected(dataDirectory);
+  if (isNewDirectory) await markProtected(dataDirectory, disk);
   if (server.protectedMode !== 'auto') return server.protectedMode === 'yes';
-  return access(join(dataDirectory, markName)).then(
-    () => true,
-    () => false,
-  );
+  return exists(disk, join(dataDirectory, dataFiles.protected));
 }
 
 /** Marks a new data directory. */
-export async function markProtected(dataDirectory: string): Promise<void> {
-  await writeFile(join(dataDirectory, markName), markText);
+export async function markProtected(dataDirectory: string, disk = realDisk): Promise<void> {
+  const path = join(dataDirectory, dataFiles.protected);
+  if (!(await exists(disk, path))) await disk.replaceFile(path, markText);
 }
 
 /** The parts of `ServerContext` that say who is served. */

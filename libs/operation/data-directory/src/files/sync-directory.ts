@@ -1,11 +1,4 @@
-import { open } from 'node:fs/promises';
+import { realDisk } from '../disk/real-disk.ts';
 
 /** Makes the file names of a directory durable. */
-export async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
+export const { syncDirectory } = realDisk;

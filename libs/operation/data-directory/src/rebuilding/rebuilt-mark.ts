@@ -1,9 +1,9 @@
-import { open, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StorageError } from '@kiwi/kernel';
-import { syncDirectory } from '../files/sync-directory.ts';
-
-const fileName = 'rebuilt';
+import { exists } from '../disk/disk.ts';
+import type { Disk } from '../disk/disk.ts';
+import { realDisk } from '../disk/real-disk.ts';
+import { dataFiles } from '../layout.ts';
 
 /**
  * A file that marks this node as being rebuilt with the consent of its cluster. While it exists,
@@ -13,35 +13,23 @@ const fileName = 'rebuilt';
  */
 export class RebuiltMark {
   readonly #dataDirectory: string;
+  readonly #disk: Disk;
   readonly #path: string;
 
-  constructor(dataDirectory: string) {
+  constructor(dataDirectory: string, disk = realDisk) {
+    this.#disk = disk;
     this.#dataDirectory = dataDirectory;
-    this.#path = join(dataDirectory, fileName);
+    this.#path = join(dataDirectory, dataFiles.rebuilt);
   }
 
-  async isThere(): Promise<boolean> {
-    return readFile(this.#path).then(
-      () => true,
-      (error: NodeJS.ErrnoException) => {
-        if (error.code === 'ENOENT') return false;
-        throw error;
-      },
-    );
+  isThere(): Promise<boolean> {
+    return exists(this.#disk, this.#path);
   }
 
   /** Durable when it resolves. */
   async leave(nodeId: number): Promise<void> {
-    const file = await open(this.#path, 'w');
-    try {
-      await file.writeFile(
-        `node ${nodeId} is being rebuilt from the other members of its cluster\n`,
-      );
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await syncDirectory(this.#dataDirectory);
+    const text = `node ${nodeId} is being rebuilt from the other members of its cluster\n`;
+    await this.#disk.replaceFile(this.#path, text);
   }
 
   /**
@@ -50,8 +38,8 @@ export class RebuiltMark {
    */
   async remove(): Promise<void> {
     try {
-      await rm(this.#path, { force: true });
-      await syncDirectory(this.#dataDirectory);
+      await this.#disk.removeAll(this.#path);
+      await this.#disk.syncDirectory(this.#dataDirectory);
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
       throw new StorageError(

@@ -1,15 +1,13 @@
-import { existsSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { foundingMachines, ownMachine } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { StorageError } from '@kiwi/kernel';
 import { foundingMap, votersOf, withMachine } from '@kiwi/sharding';
 import type { ClusterMap, Machine } from '@kiwi/sharding';
-import { replaceFile } from '../files/replace-file.ts';
-import { syncDirectory } from '../files/sync-directory.ts';
+import { exists } from '../disk/disk.ts';
+import { realDisk } from '../disk/real-disk.ts';
+import { dataFiles } from '../layout.ts';
 
-const fileName = 'shards.json';
 const format = 1;
 
 /** What a machine with shards keeps beside their data. */
@@ -24,11 +22,14 @@ export interface MachineFile {
  * Reads or creates the file, and enters the present addresses and zone of this machine.
  * @throws StorageError when the directory belongs to another machine or number of shards
  */
-export async function openMachineFile(configuration: Configuration): Promise<MachineFile> {
+export async function openMachineFile(
+  configuration: Configuration,
+  disk = realDisk,
+): Promise<MachineFile> {
   const { cluster, dataDirectory } = configuration;
-  await checkShardCount(configuration);
+  await checkShardCount(configuration, disk);
   const stored =
-    (await readMachineFile(dataDirectory)) ??
+    (await readMachineFile(dataDirectory, disk)) ??
     foundingFile(
       cluster.nodeId,
       foundingMap(foundingMachines(configuration), cluster.shards, cluster.replicas),
@@ -39,7 +40,7 @@ export async function openMachineFile(configuration: Configuration): Promise<Mac
     );
   }
   const file = { ...stored, map: withOwnMachine(stored.map, ownMachine(configuration)) };
-  await writeMachineFile(dataDirectory, file);
+  await writeMachineFile(dataDirectory, file, disk);
   return file;
 }
 
@@ -48,10 +49,13 @@ export function foundingFile(machine: number, map: ClusterMap): MachineFile {
 }
 
 /** @throws StorageError when the stored data has another number of shards than is configured */
-export async function checkShardCount({ cluster, dataDirectory }: Configuration): Promise<void> {
-  const stored = existsSync(join(dataDirectory, 'log'))
+export async function checkShardCount(
+  { cluster, dataDirectory }: Configuration,
+  disk = realDisk,
+): Promise<void> {
+  const stored = (await exists(disk, join(dataDirectory, dataFiles.log)))
     ? 1
-    : (await readMachineFile(dataDirectory))?.map.shards.length;
+    : (await readMachineFile(dataDirectory, disk))?.map.shards.length;
   if (stored === undefined || stored === cluster.shards) return;
   throw mismatch(
     `${dataDirectory} was created with cluster.shards = ${stored}, not ${cluster.shards}. ` +
@@ -60,11 +64,14 @@ export async function checkShardCount({ cluster, dataDirectory }: Configuration)
 }
 
 /** Null if there is none. */
-export async function readMachineFile(directory: string): Promise<MachineFile | null> {
-  const path = join(directory, fileName);
-  if (!existsSync(path)) return null;
+export async function readMachineFile(
+  directory: string,
+  disk = realDisk,
+): Promise<MachineFile | null> {
+  const path = join(directory, dataFiles.machine);
+  if (!(await exists(disk, path))) return null;
   try {
-    const file = JSON.parse(await readFile(path, 'utf8')) as MachineFile & { format: unknown };
+    const file = JSON.parse(String(await disk.readFile(path))) as MachineFile & { format: unknown };
     if (file.format !== format) throw new Error(`it has the format ${String(file.format)}`);
     if (file.founders.length !== file.map.shards.length) throw new Error('it is incomplete');
     return file;
@@ -74,10 +81,19 @@ export async function readMachineFile(directory: string): Promise<MachineFile | 
   }
 }
 
-export async function writeMachineFile(directory: string, file: MachineFile): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
-  await replaceFile(join(directory, fileName), `${JSON.stringify({ format, ...file })}\n`);
-  await syncDirectory(directory);
+export async function writeMachineFile(
+  directory: string,
+  file: MachineFile,
+  disk = realDisk,
+): Promise<void> {
+  if (!(await exists(disk, directory))) {
+    await disk.createDirectory(directory);
+    await disk.makePrivate(directory);
+  }
+  await disk.replaceFile(
+    join(directory, dataFiles.machine),
+    `${JSON.stringify({ format, ...file })}\n`,
+  );
 }
 
 function withOwnMachine(map: ClusterMap, own: Machine): ClusterMap {

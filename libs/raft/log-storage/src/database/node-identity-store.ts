@@ -24,14 +24,14 @@ export interface StoredIdentity {
  */
 export class NodeIdentityStore {
   readonly #directory: string;
-  readonly #writer: BatchWriter;
+  readonly #writer: Pick<BatchWriter, 'enqueue'>;
   readonly #wallClock: () => number;
   #claim: DirectoryClaim | null;
   #incarnation: number;
 
   constructor(options: {
     readonly directory: string;
-    readonly writer: BatchWriter;
+    readonly writer: Pick<BatchWriter, 'enqueue'>;
     readonly wallClock: () => number;
     readonly stored: StoredIdentity;
   }) {

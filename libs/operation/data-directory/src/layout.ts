@@ -1,0 +1,35 @@
+/** The names of everything in a data directory. */
+export const dataFiles = {
+  /** A folder with the Raft log. Its lock keeps other processes out of the whole directory. */
+  log: 'log',
+  /** A folder with the newest checkpoint. */
+  checkpoint: 'checkpoint',
+  clusterId: 'cluster-id',
+  /** The address for peers that the node had in its last run. */
+  address: 'address',
+  /** It exists if the node has created its cluster. */
+  founded: 'founded',
+  /** It exists if protected mode is the default. */
+  protected: 'protected',
+  /** It exists while the node is being rebuilt from its peers. */
+  rebuilt: 'rebuilt',
+  /** The end of the stream to Redis replicas. */
+  backlog: 'replication-backlog',
+  /** The users that the configuration named at the last start. */
+  configuredUsers: 'configured-users',
+  /** A folder with the RDB file that is being written for a Redis replica. */
+  fullSync: 'full-sync',
+  /** The cluster map of a machine with shards. */
+  machine: 'shards.json',
+} as const;
+
+/** The beginnings of the names of folders that end with a number, a time or a random text. */
+export const folderPrefixes = {
+  shard: 'shard-',
+  /** Within the folder of a shard. It is the data directory of that member. */
+  member: 'member-',
+  /** The data that a rebuilt node has put aside. */
+  damaged: 'damaged-',
+  /** The copy of a checkpoint that an export reads. */
+  export: '.kiwi-export-',
+} as const;

@@ -10,7 +10,7 @@ export interface ServerConfiguration {
   readonly port: number;
   /** The host name or address to listen on. */
   readonly binding: string;
-  /** Further ones. One that begins with `-` may be unavailable. */
+  /** The node also listens on these addresses. One that begins with `-` may be unavailable. */
   readonly extraBindings: readonly string[];
   /** Whether the node opens `port`. */
   readonly tcp: boolean;
@@ -43,7 +43,7 @@ export interface ServerConfiguration {
   readonly renamedCommands: readonly (readonly [string, string])[];
   readonly maxclients: number;
   readonly mode: 'proxy' | 'redirect';
-  /** The same on all nodes. */
+  /** All nodes must have the same read mode. */
   readonly readMode: 'read_index' | 'lease';
   /** How long a command waits for a leader and its commit. Then the client gets an error. */
   readonly requestTimeoutMs: number;
@@ -70,13 +70,16 @@ export interface ServerConfiguration {
   readonly enableDebugCommand: 'no' | 'local' | 'yes';
 }
 
-/** Encrypted connections. */
+/** The settings for encrypted connections. */
 export interface TlsConfiguration {
   /** The file with the certificate; empty = no TLS. */
   readonly certificate: string;
   readonly key: string;
   readonly keyPassword: string;
-  /** For the connections that this node makes; empty = `certificate`. */
+  /**
+   * The certificate for the connections that this node opens. If it is empty, `certificate`
+   * applies.
+   */
   readonly outgoingCertificate: string;
   readonly outgoingKey: string;
   readonly outgoingKeyPassword: string;
@@ -91,11 +94,11 @@ export interface TlsConfiguration {
   readonly members: boolean;
   /** Whether this node uses TLS to connect to a Redis that the cluster follows. */
   readonly replication: boolean;
-  /** At least one, the oldest first. */
+  /** The allowed versions of TLS, the oldest first. There is at least one. */
   readonly protocols: readonly ('TLSv1.2' | 'TLSv1.3')[];
-  /** For TLS 1.2; empty = those of Node.js. */
+  /** The ciphers for TLS 1.2. If this is empty, those of Node.js apply. */
   readonly ciphers: string;
-  /** For TLS 1.3; empty = those of Node.js. */
+  /** The cipher suites for TLS 1.3. If this is empty, those of Node.js apply. */
   readonly cipherSuites: string;
   readonly preferServerCiphers: boolean;
   /** A file; empty = none. */
@@ -121,9 +124,9 @@ export interface ClusterConfiguration {
   readonly replicas: number;
   /** The machines that have a zone. */
   readonly zones: readonly { readonly id: number; readonly zone: string }[];
-  /** As configured. This node keeps its data in {@link Configuration.dataDirectory}. */
+  /** The configured directory. This node keeps its data in {@link Configuration.dataDirectory}. */
   readonly dataDir: string;
-  /** As configured: secrets of the cluster, separated by blanks. Empty = none. */
+  /** The secrets of the cluster, separated by blanks. Empty means none. */
   readonly secret: string;
   /** The path of a file with the secrets; empty = none. */
   readonly secretFile: string;
@@ -167,7 +170,7 @@ export interface CheckpointConfiguration {
   readonly trailingBytes: number;
   /** 0 = only by bytes. */
   readonly intervalMs: number;
-  /** For each member. */
+  /** The limit applies to each member separately. */
   readonly sendBytesPerSecond: number;
 }
 

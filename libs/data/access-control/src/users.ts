@@ -40,7 +40,7 @@ export class Users {
     return bytesOf(user) - bytesOf(this.#users.get(user.name));
   }
 
-  /** By name. */
+  /** Returns the users sorted by name. */
   get all(): readonly User[] {
     return [...this.#users.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }

@@ -14,15 +14,14 @@ import type { LogItem } from './testing/random-log.ts';
 // saved, failed, restarted or sent to a peer before. This includes the orders that later commands
 // depend on, the batches already seen, and what connections watch and wait for.
 
-/** The same for every node. */
+/** All nodes have the same incarnation here. */
 const incarnation = 1;
 
 interface Batch {
   readonly items: readonly LogItem[];
   readonly origin: number;
   /**
-   * Below 0: the batch was already seen. Above 0: an earlier batch is missing. Neither may take
-   * effect.
+   * A negative offset repeats a batch, and a positive one skips a batch. Neither may take effect.
    */
   readonly sequenceOff: number;
   readonly elapsedMs: number;

@@ -15,7 +15,7 @@ const progressMs = 1_000;
 
 export interface CheckpointLoaderOptions {
   readonly hashSeed: number;
-  /** Monotonic milliseconds. */
+  /** Returns monotonic milliseconds. */
   readonly now: () => number;
   readonly status: CheckpointStatus;
   readonly logger: Logger;

@@ -65,9 +65,9 @@ export interface CheckpointStoreOptions {
         | 'receipts'
       >
     >;
-  /** Monotonic milliseconds. */
+  /** Returns monotonic milliseconds. */
   readonly now: () => number;
-  /** Unix milliseconds. */
+  /** Returns Unix milliseconds. */
   readonly wallClock: () => number;
   /** Resolves after one iteration of the event loop. */
   readonly nextTurn: () => Promise<void>;

@@ -39,7 +39,7 @@ it('works as the README shows', async () => {
   keyspace.databases[0]?.putKeepingTtl('greeting', 'hello again'); // after the cut
   await saved;
 
-  // After a restart:
+  // This is how a node restarts.
   const restarted = new Keyspace();
   const opened = await checkpointsOf(restarted, files).open();
   expect(opened).toMatchObject({ index: 4711, term: 3 });

@@ -69,7 +69,10 @@ export class Database {
     return this.changeCounter.total;
   }
 
-  /** For a command that Redis counts otherwise: its modifications since `changes` was `before`. */
+  /**
+   * Sets the number of modifications since `changes` was `before`, for a command that Redis counts
+   * in another way.
+   */
   recountChanges(before: number, changes: number): void {
     this.changeCounter.recount(before, changes);
   }
@@ -127,7 +130,7 @@ export class Database {
     return value;
   }
 
-  /** Like {@link lookup}, but does not count as an access. */
+  /** Works like {@link lookup}, but does not count as an access. */
   peek(key: string): ReadonlyValue | undefined {
     return this.find(this.expected.slotOf(key), key);
   }
@@ -230,7 +233,9 @@ export class Database {
     if (slot !== undefined && value !== undefined) this.table.followFields(slot, key, value);
   }
 
-  /** Like {@link peek}, but counts as a hit or a miss. For commands that ask about a key. */
+  /**
+   * Works like {@link peek}, but counts as a hit or a miss. Commands that ask about a key use it.
+   */
   inspect(key: string): ReadonlyValue | undefined {
     const value = this.peek(key);
     if (value === undefined) this.missed(key);
@@ -361,7 +366,7 @@ export class Database {
     this.empty();
   }
 
-  /** Like {@link clear}, without notifying observers; `Keyspace.flushAll` does that. */
+  /** Works like {@link clear}, without notifying observers; `Keyspace.flushAll` does that. */
   empty(): void {
     const { tracker, keyCount } = this.table;
     if (keyCount === 0) return;

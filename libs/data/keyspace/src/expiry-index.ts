@@ -4,13 +4,13 @@ const pageMask = pageSize - 1;
 
 /** Data of 4,096 ids and of as many heap positions. */
 class Page {
-  /** By id: Unix milliseconds. */
+  /** Maps an id to its deadline in Unix milliseconds. */
   readonly deadlines = new Float64Array(pageSize);
-  /** By id: its heap position. For a free id: the next free one, or -1. */
+  /** Maps an id to its position in the heap, and a free id to the next free one or to -1. */
   readonly positions = new Int32Array(pageSize);
-  /** By id. */
+  /** Maps an id to its key. */
   readonly keys: string[] = new Array<string>(pageSize).fill('');
-  /** By position: the id. */
+  /** Maps a position to its id. */
   readonly heap = new Int32Array(pageSize);
 }
 

@@ -30,7 +30,7 @@ describe('crc16', () => {
 });
 
 describe('keySlot', () => {
-  // From CLUSTER KEYSLOT of redis-server.
+  // These values come from CLUSTER KEYSLOT of redis-server.
   it.each([
     ['', 0],
     ['foo', 12182],

@@ -254,7 +254,7 @@ export class Table {
     }
   }
 
-  /** Like {@link sample}, for keys with a deadline. Each is drawn independently. */
+  /** Works like {@link sample}, for keys with a deadline. Each is drawn independently. */
   sampleExpiring(count: number, random: () => number, found: string[]): void {
     const { expiries } = this;
     for (let i = 0; i < count && expiries.size > 0; i++) {

@@ -23,7 +23,7 @@ export interface StoredCollection extends PartedValue {
   readonly type: ValueType;
   /** Estimated memory in bytes, known without iteration. */
   readonly memoryBytes: number;
-  /** For the store: the share of this value that is already in its sum. A new collection has 0. */
+  /** The share of this value that the store has already counted. A new collection has 0. */
   countedBytes: number;
   /** An independent copy with the same iteration order. */
   clone(): Collection;

@@ -111,13 +111,13 @@ export class KiwiStateMachine implements StateMachine {
   readonly cluster = new ClusterIdentity();
   readonly features: EnabledFeatures;
   readonly skips = new SkippedCommands();
-  /** For Redis replicas. */
+  /** The stream of effects that Redis replicas receive. */
   readonly effects = new EffectStream();
   /** The Redis that the cluster follows. */
   readonly followed: FollowedData;
   /** The logged command REPLICAOF. */
   readonly replicaOf: DataCommand;
-  /** Of the writes that other machines have forwarded to this shard. */
+  /** The receipts of the writes that other machines have forwarded to this shard. */
   readonly receipts = new Receipts();
   /** The logged command around such a write. */
   readonly once: DataCommand = onceCommand(this);

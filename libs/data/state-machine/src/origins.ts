@@ -8,7 +8,7 @@ import type { BatchOrigin } from './entry/batch-header.ts';
  */
 export type Verdict = 'next' | 'duplicate' | 'gap' | 'stale';
 
-/** By how much a fence advances the sequence of a node: far more than it has batches in flight. */
+/** A fence advances the sequence of a node by this much, far more than it has batches in flight. */
 export const fenceGap = 2 ** 16;
 
 /**
@@ -47,7 +47,7 @@ export class Origins {
     return last?.incarnation === incarnation ? 'fenced' : 'began';
   }
 
-  /** For a copy that sees only the headers of batches: infers a fence from the batch after it. */
+  /** Infers a fence from the batch after it, for a copy that sees only the headers of batches. */
   inferFence({ node, incarnation, sequence }: BatchOrigin): void {
     if (sequence - this.lastSequence(node, incarnation) < fenceGap / 2) return;
     this.#last.set(node, { incarnation, sequence: sequence - 1 });

@@ -33,9 +33,9 @@ export interface CheckpointStorageOptions {
 
 /** The current checkpoint. */
 export interface CurrentCheckpoint {
-  /** As given to `commit`. */
+  /** The bytes that `commit` was given. */
   readonly meta: Uint8Array;
-  /** As given to `commit`. */
+  /** The bytes that `commit` was given. */
   readonly header: Uint8Array;
   /** Increases with each checkpoint of this directory. */
   readonly number: number;

@@ -23,7 +23,7 @@ export class CheckpointView {
     return scanPages(this.#core, this.manifest.segments, this.manifest.number);
   }
 
-  /** Idempotent. */
+  /** A second call has no effect. */
   async release(): Promise<void> {
     if (this.#released) return;
     this.#released = true;

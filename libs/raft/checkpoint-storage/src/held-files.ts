@@ -34,7 +34,7 @@ export class HeldFiles {
     ];
   }
 
-  /** Idempotent. */
+  /** A second call has no effect. */
   async release(): Promise<void> {
     if (this.#isReleased) return;
     this.#isReleased = true;

@@ -6,7 +6,7 @@ import { SimulatedDisk } from './testing/simulated-disk.ts';
 
 const limits = { segmentBytesMax: 4000, blockBytes: 1000, readBytes: 1000 };
 
-/** Enough that their number never causes a rewrite. */
+/** With this limit, the number of segments never causes a rewrite. */
 const manySegments = 100_000;
 
 /** Size of a manifest and of the file headers. */

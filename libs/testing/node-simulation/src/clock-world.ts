@@ -54,7 +54,7 @@ export class ClockWorld {
     (from: string, kind: number, payload: Uint8Array) => void
   >();
   readonly #violations: string[] = [];
-  /** Since when all clocks are right; Infinity while one is not. */
+  /** The time since which all clocks are right; Infinity while one is not. */
   #rightSinceMs = 0;
   #isOver = false;
 

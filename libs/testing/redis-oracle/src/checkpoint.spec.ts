@@ -24,7 +24,7 @@ function largeSet(key: string): string[] {
   return ['SADD', key, ...Array.from({ length: 1200 }, (_, i) => `member:${i}`)];
 }
 
-/** Enough members for a sorted set with its own pages. */
+/** Returns a command that adds enough members for a sorted set with its own pages. */
 function largeSortedSet(key: string): string[] {
   return ['ZADD', key, ...Array.from({ length: 600 }, (_, i) => [`${i % 50}`, `m:${i}`]).flat()];
 }

@@ -13,7 +13,9 @@ export function needs<T extends Skippable>(define: T, ...wanted: readonly Progra
   return missing.length === 0 ? define : skipped(define, missing);
 }
 
-/** As {@link needs}, for something that is no program, such as the right to mount a disk. */
+/**
+ * Works like {@link needs}, for something that is no program, such as the right to mount a disk.
+ */
 export function needsThat<T extends Skippable>(define: T, isMet: boolean, what: string): T['skip'] {
   return isMet ? define : skipped(define, [what]);
 }

@@ -15,7 +15,10 @@ export interface OtherDirectives {
 const empty = /^$/;
 const no = /^no$/i;
 
-/** In the order of the documentation. The first entry that matches a directive applies. */
+/**
+ * The entries have the order of the documentation. The first entry that matches a directive
+ * applies.
+ */
 export const otherDirectives: readonly OtherDirectives[] = [
   {
     names: ['include'],

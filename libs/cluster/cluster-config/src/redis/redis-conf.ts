@@ -2,7 +2,7 @@ import { typographicQuotes } from '../text/typography.ts';
 
 /** A line of redis.conf: `maxmemory 2gb`. */
 export interface Directive {
-  /** In lower case. */
+  /** The name is in lower case. */
   readonly name: string;
   readonly words: readonly string[];
   /** Counted from 1. */
@@ -22,7 +22,7 @@ export function isRedisConf(text: string): boolean {
   return count(directive) > count(assignment);
 }
 
-/** The directives. A line with an unclosed quote is represented by its number. */
+/** Returns the directives. A line with an unclosed quote is represented by its number. */
 export function parseRedisConf(text: string): readonly (Directive | number)[] {
   return text.split(/\r\n?|\n/).flatMap((content, i): readonly (Directive | number)[] => {
     if (/^\s*(#|$)/.test(content)) return [];

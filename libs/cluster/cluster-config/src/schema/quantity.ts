@@ -20,7 +20,7 @@ const sizes: Readonly<Record<string, number>> = {
   gib: kibi ** 3,
 };
 
-/** In milliseconds. */
+/** The milliseconds of each suffix. */
 const durations: Readonly<Record<string, number>> = {
   ms: 1,
   s: 1_000,

@@ -6,7 +6,7 @@ export type Section = 'server' | 'tls' | 'cluster' | 'raft' | 'checkpoint' | 'ba
 
 interface SettingBase {
   readonly section: Section;
-  /** As in the file: lower case with underscores, ending with the unit. */
+  /** The key is spelled as in the file: lower case with underscores, ending with the unit. */
   readonly key: string;
   /** One or more sentences for the sample file, `--help` and `docs/configuration.md`. */
   readonly doc: string;
@@ -21,7 +21,7 @@ interface SettingBase {
    * setting for them.
    */
   readonly synonyms?: readonly string[];
-  /** Never shown. */
+  /** The value is never shown. */
   readonly secret?: true;
 }
 
@@ -30,7 +30,7 @@ export interface IntegerSetting extends SettingBase {
   readonly default: number;
   readonly min: number;
   readonly max: number;
-  /** The unit. Values may then have a suffix: `2gb`, `5s`. */
+  /** A setting with a unit accepts values with a suffix: `2gb`, `5s`. */
   readonly unit?: Unit;
 }
 
@@ -68,7 +68,7 @@ export interface ListSetting extends SettingBase {
  */
 export type Setting = IntegerSetting | StringSetting | ChoiceSetting | BooleanSetting | ListSetting;
 
-/** `section.key`, unique. */
+/** Returns `section.key`, which is unique. */
 export function pathOf(setting: Setting): string {
   return `${setting.section}.${setting.key}`;
 }

@@ -79,9 +79,9 @@ export function readFlags(argv: readonly string[], findings: Findings): void {
 }
 
 interface Argument {
-  /** Without dashes; empty for a word without a flag. */
+  /** The name of the flag without dashes. It is empty for a word without a flag. */
   readonly name: string;
-  /** As written, without the value. */
+  /** The flag as the user wrote it, without the value. */
   readonly label: string;
   readonly words: string[];
 }

@@ -7,7 +7,7 @@ export type OriginKind = 'default' | 'file' | 'environment' | 'flag' | 'member';
 /** Where a value came from. `member`: derived from the node's own entry in `cluster.members`. */
 export interface Origin {
   readonly kind: OriginKind;
-  /** For messages: `default`, `kiwi.toml:7`, `KIWI_SERVER_PORT`, `--port`. */
+  /** The name of the origin in messages: `default`, `kiwi.toml:7`, `KIWI_SERVER_PORT`, `--port`. */
   readonly label: string;
 }
 

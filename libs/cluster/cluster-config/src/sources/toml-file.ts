@@ -9,7 +9,7 @@ import { tidyToml } from './tidy-toml.ts';
 
 /** A configuration file that the application has read. */
 export interface ConfigurationFile {
-  /** As it appears in messages. */
+  /** The name of the file in messages. */
   readonly name: string;
   readonly text: string;
 }

@@ -11,7 +11,7 @@ export class Findings {
    */
   readonly rules: ParameterRules | null;
   readonly values: SourcedValue[] = [];
-  /** By name. */
+  /** The keys are the names of the parameters. */
   readonly parameters = new Map<string, { readonly value: string; readonly origin: Origin }>();
   readonly faults: Fault[] = [];
   /** Faults that do not prevent the start. */

@@ -29,7 +29,7 @@ export class MergedSettings {
     return this.#faults;
   }
 
-  /** In the order of the schema. */
+  /** Returns the settings in the order of the schema. */
   get all(): readonly EffectiveSetting[] {
     return [...this.#effective.values()];
   }

@@ -4,7 +4,7 @@ import type { CommandRules } from '../user/command-rules.ts';
 /** Applies the rules about commands to the commands of this release. */
 export class CommandPermissions {
   readonly #allowsOthers: boolean;
-  /** By full name. Contains only commands that a rule mentions. */
+  /** Maps the full name of each command that a rule mentions to whether it is allowed. */
   readonly #allowed = new Map<string, boolean>();
   /** Commands that are allowed only with certain first arguments (`select|0`), by name. */
   readonly #firstArguments = new Map<string, Set<string>>();

@@ -68,7 +68,7 @@ export class Selector {
     }
   }
 
-  /** In the format of an ACL file. */
+  /** Returns the rules in the format of an ACL file. */
   describe(): string {
     const { keys, channels, commands } = this;
     const reset = channels.isAll ? [] : ['resetchannels'];

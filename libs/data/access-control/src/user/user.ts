@@ -109,7 +109,7 @@ export class User {
     ];
   }
 
-  /** In the format of an ACL file. */
+  /** Returns the user as a line of an ACL file. */
   describe(): string {
     const [first, ...more] = this.selectors;
     return [

@@ -48,7 +48,7 @@ const ms = fc.integer({ min: 1, max: 400 }).map(String);
 const db = fc.nat(2);
 const dbName = db.map(String);
 const end = fc.constantFrom('LEFT', 'RIGHT');
-/** More elements than a page holds. */
+/** These are more elements than a page holds. */
 const many = Array.from({ length: 700 }, (_, i) => i);
 const manyFields = many.flatMap((i) => [`f${i}`, `value ${i} `.padEnd(40)]);
 const manyElements = many.map((i) => `element ${i} `.padEnd(40));

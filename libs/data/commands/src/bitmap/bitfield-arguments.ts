@@ -15,7 +15,7 @@ export interface BitFieldStep {
   readonly type: BitFieldType;
   /** Offset of the first bit. */
   readonly offset: number;
-  /** For SET and INCRBY. */
+  /** Only SET and INCRBY have a value. */
   readonly value: Int64;
   readonly overflow: BitFieldOverflow;
 }

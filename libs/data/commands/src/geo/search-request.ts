@@ -13,7 +13,7 @@ const anyWithoutCount = new CommandError('ERR the ANY argument requires COUNT ar
 export interface SearchRequest {
   /** Null when the sorted set does not exist, so that the result is empty. */
   readonly shape: SearchShape | null;
-  /** In metres. Distances are returned and stored in this unit. */
+  /** The length of the unit in metres. Distances are returned and stored in this unit. */
   readonly unit: number;
   readonly order: 'ascending' | 'descending' | null;
   /** Maximum number of results; 0 means all. */

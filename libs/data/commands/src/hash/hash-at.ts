@@ -16,8 +16,8 @@ export function hashAt(db: Database, key: string): ReadonlyHashValue | undefined
 }
 
 /**
- * As {@link hashAt}, for a command that changes the hash. Expired fields are still included; see
- * {@link dropDueField}. Call {@link hashChanged} after changing deadlines.
+ * Works like {@link hashAt}, for a command that changes the hash. Expired fields are still
+ * included; see {@link dropDueField}. Call {@link hashChanged} after changing deadlines.
  */
 export function hashForWrite(db: Database, key: string): HashValue | undefined {
   const value = db.lookupForWrite(key, 'hash');

@@ -39,7 +39,7 @@ function check(either: HyperLogLog, dense: HyperLogLog, count: number): void {
   if (estimate !== cardinalityOf(either.toString())) {
     throw new CommandError('TESTFAILED sparse and dense HyperLogLogs disagree');
   }
-  // For small counts an error of one is allowed.
+  // A small count may be off by one.
   if (Math.abs(estimate - count) > Math.max(1, count * errorMax)) {
     throw new CommandError(`TESTFAILED the estimate of ${count} elements is ${estimate}`);
   }

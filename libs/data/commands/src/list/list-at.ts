@@ -16,7 +16,7 @@ export function listAt(db: Database, key: string): ReadonlyListValue | undefined
   throw wrongType;
 }
 
-/** As {@link listAt}, for a command that changes the list. */
+/** Works like {@link listAt}, for a command that changes the list. */
 export function listForWrite(db: Database, key: string): ListValue | undefined {
   if (listAt(db, key) === undefined) return undefined;
   return db.lookupForWrite(key) as ListValue;

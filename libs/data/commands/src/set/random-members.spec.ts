@@ -24,7 +24,7 @@ function counts(drawn: readonly unknown[]): Map<unknown, number> {
   return found;
 }
 
-/** A node. The same commands with the same random numbers give the same state. */
+/** Stands for a node. The same commands with the same random numbers give the same state. */
 class Node {
   readonly #table = new CommandTable(dataCommands);
   #keyspace = new Keyspace();

@@ -13,7 +13,7 @@ function membersOf(set: SetValue): string[] {
   return [...set.members()].sort();
 }
 
-/** Plain sets. An empty one represents a missing key. */
+/** The operands are plain sets. An empty one represents a missing key. */
 const operands = fc.array(
   fc.uniqueArray(fc.nat(40).map(String), { maxLength: 40, size: 'max' }).map((all) => new Set(all)),
   { minLength: 1, maxLength: 5 },

@@ -13,7 +13,7 @@ export function setAt(db: Database, key: string): ReadonlySetValue | undefined {
   throw wrongType;
 }
 
-/** As {@link setAt}, for a command that changes the set. */
+/** Works like {@link setAt}, for a command that changes the set. */
 export function setForWrite(db: Database, key: string): SetValue | undefined {
   if (setAt(db, key) === undefined) return undefined;
   return db.lookupForWrite(key) as SetValue;

@@ -13,7 +13,7 @@ export function sortedSetAt(db: Database, key: string): ReadonlySortedSetValue |
   throw wrongType;
 }
 
-/** As {@link sortedSetAt}, for a command that changes the set. */
+/** Works like {@link sortedSetAt}, for a command that changes the set. */
 export function sortedSetForWrite(db: Database, key: string): SortedSetValue | undefined {
   if (sortedSetAt(db, key) === undefined) return undefined;
   return db.lookupForWrite(key) as SortedSetValue;

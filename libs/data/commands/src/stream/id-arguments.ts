@@ -26,7 +26,7 @@ export function idArgument(text: string, missingSeq: Uint64 = 0): StreamId {
   return { ms, seq: seq === null ? missingSeq : sequenceOf(seq) };
 }
 
-/** As {@link idArgument}, but returns null for an invalid id. */
+/** Works like {@link idArgument}, but returns null for an invalid id. */
 export function idArgumentOrNull(text: string): StreamId | null {
   try {
     return idArgument(text);
@@ -36,7 +36,9 @@ export function idArgumentOrNull(text: string): StreamId | null {
   }
 }
 
-/** As {@link idArgument}, but also accepts `-` and `+` for the smallest and the largest id. */
+/**
+ * Works like {@link idArgument}, but also accepts `-` and `+` for the smallest and the largest id.
+ */
 export function idOrEdgeArgument(text: string, missingSeq: Uint64 = 0): StreamId {
   const edge = text.length === 1 || text.includes('\0') ? cString(text) : text;
   if (edge === '-') return streamIdMin;

@@ -18,14 +18,14 @@ export function streamAt(db: Database, key: string): ReadonlyStreamValue | undef
   throw wrongType;
 }
 
-/** As {@link streamAt}, for a command that changes the stream. */
+/** Works like {@link streamAt}, for a command that changes the stream. */
 export function streamForWrite(db: Database, key: string): StreamValue | undefined {
   const value = db.lookupForWrite(key, 'stream');
   if (value === undefined || value instanceof StreamValue) return value;
   throw wrongType;
 }
 
-/** As {@link streamForWrite}, but creates the stream if needed. */
+/** Works like {@link streamForWrite}, but creates the stream if needed. */
 export function streamForWriteOrNew(db: Database, key: string): StreamValue {
   const existing = streamForWrite(db, key);
   if (existing !== undefined) return existing;

@@ -57,7 +57,7 @@ function afterIds(db: Database, { keys, ids, group }: ReadArguments): (StreamId 
   });
 }
 
-/** The streams. As in Redis 7.2, an attempt to read creates the consumer. */
+/** Returns the streams to read. As in Redis 7.2, an attempt to read creates the consumer. */
 function sourcesOf(db: Database, request: ReadArguments, nowMs: number): Source[] {
   const { keys, group: wanted } = request;
   const after = afterIds(db, request);

@@ -44,7 +44,7 @@ export function storedStringAt(db: Database, key: string): StoredString | undefi
   return value;
 }
 
-/** As {@link storedStringAt}, converted to bytes. */
+/** Works like {@link storedStringAt}, converted to bytes. */
 export function stringAt(db: Database, key: string): string | undefined {
   const value = storedStringAt(db, key);
   return value === undefined ? undefined : textOf(value);

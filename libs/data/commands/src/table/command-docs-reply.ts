@@ -28,7 +28,7 @@ function writeDocs(commands: readonly CommandInfo[], reply: ReplySink): void {
   }
 }
 
-/** In redis-server's order. Missing properties are left out. */
+/** Returns the fields in redis-server's order. Missing properties are left out. */
 function fieldsOf(command: CommandInfo): readonly Field[] {
   const { deprecated, history, subcommands, syntax } = command;
   const flags = [

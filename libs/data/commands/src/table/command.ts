@@ -121,7 +121,7 @@ export type CommandGroup =
 
 /** The metadata of a command. COMMAND, arity errors, key extraction and routing use it. */
 export interface CommandInfo {
-  /** In lower case. The name of a subcommand is `container|sub`. */
+  /** The name is in lower case. The name of a subcommand is `container|sub`. */
   readonly name: string;
   /** Number of arguments including the name. A negative arity is a minimum. */
   readonly arity: number;
@@ -171,8 +171,8 @@ export interface CommandContext {
   /** The limits of this node. They may influence replies to reads and nothing else. */
   readonly encodingLimits: Readonly<EncodingLimits>;
   /**
-   * For a command that may wait when it finds nothing. Null when it must reply at once, for example
-   * within a transaction.
+   * Lets a command wait when it finds nothing. It is null when the command must reply at once, for
+   * example within a transaction.
    */
   blocking: Blocking | null;
   /**
@@ -235,8 +235,8 @@ export interface DataCommand extends CommandInfo {
    */
   readonly isLogged?: boolean;
   /**
-   * For a logged command: the command that answers this call as a read, because it changes nothing.
-   * Null if the call must be logged.
+   * Returns the command that answers this call of a logged command as a read, because it changes
+   * nothing. Null if the call must be logged.
    */
   readonly readingForm?: (args: readonly string[]) => DataCommand | null;
   /**
@@ -249,11 +249,12 @@ export interface DataCommand extends CommandInfo {
   /** The log feature that every member must support before the command may be logged. */
   readonly logFeature?: string;
   /**
-   * For a command with the flag `blocking`: whether this call may wait. Default: every call may.
+   * Decides whether this call of a command with the flag `blocking` may wait. Default: every call
+   * may.
    */
   readonly mayBlock?: (args: readonly string[]) => boolean;
-  /** For a command that may wait: what wakes it. Default: any change of one of its keys. */
+  /** States what wakes the command when it waits. Default: any change of one of its keys. */
   readonly waitsFor?: WaitsFor;
-  /** For a container, created by `containerOf`. */
+  /** Only a container has subcommands; `containerOf` creates one. */
   readonly subcommands?: readonly DataCommand[];
 }

@@ -31,7 +31,7 @@ export function popOfFirst(
   return null;
 }
 
-/** As {@link popOfFirst}, but waits when there is no value, if the command may wait. */
+/** Works like {@link popOfFirst}, but waits when there is no value, if the command may wait. */
 export function popOrWait(
   context: CommandContext,
   keys: readonly string[],

@@ -26,8 +26,8 @@ export function distanceBetween(a: Position, b: Position): number {
 }
 
 /**
- * Like {@link distanceBetween}, but faster. V8's own functions may differ by less than a metre; see
- * {@link isCloserThan}.
+ * Works like {@link distanceBetween}, but faster. V8's own functions may differ by less than a
+ * metre; see {@link isCloserThan}.
  */
 function roughDistanceBetween(a: Position, b: Position): number {
   const latitudeA = toRadians(a.latitude);

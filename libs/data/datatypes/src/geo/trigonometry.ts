@@ -23,7 +23,7 @@ export function cosine(angle: number): number {
   return cosineOf(angle).high;
 }
 
-/** For numbers from 0 to 1; NaN above. */
+/** Takes numbers from 0 to 1, and returns NaN above that. */
 export function arcSine(value: number): number {
   if (value === 1) return halfPi[0];
   const estimate = Math.asin(value);

@@ -10,7 +10,7 @@ export const fieldDeadlineMax = 2 ** 46 - 1;
  */
 export class FieldDeadlines {
   private readonly positions = new NameMap<number>();
-  /** By position in the heap. */
+  /** The index of these arrays is the position in the heap. */
   private readonly fields: string[] = [];
   private readonly deadlines: number[] = [];
 

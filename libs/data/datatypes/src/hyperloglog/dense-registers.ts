@@ -19,7 +19,7 @@ export function denseRegister(bytes: Uint8Array, start: number, index: number): 
   return (((bytes[at] as number) | (next << 8)) >>> shift) & registerMask;
 }
 
-/** Like {@link denseRegister}, for a byte string. */
+/** Works like {@link denseRegister}, for a byte string. */
 export function denseRegisterOf(text: string, start: number, index: number): number {
   const bit = index * registerBits;
   const at = start + (bit >>> 3);

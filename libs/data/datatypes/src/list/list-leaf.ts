@@ -118,7 +118,7 @@ export class ListLeaf extends Leaf {
     else for (let i = from; i < to; i++) visit(this.at(i) as string);
   }
 
-  /** All elements. The caller must not change the array. */
+  /** Returns all elements. The caller must not change the array. */
   elements(): readonly string[] {
     if (this.items !== null) return this.inOrder(this.items);
     const elements: string[] = [];
@@ -176,7 +176,6 @@ export class ListLeaf extends Leaf {
     this.inserted = offset;
   }
 
-  /** Removes elements. */
   remove(offset: number, count: number): void {
     const { items } = this;
     if (items !== null) {

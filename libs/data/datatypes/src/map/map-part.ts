@@ -5,7 +5,10 @@ import { NameMap } from './name-map.ts';
 export interface EntriesPart<V> extends Part, Iterable<[string, V]> {
   readonly index: number;
   captured: readonly (V | string)[] | null;
-  /** For the tracker: the epoch in which this part was merged into another; 0 while it exists. */
+  /**
+   * The tracker records here the epoch in which this part was merged into another; 0 while it
+   * exists.
+   */
   retired: number;
   readonly size: number;
   get(key: string): V | undefined;
@@ -24,7 +27,10 @@ export class MapPart<V> extends NameMap<V> implements EntriesPart<V> {
   readonly index: number;
   epoch = 0;
   captured: readonly (V | string)[] | null = null;
-  /** For the tracker: the epoch in which this part was merged into another; 0 while it exists. */
+  /**
+   * The tracker records here the epoch in which this part was merged into another; 0 while it
+   * exists.
+   */
   retired = 0;
 
   constructor(index: number) {

@@ -51,7 +51,10 @@ export function formatDouble(value: number): string {
   return shortestDecimal(value);
 }
 
-/** As {@link formatDouble} for finite numbers, but large integers have an exponent too: `1e+10`. */
+/**
+ * Works like {@link formatDouble} for finite numbers, but large integers have an exponent too:
+ * `1e+10`.
+ */
 export function shortestDecimal(value: number): string {
   if (value === 0) return Object.is(value, -0) ? '-0' : '0';
   const [mantissa = '', exponentText = '0'] = value.toExponential().split('e');

@@ -32,17 +32,15 @@ export const compactValueFields = 4;
 export abstract class CompactValue<Body extends PartedBody> implements PartedValue, Part {
   protected body: string | Body = '';
   private tracking: PartTracker | Captured = untracked;
-  /** For the store: the share of `memoryBytes` that is already in its sum. */
+  /** The share of `memoryBytes` that the store has already counted. */
   countedBytes = 0;
-  /** As the only part. */
+  /** A compact value is its own only part, so it has `epoch`, `index` and `captured`. */
   epoch = 0;
 
-  /** As the only part. */
   get index(): number {
     return 0;
   }
 
-  /** As the only part. */
   get captured(): readonly unknown[] | null {
     return this.tracking instanceof Captured ? this.tracking.content : null;
   }

@@ -6,11 +6,11 @@
 export interface Part {
   /** The number of the part in its value, from 0 without a gap. */
   readonly index: number;
-  /** For the tracker: the epoch of the last change; 0 if the part is written. */
+  /** The tracker records here the epoch of the last change; 0 if the part is written. */
   epoch: number;
   /**
-   * For the tracker: the content at the current cut if the part changed since; see {@link
-   * PartOwner.contentOf}.
+   * The tracker keeps here the content at the current cut if the part changed since; see
+   * {@link PartOwner.contentOf}.
    */
   captured: readonly unknown[] | null;
 }

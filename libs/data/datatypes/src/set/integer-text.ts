@@ -92,7 +92,7 @@ function read(member: string): number {
   return bytes;
 }
 
-/** Like {@link read}, but throws a RangeError if the member is not an integer. */
+/** Works like {@link read}, but throws a RangeError if the member is not an integer. */
 function readInteger(member: string): number {
   const bytes = read(member);
   if (bytes === 0) throw new RangeError('a member is no integer');

@@ -36,7 +36,7 @@ export interface MemberSource {
 export interface PositionPage {
   /** The cursor for the next call; 0 at the end. */
   readonly next: number;
-  /** Ascending. */
+  /** The positions are in ascending order. */
   readonly positions: readonly number[];
 }
 

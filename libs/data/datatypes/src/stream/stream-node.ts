@@ -245,7 +245,7 @@ export class StreamNode extends Leaf implements StreamPart {
 
   private begin(id: StreamId, args: readonly string[], from: number): void {
     if (!sameFields(this.masterFields, args, from)) {
-      // With a known length the array has no spare capacity.
+      // An array of a known length has no spare capacity.
       const length = (args.length - from) / 2;
       this.masterFields = Array.from({ length }, (_, i) => args[from + 2 * i] as string);
     }
@@ -316,7 +316,9 @@ function sumOf(a: Uint64, b: Uint64): Uint64 {
   return sum;
 }
 
-/** The same string in one piece. Reading a character makes V8 flatten a concatenated string. */
+/**
+ * Returns the same string in one piece. Reading a character makes V8 flatten a concatenated string.
+ */
 function flat(text: string): string {
   text.charCodeAt(0);
   return text;

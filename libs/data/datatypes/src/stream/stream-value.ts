@@ -305,7 +305,7 @@ function precedingLeaf(part: NumberedPart): Part | null {
 interface SortedParts {
   readonly nodes: StreamNode[];
   readonly groups: GroupPart[];
-  /** By the number of the group. */
+  /** The keys of these maps are the numbers of the groups. */
   readonly consumers: Map<number, ConsumerLeaf[]>;
   readonly pending: Map<number, PendingLeaf[]>;
 }

@@ -135,7 +135,7 @@ export class ChunkedString implements PartedValue {
     if (text !== '') this.growTo(offset + text.length);
   }
 
-  /** Like {@link write}, for bytes. */
+  /** Works like {@link write}, for bytes. */
   writeBytes(offset: number, block: Uint8Array): void {
     let from = 0;
     while (from < block.length) {

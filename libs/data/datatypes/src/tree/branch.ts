@@ -14,7 +14,7 @@ export class Branch {
   children: Node[] = [];
   sizes: number[] = [];
   /**
-   * For searches by number: for each child a lower bound of its elements, ascending; null if the
+   * Searches by number use these ascending lower bounds, one for each child. Null means that the
    * bounds must be read from the leaves.
    */
   lowerBounds: number[] | null = null;

@@ -68,7 +68,7 @@ describe('the frequency of accesses', () => {
       return table.frequency('a', 0);
     };
     table.added('a', 0, 1);
-    // After 100, 1,000 and 100,000 accesses: 10, 18, 142.
+    // The counter should be near 10, 18 and 142 after 100, 1,000 and 100,000 accesses.
     expect(Math.abs(hits(100) - 10)).toBeLessThanOrEqual(4);
     expect(Math.abs(hits(900) - 18)).toBeLessThanOrEqual(6);
     expect(Math.abs(hits(99_000) - 142)).toBeLessThanOrEqual(20);

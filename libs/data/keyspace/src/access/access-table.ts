@@ -41,7 +41,7 @@ export class AccessTable {
   readonly kind: AccessKind;
   private readonly settings: FrequencySettings;
   private readonly random: () => number;
-  /** Unix ms. Cells store times relative to it. */
+  /** Cells store their times relative to this Unix time. */
   private readonly epochMs: number;
   private cells: Uint32Array;
 

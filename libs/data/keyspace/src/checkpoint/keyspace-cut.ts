@@ -16,7 +16,7 @@ import type { LargeString, TablePages } from './written-pages.ts';
 import { piecesPerStep } from './steps.ts';
 import type { Steps } from './steps.ts';
 
-/** Enough for nearly every slot part. */
+/** Nearly every part of a slot fits into this size. */
 const scratchBytesMin = 64 * 1024;
 
 /** A record of a checkpoint. It replaces an earlier record with the same key. */

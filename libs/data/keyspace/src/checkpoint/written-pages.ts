@@ -14,7 +14,7 @@ export class LargePages {
   reference: { readonly tableId: number; readonly slot: number; readonly part: number } | null =
     null;
 
-  /** For strings: must be written again under another id. */
+  /** Whether a string must be written again under another id. */
   isStale = false;
   /** The collection, if this is one. */
   owner: WeakRef<Collection> | null = null;
@@ -24,7 +24,7 @@ export class LargePages {
     this.id = id;
   }
 
-  /** For strings: whether the checkpoint holds it and may keep it. */
+  /** Whether the checkpoint holds the string and may keep it. */
   get isCurrent(): boolean {
     return this.chunks.length > 0 && !this.isStale;
   }

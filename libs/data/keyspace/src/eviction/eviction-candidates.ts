@@ -28,7 +28,7 @@ export class EvictionCandidates {
   private readonly keyspace: Keyspace;
   private readonly random: () => number;
   private policy: EvictionPolicy = 'noeviction';
-  /** In ascending order of score. */
+  /** The candidates are in ascending order of score. */
   private pool: ScoredCandidate[] = [];
   private nextDatabase = 0;
 

@@ -134,7 +134,7 @@ function reloaded(keyspace: Keyspace): Keyspace {
   return copy;
 }
 
-/** Without the fixed parts: the slots and their table. */
+/** Leaves out the fixed parts: the slots and their table. */
 function countedIn(db: DatabaseOf): number {
   const { memory, slots } = db.contents;
   const filled = slots.filter((slot) => slot !== undefined).length;

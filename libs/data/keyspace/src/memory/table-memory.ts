@@ -43,7 +43,7 @@ export class TableMemory {
   private slots = 0;
   private readonly changed: Collection[] = [];
 
-  /** In bytes. */
+  /** The estimated memory in bytes. */
   get total(): number {
     this.settle();
     return this.bytes;

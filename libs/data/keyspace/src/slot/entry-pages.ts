@@ -121,7 +121,6 @@ export abstract class EntryPages extends EntryHashTable {
     }
   }
 
-  /** Releases pages. */
   protected releasePages({ first }: PageChain): void {
     let page = first;
     while (page !== -1) {

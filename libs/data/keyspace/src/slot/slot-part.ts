@@ -54,7 +54,10 @@ export class SlotPart extends EntryPages implements Part {
   readonly index: number;
   epoch = 0;
   captured: readonly PartContent[] | null = null;
-  /** For the tracker: the epoch in which this part was merged into another; 0 while it exists. */
+  /**
+   * The tracker records here the epoch in which this part was merged into another; 0 while it
+   * exists.
+   */
   retired = 0;
   /** Bytes of all entries. */
   entryBytes = 0;
@@ -168,7 +171,7 @@ export class SlotPart extends EntryPages implements Part {
     return content;
   }
 
-  /** Like {@link content}, as of the start of the undo log; null without one. */
+  /** Works like {@link content}, as of the start of the undo log; null without one. */
   contentAtCut(allocate: (length: number) => Latin1Buffer): PartContent | null {
     const { undo } = this;
     if (undo === null) return null;

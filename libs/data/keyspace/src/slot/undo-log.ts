@@ -70,7 +70,7 @@ export class UndoLog {
       content.append(memory, from, to);
     });
     this.toggleRemoved(arena);
-    // From the last to the first: if a value was overwritten twice, the first record is the oldest.
+    // The loop runs backwards: if a value was overwritten twice, the first record is the oldest.
     for (let i = this.texts.length - 1; i >= 0; i--) {
       const memory = arena.bytes[this.buckets[2 * i] as number] as Latin1Buffer;
       const at = this.buckets[2 * i + 1] as number;

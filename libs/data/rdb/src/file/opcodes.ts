@@ -2,9 +2,9 @@
 export const opcodes = {
   /** A key with data of a module. */
   moduleValue: 7,
-  /** In Redis: what modules have attached to the next key. */
+  /** Redis uses this opcode for what modules have attached to the next key. */
   keyMetadata: 243,
-  /** In Valkey: the slots that a node of a cluster is receiving. */
+  /** Valkey uses this opcode for the slots that a node of a cluster is receiving. */
   slotImport: 243,
   slotInfo: 244,
   function: 245,

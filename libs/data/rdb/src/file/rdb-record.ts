@@ -32,7 +32,7 @@ export interface RdbModuleData {
 /** A key of a type that Kiwi lacks, or what a module has attached to a key. */
 export interface RdbUnsupported {
   readonly kind: 'unsupported';
-  /** For people: `an array`, for example. */
+  /** Names the value in messages, such as `an array`. */
   readonly what: string;
   readonly database: number;
   readonly key: string;

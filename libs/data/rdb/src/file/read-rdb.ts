@@ -12,8 +12,8 @@ export async function* readRdb(
 }
 
 /**
- * As {@link readRdb}, but with one promise for each chunk instead of each record. Read a batch to
- * its end before you ask for the next.
+ * Works like {@link readRdb}, but with one promise for each chunk instead of each record. Read a
+ * batch to its end before you ask for the next.
  */
 export async function* readRdbInBatches(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,

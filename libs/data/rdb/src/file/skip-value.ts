@@ -92,7 +92,7 @@ export function* skipArray(input: RdbInput): Waiting {
   // Whether the index of the last insertion follows.
   if ((yield* count(input)) !== 0) yield* sizes(input, 1);
   for (let rest = length; rest > 0; rest--) {
-    // The index.
+    // Each element begins with its index.
     yield* sizes(input, 1);
     const kind = yield* count(input);
     if (kind === arrayElements.integer || kind === arrayElements.double) yield* bytes(input, 8);

@@ -15,7 +15,7 @@ export function sealPayload(value: Buffer, version: number): string {
   return addFooter(payload, version).toString('latin1');
 }
 
-/** As {@link sealPayload}, for a value without its type. */
+/** Works like {@link sealPayload}, for a value without its type. */
 export function sealBytes(type: number, value: Buffer, version: number): Buffer {
   const payload = Buffer.allocUnsafe(1 + value.length + footerBytes);
   payload[0] = type;

@@ -36,7 +36,7 @@ export class RdbWriter {
     this.#buffer[this.#length++] = value;
   }
 
-  /** Raw bytes. */
+  /** Writes the bytes without a length. */
   bytes(text: string): void {
     const { length } = text;
     this.#reserve(length);

@@ -19,17 +19,17 @@ export const rdbTypes = {
   streamListpacks2: 19,
   setListpack: 20,
   streamListpacks3: 21,
-  /** Only in files of Valkey 9. */
+  /** Only files of Valkey 9 have this type. */
   hashWithAbsoluteDeadlines: 22,
   hashWithDeadlines: 24,
   hashListpackWithDeadlines: 25,
-  /** Since Redis 8.6. Ends with the ids of idempotent producers. */
+  /** Redis 8.6 added this type, which ends with the ids of idempotent producers. */
   streamListpacks4: 26,
-  /** Since Redis 8.8. Groups may have pending entries that no consumer holds. */
+  /** Redis 8.8 added this type, whose groups may have pending entries that no consumer holds. */
   streamListpacks5: 27,
 } as const;
 
-/** Since Redis 8.8. Kiwi has no arrays, and only finds the end of one. */
+/** Redis 8.8 added this type. Kiwi has no arrays, and only finds the end of one. */
 export const arrayType = 28;
 
 /**

@@ -64,13 +64,13 @@ function writeGroup(writer: RdbWriter, group: ReadonlyConsumerGroup): void {
   }
 }
 
-/** As two numbers. */
+/** Writes an id as two numbers. */
 function writeId(writer: RdbWriter, { ms, seq }: StreamId): void {
   writer.size(ms);
   writer.size(seq);
 }
 
-/** As 16 bytes that sort like the ids. */
+/** Writes an id as 16 bytes that sort like the ids. */
 function writeIdKey(writer: RdbWriter, { ms, seq }: StreamId): void {
   writer.uint64BigEndian(BigInt(ms));
   writer.uint64BigEndian(BigInt(seq));
@@ -82,8 +82,8 @@ export function readStream(reader: RdbReader, type: number): StreamValue {
 }
 
 /**
- * As {@link readStream}, for a file of Redis 5 or 6. These sometimes stored a wrong length. The
- * entries themselves are right.
+ * Works like {@link readStream}, for a file of Redis 5 or 6. These sometimes stored a wrong length.
+ * The entries themselves are right.
  */
 export function readOldStream(reader: RdbReader): StreamValue {
   const stream = readStreamOfLength(reader, rdbTypes.streamListpacks, () => true);

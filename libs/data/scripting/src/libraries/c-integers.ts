@@ -7,7 +7,7 @@ export function toCLong(value: number): number {
   return Math.abs(value) < 2 ** 63 ? Math.trunc(value) + 0 : longMin;
 }
 
-/** As {@link toCLong}, with all digits. */
+/** Works like {@link toCLong}, with all digits. */
 export function toInt64(value: number): number | bigint {
   const whole = toCLong(value);
   return Number.isSafeInteger(whole) ? whole : BigInt(whole);

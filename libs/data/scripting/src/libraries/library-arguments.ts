@@ -52,7 +52,10 @@ export function numberArgument(
   return api.lua_tonumber(state, index);
 }
 
-/** As `luaL_checkint`. The first revision leaves the number as it is, also a fraction or NaN. */
+/**
+ * Works like `luaL_checkint`. The first revision leaves the number as it is, also a fraction or
+ * NaN.
+ */
 export function intArgument(
   context: LuaContext,
   state: LuaStatePointer,

@@ -360,7 +360,7 @@ export class LuaMachine {
     this.bytes[at] = isReadOnly ? others | readOnlyMark : others;
   }
 
-  /** Like {@link setField}, for a table at `index` that is read-only. */
+  /** Works like {@link setField}, for a table at `index` that is read-only. */
   setProtectedField(state: LuaStatePointer, index: number, name: string): void {
     const { api } = this;
     this.setReadOnly(state, index, false);

@@ -1,6 +1,6 @@
 import type { LuaStatePointer } from './lua-api.ts';
 
-/** When the machine reports work. */
+/** Receives the machine's reports of work. */
 export interface WorkMeter {
   /** Instructions between two reports. */
   readonly interval: number;

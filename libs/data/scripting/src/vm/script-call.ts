@@ -16,7 +16,7 @@ export interface ScriptCall {
    * libraries call. Default: never.
    */
   readonly pauseAfter?: number;
-  /** For `math.random`: 32 bits. */
+  /** The 32-bit seed of `math.random`. */
   readonly seed: number;
   /** The script's name in error messages. */
   readonly name: string;

@@ -27,7 +27,7 @@ const libraryChunkName = '@user_function';
 const loadUnits = 10_000_000;
 
 export interface ScriptVmOptions {
-  /** From {@link compileLua}. */
+  /** {@link compileLua} returns this module. */
   readonly module: WasmModule;
   /** The Redis release reported to scripts, such as `7.2.4`. */
   readonly redisVersion: string;

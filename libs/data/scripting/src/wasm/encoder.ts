@@ -23,7 +23,7 @@ export interface ImportedFunction {
 }
 
 export interface ModuleParts {
-  /** Imports `env.memory`. */
+  /** Whether the module imports `env.memory`. */
   readonly importsMemory: boolean;
   readonly imports: readonly ImportedFunction[];
   readonly functions: readonly FunctionBody[];

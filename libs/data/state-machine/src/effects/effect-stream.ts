@@ -89,7 +89,7 @@ export class EffectStream {
     this.endGroup();
   }
 
-  /** For a checkpoint. Null while there is no stream. */
+  /** Returns the state for a checkpoint, or null while there is no stream. */
   stored(): StoredEffectStream | null {
     if (!this.isActive) return null;
     return { id: this.#id, offset: this.#offset, endsMs: this.#endsMs };

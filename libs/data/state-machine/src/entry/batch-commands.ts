@@ -19,7 +19,7 @@ import { calledAsUser } from '../users/user-commands.ts';
 export interface BatchCommand {
   /** The name and the beginnings of the next arguments, as byte strings. */
   readonly args: readonly string[];
-  /** With the name. */
+  /** The count includes the name of the command. */
   readonly argumentCount: number;
   /** Reads all of them, which takes much longer. */
   readonly allArguments: () => readonly string[];

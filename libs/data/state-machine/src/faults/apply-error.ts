@@ -7,7 +7,7 @@ export class ApplyError extends Error {
 
 export const stuckEntryAdvice = 'See "A command that stops the cluster" in docs/recovery.md.';
 
-/** For an unexpected exception. */
+/** Wraps an unexpected exception, and names the command that raised it. */
 export function applyErrorAt(position: ApplyPosition, cause: unknown): ApplyError {
   return new ApplyError(
     `The node stops, because ${position.describe()} failed: ${String(cause)}. ${stuckEntryAdvice}`,

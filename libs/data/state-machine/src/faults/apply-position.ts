@@ -53,7 +53,7 @@ export class ApplyPosition {
     return name.replace('|', ' ').toUpperCase();
   }
 
-  /** For a message: "the command 12-3-00c0ffee (MSET) of log entry 12". */
+  /** Names the position for a message: "the command 12-3-00c0ffee (MSET) of log entry 12". */
   describe(): string {
     const { id, index, command } = this;
     const entry = `log entry ${index}`;

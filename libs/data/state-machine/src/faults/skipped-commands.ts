@@ -4,7 +4,7 @@ import { isSkipEntry, readSkipEntry } from '../entry/skip-entry.ts';
 import { ApplyError, stuckEntryAdvice } from './apply-error.ts';
 import { commandId } from './apply-position.ts';
 
-/** More than any cluster ever skips. */
+/** No cluster ever skips this many commands. */
 const decidedMax = 10_000;
 
 export function isCommandId(text: string): boolean {
@@ -35,7 +35,7 @@ export class SkippedCommands {
   readonly #decided = new Set<string>();
   /** The ids that were in force when their entries ran. This is replicated state. */
   #skipped = new Set<string>();
-  /** Those of the running entry. */
+  /** The skipped commands of the running entry. */
   #current: readonly string[] = [];
   #held: Entry[] = [];
   #isGivenUp = false;
@@ -120,7 +120,7 @@ export class SkippedCommands {
     );
   }
 
-  /** For a checkpoint, and for peers. */
+  /** Returns the skipped commands for a checkpoint or a peer. */
   list(): string[] {
     return [...this.#skipped];
   }

@@ -36,7 +36,7 @@ export interface StoredFollowing extends StreamPosition {
 
 /** The Redis has data that the cluster could not take over. Only a full copy can mend that. */
 export interface Loss {
-  /** For people. */
+  /** The reason as operators read it. */
   readonly reason: string;
   /** Whether no leader connects, until REPLICAOF asks for it. */
   readonly isHalted: boolean;

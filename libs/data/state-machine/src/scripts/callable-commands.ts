@@ -25,7 +25,7 @@ export interface CallableCommand {
 /** The commands of a server as scripts see them. */
 export class CallableCommands {
   readonly #table: () => CommandTable;
-  /** By the names in lower and upper case that scripts have used. */
+  /** The keys are the names that scripts have used, in lower or upper case. */
   readonly #known = new Map<string, CallableCommand>();
 
   constructor(table: () => CommandTable) {

@@ -26,7 +26,7 @@ export interface StoredLibrary {
 
 /** A function and its library. */
 export interface StoredFunction {
-  /** As the library spells it. */
+  /** The name is spelled as in the library. */
   readonly name: string;
   readonly library: FunctionLibrary;
   readonly info: FunctionInfo;

@@ -6,7 +6,7 @@ export const uploadBytesMax = 1024 * 1024 * 1024;
 /** An upload in a checkpoint. */
 export interface StoredUpload extends Incarnation {
   readonly upload: number;
-  /** As long as the complete upload. Received bytes never change. */
+  /** The buffer has the length of the complete upload. Received bytes never change. */
   readonly bytes: Buffer;
   readonly receivedBytes: number;
 }

@@ -44,7 +44,7 @@ export class Waiters implements KeyObserver {
   readonly #byKey: NameMap<Set<Waiter>>[];
   readonly #waitsForOf: (args: readonly string[]) => WaitsFor | undefined;
   readonly #ready: ReadyKey[] = [];
-  /** The same keys, by database. */
+  /** Holds the keys of `#ready`, one set for each database. */
   readonly #readyKeys: NameSet[];
   #size = 0;
   #memoryBytes = 0;

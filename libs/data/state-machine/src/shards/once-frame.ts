@@ -14,7 +14,7 @@ export interface OnceRequest {
   readonly ticket: Ticket;
   /** See `Receipts.isNew`. */
   readonly serialSeen: number;
-  /** Of the reply. */
+  /** The protocol in which the reply is encoded. */
   readonly protocol: 2 | 3;
   /** Exactly one, unless they are a transaction. */
   readonly calls: readonly (readonly string[])[];

@@ -27,7 +27,7 @@ export const retryWindowMs = 30_000;
 const keptMs = 4 * retryWindowMs;
 const sendersMax = 50_000;
 const sweepEvery = 256;
-/** Of the replies that this node keeps. */
+/** The limit for all replies that this node keeps. */
 const replyBytesMax = 64 * 1024 * 1024;
 
 const noReceipt: Receipt = [0, 0, 0];
@@ -71,7 +71,7 @@ export class Receipts {
     this.#replyBytes += reply.length;
   }
 
-  /** For a checkpoint. Null when no write was ever forwarded. */
+  /** Returns the receipts for a checkpoint, or null when no write was ever forwarded. */
   stored(): StoredReceipts | null {
     return this.serial === 0 ? null : { senders: [...this.#senders], dropped: this.#dropped };
   }

@@ -52,7 +52,7 @@ export class FaultyMember {
     this.machine.features.enable(logFeatures);
   }
 
-  /** Those of these keys that exist. */
+  /** Returns the given keys that exist. */
   existing(...keys: string[]): string[] {
     return keys.filter((key) => this.keyspace.databases[0]?.has(key));
   }

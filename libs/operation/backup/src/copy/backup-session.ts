@@ -23,7 +23,7 @@ export interface SessionParts {
   readonly retention: Retention;
   readonly inventory: Inventory;
   readonly release: string;
-  /** Unix ms. */
+  /** Returns Unix milliseconds. */
   readonly wallClock: () => number;
   readonly copied: (bytes: number) => void;
   /** Hears after each check which files are lost. */

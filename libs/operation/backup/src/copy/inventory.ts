@@ -21,7 +21,7 @@ export interface Stock {
  */
 export class Inventory {
   readonly #target: BackupTarget;
-  /** By path. */
+  /** The keys of these maps are paths. */
   readonly #checkpoints = new Map<string, StoredCheckpoint>();
   readonly #log = new Map<string, StoredLogPiece>();
 

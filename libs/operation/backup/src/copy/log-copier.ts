@@ -6,7 +6,7 @@ import type { StoredLogPiece } from '../format/names.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
 
-/** About how much log becomes one file. */
+/** A file takes about this much of the log. */
 const pieceBytes = 8 * 1024 * 1024;
 
 export interface LogCopierOptions {
@@ -14,7 +14,7 @@ export interface LogCopierOptions {
   readonly target: BackupTarget;
   /** What the target holds already. */
   readonly stored: readonly StoredLogPiece[];
-  /** Unix ms. */
+  /** Returns Unix milliseconds. */
   readonly wallClock: () => number;
   readonly copied: (piece: StoredLogPiece, bytes: number) => void;
 }

@@ -13,7 +13,7 @@ export async function digest(algorithm: 'sha256' | 'md5', bytes: Uint8Array): Pr
   return hash.digest();
 }
 
-/** In hexadecimal. */
+/** Returns the digest in hexadecimal. */
 export async function sha256(bytes: Uint8Array): Promise<string> {
   return (await digest('sha256', bytes)).toString('hex');
 }

@@ -9,7 +9,9 @@ import type { StoredLogPiece } from './names.ts';
 const compress = promisify(gzip);
 const decompress = promisify(gunzip);
 
-/** Of an unpacked piece. Pieces have a few MiB, and more only for a single huge entry. */
+/**
+ * The limit for an unpacked piece. Pieces have a few MiB, and more only for a single huge entry.
+ */
 const pieceBytesMax = 1024 * 1024 * 1024;
 /** Length of the data, index, term. */
 const headBytes = 4 + 8 + 8;

@@ -28,7 +28,7 @@ export interface StoredCheckpoint {
 export interface StoredLogPiece {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** Of the last entry. */
+  /** The term of the last entry. */
   readonly term: Term;
   /** The log's clock at the last entry, in Unix ms. */
   readonly timeMs: number;

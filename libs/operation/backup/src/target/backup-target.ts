@@ -6,7 +6,7 @@ export type Listing = 'all' | 'readable';
  * `StorageError`s with the code `KIWI_BACKUP_TARGET`.
  */
 export interface BackupTarget {
-  /** For messages, without credentials. */
+  /** The name of the target in messages. It contains no credentials. */
   readonly name: string;
   /** Null when there is no such file. */
   read(path: string): Promise<Buffer | null>;

@@ -2,9 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 /** How long a request to a store may take. */
 export interface Patience {
-  /** For one attempt. The largest one carries a few MiB. */
+  /** The time limit of one attempt. The largest one carries a few MiB. */
   readonly timeoutMs: number;
-  /** Before the first retry. Each further pause is twice as long. */
+  /** The pause before the first retry. Each further pause is twice as long. */
   readonly pauseMs: number;
 }
 

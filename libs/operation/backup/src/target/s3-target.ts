@@ -13,7 +13,7 @@ export interface S3Options {
   readonly region: string;
   readonly accessKey: string;
   readonly secretKey: string;
-  /** Of temporary credentials, otherwise empty. */
+  /** Only temporary credentials have a token. Otherwise it is empty. */
   readonly sessionToken: string;
 }
 

@@ -20,7 +20,7 @@ export class MockStore {
   /** The keys of the objects that are listed, but cannot be read. */
   readonly archived = new Set<string>();
   readonly requests: IncomingMessage[] = [];
-  /** Of a list. */
+  /** The number of keys on one page of a listing. */
   pageSize = 1000;
   /** May answer a request in place of the store. It gets the number of the request, from 1. */
   disturb: (count: number) => Answer | null = () => null;

@@ -1,6 +1,6 @@
 import type { LogFields } from '@kiwi/kernel';
 
-/** From the most to the least verbose. */
+/** The levels run from the most to the least verbose. */
 export const logLevels = ['debug', 'info', 'warn', 'error'] as const;
 
 /** A record is written when its level is at least the logger's. */

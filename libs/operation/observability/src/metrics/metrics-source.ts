@@ -23,8 +23,8 @@ export interface RaftSample {
 }
 
 /**
- * A peer. Values are null if this node cannot know them; only a leader knows its followers'
- * progress.
+ * The state of a peer. Values are null if this node cannot know them; only a leader knows its
+ * followers' progress.
  */
 export interface PeerSample {
   readonly id: string;

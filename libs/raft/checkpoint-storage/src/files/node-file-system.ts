@@ -57,7 +57,7 @@ async function removeInSteps(path: string): Promise<void> {
   }
 }
 
-/** Of an error of the operating system: `ENOENT`, `ENOSPC`. */
+/** Returns the code of an error of the operating system: `ENOENT`, `ENOSPC`. */
 export function errorCode(error: unknown): string | null {
   const code = (error as { readonly code?: unknown } | null)?.code;
   return typeof code === 'string' ? code : null;

@@ -7,7 +7,7 @@
  */
 export type ByteParser<T> = Generator<number, T, Buffer>;
 
-/** Invalid bytes. The code that knows the file turns them into a typed error. */
+/** Reports invalid bytes. The code that knows the file turns them into a typed error. */
 export class UnreadableBytes extends Error {
   /** `damaged`: they were valid once. `format`: they are from another release or program. */
   readonly kind: 'damaged' | 'format';

@@ -106,7 +106,7 @@ export class FileSnapshotStore implements SnapshotStore {
     };
   }
 
-  /** Idempotent. */
+  /** A second call has no effect. */
   async close(): Promise<void> {
     await this.#storage?.close();
   }

@@ -66,7 +66,7 @@ export class CheckpointReader {
     return filled === 0 ? null : chunk.subarray(0, filled);
   }
 
-  /** Idempotent. */
+  /** A second call has no effect. */
   close(): Promise<void> {
     this.#closed ??= this.#close();
     return this.#closed;

@@ -142,7 +142,7 @@ export class ReceivedCheckpoint {
     return this.#commit();
   }
 
-  /** Removes it. Idempotent; no effect after `commit`. */
+  /** Removes the checkpoint. It has no effect a second time, or after `commit`. */
   abort(): Promise<void> {
     return this.#abort();
   }

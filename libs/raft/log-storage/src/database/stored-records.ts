@@ -32,7 +32,7 @@ export interface StoredRecords {
   readonly runs: readonly TermRun[];
   readonly memberships: readonly StoredMembership[];
   readonly identity: StoredIdentity;
-  /** For a log in segments: the newest segment with frames; 0 if there is none. */
+  /** The newest segment with frames, if the log is kept in segments; 0 if there is none. */
   readonly begunSegment: number;
 }
 

@@ -11,7 +11,7 @@ const chunkBytesMax = 4 * 1024 * 1024;
 
 export interface EntryRange {
   readonly from: LogIndex;
-  /** Inclusive. */
+  /** The range includes this index. */
   readonly to: LogIndex;
   /** Limit for the data. The first entry is read regardless of its length. */
   readonly bytesMax: number;

@@ -3,7 +3,7 @@ import type { LogIndex } from '@kiwi/raft-core';
 /** The position of a frame. */
 export interface FramePosition {
   readonly segment: number;
-  /** In bytes from the start of the file. */
+  /** The distance from the start of the file, in bytes. */
   readonly offset: number;
 }
 

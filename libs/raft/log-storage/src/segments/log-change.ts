@@ -72,7 +72,8 @@ const tags = {
 } as const;
 
 /**
- * As plain values for MessagePack. Frequent values are positional, and entries form one flat list.
+ * Returns a change as plain values for MessagePack. Frequent values are positional, and entries
+ * form one flat list.
  */
 export function packChange(change: LogChange): unknown[] {
   const tag = tags[change.type];

@@ -20,7 +20,7 @@ export interface SegmentDisk {
 }
 
 export interface SegmentFile {
-  /** In bytes. */
+  /** Returns the size in bytes. */
   size(): Promise<number>;
   /**
    * Fills `target` from this position on. Resolves with the number of bytes read, which is lower

@@ -41,7 +41,10 @@ export class SegmentPool {
   readonly #disk: SegmentDisk;
   readonly #spareBytesMax: number;
   #spares: SpareFile[];
-  /** Of the newest segment. Smaller files would fill the pool without ever being reused. */
+  /**
+   * The capacity of the newest segment. Smaller files would fill the pool without ever being
+   * reused.
+   */
   #wantedCapacity = 0;
   #prepared: Promise<PreparedFile> | null = null;
 

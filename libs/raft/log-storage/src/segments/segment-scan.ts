@@ -44,7 +44,7 @@ interface SegmentContent {
 
 interface ScanOptions {
   readonly disk: SegmentDisk;
-  /** For error texts. */
+  /** Error messages name this directory. */
   readonly directory: string;
   /** The newest segment that is known to contain frames; 0: none. */
   readonly begunNumber: number;

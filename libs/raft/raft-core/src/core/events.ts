@@ -139,7 +139,7 @@ export type RaftEffect =
       readonly type: 'loadEntries';
       readonly peer: NodeId;
       readonly from: LogIndex;
-      /** Inclusive. */
+      /** The range includes this index. */
       readonly to: LogIndex;
       readonly bytesMax: number;
     }
@@ -208,7 +208,7 @@ export type RaftResponse =
    */
   | { readonly type: 'indeterminate'; readonly reason: string };
 
-/** For observers, metrics, logs and traces. */
+/** A notification informs observers, such as metrics, logs and traces. */
 export type RaftNotification =
   | { readonly type: 'role'; readonly role: Role; readonly term: Term }
   | { readonly type: 'leader'; readonly leader: NodeId | null; readonly term: Term }

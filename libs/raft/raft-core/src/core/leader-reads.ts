@@ -39,7 +39,7 @@ export class LeaderReads {
   readonly #lease: LeaderLease;
   #local: RequestId[] = [];
   #remote: RemoteRead[] = [];
-  /** In round order. */
+  /** The batches are in the order of their rounds. */
   #underWay: Batch[] = [];
 
   constructor(state: CoreState, heartbeats: Heartbeats, lease: LeaderLease) {

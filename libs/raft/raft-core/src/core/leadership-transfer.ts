@@ -67,8 +67,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * For a leader that steps down on its own: the most up-to-date voter campaigns without waiting
-   * for its time-out.
+   * Lets the most up-to-date voter campaign without waiting for its time-out. A leader calls this
+   * when it steps down on its own.
    */
   handOver(): void {
     const target = this.#mostUpToDate();

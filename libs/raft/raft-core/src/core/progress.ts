@@ -82,7 +82,7 @@ export class Progress {
   /** Number of consecutive failed transfers, and the earliest time for the next one. */
   failedTransfers = 0;
   transferFrom: MonotonicMs = -Infinity;
-  /** As reported by the peer. */
+  /** The priority that the peer has reported. */
   priority = 1;
   /** Set when the peer has been removed from the members. */
   parting: Parting | null = null;

@@ -49,10 +49,7 @@ export interface Member {
   readonly id: NodeId;
   readonly address: string;
   readonly role: 'voter' | 'learner';
-  /**
-   * For a learner: the current leader makes it a voter automatically once it has nearly the whole
-   * log.
-   */
+  /** The current leader makes such a learner a voter once it has nearly the whole log. */
   readonly promote?: boolean;
 }
 

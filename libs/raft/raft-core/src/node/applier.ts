@@ -208,7 +208,7 @@ export class Applier {
     return true;
   }
 
-  /** Never continues after a gap. */
+  /** Stops for good, because applying must never continue after a gap. */
   #fail(error: unknown): void {
     if (this.#stopped) return;
     this.#stopped = true;

@@ -51,8 +51,8 @@ export interface RaftNodeOptions {
    */
   readonly trailingPeers?: boolean;
   /**
-   * From 0 to 1, default 1. A node with a lower priority campaigns later than others. See
-   * `RaftConfig.priority`.
+   * The priority ranges from 0 to 1, and is 1 by default. A node with a lower priority campaigns
+   * later than others. See `RaftConfig.priority`.
    */
   readonly priority?: number;
   readonly limits?: Partial<RaftLimits>;

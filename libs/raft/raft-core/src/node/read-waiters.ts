@@ -13,7 +13,7 @@ interface Waiting {
 
 /** Reads that have their read point and wait until the state machine has reached it. */
 export class ReadWaiters {
-  /** In ascending order of index. */
+  /** The waiters are in ascending order of index. */
   #waiting: Waiting[] = [];
 
   add(index: LogIndex, waiter: ReadWaiter): void {

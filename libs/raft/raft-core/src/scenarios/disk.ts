@@ -108,7 +108,7 @@ export function lastIndexOf({ baseIndex, entries }: DiskImage): LogIndex {
   return baseIndex + entries.length;
 }
 
-/** As `LogStorage.read`. */
+/** Works like `LogStorage.read`. */
 export function readEntries(
   { entries }: DiskImage,
   from: LogIndex,

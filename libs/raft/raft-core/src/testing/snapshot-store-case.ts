@@ -5,7 +5,7 @@ import { expectEqual, expectThat } from './expectations.ts';
 
 /** The store of one run of a node, with a state machine that maps keys to texts. */
 export interface SnapshotStoreRun {
-  /** Not yet opened. */
+  /** The store is not open yet. */
   readonly store: SnapshotStore;
   /** Changes the state; null removes the key. */
   set(key: string, value: string | null): void;

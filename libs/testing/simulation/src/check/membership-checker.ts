@@ -9,7 +9,7 @@ interface Version {
   readonly members: readonly NodeId[];
   readonly voters: readonly NodeId[];
   readonly outgoing: readonly NodeId[];
-  /** Former members. */
+  /** The nodes that were members before. */
   readonly removed: readonly NodeId[];
 }
 

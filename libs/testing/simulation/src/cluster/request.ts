@@ -19,7 +19,7 @@ export type RequestOutcome =
   | { readonly type: 'done' }
   | { readonly type: 'notLeader'; readonly leader: NodeId | null }
   | { readonly type: 'overloaded' }
-  /** Not committed, now or later. With several entries, none of them is. */
+  /** The request is not committed, now or later. With several entries, none of them is. */
   | { readonly type: 'rejected'; readonly reason: string }
   /**
    * The node died before it knew the outcome. Some or all entries may be committed, now or later.

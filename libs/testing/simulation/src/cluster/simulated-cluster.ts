@@ -327,8 +327,8 @@ export class SimulatedCluster {
   }
 
   /**
-   * Like {@link settle}, but requires all members, and throws a `ViolationError` if they do not
-   * settle.
+   * Works like {@link settle}, but requires all members, and throws a `ViolationError` if they do
+   * not settle.
    */
   demandConvergence(virtualMsMax: number = this.settleMsMax): void {
     if (!this.settle(virtualMsMax)) violated('convergence', describeNodes(this.nodes));

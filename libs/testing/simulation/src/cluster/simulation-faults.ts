@@ -11,7 +11,6 @@ export interface SimulationFaults {
   readonly clockDriftMax: number;
 }
 
-/** No faults. */
 export const noFaults: SimulationFaults = {
   network: faultlessNetwork,
   disk: faultlessDisk,

@@ -3,7 +3,7 @@ import type { NodeAction } from '../node/node-action.ts';
 
 /** What can be scheduled in a cluster. */
 export type WorldAction =
-  /** For one run of a node's process. */
+  /** This action belongs to one run of a node's process. */
   | {
       readonly type: 'node';
       readonly node: number;

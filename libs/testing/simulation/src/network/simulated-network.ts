@@ -20,7 +20,7 @@ export class SimulatedNetwork {
   faults: NetworkFaults;
   readonly #random: SeededRandom;
   readonly #wire: NetworkWire;
-  /** `#links[from][to]`. */
+  /** The first index is the sender, and the second the receiver. */
   readonly #links: Link[][] = [];
   readonly #down: boolean[] = [];
 

@@ -183,8 +183,8 @@ export class SimulatedNode implements RunningNode {
   }
 
   /**
-   * Like {@link pause}, but in the middle of the next step: after it reads the clock and before it
-   * uses the time.
+   * Works like {@link pause}, but in the middle of the next step: after it reads the clock and
+   * before it uses the time.
    */
   pauseInStep(): void {
     if (this.#run !== null) this.#stallInNextStep = true;

@@ -68,7 +68,7 @@ function matchOne(pattern: string, p: number, code: number, ignoreCase: boolean)
   return equal ? at + 1 : -1;
 }
 
-/** As `matchOne`, for a class. `from` is the position after its `[`. */
+/** Works like `matchOne`, for a class. `from` is the position after its `[`. */
 function matchClass(pattern: string, from: number, code: number, ignoreCase: boolean): number {
   let p = from;
   const negated = pattern.charCodeAt(p) === caret;

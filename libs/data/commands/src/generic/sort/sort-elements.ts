@@ -30,7 +30,6 @@ export function sizeOf(value: Sortable): number {
   return value.size;
 }
 
-/** All elements. */
 export function elementsOf(value: Sortable): string[] {
   return elementsInOrder(value, 0, value.size, false);
 }

@@ -16,7 +16,7 @@ const wrongCount = wrongArgumentCount('hgetex');
 
 interface GetexOptions {
   readonly fields: readonly string[];
-  /** Unix milliseconds. Null: set no deadline. */
+  /** The deadline in Unix milliseconds, or null to set none. */
   readonly deadlineMs: number | null;
   readonly persist: boolean;
 }

@@ -21,7 +21,7 @@ const wrongCount = wrongArgumentCount('hsetex');
 interface SetexOptions {
   /** Position of the first field. */
   readonly first: number;
-  /** Unix milliseconds. Null: set no deadline. */
+  /** The deadline in Unix milliseconds, or null to set none. */
   readonly deadlineMs: number | null;
   readonly keepDeadlines: boolean;
   /** Set the fields only when none (`fnx`) or all (`fxx`) of them exist. */

@@ -9,7 +9,7 @@ const peakCount = 3;
 /** A part that was read, until the set is built. */
 interface ReadSetPart extends Part {
   readonly chunk: SetChunk;
-  /** In part 0 only. */
+  /** Only part 0 has peaks. */
   readonly peaks: readonly number[];
 }
 

@@ -6,7 +6,7 @@ import type { CollectionCodec } from './collection-codec.ts';
 /** A part that was read, until the set is built. */
 interface ReadSortedSetPart extends Part {
   readonly leaf: ScoreLeaf;
-  /** In part 0 only. */
+  /** Only part 0 has peaks. */
   readonly peaks: SizePeaks | null;
 }
 

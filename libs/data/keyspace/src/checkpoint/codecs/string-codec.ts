@@ -4,7 +4,7 @@ import { MalformedPage } from '../page-reader.ts';
 import { piecesPerStep } from '../steps.ts';
 import type { CollectionCodec } from './collection-codec.ts';
 
-/** Redis's limit. */
+/** Redis has the same limit. */
 const bytesMax = 2 ** 29;
 
 /** A part that was read, until the string is built. In part 0, `place` is the length. */
@@ -14,8 +14,8 @@ interface ReadStringPart extends Part {
 }
 
 /**
- * For strings stored in chunks. Part 0 holds the length. Each other part holds the position of a
- * chunk and its bytes without trailing zeros.
+ * Encodes strings that are stored in chunks. Part 0 holds the length. Each other part holds the
+ * position of a chunk and its bytes without trailing zeros.
  */
 export const stringCodec: CollectionCodec = {
   type: 'string',

@@ -13,7 +13,7 @@ const unitsPerByte = 5;
 const unitsPerSet = 100;
 
 /**
- * Compiled patterns. Nodes have different ones, so a script pays for its own first use of a
+ * Keeps compiled patterns. Nodes have different ones, so a script pays for its own first use of a
  * pattern, whether that is in the cache or not.
  */
 export class PatternCache {

@@ -28,7 +28,7 @@ const literalEscapes: Readonly<Record<string, string>> = {
 };
 const quotedEscapes = escapesOf((character) => literalEscapes[character]);
 
-/** `string.format`. */
+/** Implements `string.format`. */
 export function format(context: LuaContext, state: LuaStatePointer): number {
   const { machine } = context;
   const template = textArgument(context, state, 1, 'format');

@@ -68,13 +68,13 @@ function formatText(text: string, { flags, width, precision }: Directive): strin
   return flags.includes('-') ? cut.padEnd(width) : cut.padStart(width);
 }
 
-/** `%s`. Lua passes short texts through `sprintf`, which stops at a zero byte. */
+/** Formats `%s`. Lua passes short texts through `sprintf`, which stops at a zero byte. */
 export function formatString(text: string, directive: Directive): string {
   const isCopied = directive.precision === null && text.length >= copiedLengthMin;
   return isCopied ? text : formatText(cString(text), directive);
 }
 
-/** `%c`. A zero byte ends the output of `sprintf`. */
+/** Formats `%c`. A zero byte ends the output of `sprintf`. */
 export function formatCharacter(code: number, directive: Directive): string {
   return cString(formatText(String.fromCharCode(code & 0xff), { ...directive, precision: null }));
 }

@@ -17,7 +17,7 @@ export interface MembershipVersion {
  * snapshot contains the membership at its index.
  */
 export class MembershipHistory {
-  /** In ascending order. The first is the one at the applied index. */
+  /** The versions are in ascending order. The first is the one at the applied index. */
   #versions: MembershipVersion[];
   /** Number of versions at the beginning that can never be in force again. */
   #past = 0;

@@ -30,8 +30,8 @@ type Send = Extract<RaftEffect, { type: 'send' }>;
 type Persist = Extract<RaftEffect, { type: 'persist' }>;
 
 /**
- * For specs: a core with a clock, and short methods for events. Heartbeats every 100 ms, election
- * after 1000 to 2000 ms.
+ * Wraps a core for specs, with a clock and short methods for events. Heartbeats every 100 ms,
+ * election after 1000 to 2000 ms.
  */
 export class TestCore {
   readonly core: RaftCore;

@@ -17,7 +17,7 @@ interface Mark {
  */
 export class AppliedBytes {
   readonly #trailingBytes: number;
-  /** Ascending. */
+  /** The marks are in ascending order. */
   #marks: Mark[];
   #bytes = 0;
   #snapshotBytes = 0;

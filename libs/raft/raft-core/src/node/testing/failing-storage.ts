@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { LogStorage, LogWrite, StoredLog } from '../../ports/log-storage.ts';
 
 /**
- * For specs: a slow disk whose writes fail while it has a `fault`. A failed write leaves nothing on
+ * A slow disk for specs, whose writes fail while it has a `fault`. A failed write leaves nothing on
  * the disk.
  */
 export class FailingStorage implements LogStorage {

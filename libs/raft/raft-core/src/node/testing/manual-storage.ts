@@ -3,8 +3,7 @@ import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
 import type { LogStorage, LogWrite, StoredLog } from '../../ports/log-storage.ts';
 
 /**
- * For specs: a storage whose writes complete when the spec says so, or immediately while
- * `automatic` is set.
+ * A storage whose writes complete when the spec says so, or immediately while `automatic` is set.
  */
 export class ManualStorage implements LogStorage {
   readonly writes: LogWrite[] = [];

@@ -15,8 +15,8 @@ export interface TestMember {
 }
 
 /**
- * For specs: nodes a, b, c.. in one process on virtual time. The state machine stores texts and
- * returns their length.
+ * Runs the nodes a, b, c and so on for a spec, in one process on virtual time. The state machine
+ * stores texts and returns their length.
  */
 export class TestCluster {
   readonly clock = new ManualClock();

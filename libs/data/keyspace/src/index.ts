@@ -1,6 +1,6 @@
 export type { AccessKind, FrequencySettings } from './access/access-table.ts';
 export { Database } from './database.ts';
-export type { ScanPage } from './database.ts';
+export type { ScanPage } from './database-reader.ts';
 export { EvictionCandidates } from './eviction/eviction-candidates.ts';
 export type { EvictionCandidate } from './eviction/eviction-candidates.ts';
 export { accessKindOf, evictionPolicies, isVolatile } from './eviction/eviction-policy.ts';

@@ -16,7 +16,7 @@ export { encodeClockEntry, isClockEntry } from './entry/clock-entry.ts';
 export { batchBefore, batchContent, uploadedCommands } from './entry/batch-commands.ts';
 export type { BatchCommand, BatchPosition, UploadPart } from './entry/batch-commands.ts';
 export { entryTimeMs } from './entry/entry-time.ts';
-export type { Rest } from './entry/entry-queue.ts';
+export type { Continuation } from './entry/entry-queue.ts';
 export { encodeScriptEntry } from './entry/script-entry.ts';
 export type { ScriptOrder } from './entry/script-entry.ts';
 export { encodeFeaturesEntry, isFeaturesEntry } from './entry/features-entry.ts';

@@ -13,7 +13,7 @@ import { isClockEntry, readClockEntry } from './entry/clock-entry.ts';
 import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import { EntryQueue, whenDone } from './entry/entry-queue.ts';
-import type { Rest } from './entry/entry-queue.ts';
+import type { Continuation } from './entry/entry-queue.ts';
 import { isFeaturesEntry, readFeaturesEntry } from './entry/features-entry.ts';
 import { LoggedCommands } from './entry/logged-commands.ts';
 import { EffectRecorder } from './effects/effect-recorder.ts';
@@ -55,7 +55,7 @@ export interface LocalBatches {
    * Runs the commands of this node's batch, which is next in the log. Called inside `apply`.
    * Returns what is left when it pauses; see {@link KiwiStateMachine.rests}.
    */
-  execute(sequence: number, executor: Executor): Rest | undefined;
+  execute(sequence: number, executor: Executor): Continuation | undefined;
   /** Reports a batch of this node out of sequence. The missing ones must be sent again. */
   gap(sequence: number): void;
   /** The waiting commands of this node. Undefined when it never has any. */
@@ -270,7 +270,7 @@ export class KiwiStateMachine implements StateMachine {
     return this.scripts?.work.isTired === true;
   }
 
-  #execute({ index, data: bytes }: Entry): Rest {
+  #execute({ index, data: bytes }: Entry): Continuation {
     const data = asBuffer(bytes);
     const seed = entrySeed(data);
     this.executor.position.entryBegins(index, seed);
@@ -292,7 +292,7 @@ export class KiwiStateMachine implements StateMachine {
     this.#beginEffects();
     const own = header.node === this.#local.node && header.incarnation === this.#local.incarnation;
     const verdict = this.origins.admit(header);
-    let rest: Rest = null;
+    let rest: Continuation = null;
     if (verdict === 'next') {
       if (header.sequence === 1) this.runBegan(header);
       rest = own

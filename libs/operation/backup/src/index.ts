@@ -8,7 +8,7 @@ export { BackupReader } from './restore/backup-reader.ts';
 export type { RestorePlan } from './restore/backup-reader.ts';
 export { prefetch } from './restore/prefetch.ts';
 export type { BackupTarget, Listing } from './target/backup-target.ts';
-export { isDirectoryStuck } from './target/file-turns.ts';
+export { isDirectoryStuck } from './target/file-operation-queue.ts';
 export { openTarget } from './target/open-target.ts';
 export type { StoreAccess } from './target/open-target.ts';
 export { readShardCount, shardTarget } from './target/shard-target.ts';

@@ -5,7 +5,7 @@ import type {
   Executor,
   KiwiStateMachine,
   LocalBatches,
-  Rest,
+  Continuation,
   RewindableReply,
   Transaction,
 } from '@kiwi/state-machine';
@@ -331,14 +331,14 @@ export class Replica implements LocalBatches {
     return log.commitOwn(encodeEffects(id, durationMs), applied);
   }
 
-  execute(sequence: number, executor: Executor): Rest {
+  execute(sequence: number, executor: Executor): Continuation {
     const { reads, writes } = this.#parts;
     const batch = writes.applied(sequence);
     reads.runBefore(batch.readsBefore);
     return this.#executeFrom(batch, 0, executor);
   }
 
-  #executeFrom(batch: WriteBatch, start: number, executor: Executor): Rest {
+  #executeFrom(batch: WriteBatch, start: number, executor: Executor): Continuation {
     const { clock, observer, runner, turn, writes } = this.#parts;
     const { operations } = batch;
     for (let i = start; i < operations.length; i++) {
@@ -356,7 +356,7 @@ export class Replica implements LocalBatches {
     return null;
   }
 
-  #pauseAt(batch: WriteBatch, position: number, executor: Executor): Rest {
+  #pauseAt(batch: WriteBatch, position: number, executor: Executor): Continuation {
     this.#unfinished = batch.operations.slice(position);
     return () => {
       this.#unfinished = [];

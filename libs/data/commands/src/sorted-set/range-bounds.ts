@@ -8,7 +8,7 @@ const notAScore = new CommandError('ERR min or max is not a float');
 const notALexBound = new CommandError('ERR min or max not valid string range item');
 
 /** A range of positions in a sorted set. */
-export interface Stretch {
+export interface RankRange {
   readonly start: number;
   readonly count: number;
 }
@@ -16,7 +16,7 @@ export interface Stretch {
 /** A range as requested, before it is located in a set. */
 export interface Range {
   /** Locates the range in a set. With `reverse`, positions count from the end. */
-  stretchOf(set: ReadonlySortedSetValue, reverse: boolean): Stretch;
+  stretchOf(set: ReadonlySortedSetValue, reverse: boolean): RankRange;
 }
 
 /** How a range is specified: by position, by score, or by member among equal scores. */

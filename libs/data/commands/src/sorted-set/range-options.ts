@@ -1,7 +1,7 @@
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import { rangeArgument } from './range-bounds.ts';
-import type { Range, RangeKind, Stretch } from './range-bounds.ts';
+import type { Range, RangeKind, RankRange } from './range-bounds.ts';
 import type { ReadonlySortedSetValue } from '@kiwi/datatypes';
 
 const limitWithoutRange = new CommandError(
@@ -65,7 +65,7 @@ export function rangeRequest(
 export function requestedStretch(
   set: ReadonlySortedSetValue,
   { range, isReverse, offset, limit }: RangeRequest,
-): Stretch {
+): RankRange {
   const { start, count } = range.stretchOf(set, isReverse);
   if (offset < 0 || offset >= count) return { start: 0, count: 0 };
   const wanted = limit < 0 ? count - offset : Math.min(limit, count - offset);

@@ -16,7 +16,7 @@ const defaultNowMs = 1_767_225_600_000;
 
 /**
  * Runs commands on its own keyspace as the server does (name look-up, arity, handler, errors), but
- * without server and log. For specs.
+ * without server and log. Specs use it.
  */
 export class CommandRunner {
   readonly keyspace = new Keyspace();

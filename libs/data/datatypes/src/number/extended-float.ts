@@ -83,7 +83,7 @@ export function addExtendedFloats(a: ExtendedFloat, b: ExtendedFloat): ExtendedF
 
 /**
  * The value as C's `%.17Lf` prints it, without trailing zeros: plain digits, never an exponent.
- * Only for finite values.
+ * The value must be finite.
  */
 export function formatExtendedFloat(value: ExtendedFloat): string {
   const negative = value.mantissa < 0n;

@@ -70,7 +70,7 @@ class Segment {
 
   /**
    * Inserts the members of another segment whose hash has `bit` equal to `wanted` (the bit itself
-   * or 0). By default all.
+   * or 0). By default it inserts all members.
    */
   insertFrom({ slots }: Segment, bit = 0, wanted = 0): void {
     for (let at = 0; at < slots.length; at += 2) {

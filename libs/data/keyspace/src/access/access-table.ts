@@ -93,24 +93,24 @@ export class AccessTable {
     }
   }
 
-  /** Replaces the time of the last access. Only for tables of recency. */
+  /** Replaces the time of the last access. The table must track recency. */
   setIdleMs(key: string, idleMs: number, nowMs: number): void {
     this.cells[hash32(key) & (this.cells.length - 1)] = this.since(nowMs - idleMs, recencyUnitMs);
   }
 
-  /** Replaces the counter. Only for tables of frequency. */
+  /** Replaces the counter. The table must track frequency. */
   setFrequency(key: string, frequency: number, nowMs: number): void {
     const cell = hash32(key) & (this.cells.length - 1);
     this.cells[cell] = (this.since(nowMs, minuteMs) << 8) | frequency;
   }
 
-  /** Milliseconds since the last access, in steps of 100. Only for tables of recency. */
+  /** Milliseconds since the last access, in steps of 100. The table must track recency. */
   idleMs(key: string, nowMs: number): number {
     const units = this.cells[hash32(key) & (this.cells.length - 1)] as number;
     return Math.max(0, nowMs - this.epochMs - units * recencyUnitMs);
   }
 
-  /** The logarithmic counter, 0 to 255. Only for tables of frequency. */
+  /** The logarithmic counter, 0 to 255. The table must track frequency. */
   frequency(key: string, nowMs: number): number {
     return this.decayed(this.cells[hash32(key) & (this.cells.length - 1)] as number, nowMs);
   }

@@ -66,7 +66,7 @@ export function intArgument(
   return context.isFirstRevision ? value : toCInt(value);
 }
 
-/** As `luaL_checkinteger`, which has 64 bits. Otherwise like {@link intArgument}. */
+/** Works like {@link intArgument}, but with the 64 bits of `luaL_checkinteger`. */
 export function longArgument(
   context: LuaContext,
   state: LuaStatePointer,

@@ -189,7 +189,7 @@ export class ScriptVm {
     throw new FunctionLibraryError(lineOf(readError(machine, machine.state).message));
   }
 
-  /** Calls a function of a library. Otherwise like {@link run}. */
+  /** Calls a function of a library, and ends as {@link run} does. */
   callFunction({ image }: FunctionLibrary, call: ScriptCall, reply: ReplySink): number {
     return this.#execute(image, call, reply, (state) => {
       const { registration, isFirstRevision } = this.#sandbox;
@@ -201,7 +201,7 @@ export class ScriptVm {
     });
   }
 
-  /** Continues the paused script. Otherwise like {@link run}. */
+  /** Continues the paused script, and ends as {@link run} does. */
   resume(reply: ReplySink): number {
     const call = this.#pausedCall();
     this.#sandbox.budget.start(call.budget, call.pauseAfter);

@@ -83,7 +83,7 @@ export class EffectRecorder implements Effects, KeyObserver {
   }
 
   keysCleared(): void {
-    // As above.
+    // The commands are recorded.
   }
 
   keysReplaced(): void {
@@ -91,6 +91,6 @@ export class EffectRecorder implements Effects, KeyObserver {
   }
 
   databasesSwapped(): void {
-    // As above.
+    // The commands are recorded.
   }
 }

@@ -1,10 +1,10 @@
 import type { Entry } from '@kiwi/raft-core';
 
-/** What is left of an entry that has paused: continues it, up to the next pause. Null: nothing. */
-export type Rest = (() => Rest) | null;
+/** Continues an entry that has paused, up to the next pause. Null means that it has ended. */
+export type Continuation = (() => Continuation) | null;
 
 /** Runs `next` when nothing is left. */
-export function whenDone(rest: Rest, next: () => Rest): Rest {
+export function whenDone(rest: Continuation, next: () => Continuation): Continuation {
   return rest === null ? next() : () => whenDone(rest(), next);
 }
 
@@ -13,11 +13,11 @@ export function whenDone(rest: Rest, next: () => Rest): Rest {
  * must not see half of a script. Few can come: a node has only some batches in flight.
  */
 export class EntryQueue {
-  readonly #execute: (entry: Entry) => Rest;
-  #rest: Rest = null;
+  readonly #execute: (entry: Entry) => Continuation;
+  #rest: Continuation = null;
   #waiting: Entry[] = [];
 
-  constructor(execute: (entry: Entry) => Rest) {
+  constructor(execute: (entry: Entry) => Continuation) {
     this.#execute = execute;
   }
 

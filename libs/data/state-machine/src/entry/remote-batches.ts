@@ -23,7 +23,7 @@ import { batchHeaderBytes, EntryFormatError } from './batch-header.ts';
 import type { BatchHeader, BatchOrigin } from './batch-header.ts';
 import { EntryCommands } from './entry-commands.ts';
 import { whenDone } from './entry-queue.ts';
-import type { Rest } from './entry-queue.ts';
+import type { Continuation } from './entry-queue.ts';
 import { selectFrame } from './frame-check.ts';
 
 /** The frames of a batch or an upload, and how far they have run. */
@@ -53,7 +53,7 @@ export class RemoteBatches {
    * Returns what is left when the batch pauses.
    * @throws EntryFormatError when the entry cannot be decoded
    */
-  execute(entry: Buffer, header: BatchHeader): Rest {
+  execute(entry: Buffer, header: BatchHeader): Continuation {
     const commands = new EntryCommands(entry.subarray(batchHeaderBytes), this.#machine.executor);
     const run: FramesRun = { header, commands, db: 0, commandCount: 0 };
     return whenDone(this.#runFrames(run), () => {
@@ -65,7 +65,7 @@ export class RemoteBatches {
   }
 
   /** Runs frames from their beginning, or from where they paused. */
-  #runFrames(run: FramesRun): Rest {
+  #runFrames(run: FramesRun): Continuation {
     const { header, commands } = run;
     const { executor, followed, uploads, waiters } = this.#machine;
     let { db, commandCount } = run;
@@ -145,7 +145,7 @@ export class RemoteBatches {
   }
 
   /** What is left of frames that have paused: `first`, then those that have not run. */
-  #restOf(run: FramesRun, db: number, commandCount: number, first: Rest): Rest {
+  #restOf(run: FramesRun, db: number, commandCount: number, first: Continuation): Continuation {
     run.db = db;
     run.commandCount = commandCount;
     return whenDone(first, () => this.#runFrames(run));
@@ -157,7 +157,7 @@ export class RemoteBatches {
     args: readonly string[],
     db: number,
     isMemoryFull: boolean,
-  ): Rest {
+  ): Continuation {
     return () => {
       const machine = this.#machine;
       this.#write(command, args, db, isMemoryFull);

@@ -76,7 +76,7 @@ export class ScriptEngine {
   isLogged: () => boolean = () => true;
   /** Whether a call that is not logged could be logged instead, if it takes long. */
   mayMoveToLog: (args: readonly string[]) => boolean = () => false;
-  /** For how long the paused script has been running, in ms. Only for FUNCTION STATS. */
+  /** The time that the paused script has been running, in ms. Only FUNCTION STATS shows it. */
   runningMs: () => number = () => 0;
   /** The users whose permissions apply. */
   users: Users | null = null;

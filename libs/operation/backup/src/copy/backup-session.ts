@@ -31,7 +31,7 @@ export interface SessionParts {
   readonly logger: Logger;
 }
 
-/** The time in which this node makes the backup, from the look at what is there to an error. */
+/** One backup run. It starts by listing the target and ends at the first error. */
 export class BackupSession {
   readonly #parts: SessionParts;
   readonly #log: LogCopier;

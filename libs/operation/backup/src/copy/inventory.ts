@@ -7,8 +7,8 @@ import { checkpointPath, dataFolder, dataPath, logPath } from '../format/names.t
 import type { StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
 
-/** The result of a look at the target. */
-export interface Stock {
+/** What a listing of the target has found. */
+export interface TargetContents {
   /** The newest checkpoint, if it is complete and the log after it has no gap. */
   readonly restorable: StoredCheckpoint | null;
   /** The paths of the files that a restore may need and that are gone, archived or unreadable. */
@@ -59,7 +59,7 @@ export class Inventory {
     clusterId: string,
     nextIndex: LogIndex,
     oldestIndexOf: (checkpoints: readonly StoredCheckpoint[]) => LogIndex,
-  ): Promise<Stock> {
+  ): Promise<TargetContents> {
     this.forgetBefore(oldestIndexOf(this.checkpoints));
     const { checkpoints, log } = await readCatalog(this.#target, 'readable');
     const pieces = new Set(await this.#target.list(dataFolder, 'readable'));

@@ -4,8 +4,8 @@ import { dirname, join, resolve } from 'node:path';
 import { StorageError } from '@kiwi/kernel';
 import { reasonOf, targetError } from '../errors.ts';
 import type { BackupTarget } from './backup-target.ts';
-import { FileTurns } from './file-turns.ts';
-import type { FileOperation } from './file-turns.ts';
+import { FileOperationQueue } from './file-operation-queue.ts';
+import type { FileOperation } from './file-operation-queue.ts';
 
 /** Added to the name of a file that is not complete. */
 const unfinished = '.tmp';
@@ -17,12 +17,12 @@ const abandonedMs = 3_600_000;
 /** A backup in a directory, for example on a mounted volume. */
 export class DirectoryTarget implements BackupTarget {
   readonly name: string;
-  readonly #turns: FileTurns;
+  readonly #queue: FileOperationQueue;
 
   /** @param timeoutMs for one operation; more for a large file */
   constructor(directory: string, timeoutMs = 20_000) {
     this.name = resolve(directory);
-    this.#turns = new FileTurns(timeoutMs);
+    this.#queue = new FileOperationQueue(timeoutMs);
   }
 
   read(path: string): Promise<Buffer | null> {
@@ -77,7 +77,7 @@ export class DirectoryTarget implements BackupTarget {
 
   async #run<T>(what: string, operation: FileOperation<T>): Promise<T> {
     try {
-      return await this.#turns.run(operation);
+      return await this.#queue.run(operation);
     } catch (error) {
       throw error instanceof StorageError ? error : this.#error(what, error);
     }

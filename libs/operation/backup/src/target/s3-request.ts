@@ -1,14 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 /** How long a request to a store may take. */
-export interface Patience {
+export interface RetryPolicy {
   /** The time limit of one attempt. The largest one carries a few MiB. */
   readonly timeoutMs: number;
   /** The pause before the first retry. Each further pause is twice as long. */
   readonly pauseMs: number;
 }
 
-export const defaultPatience: Patience = { timeoutMs: 60_000, pauseMs: 200 };
+export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 60_000, pauseMs: 200 };
 
 const attemptsMax = 6;
 const passingStatuses = [408, 429, 500, 502, 503, 504];
@@ -40,7 +40,7 @@ class Refusal extends Error {
  * A `fetch` for a store. It retries what may pass, which is safe because all requests of a backup
  * are idempotent. It rejects every answer other than a success and 404.
  */
-export function storeFetch(region: string, { timeoutMs, pauseMs }: Patience): typeof fetch {
+export function storeFetch(region: string, { timeoutMs, pauseMs }: RetryPolicy): typeof fetch {
   return async (url, init) => {
     const deadlineMs = performance.now() + 2 * timeoutMs;
     for (let attempt = 1; ; attempt++) {

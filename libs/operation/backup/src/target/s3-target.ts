@@ -2,7 +2,7 @@ import { S3mini } from 's3mini';
 import { reasonOf, targetError } from '../errors.ts';
 import { digest } from '../format/digest.ts';
 import type { BackupTarget, Listing } from './backup-target.ts';
-import { defaultPatience, storeFetch } from './s3-request.ts';
+import { defaultRetryPolicy, storeFetch } from './s3-request.ts';
 
 export interface S3Options {
   readonly bucket: string;
@@ -27,7 +27,7 @@ export class S3Target implements BackupTarget {
   readonly #prefix: string;
   #isBucketKnown = false;
 
-  constructor(options: S3Options, patience = defaultPatience) {
+  constructor(options: S3Options, retryPolicy = defaultRetryPolicy) {
     const { bucket, prefix, endpoint, region, accessKey, secretKey } = options;
     this.name = `s3://${[bucket, prefix].filter((part) => part !== '').join('/')}`;
     this.#prefix = prefix === '' ? '' : `${prefix}/`;
@@ -36,7 +36,7 @@ export class S3Target implements BackupTarget {
       secretAccessKey: secretKey,
       endpoint: `${endpoint.replace(/\/+$/, '')}/${bucket}`,
       region,
-      fetch: storeFetch(region, patience),
+      fetch: storeFetch(region, retryPolicy),
     });
     if (options.sessionToken !== '') signWithToken(this.#client, options.sessionToken);
   }

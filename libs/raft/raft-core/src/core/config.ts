@@ -44,7 +44,7 @@ export const defaultLimits: RaftLimits = {
 export interface LeaseReads {
   /**
    * Maximum deviation of any node's monotonic clock rate from the true rate, as a fraction: 0.05
-   * for 5 per cent. From 0 to below 1.
+   * for 5 per cent. It must be at least 0 and below 1.
    */
   readonly maxClockDrift: number;
 }

@@ -15,6 +15,7 @@ import { LeaderReads } from './leader-reads.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import { isAnswer, isFromLeader } from './messages.ts';
 import type { RaftMessage } from './messages.ts';
+import { answerOutdated } from './outdated-requests.ts';
 import { PriorityHandover } from './priority-handover.ts';
 import { Proposals } from './proposals.ts';
 import { Reconfiguration } from './membership/reconfiguration.ts';
@@ -321,7 +322,7 @@ export class RaftCore {
     if (message.term > this.#state.term) {
       this.#becomeFollower(message.term, isFromLeader(message) ? from : null);
     } else if (message.term < this.#state.term) {
-      return this.#answerOutdated(from, message);
+      return answerOutdated(this.#state, from, message);
     }
     this.#receiveCurrent(from, message);
   }
@@ -369,7 +370,7 @@ export class RaftCore {
         if (state.role === 'leader') {
           this.#replication.peerAwaits(from);
           this.#leaderReads.addRemote(from, message.id);
-        } else this.#answerOutdated(from, message);
+        } else answerOutdated(this.#state, from, message);
         break;
       case 'readIndexResponse':
         this.#forwardedReads.handleResponse(from, message);
@@ -383,36 +384,6 @@ export class RaftCore {
       case 'preVoteResponse':
       case 'vote':
         break; // Handled before, or a refusal that only contains its term.
-    }
-  }
-
-  /**
-   * Answers a request of an earlier term, so that its sender learns the current term and steps
-   * down.
-   */
-  #answerOutdated(from: NodeId, message: RaftMessage): void {
-    const { term, log, writes } = this.#state;
-    const after = writes.termAndVote;
-    switch (message.type) {
-      case 'append': {
-        const index = message.prevLogIndex;
-        const [hintIndex, hintTerm] = [log.lastIndex, log.lastTerm];
-        const refusal = { term, success: false, index, hintIndex, hintTerm };
-        this.#state.send(from, { type: 'appendResponse', ...refusal }, after);
-        break;
-      }
-      case 'heartbeat':
-        // Never return its round. The sender may have restarted and now lead the current term, with
-        // rounds that start at 1 again, so the old round number would confirm its new reads.
-        this.#state.send(from, { type: 'heartbeatResponse', term, round: 0 }, after);
-        break;
-      case 'readIndex': {
-        const refusal = { term, id: message.id, index: null, stamp: 0 };
-        this.#state.send(from, { type: 'readIndexResponse', ...refusal }, after);
-        break;
-      }
-      default:
-        break; // A late answer, or a transfer that has been overtaken.
     }
   }
 

@@ -23,11 +23,11 @@ export interface FoundState {
   /** The newest snapshot, from which the state machine was loaded, or null. */
   readonly snapshot: SnapshotMeta | null;
   /** The state machine's progress in an earlier run, or null at the start of the node. */
-  readonly state: StateLeft | null;
+  readonly state: RetainedState | null;
 }
 
 /** What remains of a run that ended because its storage failed. */
-export interface StateLeft {
+export interface RetainedState {
   /**
    * Index up to which the state machine has applied the log. It may be beyond the end of the stored
    * log, because entries that are durable on others are committed and may be applied before they

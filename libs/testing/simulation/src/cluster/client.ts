@@ -4,7 +4,7 @@ import type { SimulatedNode } from '../node/simulated-node.ts';
 import type { PendingRequest, SimulatedRequest } from './request.ts';
 
 /** What a client needs from the cluster. */
-export interface ClientSurroundings {
+export interface ClientEnvironment {
   readonly nowMs: number;
   readonly checker: RequestChecker;
   /** @throws RangeError if there is no such node */
@@ -15,10 +15,10 @@ export interface ClientSurroundings {
 
 /** Sends requests to nodes, each with a new id. */
 export class Client {
-  readonly #around: ClientSurroundings;
+  readonly #around: ClientEnvironment;
   #lastId = 0;
 
-  constructor(around: ClientSurroundings) {
+  constructor(around: ClientEnvironment) {
     this.#around = around;
   }
 

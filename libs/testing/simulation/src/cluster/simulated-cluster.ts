@@ -10,7 +10,7 @@ import { noSnapshotFaults } from '../node/snapshot-behaviour.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { Trace } from '../trace/trace.ts';
 import { Client } from './client.ts';
-import type { ClientSurroundings } from './client.ts';
+import type { ClientEnvironment } from './client.ts';
 import { defaultBehaviour, defaultBounds, defaultTiming } from './cluster-options.ts';
 import type { SimulatedClusterOptions, SimulationTiming } from './cluster-options.ts';
 import { demandEqualStates, describeNodes, isSettled, membersAmong } from './convergence.ts';
@@ -343,7 +343,7 @@ export class SimulatedCluster {
     });
   }
 
-  #clientSurroundings(): ClientSurroundings {
+  #clientSurroundings(): ClientEnvironment {
     const time = this.#time;
     return {
       get nowMs() {

@@ -10,7 +10,7 @@ export interface Hunt {
   readonly kills: number;
 }
 
-export interface Prey {
+export interface HuntResult {
   /** The number of seeds it took each time to find the bug. Empty if the mutant survived. */
   readonly seedsNeeded: readonly number[];
   /** The broken rules. */
@@ -18,7 +18,7 @@ export interface Prey {
 }
 
 /** Runs seeds with a core built from mutated source until the bug is found. */
-export async function huntBySeeds(module: URL, hunt: Hunt): Promise<Prey> {
+export async function huntBySeeds(module: URL, hunt: Hunt): Promise<HuntResult> {
   const loaded = (await import(module.href)) as { readonly RaftCore: typeof RaftCore };
   const seedsNeeded: number[] = [];
   const invariants = new Set<Invariant>();

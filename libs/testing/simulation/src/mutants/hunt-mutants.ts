@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { buildFolder, buildMutant } from './build-mutant.ts';
-import type { Hunt, Prey } from './hunt-by-seeds.ts';
+import type { Hunt, HuntResult } from './hunt-by-seeds.ts';
 import { huntBySpec } from './hunt-by-spec.ts';
 import type { Mutant } from './mutant.ts';
 
@@ -48,11 +48,11 @@ async function huntMutant(mutant: Mutant, hunt: Hunt): Promise<MutantResult> {
   return { mutant, killed: median !== null, by: invariants.join(', '), medianSeeds: median };
 }
 
-function huntInThread(module: URL, hunt: Hunt): Promise<Prey> {
+function huntInThread(module: URL, hunt: Hunt): Promise<HuntResult> {
   const worker = new Worker(new URL('./mutant-worker.js', import.meta.url), {
     workerData: { module: module.href, hunt },
   });
-  return new Promise<Prey>((resolve, reject) => {
+  return new Promise<HuntResult>((resolve, reject) => {
     worker.on('error', reject);
     worker.on('message', resolve);
   });

@@ -16,7 +16,7 @@ export interface Mutant {
   readonly origin: string;
   readonly edits: readonly Edit[];
   /**
-   * The spec below `libs/raft/raft-core/src` that must find the bug. It is set if no simulation run can
+   * The spec in raft-core's `src` that must find the bug. It is set if no simulation run can
    * show the bug, because the bug only costs time or concerns something that is not simulated.
    * Without a spec, the simulation must find the bug.
    */

@@ -31,15 +31,15 @@ describe('the simulation', () => {
     ['read-without-asking-a-majority', 'read-linearizable'],
   ])('finds the mistake %s by the rule %s', async (name, rule) => {
     const mutant = named(name);
-    const prey = await huntBySeeds(buildMutant(mutant, folder(mutant)), hunt);
-    expect(prey.invariants).toEqual([rule]);
+    const result = await huntBySeeds(buildMutant(mutant, folder(mutant)), hunt);
+    expect(result.invariants).toEqual([rule]);
   });
 
   it('finds nothing in the same build without a bug', async () => {
     const healthy: Mutant = { name: 'healthy', origin: 'none', edits: [] };
     const module = buildMutant(healthy, folder(healthy));
-    const prey = await huntBySeeds(module, { ...hunt, seedsMax: 4 });
-    expect(prey.seedsNeeded).toEqual([]);
+    const result = await huntBySeeds(module, { ...hunt, seedsMax: 4 });
+    expect(result.seedsNeeded).toEqual([]);
   });
 });
 

@@ -18,7 +18,7 @@ export const readMutants: readonly Mutant[] = [
     origin: 'pitfall 5: etcd#20418; Kiwi, found by seed 2002092',
     edits: [
       {
-        file: 'raft-core.ts',
+        file: 'outdated-requests.ts',
         find: "{ type: 'heartbeatResponse', term, round: 0 }",
         replace: "{ type: 'heartbeatResponse', term, round: message.round }",
       },

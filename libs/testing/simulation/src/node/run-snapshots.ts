@@ -1,6 +1,6 @@
 import type { LogIndex, NodeId, RaftEffect, RaftEvent, SnapshotMeta } from '@kiwi/raft-core';
 import { violated } from '../check/violation-error.ts';
-import type { DurableSnapshot } from '../disk/snapshot-shelf.ts';
+import type { DurableSnapshot } from '../disk/simulated-snapshot-store.ts';
 import type { NodeOptions } from './node-options.ts';
 import type { RunningNode } from './simulated-process.ts';
 import type { SimulatedCore } from './simulated-core.ts';
@@ -47,7 +47,7 @@ export class RunSnapshots {
     this.#node = node;
     this.#options = options;
     this.#host = host;
-    this.#snapshotIndex = node.shelf.newest?.meta.index ?? 0;
+    this.#snapshotIndex = node.snapshotStore.newest?.meta.index ?? 0;
   }
 
   /** Whether no snapshot is being saved, sent or received. */
@@ -68,7 +68,7 @@ export class RunSnapshots {
     if (meta === null || bytes === undefined) return;
     world.checker.snapshots.saving(this.#node, meta, stateMachine.digest?.() ?? null);
     this.#saving = true;
-    this.#node.shelf.begin({ meta, bytes });
+    this.#node.snapshotStore.begin({ meta, bytes });
     this.#later(snapshots.saveMeanMs, `snapshot at ${meta.index} saved`, () => {
       this.#saved(meta, snapshots);
     });
@@ -76,7 +76,7 @@ export class RunSnapshots {
 
   load(effect: Extract<RaftEffect, { type: 'loadSnapshot' }>): void {
     const { snapshots } = this.#options;
-    this.#sender.open(effect, this.#node.shelf.newest);
+    this.#sender.open(effect, this.#node.snapshotStore.newest);
     const { peer, transfer, sequence } = effect;
     this.#later(this.#node.disk.faults.readMeanMs, `piece ${sequence} for ${peer} read`, () => {
       const bytesMax = snapshots?.chunkBytesMax ?? Infinity;
@@ -103,7 +103,7 @@ export class RunSnapshots {
   #saved(meta: SnapshotMeta, { trailingEntries }: SnapshotBehaviour): void {
     this.#saving = false;
     if (this.#fails()) {
-      this.#node.shelf.abandon();
+      this.#node.snapshotStore.abandon();
     } else {
       if (this.#completeOrDie(meta)) return;
       const compactTo = Math.max(0, meta.index - trailingEntries);
@@ -166,7 +166,7 @@ export class RunSnapshots {
         this.#giveUpInstall(effect);
         return;
       }
-      this.#node.shelf.begin({ meta: effect.snapshot, bytes });
+      this.#node.snapshotStore.begin({ meta: effect.snapshot, bytes });
       const what = `snapshot at ${index} from ${effect.from} installed`;
       this.#later(this.#options.snapshots?.saveMeanMs ?? 0, what, () => {
         this.#installed(effect, { meta: effect.snapshot, bytes });
@@ -179,7 +179,7 @@ export class RunSnapshots {
   #installed(effect: Store, { meta, bytes }: DurableSnapshot): void {
     const { core, stateMachine } = this.#host;
     if (this.#fails()) {
-      this.#node.shelf.abandon();
+      this.#node.snapshotStore.abandon();
       this.#giveUpInstall(effect);
       return;
     }
@@ -215,7 +215,7 @@ export class RunSnapshots {
   /** The snapshot is durable. Returns true if the process dies before it is notified. */
   #completeOrDie(meta: SnapshotMeta): boolean {
     const before = this.#node.snapshot;
-    this.#node.shelf.complete();
+    this.#node.snapshotStore.complete();
     this.#options.world.checker.snapshots.saved(this.#node, before, meta);
     this.#snapshotIndex = meta.index;
     const { random, world } = this.#options;

@@ -12,7 +12,7 @@ import type {
 import { ViolationError } from '../check/violation-error.ts';
 import type { PendingRequest } from '../cluster/request.ts';
 import { SimulatedDisk } from '../disk/simulated-disk.ts';
-import { SnapshotShelf } from '../disk/snapshot-shelf.ts';
+import { SimulatedSnapshotStore } from '../disk/simulated-snapshot-store.ts';
 import type { NodeAction } from './node-action.ts';
 import type { DriverBehaviour, NodeOptions } from './node-options.ts';
 import { SimulatedProcess } from './simulated-process.ts';
@@ -38,7 +38,7 @@ export class SimulatedNode implements RunningNode {
   readonly id: NodeId;
   readonly position: number;
   readonly disk: SimulatedDisk;
-  readonly shelf: SnapshotShelf;
+  readonly snapshotStore: SimulatedSnapshotStore;
   /** Can change while the node runs. */
   snapshotFaults: Pick<SnapshotBehaviour, 'failureRate' | 'crashRate'>;
   /** Can change while the node runs. */
@@ -66,7 +66,12 @@ export class SimulatedNode implements RunningNode {
       () => world.nowMs,
       (delayMs) => world.schedule(delayMs, position, { type: 'writeDone' }),
     );
-    this.shelf = new SnapshotShelf(options.random);
+    this.snapshotStore = new SimulatedSnapshotStore(options.random);
+  }
+
+  /** @deprecated Use {@link snapshotStore}. */
+  get shelf(): SimulatedSnapshotStore {
+    return this.snapshotStore;
   }
 
   get incarnation(): number {
@@ -122,7 +127,7 @@ export class SimulatedNode implements RunningNode {
 
   /** Metadata of the newest durable snapshot. */
   get snapshot(): SnapshotMeta | null {
-    return this.shelf.newest?.meta ?? null;
+    return this.snapshotStore.newest?.meta ?? null;
   }
 
   /** Whether no snapshot is being saved, sent or received. */
@@ -171,7 +176,7 @@ export class SimulatedNode implements RunningNode {
     this.#stalled = null;
     this.#deferred = [];
     this.disk.crash();
-    this.shelf.crash();
+    this.snapshotStore.crash();
   }
 
   /**

@@ -13,10 +13,10 @@ import type { ObservedNode } from '../check/observed-node.ts';
 import { ViolationError, violated } from '../check/violation-error.ts';
 import type { PendingRequest } from '../cluster/request.ts';
 import type { SimulatedDisk } from '../disk/simulated-disk.ts';
-import type { SnapshotShelf } from '../disk/snapshot-shelf.ts';
+import type { SimulatedSnapshotStore } from '../disk/simulated-snapshot-store.ts';
 import { describeEffect, effectNumber } from '../trace/describe-effect.ts';
 import type { DriverBehaviour, NodeOptions } from './node-options.ts';
-import { RequestBook } from './request-book.ts';
+import { RequestTracker } from './request-tracker.ts';
 import { RunSnapshots } from './run-snapshots.ts';
 import type { SimulatedCore } from './simulated-core.ts';
 import type { SnapshotBehaviour } from './snapshot-behaviour.ts';
@@ -27,7 +27,7 @@ const applyBytesMax = 64 * 1024;
 /** The part of a node that outlives its process. */
 export interface RunningNode extends ObservedNode {
   readonly disk: SimulatedDisk;
-  readonly shelf: SnapshotShelf;
+  readonly snapshotStore: SimulatedSnapshotStore;
   readonly behaviour: DriverBehaviour;
   readonly snapshotFaults: Pick<SnapshotBehaviour, 'failureRate' | 'crashRate'>;
 }
@@ -41,7 +41,7 @@ type Persisted = Extract<RaftEvent, { type: 'persisted' }>;
 export class SimulatedProcess {
   readonly core: SimulatedCore;
   readonly stateMachine: SimulatedStateMachine;
-  readonly requests: RequestBook;
+  readonly requests: RequestTracker;
   readonly #node: RunningNode;
   readonly #options: NodeOptions;
   readonly #held: HeldMessages;
@@ -58,9 +58,9 @@ export class SimulatedProcess {
     this.#options = options;
     this.core = core;
     this.stateMachine = options.stateMachine();
-    this.requests = new RequestBook(node, options.world.checker);
+    this.requests = new RequestTracker(node, options.world.checker);
     this.#held = new HeldMessages((to, message) => this.#send(to, message));
-    const { newest } = node.shelf;
+    const { newest } = node.snapshotStore;
     this.#appliedIndex = newest?.meta.index ?? 0;
     this.#commitIndex = this.#appliedIndex;
     if (newest !== null) this.stateMachine.restore?.(newest.bytes);

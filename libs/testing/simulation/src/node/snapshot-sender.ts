@@ -1,5 +1,5 @@
 import type { LogIndex, NodeId, RaftEffect, RaftEvent, SnapshotChunk } from '@kiwi/raft-core';
-import type { DurableSnapshot } from '../disk/snapshot-shelf.ts';
+import type { DurableSnapshot } from '../disk/simulated-snapshot-store.ts';
 
 type Load = Extract<RaftEffect, { type: 'loadSnapshot' }>;
 type Loaded = Extract<RaftEvent, { type: 'snapshotLoaded' }>;

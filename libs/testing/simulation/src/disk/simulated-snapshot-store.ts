@@ -10,7 +10,7 @@ export interface DurableSnapshot {
  * Stores a node's newest snapshot. A new one replaces it completely or, after a crash, perhaps not
  * at all.
  */
-export class SnapshotShelf {
+export class SimulatedSnapshotStore {
   readonly #random: SeededRandom;
   #newest: DurableSnapshot | null = null;
   #underWay: DurableSnapshot | null = null;

@@ -7,7 +7,7 @@ import type { PendingRequest, RequestOutcome } from '../cluster/request.ts';
  * Tracks the requests of one run of a node until their outcome, as `RaftNode` does. Applied entries
  * decide a proposal. A read waits until its read point is applied.
  */
-export class RequestBook {
+export class RequestTracker {
   readonly #node: ObservedNode;
   readonly #checker: InvariantChecker;
   readonly #open = new Map<RequestId, PendingRequest>();

@@ -22,7 +22,7 @@ export type FileOperation<T> = (allow: (bytes: number) => void) => Promise<T>;
  * hangs keeps a thread of the small pool that also writes the Raft log. So all others fail at once
  * until it has returned.
  */
-export class FileTurns {
+export class FileOperationQueue {
   readonly #timeoutMs: number;
   #turn: Promise<unknown> = Promise.resolve();
   #isUnderWay = false;

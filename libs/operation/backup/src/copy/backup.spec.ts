@@ -32,10 +32,18 @@ afterEach(() => rm(folder, { recursive: true }));
 
 const node = (name: string, clusterId?: string) => new TestNode(join(folder, name), clusterId);
 
-function backupOf(source: TestNode, keepDays = 0): Backup {
+function backupOf(source: TestNode, keepDays = 0, monotonicClock = () => clockMs): Backup {
   const target = new DirectoryTarget(place);
   const wallClock = () => clockMs;
-  return new Backup({ source, target, intervalMs: 10, keepDays, release: '1.0.0', wallClock });
+  return new Backup({
+    source,
+    target,
+    intervalMs: 10,
+    keepDays,
+    release: '1.0.0',
+    wallClock,
+    monotonicClock,
+  });
 }
 
 /** What a restore of everything gives: the files of a checkpoint, and the entries after it. */
@@ -172,6 +180,18 @@ describe('A backup', () => {
     expect(catalog.log[0]?.firstIndex).toBe(3);
     // The manifest of the first checkpoint; its segment is still in use.
     expect(await readdir(join(place, 'data'))).toHaveLength(2 * 6 - 1);
+  });
+
+  it('keeps the history when the clock is ahead by more than those days', async () => {
+    const source = node('a');
+    const backup = backupOf(source, 1, () => 0);
+    for (const text of ['a', 'b', 'c', 'd']) {
+      if (text === 'c') clockMs += 30 * dayMs;
+      source.write(text);
+      await backup.now();
+    }
+    const { catalog } = await BackupReader.open(new DirectoryTarget(place));
+    expect(catalog.checkpoints.map(({ index }) => index)).toEqual([1, 2, 3, 4]);
   });
 });
 

@@ -29,6 +29,8 @@ export interface BackupOptions {
   readonly release: string;
   /** Unix ms. */
   readonly wallClock: () => number;
+  /** A clock in ms that nobody can set. The default is `performance.now`. */
+  readonly monotonicClock?: () => number;
   readonly logger?: Logger;
 }
 
@@ -77,7 +79,8 @@ export class Backup {
     this.#checkpoints = new CheckpointCopier(options.target, (bytes) => this.#copied(bytes));
     this.#inventory = new Inventory(options.target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
-    this.#retention = new Retention(options.target, keepMs);
+    const { monotonicClock = () => performance.now() } = options;
+    this.#retention = new Retention(options.target, keepMs, monotonicClock);
   }
 
   get status(): BackupStatus {

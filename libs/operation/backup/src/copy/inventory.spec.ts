@@ -33,7 +33,7 @@ afterEach(async () => {
 
 function backupOf(node = source, place = target): Backup {
   const options = { intervalMs: 10, keepDays: 1, release: '1.0.0', wallClock: () => clockMs };
-  return new Backup({ source: node, target: place, ...options });
+  return new Backup({ source: node, target: place, ...options, monotonicClock: () => clockMs });
 }
 
 /** The last entry that a restore gives. */

@@ -2,8 +2,7 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { isCommand } from './command-summaries.ts';
-import { runCommand } from './program.ts';
+import { runKiwi } from './testing/run-kiwi.ts';
 
 interface Received {
   readonly route: string;
@@ -63,19 +62,8 @@ beforeEach(async () => {
 
 afterEach(() => new Promise((resolve) => server.close(resolve)));
 
-async function kiwi(
-  ...argv: string[]
-): Promise<{ exitCode: number; stdout: string; stderr: string }> {
-  const result = { exitCode: 0, stdout: '', stderr: '' };
-  const env = { KIWI_URL: `redis://ada:secret@${address}` };
-  result.exitCode = await runCommand(argv, {
-    env,
-    loadConfiguration: () => Promise.reject(new Error('not needed')),
-    stdout: { write: (text) => void (result.stdout += text) },
-    stderr: { write: (text) => void (result.stderr += text) },
-  });
-  return result;
-}
+const kiwi = (...argv: string[]) =>
+  runKiwi(argv, { env: { KIWI_URL: `redis://ada:secret@${address}/0` } });
 
 describe('kiwi', () => {
   it('status shows every member in a table', async () => {
@@ -183,14 +171,5 @@ describe('kiwi', () => {
     expect((await kiwi('completion', 'tcsh')).stderr).toMatch(
       /Allowed choices are bash, zsh, fish/,
     );
-  });
-
-  it('knows its commands', () => {
-    expect(['status', 'serve', 'toString', undefined].map(isCommand)).toEqual([
-      true,
-      false,
-      false,
-      false,
-    ]);
   });
 });

@@ -1,14 +1,16 @@
 import { expect, it } from '@jest/globals';
 import { refuseUnknownCommand } from './unknown-command.ts';
 
+const names = ['serve', 'status', 'import'];
+
 it.each([
   ['statsu', 'There is no command "statsu"; did you mean status?'],
   ['Import', 'There is no command "Import"; did you mean import?'],
   ['frobnicate', 'There is no command "frobnicate"; "kiwi --help" lists the commands.'],
 ])('refuses "kiwi %s"', (word, message) => {
-  expect(() => refuseUnknownCommand(word)).toThrow(message);
+  expect(() => refuseUnknownCommand(word, names)).toThrow(message);
 });
 
 it.each([undefined, '--port', 'status.conf', './statsu'])('leaves %s to the node', (word) => {
-  expect(() => refuseUnknownCommand(word)).not.toThrow();
+  expect(() => refuseUnknownCommand(word, names)).not.toThrow();
 });

@@ -1,9 +1,11 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { parseConfig } from '@kiwi/cluster-config';
-import { runCommand } from './program.ts';
+import { runKiwi } from './testing/run-kiwi.ts';
 
 /** What a node answers by path. A silent one accepts connections and never answers. */
 type Answers = Readonly<Record<string, unknown>> | 'silent';
@@ -68,15 +70,8 @@ async function startCluster(states: readonly NodeState[]): Promise<readonly stri
 }
 
 async function kiwi(...argv: string[]): Promise<{ exitCode: number; stdout: string }> {
-  let stdout = '';
-  const exitCode = await runCommand(argv, {
-    env: {},
-    stdout: { write: (text) => void (stdout += text) },
-    stderr: { write: (text) => void (stdout += text) },
-    loadConfiguration: async (file) =>
-      parseConfig({ file: { name: 'kiwi.toml', text: file ?? '' }, env: {}, argv: [] }),
-  });
-  return { exitCode, stdout };
+  const { exitCode, stdout, stderr } = await runKiwi(argv);
+  return { exitCode, stdout: stdout + stderr };
 }
 
 describe('a whole cluster', () => {
@@ -140,7 +135,10 @@ describe('a whole cluster', () => {
     const addresses = await startCluster([{}, {}, { isSilent: true }]);
     const members = addresses.map((address, i) => `"${i + 1}:${address}"`).join(', ');
     const text = `[cluster]\nenabled = true\nnode_id = 3\nmembers = [${members}]`;
-    const { exitCode, stdout } = await kiwi('members', '--config', text);
+    const folder = await mkdtemp(join(tmpdir(), 'kiwi-cli-'));
+    await writeFile(join(folder, 'kiwi.toml'), text);
+    const { exitCode, stdout } = await kiwi('members', '--config', join(folder, 'kiwi.toml'));
+    await rm(folder, { recursive: true });
     expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^1 .* leader +yes/m)]);
   });
 });

@@ -4,8 +4,8 @@ import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { copyCheckpoint } from '@kiwi/data-directory';
 import { transferError } from '@kiwi/kernel';
 import type { FullSync } from '@kiwi/redis-server';
-import { Pace } from './pace.ts';
-import { writeRdbFile } from './write-rdb-file.ts';
+import { Pace } from './export/pace.ts';
+import { writeRdbFile } from './export/write-rdb-file.ts';
 
 /** What the process tells the node, as JSON. */
 export type WrittenFullSync = Pick<FullSync, 'position' | 'bytes'>;

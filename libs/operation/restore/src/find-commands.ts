@@ -44,7 +44,7 @@ export function isDestructive({ args, argumentCount }: BatchCommand): boolean {
   return (name === 'DEL' || name === 'UNLINK') && argumentCount > manyKeys;
 }
 
-/** In entries. A node sends a batch again within seconds once the cluster has a leader. */
+/** This counts entries. A node resends a batch within seconds once the cluster has a leader. */
 const copyDistanceMax = 20_000;
 /** A forwarded write is repeated within seconds too, and is unknown to its shard after this. */
 const retryDistanceMsMax = 4 * retryWindowMs;

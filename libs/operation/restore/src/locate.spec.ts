@@ -11,7 +11,7 @@ import {
 } from '@kiwi/state-machine';
 import { locateShards } from './locate-shards.ts';
 import { locate } from './locate.ts';
-import { textOf } from './time-text.ts';
+import { formatTime } from './time-text.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { restorePointOf } from './restore-point.ts';
 
@@ -63,7 +63,7 @@ it.each([
   ['in a gap that ends with a checkpoint', 35, { ...gap, log: [piece(11, 20)] }],
 ])('a moment %s is refused, with the last one that can be restored', async (_, timeMs, catalog) => {
   await expect(locate(sourceOf(catalog), { type: 'time', timeMs })).rejects.toThrow(
-    `the entries from 21 on are missing. You can restore everything before them by --at "${textOf(20)}".`,
+    `the entries from 21 on are missing. You can restore everything before them by --at "${formatTime(20)}".`,
   );
 });
 

@@ -6,7 +6,7 @@ import { bufferOf, findCommands, firstCopyOf, lastCommand } from './find-command
 import type { FoundCommand } from './find-commands.ts';
 import type { RestorePoint } from './restore-point.ts';
 import type { RestoreSource } from './restore-source.ts';
-import { textOf } from './time-text.ts';
+import { formatTime } from './time-text.ts';
 import { endOf, passagesOf } from './timeline.ts';
 import type { Passage } from './timeline.ts';
 
@@ -71,14 +71,14 @@ async function routeToTime(
   if (isUncertain) {
     const entries = found.map((one) => one.before.index).join(' or ');
     throw transferError(
-      `The cluster's clock was set back, so the log does not tell where ${textOf(timeMs)} is. ` +
+      `The cluster's clock was set back, so the log does not tell where ${formatTime(timeMs)} is. ` +
         `It is at or after entry ${entries}. Name an entry with --to, or add --or-earlier to ` +
-        `restore up to entry ${before.index} of ${textOf(before.timeMs)}.`,
+        `restore up to entry ${before.index} of ${formatTime(before.timeMs)}.`,
     );
   }
   throw transferError(
-    `The backup is known to be complete only up to ${textOf(completeMs)}, which is before ` +
-      `${textOf(timeMs)}. If the cluster runs, "kiwi backup" completes it. Otherwise add ` +
+    `The backup is known to be complete only up to ${formatTime(completeMs)}, which is before ` +
+      `${formatTime(timeMs)}. If the cluster runs, "kiwi backup" completes it. Otherwise add ` +
       '--or-earlier to restore what is there.',
   );
 }
@@ -110,14 +110,14 @@ async function commandAt(
 function routeTo(source: RestoreSource, index: LogIndex, neededIndex = index): Route {
   const plan = source.plan((checkpoint) => checkpoint.index <= index);
   if (plan === null) {
-    const first = textOf(source.catalog.checkpoints[0]?.timeMs ?? 0);
+    const first = formatTime(source.catalog.checkpoints[0]?.timeMs ?? 0);
     throw transferError(`The backup does not reach back so far. It begins at ${first}.`);
   }
   const last = plan.log.at(-1) ?? { ...plan.checkpoint, lastIndex: plan.checkpoint.index };
   if (last.lastIndex < neededIndex) {
     throw transferError(
       `The stored log is incomplete: the entries from ${last.lastIndex + 1} on are missing. ` +
-        `You can restore everything before them by --at "${textOf(last.timeMs)}".`,
+        `You can restore everything before them by --at "${formatTime(last.timeMs)}".`,
     );
   }
   return {

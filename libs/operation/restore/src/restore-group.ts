@@ -7,20 +7,20 @@ import type { Shard } from '@kiwi/sharding';
 import type { LocatedShard } from './locate-shards.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import { RestoredState } from './restored-state.ts';
-import { textOf } from './time-text.ts';
+import { formatTime } from './time-text.ts';
 
 export interface Restored {
   readonly keys: number;
-  /** Of the newest write. */
+  /** The time of the newest write, in Unix ms. */
   readonly timeMs: number;
   /** The last log entry. Null when there are several logs. */
   readonly index: number | null;
   readonly clusterId: string;
-  /** See `RestoredState.loss`. The new cluster follows no Redis, so it will not tell. */
+  /** What the data lack of a followed Redis. The new cluster follows none, so it will not tell. */
   readonly loss: string | null;
 }
 
-/** A backup, and who hears how far its restore has come. */
+/** The shards to restore, and a listener for the progress. */
 export interface RestoreJob {
   readonly shards: readonly LocatedShard[];
   onProgress(text: string): void;
@@ -72,7 +72,7 @@ async function load(job: RestoreJob, index: number, directory: string) {
   const files = await CheckpointStorage.open({ directory, release });
   const state = new RestoredState(files, count === 1 ? null : { index, count });
   await state.replay(source, route, () =>
-    job.onProgress(`${prefix}log: up to ${textOf(state.timeMs)}`),
+    job.onProgress(`${prefix}log: up to ${formatTime(state.timeMs)}`),
   );
   return { state, files };
 }

@@ -1,10 +1,10 @@
 import type { LocatedShard } from './locate-shards.ts';
-import { textOf } from './time-text.ts';
+import { formatTime } from './time-text.ts';
 
 export interface RestoredMoment {
   /** Every shard has all writes up to here. */
   readonly timeMs: number;
-  /** For the user: where the result is not exactly the wanted moment. */
+  /** Sentences that say where the result differs from the wanted moment. */
   readonly remarks: readonly string[];
 }
 
@@ -20,13 +20,13 @@ export function restoredMoment(shards: readonly LocatedShard[], newestMs: number
     shards[shard]?.route.isShort === true || (shards.length > 1 && (ends[shard] ?? 0) < newestMs);
   const remarks = ends.flatMap((endMs, shard) => {
     const owner = shards.length === 1 ? 'The data are' : `Shard ${shard} is`;
-    return isEarly(shard) ? [`${owner} known to be complete only up to ${textOf(endMs)}.`] : [];
+    return isEarly(shard) ? [`${owner} known to be complete only up to ${formatTime(endMs)}.`] : [];
   });
   const timeMs = shards.length === 1 ? newestMs : Math.min(newestMs, ...ends);
   if (timeMs < newestMs) {
     remarks.push(
-      `The result also has writes up to ${textOf(newestMs)}. ` +
-        `--at "${textOf(timeMs)}" ends all shards at one moment.`,
+      `The result also has writes up to ${formatTime(newestMs)}. ` +
+        `--at "${formatTime(timeMs)}" ends all shards at one moment.`,
     );
   }
   return { timeMs, remarks };

@@ -6,7 +6,7 @@ import { locateShards } from './locate-shards.ts';
 import type { LocatedShard } from './locate-shards.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { restoredMoment } from './restored-moment.ts';
-import { textOf } from './time-text.ts';
+import { formatTime } from './time-text.ts';
 
 const ms = (second: number) => 1_800_000_000_000 + second * 1000;
 const hour = 3600;
@@ -59,7 +59,7 @@ describe.each([1, 2, 3, 100])('With pieces of %i entries, --at', (size) => {
   });
 
   it('does not take a clock that was ahead for a backup that goes further', async () => {
-    await expect(at([ahead], 20)).rejects.toThrow(`complete only up to ${textOf(ms(10))}`);
+    await expect(at([ahead], 20)).rejects.toThrow(`complete only up to ${formatTime(ms(10))}`);
   });
 
   it('includes nothing later when the clocks of two leaders differ a little', async () => {
@@ -81,11 +81,11 @@ describe('The end of a backup', () => {
 
   it('limits --at, unless an earlier moment is accepted', async () => {
     await expect(at([behind], 8)).rejects.toThrow(
-      `The backup is known to be complete only up to ${textOf(ms(4))}, which is before`,
+      `The backup is known to be complete only up to ${formatTime(ms(4))}, which is before`,
     );
     await expect(at([busy, behind], 8)).rejects.toThrow(/^Shard 1: /);
     expect(restoredMoment(await at([behind], 8, true), ms(4)).remarks).toEqual([
-      `The data are known to be complete only up to ${textOf(ms(4))}.`,
+      `The data are known to be complete only up to ${formatTime(ms(4))}.`,
     ]);
   });
 
@@ -93,8 +93,8 @@ describe('The end of a backup', () => {
     expect(await momentOf([busy, behind])).toEqual({
       timeMs: ms(4),
       remarks: [
-        `Shard 1 is known to be complete only up to ${textOf(ms(4))}.`,
-        expect.stringContaining(`also has writes up to ${textOf(ms(9))}`),
+        `Shard 1 is known to be complete only up to ${formatTime(ms(4))}.`,
+        expect.stringContaining(`also has writes up to ${formatTime(ms(9))}`),
       ],
     });
   });

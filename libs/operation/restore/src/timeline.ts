@@ -12,12 +12,12 @@ export interface Reading {
 /** Two neighbouring readings between which the clock passed a time. */
 export interface Passage {
   readonly before: Reading;
-  /** Null at the end of the backup. */
+  /** It is null at the end of the backup. */
   readonly after: Reading | null;
 }
 
 export interface Passages {
-  /** From the earliest to the latest. There is at least one. */
+  /** They are sorted from the earliest to the latest. There is at least one. */
   readonly found: readonly Passage[];
   /** Whether a wrong clock hides where the time is. Otherwise there is only one passage. */
   readonly isUncertain: boolean;

@@ -1,7 +1,7 @@
 import type { UploadPart } from '@kiwi/state-machine';
 
 interface AwaitedUpload {
-  /** By offset, because the log may have an entry twice. */
+  /** The parts are stored by offset, because the log may have an entry twice. */
   readonly parts: Map<number, Buffer>;
   readonly listeners: ((frames: Buffer) => void)[];
 }

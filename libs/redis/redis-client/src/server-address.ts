@@ -46,7 +46,7 @@ export function parseServerAddress(text: string, defaultPort = 7379): ServerAddr
       ...(!/^(?:\/0?)?$/.test(url.pathname) && { path: url.pathname }),
     };
   } catch {
-    const shown = text.replace(/(^|\/\/)[^/]*:[^]*@/, '$1…@');
+    const shown = text.replace(/^([a-z]+:\/\/)?[^]*@/i, '$1…@');
     throw transferError(`"${shown}" is not an address. Use host:port or redis://host:port.`);
   }
 }

@@ -9,7 +9,7 @@ import { findShards } from '../shards/shard-layout.ts';
 interface ListedMember {
   readonly node_id: number;
   readonly address: string;
-  /** Null when the member does not say. */
+  /** It is null when the member does not say. */
   readonly role: string | null;
   readonly voter: boolean;
   readonly version: string | null;

@@ -63,5 +63,5 @@ function casesOf(
   return commands.map(({ name, words }) => `      ${name}) ${action(words)} ;;`).join('\n');
 }
 
-/** For texts without quotes, which summaries are. */
+/** Quotes a text that contains no quotes, such as a summary. */
 const quoted = (text: string): string => `'${text}'`;

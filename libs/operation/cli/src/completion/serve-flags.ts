@@ -1,8 +1,7 @@
-import { settingFlags } from '@kiwi/cluster-config';
+import { helpText } from '@kiwi/cluster-config';
 
-/** The flags of `kiwi serve`, one for each setting. */
-export const serveFlags: readonly string[] = [
-  '--config',
-  ...settingFlags.map((name) => `--${name}`),
-  '--help',
-];
+/** The flags of `kiwi serve` in all their spellings, as its help lists them. */
+export const serveFlags: readonly string[] = helpText()
+  .split('\n')
+  .filter((line) => line.startsWith('  --'))
+  .flatMap((line) => line.match(/--[a-z\d-]+/g) ?? []);

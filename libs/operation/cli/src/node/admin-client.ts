@@ -19,7 +19,7 @@ export interface NodeStatus {
   readonly address: string;
   readonly version: string;
   readonly mode: string;
-  /** Only in a cluster with shards. */
+  /** Only a cluster with shards reports it. */
   readonly shard?: { readonly index: number; readonly count: number; readonly machine: number };
   readonly role: string;
   readonly term: number;

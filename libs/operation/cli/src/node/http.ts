@@ -1,6 +1,6 @@
 import { request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
-import type { TlsFiles } from './target.ts';
+import type { TlsFiles } from '@kiwi/redis-client';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST';

@@ -1,25 +1,15 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
+import type { ServerAddress, TlsFiles } from '@kiwi/redis-client';
 import { CliError } from '../cli-error.ts';
-import type { TlsFiles } from './target.ts';
 
-/** How this machine reaches a node that runs on it. */
-export interface OwnNode {
-  readonly host: string;
-  readonly port: number;
-  readonly isEncrypted: boolean;
-  /** Null without a password. */
-  readonly password: string | null;
-  readonly tls?: TlsFiles;
-}
-
-/** The node with this configuration, at one of its ports. */
+/** Says how this machine reaches its own node with this configuration, at one of its ports. */
 export async function ownNode(
   configuration: Configuration,
   port: number,
   binding: string,
-): Promise<OwnNode> {
+): Promise<ServerAddress> {
   const { server, tls } = configuration;
   if (port === 0 && !server.tcp) {
     throw new CliError('The node listens only on a Unix socket. Give it a server.admin_port.');
@@ -32,6 +22,7 @@ export async function ownNode(
     host: hostOf(configuration, binding, isEncrypted),
     port,
     isEncrypted,
+    user: null,
     password: server.requirepass === '' ? null : server.requirepass,
     ...(isEncrypted && { tls: await clientFiles(tls) }),
   };

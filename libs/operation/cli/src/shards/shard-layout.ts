@@ -35,7 +35,7 @@ export interface ShardedCluster {
   readonly layout: ShardLayout;
 }
 
-/** Null for a cluster with one shard. */
+/** Returns null for a cluster with one shard. */
 export async function findShards(target: Target): Promise<ShardedCluster | null> {
   const client = new AdminClient(target, 5_000);
   const asked = await client.status();

@@ -1,0 +1,35 @@
+import { exportData } from '@kiwi/migration';
+import type { CliEnvironment } from '../cli-environment.ts';
+import type { NodeOptions } from '../node/named-node.ts';
+import { kiwiPassword, withPassword } from '../node/password.ts';
+import { redisAddress } from '../node/redis-address.ts';
+
+const progressMs = 1000;
+
+export interface ExportFlags extends NodeOptions {
+  readonly dataDir?: string;
+}
+
+/** Executes `kiwi export`. */
+export async function runExport(
+  file: string,
+  flags: ExportFlags,
+  environment: CliEnvironment,
+): Promise<void> {
+  const { stdout, stderr } = environment;
+  const node = await redisAddress(flags, environment);
+  const source = await withPassword(node, kiwiPassword, environment);
+  const startMs = performance.now();
+  let written = 0;
+  const progress = setInterval(() => stderr.write(`${written} keys\n`), progressMs);
+  const { keys, bytes, index } = await exportData({
+    source,
+    file,
+    dataDirectory: flags.dataDir,
+    stopSignal: () => environment.stopSignal(),
+    onProgress: (count) => (written = count),
+  }).finally(() => clearInterval(progress));
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  const moment = index === undefined ? '' : `, as of log index ${index}`;
+  stdout.write(`Exported ${keys} keys to ${file} (${bytes} bytes) in ${seconds} s${moment}.\n`);
+}

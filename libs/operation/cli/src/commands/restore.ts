@@ -1,0 +1,111 @@
+import { resolve } from 'node:path';
+import { parseMember } from '@kiwi/cluster-config';
+import type { MemberAddress } from '@kiwi/cluster-config';
+import { formatTime, planRestore, restoreBackup, restorePointOf } from '@kiwi/restore';
+import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
+import { shardsMax } from '@kiwi/sharding';
+import type { CliEnvironment } from '../cli-environment.ts';
+import { CliError } from '../cli-error.ts';
+
+const progressMs = 1000;
+
+export interface RestoreFlags {
+  readonly dataDir?: string;
+  readonly to?: string;
+  readonly at?: string;
+  readonly before?: string;
+  readonly orEarlier?: boolean;
+  readonly members?: string;
+  readonly shards?: string;
+  readonly replicas: string;
+  readonly dryRun?: boolean;
+  readonly endpoint?: string;
+  readonly region?: string;
+}
+
+/** Executes `kiwi restore`. */
+export async function runRestore(
+  backup: string,
+  flags: RestoreFlags,
+  environment: CliEnvironment,
+): Promise<void> {
+  const { dataDir: directory = '', endpoint = '', region = '', orEarlier = false } = flags;
+  const options = {
+    backup,
+    store: { endpoint, region },
+    point: restorePointOf(flags),
+    orEarlier,
+    directory,
+    members: flags.members?.split(',').map(memberOf),
+    shards: flags.shards === undefined ? undefined : countOf('--shards', flags.shards, shardsMax),
+    replicas: countOf('--replicas', flags.replicas, 9),
+  };
+  if (flags.dryRun === true) {
+    const plans = await planRestore(options);
+    const texts = plans.map((plan, shard) => planText(plan, plans.length === 1 ? null : shard));
+    return environment.stdout.write(texts.join(''));
+  }
+  if (directory === '') throw new CliError('restore needs --data-dir, the new data directory.');
+  await restore(options, environment);
+}
+
+async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironment): Promise<void> {
+  const startMs = performance.now();
+  let progress = 'checkpoint: 0 MiB';
+  const timer = setInterval(() => stderr.write(`${progress}\n`), progressMs);
+  const restoring = restoreBackup({ ...options, onProgress: (text) => (progress = text) });
+  const restored = await restoring.finally(() => clearInterval(timer));
+  const { keys, timeMs, index, clusterId, shards, loss, remarks, sourceRemark } = restored;
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  const entry = index === null ? '' : ` (log entry ${index})`;
+  const lines = [
+    `Restored ${keys} keys as of ${formatTime(timeMs)}${entry} in ${seconds} s.`,
+    ...remarks,
+    ...(loss === null
+      ? []
+      : [`Warning: the cluster lacked data of the Redis it followed: ${loss}`]),
+    `${resolve(options.directory)} belongs to the new cluster ${clusterId}.`,
+    ...(shards === 1 ? [] : [`Start it with --shards ${shards}.`]),
+    ...(sourceRemark === null ? [] : [sourceRemark]),
+  ];
+  stdout.write(`${lines.join('\n')}\n`);
+}
+
+/** @param shard null when there is only one */
+function planText(plan: ShardPlan, shard: number | null): string {
+  const { logEndMs, completeMs, undone, deletions } = plan;
+  const prefix = shard === null ? '' : `${shard}/`;
+  const owner = shard === null ? `the cluster ${plan.clusterId}` : `shard ${shard}`;
+  const since = formatTime(plan.deletionsSinceMs);
+  const lines = [
+    `Data of ${owner}, from ${formatTime(plan.beginMs)}`,
+    `Checkpoint: ${formatTime(plan.checkpointMs)}`,
+    `Log after it: ${logEndMs === null ? 'none' : `up to ${formatTime(logEndMs)}`}`,
+    ...(completeMs === Infinity
+      ? []
+      : [`Restored with all writes up to: ${formatTime(completeMs)}`]),
+    ...(undone === null ? [] : [`Undone from here on: ${prefix}${rowOf(undone)}`]),
+    deletions.length > 0
+      ? `Large deletions since ${since}; --before with a position undoes one:`
+      : `No large deletions since ${since}; --at searches from an earlier time.`,
+    ...deletions.map((found) => `  ${prefix}${rowOf(found)}`),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function rowOf({ index, position, timeMs, db, args, argumentCount }: FoundCommand): string {
+  const shown = args.map((arg) => Buffer.from(arg, 'latin1').toString()).join(' ');
+  const more = argumentCount > args.length ? ` … (${argumentCount - 1} arguments)` : '';
+  return `${index}:${position.commandCount}  ${formatTime(timeMs)}  db ${db}  ${shown}${more}`;
+}
+
+function memberOf(entry: string): MemberAddress {
+  const member = parseMember(entry.trim());
+  if (typeof member !== 'string') return member;
+  throw new CliError(`--members ${entry}: use id:host:port, such as 1:10.0.0.1:7379.`);
+}
+
+function countOf(flag: string, text: string, max: number): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+  throw new CliError(`${flag} ${text}: use a number from 1 to ${max}.`);
+}

@@ -1,0 +1,72 @@
+import type { Command } from 'commander';
+import type { CliEnvironment } from '../cli-environment.ts';
+import type { NodeOptions } from '../node/named-node.ts';
+import { withNodeOptions } from './node-options.ts';
+
+interface Options extends NodeOptions {
+  readonly json?: boolean;
+  readonly dryRun?: boolean;
+}
+
+const exitCodes = '\nExit codes: 0 = success, 1 = a problem or a refusal, 2 = no node answers.';
+
+/** Adds the commands that use the HTTP API of a running cluster. */
+export function addClusterCommands(
+  program: Command,
+  environment: CliEnvironment,
+  setExitCode: (code: number) => void,
+): void {
+  const { stdout } = environment;
+  const command = (name: string, summary: string): Command =>
+    withNodeOptions(program.command(name).description(summary))
+      .option('--json', 'print JSON for programs')
+      .addHelpText('after', exitCodes);
+  const target = async (options: Options) =>
+    (await import('../node/find-node.ts')).findNode(options, environment);
+
+  command('status', 'Shows a cluster at a glance: roles, lag, memory, disk, backup.').action(
+    async (options: Options) => {
+      const { showStatus } = await import('../commands/status.ts');
+      await showStatus(await target(options), options.json === true, stdout);
+    },
+  );
+  command('members', 'Lists the members of a cluster.').action(async (options: Options) => {
+    const { listMembers } = await import('../commands/list-members.ts');
+    await listMembers(await target(options), options.json === true, stdout);
+  });
+  command('doctor', 'Finds problems of a cluster and says how to solve them.').action(
+    async (options: Options) => {
+      const { runDoctor } = await import('../commands/doctor.ts');
+      setExitCode(await runDoctor(await target(options), options.json === true, stdout));
+    },
+  );
+  command('add', 'Adds a node to a cluster.')
+    .argument('<host:port>', 'where the other members reach the new node')
+    .action(async (address: string, options: Options) => {
+      const { addMember } = await import('../commands/change-members.ts');
+      await addMember(await target(options), address, options.json === true, stdout);
+    });
+  command('remove', 'Removes a member from a cluster.')
+    .argument('<id>', 'the id of the member')
+    .action(async (id: string, options: Options) => {
+      const { removeMember } = await import('../commands/change-members.ts');
+      await removeMember(await target(options), id, options.json === true, stdout);
+    });
+  command('rebalance', 'Spreads the shards over the machines of a cluster.')
+    .option('--dry-run', 'move nothing; show what would move')
+    .action(async (options: Options) => {
+      const { rebalance } = await import('../commands/rebalance.ts');
+      const how = { isDryRun: options.dryRun === true, isJson: options.json === true };
+      await rebalance(await target(options), how, environment);
+    });
+  command('transfer', 'Hands leadership to another member.')
+    .argument('[id]', 'the id of the new leader; default: the most up-to-date voter')
+    .action(async (id: string | undefined, options: Options) => {
+      const { transferLeadership } = await import('../commands/change-members.ts');
+      await transferLeadership(await target(options), id, options.json === true, stdout);
+    });
+  command('backup', 'Completes the backup of a cluster.').action(async (options: Options) => {
+    const { makeBackup } = await import('../commands/backup.ts');
+    await makeBackup(await target(options), options.json === true, stdout);
+  });
+}

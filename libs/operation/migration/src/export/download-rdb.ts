@@ -1,0 +1,60 @@
+import { open, rename, rm } from 'node:fs/promises';
+import { transferError } from '@kiwi/kernel';
+import { RdbParser } from '@kiwi/rdb';
+import { connect, hostAndPort } from '@kiwi/redis-client';
+import type { ServerAddress } from '@kiwi/redis-client';
+import { SourceConnection } from '@kiwi/redis-server';
+
+/**
+ * Fetches all data as a replica does, because no machine of a cluster with shards may have all of
+ * them. The file gets its name when it is complete and durable.
+ */
+export async function downloadRdb(
+  address: ServerAddress,
+  path: string,
+  onKeys: (keys: number) => void,
+): Promise<{ keys: number; bytes: number }> {
+  const connection = new SourceConnection(await connect(address));
+  const unfinished = `${path}.${process.pid}.tmp`;
+  try {
+    await requestData(connection);
+    const file = await open(unfinished, 'w');
+    const parser = new RdbParser();
+    let keys = 0;
+    try {
+      while (!parser.isDone) {
+        const chunk = await connection.chunk();
+        await file.appendFile(chunk);
+        parser.feed(chunk);
+        for (let record = parser.next(); record !== null; record = parser.next()) {
+          if (record.kind === 'key') keys++;
+        }
+        onKeys(keys);
+      }
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(unfinished, path);
+    return { keys, bytes: parser.offset };
+  } catch (error) {
+    await rm(unfinished, { force: true });
+    const from = hostAndPort(address);
+    throw transferError(`The export from ${from} failed: ${(error as Error).message}`, error);
+  } finally {
+    connection.close();
+  }
+}
+
+async function requestData(connection: SourceConnection): Promise<void> {
+  const requests = [
+    ['REPLCONF', 'rdb-only', '1', 'capa', 'all-shards'],
+    // A read waits until the members have applied everything that was acknowledged.
+    ['DBSIZE'],
+    ['SYNC'],
+  ];
+  for (const request of requests) {
+    const reply = await connection.ask(...request);
+    if (reply.startsWith('-')) throw new Error(reply.slice(1));
+  }
+}

@@ -1,0 +1,72 @@
+import { stat } from 'node:fs/promises';
+import { copyCheckpoint } from '@kiwi/data-directory';
+import { transferError } from '@kiwi/kernel';
+import { hostAndPort, RedisClient } from '@kiwi/redis-client';
+import type { ServerAddress } from '@kiwi/redis-client';
+import { downloadRdb } from './download-rdb.ts';
+import { writeRdbFile } from './write-rdb-file.ts';
+
+export interface ExportOptions {
+  /** A node on this machine. With shards, it may be any node of the cluster. */
+  readonly source: ServerAddress;
+  readonly file: string;
+  /** The node's data directory, if it has another name here than for the node. */
+  readonly dataDirectory?: string | undefined;
+  /** The export calls it when it is connected, and stops when it resolves with a reason. */
+  readonly stopSignal?: () => Promise<string>;
+  /** The export calls it often, with the number of keys that it has written. */
+  readonly onProgress?: (keys: number) => void;
+}
+
+export interface ExportResult {
+  readonly keys: number;
+  readonly bytes: number;
+  /** The last log entry that the file includes. It is absent with shards, which share no log. */
+  readonly index?: number;
+}
+
+/** Writes all data of a running Kiwi to an RDB file. The file appears when it is complete. */
+export async function exportData(options: ExportOptions): Promise<ExportResult> {
+  const { source, file } = options;
+  const client = await RedisClient.connect(source);
+  let stoppedBy: string | null = null;
+  void options.stopSignal?.().then((reason) => (stoppedBy = reason));
+  const onKeys = (keys: number): void => {
+    options.onProgress?.(keys);
+    if (stoppedBy !== null) throw transferError(`Stopped by ${stoppedBy}. No file was written.`);
+  };
+  try {
+    const hasShards = (await client.info('raft')).includes('raft_num_shards:');
+    if (hasShards) return await downloadRdb(source, file, onKeys);
+    const { checkpoint, remove } = await copyCheckpoint(await saveCheckpoint(client, options));
+    return await writeRdbFile(checkpoint, file, onKeys).finally(remove);
+  } finally {
+    client.close();
+  }
+}
+
+/** Lets the node save what is acknowledged by now. Returns its data directory. */
+async function saveCheckpoint(
+  client: RedisClient,
+  { source, dataDirectory }: ExportOptions,
+): Promise<string> {
+  // A read waits until this node has applied everything that the cluster has acknowledged.
+  await client.call('DBSIZE');
+  await client.call('SAVE');
+  const directory = dataDirectory ?? (await configuredDirectory(client));
+  const isThere = await stat(directory).then(
+    (found) => found.isDirectory(),
+    () => false,
+  );
+  if (isThere) return directory;
+  throw transferError(
+    `The data directory of ${hostAndPort(source)} is not on this machine (${directory}). ` +
+      'Run the export where the node runs, or name the directory by --data-dir.',
+  );
+}
+
+async function configuredDirectory(client: RedisClient): Promise<string> {
+  const reply = await client.call('CONFIG', 'GET', 'dir');
+  const value = reply.type === 'array' ? reply.items[1] : undefined;
+  return value?.type === 'bulk' ? Buffer.from(value.value, 'latin1').toString() : '';
+}

@@ -1,0 +1,57 @@
+/** The summary shows this many names for each reason. */
+const examplesMax = 100;
+/** A key that exists is no surprise, and a repeated import meets all of them. */
+const existingExamplesMax = 5;
+
+export const keyExists = 'the key exists; --replace overwrites';
+
+interface Skipped {
+  count: number;
+  readonly examples: string[];
+}
+
+/** Counts what was imported, and what was not and why. */
+export class ImportSummary {
+  imported = 0;
+  /** How long the import has taken. */
+  seconds = 0;
+  /** Keys whose deadline has passed. Nothing is lost with them. */
+  expired = 0;
+  /** The offset of the last key up to which Kiwi has answered all. Null before the first. */
+  position: number | null = null;
+  readonly notes = new Set<string>();
+  readonly #skipped = new Map<string, Skipped>();
+
+  get skipped(): number {
+    return [...this.#skipped.values()].reduce((sum, { count }) => sum + count, 0);
+  }
+
+  skip(reason: string, name: string): void {
+    let skipped = this.#skipped.get(reason);
+    if (skipped === undefined) this.#skipped.set(reason, (skipped = { count: 0, examples: [] }));
+    skipped.count++;
+    const shownMax = reason === keyExists ? existingExamplesMax : examplesMax;
+    if (skipped.examples.length < shownMax) skipped.examples.push(name);
+  }
+
+  /** Describes the result for people, with one line for each fact. */
+  text(): string {
+    const { seconds } = this;
+    const perSecond = Math.round(this.imported / Math.max(seconds, 0.001));
+    const lines = [
+      `Imported ${this.imported} keys in ${seconds.toFixed(1)} s (${perSecond} per second).`,
+    ];
+    if (this.expired > 0) lines.push(`Left out ${this.expired} keys that have expired.`);
+    lines.push(...this.notes);
+    for (const [reason, { count, examples }] of this.#skipped) {
+      const more = count > examples.length ? ', …' : '';
+      lines.push(`Not imported: ${count} (${reason}): ${examples.join(', ')}${more}`);
+    }
+    return `${lines.join('\n')}\n`;
+  }
+}
+
+/** Quotes and shortens a key for a message, because keys can be binary. */
+export function nameOf(key: string): string {
+  return JSON.stringify(key.length > 60 ? `${key.slice(0, 60)}…` : key);
+}

@@ -1,0 +1,182 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { StorageError, transferError } from '@kiwi/kernel';
+import { databaseCount } from '@kiwi/keyspace';
+import { writeFunctionPayload } from '@kiwi/rdb';
+import type { RdbKey } from '@kiwi/rdb';
+import { keyExists, nameOf } from './import-summary.ts';
+import type { ImportSummary } from './import-summary.ts';
+import { keyFrame } from './key-frame.ts';
+import type { LineConnection } from './line-connection.ts';
+import type { Deletion, ImportRecord } from './sources/import-source.ts';
+
+export interface RestoreOptions {
+  /** Replace keys that exist. */
+  readonly isReplacing: boolean;
+  /** Whether a key may come again, with a newer state. */
+  readonly isFollowing: boolean;
+  /** Keys per second; Infinity for no limit. */
+  readonly rate: number;
+  readonly summary: ImportSummary;
+  /** Returns the reason to stop, or null to go on. */
+  readonly stoppedBy: () => string | null;
+}
+
+const damaged = 'the value is damaged';
+
+/** Replies that concern one key. After any other error the import ends. */
+const reasons: readonly (readonly [start: string, reason: string])[] = [
+  ['-BUSYKEY', keyExists],
+  // SET with NX
+  ['$-1', keyExists],
+  ['-ERR Bad data format', damaged],
+];
+
+/** Creates the keys and functions of a source in a running Kiwi. */
+export async function restoreKeys(
+  batches: AsyncIterable<Iterable<ImportRecord>>,
+  connection: LineConnection,
+  options: RestoreOptions,
+): Promise<void> {
+  const restorer = new Restorer(connection, options);
+  for await (const records of batches) {
+    for (const record of records) {
+      // Most keys only fill a buffer. A promise for each would take as long as the rest.
+      const waiting = restorer.restore(record);
+      if (waiting !== null) await waiting;
+      if (restorer.isStopped) return restorer.settle();
+    }
+    // The next change may be far away, and a fault must not wait for it.
+    if (options.isFollowing) await restorer.settle();
+  }
+  await restorer.settle();
+}
+
+class Restorer {
+  readonly #connection: LineConnection;
+  readonly #options: RestoreOptions;
+  readonly #startMs = performance.now();
+  #database = 0;
+  #sent = 0;
+  /** The first error that does not concern a single key. */
+  #refusal: string | null = null;
+
+  constructor(connection: LineConnection, options: RestoreOptions) {
+    this.#connection = connection;
+    this.#options = options;
+  }
+
+  get isStopped(): boolean {
+    return this.#refusal !== null || this.#options.stoppedBy() !== null;
+  }
+
+  /** Returns null if the next record can follow at once. */
+  restore(record: ImportRecord): Promise<void> | null {
+    if (record.kind === 'key') return this.#restoreKey(record);
+    if (record.kind === 'deletion') return this.#delete(record);
+    if (record.kind === 'function') return this.#restoreFunction(record.source);
+    const { summary } = this.#options;
+    if (record.kind === 'note') summary.notes.add(record.text);
+    else if (record.kind === 'omission') summary.skip(record.reason, record.name);
+    else if (record.kind === 'unsupported') {
+      summary.skip(`${record.what}, which Kiwi lacks`, nameOf(record.key));
+    } else if (record.kind === 'module') {
+      const what = `data of the module ${record.module}`;
+      // A module may write a record without a key although nobody uses it.
+      if (record.key === null) summary.notes.add(`Left out ${what} that belongs to no key.`);
+      else summary.skip(what, nameOf(record.key));
+    }
+    return null;
+  }
+
+  /** Waits for all replies. Throws if something prevented the rest. */
+  async settle(): Promise<void> {
+    await this.#connection.settled();
+    if (this.#refusal !== null) throw transferError(`The server refused ${this.#refusal}`);
+    const signal = this.#options.stoppedBy();
+    if (signal !== null) throw transferError(`Stopped by ${signal}.`);
+  }
+
+  #restoreKey(record: RdbKey): Promise<void> | null {
+    const { key, deadlineMs, offset } = record;
+    const { summary, rate } = this.#options;
+    if (deadlineMs !== null && deadlineMs <= Date.now()) {
+      summary.expired++;
+      return this.#options.isFollowing ? this.#delete(record) : null;
+    }
+    if (record.database >= databaseCount) {
+      summary.skip(`in database ${record.database}, and Kiwi has ${databaseCount}`, nameOf(key));
+      return null;
+    }
+    if (record.database !== this.#database) {
+      return this.#select(record.database).then(() => this.#restoreKey(record) ?? undefined);
+    }
+    const frame = this.#frameOf(record);
+    if (frame === null) return null;
+    this.#connection.sendFrame(frame, (line) => {
+      if (line === '+OK') summary.imported++;
+      else this.#refuse(line, nameOf(key));
+      if (this.#refusal === null) summary.position = offset;
+    });
+    this.#sent++;
+    if (rate !== Infinity) return this.#keepRate(rate);
+    return this.#connection.isFull ? this.#connection.drained() : null;
+  }
+
+  /** Returns null for a key that is skipped. */
+  #frameOf(record: RdbKey): Buffer | string | null {
+    const { summary, isReplacing } = this.#options;
+    try {
+      const frame = keyFrame(record, isReplacing);
+      if (frame === null) summary.skip('the value is longer than 512 MB', nameOf(record.key));
+      return frame;
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      summary.skip(damaged, nameOf(record.key));
+      return null;
+    }
+  }
+
+  async #delete({ database, key }: Deletion | RdbKey): Promise<void> {
+    if (database >= databaseCount) return;
+    if (database !== this.#database) await this.#select(database);
+    await this.#connection.send(['DEL', key], (line) => {
+      if (line.startsWith('-')) this.#refuse(line, nameOf(key));
+    });
+  }
+
+  #restoreFunction(source: string): Promise<void> {
+    const payload = writeFunctionPayload([source]);
+    const name = /^#!\S+\s+name=(\S+)/.exec(source)?.[1] ?? 'a library';
+    const replacing = this.#options.isReplacing ? ['REPLACE'] : [];
+    return this.#connection.send(['FUNCTION', 'RESTORE', payload, ...replacing], (line) => {
+      const { summary } = this.#options;
+      if (/^-ERR Library .* exists/.test(line)) {
+        summary.skip('the library of functions exists; --replace overwrites', name);
+      } else if (line.startsWith('-ERR ')) {
+        summary.skip(`Kiwi refused the library of functions: ${line.slice(1)}`, name);
+      } else if (line !== '+OK') this.#refuse(line, name);
+    });
+  }
+
+  /** Waits for the reply. Otherwise keys could get into the wrong database. */
+  async #select(database: number): Promise<void> {
+    const reply = await this.#connection.ask('SELECT', String(database));
+    if (!reply.startsWith('+')) {
+      throw transferError(`Kiwi refused database ${database}: ${reply.slice(1)}`);
+    }
+    this.#database = database;
+  }
+
+  async #keepRate(rate: number): Promise<void> {
+    await this.#connection.drained();
+    const aheadMs = (1000 * this.#sent) / rate - (performance.now() - this.#startMs);
+    // Short pauses would not be exact.
+    if (aheadMs > 20) await pause(aheadMs);
+  }
+
+  #refuse(line: string, name: string): void {
+    const reason = reasons.find(([start]) => line.startsWith(start))?.[1];
+    if (reason === undefined) this.#refusal ??= `${name}: ${line.slice(1)}`;
+    else this.#options.summary.skip(reason, name);
+  }
+}

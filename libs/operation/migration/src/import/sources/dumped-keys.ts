@@ -1,0 +1,67 @@
+import { transferError } from '@kiwi/kernel';
+import { portableFunctionPayload, readFunctionPayload, recordOfPayload } from '@kiwi/rdb';
+import { ReplyError } from '@kiwi/redis-client';
+import type { RedisClient } from '@kiwi/redis-client';
+import { nameOf } from '../import-summary.ts';
+import type { ImportRecord, Omission } from './import-source.ts';
+
+export const keysPerBatch = 500;
+
+/** The number of keys by database. */
+export async function databaseSizes(redis: RedisClient): Promise<ReadonlyMap<number, number>> {
+  const text = await redis.info('keyspace');
+  return new Map(
+    [...text.matchAll(/^db(\d+):keys=(\d+)/gm)].map(([, db, keys]) => [Number(db), Number(keys)]),
+  );
+}
+
+/** Reads keys of the selected database with DUMP. */
+export function readKeys(
+  redis: RedisClient,
+  database: number,
+  names: readonly string[],
+): Promise<readonly ImportRecord[]> {
+  return Promise.all(names.map((key) => readKey(redis, database, key)));
+}
+
+async function readKey(redis: RedisClient, database: number, key: string): Promise<ImportRecord> {
+  try {
+    const [payload, ttl] = await Promise.all([redis.bytes('DUMP', key), redis.call('PTTL', key)]);
+    if (ttl.type !== 'integer') throw transferError('The reply to PTTL is not a number.');
+    const ttlMs = Number(ttl.value);
+    if (payload === null || ttlMs === -2) return { kind: 'deletion', database, key };
+    const record = recordOfPayload(database, key, payload);
+    if (record.kind !== 'key') return record;
+    return { ...record, deadlineMs: ttlMs < 0 ? null : Date.now() + ttlMs };
+  } catch (error) {
+    // SCAN also lists the keys that the user may not read.
+    if (!(error instanceof ReplyError && /^NOPERM .*\bkeys?\b/.test(error.reply))) throw error;
+    return {
+      kind: 'omission',
+      reason: 'the user of the source may not read it',
+      name: nameOf(key),
+    };
+  }
+}
+
+export async function readFunctions(redis: RedisClient): Promise<readonly ImportRecord[]> {
+  let payload: Buffer | null;
+  try {
+    payload = await redis.bytes('FUNCTION', 'DUMP');
+  } catch (error) {
+    if (!(error instanceof ReplyError)) throw error;
+    const message = error.reply;
+    const count = /^number_of_libraries:(\d+)/m.exec(await redis.info('memory'))?.[1];
+    // Servers before Redis 7 know neither the command nor the number.
+    const hasNone = count === undefined ? /unknown command/i.test(message) : count === '0';
+    return hasNone ? [] : [omittedFunctions(`the source refused FUNCTION DUMP: ${message}`)];
+  }
+  const sources =
+    payload && readFunctionPayload(portableFunctionPayload(payload.toString('latin1')));
+  if (sources === null) return [omittedFunctions('Kiwi cannot read the reply of FUNCTION DUMP')];
+  return sources.map((source) => ({ kind: 'function', source }));
+}
+
+function omittedFunctions(reason: string): Omission {
+  return { kind: 'omission', reason, name: 'all libraries of functions' };
+}

@@ -1,0 +1,69 @@
+import { NameSet } from '@kiwi/datatypes';
+import { transferError } from '@kiwi/kernel';
+import { RedisClient } from '@kiwi/redis-client';
+import type { ServerAddress } from '@kiwi/redis-client';
+import { databaseSizes, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
+import type { ImportRecord, ImportSource } from './import-source.ts';
+
+/** SCAN repeats only keys of its last steps, so the names need not pile up. */
+const rememberedKeysMax = 1_000_000;
+
+/** Copies the keys of a running server one by one. Works where replication is forbidden. */
+export async function runningRedisSource(address: ServerAddress): Promise<ImportSource> {
+  const redis = await RedisClient.connect(address);
+  const keys = await scannedSource(redis).catch((error: unknown) => {
+    redis.close();
+    throw error;
+  });
+  async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
+    yield await readFunctions(redis);
+    yield* keys.batches;
+  }
+  return { ...keys, batches: batches() };
+}
+
+/** The keys of a server, without its functions. */
+export async function scannedSource(redis: RedisClient): Promise<ImportSource> {
+  const sizes = await databaseSizes(redis);
+  const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  let seen = 0;
+  return {
+    batches: batchesOf(redis, [...sizes.keys()], (count) => (seen += count)),
+    progress: () => `${Math.floor((100 * seen) / Math.max(1, total))} %`,
+    close: () => redis.close(),
+  };
+}
+
+async function* batchesOf(
+  redis: RedisClient,
+  databases: readonly number[],
+  onKeys: (count: number) => void,
+): AsyncGenerator<readonly ImportRecord[], void, undefined> {
+  for (const database of databases) {
+    await redis.call('SELECT', String(database));
+    // SCAN can return a key twice.
+    let known = new NameSet();
+    let cursor = '0';
+    do {
+      const step = await scan(redis, cursor);
+      cursor = step.cursor;
+      const keys = step.keys.filter((key) => !known.has(key) && known.add(key));
+      if (known.size > rememberedKeysMax) known = new NameSet(keys);
+      // A key may have been deleted since the scan.
+      yield (await readKeys(redis, database, keys)).filter(({ kind }) => kind !== 'deletion');
+      onKeys(keys.length);
+    } while (cursor !== '0');
+  }
+}
+
+async function scan(redis: RedisClient, from: string): Promise<{ cursor: string; keys: string[] }> {
+  const reply = await redis.call('SCAN', from, 'COUNT', String(keysPerBatch));
+  const [cursor, keys] = reply.type === 'array' ? reply.items : [];
+  if (cursor?.type !== 'bulk' || keys?.type !== 'array') {
+    throw transferError('The reply to SCAN is not a cursor with a list of keys.');
+  }
+  return {
+    cursor: cursor.value,
+    keys: keys.items.flatMap((key) => (key.type === 'bulk' ? key.value : [])),
+  };
+}

@@ -1,0 +1,60 @@
+import type { MemberAddress } from '@kiwi/cluster-config';
+import { transferError } from '@kiwi/kernel';
+import { shardsMax } from '@kiwi/sharding';
+import { withMoment } from './open-moment.ts';
+import type { BackupMoment } from './open-moment.ts';
+import { restoreGroup } from './restore-group.ts';
+import type { Restored } from './restore-group.ts';
+import { restoreMachines } from './restore-machines.ts';
+import { restoredMoment } from './restored-moment.ts';
+
+const replicasMax = 9;
+/** The node corrects this address when it starts. */
+const singleMember = { id: 1, host: '127.0.0.1', port: 7379, address: '127.0.0.1:7379' };
+
+export interface RestoreOptions extends BackupMoment {
+  /** The new data directory. It must be empty or missing. */
+  readonly directory: string;
+  /** The members of the new cluster. The default is node 1, which others can join. */
+  readonly members?: readonly MemberAddress[] | undefined;
+  /** The default is the number of shards that the backup has. */
+  readonly shards?: number | undefined;
+  /** On how many members each of several shards is. The default is 3. */
+  readonly replicas?: number | undefined;
+  /** The restore calls it often, with a text for people. */
+  readonly onProgress?: (text: string) => void;
+}
+
+export interface RestoreResult extends Restored {
+  /** Every shard has all writes up to this time, in Unix ms. */
+  readonly timeMs: number;
+  readonly shards: number;
+  /** Sentences that say where the result differs from the wanted moment. */
+  readonly remarks: readonly string[];
+  /** A sentence that says what the data of a stopped node may lack. It is null for a backup. */
+  readonly sourceRemark: string | null;
+}
+
+/** Creates the data of a new cluster from a backup, which stays unchanged. */
+export async function restoreBackup(options: RestoreOptions): Promise<RestoreResult> {
+  const { directory, members: machines = [singleMember], replicas = 3 } = options;
+  checkCount('shards', options.shards ?? 1, shardsMax);
+  checkCount('replicas', replicas, replicasMax);
+  if (machines.length === 0) throw transferError('The new cluster needs a member.');
+  return withMoment(options, async (located) => {
+    const { shards = located.length, onProgress = () => undefined } = options;
+    const job = { shards: located, onProgress };
+    const members = machines.map(({ id, address }) => ({ id: String(id), address }));
+    const isStandalone = options.members === undefined;
+    const restored = await (shards === 1
+      ? restoreGroup(job, { index: 0, count: 1 }, directory, members)
+      : restoreMachines(job, directory, { machines, isStandalone, shards, replicas }));
+    const sourceRemark = located[0]?.source.remark ?? null;
+    return { ...restored, ...restoredMoment(located, restored.timeMs), shards, sourceRemark };
+  });
+}
+
+function checkCount(name: string, count: number, max: number): void {
+  if (Number.isInteger(count) && count >= 1 && count <= max) return;
+  throw transferError(`--${name} ${count}: use a number from 1 to ${max}.`);
+}

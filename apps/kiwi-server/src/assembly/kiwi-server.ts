@@ -55,7 +55,7 @@ export class KiwiServer {
   private constructor(
     { configuration, world, logger, founding }: NodeInput & { readonly world: OwnWorld },
     parts: NodeParts,
-    ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' })),
+    ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' }), world),
   ) {
     this.#configuration = configuration;
     this.#world = world;
@@ -88,7 +88,7 @@ export class KiwiServer {
       if (!isDamage(error)) throw error;
       if (!configuration.cluster.recoverFromPeers)
         throw withAdvice(error, adviceFor(configuration));
-      await rebuildFromPeers(configuration, error, logger);
+      await rebuildFromPeers(configuration, error, logger, world);
       return KiwiServer.#startOnce(configuration, logger, world, shard);
     }
   }
@@ -101,7 +101,7 @@ export class KiwiServer {
   ): Promise<KiwiServer> {
     const world = { ...outside, clock: stoppableClock(outside.clock) };
     const data = await openData(configuration, world, logger, () =>
-      assertNoDataLost(configuration, logger),
+      assertNoDataLost(configuration, logger, world),
     );
     let server: KiwiServer | null = null;
     try {
@@ -143,7 +143,7 @@ export class KiwiServer {
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
     const [old, world, logger] = [this.#parts, this.#world, this.#logger];
     const data = await openData(configuration, world, logger, () =>
-      assertNoDataLost(configuration, logger),
+      assertNoDataLost(configuration, logger, world),
     );
     const founding = await Founding.open(configuration.dataDirectory, world);
     const input = {
@@ -176,9 +176,9 @@ export class KiwiServer {
   }
 
   /**
-   * Ends the node as the death of its process would. Clients and peers get no further byte, and the
-   * node hands nothing over and saves nothing. When this resolves, a node can start on the same
-   * ports and data. A node that is stopping completes that instead.
+   * Ends the node as the death of its process would. Clients get no further byte, and peers only
+   * what was on its way. The node hands nothing over and saves nothing. When this resolves, a node
+   * can start on the same ports and data. A node that is stopping completes that instead.
    */
   kill(): Promise<void> {
     return (this.#ended ??= this.#kill().finally(this.#world.clock.stop));

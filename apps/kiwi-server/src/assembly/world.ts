@@ -4,6 +4,8 @@ import { realDisk } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import { realClock, realRandomness } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
+import { realNetwork } from '@kiwi/listener';
+import type { Network } from '@kiwi/listener';
 import { processFacts } from '@kiwi/process-limits';
 import type { ProcessFacts } from '@kiwi/process-limits';
 
@@ -12,8 +14,9 @@ export interface World {
   readonly clock: Clock;
   readonly random: Randomness;
   readonly disk: Disk;
+  readonly network: Network;
   readonly process: ProcessFacts;
-  /** With null, the node gives no signs of life and no report while a command blocks it. */
+  /** With null, the node has no watchdog, which reports a command that blocks it. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }
 
@@ -23,6 +26,7 @@ export function realWorld(): World {
     clock: realClock,
     random: realRandomness,
     disk: realDisk,
+    network: realNetwork,
     process: processFacts(),
     startThread: (file, options) => new Worker(file, options),
   };

@@ -14,7 +14,7 @@ export interface ClusterMember extends MemberAddress {
 export class ClusterView {
   readonly self: MemberAddress;
   readonly #raft: Pick<RaftNode, 'membership' | 'on'>;
-  /** Cached, because followers in mode `redirect` read it for every command. */
+  /** The list is cached, because followers in mode `redirect` read it for every command. */
   #members: readonly ClusterMember[] = [];
   #isMember = false;
   /** Whether this node was a member and has been removed. */
@@ -44,17 +44,17 @@ export class ClusterView {
    * The leader's members do not include this node, although its own log does. So it was removed
    * while it was away.
    */
-  removedByOthers(): void {
+  markRemoved(): void {
     this.#isMember = false;
     this.#isRemoved = true;
   }
 
   /** A leader contacts this node, so its log contains the current members. */
-  hearsOfLeader(): void {
+  leaderHeard(): void {
     if (!this.#isMember) this.#follow(this.#raft.membership);
   }
 
-  /** Empty on a node that has not joined a cluster yet. */
+  /** The list is empty on a node that has not joined a cluster yet. */
   get members(): readonly ClusterMember[] {
     return this.#members;
   }

@@ -4,6 +4,7 @@ export { adminDefinition } from './joining/admin-definition.ts';
 export { ClusterJoiner } from './joining/cluster-joiner.ts';
 export { assertNoDataLost } from './joining/lost-data.ts';
 export { rebuildFromPeers, withAdvice } from './joining/rebuild-from-peers.ts';
+export { remoteNodes } from './joining/remote-nodes.ts';
 export { ReturningMember } from './joining/returning-member.ts';
 export { Announcements } from './peers/announcements.ts';
 export type { Announced } from './peers/announcements.ts';

@@ -1,11 +1,12 @@
 import { memberOn } from '@kiwi/cluster-config';
-import type { Logger } from '@kiwi/kernel';
+import { repeat } from '@kiwi/kernel';
+import type { Logger, Timers } from '@kiwi/kernel';
 import { machinesOf } from '@kiwi/sharding';
 import { firstProcessAt } from './machine-admin.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 const intervalMs = 1_000;
-/** News that arrive within this time leave together. */
+/** The changes within this time are sent together. */
 const gatherMs = 10;
 
 /**
@@ -16,6 +17,7 @@ export class Gossip {
   readonly #peers: ShardPeers;
   readonly #seeds: readonly string[];
   readonly #logger: Logger;
+  readonly #clock: Timers;
   /** The machines with an exchange in flight. */
   readonly #asked = new Set<number>();
   #isAskingSeeds = false;
@@ -26,18 +28,20 @@ export class Gossip {
    * @param seeds the other machines according to the configuration. A new machine asks them to add
    *   it. Later they are asked for the map if a machine does not answer, because it may have moved.
    */
-  constructor(peers: ShardPeers, seeds: readonly string[], logger: Logger) {
+  constructor(peers: ShardPeers, seeds: readonly string[], logger: Logger, clock: Timers) {
     this.#peers = peers;
     this.#seeds = seeds;
     this.#logger = logger;
+    this.#clock = clock;
   }
 
+  /** Gossips for as long as the timers of the clock run. */
   start(): void {
-    this.#peers.onNews(() => {
-      if (!this.#isDue) setTimeout(() => this.#round(), gatherMs);
+    this.#peers.onMapChanged(() => {
+      if (!this.#isDue) this.#clock.schedule(gatherMs, () => this.#round());
       this.#isDue = true;
     });
-    setInterval(() => this.#round(), intervalMs);
+    repeat(this.#clock, intervalMs, () => this.#round());
     this.#round();
     void this.#join();
   }
@@ -59,7 +63,7 @@ export class Gossip {
     const peers = this.#peers;
     for (let sent = null; sent !== peers.map;) {
       sent = peers.map;
-      peers.learn(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
+      peers.merge(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
     }
   }
 
@@ -70,7 +74,7 @@ export class Gossip {
     this.#isAskingSeeds = true;
     const known = machinesOf(peers.map).map((machine) => memberOn(machine, 0).address);
     const ask = async (seed: string) =>
-      peers.learn(await peers.call(firstProcessAt(seed), 'gossip', peers.map));
+      peers.merge(await peers.call(firstProcessAt(seed), 'gossip', peers.map));
     await Promise.allSettled(this.#seeds.filter((seed) => !known.includes(seed)).map(ask));
     this.#isAskingSeeds = false;
   }
@@ -91,6 +95,6 @@ export class Gossip {
     const reason = refusals.join('; ');
     if (reason !== this.#lastRefusal) this.#logger.warn('join_failed', { reason });
     this.#lastRefusal = reason;
-    setTimeout(() => void this.#join(), intervalMs);
+    this.#clock.schedule(intervalMs, () => void this.#join());
   }
 }

@@ -87,7 +87,7 @@ export class MachineAdmin {
   /** Tells the machines at once, so that the operator's next command may go to any of them. */
   async #announce(machine: Machine): Promise<void> {
     const peers = this.#peers;
-    const map = peers.learn(withMachine(peers.map, machine));
+    const map = peers.merge(withMachine(peers.map, machine));
     const tell = ({ id }: Machine) => peers.call(peers.addressOf(id, 0), 'gossip', map);
     await Promise.allSettled(machinesOf(map).map(tell));
   }

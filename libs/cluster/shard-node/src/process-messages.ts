@@ -6,7 +6,7 @@ import type { ClusterMap } from '@kiwi/sharding';
 export interface StartMessage {
   readonly type: 'start';
   readonly shard: number;
-  /** Of the machine. */
+  /** The configuration of the whole machine, not of this shard's member. */
   readonly configuration: Configuration;
   readonly argv: readonly string[];
   readonly file: MachineFile;
@@ -20,7 +20,7 @@ export type SupervisorMessage =
   | { readonly type: 'log'; readonly log: LogConfiguration };
 
 export type ProcessMessage =
-  /** It waits for its `StartMessage`. */
+  /** The process waits for its `StartMessage`. */
   | { readonly type: 'hello' }
   | { readonly type: 'listening' }
   /** A client has sent SHUTDOWN. */

@@ -1,7 +1,6 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { memberOn } from '@kiwi/cluster-config';
-import type { Logger } from '@kiwi/kernel';
-import { systemClock } from '@kiwi/raft-core';
+import { pause } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import { machineOf, newestPerMachine, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
 import type { RebalancingStep, ShardMember } from '@kiwi/sharding';
 import type { MemberParts } from './member-parts.ts';
@@ -11,28 +10,32 @@ import type { ShardPeers } from './shard-peers.ts';
 const steadyMs = 2_000;
 const lagMs = 1_000;
 /** How long the leaders must stay as they are before one hands over. The map spreads meanwhile. */
-const calmMs = 1_000;
+const stableMs = 1_000;
 /** Writes pause during a hand-over, so one that failed is not repeated soon. */
 const handOverRetryMs = 30_000;
+
+export type LeaderParts = Pick<MemberParts, 'raft' | 'peerWatch' | 'replica'>;
 
 /** What a member does for the cluster while it leads its shard. */
 export class ShardLeader {
   readonly #shard: number;
-  readonly #parts: Pick<MemberParts, 'raft' | 'peerWatch' | 'replica'>;
+  readonly #parts: LeaderParts;
   readonly #peers: ShardPeers;
   readonly #logger: Logger;
-  /** The term and members of the last look, and an index at which they are committed. */
+  readonly #clock: Clock;
+  /** The term and members at the last tick, and an index at which they are committed. */
   #seen = { state: '', index: 0 };
   /** The commit index at two recent moments, the earlier one first. */
   #commits = { earlier: Infinity, later: Infinity, laterMs: 0 };
   #leaders = '';
-  #calmFromMs = 0;
+  #stableFromMs = 0;
 
-  constructor(shard: number, parts: MemberParts, peers: ShardPeers, logger: Logger) {
+  constructor(shard: number, parts: LeaderParts, peers: ShardPeers, logger: Logger, clock: Clock) {
     this.#shard = shard;
     this.#parts = parts;
     this.#peers = peers;
     this.#logger = logger;
+    this.#clock = clock;
   }
 
   /** Call it ten times a second. */
@@ -59,7 +62,7 @@ export class ShardLeader {
     else if (step.type === 'promote') await raft.changeMembership({ promote: [id], demote });
     else await raft.remove(id);
     this.#logger.info('shard_rebalanced', { step: step.type, member: step.member });
-    while (raft.role === 'leader' && !this.#publish()) await pause(10);
+    while (raft.role === 'leader' && !this.#publish()) await pause(this.#clock, 10);
   }
 
   /** A new member must be there, and the clients of a leaving one must have moved on. */
@@ -96,17 +99,17 @@ export class ShardLeader {
     const removed = newestPerMachine((membership.removed ?? []).map(Number));
     const record = { ...known, term, leader: Number(id), members: this.#members(), removed };
     if (JSON.stringify(record) !== JSON.stringify(known)) {
-      peers.learn(withShard(peers.map, this.#shard, { ...record, version: known.version + 1 }));
+      peers.merge(withShard(peers.map, this.#shard, { ...record, version: known.version + 1 }));
     }
     if (this.#shard === 0 && peers.map.clusterId === '') {
-      peers.learn({ ...peers.map, clusterId: replica.stateMachine.cluster.id });
+      peers.merge({ ...peers.map, clusterId: replica.stateMachine.cluster.id });
     }
     return known.term <= term;
   }
 
   #members(): ShardMember[] {
     const { status } = this.#parts.raft;
-    const nowMs = systemClock.now();
+    const nowMs = this.#clock.now();
     if (nowMs - this.#commits.laterMs >= lagMs) {
       const isRecent = nowMs - this.#commits.laterMs < 2 * lagMs;
       const earlier = isRecent ? this.#commits.later : status.commitIndex;
@@ -135,13 +138,14 @@ export class ShardLeader {
   /** Every leader computes the same hand-over from the map. The one that it names makes it. */
   #spreadLeaders(): void {
     const { map } = this.#peers;
-    const nowMs = systemClock.now();
+    const nowMs = this.#clock.now();
     const leaders = map.shards.map(({ term }) => term).join();
-    if (leaders !== this.#leaders) [this.#leaders, this.#calmFromMs] = [leaders, nowMs + calmMs];
-    if (nowMs < this.#calmFromMs) return;
+    if (leaders !== this.#leaders)
+      [this.#leaders, this.#stableFromMs] = [leaders, nowMs + stableMs];
+    if (nowMs < this.#stableFromMs) return;
     const handOver = nextHandOver(map);
     const isOwn = handOver?.shard === this.#shard;
-    this.#calmFromMs = nowMs + (isOwn ? handOverRetryMs : calmMs);
+    this.#stableFromMs = nowMs + (isOwn ? handOverRetryMs : stableMs);
     if (!isOwn) return;
     this.#parts.raft
       .transferLeadership(String(handOver.to))

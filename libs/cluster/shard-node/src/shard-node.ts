@@ -1,15 +1,17 @@
 import type { Condition } from '@kiwi/admin-api';
 import { memberOn } from '@kiwi/cluster-config';
-import type { Logger } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
+import type { NodeWorld } from '@kiwi/listener';
 import { adoptUsers, setParameters } from '@kiwi/redis-server';
 import type { ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
 import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
 import { logFeatures } from '@kiwi/state-machine';
+import { handleCall } from './control/shard-calls.ts';
+import type { ShardCalls } from './control/shard-calls.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import type { ProcessMessage, StartMessage } from './process-messages.ts';
-import type { ShardCalls } from './shard-calls.ts';
 import { ShardLeader } from './shard-leader.ts';
 import type { MemberParts } from './member-parts.ts';
 import { ShardPeers } from './shard-peers.ts';
@@ -30,12 +32,13 @@ export class ShardNode implements ShardNetwork {
   readonly admin: MachineAdmin;
   isServing = false;
   /** Whether the present member is no voter, or has not caught up since it became one. */
-  #isNewcomer = false;
+  #isCatchingUp = false;
   /** How many shards have a member on this machine, and so share its memory. At least one. */
   localShards = 1;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
   readonly #logger: Logger;
+  readonly #clock: Clock;
   readonly #tellSupervisor: (message: ProcessMessage) => void;
   #firstParameters: readonly string[];
   #member: { readonly parts: MemberParts; readonly leader: ShardLeader } | null = null;
@@ -44,6 +47,7 @@ export class ShardNode implements ShardNetwork {
     start: StartMessage,
     tellSupervisor: (message: ProcessMessage) => void,
     logger: Logger,
+    { clock, random, network }: NodeWorld,
   ) {
     const { shard, configuration, file } = start;
     this.index = shard;
@@ -52,9 +56,13 @@ export class ShardNode implements ShardNetwork {
     this.askedMachines = file.map.machines;
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
     this.#logger = logger;
+    this.#clock = clock;
     this.#tellSupervisor = tellSupervisor;
     this.#firstParameters = start.parameters;
     this.transport = new ShardTransport({
+      clock,
+      random,
+      connect: network.connect,
       identity: () => ({
         clusterId: this.map.clusterId,
         shardCount: this.count,
@@ -63,17 +71,13 @@ export class ShardNode implements ShardNetwork {
       }),
       secureContext: () => (configuration.tls.members && this.#parts.certificates?.context) || null,
       onSession: (stream) => this.#parts.redis.shardSessions.admit(stream),
-      onCall: (method, argument) => {
-        if (!Object.hasOwn(this.#calls, method))
-          throw new Error(`this release has no call ${method}`);
-        return this.#calls[method as keyof ShardCalls](argument as never);
-      },
+      onCall: (method, request) => handleCall(this.#calls, method, request),
       onFailure: ({ host, port }, reason) => logger.info('shard_link_down', { host, port, reason }),
     });
     this.peers = new ShardPeers(configuration, file.map, this.transport);
-    this.users = new UsersCopy(this.peers);
+    this.users = new UsersCopy(this.peers, clock);
     this.admin = new MachineAdmin(shard, this.peers);
-    this.peers.onNews(() => this.#countLocalShards());
+    this.peers.onMapChanged(() => this.#countLocalShards());
     this.#countLocalShards();
   }
 
@@ -113,7 +117,8 @@ export class ShardNode implements ShardNetwork {
 
   /** Call it before these parts get any connection. */
   use(parts: MemberParts): void {
-    this.#member = { parts, leader: new ShardLeader(this.index, parts, this.peers, this.#logger) };
+    const leader = new ShardLeader(this.index, parts, this.peers, this.#logger, this.#clock);
+    this.#member = { parts, leader };
     setParameters(parts.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
     this.#firstParameters = [];
   }
@@ -124,8 +129,8 @@ export class ShardNode implements ShardNetwork {
     const own = raft.membership.members.find(({ id }) => Number(id) === replica.node);
     const wasServing = this.isServing;
     const isVoter = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
-    this.#isNewcomer = own?.role !== 'voter' || (this.#isNewcomer && !this.#hasCaughtUp);
-    this.isServing = isVoter && !this.#isNewcomer;
+    this.#isCatchingUp = own?.role !== 'voter' || (this.#isCatchingUp && !this.#hasCaughtUp);
+    this.isServing = isVoter && !this.#isCatchingUp;
     if (this.isServing !== wasServing) redis.shardSessions.servingChanged();
     redis.shardSessions.tick();
     this.#member?.leader.tick();
@@ -164,7 +169,7 @@ export class ShardNode implements ShardNetwork {
     return `INDETERMINATE The process of shard ${missed.shard} did not confirm the change; repeat it`;
   }
 
-  /** Whether this port can serve. Null: that depends on the node's own member. */
+  /** Says whether this port can serve. It returns null when that depends on the own member. */
   readiness(): Condition | null {
     const own = this.map.machines.find(({ id }) => id === this.machine);
     const leaderless = this.map.shards.findIndex(({ leader }) => leader === null);
@@ -178,7 +183,7 @@ export class ShardNode implements ShardNetwork {
   }
 
   readonly #calls: ShardCalls = {
-    gossip: (map) => this.peers.learn(map),
+    gossip: (map) => this.peers.merge(map),
     describe: () => {
       const { map, isIdle, peers } = this;
       return { machine: peers.own, map, isIdle, logFeatures, memberId: this.#parts.replica.node };

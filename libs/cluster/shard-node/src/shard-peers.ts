@@ -3,19 +3,22 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { LinkAddress, ShardTransport } from '@kiwi/shard-transport';
 import { allShards, machineOf, machinesOf, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/sharding';
-import type { ShardCalls } from './shard-calls.ts';
+import { checkedResponse } from './control/shard-calls.ts';
+import type { Method, RequestOf, ResponseOf } from './control/shard-calls.ts';
 
 const callTimeoutMs = 3_000;
+
+type Links = Pick<ShardTransport, 'call' | 'hasFailed'>;
 
 /** What a process knows about the other processes of its cluster, and calls to them. */
 export class ShardPeers {
   readonly own: Machine;
   readonly #local: { readonly host: string; readonly port: number };
-  readonly #transport: ShardTransport;
+  readonly #transport: Links;
   readonly #listeners: (() => void)[] = [];
   #map: ClusterMap;
 
-  constructor(configuration: Configuration, map: ClusterMap, transport: ShardTransport) {
+  constructor(configuration: Configuration, map: ClusterMap, transport: Links) {
     this.own = ownMachine(configuration);
     // A certificate names the address that the other machines use.
     this.#local = configuration.tls.members ? this.own : localAddress(configuration);
@@ -32,14 +35,14 @@ export class ShardPeers {
   }
 
   /** Takes over what is newer in another map, and returns the result. */
-  learn(news: ClusterMap): ClusterMap {
+  merge(other: ClusterMap): ClusterMap {
     const before = this.#map;
-    this.#map = mergeMaps(before, news);
+    this.#map = mergeMaps(before, other);
     if (this.#map !== before) for (const listener of this.#listeners) listener();
     return this.#map;
   }
 
-  onNews(listener: () => void): void {
+  onMapChanged(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
@@ -56,7 +59,7 @@ export class ShardPeers {
     return { host, port: port + shard, shard, isLocal };
   }
 
-  /** Of all machines and shards, this process included. */
+  /** The processes of all machines and shards, this one included. */
   get processes(): LinkAddress[] {
     const shards = allShards(this.#map.shards.length);
     const ids = new Set([this.own.id, ...machinesOf(this.#map).map(({ id }) => id)]);
@@ -86,13 +89,13 @@ export class ShardPeers {
     return !this.#transport.hasFailed(this.addressOf(this.own.id, shard));
   }
 
-  call<M extends keyof ShardCalls>(
+  /** Rejects with the error of the other process, or with the reason why it gave no answer. */
+  async call<M extends Method>(
     address: LinkAddress,
     method: M,
-    argument: Parameters<ShardCalls[M]>[0],
+    request: RequestOf<M>,
     timeoutMs = callTimeoutMs,
-  ): Promise<Awaited<ReturnType<ShardCalls[M]>>> {
-    const result = this.#transport.call(address, method, argument, timeoutMs);
-    return result as Promise<Awaited<ReturnType<ShardCalls[M]>>>;
+  ): Promise<ResponseOf<M>> {
+    return checkedResponse(method, await this.#transport.call(address, method, request, timeoutMs));
   }
 }

@@ -62,7 +62,7 @@ async function takeNextStep(peers: ShardPeers): Promise<unknown> {
   try {
     if (leader === null) throw new Error('it has no leader');
     const address = peers.addressOf(machineOf(leader), shard);
-    peers.learn(await peers.call(address, 'takeStep', step, stepTimeoutMs));
+    peers.merge(await peers.call(address, 'takeStep', step, stepTimeoutMs));
     const from = replaced === null ? null : machineOf(replaced);
     return { state: 'progressed', shard, step: type, machine: machineOf(member), from };
   } catch (error) {

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
 import { User, Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
+import { pause } from '@kiwi/kernel';
+import type { Timers } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
 import type { SharedUsers } from '@kiwi/redis-server';
 import type { Replica } from '@kiwi/replica';
-import type { UsersAnswer } from './shard-calls.ts';
+import type { UsersAnswer } from './control/control-messages.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** A process that has missed the notice of a change finds it within this time. */
@@ -17,12 +18,14 @@ const unreachable = 'CLUSTERDOWN Shard 0, which keeps the users, does not answer
 export class UsersCopy implements SharedUsers {
   readonly copy = new Users();
   readonly #peers: ShardPeers;
+  readonly #clock: Timers;
   #index = 0;
   #digest = '';
   #adoptions = 0;
 
-  constructor(peers: ShardPeers) {
+  constructor(peers: ShardPeers, clock: Timers) {
     this.#peers = peers;
+    this.#clock = clock;
     // Nobody may do anything until the real users are known.
     this.copy.set(new User('default'));
   }
@@ -34,7 +37,7 @@ export class UsersCopy implements SharedUsers {
   async keepFresh(): Promise<never> {
     for (;;) {
       await this.refresh();
-      await pause(this.areKnown ? refreshMs : firstRefreshMs);
+      await pause(this.#clock, this.areKnown ? refreshMs : firstRefreshMs);
     }
   }
 

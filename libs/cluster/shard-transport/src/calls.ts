@@ -1,3 +1,4 @@
+import type { Cancel, Timers } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 
 /** The largest message has all users of a cluster. */
@@ -8,19 +9,28 @@ export type CallHandler = (method: string, argument: unknown) => unknown;
 
 /** A call is a stream with one line of JSON in each direction. */
 export async function makeCall(
+  clock: Timers,
   stream: ShardStream,
   request: readonly [method: string, argument: unknown],
   timeoutMs: number,
 ): Promise<unknown> {
   send(stream, request);
-  const { result, error } = await receive<{ result?: unknown; error?: string }>(stream, timeoutMs);
+  const { result, error } = await receive<{ result?: unknown; error?: string }>(
+    clock,
+    stream,
+    timeoutMs,
+  );
   if (error !== undefined) throw new Error(error);
   return result;
 }
 
-export async function answerCall(stream: ShardStream, handle: CallHandler): Promise<void> {
+export async function answerCall(
+  clock: Timers,
+  stream: ShardStream,
+  handle: CallHandler,
+): Promise<void> {
   try {
-    const [method, argument] = await receive<[string, unknown]>(stream, 60_000);
+    const [method, argument] = await receive<[string, unknown]>(clock, stream, 60_000);
     send(stream, { result: await handle(method, argument) });
   } catch (error) {
     send(stream, { error: (error as Error).message });
@@ -32,13 +42,15 @@ function send(stream: ShardStream, message: unknown): void {
   stream.write(Buffer.from(`${JSON.stringify(message)}\n`));
 }
 
-async function receive<T>(stream: ShardStream, timeoutMs: number): Promise<T> {
+async function receive<T>(clock: Timers, stream: ShardStream, timeoutMs: number): Promise<T> {
   const chunks: Uint8Array[] = [];
-  let timer: NodeJS.Timeout | undefined;
+  let cancelTimeout: Cancel | undefined;
   try {
     await new Promise<void>((resolve, reject) => {
       let bytes = 0;
-      timer = setTimeout(() => reject(new Error('it did not answer in time')), timeoutMs);
+      cancelTimeout = clock.schedule(timeoutMs, () =>
+        reject(new Error('it did not answer in time')),
+      );
       stream.listen({
         data: (chunk) => {
           chunks.push(chunk);
@@ -53,7 +65,7 @@ async function receive<T>(stream: ShardStream, timeoutMs: number): Promise<T> {
     stream.abort();
     throw error;
   } finally {
-    clearTimeout(timer);
+    cancelTimeout?.();
   }
   return JSON.parse(Buffer.concat(chunks).toString()) as T;
 }

@@ -15,7 +15,7 @@ export const frameKind = {
 
 const headerBytes = 10;
 
-/** As a byte string (latin1). */
+/** Returns the header as a byte string (latin1). */
 export function frameHeader(kind: number, stream: number, length: number): string {
   const high = Math.floor(stream / 2 ** 24);
   // prettier-ignore

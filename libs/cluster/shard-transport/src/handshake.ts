@@ -1,13 +1,14 @@
-import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { proofOf, provenSecret } from '@kiwi/kernel';
 
 /** The first bytes of a link. The very first tells it from the other protocols on a port. */
 const linkPreface = '\x01kiwi-shards/1 ';
 
 const lineBytesMax = 1024;
+export const nonceBytes = 16;
 
 export interface LinkIdentity {
-  /** Empty while it is unknown. */
+  /** The id is empty while it is unknown. */
   readonly clusterId: string;
   readonly shardCount: number;
   /** The shard of this process. */
@@ -24,24 +25,24 @@ export interface LinkIdentity {
  * @throws Error that says why the other side is not a process of this cluster
  */
 export async function shakeHands(
-  socket: Socket,
+  socket: Duplex,
   own: LinkIdentity,
   dialedShard: number | null,
+  randomNonce: Buffer,
 ): Promise<void> {
-  const nonce = randomBytes(16).toString('hex');
+  const nonce = randomNonce.toString('hex');
   const greeting = `${linkPreface}${nonce} ${own.shard} ${own.shardCount} ${own.clusterId}`;
   socket.write(`${greeting}\n`, 'latin1');
   const answer = await readLine(socket);
   checkGreeting(answer, own, dialedShard);
   const isDialing = dialedShard !== null;
   const both = isDialing ? `${greeting}\n${answer}` : `${answer}\n${greeting}`;
-  const proofsOf = (byDialer: boolean) =>
-    own.secrets.map((key) => createHmac('sha256', key).update(`${byDialer} ${both}`).digest('hex'));
-  const prove = () => socket.write(`${proofsOf(isDialing).join(' ')}\n`);
+  const proofs = own.secrets.map((key) => proofOf(key, `${isDialing} ${both}`).toString('hex'));
+  const prove = () => socket.write(`${proofs.join(' ')}\n`);
   // The dialer proves first, so that a stranger gets nothing to guess the secret from.
   if (isDialing) prove();
-  const given = (await readLine(socket)).split(' ');
-  if (!proofsOf(!isDialing).some((proof) => given.some((one) => isSame(one, proof)))) {
+  const given = (await readLine(socket)).split(' ').map((hex) => Buffer.from(hex, 'hex'));
+  if (provenSecret(own.secrets, `${!isDialing} ${both}`, given) === null) {
     socket.write('\n');
     throw new Error('it has another cluster.secret');
   }
@@ -62,13 +63,8 @@ function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | nu
   }
 }
 
-function isSame(one: string, other: string): boolean {
-  if (one.length !== other.length) return false;
-  return timingSafeEqual(Buffer.from(one, 'latin1'), Buffer.from(other, 'latin1'));
-}
-
 /** Leaves the socket paused, with everything after the line. */
-function readLine(socket: Socket): Promise<string> {
+function readLine(socket: Duplex): Promise<string> {
   return new Promise((resolve, reject) => {
     let line = '';
     const onClose = () => reject(socket.errored ?? new Error('it closed the connection'));

@@ -1,3 +1,4 @@
+import type { Clock } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import { FrameReader, frameHeader, frameKind } from './frames.ts';
 import { LinkStream } from './link-stream.ts';
@@ -16,14 +17,16 @@ const moreTurnsMax = 3;
 export class Link implements StreamCarrier {
   readonly #streams = new Map<number, LinkStream>();
   readonly #reader: FrameReader;
-  /** Null until the connection is ready. */
+  readonly #atEndOfTurn: Clock['atEndOfTurn'];
+  /** It is null until the connection is ready. */
   #write: ((frames: string) => void) | null = null;
   #unflushed: LinkStream[] = [];
   #output = '';
   #isFlushDue = false;
   #lastId = 0;
 
-  constructor(onStream: (stream: ShardStream, purpose: StreamPurpose) => void) {
+  constructor(clock: Clock, onStream: (stream: ShardStream, purpose: StreamPurpose) => void) {
+    this.#atEndOfTurn = clock.atEndOfTurn;
     this.#reader = new FrameReader({
       data: (id, bytes) => this.#streams.get(id)?.received(bytes),
       signal: (kind, id, amount) => {
@@ -83,14 +86,14 @@ export class Link implements StreamCarrier {
   #schedule(): void {
     if (this.#isFlushDue || this.#write === null) return;
     this.#isFlushDue = true;
-    setImmediate(() => this.#flush(0, 1));
+    this.#atEndOfTurn(() => this.#flush(0, 1));
   }
 
   /** Waits another turn while more streams join, because a turn is cheaper than a write. */
   #flush(turns: number, streamsBefore: number): void {
     const streams = this.#unflushed.length;
     if (streams > streamsBefore && turns < moreTurnsMax) {
-      setImmediate(() => this.#flush(turns + 1, streams));
+      this.#atEndOfTurn(() => this.#flush(turns + 1, streams));
       return;
     }
     for (const stream of this.#unflushed) stream.flush();

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { realClock, realRandomness } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import type { LinkIdentity } from './handshake.ts';
 import { ShardTransport } from './shard-transport.ts';
@@ -14,6 +15,9 @@ let onSession: (stream: ShardStream) => void;
 
 function transportOf(identity: Partial<LinkIdentity> = {}): ShardTransport {
   const transport = new ShardTransport({
+    clock: realClock,
+    random: realRandomness,
+    connect: ({ host, port }) => connect(port, host),
     identity: () => ({ clusterId: 'c', shardCount: 2, shard: 0, secrets: ['s'], ...identity }),
     secureContext: () => null,
     onSession: (stream) => onSession(stream),

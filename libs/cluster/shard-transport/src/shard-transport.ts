@@ -1,11 +1,11 @@
-import { connect as connectPlain, isIP } from 'node:net';
-import type { Socket } from 'node:net';
-import { connect as connectEncrypted } from 'node:tls';
+import type { Duplex } from 'node:stream';
 import type { SecureContext } from 'node:tls';
+import { repeat } from '@kiwi/kernel';
+import type { Clock, Randomness } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import { answerCall, makeCall } from './calls.ts';
 import type { CallHandler } from './calls.ts';
-import { shakeHands } from './handshake.ts';
+import { nonceBytes, shakeHands } from './handshake.ts';
 import type { LinkIdentity } from './handshake.ts';
 import { Link } from './link.ts';
 
@@ -26,15 +26,31 @@ export interface LinkAddress {
   readonly isLocal: boolean;
 }
 
+/** The part of a socket that a link uses. */
+export interface LinkSocket extends Duplex {
+  readonly remoteAddress?: string | undefined;
+  readonly localAddress?: string | undefined;
+  setNoDelay(isOn: boolean): unknown;
+  destroySoon(): void;
+}
+
 export interface ShardTransportOptions {
-  /** Called for each handshake. */
+  readonly clock: Clock;
+  readonly random: Randomness;
+  /** Dials another process. The transport writes to the socket before it is connected. */
+  readonly connect: (target: {
+    readonly host: string;
+    readonly port: number;
+    readonly tls: { readonly secureContext: SecureContext } | null;
+  }) => LinkSocket;
+  /** Each handshake asks for it anew. */
   readonly identity: () => LinkIdentity;
-  /** Null for connections without TLS. */
+  /** Returns null for connections without TLS. */
   readonly secureContext: () => SecureContext | null;
   /** Receives the streams that other processes open. */
   readonly onSession: (stream: ShardStream) => void;
   readonly onCall: CallHandler;
-  /** Called when a link fails for another reason than the last time. */
+  /** It is called when a link fails for another reason than the last time. */
   readonly onFailure: (address: LinkAddress, reason: string) => void;
 }
 
@@ -43,7 +59,7 @@ export class ShardTransport {
   readonly #options: ShardTransportOptions;
   readonly #links = new Map<string, Link>();
   readonly #failures = new Map<string, { readonly reason: string; readonly atMs: number }>();
-  readonly #sockets = new Set<Socket>();
+  readonly #sockets = new Set<LinkSocket>();
 
   constructor(options: ShardTransportOptions) {
     this.#options = options;
@@ -61,7 +77,8 @@ export class ShardTransport {
     timeoutMs: number,
   ): Promise<unknown> {
     try {
-      return await makeCall(this.#linkTo(address).open('call'), [method, argument], timeoutMs);
+      const stream = this.#linkTo(address).open('call');
+      return await makeCall(this.#options.clock, stream, [method, argument], timeoutMs);
     } catch (error) {
       const failure = this.#failures.get(keyOf(address));
       if (failure === undefined) throw error;
@@ -71,11 +88,12 @@ export class ShardTransport {
 
   /** Whether the last link to a process has failed a short time ago. */
   hasFailed(address: LinkAddress): boolean {
-    return performance.now() - (this.#failures.get(keyOf(address))?.atMs ?? -Infinity) < failureMs;
+    const failedAtMs = this.#failures.get(keyOf(address))?.atMs ?? -Infinity;
+    return this.#options.clock.now() - failedAtMs < failureMs;
   }
 
   /** Takes over a connection that begins with the byte 1. */
-  attach(socket: Socket): void {
+  attach(socket: LinkSocket): void {
     const link = this.#newLink();
     void this.#run(link, socket, null).then(() => link.lost());
   }
@@ -96,9 +114,10 @@ export class ShardTransport {
   }
 
   #newLink(): Link {
-    return new Link((stream, purpose) => {
-      if (purpose === 'session') this.#options.onSession(stream);
-      else void answerCall(stream, this.#options.onCall);
+    const { clock, onSession, onCall } = this.#options;
+    return new Link(clock, (stream, purpose) => {
+      if (purpose === 'session') onSession(stream);
+      else void answerCall(clock, stream, onCall);
     });
   }
 
@@ -114,21 +133,18 @@ export class ShardTransport {
   async #dial(link: Link, address: LinkAddress): Promise<void> {
     const { host, port } = address;
     const secureContext = this.#options.secureContext();
-    const name = isIP(host) === 0 ? { servername: host } : {};
-    const socket =
-      secureContext === null
-        ? connectPlain({ host, port })
-        : connectEncrypted({ host, port, secureContext, ...name });
+    const socket = this.#options.connect({ host, port, tls: secureContext && { secureContext } });
     const reason = await this.#run(link, socket, address);
     const key = keyOf(address);
     if (this.#failures.get(key)?.reason !== reason) this.#options.onFailure(address, reason);
-    this.#failures.set(key, { reason, atMs: performance.now() });
+    this.#failures.set(key, { reason, atMs: this.#options.clock.now() });
     this.#links.delete(key);
     link.lost();
   }
 
   /** Carries a link until the connection ends. Resolves with the reason. */
-  async #run(link: Link, socket: Socket, dialed: LinkAddress | null): Promise<string> {
+  async #run(link: Link, socket: LinkSocket, dialed: LinkAddress | null): Promise<string> {
+    const { clock, random, identity } = this.#options;
     this.#sockets.add(socket);
     const closed = new Promise((resolve) => socket.once('close', resolve));
     socket.on('error', () => undefined).on('end', () => socket.destroy());
@@ -136,12 +152,12 @@ export class ShardTransport {
     const isLocal = dialed?.isLocal ?? socket.remoteAddress === socket.localAddress;
     const pingsMax = isLocal ? silentLocalPingsMax : silentPingsMax;
     let silentPings = 0;
-    const pings = setInterval(() => {
+    const stopPings = repeat(clock, pingIntervalMs, () => {
       if (++silentPings > pingsMax) socket.destroy(new Error('it does not answer'));
       else link.ping();
-    }, pingIntervalMs);
+    });
     try {
-      await shakeHands(socket, this.#options.identity(), dialed?.shard ?? null);
+      await shakeHands(socket, identity(), dialed?.shard ?? null, random.bytes(nonceBytes));
       if (dialed !== null) this.#failures.delete(keyOf(dialed));
       link.connected((frames) => socket.write(frames, 'latin1'));
       socket.on('data', (chunk: Buffer) => {
@@ -154,7 +170,7 @@ export class ShardTransport {
     } catch (error) {
       return (error as Error).message;
     } finally {
-      clearInterval(pings);
+      stopPings();
       this.#sockets.delete(socket);
       socket.destroySoon();
     }

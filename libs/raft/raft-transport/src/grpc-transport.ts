@@ -109,6 +109,8 @@ export class GrpcTransport implements Transport {
       grpcBytesMax: messageBytesMax + grpcSlackBytes,
       ...(requestBytesMax !== undefined && { requestBytesMax }),
       logger: this.#settings.logger,
+      clock: this.#settings.clock,
+      grpc: this.#settings.grpc,
       reflection: options.reflection ?? true,
     });
     this.server.addService(this.#services.raft, this.#incoming.raftService);

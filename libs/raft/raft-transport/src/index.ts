@@ -7,6 +7,16 @@ export type {
   PeerStatus,
   TransportStatus,
 } from './grpc-transport.ts';
+export type {
+  GrpcChannel,
+  GrpcEndpoint,
+  GrpcNetwork,
+  GrpcStream,
+  SignSender,
+  SignSenderOptions,
+  SignTarget,
+} from './network/grpc-network.ts';
+export { systemGrpc } from './network/system-grpc.ts';
 export { GrpcServer } from './server/grpc-server.ts';
 export type { GrpcServerOptions } from './server/grpc-server.ts';
 export { defaultLimits, defaultTiming, messageBytesCeiling } from './transport-options.ts';

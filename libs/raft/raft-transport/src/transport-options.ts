@@ -1,11 +1,13 @@
+import { randomBytes } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 import { credentials } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import { ConfigError, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { systemRandom } from '@kiwi/raft-core';
+import { systemRandom, unrefClock } from '@kiwi/raft-core';
 import type { Clock, NodeId, Random } from '@kiwi/raft-core';
-import { unrefClock } from '@kiwi/raft-core';
+import type { GrpcNetwork } from './network/grpc-network.ts';
+import { systemGrpc } from './network/system-grpc.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -96,7 +98,7 @@ export interface GrpcTransportOptions {
   readonly listen?: { readonly host: string; readonly port: number };
   /** Whether gRPC clients can ask for the services and their messages. Default: true. */
   readonly reflection?: boolean;
-  /** For each connection to a peer, so that certificates can change. Default: plain ones. */
+  /** It is called for each connection to a peer, so certificates can change. Default: no TLS. */
   readonly credentials?: () => ChannelCredentials;
   /**
    * The secrets of the cluster, read at each handshake, so they can be exchanged while the nodes
@@ -118,12 +120,16 @@ export interface GrpcTransportOptions {
   readonly logger?: Logger;
   readonly clock?: Clock;
   readonly random?: Random;
+  /** Returns the bytes of nonces and tokens, which nobody may be able to guess. */
+  readonly randomBytes?: (count: number) => Buffer;
+  /** Replaces gRPC's connections, as a simulator does. Default: `systemGrpc`. */
+  readonly grpc?: GrpcNetwork;
 }
 
 /** The options with all defaults. */
 export interface TransportSettings {
   readonly id: NodeId;
-  /** May become known while the node runs. */
+  /** The id may become known while the node runs. */
   clusterId: string;
   readonly address: string;
   readonly credentials: () => ChannelCredentials;
@@ -136,6 +142,8 @@ export interface TransportSettings {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly random: Random;
+  readonly randomBytes: (count: number) => Buffer;
+  readonly grpc: GrpcNetwork;
 }
 
 export const defaultLimits: TransportLimits = {
@@ -194,6 +202,8 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     logger: options.logger ?? silentLogger,
     clock: options.clock ?? unrefClock,
     random: options.random ?? systemRandom,
+    randomBytes: options.randomBytes ?? randomBytes,
+    grpc: options.grpc ?? systemGrpc,
   };
 }
 

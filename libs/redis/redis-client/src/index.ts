@@ -1,7 +1,7 @@
 export { connect, needsPassword } from './connect.ts';
 export { logIn, LoginError } from './log-in.ts';
 export type { Credentials } from './log-in.ts';
-export { openSocket } from './open-socket.ts';
+export { connectSocket, dialWith, openSocket } from './open-socket.ts';
 export type { Dial, Endpoint } from './open-socket.ts';
 export { RedisClient, ReplyError } from './redis-client.ts';
 export { hostAndPort, isServerUrl, parseServerAddress } from './server-address.ts';

@@ -15,16 +15,33 @@ export interface Endpoint {
 /** Opens a connection. A simulator can replace {@link openSocket} with its own. */
 export type Dial = (endpoint: Endpoint, signal?: AbortSignal) => Promise<Duplex>;
 
-/** Rejects when the connection fails or `signal` aborts. The signal also ends it later. */
-export async function openSocket(
-  { host, port, tls }: Endpoint,
-  signal?: AbortSignal,
-): Promise<Socket> {
-  signal?.throwIfAborted();
+type DialedSocket = Duplex & { setNoDelay(noDelay: boolean): unknown };
+
+/** Begins to connect. The socket emits `connect` (`secureConnect` with TLS) or `error`. */
+export function connectSocket({ host, port, tls }: Endpoint): Socket {
+  if (tls === null) return connectPlain({ host, port });
   // TLS does not allow an IP address as the name of a server.
-  const name = isIP(host) === 0 ? { servername: host } : {};
-  const socket =
-    tls === null ? connectPlain({ host, port }) : connectEncrypted({ host, port, ...name, ...tls });
+  return connectEncrypted({ host, port, ...(isIP(host) === 0 && { servername: host }), ...tls });
+}
+
+/** Rejects when the connection fails or `signal` aborts. The signal also ends it later. */
+export const openSocket = dialWith(connectSocket);
+
+/** Returns a function like {@link openSocket} that gets its sockets from `connect`. */
+export function dialWith<S extends DialedSocket>(
+  connect: (endpoint: Endpoint) => S,
+): (endpoint: Endpoint, signal?: AbortSignal) => Promise<S> {
+  return async (endpoint, signal) => {
+    signal?.throwIfAborted();
+    return untilConnected(connect(endpoint), endpoint, signal);
+  };
+}
+
+async function untilConnected<S extends DialedSocket>(
+  socket: S,
+  { tls }: Endpoint,
+  signal: AbortSignal | undefined,
+): Promise<S> {
   socket.setNoDelay(true);
   const abort = () => socket.destroy(signal?.reason as Error);
   signal?.addEventListener('abort', abort, { once: true });

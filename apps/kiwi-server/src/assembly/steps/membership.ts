@@ -1,9 +1,14 @@
-import { ClusterAdmin, GrpcRemoteNodes } from '@kiwi/admin-api';
+import { ClusterAdmin } from '@kiwi/admin-api';
 import type { AdminPort } from '@kiwi/admin-api';
 import { otherAddresses } from '@kiwi/cluster-config';
 import { LastAddress } from '@kiwi/data-directory';
-import { basicAuthorization, memberProof } from '@kiwi/listener';
-import { adminDefinition, ClusterJoiner, ClusterView, ReturningMember } from '@kiwi/membership';
+import {
+  adminDefinition,
+  ClusterJoiner,
+  ClusterView,
+  remoteNodes,
+  ReturningMember,
+} from '@kiwi/membership';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusParts } from './consensus.ts';
 import type { TransportParts } from './transport.ts';
@@ -27,11 +32,7 @@ export async function assembleMembership(
 ): Promise<MembershipParts> {
   const { configuration, world, logger, data, founding, shard, self } = node;
   const adminMethods = adminDefinition();
-  const remote = new GrpcRemoteNodes(adminMethods, {
-    credentials,
-    authorization: () => basicAuthorization(password()),
-    memberProof: () => memberProof(secrets.current.accepted, world.clock.wallClock()),
-  });
+  const remote = remoteNodes({ credentials, secrets, password }, world, adminMethods);
   const clusterAdmin = new ClusterAdmin({
     consensus: raft,
     remote,
@@ -48,6 +49,7 @@ export async function assembleMembership(
     remote,
     self,
     logger: logger.child({ component: 'join' }),
+    clock: world.clock,
   });
 
   const lastAddress = await LastAddress.open(configuration.dataDirectory, world.disk);
@@ -60,6 +62,7 @@ export async function assembleMembership(
     transport,
     seeds: () => [...otherAddresses(configuration), ...(shard?.otherAddresses ?? [])],
     logger: logger.child({ component: 'join' }),
+    clock: world.clock,
   });
   return { adminMethods, clusterAdmin, control, view, joiner, returning };
 }

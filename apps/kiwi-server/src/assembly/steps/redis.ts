@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { BacklogFile, dataFiles, isProtected } from '@kiwi/data-directory';
-import { AclFile, algorithmsOf, FailedLogins } from '@kiwi/listener';
+import { AclFile, algorithmsOf, FailedLogins, redisDial } from '@kiwi/listener';
 import { clusterControl } from '@kiwi/membership';
 import { FullSyncFiles } from '@kiwi/migration';
 import { raftParameters, RedisNodeView } from '@kiwi/node-status';
@@ -63,8 +63,12 @@ export async function assembleRedis(
     logger: logger.child({ component: 'redis' }),
     clock: world.clock,
     random: world.random,
-    ...(settings.aclFile !== '' && { userFile: new AclFile(settings.aclFile) }),
-    usersRecord: new AclFile(resolve(configuration.machineDirectory, dataFiles.configuredUsers)),
+    ...(settings.aclFile !== '' && { userFile: new AclFile(world.disk, settings.aclFile) }),
+    usersRecord: new AclFile(
+      world.disk,
+      resolve(configuration.machineDirectory, dataFiles.configuredUsers),
+    ),
+    dial: redisDial(world.network),
     sourceTls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
     onAuthenticationFailed: (client, user) => failedLogins.record(client, user),
   });

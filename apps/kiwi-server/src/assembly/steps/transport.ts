@@ -33,19 +33,24 @@ export async function assembleTransport(
     predecessor?.certificates ??
     (configuration.tls.certificate === ''
       ? null
-      : await Certificates.open(configuration.tls, logger.child({ component: 'tls' })));
+      : await Certificates.open(configuration.tls, logger.child({ component: 'tls' }), world));
   const ofMembers = configuration.tls.members ? certificates : null;
   const credentials = memberCredentials(ofMembers && (() => ofMembers.context));
-  const secrets = await ClusterSecrets.open(cluster, logger.child({ component: 'transport' }));
+  const transportLog = logger.child({ component: 'transport' });
+  const secrets = await ClusterSecrets.open(cluster, transportLog, world);
   const clusterId = await ClusterIdFile.open(configuration.dataDirectory, world.disk);
   const transport = new GrpcTransport({
+    grpc: world.network.grpc,
+    clock: world.clock,
+    random: world.random,
+    randomBytes: world.random.bytes,
     credentials,
     clusterId: clusterId.id,
     secrets: () => secrets.current,
     accepts: (peer) => listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
     id: nodeId,
     address: self.address,
-    logger: logger.child({ component: 'transport' }),
+    logger: transportLog,
     reflection: server.grpcReflection,
     limits: { messageBytesMax: messageBytesCeiling, requestBytesMax: adminRequestBytesMax },
     timing: { pingIntervalMs: cluster.heartbeatIntervalMs },

@@ -11,6 +11,7 @@ import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
 import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
 import { realWorld } from '../../assembly/world.ts';
+import type { World } from '../../assembly/world.ts';
 import { onHangUp, stopSignal } from '../../signals.ts';
 import { stopServer } from '../../stop-server.ts';
 
@@ -36,34 +37,44 @@ async function runAs(start: StartMessage): Promise<void> {
   process.argv.splice(2, Infinity, ...start.argv);
   const root = createLogger(start.configuration.log);
   const logger = root.child({ shard: start.shard });
-  const node = new ShardNode(start, tellSupervisor, logger);
+  const world = realWorld();
+  const node = new ShardNode(start, tellSupervisor, logger, world);
   let isFromSupervisor = false;
-  node.peers.onNews(() => isFromSupervisor || tellSupervisor({ type: 'map', map: node.map }));
+  node.peers.onMapChanged(() => isFromSupervisor || tellSupervisor({ type: 'map', map: node.map }));
   process.on('message', (message: SupervisorMessage) => {
     isFromSupervisor = true;
-    if (message.type === 'map') node.peers.learn(message.map);
+    if (message.type === 'map') node.peers.merge(message.map);
     else if (message.type === 'log') Object.assign(root, message.log);
     isFromSupervisor = false;
   });
-  await serve(start, node, logger).finally(() => root.close());
+  await serve(start, node, logger, world).finally(() => root.close());
 }
 
 /** Serves until a signal arrives or the node fails. A removed member makes room for a new one. */
-async function serve(start: StartMessage, node: ShardNode, logger: Logger): Promise<void> {
+async function serve(
+  start: StartMessage,
+  node: ShardNode,
+  logger: Logger,
+  world: World,
+): Promise<void> {
   const { shard, configuration } = start;
   const signal = stopSignal();
   const loading = new LoadingWatch();
   const stored = await storedMemberIds(configuration.dataDirectory, shard);
   const nextMember = () =>
     memberConfiguration(start, node.map, Math.max(node.dueMemberId, ...stored));
-  const starting = KiwiServer.start(nextMember(), logger, realWorld(), node);
+  const starting = KiwiServer.start(nextMember(), logger, world, node);
   const first = await Promise.race([signal, loading.exceeded, starting]);
   if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
   void first.loaded.then(() => loading.stop());
   setInterval(() => node.tick(), tickMs);
   void node.users.keepFresh();
-  if (shard === 0) new Gossip(node.peers, otherAddresses(configuration), logger).start();
-  const failed = Promise.race([loading.exceeded, watchForLostData(node, nextMember, logger)]);
+  if (shard === 0)
+    new Gossip(node.peers, otherAddresses(configuration), logger, world.clock).start();
+  const failed = Promise.race([
+    loading.exceeded,
+    watchForLostData(node, nextMember, logger, world),
+  ]);
   tellSupervisor({ type: 'listening' });
   for (let server = first; ; server = await server.replaceBy(nextMember())) {
     await deleteFormerMembers(start, logger);
@@ -81,12 +92,13 @@ async function watchForLostData(
   node: ShardNode,
   member: () => Configuration,
   logger: Logger,
+  world: World,
 ): Promise<Error> {
   for (; ; await pause(tickMs)) {
     const { machines } = node.map;
     try {
       const isDue = machines.length > node.askedMachines.length && !node.hasData;
-      if (isDue) await assertNoDataLost(member(), logger);
+      if (isDue) await assertNoDataLost(member(), logger, world);
     } catch (error) {
       if (!node.hasData) return error as Error;
     }

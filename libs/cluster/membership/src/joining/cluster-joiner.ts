@@ -1,7 +1,7 @@
 import { ClusterError } from '@kiwi/admin-api';
 import type { GrpcRemoteNodes } from '@kiwi/admin-api';
 import type { MemberAddress } from '@kiwi/cluster-config';
-import type { Logger } from '@kiwi/kernel';
+import type { Cancel, Logger, Timers } from '@kiwi/kernel';
 import type { RaftNode } from '@kiwi/raft-core';
 
 /** Delay between two rounds. It doubles up to the maximum. */
@@ -14,7 +14,8 @@ export class ClusterJoiner {
   readonly #remote: GrpcRemoteNodes;
   readonly #self: MemberAddress;
   readonly #logger: Logger;
-  #timer: NodeJS.Timeout | null = null;
+  readonly #clock: Timers;
+  #cancelRetry: Cancel | null = null;
   #stopped = false;
   /** Why the last attempt failed, or null. */
   refusal: string | null = null;
@@ -24,11 +25,13 @@ export class ClusterJoiner {
     remote: GrpcRemoteNodes;
     self: MemberAddress;
     logger: Logger;
+    clock: Timers;
   }) {
     this.#raft = options.raft;
     this.#remote = options.remote;
     this.#self = options.self;
     this.#logger = options.logger;
+    this.#clock = options.clock;
   }
 
   /** Asks repeatedly until this node is a member. Logs each rejection. */
@@ -40,19 +43,19 @@ export class ClusterJoiner {
         this.refusal = error.message;
         this.#logger.warn('join_failed', { reason: error.message });
         const next = Math.min(2 * retryMs, retryMaxMs);
-        this.#timer = setTimeout(() => this.start(seeds, next), retryMs);
+        this.#cancelRetry = this.#clock.schedule(retryMs, () => this.start(seeds, next));
       },
     );
   }
 
   stop(): void {
     this.#stopped = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#cancelRetry?.();
   }
 
   /**
-   * Asks the nodes at these addresses in turn until one adds this node. @throws ClusterError of the
-   * last one
+   * Asks the nodes at these addresses in turn until one adds this node.
+   * @throws ClusterError of the last one
    */
   async join(addresses: readonly string[]): Promise<void> {
     if (this.#isMember()) {

@@ -2,7 +2,8 @@ import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { remoteNodes } from './remote-nodes.ts';
+import type { NodeWorld } from '@kiwi/listener';
+import { remoteNodesBeforeStart } from './remote-nodes.ts';
 
 /**
  * Checks that a node without data is new and has not lost its disk. After such a loss it must not
@@ -14,9 +15,10 @@ import { remoteNodes } from './remote-nodes.ts';
 export async function assertNoDataLost(
   configuration: Configuration,
   logger: Logger,
+  world: NodeWorld,
 ): Promise<void> {
   const { cluster, dataDirectory } = configuration;
-  const remote = await remoteNodes(configuration, logger);
+  const remote = await remoteNodesBeforeStart(configuration, logger, world);
   const answers = await Promise.all(
     otherAddresses(configuration).map((address) => remote.identify(address).catch(() => null)),
   );

@@ -1,13 +1,12 @@
-import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { RebuiltMark, syncDirectory } from '@kiwi/data-directory';
-import { StorageError } from '@kiwi/kernel';
+import { dataFiles, folderPrefixes, RebuiltMark } from '@kiwi/data-directory';
+import { pause, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import type { NodeWorld } from '@kiwi/listener';
 import { AuditLog } from '@kiwi/observability';
-import { remoteNodes } from './remote-nodes.ts';
+import { remoteNodesBeforeStart } from './remote-nodes.ts';
 
 const retryMs = 1_000;
 
@@ -23,16 +22,17 @@ export async function rebuildFromPeers(
   configuration: Configuration,
   damage: StorageError,
   logger: Logger,
+  world: NodeWorld,
 ): Promise<void> {
   const { dataDirectory, cluster } = configuration;
   const peers = otherAddresses(configuration);
   if (peers.length === 0) throw withAdvice(damage, 'Restore a backup: there is no other member.');
   logger.error('data_damaged', { error: damage, dataDirectory });
-  await askUntilAgreed(peers, configuration, logger);
+  await askUntilAgreed(peers, configuration, logger, world);
   // Leave the mark before moving the data. Without it, a node that dies in between would start with
   // the members of its configuration.
-  await new RebuiltMark(dataDirectory).leave(cluster.nodeId);
-  const movedTo = await putAside(dataDirectory);
+  await new RebuiltMark(dataDirectory, world.disk).leave(cluster.nodeId);
+  const movedTo = await putAside(world, dataDirectory);
   const nodeId = String(cluster.nodeId);
   new AuditLog(logger).record('recovery_started', { nodeId, damage: damage.code, movedTo });
 }
@@ -47,9 +47,10 @@ async function askUntilAgreed(
   peers: readonly string[],
   configuration: Configuration,
   logger: Logger,
+  world: NodeWorld,
 ): Promise<void> {
   const { nodeId } = configuration.cluster;
-  const remote = await remoteNodes(configuration, logger);
+  const remote = await remoteNodesBeforeStart(configuration, logger, world);
   for (;;) {
     for (const peer of peers) {
       try {
@@ -59,21 +60,21 @@ async function askUntilAgreed(
         logger.warn('rebuild_refused', { peer, error });
       }
     }
-    await pause(retryMs);
+    await pause(world.clock, retryMs);
   }
 }
 
-async function putAside(dataDirectory: string): Promise<string> {
-  const stamp = new Date().toISOString().replaceAll(/[:.]/g, '-');
-  const aside = join(dataDirectory, `damaged-${stamp}`);
-  await mkdir(aside);
-  for (const name of ['log', 'checkpoint']) {
-    await rename(join(dataDirectory, name), join(aside, name)).catch(
-      (error: NodeJS.ErrnoException) => {
+async function putAside({ disk, clock }: NodeWorld, dataDirectory: string): Promise<string> {
+  const stamp = new Date(clock.wallClock()).toISOString().replaceAll(/[:.]/g, '-');
+  const aside = join(dataDirectory, `${folderPrefixes.damaged}${stamp}`);
+  await disk.createDirectory(aside);
+  for (const name of [dataFiles.log, dataFiles.checkpoint]) {
+    await disk
+      .rename(join(dataDirectory, name), join(aside, name))
+      .catch((error: NodeJS.ErrnoException) => {
         if (error.code !== 'ENOENT') throw error;
-      },
-    );
+      });
   }
-  await syncDirectory(dataDirectory);
+  await disk.syncDirectory(dataDirectory);
   return aside;
 }

@@ -2,22 +2,42 @@ import { GrpcRemoteNodes } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import { basicAuthorization, Certificates, ClusterSecrets, memberProof } from '@kiwi/listener';
+import type { NodeWorld } from '@kiwi/listener';
 import { memberCredentials } from '@kiwi/raft-transport';
 import { adminDefinition } from './admin-definition.ts';
 
-/** Access to other nodes before this node has started. */
-export async function remoteNodes(
+/** What a node shows to the admin service of another one. Each call reads it anew. */
+export interface CallerIdentity {
+  readonly credentials: ReturnType<typeof memberCredentials>;
+  readonly secrets: ClusterSecrets;
+  /** Returns `requirepass` as a byte string (latin1). */
+  readonly password: () => string;
+}
+
+/** Creates the client for the admin services of other nodes. */
+export function remoteNodes(
+  { credentials, secrets, password }: CallerIdentity,
+  { network, clock }: NodeWorld,
+  service = adminDefinition(),
+): GrpcRemoteNodes {
+  return new GrpcRemoteNodes(service, {
+    openChannel: (address) => network.grpc.openChannel(address, credentials()),
+    authorization: () => basicAuthorization(password()),
+    memberProof: () => memberProof(secrets.current.accepted, clock.wallClock()),
+  });
+}
+
+/** Creates that client for a node that has not started yet, from its configuration alone. */
+export async function remoteNodesBeforeStart(
   { cluster, server, tls }: Configuration,
   logger: Logger,
+  world: NodeWorld,
 ): Promise<GrpcRemoteNodes> {
-  const certificates = tls.members ? await Certificates.open(tls, logger) : null;
+  const certificates = tls.members ? await Certificates.open(tls, logger, world) : null;
   certificates?.stop();
-  const secrets = await ClusterSecrets.open(cluster, logger);
+  const secrets = await ClusterSecrets.open(cluster, logger, world);
   secrets.stop();
-  const requirepass = Buffer.from(server.requirepass, 'utf8').toString('latin1');
-  return new GrpcRemoteNodes(adminDefinition(), {
-    authorization: () => basicAuthorization(requirepass),
-    memberProof: () => memberProof(secrets.current.accepted, Date.now()),
-    credentials: memberCredentials(certificates === null ? null : () => certificates.context),
-  });
+  const credentials = memberCredentials(certificates && (() => certificates.context));
+  const password = () => Buffer.from(server.requirepass, 'utf8').toString('latin1');
+  return remoteNodes({ credentials, secrets, password }, world);
 }

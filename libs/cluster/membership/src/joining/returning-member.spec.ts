@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { ClusterRequest, NodeIdentity } from '@kiwi/admin-api';
 import { LastAddress } from '@kiwi/data-directory';
-import { silentLogger } from '@kiwi/kernel';
+import { realClock, silentLogger } from '@kiwi/kernel';
 import type { Membership } from '@kiwi/raft-core';
 import { ClusterView } from '../cluster-view.ts';
 import { ReturningMember } from './returning-member.ts';
@@ -76,6 +76,7 @@ describe('a member that no leader contacts', () => {
     member = new ReturningMember({
       raft,
       remote,
+      clock: realClock,
       transport,
       view,
       lastAddress,
@@ -87,14 +88,14 @@ describe('a member that no leader contacts', () => {
 
   it('changes nothing while no node knows a leader', async () => {
     answers.set('two:1', { nodeId: 2, members: [{ nodeId: 2, address: 'two:1', isSelf: true }] });
-    expect(await member.look()).toBe(false);
+    expect(await member.check()).toBe(false);
     expect([asked, view.isMember]).toEqual([[], true]);
   });
 
   it('asks the leader, found through any node, to record its new address', async () => {
     const follower = { ...leading([2, 'two:1'], [3, 'old:1']), nodeId: 2 };
     answers.set('seed:1', follower).set('one:1', leading([2, 'two:1'], [3, 'old:1']));
-    await member.look();
+    await member.check();
     expect(asked).toEqual([
       ['one:1', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
     ]);
@@ -104,7 +105,7 @@ describe('a member that no leader contacts', () => {
     const second = { ...leading([2, 'two:1'], [3, 'old:1']), nodeId: 2 };
     answers.set('seed:1', second).set('two:2', second);
     announced.set('2', 'two:2');
-    await member.look();
+    await member.check();
     expect(dialed).toEqual(['2 seed:1', '2 two:2']);
   });
 
@@ -112,14 +113,14 @@ describe('a member that no leader contacts', () => {
     answers.set('seed:1', { nodeId: 2, members: [] });
     answers.set('behind:1', { ...leading([2, 'behind:1'], [3, 'old:1']), nodeId: 2 });
     announced.set('2', 'behind:1');
-    await member.look();
+    await member.check();
     expect(dialed).toEqual([]);
   });
 
   it('asks a leader that has found it to record its new address', async () => {
     await lastAddress.note('old:1');
     status.leader = '1';
-    await member.look();
+    await member.check();
     expect(asked).toEqual([
       ['one:2', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
     ]);
@@ -129,17 +130,17 @@ describe('a member that no leader contacts', () => {
     await lastAddress.note('new:1');
     expect((await LastAddress.open(directory)).address).toBe('new:1');
     answers.set('one:1', leading([3, 'proxy:1']));
-    await member.look();
+    await member.check();
     expect(asked).toEqual([]);
   });
 
   it('counts as removed when the leader does not list it, until a leader contacts it', async () => {
     answers.set('one:1', leading([2, 'two:1']));
-    await member.look();
+    await member.check();
     expect(view.isMember).toBe(false);
     expect(view.absence).toContain('node 3 was removed from its cluster');
     status.leader = '1';
-    expect(await member.look()).toBe(true);
+    expect(await member.check()).toBe(true);
     expect(view.isMember).toBe(true);
   });
 });

@@ -1,13 +1,13 @@
 import type { ClusterRequest, NodeIdentity } from '@kiwi/admin-api';
 import type { LastAddress } from '@kiwi/data-directory';
-import type { Logger } from '@kiwi/kernel';
+import type { Cancel, Logger, Timers } from '@kiwi/kernel';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { ClusterView } from '../cluster-view.ts';
 
 /** Delay between two checks. It doubles up to the maximum while there is no leader. */
-const lookMinMs = 1_000;
-const lookMaxMs = 8_000;
+const checkMinMs = 1_000;
+const checkMaxMs = 8_000;
 
 export interface ReturningMemberOptions {
   readonly raft: { readonly status: Pick<RaftNode['status'], 'id' | 'leader'> };
@@ -23,6 +23,7 @@ export interface ReturningMemberOptions {
   /** Addresses where other members may be found, in addition to those in the log. */
   readonly seeds: () => readonly string[];
   readonly logger: Logger;
+  readonly clock: Timers;
 }
 
 /**
@@ -34,7 +35,7 @@ export interface ReturningMemberOptions {
  */
 export class ReturningMember {
   readonly #options: ReturningMemberOptions;
-  #timer: NodeJS.Timeout | null = null;
+  #cancelCheck: Cancel | null = null;
   #isStopped = false;
   #lastRefusal = '';
 
@@ -42,23 +43,22 @@ export class ReturningMember {
     this.#options = options;
   }
 
-  start(waitMs = lookMinMs): void {
+  start(waitMs = checkMinMs): void {
     if (this.#isStopped) return;
-    this.#timer = setTimeout(() => {
-      void this.look().then((isSettled) =>
-        this.start(isSettled ? lookMinMs : Math.min(2 * waitMs, lookMaxMs)),
+    this.#cancelCheck = this.#options.clock.schedule(waitMs, () => {
+      void this.check().then((isSettled) =>
+        this.start(isSettled ? checkMinMs : Math.min(2 * waitMs, checkMaxMs)),
       );
-    }, waitMs);
-    this.#timer.unref();
+    });
   }
 
   stop(): void {
     this.#isStopped = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#cancelCheck?.();
   }
 
   /** Finds the cause and corrects it if possible. Returns true when there is no problem. */
-  async look(): Promise<boolean> {
+  async check(): Promise<boolean> {
     const { raft, view, lastAddress } = this.#options;
     const { id, address } = view.self;
     const { leader } = raft.status;
@@ -68,7 +68,7 @@ export class ReturningMember {
         await this.#askOthers();
         return false;
       }
-      view.hearsOfLeader();
+      view.leaderHeard();
       if (view.find(String(id))?.address === address) await lastAddress.note(address);
       else if (leader === raft.status.id) await this.#askToBeMoved(address);
       else if ((lastAddress.address ?? address) !== address) {
@@ -89,7 +89,7 @@ export class ReturningMember {
     if (lost.length === 0) return;
     const configured = seeds();
     const announced = lost.flatMap(({ id }) => transport.announcedAddressOf(id) ?? []);
-    const look = async (address: string) => {
+    const probe = async (address: string) => {
       const identity = await remote.identify(address).catch(() => null);
       // A node that has lost its data has lost its votes, too.
       if (!identity?.members.some(({ nodeId }) => nodeId === view.self.id)) return;
@@ -99,7 +99,7 @@ export class ReturningMember {
       const peer = String(identity.nodeId);
       if (lost.some(({ id }) => id === peer)) transport.alsoDial(peer, address);
     };
-    await Promise.all(Array.from(new Set([...configured, ...announced]), look));
+    await Promise.all(Array.from(new Set([...configured, ...announced]), probe));
   }
 
   async #askOthers(): Promise<void> {
@@ -110,7 +110,7 @@ export class ReturningMember {
     const known = leader.identity.members.find(({ nodeId }) => nodeId === id);
     if (known === undefined) {
       if (view.isMember) {
-        view.removedByOthers();
+        view.markRemoved();
         logger.error('member_removed', { nodeId: id, reason: view.absence });
       }
     } else if (known.address !== address && lastAddress.address !== address) {
@@ -143,7 +143,7 @@ export class ReturningMember {
     logger.info('address_changed', { nodeId, address });
   }
 
-  /** Log the same reason only once. */
+  /** Logs the same reason only once. */
   #warn({ message }: Error): void {
     if (message === this.#lastRefusal) return;
     this.#lastRefusal = message;

@@ -18,10 +18,10 @@ const hostCharactersMax = 255;
 const portMax = 65_535;
 type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
 
-/** More nodes than any cluster has. Without a secret, anybody can invent them. */
+/** This is more nodes than any cluster has. Without a secret, anybody can invent them. */
 const othersMax = 1_000;
 
-/** More features than any release will have. */
+/** This is more features than any release will have. */
 const featuresMax = 1_000;
 
 /**
@@ -59,7 +59,7 @@ export class Announcements {
   }
 }
 
-/** Null for an invalid message. */
+/** Returns null for an invalid message. */
 function parse(payload: Uint8Array): Announcement | null {
   try {
     const parsed = JSON.parse(Buffer.from(payload).toString()) as Record<string, unknown>;

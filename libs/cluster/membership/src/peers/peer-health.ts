@@ -1,7 +1,9 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import { PeerHealthMonitor, healthThresholds } from '@kiwi/discovery';
+import { repeat } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
-import type { Clock, RaftNode } from '@kiwi/raft-core';
+import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 
 export interface PeerWatch {
@@ -31,12 +33,10 @@ export function watchPeers(options: {
   monitor.on('transition', ({ peer, from, to }) =>
     audit.record('member_health_changed', { member: peer, from, to }),
   );
-  // Runs after pending I/O, because messages of peers may be waiting there if this process was
-  // paused.
-  const check = () => void setImmediate(() => monitor.check());
-  const timer = setInterval(check, cluster.heartbeatIntervalMs);
-  timer.unref();
-  return { monitor, stop: () => clearInterval(timer) };
+  // The check runs after pending I/O, because messages of peers may be waiting there if this
+  // process was paused.
+  const check = () => clock.atEndOfTurn(() => monitor.check());
+  return { monitor, stop: repeat(clock, cluster.heartbeatIntervalMs, check) };
 }
 
 /**

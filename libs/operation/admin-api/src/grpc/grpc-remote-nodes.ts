@@ -1,10 +1,5 @@
-import { Client, Metadata, credentials, status } from '@grpc/grpc-js';
-import type {
-  ChannelCredentials,
-  MethodDefinition,
-  ServiceDefinition,
-  ServiceError,
-} from '@grpc/grpc-js';
+import { Metadata, status } from '@grpc/grpc-js';
+import type { MethodDefinition, ServiceDefinition, ServiceError } from '@grpc/grpc-js';
 import { ClusterError, clusterErrorReason } from '../cluster/cluster-error.ts';
 import type { NodeIdentity, RemoteNodes } from '../cluster/cluster-ports.ts';
 import type { ClusterAnswer, ClusterRequest } from '../cluster/cluster-request.ts';
@@ -12,16 +7,28 @@ import { answerOfResponse, messageOfRequest } from './admin-messages.ts';
 import { forwardedKey, memberProofKey, reasonKey } from './admin-service.ts';
 
 const identifyTimeoutMs = 2_000;
-/** Longer than the default time for which a node retries a request. */
+/** This is longer than the default time for which a node retries a request. */
 const executeTimeoutMs = 15_000;
 
+/** A connection to another node. `GrpcChannel` of raft-transport is one. */
+export interface AdminChannel {
+  /** Rejects with a `ServiceError`. */
+  call(
+    method: MethodDefinition<object, object>,
+    request: object,
+    metadata: Metadata,
+    timeoutMs: number,
+  ): Promise<unknown>;
+  close(): void;
+}
+
 export interface RemoteNodesOptions {
-  /** The metadata `authorization` of requests that change the cluster. Null: none. */
+  /** Opens a connection to `host:port` that retries no call. */
+  readonly openChannel: (address: string) => AdminChannel;
+  /** Returns the metadata `authorization` of requests that change the cluster, or null. */
   readonly authorization?: () => string | null;
-  /** Shows that the caller is a member, or may become one. Null: none. */
+  /** Returns what shows that the caller is a member or may become one, or null. */
   readonly memberProof?: () => string | null;
-  /** For each connection. Default: plain ones. */
-  readonly credentials?: () => ChannelCredentials;
 }
 
 /**
@@ -30,11 +37,10 @@ export interface RemoteNodesOptions {
  */
 export class GrpcRemoteNodes implements RemoteNodes {
   readonly #service: ServiceDefinition;
-
   readonly #options: RemoteNodesOptions;
 
   /** @param service `kiwi.admin.v1.Admin`, loaded from its `.proto` file */
-  constructor(service: ServiceDefinition, options: RemoteNodesOptions = {}) {
+  constructor(service: ServiceDefinition, options: RemoteNodesOptions) {
     this.#service = service;
     this.#options = options;
   }
@@ -89,31 +95,11 @@ export class GrpcRemoteNodes implements RemoteNodes {
     timeoutMs: number,
   ): Promise<unknown> {
     const method = this.#service[name] as MethodDefinition<object, object>;
-    const client = new Client(
-      `dns:${address}`,
-      this.#options.credentials?.() ?? credentials.createInsecure(),
-      {
-        'grpc.use_local_subchannel_pool': 1,
-        'grpc.enable_retries': 0,
-        'grpc.service_config_disable_resolution': 1,
-        'grpc.enable_http_proxy': 0,
-        'grpc.enable_channelz': 0,
-      },
-    );
+    const channel = this.#options.openChannel(address);
     try {
-      return await new Promise((resolve, reject) => {
-        client.makeUnaryRequest(
-          method.path,
-          method.requestSerialize,
-          method.responseDeserialize,
-          message,
-          metadata,
-          { deadline: Date.now() + timeoutMs },
-          (error, response) => (error === null ? resolve(response) : reject(error)),
-        );
-      });
+      return await channel.call(method, message, metadata, timeoutMs);
     } finally {
-      client.close();
+      channel.close();
     }
   }
 }

@@ -9,6 +9,8 @@ import type { LogStorage } from '@kiwi/raft-core';
  */
 export interface Disk extends FileSystem {
   readFile(path: string): Promise<Buffer>;
+  /** Follows links. It fails with `ENOENT` if the path leads nowhere. */
+  status(path: string): Promise<FileStatus>;
   /** Writes a file completely or not at all. It is durable when this resolves. */
   replaceFile(path: string, content: FileContent, options?: ReplaceOptions): Promise<void>;
   /** As `readFile`, for a command that must keep its place in a transaction. */
@@ -25,6 +27,12 @@ export interface Disk extends FileSystem {
   space(directory: string): DiskSpace | null;
   /** The log in a directory, not yet opened. While it is open, nobody else can open it. */
   logStorage(options: LogOptions): Promise<NodeLog>;
+}
+
+export interface FileStatus {
+  readonly isFile: boolean;
+  /** This text changes whenever the file does. */
+  readonly version: string;
 }
 
 /** Text is written as UTF-8. The parts of an array follow each other. */

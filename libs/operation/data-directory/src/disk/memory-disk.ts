@@ -1,6 +1,6 @@
 import { basename, dirname, resolve, sep } from 'node:path';
 import { partsOf } from './disk.ts';
-import type { Disk, FileContent, LogOptions, NodeLog } from './disk.ts';
+import type { Disk, FileContent, FileStatus, LogOptions, NodeLog } from './disk.ts';
 import { MemoryFile } from './memory-file.ts';
 import { MemoryLog } from './memory-log.ts';
 
@@ -71,6 +71,11 @@ class MemoryDisk implements Disk {
 
   async readFile(path: string): Promise<Buffer> {
     return this.readFileNow(path);
+  }
+
+  async status(path: string): Promise<FileStatus> {
+    if (this.#find(path) instanceof Folder) return { isFile: false, version: '' };
+    return { isFile: true, version: this.readFileNow(path).toString('latin1') };
   }
 
   readFileNow(path: string): Buffer {

@@ -22,6 +22,10 @@ const ownerOnly = 0o600;
 export const realDisk: Disk = {
   ...nodeFileSystem,
   readFile: (path) => readFile(path),
+  status: async (path) => {
+    const found = await stat(path);
+    return { isFile: found.isFile(), version: `${found.ino} ${found.size} ${found.mtimeMs}` };
+  },
   replaceFile,
   readFileNow: (path) => readFileSync(path),
   replaceFileNow,

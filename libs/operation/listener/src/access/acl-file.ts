@@ -1,13 +1,4 @@
-import {
-  closeSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname } from 'node:path';
+import type { Disk } from '@kiwi/data-directory';
 import type { UserFile } from '@kiwi/redis-server';
 
 /**
@@ -16,38 +7,19 @@ import type { UserFile } from '@kiwi/redis-server';
  * SAVE thus keep their order in a transaction.
  */
 export class AclFile implements UserFile {
+  readonly #disk: Disk;
   readonly #path: string;
 
-  constructor(path: string) {
+  constructor(disk: Disk, path: string) {
+    this.#disk = disk;
     this.#path = path;
   }
 
   read(): string {
-    return readFileSync(this.#path, 'latin1');
+    return this.#disk.readFileNow(this.#path).toString('latin1');
   }
 
   write(text: string): void {
-    const temporary = `${this.#path}.${process.pid}.tmp`;
-    try {
-      // Only the owner may read password hashes.
-      withFile(temporary, 'w', (file) => {
-        writeFileSync(file, text, 'latin1');
-        fsyncSync(file);
-      });
-      renameSync(temporary, this.#path);
-    } catch (error) {
-      rmSync(temporary, { force: true });
-      throw error;
-    }
-    withFile(dirname(this.#path), 'r', fsyncSync);
-  }
-}
-
-function withFile(path: string, flags: string, use: (file: number) => void): void {
-  const file = openSync(path, flags, 0o600);
-  try {
-    use(file);
-  } finally {
-    closeSync(file);
+    this.#disk.replaceFileNow(this.#path, Buffer.from(text, 'latin1'));
   }
 }

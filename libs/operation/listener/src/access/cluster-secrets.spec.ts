@@ -2,12 +2,15 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { silentLogger } from '@kiwi/kernel';
+import { realDisk } from '@kiwi/data-directory';
+import { realClock, silentLogger } from '@kiwi/kernel';
 import { ClusterSecrets } from './cluster-secrets.ts';
 
 const [first, second] = ['first secret'.padEnd(20, '.'), 'second'.padEnd(20, '.')].map((text) =>
   text.replace(' ', '-'),
 ) as [string, string];
+
+const world = { clock: realClock, disk: realDisk };
 
 describe('the file with the secrets of a cluster', () => {
   let directory: string;
@@ -24,7 +27,7 @@ describe('the file with the secrets of a cluster', () => {
 
   const open = async (): Promise<ClusterSecrets> => {
     const settings = { secret: '', secretFile, secretRequired: true };
-    return (opened = await ClusterSecrets.open(settings, silentLogger));
+    return (opened = await ClusterSecrets.open(settings, silentLogger, world));
   };
 
   it('is read again, and kept when it cannot be used', async () => {

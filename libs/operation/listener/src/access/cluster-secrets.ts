@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises';
 import type { ClusterConfiguration } from '@kiwi/cluster-config';
-import { ConfigError } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import type { Disk } from '@kiwi/data-directory';
+import { ConfigError, repeat } from '@kiwi/kernel';
+import type { Cancel, Logger, Timers } from '@kiwi/kernel';
 import type { MemberSecrets } from '@kiwi/raft-transport';
 
 /** How often the file is read. */
@@ -10,6 +10,7 @@ const charactersMin = 16;
 const secretsMax = 4;
 
 type SecretSettings = Pick<ClusterConfiguration, 'secret' | 'secretFile' | 'secretRequired'>;
+type World = { readonly clock: Timers; readonly disk: Pick<Disk, 'readFile'> };
 
 /**
  * The secrets by which members recognise each other. Those of a file are replaced when the file
@@ -18,24 +19,34 @@ type SecretSettings = Pick<ClusterConfiguration, 'secret' | 'secretFile' | 'secr
 export class ClusterSecrets {
   readonly #settings: SecretSettings;
   readonly #logger: Logger;
-  readonly #timer: NodeJS.Timeout | null;
+  readonly #disk: World['disk'];
+  readonly #cancelChecks: Cancel | null;
   #current: MemberSecrets;
   #lastProblem = '';
 
-  private constructor(settings: SecretSettings, logger: Logger, accepted: readonly string[]) {
+  private constructor(
+    settings: SecretSettings,
+    logger: Logger,
+    { clock, disk }: World,
+    accepted: readonly string[],
+  ) {
     this.#settings = settings;
     this.#logger = logger;
     this.#current = { accepted, isRequired: settings.secretRequired };
-    this.#timer =
-      settings.secretFile === '' ? null : setInterval(() => void this.refresh(), checkMs);
-    this.#timer?.unref();
+    this.#disk = disk;
+    this.#cancelChecks =
+      settings.secretFile === '' ? null : repeat(clock, checkMs, () => void this.refresh());
   }
 
   /** @throws ConfigError `KIWI_SECRET_INVALID` that names the file and the problem */
-  static async open(settings: SecretSettings, logger: Logger): Promise<ClusterSecrets> {
+  static async open(
+    settings: SecretSettings,
+    logger: Logger,
+    world: World,
+  ): Promise<ClusterSecrets> {
     const { secret, secretFile } = settings;
-    const accepted = secretFile === '' ? wordsOf(secret) : await read(secretFile);
-    return new ClusterSecrets(settings, logger, accepted);
+    const accepted = secretFile === '' ? wordsOf(secret) : await read(world.disk, secretFile);
+    return new ClusterSecrets(settings, logger, world, accepted);
   }
 
   get current(): MemberSecrets {
@@ -46,7 +57,7 @@ export class ClusterSecrets {
   async refresh(): Promise<void> {
     const { secretFile, secretRequired } = this.#settings;
     try {
-      const accepted = await read(secretFile);
+      const accepted = await read(this.#disk, secretFile);
       this.#lastProblem = '';
       if (accepted.join(' ') === this.#current.accepted.join(' ')) return;
       this.#current = { accepted, isRequired: secretRequired };
@@ -59,19 +70,18 @@ export class ClusterSecrets {
   }
 
   stop(): void {
-    if (this.#timer !== null) clearInterval(this.#timer);
+    this.#cancelChecks?.();
   }
 }
 
 const wordsOf = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
 
-async function read(file: string): Promise<readonly string[]> {
-  const secrets = wordsOf(
-    await readFile(file, 'utf8').catch((cause: NodeJS.ErrnoException) => {
-      const reason = cause.code === 'ENOENT' ? 'there is no such file' : cause.message;
-      throw invalid(file, `cannot be read: ${reason}`, cause);
-    }),
-  );
+async function read(disk: World['disk'], file: string): Promise<readonly string[]> {
+  const content = await disk.readFile(file).catch((cause: NodeJS.ErrnoException) => {
+    const reason = cause.code === 'ENOENT' ? 'there is no such file' : cause.message;
+    throw invalid(file, `cannot be read: ${reason}`, cause);
+  });
+  const secrets = wordsOf(content.toString('utf8'));
   if (secrets.length === 0) throw invalid(file, 'is empty');
   if (secrets.length > secretsMax) throw invalid(file, `has more than ${secretsMax} secrets`);
   if (secrets.some(({ length }) => length < charactersMin)) {

@@ -1,29 +1,21 @@
-import { chmod, stat, unlink } from 'node:fs/promises';
-import { createServer, isIPv4 } from 'node:net';
-import type { AddressInfo, ListenOptions, Server, Socket } from 'node:net';
+import { isIPv4 } from 'node:net';
 import { NetworkError } from '@kiwi/kernel';
+import type { ClientSocket } from '@kiwi/redis-server';
+import type { ListenPlace, Network, OpenPort } from '../network/network.ts';
 
-export interface Listener {
-  readonly port: number;
-  /**
-   * Accepts no more connections but keeps the existing ones. Resolves when all of them are closed.
-   */
-  close(): Promise<void>;
+export interface Listener extends OpenPort {
   /** Closes the remaining connections, such as those that never sent anything. */
   cut(): void;
 }
 
 /** Listens on a Unix socket. Replaces the socket of an earlier run, but no other file. */
-export async function listenUnix(
+export function listenUnix(
+  network: Network,
   path: string,
   permissions: string,
-  accept: (socket: Socket) => void,
+  accept: (socket: ClientSocket) => void,
 ): Promise<Listener> {
-  const found = await stat(path).catch(() => null);
-  if (found?.isSocket() === true) await unlink(path);
-  const listener = await listenAt({ path }, `the Unix socket ${path}`, accept);
-  await chmod(path, Number.parseInt(permissions, 8));
-  return listener;
+  return listenAt(network, { path, mode: Number.parseInt(permissions, 8) }, accept);
 }
 
 /** The reasons why a machine does not have an address. */
@@ -35,9 +27,10 @@ const unavailable = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT', 'ENOTFO
  * @throws NetworkError with the address and the reason
  */
 export async function listenOnAll(
+  network: Network,
   hosts: readonly string[],
   wantedPort: number,
-  accept: (socket: Socket) => void,
+  accept: (socket: ClientSocket) => void,
 ): Promise<Listener> {
   const listeners: Listener[] = [];
   const close = async () => void (await Promise.all(listeners.map((one) => one.close())));
@@ -48,7 +41,7 @@ export async function listenOnAll(
     const host = marked.replace(/^-/, '');
     const port = listeners[0]?.port ?? wantedPort;
     try {
-      listeners.push(await listenAt({ host, port, ipv6Only }, `${host} port ${port}`, accept));
+      listeners.push(await listenAt(network, { host, port, ipv6Only }, accept));
     } catch (error) {
       const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
       if (marked !== host && unavailable.includes(code)) continue;
@@ -61,34 +54,31 @@ export async function listenOnAll(
 }
 
 async function listenAt(
-  place: Pick<ListenOptions, 'path' | 'host' | 'port' | 'ipv6Only'>,
-  name: string,
-  accept: (socket: Socket) => void,
+  network: Network,
+  place: ListenPlace,
+  accept: (socket: ClientSocket) => void,
 ): Promise<Listener> {
-  // Allow half-open sockets, so that a client that has ended its side still gets its replies.
-  const sockets = new Set<Socket>();
-  const server: Server = createServer({ allowHalfOpen: true }, (socket) => {
+  const sockets = new Set<ClientSocket>();
+  const remember = (socket: ClientSocket): void => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
     accept(socket);
+  };
+  const opened = await network.listen(place, remember).catch((cause: NodeJS.ErrnoException) => {
+    throw listenError(place, cause);
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (cause: NodeJS.ErrnoException) => reject(listenError(name, place, cause)));
-    server.listen({ ...place, backlog: 511 }, resolve);
-  });
-  // One connection could not be accepted. The client gets an error.
-  server.on('error', () => undefined);
-  const address: AddressInfo | string | null = server.address();
   return {
-    port: typeof address === 'object' && address !== null ? address.port : 0,
-    close: () => new Promise((resolve) => server.close(() => resolve())),
+    port: opened.port,
+    close: () => opened.close(),
     cut: () => {
       for (const socket of sockets) socket.destroy();
     },
   };
 }
 
-function listenError(name: string, details: object, cause: NodeJS.ErrnoException): NetworkError {
+function listenError(place: ListenPlace, cause: NodeJS.ErrnoException): NetworkError {
+  const name =
+    'path' in place ? `the Unix socket ${place.path}` : `${place.host} port ${place.port}`;
   const reasons: Record<string, string> = {
     EADDRINUSE: 'another process listens there already',
     EACCES: 'this user is not allowed to',
@@ -99,6 +89,6 @@ function listenError(name: string, details: object, cause: NodeJS.ErrnoException
   return new NetworkError(
     'KIWI_LISTEN_FAILED',
     `cannot listen on ${name}: ${reason} (${cause.code ?? 'no code'})`,
-    { cause, details: { ...details } },
+    { cause, details: { ...place } },
   );
 }

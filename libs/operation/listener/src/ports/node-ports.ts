@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { AdminApi } from '@kiwi/admin-api';
 import { ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
@@ -6,7 +5,14 @@ import type { Logger } from '@kiwi/kernel';
 import { spareConnections } from '@kiwi/process-limits';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { PortMultiplexer } from '@kiwi/redis-server';
-import type { ConnectionHandler, PortHandlers, Protocol, RedisServer } from '@kiwi/redis-server';
+import type {
+  ClientSocket,
+  ConnectionHandler,
+  PortHandlers,
+  Protocol,
+  RedisServer,
+} from '@kiwi/redis-server';
+import type { NodeWorld } from '../network/network.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import { servesPlainGrpc } from '../tls/plain-grpc.ts';
 import { tlsHandshakes } from '../tls/tls-handshakes.ts';
@@ -24,25 +30,28 @@ export interface ServedParts {
   /** Null in a cluster with one shard. */
   readonly shard: {
     readonly index: number;
-    readonly transport: { attach(socket: Socket): void };
+    readonly transport: { attach(socket: ClientSocket): void };
   } | null;
 }
 
-type Handlers = Readonly<Record<Protocol, ConnectionHandler>>;
+type Handler = ConnectionHandler<ClientSocket>;
+type Handlers = Readonly<Record<Protocol, Handler>>;
 
 /** The ports of a node, and which protocols each of them serves. */
 export class NodePorts {
   readonly #configuration: Configuration;
   #parts: ServedParts;
   readonly #logger: Logger;
+  readonly #world: NodeWorld;
   readonly #listeners: Listener[] = [];
-  /** Number of connections on all ports. */
+  /** It counts the connections of all ports. */
   #connections = 0;
 
-  constructor(configuration: Configuration, parts: ServedParts, logger: Logger) {
+  constructor(configuration: Configuration, parts: ServedParts, logger: Logger, world: NodeWorld) {
     this.#configuration = configuration;
     this.#parts = parts;
     this.#logger = logger;
+    this.#world = world;
   }
 
   /**
@@ -51,10 +60,11 @@ export class NodePorts {
    */
   async open(): Promise<number> {
     const { server, tls } = this.#configuration;
-    const { raftPort, adminPort, unixSocket } = server;
-    const resp: ConnectionHandler = (socket) => this.#parts.redis.attach(socket);
-    const grpc: ConnectionHandler = (socket) => this.#parts.transport.server.attach(socket);
-    const http: ConnectionHandler = (socket) => this.#parts.admin.attach(socket);
+    const { raftPort, adminPort, unixSocket, unixSocketPermissions } = server;
+    const { network, clock } = this.#world;
+    const resp: Handler = (socket) => this.#parts.redis.attach(socket);
+    const grpc: Handler = (socket) => this.#parts.transport.server.attach(socket);
+    const http: Handler = (socket) => this.#parts.admin.attach(socket);
     const handlers: Handlers = {
       resp,
       grpc: this.#hasOwnGrpcPort ? refuseGrpc : grpc,
@@ -68,12 +78,12 @@ export class NodePorts {
       await this.#listen('', tls.port, { ...handlers, grpc: refuseGrpc }, 'required');
     if (unixSocket !== '') {
       const accept = this.#limited((socket) => this.#parts.redis.attach(socket, unixSocket));
-      this.#listeners.push(await listenUnix(unixSocket, server.unixSocketPermissions, accept));
+      this.#listeners.push(await listenUnix(network, unixSocket, unixSocketPermissions, accept));
     }
     if (raftPort !== 0) {
-      const elsewhere = refuseHttp('This port serves gRPC only.');
+      const elsewhere = refuseHttp(clock, 'This port serves gRPC only.');
       await this.#listen(server.raftBinding, raftPort, {
-        resp: refuseResp('This port serves gRPC only'),
+        resp: refuseResp(clock, 'This port serves gRPC only'),
         grpc,
         http: elsewhere,
       });
@@ -105,7 +115,7 @@ export class NodePorts {
     for (const listener of this.#listeners) listener.cut();
   }
 
-  /** False when the others know this node by its main port, to which another port is mapped. */
+  /** It has none when the others know this node by its main port, to which another is mapped. */
   get #hasOwnGrpcPort(): boolean {
     const { server, cluster } = this.#configuration;
     if (server.raftPort === 0) return false;
@@ -130,44 +140,44 @@ export class NodePorts {
     );
     const accept = this.#limited((socket) => multiplexer.accept(socket));
     const hosts = ownBinding === '' ? [binding, ...extraBindings] : [ownBinding];
-    const listener = await listenOnAll(hosts, port, accept);
+    const listener = await listenOnAll(this.#world.network, hosts, port, accept);
     this.#listeners.push(listener);
     return listener.port;
   }
 
   /** The processes of other shards connect where members do. */
-  #withLinks(handlers: Handlers): PortHandlers {
+  #withLinks(handlers: Handlers): PortHandlers<ClientSocket> {
     const { shard } = this.#parts;
     if (shard === null || handlers.grpc === refuseGrpc) return handlers;
     return { ...handlers, link: (socket) => shard.transport.attach(socket) };
   }
 
   /** Probes of Kubernetes and load balancers come in plain HTTP to the port of the clients. */
-  #probesOnly(refusal: string): ConnectionHandler {
+  #probesOnly(refusal: string): Handler {
     return (socket) => this.#parts.admin.attachProbe(socket, refusal);
   }
 
-  /** For connections without TLS. */
+  /** Returns the handlers for connections without TLS. */
   #plain(handlers: Handlers, clients: TlsConfiguration['clients']): Handlers {
     const grpc = servesPlainGrpc(this.#configuration.tls) ? handlers.grpc : refuseGrpc;
     if (clients !== 'required') return { ...handlers, grpc };
     return {
-      resp: refuseResp('This node serves only TLS connections'),
+      resp: refuseResp(this.#world.clock, 'This node serves only TLS connections'),
       grpc,
       http: this.#probesOnly('This node serves only TLS connections: use https://.'),
     };
   }
 
-  #tls(handlers: Handlers, clients: TlsConfiguration['clients']): ConnectionHandler | null {
+  #tls(handlers: Handlers, clients: TlsConfiguration['clients']): Handler | null {
     const { certificates, redis } = this.#parts;
     const { clientCertificates } = this.#configuration.tls;
     if (certificates === null) return null;
     const served: Handlers =
       clients === 'off'
         ? {
-            resp: refuseResp('This node serves no clients over TLS'),
+            resp: refuseResp(this.#world.clock, 'This node serves no clients over TLS'),
             grpc: handlers.grpc,
-            http: refuseHttp('This node serves no clients over TLS.'),
+            http: refuseHttp(this.#world.clock, 'This node serves no clients over TLS.'),
           }
         : handlers;
     const inner = new PortMultiplexer(this.#withLinks(served), redis.context.pendingConnections);
@@ -177,7 +187,7 @@ export class NodePorts {
   }
 
   /** Closes connections that would use up the file descriptors needed by the node itself. */
-  #limited(accept: ConnectionHandler): (socket: Socket) => void {
+  #limited(accept: Handler): (socket: ClientSocket) => void {
     const { pendingConnections, settings } = this.#parts.redis.context;
     return (socket) => {
       if (this.#connections >= settings.maxclients + spareConnections) {

@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
-import { silentLogger } from '@kiwi/kernel';
+import { realDisk } from '@kiwi/data-directory';
+import { realClock, silentLogger } from '@kiwi/kernel';
 import { needs } from '@kiwi/test-needs';
 import { Certificates } from './certificates.ts';
+
+const world = { clock: realClock, disk: realDisk };
 
 needs(describe, 'openssl')('Certificates', () => {
   let directory: string;
@@ -30,7 +33,7 @@ needs(describe, 'openssl')('Certificates', () => {
   afterEach(() => rmSync(directory, { recursive: true }));
 
   it('say when they expire', async () => {
-    const certificates = await Certificates.open(configuration, silentLogger);
+    const certificates = await Certificates.open(configuration, silentLogger, world);
     certificates.stop();
     const remainingHours = (certificates.expiresAtMs - Date.now()) / 3_600_000;
     expect(remainingHours).toBeGreaterThan(23);
@@ -38,7 +41,7 @@ needs(describe, 'openssl')('Certificates', () => {
   });
 
   it('change only when the new certificate and its key are both there', async () => {
-    const certificates = await Certificates.open(configuration, silentLogger);
+    const certificates = await Certificates.open(configuration, silentLogger, world);
     certificates.stop();
     const seen: Buffer[] = [];
     certificates.onChanged(({ cert }) => seen.push(cert));
@@ -56,11 +59,13 @@ needs(describe, 'openssl')('Certificates', () => {
 
   it('that have expired cause one warning with the date', async () => {
     const warn = jest.fn();
-    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 86_400_000);
-    const certificates = await Certificates.open(configuration, { ...silentLogger, warn });
+    const later = {
+      ...world,
+      clock: { ...realClock, wallClock: () => Date.now() + 2 * 86_400_000 },
+    };
+    const certificates = await Certificates.open(configuration, { ...silentLogger, warn }, later);
     certificates.stop();
     await certificates.refresh();
-    now.mockRestore();
     const expired = new Date(certificates.expiresAtMs).toISOString();
     expect(warn.mock.calls).toEqual([['certificate_expired', { file: path('node.crt'), expired }]]);
   });
@@ -69,9 +74,11 @@ needs(describe, 'openssl')('Certificates', () => {
     create('node', '-addext', 'extendedKeyUsage=serverAuth');
     create('client');
     const mutual = { ...configuration, members: true, clientCertificates: 'required' } as const;
-    await expect(Certificates.open(mutual, silentLogger)).rejects.toThrow('outgoing_certificate');
+    await expect(Certificates.open(mutual, silentLogger, world)).rejects.toThrow(
+      'outgoing_certificate',
+    );
     const outgoing = { outgoingCertificate: path('client.crt'), outgoingKey: path('client.key') };
-    const certificates = await Certificates.open({ ...mutual, ...outgoing }, silentLogger);
+    const certificates = await Certificates.open({ ...mutual, ...outgoing }, silentLogger, world);
     certificates.stop();
     expect(certificates.outgoing.cert).toEqual(readFileSync(path('client.crt')));
   });
@@ -79,6 +86,6 @@ needs(describe, 'openssl')('Certificates', () => {
   it('that cannot be used are an error that names the files', async () => {
     const missing = { ...configuration, key: path('missing.key') };
     const expected = { code: 'KIWI_TLS_INVALID', message: expect.stringContaining('missing.key') };
-    await expect(Certificates.open(missing, silentLogger)).rejects.toMatchObject(expected);
+    await expect(Certificates.open(missing, silentLogger, world)).rejects.toMatchObject(expected);
   });
 });

@@ -2,8 +2,9 @@ import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import type { SecureContext } from 'node:tls';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
-import { ConfigError } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import { ConfigError, repeat } from '@kiwi/kernel';
+import type { Cancel, Logger } from '@kiwi/kernel';
+import type { NodeWorld } from '../network/network.ts';
 import { pathsOf, readTlsOptions, versionOf } from './tls-options.ts';
 import type { Certificate, TlsOptions } from './tls-options.ts';
 
@@ -11,6 +12,8 @@ import type { Certificate, TlsOptions } from './tls-options.ts';
 const checkMs = 5_000;
 /** The extended key usage of a certificate for clients (RFC 5280, section 4.2.1.12). */
 const clientAuthentication = '1.3.6.1.5.5.7.3.2';
+
+type World = Pick<NodeWorld, 'clock' | 'disk'>;
 
 /** Options that are known to work. */
 interface CheckedOptions extends TlsOptions {
@@ -20,14 +23,15 @@ interface CheckedOptions extends TlsOptions {
 }
 
 /**
- * The certificate of this node with its key and authorities. Replaced when the files change. Tools
- * write them one after another, so files that do not fit together are left for the next check.
+ * The certificate of this node with its key and authorities. It is replaced when the files change.
+ * Tools write them one after another, so files that do not fit together wait for the next check.
  */
 export class Certificates {
   readonly #configuration: TlsConfiguration;
   readonly #logger: Logger;
   readonly #listeners: ((certificate: Certificate) => void)[] = [];
-  readonly #timer: NodeJS.Timeout;
+  readonly #world: World;
+  readonly #cancelChecks: Cancel;
   #options: CheckedOptions;
   /** Times and sizes of the files when they were last read. */
   #version: string;
@@ -37,6 +41,7 @@ export class Certificates {
   private constructor(
     configuration: TlsConfiguration,
     logger: Logger,
+    world: World,
     options: CheckedOptions,
     version: string,
   ) {
@@ -44,16 +49,26 @@ export class Certificates {
     this.#logger = logger;
     this.#options = options;
     this.#version = version;
-    this.#timer = setInterval(() => void this.refresh(), checkMs);
-    this.#timer.unref();
+    this.#world = world;
+    this.#cancelChecks = repeat(world.clock, checkMs, () => void this.refresh());
     this.#reportExpiry();
   }
 
   /** @throws ConfigError `KIWI_TLS_INVALID` that names the files */
-  static async open(configuration: TlsConfiguration, logger: Logger): Promise<Certificates> {
+  static async open(
+    configuration: TlsConfiguration,
+    logger: Logger,
+    world: World,
+  ): Promise<Certificates> {
     try {
-      const version = await versionOf(configuration);
-      return new Certificates(configuration, logger, await read(configuration), version);
+      const version = await versionOf(world.disk, configuration);
+      return new Certificates(
+        configuration,
+        logger,
+        world,
+        await read(world, configuration),
+        version,
+      );
     } catch (cause) {
       const { message } = cause as Error;
       const files = pathsOf(configuration).join(', ');
@@ -63,22 +78,22 @@ export class Certificates {
     }
   }
 
-  /** For the connections that this node accepts. */
+  /** The node shows this certificate on the connections that it accepts. */
   get current(): Certificate {
     return this.#options.incoming;
   }
 
-  /** For the connection to a Redis that the cluster follows. */
+  /** The node shows this certificate to a Redis that the cluster follows. */
   get outgoing(): Certificate {
     return this.#options.outgoing;
   }
 
-  /** For connections to other members. */
+  /** Connections to other members use this context. It has the outgoing certificate. */
   get context(): SecureContext {
     return this.#options.outgoingContext;
   }
 
-  /** In Unix milliseconds. */
+  /** When the first of the certificates expires, in Unix milliseconds. */
   get expiresAtMs(): number {
     return this.#options.expiresAtMs;
   }
@@ -91,10 +106,10 @@ export class Certificates {
   /** Reads the files again if they have changed. */
   async refresh(): Promise<void> {
     try {
-      const version = await versionOf(this.#configuration);
+      const version = await versionOf(this.#world.disk, this.#configuration);
       if (version === this.#version) return;
       this.#version = version;
-      this.#options = await read(this.#configuration);
+      this.#options = await read(this.#world, this.#configuration);
       for (const listener of this.#listeners) listener(this.current);
       this.#logger.info('certificate_changed', { file: this.#configuration.certificate });
     } catch (error) {
@@ -105,12 +120,13 @@ export class Certificates {
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#cancelChecks();
   }
 
   #reportExpiry(): void {
     const { expiresAtMs } = this;
-    if (expiresAtMs > Date.now() || expiresAtMs === this.#reportedExpiryMs) return;
+    if (expiresAtMs > this.#world.clock.wallClock() || expiresAtMs === this.#reportedExpiryMs)
+      return;
     this.#reportedExpiryMs = expiresAtMs;
     const { certificate, outgoingCertificate } = this.#configuration;
     this.#logger.warn('certificate_expired', {
@@ -120,8 +136,8 @@ export class Certificates {
   }
 }
 
-async function read(configuration: TlsConfiguration): Promise<CheckedOptions> {
-  const { incoming, outgoing } = await readTlsOptions(configuration);
+async function read({ disk }: World, configuration: TlsConfiguration): Promise<CheckedOptions> {
+  const { incoming, outgoing } = await readTlsOptions(disk, configuration);
   // It throws if the key or the ciphers do not fit.
   createSecureContext(incoming);
   const isShown = configuration.members && configuration.clientCertificates === 'required';

@@ -2,7 +2,7 @@ import { createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
-import type { ConnectionHandler } from '@kiwi/redis-server';
+import type { ClientSocket, ConnectionHandler } from '@kiwi/redis-server';
 import type { Certificates } from './certificates.ts';
 
 const handshakeMsMax = 10_000;
@@ -16,7 +16,7 @@ export function tlsHandshakes(
   clientCertificates: TlsConfiguration['clientCertificates'],
   logger: Logger,
   accept: (socket: TLSSocket) => void,
-): ConnectionHandler {
+): ConnectionHandler<ClientSocket> {
   const server = createServer({
     ...certificates.current,
     requestCert: clientCertificates !== 'off',

@@ -1,8 +1,8 @@
-import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DEFAULT_CIPHERS } from 'node:tls';
 import type { SecureContextOptions } from 'node:tls';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
+import type { Disk } from '@kiwi/data-directory';
 
 /** A certificate with its key, the authorities and the allowed algorithms, for `node:tls`. */
 export interface Certificate extends SecureContextOptions {
@@ -12,23 +12,23 @@ export interface Certificate extends SecureContextOptions {
 
 /** The options for both directions. */
 export interface TlsOptions {
-  /** For the connections that this node accepts. */
+  /** The node shows this one on the connections that it accepts. */
   readonly incoming: Certificate;
-  /** For its connections to members, and to a Redis that the cluster follows. */
+  /** It shows this one when it dials a member, or a Redis that the cluster follows. */
   readonly outgoing: Certificate;
 }
 
 /** Reads the files that the settings name. */
-export async function readTlsOptions(tls: TlsConfiguration): Promise<TlsOptions> {
+export async function readTlsOptions(disk: Disk, tls: TlsConfiguration): Promise<TlsOptions> {
   const shared: SecureContextOptions = {
     ...algorithmsOf(tls),
-    ...(tls.ca + tls.caDir !== '' && { ca: await readAuthorities(tls) }),
-    ...(tls.dhParameters !== '' && { dhparam: await readFile(tls.dhParameters) }),
+    ...(tls.ca + tls.caDir !== '' && { ca: await readAuthorities(disk, tls) }),
+    ...(tls.dhParameters !== '' && { dhparam: await disk.readFile(tls.dhParameters) }),
   };
   const read = async (certificate: string, key: string, passphrase: string) => ({
     ...shared,
-    cert: await readFile(certificate),
-    key: await readFile(key),
+    cert: await disk.readFile(certificate),
+    key: await disk.readFile(key),
     passphrase,
   });
   const incoming = await read(tls.certificate, tls.key, tls.keyPassword);
@@ -58,25 +58,25 @@ export function pathsOf(tls: TlsConfiguration): string[] {
   return paths.filter((path) => path !== '');
 }
 
-/** Changes whenever one of the files does. */
-export async function versionOf(tls: TlsConfiguration): Promise<string> {
-  const paths = [...pathsOf(tls), ...(await filesIn(tls.caDir))];
-  const found = await Promise.all(paths.map((path) => stat(path)));
-  return found.map(({ ino, size, mtimeMs }) => `${ino} ${size} ${mtimeMs}`).join();
+/** Returns a text that changes whenever one of the files does. */
+export async function versionOf(disk: Disk, tls: TlsConfiguration): Promise<string> {
+  const paths = [...pathsOf(tls), ...(await filesIn(disk, tls.caDir))];
+  const found = await Promise.all(paths.map((path) => disk.status(path)));
+  return found.map(({ version }) => version).join();
 }
 
-async function readAuthorities({ ca, caDir }: TlsConfiguration): Promise<Buffer[]> {
-  const files = [...(ca === '' ? [] : [ca]), ...(await filesIn(caDir))];
-  const contents = await Promise.all(files.map((file) => readFile(file)));
+async function readAuthorities(disk: Disk, { ca, caDir }: TlsConfiguration): Promise<Buffer[]> {
+  const files = [...(ca === '' ? [] : [ca]), ...(await filesIn(disk, caDir))];
+  const contents = await Promise.all(files.map((file) => disk.readFile(file)));
   const authorities = contents.filter((content) => content.includes('CERTIFICATE-----'));
   if (authorities.length === 0) throw new Error('there is no authority in PEM format');
   return authorities;
 }
 
-/** Follows links, and skips those that lead nowhere. */
-async function filesIn(directory: string): Promise<string[]> {
+/** Lists the files of a directory. It follows links, and skips those that lead nowhere. */
+async function filesIn(disk: Disk, directory: string): Promise<string[]> {
   if (directory === '') return [];
-  const paths = (await readdir(directory)).map((name) => join(directory, name));
-  const found = await Promise.all(paths.map((path) => stat(path).catch(() => null)));
-  return paths.filter((_, i) => found[i]?.isFile() === true);
+  const paths = (await disk.list(directory)).map((name) => join(directory, name));
+  const found = await Promise.all(paths.map((path) => disk.status(path).catch(() => null)));
+  return paths.filter((_, i) => found[i]?.isFile === true);
 }

@@ -1,8 +1,9 @@
-// The program of the thread that `BusySigns` starts. It speaks gRPC with plain HTTP/2, because
-// grpc-js would cost every node its memory a second time.
+// The program of the thread that `ThreadSignSender` starts. It speaks gRPC with plain HTTP/2,
+// because grpc-js would cost every node its memory a second time.
 import { connect } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { parentPort, workerData } from 'node:worker_threads';
+import type { SignTarget } from '../network/grpc-network.ts';
 import type { MemberCertificate } from '../transport-options.ts';
 import { StallWatch } from './stall-watch.ts';
 
@@ -15,13 +16,7 @@ export interface SignThreadData {
   readonly path: string;
 }
 
-export interface SignTarget {
-  readonly address: string;
-  /** The encoded `BusySign`. */
-  readonly message: Uint8Array;
-}
-
-/** Replaces the last one. */
+/** Each order replaces the one before it. */
 export interface SignThreadOrder {
   readonly targets: readonly SignTarget[];
   /** Null without TLS. */
@@ -39,7 +34,7 @@ interface Connection {
 
 const { beats, intervalMs, busyTimeoutMs, path } = workerData as SignThreadData;
 const watch = new StallWatch(busyTimeoutMs);
-/** By address. They are open in advance, because a handshake on a busy machine takes too long. */
+/** Each address has a connection in advance, because a busy machine shakes hands too slowly. */
 const connections = new Map<string, Connection>();
 let order: SignThreadOrder = { targets: [], certificate: null };
 

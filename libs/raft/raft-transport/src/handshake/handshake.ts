@@ -1,9 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import type { NodeId } from '@kiwi/raft-core';
 import type { TransportSettings } from '../transport-options.ts';
 import type { HandshakeFrame, HelloFrame } from '../wire/frames.ts';
 import { helloTo, objectionTo } from './greeting.ts';
-import { macOf, nonceBytes, provenSecret } from './proof.ts';
+import { commonSecret, macOf, nonceBytes } from './proof.ts';
 
 /** What follows from a received frame. */
 export type HandshakeStep =
@@ -16,7 +15,10 @@ export type HandshakeStep =
       readonly isDone: boolean;
     };
 
-type Self = Pick<TransportSettings, 'id' | 'clusterId' | 'address' | 'secrets' | 'accepts'>;
+type Self = Pick<
+  TransportSettings,
+  'id' | 'clusterId' | 'address' | 'secrets' | 'accepts' | 'randomBytes'
+>;
 
 const otherSecret = (id: NodeId): string => `node ${id} has another secret`;
 const noSecret = (id: NodeId): string => `node ${id} does not prove that it is a member`;
@@ -45,7 +47,7 @@ export class DialingHandshake {
     if (this.#answer !== null) {
       const greetings = { dialer: this.hello, acceptor: this.#answer };
       const isProven =
-        proof !== undefined && provenSecret(accepted, proof, 'acceptor', greetings) !== null;
+        proof !== undefined && commonSecret(accepted, proof, 'acceptor', greetings) !== null;
       return isProven ? { answer: null, isDone: true } : { objection: otherSecret(this.#peer) };
     }
     if (hello === undefined) return { objection: 'the answer is not a greeting' };
@@ -79,7 +81,7 @@ export class AcceptingHandshake {
     if (this.#greetings !== null) {
       const { dialer } = this.#greetings;
       const secret =
-        proof === undefined ? null : provenSecret(accepted, proof, 'dialer', this.#greetings);
+        proof === undefined ? null : commonSecret(accepted, proof, 'dialer', this.#greetings);
       if (secret === null) return { objection: otherSecret(dialer.fromId) };
       const macs = [macOf(secret, 'acceptor', this.#greetings)];
       return { answer: { proof: { macs } }, isDone: true };
@@ -103,7 +105,7 @@ export class AcceptingHandshake {
 function greetingWithNonce(to: NodeId, self: Self): HelloFrame {
   const hello = helloTo(to, self);
   if (self.secrets().accepted.length === 0) return hello;
-  return { ...hello, nonce: randomBytes(nonceBytes) };
+  return { ...hello, nonce: self.randomBytes(nonceBytes) };
 }
 
 const hasNonce = ({ nonce }: HelloFrame): boolean => nonce?.length === nonceBytes;

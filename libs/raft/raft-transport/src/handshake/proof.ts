@@ -1,4 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { proofOf, provenSecret } from '@kiwi/kernel';
 import type { HelloFrame, ProofFrame } from '../wire/frames.ts';
 
 /** Shorter and longer nonces are rejected. */
@@ -9,40 +9,37 @@ export const secretsMax = 8;
 
 /** The greetings of both sides. A proof is valid only for them, so a recorded one is useless. */
 export interface Greetings {
-  /** Of the node that opened the stream. */
+  /** The greeting of the node that opened the stream. */
   readonly dialer: HelloFrame;
   readonly acceptor: HelloFrame;
 }
 
-/** `Proof` in link.proto describes the bytes. */
 export function macOf(secret: string, side: keyof Greetings, greetings: Greetings): Buffer {
-  const { dialer, acceptor } = greetings;
-  const hmac = createHmac('sha256', secret);
-  const parts = [
-    side === 'dialer' ? 'kiwi dials' : 'kiwi accepts',
-    ...[dialer.fromId, acceptor.fromId, dialer.clusterId, acceptor.clusterId],
-    ...[dialer.nonce ?? '', acceptor.nonce ?? ''],
-  ];
-  for (const part of parts) {
-    const bytes = Buffer.from(part);
-    const length = Buffer.alloc(4);
-    length.writeUInt32BE(bytes.length);
-    hmac.update(length).update(bytes);
-  }
-  return hmac.digest();
+  return proofOf(secret, statementOf(side, greetings));
 }
 
-/** The secret that the other side has proved to know, or null. */
-export function provenSecret(
+/** Returns the secret that the other side has proved to know, or null. */
+export function commonSecret(
   secrets: readonly string[],
   { macs }: ProofFrame,
   side: keyof Greetings,
   greetings: Greetings,
 ): string | null {
-  const received = macs.slice(0, secretsMax).map((mac) => Buffer.from(mac));
-  const isProven = (secret: string): boolean => {
-    const expected = macOf(secret, side, greetings);
-    return received.some((mac) => mac.length === expected.length && timingSafeEqual(mac, expected));
-  };
-  return secrets.find(isProven) ?? null;
+  return provenSecret(secrets, statementOf(side, greetings), macs.slice(0, secretsMax));
+}
+
+/** `Proof` in link.proto describes the bytes. */
+function statementOf(side: keyof Greetings, { dialer, acceptor }: Greetings): Buffer {
+  const parts = [
+    side === 'dialer' ? 'kiwi dials' : 'kiwi accepts',
+    ...[dialer.fromId, acceptor.fromId, dialer.clusterId, acceptor.clusterId],
+    ...[dialer.nonce ?? '', acceptor.nonce ?? ''],
+  ];
+  return Buffer.concat(parts.flatMap((part) => withLength(Buffer.from(part))));
+}
+
+function withLength(bytes: Buffer): Buffer[] {
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(bytes.length);
+  return [length, bytes];
 }

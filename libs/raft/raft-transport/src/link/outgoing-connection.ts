@@ -1,7 +1,8 @@
-import type { Client, StatusObject } from '@grpc/grpc-js';
+import type { StatusObject } from '@grpc/grpc-js';
 import type { NodeId, RaftMessage } from '@kiwi/raft-core';
 import { isControlMessage } from '@kiwi/raft-core';
 import { DialingHandshake } from '../handshake/handshake.ts';
+import type { GrpcChannel } from '../network/grpc-network.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import { byeReason } from '../wire/frames.ts';
 import type { ByeReason, PeerFrame, RaftFrame } from '../wire/frames.ts';
@@ -46,7 +47,7 @@ const controlEndsWithinMs = 50;
 export class OutgoingConnection {
   readonly #events: OutgoingConnectionEvents;
   readonly #settings: TransportSettings;
-  readonly #clients: readonly Client[];
+  readonly #channels: readonly GrpcChannel[];
   readonly #control: OutgoingStream<RaftFrame>;
   readonly #replicate: OutgoingStream<RaftFrame>;
   readonly #exchange: OutgoingStream<PeerFrame>;
@@ -76,26 +77,26 @@ export class OutgoingConnection {
     this.#cancelDialTimer = clock.schedule(peer.dialTimeoutMs, () =>
       this.#end('failed', `no handshake within ${peer.dialTimeoutMs} ms`, null),
     );
-    const controlClient = openChannel(peer.address, settings);
-    const bulkClient = openChannel(peer.address, settings);
-    this.#clients = [controlClient, bulkClient];
+    const controlChannel = openChannel(peer.address, settings);
+    const bulkChannel = openChannel(peer.address, settings);
+    this.#channels = [controlChannel, bulkChannel];
     const handshake = () => new DialingHandshake(peer.id, settings);
     this.#control = new OutgoingStream<RaftFrame>(
-      controlClient,
+      controlChannel,
       services.control,
       handshake(),
       limits.controlQueueBytesMax,
       this.#streamEvents((frame) => this.#controlFrame(frame), true),
     );
     this.#replicate = new OutgoingStream<RaftFrame>(
-      bulkClient,
+      bulkChannel,
       services.replicate,
       handshake(),
       limits.queueBytesMax,
       this.#streamEvents((frame) => this.#raftFrame(frame), false),
     );
     this.#exchange = new OutgoingStream<PeerFrame>(
-      bulkClient,
+      bulkChannel,
       services.exchange,
       handshake(),
       limits.queueBytesMax,
@@ -230,6 +231,6 @@ export class OutgoingConnection {
     } else {
       for (const stream of streams) stream.cancel();
     }
-    for (const client of this.#clients) client.close();
+    for (const channel of this.#channels) channel.close();
   }
 }

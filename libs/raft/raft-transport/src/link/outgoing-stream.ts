@@ -1,6 +1,7 @@
-import { Metadata, status as grpcStatus } from '@grpc/grpc-js';
-import type { Client, ClientDuplexStream, StatusObject } from '@grpc/grpc-js';
+import { status as grpcStatus } from '@grpc/grpc-js';
+import type { StatusObject } from '@grpc/grpc-js';
 import type { DialingHandshake } from '../handshake/handshake.ts';
+import type { GrpcChannel, GrpcStream } from '../network/grpc-network.ts';
 import type { FrameBatch, HandshakeFrame } from '../wire/frames.ts';
 import type { StreamMethod } from '../wire/services.ts';
 import { FrameWriter } from './frame-writer.ts';
@@ -20,13 +21,13 @@ const handshakeFrameBytes = 256;
 /** A stream opened by this node. After the handshake, it carries frames in both directions. */
 export class OutgoingStream<F extends HandshakeFrame> {
   readonly writer: FrameWriter<F>;
-  readonly #call: ClientDuplexStream<FrameBatch<F>, FrameBatch<F>>;
+  readonly #call: GrpcStream<FrameBatch<F>>;
   readonly #events: OutgoingStreamEvents<F>;
   readonly #handshake: DialingHandshake;
   #isReady = false;
 
   constructor(
-    client: Client,
+    channel: GrpcChannel,
     method: StreamMethod<F>,
     handshake: DialingHandshake,
     queueBytesMax: number,
@@ -35,12 +36,7 @@ export class OutgoingStream<F extends HandshakeFrame> {
     const { path, codec } = method;
     this.#events = events;
     this.#handshake = handshake;
-    this.#call = client.makeBidiStreamRequest(
-      path,
-      codec.encoderOfStream(),
-      codec.decode,
-      new Metadata(),
-    );
+    this.#call = channel.openStream(path, codec.encoderOfStream(), codec.decode);
     this.writer = new FrameWriter<F>(this.#call, queueBytesMax);
     this.#call.on('data', (batch: FrameBatch<F>) => this.#receive(batch));
     // The status contains all details, but an 'error' event without a listener would be thrown.

@@ -1,16 +1,14 @@
 import { createServer } from 'node:net';
-import type { AddressInfo, Server as NetServer, Socket } from 'node:net';
-import { Server, ServerCredentials } from '@grpc/grpc-js';
-import type {
-  ConnectionInjector,
-  ServiceDefinition,
-  UntypedServiceImplementation,
-} from '@grpc/grpc-js';
+import type { AddressInfo, Server as NetServer } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
 import { NetworkError, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/raft-core';
 import { service as healthService } from 'grpc-health-check';
 import { unrefClock } from '@kiwi/raft-core';
+import type { GrpcEndpoint, GrpcNetwork } from '../network/grpc-network.ts';
+import { systemGrpc } from '../network/system-grpc.ts';
 import { serviceNameOf } from './file-descriptors.ts';
 import { ServingStatus } from './serving-status.ts';
 import type { ReadinessProbe } from './serving-status.ts';
@@ -29,9 +27,11 @@ export interface GrpcServerOptions {
   readonly reflection?: boolean;
   /** Schedules the readiness checks for watching clients. Default: the clock of the process. */
   readonly clock?: Clock;
+  /** Default: `systemGrpc`. */
+  readonly grpc?: GrpcNetwork;
 }
 
-/** Of one connection. Nodes need two, and HTTP/2 recommends to permit at least this number. */
+/** One connection may have this many streams. Nodes need two, and HTTP/2 recommends 100. */
 const streamsMax = 100;
 
 /**
@@ -39,13 +39,12 @@ const streamsMax = 100;
  * the standard health and reflection services in addition to the added ones.
  */
 export class GrpcServer {
-  readonly #server: Server;
+  readonly #endpoint: GrpcEndpoint;
   readonly #logger: Logger;
-  readonly #injector: ConnectionInjector;
   readonly #status: ServingStatus;
   readonly #hasReflection: boolean;
   readonly #services: ServiceDefinition[] = [];
-  readonly #sockets = new Set<Socket>();
+  readonly #sockets = new Set<Duplex>();
   #listener: NetServer | null = null;
   #listenerClosed: Promise<unknown> = Promise.resolve();
   #state: 'new' | 'started' | 'stopped' = 'new';
@@ -54,15 +53,13 @@ export class GrpcServer {
     this.#logger = options.logger ?? silentLogger;
     this.#hasReflection = options.reflection ?? true;
     this.#status = new ServingStatus(options.clock ?? unrefClock);
-    this.#server = new Server({
+    this.#endpoint = (options.grpc ?? systemGrpc).createEndpoint({
       'grpc.max_send_message_length': options.grpcBytesMax,
       'grpc.max_receive_message_length': options.requestBytesMax ?? options.grpcBytesMax,
       'grpc.max_concurrent_streams': streamsMax,
-      'grpc.enable_channelz': 0,
-      // Without calls. Clients connect again when they need to.
+      // A connection without calls is closed. Clients connect again when they need to.
       'grpc.max_connection_idle_ms': idleMsMax,
     });
-    this.#injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
   }
 
   /** Port of its own listener, or null without one. */
@@ -72,7 +69,7 @@ export class GrpcServer {
 
   /** Call it before `start`, which determines the services that reflection reports. */
   addService(service: ServiceDefinition, implementation: UntypedServiceImplementation): void {
-    this.#server.addService(service, implementation);
+    this.#endpoint.addService(service, implementation);
     this.#services.push(service);
   }
 
@@ -82,9 +79,9 @@ export class GrpcServer {
    */
   async start(listen: { readonly host: string; readonly port: number } | null): Promise<void> {
     this.#state = 'started';
-    this.#status.addTo(this.#server);
+    this.#status.addTo(this.#endpoint);
     if (this.#hasReflection) {
-      addReflection(this.#server, [
+      addReflection(this.#endpoint, [
         ...this.#services,
         healthService as unknown as ServiceDefinition,
       ]);
@@ -115,7 +112,7 @@ export class GrpcServer {
    * Takes over a connection accepted by another listener. Bytes already read from it must have been
    * put back (`socket.unshift`), and it must have no listeners.
    */
-  attach(socket: Socket): void {
+  attach(socket: Duplex & { setNoDelay(noDelay: boolean): unknown }): void {
     if (this.#state === 'stopped') {
       socket.destroy();
       return;
@@ -126,7 +123,7 @@ export class GrpcServer {
     // session.
     socket.on('error', () => undefined);
     socket.setNoDelay(true);
-    this.#injector.injectConnection(socket);
+    this.#endpoint.attach(socket);
   }
 
   /**
@@ -143,8 +140,7 @@ export class GrpcServer {
     if (this.#state === 'stopped') return;
     this.#state = 'stopped';
     this.beginStop();
-    this.#injector.destroy();
-    this.#server.forceShutdown();
+    this.#endpoint.stop();
     for (const socket of this.#sockets) socket.destroy();
     const closing = [...this.#sockets].map(
       (socket) => new Promise((resolve) => socket.once('close', resolve)),

@@ -18,7 +18,7 @@ import {
 } from '../wire/raft-frame-codec.ts';
 import { IncomingStream } from './incoming-stream.ts';
 import type { IncomingStreamEvents, IncomingStreamLimits } from './incoming-stream.ts';
-import { Newcomers } from './newcomers.ts';
+import { PendingHandshakes } from './pending-handshakes.ts';
 import { RefusalLog } from './refusal-log.ts';
 
 export interface IncomingPeersEvents {
@@ -54,14 +54,14 @@ export class IncomingPeers {
   readonly #settings: TransportSettings;
   readonly #events: IncomingPeersEvents;
   readonly #peers = new Map<NodeId, IncomingPeer>();
-  readonly #newcomers: Newcomers;
+  readonly #pending: PendingHandshakes;
   readonly #refusals: RefusalLog;
   #isStopped = false;
 
   constructor(settings: TransportSettings, events: IncomingPeersEvents) {
     this.#settings = settings;
     this.#events = events;
-    this.#newcomers = new Newcomers(settings.clock, settings.timing.silenceMaxMs);
+    this.#pending = new PendingHandshakes(settings.clock, settings.timing.silenceMaxMs);
     this.#refusals = new RefusalLog(settings.logger, settings.clock);
   }
 
@@ -185,16 +185,10 @@ export class IncomingPeers {
     events: Omit<IncomingStreamEvents<F>, 'refused'>,
   ): IncomingStream<F> {
     const handshake = new AcceptingHandshake(this.#settings);
-    const stream = new IncomingStream<F>(
-      call,
-      this.#limits(isControl),
-      handshake,
-      this.#newcomers,
-      {
-        ...events,
-        refused: (hello, objection) => this.#refusals.refused(hello, objection),
-      },
-    );
+    const stream = new IncomingStream<F>(call, this.#limits(isControl), handshake, this.#pending, {
+      ...events,
+      refused: (hello, objection) => this.#refusals.refused(hello, objection),
+    });
     if (this.#isStopped) stream.refuse(`node ${this.#settings.id} is stopping`);
     return stream;
   }

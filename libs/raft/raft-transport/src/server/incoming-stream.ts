@@ -4,7 +4,7 @@ import type { AcceptingHandshake } from '../handshake/handshake.ts';
 import { FrameWriter } from '../link/frame-writer.ts';
 import type { FrameBatch, HandshakeFrame, HelloFrame } from '../wire/frames.ts';
 import { limitMessages } from './message-limit.ts';
-import type { Newcomers } from './newcomers.ts';
+import type { PendingHandshakes } from './pending-handshakes.ts';
 import { widenReceiveWindow } from './receive-window.ts';
 
 export interface IncomingStreamEvents<F> {
@@ -34,7 +34,7 @@ export class IncomingStream<F extends HandshakeFrame> {
   readonly #call: ServerDuplexStream<FrameBatch<F>, FrameBatch<F>>;
   readonly #grpcBytesMax: number;
   readonly #handshake: AcceptingHandshake;
-  readonly #newcomers: Newcomers;
+  readonly #pending: PendingHandshakes;
   readonly #events: IncomingStreamEvents<F>;
   #hello: HelloFrame | null = null;
   #state: 'new' | 'accepted' | 'ended' = 'new';
@@ -43,18 +43,18 @@ export class IncomingStream<F extends HandshakeFrame> {
     call: ServerDuplexStream<FrameBatch<F>, FrameBatch<F>>,
     limits: IncomingStreamLimits,
     handshake: AcceptingHandshake,
-    newcomers: Newcomers,
+    pending: PendingHandshakes,
     events: IncomingStreamEvents<F>,
   ) {
     this.#call = call;
     this.#grpcBytesMax = limits.grpcBytesMax;
     this.#handshake = handshake;
-    this.#newcomers = newcomers;
+    this.#pending = pending;
     this.#events = events;
     this.writer = new FrameWriter<F>(call, limits.queueBytesMax);
     limitMessages(call, handshakeBytesMax);
     widenReceiveWindow(call, limits.receiveWindowBytes);
-    newcomers.add(this);
+    pending.add(this);
     call.on('data', (batch: FrameBatch<F>) => this.#receive(batch));
     // The other side has ended its direction, so end this one too.
     call.on('end', () => this.writer.end());
@@ -94,14 +94,14 @@ export class IncomingStream<F extends HandshakeFrame> {
   }
 
   #accept(): void {
-    this.#newcomers.remove(this);
+    this.#pending.remove(this);
     limitMessages(this.#call, this.#grpcBytesMax);
     this.#state = 'accepted';
     this.#events.accepted(this.#hello as HelloFrame);
   }
 
   #end(): void {
-    this.#newcomers.remove(this);
+    this.#pending.remove(this);
     const wasAccepted = this.#state === 'accepted';
     this.#state = 'ended';
     this.writer.close();

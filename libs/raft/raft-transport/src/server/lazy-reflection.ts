@@ -1,10 +1,10 @@
 import type {
-  Server,
   ServerDuplexStream,
   ServiceDefinition,
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { ReflectionService } from '@grpc/reflection';
+import type { GrpcEndpoint } from '../network/grpc-network.ts';
 import { describeServices, serviceNameOf } from './file-descriptors.ts';
 
 type Handler = (stream: ServerDuplexStream<unknown, unknown>) => void;
@@ -14,7 +14,7 @@ type Version = readonly [ServiceDefinition, UntypedServiceImplementation];
  * Adds all versions of the reflection service. It describes the services at the first request,
  * because that would take a tenth of a node's start.
  */
-export function addReflection(server: Server, listed: readonly ServiceDefinition[]): void {
+export function addReflection(server: GrpcEndpoint, listed: readonly ServiceDefinition[]): void {
   let described: readonly Version[] | undefined;
   for (const [i, [definition]] of versionsOf(new ReflectionService({})).entries()) {
     const answer: Handler = (stream) => {

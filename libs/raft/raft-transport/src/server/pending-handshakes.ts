@@ -1,9 +1,9 @@
 import type { Clock } from '@kiwi/raft-core';
 
-/** Many times more than the members of a cluster open at once. */
-const newcomersMax = 256;
+/** This is many times more than the members of a cluster open at once. */
+const pendingMax = 256;
 
-interface Newcomer {
+interface PendingStream {
   refuse(objection: string): void;
 }
 
@@ -11,19 +11,19 @@ interface Newcomer {
  * The streams whose handshake is not finished. Anybody can open one, so their number and their time
  * are limited. When there are too many, the oldest has to go, because members need only a moment.
  */
-export class Newcomers {
+export class PendingHandshakes {
   readonly #clock: Clock;
   readonly #handshakeMaxMs: number;
-  readonly #cancelTimers = new Map<Newcomer, () => void>();
+  readonly #cancelTimers = new Map<PendingStream, () => void>();
 
   constructor(clock: Clock, handshakeMaxMs: number) {
     this.#clock = clock;
     this.#handshakeMaxMs = handshakeMaxMs;
   }
 
-  add(stream: Newcomer): void {
+  add(stream: PendingStream): void {
     const [oldest] = this.#cancelTimers.keys();
-    if (this.#cancelTimers.size >= newcomersMax) oldest?.refuse('too many unfinished handshakes');
+    if (this.#cancelTimers.size >= pendingMax) oldest?.refuse('too many unfinished handshakes');
     const cancel = this.#clock.schedule(this.#handshakeMaxMs, () =>
       stream.refuse(`no handshake within ${this.#handshakeMaxMs} ms`),
     );
@@ -31,7 +31,7 @@ export class Newcomers {
   }
 
   /** The handshake has finished, or the stream has ended. */
-  remove(stream: Newcomer): void {
+  remove(stream: PendingStream): void {
     this.#cancelTimers.get(stream)?.();
     this.#cancelTimers.delete(stream);
   }

@@ -1,0 +1,109 @@
+// The messages of `proto/kiwi/shard/v1/control.proto`, which explains their fields.
+import type { StoredUser } from '@kiwi/access-control';
+import type { NewMember } from '@kiwi/admin-api';
+import type {
+  ClusterMap,
+  Machine,
+  RebalancingStep,
+  ShardMember,
+  ShardRecord,
+} from '@kiwi/sharding';
+import {
+  flag,
+  integer,
+  message,
+  oneOf,
+  orMissing,
+  orNull,
+  port,
+  repeated,
+  text,
+  wellKnown,
+} from './json-shape.ts';
+
+export interface Description {
+  readonly machine: Machine;
+  readonly map: ClusterMap;
+  readonly memberId: number;
+  readonly isIdle: boolean;
+  readonly logFeatures: readonly string[] | undefined;
+}
+
+export interface UsersAnswer {
+  readonly index: number;
+  readonly digest: string;
+  readonly users: readonly StoredUser[] | null;
+}
+
+export interface UsersOffer {
+  readonly users: readonly StoredUser[];
+  readonly replaces: boolean;
+}
+
+export const stringValue = wellKnown('StringValue', text);
+export const stringList = wellKnown('ListValue', repeated(text));
+export const errorLine = wellKnown('Value', orNull(text));
+
+const machine = message<Machine>({
+  id: integer,
+  host: text,
+  port,
+  clientHost: text,
+  clientPort: port,
+  zone: text,
+  isLeaving: flag,
+  version: integer,
+});
+
+const shardMember = message<ShardMember>({
+  id: integer,
+  isVoter: flag,
+  health: oneOf('steady', 'up', 'down'),
+});
+
+const shardRecord = message<ShardRecord>({
+  term: integer,
+  version: integer,
+  leader: orNull(integer),
+  members: repeated(shardMember),
+  removed: repeated(integer),
+});
+
+export const clusterMap = message<ClusterMap>({
+  clusterId: text,
+  replicas: integer,
+  machines: repeated(machine),
+  shards: repeated(shardRecord),
+});
+
+export const description = message<Description>({
+  machine,
+  map: clusterMap,
+  memberId: integer,
+  isIdle: flag,
+  logFeatures: orMissing(repeated(text)),
+});
+
+export const addedMachine = message<NewMember>({ nodeId: integer, address: text });
+
+export const rebalancingStep = message<RebalancingStep>({
+  shard: integer,
+  type: oneOf('add', 'promote', 'remove'),
+  member: integer,
+  replaced: orNull(integer),
+  basis: repeated(shardMember),
+});
+
+const user = message<StoredUser>({
+  name: text,
+  rules: repeated(text),
+  selectors: repeated(stringList),
+});
+
+export const usersAnswer = message<UsersAnswer>({
+  index: integer,
+  digest: text,
+  users: orNull(repeated(user)),
+});
+
+export const usersOffer = message<UsersOffer>({ users: repeated(user), replaces: flag });

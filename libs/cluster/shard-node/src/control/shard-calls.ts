@@ -1,0 +1,59 @@
+import {
+  addedMachine,
+  clusterMap,
+  description,
+  errorLine,
+  rebalancingStep,
+  stringList,
+  stringValue,
+  usersAnswer,
+  usersOffer,
+} from './control-messages.ts';
+import { checked, empty } from './json-shape.ts';
+import type { Shape } from './json-shape.ts';
+
+/** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
+export const controlService = {
+  gossip: { request: clusterMap, response: clusterMap },
+  describe: { request: empty, response: description },
+  addMachine: { request: stringValue, response: addedMachine },
+  takeStep: { request: rebalancingStep, response: clusterMap },
+  readUsers: { request: stringValue, response: usersAnswer },
+  adoptUsers: { request: usersOffer, response: errorLine },
+  refreshUsers: { request: empty, response: errorLine },
+  setParameters: { request: stringList, response: empty },
+};
+
+type ValueOf<S> = S extends Shape<infer T> ? T : never;
+export type Method = keyof typeof controlService;
+export type RequestOf<M extends Method> = ValueOf<(typeof controlService)[M]['request']>;
+export type ResponseOf<M extends Method> = ValueOf<(typeof controlService)[M]['response']>;
+
+/** What a process does when it is called. */
+export type ShardCalls = {
+  readonly [M in Method]: (request: RequestOf<M>) => ResponseOf<M> | Promise<ResponseOf<M>>;
+};
+
+/** With this type, the compiler sees that a method's shapes and its handler belong together. */
+const shapes: {
+  readonly [M in Method]: { request: Shape<RequestOf<M>>; response: Shape<ResponseOf<M>> };
+} = controlService;
+
+/** @throws Error when the method is unknown or the request is malformed. No handler has run then. */
+export function handleCall(calls: ShardCalls, method: string, request: unknown): unknown {
+  if (!isMethod(method)) throw new Error(`this release has no call ${method}`);
+  return handle(calls, method, request);
+}
+
+/** @throws Error when the response is malformed */
+export function checkedResponse<M extends Method>(method: M, response: unknown): ResponseOf<M> {
+  return checked(shapes[method].response, response, `${method}: response`);
+}
+
+function handle<M extends Method>(calls: ShardCalls, method: M, request: unknown): unknown {
+  return calls[method](checked(shapes[method].request, request, `${method}: request`));
+}
+
+function isMethod(name: string): name is Method {
+  return Object.hasOwn(controlService, name);
+}

@@ -1,0 +1,99 @@
+import { beforeEach, expect, it } from '@jest/globals';
+import { repeat, silentLogger } from '@kiwi/kernel';
+import { withShard } from '@kiwi/sharding';
+import { ShardLeader } from './shard-leader.ts';
+import type { LeaderParts } from './shard-leader.ts';
+import type { ShardPeers } from './shard-peers.ts';
+import { foundedMap, VirtualMachines } from './testing/virtual-machines.ts';
+
+const voters = (...ids: number[]) => ids.map((id) => ({ id: String(id), role: 'voter' }));
+
+/** What the leader of shard 0 on machine 1 sees of Raft. Its hand-overs fail. */
+class LeadingRaft {
+  readonly role = 'leader';
+  readonly handOversMs: number[] = [];
+  readonly status = {
+    ...{ id: '1', term: 1, lastIndex: 10, commitIndex: 10 },
+    membership: { members: voters(1, 2, 3), outgoing: [], removed: [] as string[] },
+    peers: ['2', '3'].map((id) => ({ id, matchIndex: 10 })),
+  };
+
+  transferLeadership(): Promise<void> {
+    this.handOversMs.push(machines.time.now());
+    return Promise.reject(new Error('the target lags'));
+  }
+}
+
+let machines: VirtualMachines;
+let raft: LeadingRaft;
+let peers: ShardPeers;
+let leader: ShardLeader;
+
+beforeEach(() => {
+  machines = new VirtualMachines();
+  raft = new LeadingRaft();
+  peers = machines.start(1);
+  const parts = {
+    raft,
+    peerWatch: { monitor: { health: () => ({ state: 'healthy', sinceMs: 0 }) } },
+    replica: { stateMachine: { features: { list: () => ['users'] } } },
+  };
+  leader = new ShardLeader(0, parts as unknown as LeaderParts, peers, silentLogger, machines.clock);
+  repeat(machines.clock, 100, () => leader.tick());
+});
+
+const healths = () => peers.recordOf(0).members.map(({ health }) => health);
+
+it('publishes a removal only when it is committed, because the machine then deletes', async () => {
+  raft.status.membership = { members: voters(1, 2), outgoing: [], removed: ['3'] };
+  raft.status.lastIndex = 11;
+  await machines.time.advance(5_000);
+  expect(peers.recordOf(0).removed).toEqual([]);
+  raft.status.commitIndex = 11;
+  await machines.time.advance(100);
+  expect(peers.recordOf(0)).toMatchObject({
+    leader: 1,
+    removed: [3],
+    members: [{ id: 1 }, { id: 2 }],
+  });
+});
+
+it('calls a voter steady after two healthy seconds, and only while it keeps up', async () => {
+  await machines.time.advance(1_900);
+  expect(healths()).toEqual(['steady', 'up', 'up']);
+  await machines.time.advance(100);
+  expect(healths()).toEqual(['steady', 'steady', 'steady']);
+  Object.assign(raft.status, { lastIndex: 20, commitIndex: 20 });
+  raft.status.peers[0] = { id: '2', matchIndex: 20 };
+  await machines.time.advance(2_000);
+  expect(healths()).toEqual(['steady', 'steady', 'up']);
+});
+
+it('repeats a failed hand-over only after 30 seconds, because writes pause for it', async () => {
+  await machines.time.advance(2_000);
+  // Machine 1 leads all shards, and only this one has a steady voter to hand over to.
+  for (const shard of [1, 2]) {
+    const members = peers.recordOf(0).members.map((one) => ({ ...one, health: 'up' as const }));
+    peers.merge(withShard(peers.map, shard, { ...peers.recordOf(0), members }));
+  }
+  await machines.time.advance(40_000);
+  expect(raft.handOversMs).toEqual([3_100, 33_100]);
+});
+
+it.each([
+  ['is not ready', { memberId: 1004, logFeatures: ['users'] }],
+  ['runs an earlier release', { memberId: 4 }],
+  ['does not answer', null],
+])('adds no member on a machine that %s', async (reason, described) => {
+  const machine = { ...peers.machine(1), id: 4, host: 'm4' };
+  peers.merge({ ...foundedMap, machines: [machine] });
+  if (described !== null) {
+    machines.hosts.set('m4', () => ({ machine, map: foundedMap, isIdle: true, ...described }));
+  }
+  const { members: basis } = peers.recordOf(0);
+  const taking = leader.take({ shard: 0, type: 'add', member: 4, replaced: null, basis });
+  await Promise.all([
+    expect(taking).rejects.toThrow(`machine 4 ${reason}`),
+    machines.time.advance(3_000),
+  ]);
+});

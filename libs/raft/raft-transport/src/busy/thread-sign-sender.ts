@@ -1,0 +1,43 @@
+import { Worker } from 'node:worker_threads';
+import type { SignSender, SignSenderOptions, SignTarget } from '../network/grpc-network.ts';
+import type { SignThreadData, SignThreadOrder } from './sign-thread.ts';
+
+/** The thread's program lies beside this module, in the sources, the build and a bundle. */
+const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
+const program = new URL(`./sign-thread.${extension}`, import.meta.url);
+
+/** Sends the signs from another thread, because nothing else runs while the event loop is busy. */
+export class ThreadSignSender implements SignSender {
+  readonly #certificate: SignSenderOptions['certificate'];
+  /** It counts up while the event loop runs. */
+  readonly #beats = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #thread: Worker;
+  readonly #timer: NodeJS.Timeout;
+  #order: SignThreadOrder = { targets: [], certificate: null };
+
+  constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: SignSenderOptions) {
+    this.#certificate = certificate;
+    const workerData: SignThreadData = { beats: this.#beats, intervalMs, busyTimeoutMs, path };
+    const resourceLimits = { maxYoungGenerationSizeMb: 1 };
+    this.#thread = new Worker(program, { workerData, resourceLimits });
+    // Without the thread, a long computation looks like a failure, which is safe.
+    this.#thread.on('error', (error) => logger.error('busy_signs_failed', { error }));
+    this.#thread.unref();
+    this.#timer = setInterval(() => this.#beat(), intervalMs).unref();
+  }
+
+  setTargets(targets: readonly SignTarget[]): void {
+    this.#order = { targets, certificate: this.#certificate() };
+    this.#thread.postMessage(this.#order);
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#thread.terminate();
+  }
+
+  #beat(): void {
+    Atomics.add(this.#beats, 0, 1);
+    if (this.#order.certificate !== this.#certificate()) this.setTargets(this.#order.targets);
+  }
+}

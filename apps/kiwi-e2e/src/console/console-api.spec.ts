@@ -43,7 +43,8 @@ describe('the web console of a node with a password', () => {
     expect(files).toContain('/console/main.js');
     for (const file of files) expect([file, (await get(file)).status]).toEqual([file, 200]);
     expect(html).not.toMatch(/https?:/);
-    expect((await get('/console/../package.json')).status).toBe(404);
+    expect((await get('/console/../package.json')).status).toBe(401);
+    expect((await get('/console/../package.json', { authorization: admin })).status).toBe(404);
     expect((await fetch(url('/'))).headers.get('content-type')).toContain('application/json');
   });
 

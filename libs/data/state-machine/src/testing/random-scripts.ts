@@ -17,7 +17,7 @@ const statements = [
   "redis.pcall('sadd', 'chosen:set', ARGV[1]) redis.pcall('hset', 'chosen:hash', ARGV[1], #r)",
   "redis.pcall('zadd', 'chosen:sorted-set', #ARGV[1], ARGV[1]) redis.pcall('expire', KEYS[1], 1)",
   "r[#r+1] = {pcall(function() error({code = 1}) end)} r[#r+1] = select(2, pcall(error, 'x'))",
-  "r[#r+1] = select(2, pcall(string.rep, 'x', 70000000))",
+  "r[#r+1] = select(2, pcall(string.rep, 'x', 300000000))",
   "r[#r+1] = cmsgpack.pack(r) r[#r+1] = struct.pack('>d', 1 / #r) r[#r+1] = tostring(0 / 0)",
   "local s = '' for i = 1, 200 do s = s .. i end r[#r+1] = string.match(s, '(%d-)99') r[#r+1] = #s",
   "r[#r+1] = string.format('%5.1f %q %d', #r / 3, ARGV[1], 2 ^ 40)",

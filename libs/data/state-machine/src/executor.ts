@@ -6,7 +6,7 @@ import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
-import { isEngineLimit, isTrap } from './faults/apply-error.ts';
+import { isEngineLimit } from './faults/apply-error.ts';
 import { ApplyPosition } from './faults/apply-position.ts';
 import type { SkippedCommands } from './faults/skipped-commands.ts';
 import type { ScriptWork } from './scripts/script-work.ts';
@@ -389,7 +389,7 @@ export class Executor {
     if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
     if (this.#keyspace.revision >= revision.second) {
       if (isEngineLimit(error)) return `ERR a value is too large for '${command.name}'`;
-      if (this.isLogged && !isTrap(error)) throw error;
+      if (this.isLogged) throw error;
     }
     this.#onFault(command, error);
     return `ERR internal error in '${command.name}'`;

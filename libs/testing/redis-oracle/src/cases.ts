@@ -12,9 +12,9 @@ import { sortedSetCases } from './cases/sorted-set-cases.ts';
 import { streamCases } from './cases/stream-cases.ts';
 import { sortCases } from './cases/sort-cases.ts';
 import { stringCases } from './cases/string-cases.ts';
-import { isKnownTo } from './releases.ts';
-import type { Script } from './script.ts';
 import type { CommandInfo } from '@kiwi/commands';
+import { isKnownTo } from '@kiwi/redis-recording';
+import type { Script } from '@kiwi/redis-recording';
 
 /** Hand-written scripts by group: right and wrong arguments, binary data, limits, wrong types. */
 export const oracleCases: Readonly<Record<string, readonly Script[]>> = {

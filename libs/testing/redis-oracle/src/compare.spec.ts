@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { script } from '@kiwi/redis-recording';
 import { sameReply } from './compare.ts';
 import { describeMismatch, runScript } from './run-script.ts';
-import { script } from './script.ts';
-import { HandlerSubject } from './subject.ts';
+import { HandlerSubject } from './handler-subject.ts';
 
 describe('sameReply', () => {
   it('compares bytes unless a difference is intended', () => {

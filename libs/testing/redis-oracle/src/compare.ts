@@ -1,9 +1,9 @@
 import { ReplyDecoder } from '@kiwi/resp-protocol/testing';
 import type { Reply } from '@kiwi/resp-protocol/testing';
+import { followedRelease, isAmong } from '@kiwi/redis-recording';
 import type { ComparisonRule } from './differences.ts';
 import { intendedDifferences } from './differences.ts';
 import { sameDoubles } from './double-replies.ts';
-import { followedRelease, isAmong } from './releases.ts';
 import { timedReply } from './stream-times.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Releases } from './releases.ts';
+import type { Releases } from '@kiwi/redis-recording';
 
 /**
  * How to compare a reply that may differ from Redis's byte for byte:

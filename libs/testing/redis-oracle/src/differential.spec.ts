@@ -1,19 +1,24 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
 import { needs } from '@kiwi/test-needs';
+import {
+  followedRedis,
+  followedRelease,
+  isAmong,
+  isKnownTo,
+  newestRedis,
+  OracleServer,
+} from '@kiwi/redis-recording';
+import type { Script } from '@kiwi/redis-recording';
 import { arityScript, oracleCases } from './cases.ts';
-import { OracleServer } from './oracle-server.ts';
 import {
   randomCommandNames,
   randomCommands,
   randomPatternCommands,
   stateCommands,
 } from './random-commands.ts';
-import { followedRedis, newestRedis } from './redis-programs.ts';
-import { followedRelease, isAmong, isKnownTo } from './releases.ts';
 import { describeMismatch, runScriptPipelined } from './run-script.ts';
-import type { Script } from './script.ts';
-import { HandlerSubject } from './subject.ts';
+import { HandlerSubject } from './handler-subject.ts';
 
 /** `ORACLE_SEEDS=500` compares 500 random sequences of commands. */
 const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 3) }, (_, i) => i + 1);

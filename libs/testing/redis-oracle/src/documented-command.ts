@@ -1,6 +1,6 @@
 import type { Reply } from '@kiwi/resp-protocol/testing';
+import { followedRelease, isAmong } from '@kiwi/redis-recording';
 import { itemsOf, pairsOf } from './compare.ts';
-import { followedRelease, isAmong } from './releases.ts';
 
 /** An argument in COMMAND DOCS. */
 interface DocumentedArgument {

@@ -3,10 +3,10 @@ import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { dataCommands } from '@kiwi/commands';
 import { RecordedEvents } from '@kiwi/commands/testing';
 import { needs } from '@kiwi/test-needs';
+import { OracleServer } from '@kiwi/redis-recording';
 import { oracleCases } from './cases.ts';
-import { OracleServer } from './oracle-server.ts';
 import { randomCommands } from './random-commands.ts';
-import { HandlerSubject } from './subject.ts';
+import { HandlerSubject } from './handler-subject.ts';
 
 const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 1) }, (_, i) => i + 1);
 /** After a time-out on a busy machine, a test would keep running and disturb the next one. */

@@ -1,11 +1,10 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
+import { followedRelease, isAmong, Recording } from '@kiwi/redis-recording';
 import { arityScript, oracleCases } from './cases.ts';
 import { recordScript, runAgainstRecording } from './recording/recorded-script.ts';
-import { Recording } from './recording/recording.ts';
-import { followedRelease, isAmong } from './releases.ts';
 import { describeMismatch } from './run-script.ts';
-import { HandlerSubject } from './subject.ts';
+import { HandlerSubject } from './handler-subject.ts';
 
 const groups = { ...oracleCases, arity: [arityScript(dataCommands, followedRelease)] };
 const recordings = new URL('../recordings/', import.meta.url);

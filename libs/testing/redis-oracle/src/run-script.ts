@@ -1,10 +1,9 @@
 import type { Reply } from '@kiwi/resp-protocol/testing';
+import { followedRelease } from '@kiwi/redis-recording';
+import type { Script, Subject } from '@kiwi/redis-recording';
 import { decodeReply, itemsOf, pairsOf, ruleFor, sameElements, sameReply } from './compare.ts';
 import { sameDoubles } from './double-replies.ts';
 import type { ComparisonRule } from './differences.ts';
-import { followedRelease } from './releases.ts';
-import type { Script } from './script.ts';
-import type { Subject } from './subject.ts';
 
 type ScanRule = Extract<ComparisonRule, { rule: 'scan' }>;
 

@@ -25,11 +25,3 @@ export function isEngineLimit(error: unknown): boolean {
   const { name, message = '', code } = (error ?? {}) as Partial<Error> & { code?: unknown };
   return code === 'ERR_STRING_TOO_LONG' || (name === 'RangeError' && engineLimits.test(message));
 }
-
-/**
- * Whether Lua's WebAssembly has trapped, as when a script overflows its C stack. Every member runs
- * the script from the same image, and the next script starts from that image again.
- */
-export function isTrap(error: unknown): boolean {
-  return (error as Partial<Error> | null)?.name === 'RuntimeError';
-}

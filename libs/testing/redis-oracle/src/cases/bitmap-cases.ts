@@ -1,4 +1,4 @@
-import { script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
 
 /** A bit offset that makes strings long enough to be stored in chunks. */
 const far = 8 * 20_000;

@@ -1,4 +1,4 @@
-import { script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
 
 const farFuture = '4102444800';
 const farther = '4200000000';

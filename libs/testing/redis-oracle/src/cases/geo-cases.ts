@@ -1,5 +1,5 @@
-import { script } from '../script.ts';
-import type { Script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
+import type { Script } from '@kiwi/redis-recording';
 
 /** GEOADD arguments for a grid of `size` by `size` members around a position, `degrees` apart. */
 function grid(size: number, longitude: number, latitude: number, degrees: number): string {

@@ -1,4 +1,4 @@
-import { script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
 
 export const hashCases = [
   script(

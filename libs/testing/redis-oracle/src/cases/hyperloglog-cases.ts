@@ -1,4 +1,4 @@
-import { script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
 
 /** `count` elements with the same prefix. */
 function elements(count: number, prefix = 'element'): string[] {

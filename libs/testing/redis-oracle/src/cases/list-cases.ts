@@ -1,4 +1,4 @@
-import { script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
 
 /** Blocking commands have short time-outs here. Other specs cover what happens while they wait. */
 export const listCases = [

@@ -1,4 +1,4 @@
-import type { Script } from '../script.ts';
+import type { Script } from '@kiwi/redis-recording';
 
 /**
  * Scripts that get one key, `k`, and one argument, `a`. Kiwi must answer each with the same bytes

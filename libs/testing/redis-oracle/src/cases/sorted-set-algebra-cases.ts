@@ -1,5 +1,5 @@
-import { script } from '../script.ts';
-import type { Script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
+import type { Script } from '@kiwi/redis-recording';
 
 export const sortedSetAlgebraCases: readonly Script[] = [
   script(

@@ -1,6 +1,6 @@
-import { script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
+import type { Script } from '@kiwi/redis-recording';
 import { sortedSetAlgebraCases } from './sorted-set-algebra-cases.ts';
-import type { Script } from '../script.ts';
 
 /** ZADD with `count` members. */
 function many(count: number, prefix: string, score: (i: number) => number): string {

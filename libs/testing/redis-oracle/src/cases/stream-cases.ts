@@ -1,5 +1,5 @@
-import { script } from '../script.ts';
-import type { Script } from '../script.ts';
+import { script } from '@kiwi/redis-recording';
+import type { Script } from '@kiwi/redis-recording';
 import { entries } from './stream-entries.ts';
 import { streamGroupCases } from './stream-group-cases.ts';
 import { streamPendingCases } from './stream-pending-cases.ts';

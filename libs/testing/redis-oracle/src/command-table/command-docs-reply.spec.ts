@@ -3,12 +3,11 @@ import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { dataCommands, writeCommandDocs, CommandTable } from '@kiwi/commands';
 import { needs } from '@kiwi/test-needs';
 import { decodeReply } from '../compare.ts';
-import { OracleServer } from '../oracle-server.ts';
-import { followedRelease, isKnownTo } from '../releases.ts';
 import { documentedCommands } from '../documented-command.ts';
 import type { DocumentedCommand } from '../documented-command.ts';
 import { RecordingReply, wordCounts, parseSyntax } from '@kiwi/commands/testing';
 import type { CommandInfo } from '@kiwi/commands';
+import { followedRelease, isKnownTo, OracleServer } from '@kiwi/redis-recording';
 
 const common = { group: 'generic', flags: [], categories: [], keys: [], since: '1.0.0' } as const;
 const example: CommandInfo = {

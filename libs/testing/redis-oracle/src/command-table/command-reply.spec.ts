@@ -11,12 +11,11 @@ import {
   CommandTable,
 } from '@kiwi/commands';
 import { needs } from '@kiwi/test-needs';
-import { OracleServer } from '../oracle-server.ts';
-import { followedRelease, isKnownTo } from '../releases.ts';
 import { randomCommands } from '../random-commands.ts';
-import type { ClientSubject } from '../subject.ts';
 import { RecordingReply } from '@kiwi/commands/testing';
 import type { CommandInfo } from '@kiwi/commands';
+import { followedRelease, isKnownTo, OracleServer } from '@kiwi/redis-recording';
+import type { ClientSubject } from '@kiwi/redis-recording';
 
 const object: CommandInfo = {
   name: 'object',

@@ -2,8 +2,8 @@ import { CommandTable } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import type { Argument } from '@kiwi/commands/testing';
 import { parseSyntax } from '@kiwi/commands/testing';
+import { followedRelease, isAmong, isKnownTo } from '@kiwi/redis-recording';
 import { incomparableCommands } from '../differences.ts';
-import { followedRelease, isAmong, isKnownTo } from '../releases.ts';
 import { matchSyntax } from './match-syntax.ts';
 
 /** HELP subcommands are excluded, because their text is our own. */

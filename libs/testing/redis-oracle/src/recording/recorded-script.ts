@@ -1,9 +1,8 @@
+import { followedRelease } from '@kiwi/redis-recording';
+import type { Script, Subject } from '@kiwi/redis-recording';
 import { decodeReply, itemsOf, ruleFor } from '../compare.ts';
-import { followedRelease } from '../releases.ts';
 import { runPipelined, withEmptyStart } from '../run-script.ts';
 import type { Mismatch } from '../run-script.ts';
-import type { Script } from '../script.ts';
-import type { Subject } from '../subject.ts';
 
 /** What a server answered to a script. */
 export interface RecordedScript {

@@ -9,14 +9,10 @@ import {
   OracleServer,
   randomLuaCalls,
   randomScriptedCommands,
-  Recording,
-  recordScript,
-  runAgainstRecording,
   runScriptPipelined,
 } from '@kiwi/redis-oracle';
 import type { Mismatch, Script } from '@kiwi/redis-oracle';
 import { needs } from '@kiwi/test-needs';
-import { recordings } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 
 const seed = Number(process.env['TEST_SEED'] ?? 1);
@@ -46,27 +42,6 @@ async function expectNoMismatch(
   await client.close();
   expect(mismatches.map(describeMismatch)).toEqual([]);
 }
-
-describe('Lua, compared with a recording of redis-server', () => {
-  const recording = new Recording(recordings, 'Lua');
-  let server: MemoryServer;
-  beforeAll(async () => void (server = await MemoryServer.start()));
-  afterAll(() => Promise.all([recording.close(), server.stop()]));
-
-  it.each(casesFor(followedRelease, luaCases))(
-    '$name, RESP$protocol',
-    async ({ protocol, ...script }) => {
-      const recorded = await recording.answerTo(
-        `${script.name}, RESP${protocol}`,
-        script.commands,
-        async (redis) => recordScript(script, await redis.connect(protocol)),
-      );
-      await expectNoMismatch(server, protocol, (kiwi) =>
-        runAgainstRecording(script, recorded, kiwi),
-      );
-    },
-  );
-});
 
 for (const redis of everyRedis()) {
   needs(describe, redis.program)(

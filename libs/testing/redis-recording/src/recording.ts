@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
-import { OracleServer } from '../oracle-server.ts';
+import { OracleServer } from './oracle-server.ts';
 
 /** `npm run test:record` sets this variable. */
 const isRecording = process.env['TEST_RECORD'] === 'yes';

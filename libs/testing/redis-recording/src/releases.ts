@@ -1,5 +1,3 @@
-import type { CommandInfo } from '@kiwi/commands';
-
 /** The release of Redis that Kiwi follows where releases differ. */
 export const followedRelease = '7.2.4';
 
@@ -21,7 +19,7 @@ export function isAmong(release: string, { since, until }: Releases): boolean {
 }
 
 /** Whether this release of Redis has the command. */
-export function isKnownTo(release: string, { since }: CommandInfo): boolean {
+export function isKnownTo(release: string, { since }: { readonly since: string }): boolean {
   return isAmong(release, { since });
 }
 

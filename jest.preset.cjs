@@ -3,6 +3,9 @@ const { useTemporaryFolder } = require('./tools/jest/temporary-folder.cjs');
 
 useTemporaryFolder();
 
+/** `npm run test:fast` leaves these specs out. */
+const slowSpecs = '(crash|damage|determinism|fuzz|property|random|space|suite)[^/]*[.]spec';
+
 module.exports = {
   cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
   testEnvironment: require.resolve('./tools/jest/environment.cjs'),
@@ -15,6 +18,7 @@ module.exports = {
     '^unseeded-fast-check$': require.resolve('fast-check'),
   },
   testMatch: ['<rootDir>/src/**/*.spec.ts'],
+  testPathIgnorePatterns: ['/node_modules/', ...(process.env.TEST_FAST ? [slowSpecs] : [])],
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
     '^.+\\.ts$': [

@@ -42,7 +42,7 @@ export class Replica implements LocalBatches {
   readonly incarnation: number;
   readonly stateMachine: KiwiStateMachine;
   readonly statistics: ReplicaStatistics;
-  /** On how many other nodes the log is durable. */
+  /** Tells on how many other nodes the log is durable. */
   readonly progress: ReplicationProgress;
   /** The features that log entries may use, because all members support them. */
   readonly logFeatures: LogFeatures;
@@ -115,15 +115,19 @@ export class Replica implements LocalBatches {
     });
   }
 
-  /** Waits up to `timeoutMs` until everything submitted is answered, then accepts nothing more. */
+  /**
+   * Waits up to `timeoutMs` until everything submitted is answered. Then it accepts nothing more,
+   * and cancels all its timers.
+   */
   async stop(timeoutMs: number): Promise<void> {
-    const { clock, consensus, housekeeping } = this.#parts;
+    const { clock, outerClock, consensus, housekeeping } = this.#parts;
     const deadline = clock.now() + timeoutMs;
     while (!this.#isIdle && clock.now() < deadline) {
-      await new Promise<void>((resolve) => clock.schedule(5, resolve));
+      await new Promise<void>((resolve) => outerClock.schedule(5, resolve));
     }
     consensus.isStopped = true;
     housekeeping.stop();
+    clock.stop();
   }
 
   /** The leader known to this node. */

@@ -6,7 +6,7 @@ export interface MemberView {
   readonly host: string;
   readonly port: number;
   readonly role: 'voter' | 'learner';
-  /** False after a long time without messages from it. */
+  /** It is false after a long time without messages from it. */
   readonly reachable: boolean;
   /**
    * Time of its last message in Unix ms. Null for this node itself, and before the first message.
@@ -14,7 +14,7 @@ export interface MemberView {
   readonly contactMs: number | null;
   /** Since when it is reachable or unreachable, in Unix ms. Undefined if unknown. */
   readonly reachableSinceMs?: number;
-  /** On the leader: the log index up to which another member has everything on disk. */
+  /** Another member has everything on disk up to this log index. Only the leader knows it. */
   readonly ackedIndex: number | null;
   /** Bytes queued for it in this process. */
   readonly unsentBytes: number;
@@ -52,7 +52,7 @@ export interface NodeView {
   readonly nodeId: string;
   /** 40 hexadecimal digits that change at every start. */
   readonly runId: string;
-  /** False before this node joins a cluster and after its removal. It serves no data then. */
+  /** It is false before this node joins a cluster and after its removal. It serves no data then. */
   readonly isMember: boolean;
   /** Whether there are several members. */
   readonly clustered: boolean;

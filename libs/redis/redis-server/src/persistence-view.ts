@@ -26,9 +26,9 @@ export interface BackupProgress {
  */
 export interface PersistenceView {
   /**
-   * Not null from the start until the checkpoint is loaded and the following log replayed. Until
-   * then, only commands with the flag `loading` run. It must be cheap, because it is read for every
-   * command.
+   * It is not null from the start until the checkpoint is loaded and the following log replayed.
+   * Until then, only commands with the flag `loading` run. It must be cheap, because it is read for
+   * every command.
    */
   readonly loading: LoadingProgress | null;
   /** Start of the checkpoint in progress in Unix ms, or null. */
@@ -54,7 +54,7 @@ export interface PersistenceView {
   readonly snapshotIndex: number;
   /** Index of the first entry still in the log. */
   readonly firstIndex: number;
-  /** Null or missing without a backup. */
+  /** It is null or missing without a backup. */
   readonly backup?: BackupProgress | null;
   /**
    * Creates a checkpoint of everything applied at the time of this call, after one that may be in

@@ -69,7 +69,7 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly persistence?: PersistenceView;
   /** The other nodes, for PUBLISH. Default: none. */
   readonly pubSubPeers?: PubSubPeers;
-  /** Changed by CONFIG SET. */
+  /** CONFIG SET changes them. */
   readonly settings: ServerSettings;
   /** How much data this node can hold. Default: only `maxmemory` is a limit. */
   readonly memoryCapacity?: MemoryCapacity;
@@ -88,8 +88,8 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   /** The certificates for a Redis that the cluster follows. Default: those that Node.js knows. */
   readonly sourceTls?: () => ConnectionOptions;
   /**
-   * Called at most once, for SHUTDOWN. The process should then stop as for a signal. Without it,
-   * SHUTDOWN is rejected.
+   * It is called at most once, for SHUTDOWN. The process should then stop as for a signal. Without
+   * it, SHUTDOWN is rejected.
    */
   readonly onShutdown?: (options: ShutdownOptions) => void;
 }

@@ -23,7 +23,7 @@ export class AccessControl {
   readonly check: AccessCheck;
   readonly checkRule: CommandRuleCheck;
   readonly configured: ConfiguredUsers;
-  /** Null if all commands have their names. */
+  /** It is null if all commands have their names. */
   readonly renamed: RenamedCommands | null;
   readonly #settings: AccessControlOptions['settings'];
   readonly #process: ProcessView;

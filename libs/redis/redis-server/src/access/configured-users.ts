@@ -12,7 +12,7 @@ const retryMsMax = 1_000;
 /** The users in the replicated state, as far as this node knows them. */
 export interface ClusterUsers {
   readonly copy: Users;
-  /** False while `copy` is a placeholder. */
+  /** It is false while `copy` is a placeholder. */
   readonly areKnown: boolean;
   /**
    * Makes these the users of the cluster. Resolves with null when `copy` shows the outcome, or with
@@ -30,7 +30,7 @@ export interface ConfiguredUsersOptions {
   readonly record: UserFile | null;
   readonly logger: Logger;
   readonly clock: Timers;
-  /** Called when the users of the cluster take over. */
+  /** It is called when the users of the cluster take over. */
   readonly onSettled: () => void;
 }
 

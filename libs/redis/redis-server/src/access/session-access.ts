@@ -101,7 +101,7 @@ export class SessionAccess {
   }
 
   /**
-   * Called after users have changed. The connection ends if its user was deleted or may no longer
+   * Call it after users have changed. The connection ends if its user was deleted or may no longer
    * access its subscriptions. A blocked command ends if the user may no longer run it.
    */
   usersChanged(): void {

@@ -7,7 +7,7 @@ import type { SessionCommand } from './session-command.ts';
 /** A command with its statistics. */
 export class RegisteredCommand {
   readonly info: CommandInfo;
-  /** Null for session commands. */
+  /** It is null for session commands. */
   readonly data: DataCommand | null;
   readonly session: SessionCommand | null;
   /** Whether it must be logged. */

@@ -23,8 +23,8 @@ export interface SessionCommand extends CommandInfo {
   /** Only a container has subcommands. Some of them may read keys. */
   readonly subcommands?: readonly (SessionCommand | DataCommand)[];
   /**
-   * For commands that change replicated state: returns the call that is logged instead of `run`.
-   * Null for a call that can only fail; then `run` replies with the error.
+   * A command that changes replicated state returns the call that is logged instead of `run`. Null
+   * for a call that can only fail; then `run` replies with the error.
    */
   readonly logged?: (session: Session, args: readonly string[]) => LoggedCall | null;
   /** What every member must support before the call may run. With `logged`, default: `users`. */

@@ -49,7 +49,7 @@ export function sharesReads(socket: Duplex, received: Receiver): boolean {
   return true;
 }
 
-/** Null when a socket without the option does not have the three expected empty fields. */
+/** Returns null when a socket without the option does not have the three expected empty fields. */
 function readInternals(fields: Record<symbol, unknown>): ReadInternals | null {
   const [buffer, callback, nextBuffer] = ['kBuffer', 'kBufferCb', 'kBufferGen'].map((name) =>
     Object.getOwnPropertySymbols(fields).find(

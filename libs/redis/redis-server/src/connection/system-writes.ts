@@ -28,7 +28,7 @@ export class SystemWrites {
   #write: SystemWrite | null = null;
   #isUnknown = true;
 
-  /** Null if nothing was written, so that the text must go through the stream. */
+  /** Returns null if nothing was written, so that the text must go through the stream. */
   write(handle: WritableHandle, text: string): WriteRequest | number | null {
     if (this.#write !== null) return this.#write(handle, text);
     if (this.#isUnknown) this.#learnFrom(handle);

@@ -76,7 +76,7 @@ class Pair {
     return isDeepStrictEqual(expected, found) ? 'equal' : { expected, found };
   }
 
-  /** Null if the server refuses a command. */
+  /** Returns null if the server refuses a command. */
   async #run(line: string): Promise<string[][] | null> {
     const calls = line.split(' ; ').map((call) => call.trim().split(' '));
     const replies = await this.#source.pipeline(

@@ -23,7 +23,9 @@ export interface PieceQueueOptions {
   /** The position in the replicated state. */
   readonly offset: number;
   readonly signal: AbortSignal;
-  /** Called when a piece did not get into the log or has failed, so that the link must end. */
+  /**
+   * It is called when a piece did not get into the log or has failed, so that the link must end.
+   */
   readonly onLost: (reason: Error) => void;
 }
 

@@ -16,10 +16,10 @@ const unknownStream = '0'.repeat(40);
 
 export interface UpstreamLinkOptions extends Omit<ServerEnvironment, 'process'> {
   readonly replica: Replica;
-  /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
+  /** It is null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: ShardNetwork | null;
   readonly logger: Logger;
-  /** Read at each new connection. */
+  /** Each new connection reads them again. */
   readonly settings: UpstreamSettings;
   /** The certificates for connections with TLS. */
   readonly tls: () => ConnectionOptions;

@@ -28,11 +28,11 @@ export type UpstreamSettings = Pick<
 
 export interface UpstreamReaderOptions extends Pick<ServerEnvironment, 'clock' | 'dial'> {
   readonly replica: Replica;
-  /** Null in a cluster with one shard. Otherwise each shard has a link of its own. */
+  /** It is null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: ShardNetwork | null;
   readonly logger: Logger;
   readonly settings: UpstreamSettings;
-  /** Null for a connection without TLS. */
+  /** It is null for a connection without TLS. */
   readonly tls: ConnectionOptions | null;
 }
 

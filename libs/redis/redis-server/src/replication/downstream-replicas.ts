@@ -29,7 +29,7 @@ export interface DownstreamReplicasOptions {
   readonly statistics: ServerStatistics;
   readonly settings: Readonly<ServerSettings>;
   readonly logger: Logger;
-  /** Null when this server keeps no checkpoints. */
+  /** It is null when this server keeps no checkpoints. */
   readonly fullSync: FullSyncSource | null;
   /** The backlog that the last run of this node has saved. */
   readonly savedBacklog: SavedBacklog | null;
@@ -204,7 +204,7 @@ export class DownstreamReplicas {
     await replica.prolongEffects(id, settings.replicationBacklogS * 1000);
   }
 
-  /** Called inside `apply`. */
+  /** It is called inside `apply`. */
   #received(bytes: Buffer): void {
     const { backlog } = this;
     backlog.append(bytes);

@@ -46,7 +46,7 @@ export class InputGate {
     this.#pendingLimit = pendingLimit;
   }
 
-  /** Null when the next command may run. */
+  /** It is null when the next command may run. */
   get heldBy(): HeldBy | null {
     const session = this.#session;
     const { barrier, pending } = session;

@@ -38,11 +38,11 @@ export interface ServerContext extends ServerEnvironment {
   readonly settings: ServerSettings;
   /** Parameters changed by CONFIG SET and not yet written by CONFIG REWRITE. */
   readonly setParameters: Set<string>;
-  /** Null when the server has no configuration file or may not change it. */
+  /** It is null when the server has no configuration file or may not change it. */
   readonly configFile: ConfigFile | null;
   readonly access: AccessControl;
   readonly catchUp: CatchUp;
-  /** Null if there is no file. */
+  /** It is null if there is no file. */
   readonly userFile: UserFile | null;
   readonly sessions: SessionRegistry;
   /** Connections that may become clients. */
@@ -60,7 +60,7 @@ export interface ServerContext extends ServerEnvironment {
   readonly latency: LatencyMonitor;
   readonly observer: CommandObserver;
   readonly memory: ServerMemory;
-  /** Null in a cluster with one shard. */
+  /** It is null in a cluster with one shard. */
   readonly shards: ShardNetwork | null;
   readonly node: NodeView;
   readonly persistence: PersistenceView;
@@ -69,6 +69,8 @@ export interface ServerContext extends ServerEnvironment {
   /** The same as `clock.wallClock`. */
   readonly wallClock: () => number;
   readonly startedMs: number;
-  /** Called after a failed AUTH, for the audit log. The user is null if no user has that name. */
+  /**
+   * It is called after a failed AUTH, for the audit log. The user is null if no user has that name.
+   */
   readonly onAuthenticationFailed: (address: string, user: string | null) => void;
 }

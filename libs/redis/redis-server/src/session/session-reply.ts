@@ -5,7 +5,7 @@ import type { ServerStatistics } from '../server-statistics.ts';
 /** A connection's output; counts errors as they are written. */
 export class SessionReply extends ReplyEncoder {
   readonly client: Caller;
-  /** Set when this node gives up a write of the client. `SessionChannels` clears it. */
+  /** It is set when this node gives up a write of the client. `SessionChannels` clears it. */
   hasUnknownOutcome = false;
   readonly #statistics: ServerStatistics;
 

@@ -46,7 +46,7 @@ export class SessionTransactions {
     return this.#queue !== null;
   }
 
-  /** Null outside a transaction. */
+  /** It is null outside a transaction. */
   get queued(): TransactionQueue | null {
     return this.#queue;
   }

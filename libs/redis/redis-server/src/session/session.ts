@@ -54,8 +54,8 @@ export class Session implements ReplicaClient, Caller {
   libraryName = '';
   libraryVersion = '';
   /**
-   * Set by READONLY. In mode `redirect`, this node then serves reads instead of redirecting them to
-   * the leader.
+   * READONLY sets it. In mode `redirect`, this node then serves reads instead of redirecting them
+   * to the leader.
    */
   readOnly = false;
   noEvict = false;

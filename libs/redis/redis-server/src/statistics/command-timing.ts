@@ -28,7 +28,7 @@ export class CommandTiming {
     return this.#microseconds;
   }
 
-  /** Null while histograms are off. */
+  /** It is null while histograms are off. */
   get histogram(): LatencyHistogram | null {
     this.#settle();
     return this.#histogram;

@@ -14,7 +14,7 @@ export class FakePersistence implements PersistenceView {
   logBytes = 0;
   snapshotIndex = 0;
   firstIndex = 1;
-  /** Called when a checkpoint starts. */
+  /** It is called when a checkpoint starts. */
   begun: () => void = () => undefined;
   readonly #waiting: { resolve: () => void; reject: (error: Error) => void }[] = [];
 

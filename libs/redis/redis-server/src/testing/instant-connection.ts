@@ -10,7 +10,7 @@ export class InstantConnection {
   /** Everything that the server has sent, as a byte string. */
   received = '';
   isClosed = false;
-  /** Called for everything that the server sends. */
+  /** It is called for everything that the server sends. */
   onReceived: () => void = () => undefined;
   readonly #line: InProcessLine;
 

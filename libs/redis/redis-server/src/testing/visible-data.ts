@@ -56,7 +56,10 @@ async function hashOf(ask: Ask, key: string): Promise<unknown> {
   return { fields, deadlines: Array.isArray(deadlines) ? deadlines : names.map(() => -1) };
 }
 
-/** Without the times of consumers and the entries that groups have read: replicas differ there. */
+/**
+ * It leaves out the times of consumers and the entries that groups have read, because replicas
+ * differ there.
+ */
 async function streamOf(ask: Ask, key: string): Promise<unknown> {
   const stream = fieldsOf(await ask('XINFO', 'STREAM', key, 'FULL', 'COUNT', '0'));
   const groups = (stream['groups'] as unknown[]).map(fieldsOf);

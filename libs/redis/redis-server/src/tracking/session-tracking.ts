@@ -17,7 +17,7 @@ export class SessionTracking implements ReadTracker {
   isCachingGiven = false;
   /** Whether the connection that receives the redirected invalidations has closed. */
   isRedirectionBroken = false;
-  /** Null after `stop`. */
+  /** It is null after `stop`. */
   #activeSession: Session | null;
   readonly #table: TrackingTable;
 

@@ -34,7 +34,7 @@ export class Clocks {
   readonly members: MemberClocks;
   readonly #host: ClocksHost;
   readonly #log: LogClock;
-  /** Since when each condition holds, by event. */
+  /** The time since which each condition holds, by event. */
   readonly #sinceMs = new Map<string, number>();
   /** The time at which each event was last logged. */
   readonly #warnedMs = new Map<string, number>();
@@ -53,7 +53,9 @@ export class Clocks {
     return this.members.now();
   }
 
-  /** On the leader: whether batches must wait because the log's clock is being set back. */
+  /**
+   * The leader learns from it whether batches must wait because the log's clock is being set back.
+   */
   isLogBeingSet(): boolean {
     return this.#log.isBeingSet();
   }

@@ -49,8 +49,8 @@ export class LogClock {
   }
 
   /**
-   * On the leader: whether batches must wait because the clock is being set back. Starts setting it
-   * back if needed.
+   * The leader learns from it whether batches must wait because the clock is being set back. Starts
+   * setting it back if needed.
    */
   isBeingSet(): boolean {
     if (this.aheadMs <= clockLeadMaxMs || !this.#host.logFeatures.isSupported('clock'))

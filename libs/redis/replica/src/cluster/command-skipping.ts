@@ -28,7 +28,10 @@ export class CommandSkipping {
   readonly #host: CommandSkippingHost;
   /** The ids that this node has appended, each with its term. */
   readonly #appended = new Set<string>();
-  /** Since when this node has awaited a decision from another leader; null while it does not. */
+  /**
+   * Since this time, this node has awaited a decision from another leader. It is null while it does
+   * not.
+   */
   #awaitedSinceMs: number | null = null;
   #needsCheckpoint = false;
 

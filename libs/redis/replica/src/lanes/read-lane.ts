@@ -31,11 +31,11 @@ export interface ReadLaneHost {
  */
 export class ReadLane {
   /**
-   * Called when a read has found a key whose expiry is not in the log yet. Requests an entry with
-   * this timestamp or a later one.
+   * It is called when a read has found a key whose expiry is not in the log yet. Requests an entry
+   * with this timestamp or a later one.
    */
   onTickWanted: (timestampMinMs: number) => void = () => undefined;
-  /** Called when a script that only reads takes long. */
+  /** It is called when a script that only reads takes long. */
   onLongRead: (operation: Operation) => void = () => undefined;
   readonly #host: ReadLaneHost;
   readonly #executor: Executor;

@@ -27,8 +27,8 @@ export class FullMembers {
   }
 
   /**
-   * By how much the leader's keyspace is too large for a member. A member reports only much later
-   * that it has room again, so eviction must not continue until then.
+   * Returns by how much the leader's keyspace is too large for a member. A member reports only much
+   * later that it has room again, so eviction must not continue until then.
    */
   excessOf({ heapBytes, memoryBytes }: Keyspace): { bytes: number; onHeap: boolean } {
     let bytes = 0;

@@ -139,8 +139,8 @@ export class MemoryGuard {
   }
 
   /**
-   * On the leader: whether a member can hold no more data. `maxmemory` does not matter here: a
-   * script that has begun to write may exceed it.
+   * The leader learns from it whether a member can hold no more data. `maxmemory` does not matter
+   * here: a script that has begun to write may exceed it.
    */
   get isUsedUp(): boolean {
     const { exceeded } = this.#limits;
@@ -205,8 +205,8 @@ export class MemoryGuard {
   }
 
   /**
-   * On other members: reports to the leader whether this node's capacity is exceeded. `maxmemory`
-   * does not matter here, because the leader enforces its own.
+   * A member that does not lead reports to the leader whether this node's capacity is exceeded.
+   * `maxmemory` does not matter here, because the leader enforces its own.
    */
   #tellLeader(): void {
     const isFull = this.#limits.excess(false) > 0;

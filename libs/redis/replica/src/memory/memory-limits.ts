@@ -2,7 +2,7 @@ import type { EvictionPolicy, Keyspace } from '@kiwi/keyspace';
 
 /** Settings that CONFIG SET may change at any time. The names are Redis's. */
 export interface MemorySettings {
-  /** 0: only the node's capacity is a limit. */
+  /** With 0, only the node's capacity is a limit. */
   readonly maxmemoryBytes: number;
   readonly maxmemoryPolicy: EvictionPolicy;
   readonly maxmemorySamples: number;

@@ -6,7 +6,7 @@ import type { MemoryCapacity } from './memory-limits.ts';
 
 export interface MemoryReport {
   readonly pressure: MemoryPressure;
-  /** From a full member that is not the leader: how large a keyspace it can hold. */
+  /** A full member that is not the leader tells how large a keyspace it can hold. */
   readonly capacity: MemoryCapacity | null;
 }
 

@@ -26,7 +26,7 @@ export interface ReplicaClient {
   pendingInLog: number;
   /** Whether a call of `settled` is due. */
   settling: boolean;
-  /** Null or undefined while tracking is off. */
+  /** It is null or undefined while tracking is off. */
   readonly tracking?: ReadTracker | null;
   /**
    * Reads deferred until the client has received more of its replies. Null when there are none. The
@@ -52,8 +52,8 @@ export interface ReplicaClient {
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
   /**
-   * Called once per turn of the event loop in which replies were written. It flushes them and may
-   * submit new operations.
+   * It is called once per turn of the event loop in which replies were written. It flushes them and
+   * may submit new operations.
    */
   settled(): void;
 }

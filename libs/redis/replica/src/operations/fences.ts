@@ -27,7 +27,7 @@ export interface FencesHost {
  * that have timed out.
  */
 export class Fences {
-  /** Called inside `apply` when guests have been fenced. They must read no more commands. */
+  /** It is called inside `apply` when guests have been fenced. They must read no more commands. */
   onFenced: () => void = () => undefined;
   readonly #host: FencesHost;
   readonly #guests = new WeakMap<ReplicaClient, number>();

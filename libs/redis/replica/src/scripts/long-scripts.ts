@@ -89,7 +89,7 @@ export class LongScripts {
     return this.#running;
   }
 
-  /** For how long it has been running. */
+  /** The time for which the script has been running. */
   get runningMs(): number {
     return this.#host.clock.now() - this.#sinceMs;
   }

@@ -80,7 +80,7 @@ export interface MemoryNode {
   readonly disk: MemoryDisk;
 }
 
-interface Surroundings {
+interface MemoryClusterOptions {
   readonly diskWriteMs?: number;
   /** Specs that talk to other processes need the system's clock. Default: virtual time. */
   readonly clock?: Clock;
@@ -113,7 +113,11 @@ export class MemoryCluster {
   static async start(
     count: number,
     limits: Partial<ReplicaLimits> = {},
-    { diskWriteMs = 0, clock = new VirtualClock(), earlierReleases = [] }: Surroundings = {},
+    {
+      diskWriteMs = 0,
+      clock = new VirtualClock(),
+      earlierReleases = [],
+    }: MemoryClusterOptions = {},
   ): Promise<MemoryCluster> {
     const cluster = new MemoryCluster(clock);
     for (const id of earlierReleases) cluster.earlierReleases.add(id);

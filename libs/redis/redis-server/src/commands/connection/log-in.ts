@@ -8,7 +8,7 @@ const noPasswordNeeded =
   'Are you sure your configuration is correct?';
 
 export interface Credentials {
-  /** Null for AUTH with nothing but a password, which is that of `default`. */
+  /** It is null for AUTH with nothing but a password, which is that of `default`. */
   readonly name: string | null;
   readonly password: string;
 }

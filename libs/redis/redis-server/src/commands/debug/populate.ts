@@ -12,7 +12,7 @@ export interface Population {
   readonly db: number;
   readonly count: number;
   readonly prefix: string;
-  /** 0: values are as long as their text. */
+  /** With 0, values are as long as their text. */
   readonly valueBytes: number;
 }
 

@@ -76,7 +76,7 @@ export function memoryFields(context: ServerContext): InfoFields {
   ];
 }
 
-/** 0 means no limit. */
+/** INFO shows 0 where there is no limit. */
 function capacityField(bytes: number): number {
   return Number.isFinite(bytes) ? Math.round(bytes) : 0;
 }

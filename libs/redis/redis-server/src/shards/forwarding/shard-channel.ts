@@ -305,7 +305,7 @@ export class ShardChannel {
     this.#owner.progressed(this);
   }
 
-  /** Null when the call goes to another member. */
+  /** Returns null when the call goes to another member. */
   #finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
     const isLate = nowMs - (call.strandedSinceMs ?? nowMs) >= this.#network.requestTimeoutMs;
     if (!call.isInDoubt) {

@@ -54,7 +54,7 @@ export class SessionRouter {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
   readonly transactions: TransactionRouter;
-  /** Set by CLUSTER FORWARD: the client is served as in mode `proxy`. */
+  /** CLUSTER FORWARD sets it. Then the client is served as in mode `proxy`. */
   forwardsAll = false;
   /** The messages that wait for the confirmation of a subscription, or null. */
   heldMessages: string[] | null = null;

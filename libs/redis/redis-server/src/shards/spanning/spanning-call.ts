@@ -39,7 +39,7 @@ export function runHere({ session, command, args }: SpanningCall): string {
   return textOf(session.reply.take());
 }
 
-/** Null when the reply takes too long. */
+/** Returns null when the reply takes too long. */
 export function unlessLate(session: Session, reply: Promise<string>): Promise<string | null> {
   return new Promise((resolve, reject) => {
     const cancel = session.context.clock.schedule(patienceMs, () => resolve(null));

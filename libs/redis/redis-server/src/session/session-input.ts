@@ -8,8 +8,8 @@ import type { Session } from './session.ts';
 import type { SessionOutput } from './session-output.ts';
 
 /**
- * Input accepted after a command that waits. With more, the connection is not read, and a disconnect is
- * noticed late.
+ * Input accepted after a command that waits. With more, the connection is not read, and a
+ * disconnect is noticed late.
  */
 const blockedInputBytesMax = 1024 * 1024;
 
@@ -141,8 +141,8 @@ export class SessionInput {
   }
 
   /**
-   * Keeps reading while a command waits, because an unread connection does not report that the client
-   * has disconnected.
+   * Keeps reading while a command waits, because an unread connection does not report that the
+   * client has disconnected.
    */
   #readsOnWhileWaiting(): boolean {
     return this.#session.waitsForClient && this.#parser.buffered <= blockedInputBytesMax;

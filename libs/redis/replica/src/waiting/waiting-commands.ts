@@ -5,7 +5,7 @@
  * Steps:
  *
  * 1. The command gets a number and goes into the log. Where it is applied, it either finds its data
- *    and replies, or becomes a waiter on every node. `BlockedOperations` keeps its client and timer.
+ *    and replies, or becomes a waiter on every node. `BlockedOperations` has its client.
  * 2. The entry that brings an element also serves the first waiter, on every node alike.
  * 3. A time-out, CLIENT UNBLOCK or a closed connection only submits the end of the wait. Whichever
  *    of element and end comes first in the log decides the reply.

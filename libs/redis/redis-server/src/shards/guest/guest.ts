@@ -130,8 +130,8 @@ export class Guest {
   }
 
   /**
-   * Call it when operations have been answered. A transaction ends its own watch, but not if a fence
-   * or a time-out has withdrawn it.
+   * Call it when operations have been answered. A transaction ends its own watch, but not if a
+   * fence or a time-out has withdrawn it.
    */
   settled(): void {
     if (this.#watchers.length === 0 || this.session.pending > 0) return;

@@ -2,9 +2,9 @@ export { ConfigError, KiwiError, NetworkError, StorageError } from './errors.ts'
 export type { KiwiErrorKind } from './errors.ts';
 export { silentLogger } from './logger.ts';
 export type { LogFields, Logger } from './logger.ts';
+export { operationError } from './operation-error.ts';
 export { release } from './release.ts';
 export { proofOf, provenSecret } from './secret-proof.ts';
-export { transferError } from './transfer-error.ts';
 export { pause, repeat, withTimeout } from './world/clock.ts';
 export type { Cancel, Clock, Timers } from './world/clock.ts';
 export { randomUuid, realRandomness } from './world/randomness.ts';

@@ -1,7 +1,7 @@
 import { link, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import { release, StorageError, transferError } from '@kiwi/kernel';
+import { release, StorageError, operationError } from '@kiwi/kernel';
 import { realDisk } from './disk/real-disk.ts';
 import { dataFiles, folderPrefixes } from './layout.ts';
 
@@ -47,7 +47,7 @@ export async function copyCheckpoint(
       const isReplaced =
         (error as NodeJS.ErrnoException).code === 'ENOENT' || error instanceof StorageError;
       if (isReplaced && attempt < attemptsMax) continue;
-      throw transferError(
+      throw operationError(
         `The checkpoint in ${source} cannot be read: ${(error as Error).message}`,
         error,
       );

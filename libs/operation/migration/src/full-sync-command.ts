@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { copyCheckpoint } from '@kiwi/data-directory';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import type { FullSync } from '@kiwi/redis-server';
 import { Pace } from './export/pace.ts';
 import { writeRdbFile } from './export/write-rdb-file.ts';
@@ -16,7 +16,7 @@ export type WrittenFullSync = Pick<FullSync, 'position' | 'bytes'>;
  */
 export async function fullSyncCommand([dataDirectory, path]: readonly string[]): Promise<void> {
   if (dataDirectory === undefined || path === undefined) {
-    throw transferError('full-sync is for nodes only. Use kiwi export.');
+    throw operationError('full-sync is for nodes only. Use kiwi export.');
   }
   // The node has ended, so nobody waits for the file.
   process.stdin.on('close', () => process.exit(1));

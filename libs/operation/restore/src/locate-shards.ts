@@ -1,4 +1,4 @@
-import { KiwiError, transferError } from '@kiwi/kernel';
+import { KiwiError, operationError } from '@kiwi/kernel';
 import { findCommands, lastCommand } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import { locate } from './locate.ts';
@@ -49,7 +49,7 @@ async function pointsOf(
 ): Promise<RestorePoint[]> {
   if (point.type === 'end' || point.type === 'time') return sources.map(() => point);
   if (point.type === 'entry')
-    throw transferError('Each shard has its own log, so --to needs a time.');
+    throw operationError('Each shard has its own log, so --to needs a time.');
   const [shard, undone] = await undoneCommand(sources, point);
   const [name = ''] = undone.args;
   return Promise.all(
@@ -69,7 +69,7 @@ async function undoneCommand(
   if (point.type === 'position') {
     const { shard = -1 } = point;
     const source = sources[shard];
-    if (source === undefined) throw transferError('A position begins with its shard: 2/1045:0.');
+    if (source === undefined) throw operationError('A position begins with its shard: 2/1045:0.');
     return [shard, (await locate(source, point)).command as FoundCommand];
   }
   let last: [number, FoundCommand] | null = null;
@@ -77,7 +77,8 @@ async function undoneCommand(
     const found = await lastCommand(source, point.words);
     if (found && (last === null || found.timeMs > last[1].timeMs)) last = [shard, found];
   }
-  if (last === null) throw transferError(`The stored log has no command ${point.words.join(' ')}.`);
+  if (last === null)
+    throw operationError(`The stored log has no command ${point.words.join(' ')}.`);
   return last;
 }
 

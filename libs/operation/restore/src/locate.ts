@@ -1,5 +1,5 @@
 import type { RestorePlan } from '@kiwi/backup';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
 import { batchBefore } from '@kiwi/state-machine';
 import { bufferOf, findCommands, firstCopyOf, lastCommand } from './find-commands.ts';
@@ -50,7 +50,7 @@ function routeToEnd(source: RestoreSource): Route {
 }
 
 function routeToEntry(source: RestoreSource, index: LogIndex): Route {
-  if (endOf(source).index < index) throw transferError(`The backup ends before entry ${index}.`);
+  if (endOf(source).index < index) throw operationError(`The backup ends before entry ${index}.`);
   return routeTo(source, index);
 }
 
@@ -70,13 +70,13 @@ async function routeToTime(
   if (!isShort || orEarlier) return { ...route, completeMs, isShort };
   if (isUncertain) {
     const entries = found.map((one) => one.before.index).join(' or ');
-    throw transferError(
+    throw operationError(
       `The cluster's clock was set back, so the log does not tell where ${formatTime(timeMs)} is. ` +
         `It is at or after entry ${entries}. Name an entry with --to, or add --or-earlier to ` +
         `restore up to entry ${before.index} of ${formatTime(before.timeMs)}.`,
     );
   }
-  throw transferError(
+  throw operationError(
     `The backup is known to be complete only up to ${formatTime(completeMs)}, which is before ` +
       `${formatTime(timeMs)}. If the cluster runs, "kiwi backup" completes it. Otherwise add ` +
       '--or-earlier to restore what is there.',
@@ -91,7 +91,7 @@ async function commandAt(
   if (point.type === 'command') {
     const command = await lastCommand(source, point.words);
     if (command !== null) return command;
-    throw transferError(`The stored log has no command ${point.words.join(' ')}.`);
+    throw operationError(`The stored log has no command ${point.words.join(' ')}.`);
   }
   const { index, commandCount } = point;
   const piece = log.find(({ firstIndex, lastIndex }) => firstIndex <= index && lastIndex >= index);
@@ -100,7 +100,7 @@ async function commandAt(
       return firstCopyOf(source, command);
     }
   }
-  throw transferError(`The stored log has no command at ${index}:${commandCount}.`);
+  throw operationError(`The stored log has no command at ${index}:${commandCount}.`);
 }
 
 /**
@@ -111,11 +111,11 @@ function routeTo(source: RestoreSource, index: LogIndex, neededIndex = index): R
   const plan = source.plan((checkpoint) => checkpoint.index <= index);
   if (plan === null) {
     const first = formatTime(source.catalog.checkpoints[0]?.timeMs ?? 0);
-    throw transferError(`The backup does not reach back so far. It begins at ${first}.`);
+    throw operationError(`The backup does not reach back so far. It begins at ${first}.`);
   }
   const last = plan.log.at(-1) ?? { ...plan.checkpoint, lastIndex: plan.checkpoint.index };
   if (last.lastIndex < neededIndex) {
-    throw transferError(
+    throw operationError(
       `The stored log is incomplete: the entries from ${last.lastIndex + 1} on are missing. ` +
         `You can restore everything before them by --at "${formatTime(last.timeMs)}".`,
     );

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ClusterIdFile, markProtected, syncDirectory } from '@kiwi/data-directory';
-import { KiwiError, transferError } from '@kiwi/kernel';
+import { KiwiError, operationError } from '@kiwi/kernel';
 import { SegmentLogStorage } from '@kiwi/log-storage';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 
@@ -33,13 +33,13 @@ export class NewDataDirectory {
         (name) => !['lost+found', unfinished].includes(name),
       );
       if (names.length > 0) {
-        throw transferError(`${path} is not empty. Restore into a new directory.`);
+        throw operationError(`${path} is not empty. Restore into a new directory.`);
       }
       await created.abandon();
       await mkdir(created.unfinished, { mode: 0o700 });
     } catch (error) {
       if (error instanceof KiwiError) throw error;
-      throw transferError(`${path} cannot be used: ${(error as Error).message}`, error);
+      throw operationError(`${path} cannot be used: ${(error as Error).message}`, error);
     }
     return created;
   }

@@ -1,5 +1,5 @@
 import type { MemberAddress } from '@kiwi/cluster-config';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { shardsMax } from '@kiwi/sharding';
 import { withMoment } from './open-moment.ts';
 import type { BackupMoment } from './open-moment.ts';
@@ -40,7 +40,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   const { directory, members: machines = [singleMember], replicas = 3 } = options;
   checkCount('shards', options.shards ?? 1, shardsMax);
   checkCount('replicas', replicas, replicasMax);
-  if (machines.length === 0) throw transferError('The new cluster needs a member.');
+  if (machines.length === 0) throw operationError('The new cluster needs a member.');
   return withMoment(options, async (located) => {
     const { shards = located.length, onProgress = () => undefined } = options;
     const job = { shards: located, onProgress };
@@ -56,5 +56,5 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
 
 function checkCount(name: string, count: number, max: number): void {
   if (Number.isInteger(count) && count >= 1 && count <= max) return;
-  throw transferError(`--${name} ${count}: use a number from 1 to ${max}.`);
+  throw operationError(`--${name} ${count}: use a number from 1 to ${max}.`);
 }

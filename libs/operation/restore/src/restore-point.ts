@@ -1,4 +1,4 @@
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 
 /** The moment to which a backup is restored. */
 export type RestorePoint =
@@ -24,7 +24,7 @@ export function restorePointOf({
   before,
 }: Partial<Record<'to' | 'at' | 'before', string>>): RestorePoint {
   if ([to, at, before].filter((option) => option !== undefined).length > 1) {
-    throw transferError('--to, --at and --before exclude each other.');
+    throw operationError('--to, --at and --before exclude each other.');
   }
   if (to !== undefined && /^\d+$/.test(to)) return { type: 'entry', index: Number(to) };
   if (to !== undefined) return { type: 'time', timeMs: parseTime('--to', to) };
@@ -32,7 +32,7 @@ export function restorePointOf({
   if (before === undefined) return { type: 'end' };
   const words = before.split(/\s+/).filter((word) => word !== '');
   const [first = ''] = words;
-  if (first === '') throw transferError('--before needs a command, such as FLUSHALL.');
+  if (first === '') throw operationError('--before needs a command, such as FLUSHALL.');
   const position = /^(?:(\d+)\/)?(\d+):(\d+)$/.exec(first);
   if (position === null) return { type: 'command', words };
   const shard = position[1] === undefined ? {} : { shard: Number(position[1]) };
@@ -57,7 +57,7 @@ function parseTime(flag: string, text: string): number {
       ? Date.parse(text.replace(' ', 'T'))
       : NaN;
   if (Number.isNaN(timeMs)) {
-    throw transferError(`${flag} ${text}: use a time such as "2026-12-18 14:03:20".`);
+    throw operationError(`${flag} ${text}: use a time such as "2026-12-18 14:03:20".`);
   }
   return text.includes('.') ? timeMs : timeMs + 999;
 }

@@ -4,7 +4,7 @@ import { BackupReader, openTarget, readShardCount, shardTarget } from '@kiwi/bac
 import type { StoreAccess } from '@kiwi/backup';
 import { memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { allShards, votersOf } from '@kiwi/sharding';
 import { NodeDataReader } from './node-data-reader.ts';
 
@@ -41,7 +41,7 @@ async function openMachine(
 ): Promise<RestoreSource[]> {
   const missing = map.shards.findIndex((record) => !votersOf(record).includes(machine));
   if (missing >= 0) {
-    throw transferError(`${directory} has no copy of shard ${missing}. Restore a backup instead.`);
+    throw operationError(`${directory} has no copy of shard ${missing}. Restore a backup instead.`);
   }
   return Promise.all(
     map.shards.map(async (_, shard) => {

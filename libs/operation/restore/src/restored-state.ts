@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
-import { release, transferError } from '@kiwi/kernel';
+import { release, operationError } from '@kiwi/kernel';
 import { Keyspace, slotCount } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { foundingSnapshot, systemClock } from '@kiwi/raft-core';
@@ -85,7 +85,7 @@ export class RestoredState {
     }
     this.#finishScript();
     if (this.#stateMachine.followed.state?.data === 'partial') {
-      throw transferError(
+      throw operationError(
         'At this moment, the cluster was receiving all data from the Redis that it followed, and ' +
           'had only some of them. Restore another moment.',
       );

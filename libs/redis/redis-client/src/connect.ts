@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { logIn, LoginError } from './log-in.ts';
 import { openSocket } from './open-socket.ts';
@@ -27,7 +27,7 @@ export async function connect(address: ServerAddress): Promise<Socket> {
   } catch (error) {
     socket?.destroy();
     const { message } = error as Error;
-    throw transferError(`Cannot connect to ${hostAndPort(address)}: ${message}`, error);
+    throw operationError(`Cannot connect to ${hostAndPort(address)}: ${message}`, error);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { KiwiError, transferError } from '@kiwi/kernel';
+import { KiwiError, operationError } from '@kiwi/kernel';
 import { encodeCommand, ReplyDecoder, ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply, Reply } from '@kiwi/resp-protocol';
 import { connect } from './connect.ts';
@@ -82,7 +82,7 @@ export class RedisClient {
 
   #fail(cause: Error): void {
     const message = `The connection to ${this.#server} was lost: ${cause.message}`;
-    this.#failure ??= transferError(message, cause);
+    this.#failure ??= operationError(message, cause);
     for (const settle of this.#waiting.splice(0)) settle(this.#failure);
   }
 }

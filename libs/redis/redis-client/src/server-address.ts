@@ -1,4 +1,4 @@
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 
 /** What a client needs for a server whose certificate comes from a private authority. */
 export interface TlsFiles {
@@ -47,7 +47,7 @@ export function parseServerAddress(text: string, defaultPort = 7379): ServerAddr
     };
   } catch {
     const shown = text.replace(/^([a-z]+:\/\/)?[^]*@/i, '$1…@');
-    throw transferError(`"${shown}" is not an address. Use host:port or redis://host:port.`);
+    throw operationError(`"${shown}" is not an address. Use host:port or redis://host:port.`);
   }
 }
 

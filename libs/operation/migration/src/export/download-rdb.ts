@@ -1,5 +1,5 @@
 import { open, rename, rm } from 'node:fs/promises';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { RdbParser } from '@kiwi/rdb';
 import { connect, hostAndPort } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
@@ -40,7 +40,7 @@ export async function downloadRdb(
   } catch (error) {
     await rm(unfinished, { force: true });
     const from = hostAndPort(address);
-    throw transferError(`The export from ${from} failed: ${(error as Error).message}`, error);
+    throw operationError(`The export from ${from} failed: ${(error as Error).message}`, error);
   } finally {
     connection.close();
   }

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { copyCheckpoint } from '@kiwi/data-directory';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { hostAndPort, RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { downloadRdb } from './download-rdb.ts';
@@ -33,7 +33,7 @@ export async function exportData(options: ExportOptions): Promise<ExportResult> 
   void options.stopSignal?.().then((reason) => (stoppedBy = reason));
   const onKeys = (keys: number): void => {
     options.onProgress?.(keys);
-    if (stoppedBy !== null) throw transferError(`Stopped by ${stoppedBy}. No file was written.`);
+    if (stoppedBy !== null) throw operationError(`Stopped by ${stoppedBy}. No file was written.`);
   };
   try {
     const hasShards = (await client.info('raft')).includes('raft_num_shards:');
@@ -59,7 +59,7 @@ async function saveCheckpoint(
     () => false,
   );
   if (isThere) return directory;
-  throw transferError(
+  throw operationError(
     `The data directory of ${hostAndPort(source)} is not on this machine (${directory}). ` +
       'Run the export where the node runs, or name the directory by --data-dir.',
   );

@@ -1,7 +1,7 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { KeyReader, LargeValue, largeValueOfPage } from '@kiwi/keyspace';
 import type { StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
@@ -29,14 +29,16 @@ export async function writeRdbFile(
   pace = new Pace(),
 ): Promise<WrittenFile> {
   const { current } = checkpoint;
-  if (current === null) throw transferError('The node has no checkpoint yet.');
+  if (current === null) throw operationError('The node has no checkpoint yet.');
   const unfinished = `${path}.${process.pid}.tmp`;
   const file = await open(unfinished, 'w');
   const spool = await PageSpool.create(`${unfinished}.pages`);
   try {
     const { snapshot, scripts, following } = decodeCheckpointMeta(current.meta);
     if (following?.data === 'partial') {
-      throw transferError('The cluster is still copying its data from a Redis. Export them later.');
+      throw operationError(
+        'The cluster is still copying its data from a Redis. Export them later.',
+      );
     }
     const writer = new RdbFileWriter();
     writer.aux('kiwi-log-index', String(snapshot.index));

@@ -1,4 +1,4 @@
-import { KiwiError, transferError } from '@kiwi/kernel';
+import { KiwiError, operationError } from '@kiwi/kernel';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { ImportSummary } from './import-summary.ts';
 import { LineConnection } from './line-connection.ts';
@@ -75,7 +75,7 @@ export async function importData(options: ImportOptions): Promise<ImportSummary>
 function open({ source, isFollowing }: ImportOptions): Promise<ImportSource> {
   if (isFollowing !== true) return openSource(source);
   if (typeof source !== 'string') return FollowedRedisSource.open(source);
-  throw transferError('--follow needs a running server: redis://host:6379');
+  throw operationError('--follow needs a running server: redis://host:6379');
 }
 
 async function load(

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { connect, hostAndPort } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { encodeCommand } from '@kiwi/resp-protocol';
@@ -104,7 +104,7 @@ export class LineConnection {
     this.#flush();
     if (this.#error === null) await new Promise<void>((resolve) => (this.#progressed = resolve));
     if (this.#error !== null) {
-      throw transferError(
+      throw operationError(
         `The connection to ${this.#name} was lost: ${this.#error.message}`,
         this.#error,
       );

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { StorageError, transferError } from '@kiwi/kernel';
+import { StorageError, operationError } from '@kiwi/kernel';
 import { databaseCount } from '@kiwi/keyspace';
 import { writeFunctionPayload } from '@kiwi/rdb';
 import type { RdbKey } from '@kiwi/rdb';
@@ -91,9 +91,9 @@ class Restorer {
   /** Waits for all replies. Throws if something prevented the rest. */
   async settle(): Promise<void> {
     await this.#connection.settled();
-    if (this.#refusal !== null) throw transferError(`The server refused ${this.#refusal}`);
+    if (this.#refusal !== null) throw operationError(`The server refused ${this.#refusal}`);
     const signal = this.#options.stoppedBy();
-    if (signal !== null) throw transferError(`Stopped by ${signal}.`);
+    if (signal !== null) throw operationError(`Stopped by ${signal}.`);
   }
 
   #restoreKey(record: RdbKey): Promise<void> | null {
@@ -162,7 +162,7 @@ class Restorer {
   async #select(database: number): Promise<void> {
     const reply = await this.#connection.ask('SELECT', String(database));
     if (!reply.startsWith('+')) {
-      throw transferError(`Kiwi refused database ${database}: ${reply.slice(1)}`);
+      throw operationError(`Kiwi refused database ${database}: ${reply.slice(1)}`);
     }
     this.#database = database;
   }

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { RdbFileWriter, readRdbInBatches } from '@kiwi/rdb';
 import { CommandReplay } from './command-replay.ts';
 import type { ImportRecord, ImportSource } from './import-source.ts';
@@ -61,7 +61,7 @@ async function filesOf(manifest: string): Promise<readonly string[]> {
       /^file (?:"((?:[^"\\]|\\.)*)"|(\S+)) seq (\d+) type ([bhi])\b/.exec(line) ?? [];
     const file = quoted?.replace(/\\(.)/g, '$1') ?? plain;
     if (file === undefined || file.includes('/')) {
-      throw transferError(`${manifest}: line ${i + 1} names no file of an append-only file`);
+      throw operationError(`${manifest}: line ${i + 1} names no file of an append-only file`);
     }
     return {
       file: join(dirname(manifest), file),

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { NameSet } from '@kiwi/datatypes';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { connect } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { encodeCommand, ReplyDecoder } from '@kiwi/resp-protocol';
@@ -61,7 +61,7 @@ export class ChangedKeys {
       this.#socket.write(encodeCommand(args));
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     }
-    if (this.#fault !== null) throw transferError(`Cannot follow the source: ${this.#fault}.`);
+    if (this.#fault !== null) throw operationError(`Cannot follow the source: ${this.#fault}.`);
   }
 
   #receive(bytes: Buffer): void {

@@ -6,7 +6,7 @@ import {
   defaultEncodingLimits,
 } from '@kiwi/commands';
 import type { CommandContext, DataCommand } from '@kiwi/commands';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
@@ -81,7 +81,7 @@ export class CommandReplay {
     if (this.#commands === null) this.#rdb?.end();
     const cut = this.#transaction !== null ? 'a transaction' : 'a command';
     if (this.#transaction !== null || (this.#commands?.buffered ?? 0) > 0) {
-      if (!isLast) throw transferError(`${file} is incomplete: it ends within ${cut}`);
+      if (!isLast) throw operationError(`${file} is incomplete: it ends within ${cut}`);
       this.leftOut.push({ kind: 'note', text: `${file} ends within ${cut}, which is left out.` });
     }
     this.#transaction = null;
@@ -96,7 +96,7 @@ export class CommandReplay {
     if (record.kind === 'module' && record.key === null) this.leftOut.push(record);
     else if (record.kind === 'module' || record.kind === 'unsupported') {
       const what = record.kind === 'module' ? `data of the module ${record.module}` : record.what;
-      throw transferError(
+      throw operationError(
         `${file} holds ${what} (${nameOf(record.key ?? '')}), which commands may use. ${useRdbFile}`,
       );
     }
@@ -116,7 +116,7 @@ export class CommandReplay {
       }
     } catch (error) {
       const { message } = error as Error;
-      throw transferError(`${file}: at byte ${this.#offset}: ${message}`, error);
+      throw operationError(`${file}: at byte ${this.#offset}: ${message}`, error);
     }
   }
 
@@ -174,7 +174,7 @@ export class CommandReplay {
   #database(index: number, file: string): Database {
     const database = this.keyspace.databases[index];
     if (database === undefined) {
-      throw transferError(`${file}: has keys in database ${index}, but Kiwi has only 16`);
+      throw operationError(`${file}: has keys in database ${index}, but Kiwi has only 16`);
     }
     return database;
   }

@@ -1,4 +1,4 @@
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { portableFunctionPayload, readFunctionPayload, recordOfPayload } from '@kiwi/rdb';
 import { ReplyError } from '@kiwi/redis-client';
 import type { RedisClient } from '@kiwi/redis-client';
@@ -27,7 +27,7 @@ export function readKeys(
 async function readKey(redis: RedisClient, database: number, key: string): Promise<ImportRecord> {
   try {
     const [payload, ttl] = await Promise.all([redis.bytes('DUMP', key), redis.call('PTTL', key)]);
-    if (ttl.type !== 'integer') throw transferError('The reply to PTTL is not a number.');
+    if (ttl.type !== 'integer') throw operationError('The reply to PTTL is not a number.');
     const ttlMs = Number(ttl.value);
     if (payload === null || ttlMs === -2) return { kind: 'deletion', database, key };
     const record = recordOfPayload(database, key, payload);

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { NameSet } from '@kiwi/datatypes';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { isStream } from '@kiwi/rdb';
 import { RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
@@ -79,10 +79,10 @@ export class FollowedRedisSource implements ImportSource {
     yield await readFunctions(this.#redis);
     const endMs = performance.now() + finishMsMax;
     while ((yield* this.#copyChanges()) > 0) {
-      if (performance.now() > endMs) throw transferError('Clients still write to the source.');
+      if (performance.now() > endMs) throw operationError('Clients still write to the source.');
     }
     if ((await this.#swaps()) !== swaps) {
-      throw transferError('The source has run SWAPDB, so keys may be in the wrong database.');
+      throw operationError('The source has run SWAPDB, so keys may be in the wrong database.');
     }
   }
 

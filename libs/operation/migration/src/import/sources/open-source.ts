@@ -1,6 +1,6 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { appendOnlySource } from './append-only-source.ts';
 import type { ImportSource } from './import-source.ts';
@@ -16,8 +16,8 @@ export async function openSource(name: ServerAddress | string): Promise<ImportSo
     return isAppendOnly ? await appendOnlySource(name) : await rdbFileSource(name);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') throw transferError(`${name}: no such file or directory`, error);
-    if (code === 'EACCES') throw transferError(`${name}: permission denied`, error);
+    if (code === 'ENOENT') throw operationError(`${name}: no such file or directory`, error);
+    if (code === 'EACCES') throw operationError(`${name}: permission denied`, error);
     throw error;
   }
 }
@@ -27,10 +27,10 @@ async function manifestIn(directory: string): Promise<string> {
   for (const path of [directory, join(directory, 'appendonlydir')]) {
     const names = await readdir(path).catch(() => []);
     const manifests = names.filter((name) => name.endsWith('.manifest'));
-    if (manifests.length > 1) throw transferError(`${path}: holds more than one *.manifest`);
+    if (manifests.length > 1) throw operationError(`${path}: holds more than one *.manifest`);
     if (manifests[0] !== undefined) return join(path, manifests[0]);
   }
-  throw transferError(
+  throw operationError(
     `${directory}: holds no append-only file (*.manifest). Name an RDB file itself.`,
   );
 }

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { RdbParser, readRdbInBatches } from '@kiwi/rdb';
 import type { RdbRecord } from '@kiwi/rdb';
 import type { ImportSource } from './import-source.ts';
@@ -25,7 +25,7 @@ async function* batchesOf(
   yield* readRdbInBatches(createReadStream(name, { highWaterMark: pieceBytes }), parser);
   // The rest may begin with a piece that nobody has read.
   if (parser.offset < size) {
-    throw transferError(
+    throw operationError(
       `${name} goes on after its end at byte ${parser.offset}. ` +
         'If it is an append-only file, give it a name that ends in ".aof".',
     );

@@ -1,10 +1,10 @@
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import type { ImportRecord, ImportSource } from './import-source.ts';
 
 /** What a source has after the key at a position that an interrupted import has printed. */
 export function resumedSource(source: ImportSource, position: string): ImportSource {
   if (source.canResume !== true) {
-    throw transferError('--resume needs an RDB file. Repeat other imports with --replace.');
+    throw operationError('--resume needs an RDB file. Repeat other imports with --replace.');
   }
   const offset = Number(position);
   let isFound = false;
@@ -20,7 +20,7 @@ export function resumedSource(source: ImportSource, position: string): ImportSou
   async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
     for await (const records of source.batches) yield isFound ? records : restOf(records);
     if (!isFound)
-      throw transferError(`--resume ${position}: the file has no key at this position.`);
+      throw operationError(`--resume ${position}: the file has no key at this position.`);
   }
 
   return { ...source, batches: batches() };

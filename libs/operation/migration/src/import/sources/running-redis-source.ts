@@ -1,5 +1,5 @@
 import { NameSet } from '@kiwi/datatypes';
-import { transferError } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import { RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { databaseSizes, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
@@ -60,7 +60,7 @@ async function scan(redis: RedisClient, from: string): Promise<{ cursor: string;
   const reply = await redis.call('SCAN', from, 'COUNT', String(keysPerBatch));
   const [cursor, keys] = reply.type === 'array' ? reply.items : [];
   if (cursor?.type !== 'bulk' || keys?.type !== 'array') {
-    throw transferError('The reply to SCAN is not a cursor with a list of keys.');
+    throw operationError('The reply to SCAN is not a cursor with a list of keys.');
   }
   return {
     cursor: cursor.value,

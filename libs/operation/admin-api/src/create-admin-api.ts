@@ -2,8 +2,8 @@ import { createServer } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { NetworkError } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import { NetworkError, realClock } from '@kiwi/kernel';
+import type { Cancel, Logger, Timers } from '@kiwi/kernel';
 import { openAccess } from './access/admin-access.ts';
 import type { AdminAccess } from './access/admin-access.ts';
 import type { AdminPort } from './admin-port.ts';
@@ -26,6 +26,8 @@ export interface AdminApiOptions {
   readonly keepAliveTimeoutMs?: number;
   /** How long `close` waits for requests in progress. Default: 2 s. */
   readonly closeTimeoutMs?: number;
+  /** Measures `closeTimeoutMs`. Default: the clock of the process. */
+  readonly clock?: Timers;
 }
 
 /** The admin API, ready to serve connections. */
@@ -87,14 +89,16 @@ export async function createAdminApi(options: AdminApiOptions): Promise<AdminApi
   });
   await app.ready();
   if (server === undefined) throw new Error('fastify did not ask for its server');
-  return new HttpAdminApi(server, probes, () => app.close(), options.closeTimeoutMs ?? 2_000);
+  const { clock = realClock, closeTimeoutMs = 2_000 } = options;
+  const atCloseTimeout = (action: () => void) => clock.schedule(closeTimeoutMs, action);
+  return new HttpAdminApi(server, probes, () => app.close(), atCloseTimeout);
 }
 
 class HttpAdminApi implements AdminApi {
   readonly #server: Server;
   readonly #probes: ProbeConnections;
   readonly #closeApp: () => Promise<unknown>;
-  readonly #closeTimeoutMs: number;
+  readonly #atCloseTimeout: (action: () => void) => Cancel;
   readonly #sockets = new Set<Duplex>();
   /**
    * Responses in progress, with their sockets. A pipelined response gets its own socket property
@@ -107,12 +111,12 @@ class HttpAdminApi implements AdminApi {
     server: Server,
     probes: ProbeConnections,
     closeApp: () => Promise<unknown>,
-    closeTimeoutMs: number,
+    atCloseTimeout: (action: () => void) => Cancel,
   ) {
     this.#server = server;
     this.#probes = probes;
     this.#closeApp = closeApp;
-    this.#closeTimeoutMs = closeTimeoutMs;
+    this.#atCloseTimeout = atCloseTimeout;
     server.on('connection', (socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
@@ -174,11 +178,11 @@ class HttpAdminApi implements AdminApi {
     await this.#closeApp();
     // Stops listening, if it did, and the checks of the connections.
     this.#server.close();
-    const deadline = setTimeout(() => {
+    const cancel = this.#atCloseTimeout(() => {
       for (const socket of this.#sockets) socket.destroy();
-    }, this.#closeTimeoutMs);
+    });
     await Promise.all([...this.#sockets].map((socket) => closed(socket)));
-    clearTimeout(deadline);
+    cancel();
   }
 }
 

@@ -1,5 +1,7 @@
 import { parseBasic } from '@kiwi/admin-api';
 import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi/admin-api';
+import { repeat } from '@kiwi/kernel';
+import type { Cancel, Clock } from '@kiwi/kernel';
 import { requestBytesMax } from './browser/console-data.ts';
 import type { ConsoleSession } from './browser/console-data.ts';
 import type { LocalClient, ServerLine } from './commands/local-connection.ts';
@@ -33,10 +35,12 @@ export class Console {
   readonly #port: ConsolePort;
   readonly #own: OwnRecord;
   readonly #streams: LiveStreams;
-  readonly #timer: NodeJS.Timeout;
+  readonly #clock: Clock;
+  readonly #stopMeasuring: Cancel;
 
-  /** @param wallClock Unix ms */
-  constructor(port: ConsolePort, wallClock: () => number) {
+  constructor(port: ConsolePort, clock: Clock) {
+    const { wallClock } = clock;
+    this.#clock = clock;
     this.#port = port;
     this.#own = new OwnRecord(port, wallClock);
     this.#streams = new LiveStreams(
@@ -47,12 +51,12 @@ export class Console {
         cluster: () => port.cluster(),
         wallClock,
       }),
+      clock,
     );
-    this.#timer = setInterval(() => {
+    this.#stopMeasuring = repeat(clock, measureEveryMs, () => {
       this.#own.measure();
       this.#streams.tick();
-    }, measureEveryMs);
-    this.#timer.unref();
+    });
     this.routes = [...pageRoutes(), ...this.#dataRoutes()];
   }
 
@@ -63,7 +67,7 @@ export class Console {
 
   /** Ends all streams, so that the HTTP server can close. */
   stop(): void {
-    clearInterval(this.#timer);
+    this.#stopMeasuring();
     this.#streams.stop();
   }
 
@@ -121,6 +125,7 @@ export class Console {
         credentials: authorization === undefined ? null : parseBasic(authorization),
       },
       readCommandRequest(body),
+      this.#clock,
     );
     return { headers: json, body: JSON.stringify({ replies }) };
   }

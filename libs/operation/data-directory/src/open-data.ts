@@ -115,7 +115,7 @@ async function keepPrivate(disk: Disk, directory: string, logger: Logger): Promi
 }
 
 async function openCheckpoints(
-  { disk }: DataWorld,
+  { disk, clock }: DataWorld,
   dataDirectory: string,
   stored: StoredLog,
   logger: Logger,
@@ -123,6 +123,7 @@ async function openCheckpoints(
   const checkpoints = await CheckpointStorage.open({
     directory: join(dataDirectory, dataFiles.checkpoint),
     fileSystem: disk,
+    clock,
     release,
     logger: logger.child({ component: 'checkpoint' }),
   });

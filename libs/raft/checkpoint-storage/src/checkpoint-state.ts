@@ -1,6 +1,6 @@
 import { limitError, supersededError } from './errors.ts';
 import { manifestName, segmentName } from './files/file-names.ts';
-import { nextTurn, publishManifest } from './manifest/publish-manifest.ts';
+import { publishManifest } from './manifest/publish-manifest.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
 import { endLife, revive } from './segments/segment.ts';
 import type { PageEntry, Segment } from './segments/segment.ts';
@@ -115,7 +115,7 @@ export class CheckpointState {
     if (change.base === null) return superseded;
     let count = 0;
     for (const key of change.pages.keys()) {
-      if (++count % pagesPerTurn === 0) await nextTurn();
+      if (++count % pagesPerTurn === 0) await this.#core.nextTurn();
       const entry = this.#directory.get(key);
       if (entry === undefined) continue;
       endLife(entry, number);
@@ -129,7 +129,7 @@ export class CheckpointState {
     const directory = change.base === null ? new Map<string, PageEntry>() : this.#directory;
     let count = 0;
     for (const [key, entry] of change.pages) {
-      if (++count % pagesPerTurn === 0) await nextTurn();
+      if (++count % pagesPerTurn === 0) await this.#core.nextTurn();
       if (entry === null) directory.delete(key);
       else directory.set(key, entry);
     }

@@ -1,5 +1,5 @@
-import { silentLogger } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import { realClock, silentLogger } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import { CheckpointState } from './checkpoint-state.ts';
 import { CheckpointView } from './checkpoint-view.ts';
 import { CheckpointWriter } from './checkpoint-writer.ts';
@@ -27,6 +27,8 @@ export interface CheckpointStorageOptions {
   /** The release of Kiwi, recorded in every file. */
   readonly release: string;
   readonly fileSystem?: FileSystem;
+  /** Long work pauses until the end of a turn. Default: the clock of the process. */
+  readonly clock?: Pick<Clock, 'atEndOfTurn'>;
   readonly logger?: Logger;
   readonly limits?: Partial<CheckpointLimits>;
 }
@@ -75,12 +77,14 @@ export class CheckpointStorage {
    */
   static async open(options: CheckpointStorageOptions): Promise<CheckpointStorage> {
     const { directory, release, fileSystem = nodeFileSystem, logger = silentLogger } = options;
+    const { clock = realClock } = options;
     let segmentNumber = 0;
     const core: StorageCore = {
       files: new DiskFiles(directory, fileSystem, logger),
       limits: { ...defaultLimits, ...options.limits },
       release,
       logger,
+      nextTurn: () => new Promise((resolve) => clock.atEndOfTurn(resolve)),
       takeSegmentNumber: () => ++segmentNumber,
     };
     const opened = await openDirectory(core);

@@ -9,6 +9,8 @@ export interface StorageCore {
   /** The release of Kiwi, recorded in every file. */
   readonly release: string;
   readonly logger: Logger;
+  /** Lets all other ready work run first. */
+  nextTurn(): Promise<void>;
   /** Returns a number higher than all earlier ones. */
   takeSegmentNumber(): number;
 }

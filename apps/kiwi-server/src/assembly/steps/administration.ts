@@ -55,11 +55,12 @@ export async function assembleAdministration(
       transport,
       access,
     }),
-    world.clock.wallClock,
+    world.clock,
   );
   audit.onRecord = (name, fields) => console.happened(name, fields);
   const admin = await createAdminApi({
     logger: logger.child({ component: 'admin' }),
+    clock: world.clock,
     port: adminView,
     routes: [...console.routes, ...(shard === null ? [] : shardRoutes(shard.peers))],
     access,

@@ -1,13 +1,6 @@
-import { fork } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
 import type { Logger } from '@kiwi/kernel';
-import {
-  availableMemoryBytes,
-  configuredHeapBytes,
-  engineEnvironment,
-  engineFlags,
-} from '@kiwi/process-limits';
 import type { ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
+import type { ShardProcess, SupervisorWorld } from './supervisor-world.ts';
 
 /** The delay before a restart doubles while the process keeps ending early. */
 const restartMinMs = 100;
@@ -18,18 +11,25 @@ export class SupervisedProcess {
   /** Resolves with whether the first run got as far as listening. If not, there is no second. */
   readonly started: Promise<boolean>;
   readonly #shard: number;
+  readonly #world: SupervisorWorld;
   readonly #logger: Logger;
   readonly #onMessage: (message: ProcessMessage) => void;
   #settleStart: (isListening: boolean) => void = () => undefined;
-  #child: ChildProcess | null = null;
+  #child: ShardProcess | null = null;
   #isGreeted = false;
   #hasListened = false;
   #isStopping = false;
   #restartMs = restartMinMs;
   #ended: Promise<void> = Promise.resolve();
 
-  constructor(shard: number, logger: Logger, onMessage: (message: ProcessMessage) => void) {
+  constructor(
+    shard: number,
+    world: SupervisorWorld,
+    logger: Logger,
+    onMessage: (message: ProcessMessage) => void,
+  ) {
     this.#shard = shard;
+    this.#world = world;
     this.#logger = logger;
     this.#onMessage = onMessage;
     this.started = new Promise((resolve) => (this.#settleStart = resolve));
@@ -49,14 +49,9 @@ export class SupervisedProcess {
 
   #start(): void {
     if (this.#isStopping) return;
-    const flags = configuredHeapBytes() === null ? engineFlags(availableMemoryBytes()) : [];
-    const child = fork(process.argv[1] as string, ['shard-process', String(this.#shard)], {
-      execArgv: [...process.execArgv, ...flags],
-      env: { ...engineEnvironment, ...process.env },
-      serialization: 'advanced',
-    });
+    const child = this.#world.startShard(this.#shard);
     this.#child = child;
-    const startedMs = performance.now();
+    const startedMs = this.#world.clock.now();
     child.on('message', (message: ProcessMessage) => {
       this.#isGreeted = true;
       this.#hasListened ||= message.type === 'listening';
@@ -66,7 +61,7 @@ export class SupervisedProcess {
     this.#ended = new Promise<string>((resolve) => {
       child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
       child.on('error', ({ message }) => resolve(message));
-    }).then((reason) => this.#restart(reason, performance.now() - startedMs));
+    }).then((reason) => this.#restart(reason, this.#world.clock.now() - startedMs));
   }
 
   #restart(reason: string, ranMs: number): void {
@@ -77,6 +72,6 @@ export class SupervisedProcess {
     const restartInMs = ranMs > restartMaxMs ? restartMinMs : this.#restartMs;
     this.#restartMs = Math.min(2 * restartInMs, restartMaxMs);
     this.#logger.error('shard_process_ended', { shard: this.#shard, reason, restartInMs });
-    setTimeout(() => this.#start(), restartInMs);
+    this.#world.clock.schedule(restartInMs, () => this.#start());
   }
 }

@@ -1,16 +1,15 @@
-import { randomBytes } from 'node:crypto';
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
 import { openMachineFile, writeMachineFile } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import type { Logger, Randomness } from '@kiwi/kernel';
 import { startupLines } from '@kiwi/node-status';
 import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
-import { reportReady } from '../../service-manager.ts';
-import { stopSignal } from '../../signals.ts';
 import { SupervisedProcess } from './supervised-process.ts';
+import { realSupervisorWorld } from './supervisor-world.ts';
+import type { SupervisorWorld } from './supervisor-world.ts';
 
 /** News that arrive within this time are passed on and saved together. */
 const gatherMs = 10;
@@ -20,6 +19,7 @@ const gatherMs = 10;
  * command of a client goes through it.
  */
 export class Supervisor {
+  readonly #world: SupervisorWorld;
   readonly #logger: Logger;
   readonly #parameters = new Map<string, string>();
   #configuration: Configuration;
@@ -29,24 +29,37 @@ export class Supervisor {
   #isNewsDue = false;
   #saved: Promise<void> = Promise.resolve();
 
-  private constructor(configuration: Configuration, file: MachineFile, logger: Logger) {
-    this.#configuration = withSecret(configuration);
+  private constructor(
+    configuration: Configuration,
+    file: MachineFile,
+    logger: Logger,
+    world: SupervisorWorld,
+  ) {
+    this.#world = world;
+    this.#configuration = withSecret(configuration, world.random);
     this.#file = file;
     this.#logger = logger;
   }
 
   /** @throws StorageError when the data directory does not fit the configuration */
-  static async open(configuration: Configuration, logger: Logger): Promise<Supervisor> {
-    return new Supervisor(configuration, await openMachineFile(configuration), logger);
+  static async open(
+    configuration: Configuration,
+    logger: Logger,
+    world = realSupervisorWorld(),
+  ): Promise<Supervisor> {
+    const file = await openMachineFile(configuration, world.disk);
+    return new Supervisor(configuration, file, logger, world);
   }
 
   /** Serves until a signal or SHUTDOWN arrives. @throws KiwiError when a shard cannot start */
   async run(): Promise<void> {
     const shutdown = new Promise<string>((resolve) => (this.#requestShutdown = resolve));
-    const stopped = Promise.race([stopSignal(), shutdown]);
+    const stopped = Promise.race([this.#world.stopSignal(), shutdown]);
     this.#processes = allShards(this.#configuration.cluster.shards).map(
       (shard) =>
-        new SupervisedProcess(shard, this.#logger, (message) => this.#received(shard, message)),
+        new SupervisedProcess(shard, this.#world, this.#logger, (message) =>
+          this.#received(shard, message),
+        ),
     );
     try {
       await Promise.race([stopped, this.#started()]);
@@ -74,7 +87,7 @@ export class Supervisor {
     const count = this.#processes.length;
     for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
     this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
-    reportReady(this.#logger);
+    this.#world.reportReady(this.#logger);
   }
 
   #received(shard: number, message: ProcessMessage): void {
@@ -83,7 +96,7 @@ export class Supervisor {
         type: 'start',
         shard,
         configuration: this.#configuration,
-        argv: process.argv.slice(2),
+        argv: this.#world.argv,
         file: this.#file,
         parameters: [...this.#parameters].flat(),
       });
@@ -101,7 +114,7 @@ export class Supervisor {
     const map = mergeMaps(this.#file.map, news);
     if (map === this.#file.map) return;
     this.#file = { ...this.#file, map };
-    if (!this.#isNewsDue) setTimeout(() => this.#passOn(), gatherMs);
+    if (!this.#isNewsDue) this.#world.clock.schedule(gatherMs, () => this.#passOn());
     this.#isNewsDue = true;
   }
 
@@ -111,15 +124,16 @@ export class Supervisor {
     for (const one of this.#processes) one.send({ type: 'map', map: file.map });
     this.#saved = this.#saved
       .then(async () => {
-        if (file === this.#file) await writeMachineFile(this.#configuration.dataDirectory, file);
+        if (file !== this.#file) return;
+        await writeMachineFile(this.#configuration.dataDirectory, file, this.#world.disk);
       })
       .catch((error: unknown) => this.#logger.warn('cluster_map_not_saved', { error }));
   }
 }
 
 /** The processes of a standalone machine need a secret too, but nobody else needs to know it. */
-function withSecret(configuration: Configuration): Configuration {
+function withSecret(configuration: Configuration, random: Randomness): Configuration {
   const { cluster } = configuration;
   if (cluster.secret !== '' || cluster.secretFile !== '') return configuration;
-  return { ...configuration, cluster: { ...cluster, secret: randomBytes(24).toString('hex') } };
+  return { ...configuration, cluster: { ...cluster, secret: random.bytes(24).toString('hex') } };
 }

@@ -1,4 +1,5 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { pause, realClock } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import { ClusterError } from './cluster-error.ts';
 import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.ts';
 import type { ClusterAnswer, ClusterRequest, NewMember } from './cluster-request.ts';
@@ -29,6 +30,8 @@ export interface ClusterAdminOptions {
   readonly timeoutMs?: number;
   /** Delay between two attempts. Default: 50 ms. */
   readonly retryMs?: number;
+  /** Default: the clock of the process. */
+  readonly clock?: Clock;
 }
 
 const nothing = {
@@ -55,6 +58,7 @@ export class ClusterAdmin {
   readonly #enabledFeatures: () => readonly string[];
   readonly #timeoutMs: number;
   readonly #retryMs: number;
+  readonly #clock: Clock;
   /**
    * Changes run one after another, because the validation of the next one must see the result of
    * this one.
@@ -68,13 +72,14 @@ export class ClusterAdmin {
     this.#enabledFeatures = options.enabledFeatures ?? (() => []);
     this.#timeoutMs = options.timeoutMs ?? 10_000;
     this.#retryMs = options.retryMs ?? 50;
+    this.#clock = options.clock ?? realClock;
   }
 
   /** @throws ClusterError */
   async execute(request: ClusterRequest): Promise<ClusterAnswer> {
     checkShape(request);
     if (request.type === 'initialize') return this.#initialize();
-    const deadline = Date.now() + this.#timeoutMs;
+    const deadline = this.#clock.now() + this.#timeoutMs;
     // Set when an attempt may have succeeded without an answer. From then on, a request whose work
     // is already done counts as successful.
     let mayBeDone = false;
@@ -85,8 +90,8 @@ export class ClusterAdmin {
         if (!(error instanceof ClusterError)) throw error;
         if (mayBeDone && this.#isDone(request, error)) return this.#added(request);
         mayBeDone ||= error.reason === 'indeterminate';
-        if (!passing.includes(error.reason) || Date.now() >= deadline) throw error;
-        await pause(this.#retryMs);
+        if (!passing.includes(error.reason) || this.#clock.now() >= deadline) throw error;
+        await pause(this.#clock, this.#retryMs);
       }
     }
   }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { realClock } from '@kiwi/kernel';
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { Connect } from './local-connection.ts';
 import { runCommands } from './run-commands.ts';
@@ -27,7 +28,7 @@ describe('runCommands', () => {
     const connect = server((args) => `$${args[0]?.length}\r\n${args[0]}\r\n`, seen);
     const credentials = { name: 'ada', password: 'secret' };
     const request = { database: 3, commands: [['GET', '\xff'], ['TYPE']] };
-    const replies = await runCommands(connect, { ...caller, credentials }, request);
+    const replies = await runCommands(connect, { ...caller, credentials }, request, realClock);
     expect(replies).toEqual(['GET', 'TYPE']);
     expect(seen).toEqual([
       ['HELLO', '2', 'AUTH', 'ada', 'secret', 'SETNAME', 'kiwi-console'],
@@ -44,7 +45,7 @@ describe('runCommands', () => {
       ['GET', 'a'],
       ['DEL', 'a'],
     ];
-    const replies = await runCommands(connect, caller, { database: 0, commands });
+    const replies = await runCommands(connect, caller, { database: 0, commands }, realClock);
     expect(replies).toEqual([{ error: 'WRONGPASS no' }, { error: 'WRONGPASS no' }]);
     expect(seen).toHaveLength(1);
   });
@@ -54,13 +55,13 @@ describe('runCommands', () => {
   const one = { database: 0, commands: [['BLPOP', 'a', '0']] };
 
   test('gives up a command that waits too long', async () => {
-    const replies = await runCommands(server(after('')), caller, one, 20);
+    const replies = await runCommands(server(after('')), caller, one, realClock, 20);
     expect(replies).toEqual([{ error: expect.stringContaining('no reply after 0.02 s') }]);
   });
 
   test('gives up if the server closes the connection', async () => {
     const connect: Connect = (client) => ({ send: () => client.closed(), destroy: ignore });
-    const replies = await runCommands(connect, caller, one);
+    const replies = await runCommands(connect, caller, one, realClock);
     expect(replies).toEqual([{ error: 'ERR The node closed the connection.' }]);
   });
 
@@ -69,7 +70,7 @@ describe('runCommands', () => {
       send: () => client.received(Buffer.alloc(17 * 1024 * 1024, '+')),
       destroy: ignore,
     });
-    const replies = await runCommands(connect, caller, one);
+    const replies = await runCommands(connect, caller, one, realClock);
     expect(replies).toEqual([{ error: expect.stringContaining('longer than 16 MiB') }]);
   });
 });

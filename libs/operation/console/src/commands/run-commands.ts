@@ -1,4 +1,5 @@
 import type { BasicCredentials } from '@kiwi/admin-api';
+import type { Timers } from '@kiwi/kernel';
 import type { Reply } from '@kiwi/resp-protocol';
 import type { CommandReply } from '../browser/console-data.ts';
 import { ConnectionEndedError, LocalConnection } from './local-connection.ts';
@@ -29,13 +30,14 @@ export async function runCommands(
   connect: Connect,
   { remote, credentials }: CommandCaller,
   { database, commands }: CommandRequest,
+  clock: Timers,
   timeoutMs = defaultTimeoutMs,
 ): Promise<readonly CommandReply[]> {
   const connection = new LocalConnection(connect, remote, replyBytesMax);
-  const timer = setTimeout(() => {
+  const cancelTimeout = clock.schedule(timeoutMs, () => {
     const text = `There is no reply after ${timeoutMs / 1000} s. A change may still happen.`;
     connection.giveUp(text);
-  }, timeoutMs);
+  });
   try {
     const login = credentials === null ? [] : ['AUTH', credentials.name, credentials.password];
     const opening = [['HELLO', '2', ...login, 'SETNAME', 'kiwi-console']];
@@ -47,7 +49,7 @@ export async function runCommands(
     if (!(error instanceof ConnectionEndedError)) throw error;
     return commands.map(() => ({ error: `ERR ${error.message}` }));
   } finally {
-    clearTimeout(timer);
+    cancelTimeout();
     connection.close();
   }
 }

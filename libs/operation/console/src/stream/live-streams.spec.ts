@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
+import { realClock } from '@kiwi/kernel';
 import { ClusterWatch } from './cluster-watch.ts';
 import { LiveStreams } from './live-streams.ts';
 import type { OwnRecord } from './own-record.ts';
@@ -17,6 +18,7 @@ const streams = (): LiveStreams =>
       cluster: () => ({ term: 0, leaderId: null, mode: 'cluster', members: [] }),
       wallClock: () => 1_000,
     }),
+    realClock,
   );
 
 /** Collects what the stream sends. */

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
-import { setTimeout as pause } from 'node:timers/promises';
+import { pause } from '@kiwi/kernel';
+import type { Timers } from '@kiwi/kernel';
 import type { ClusterWatch } from './cluster-watch.ts';
 
 /** Enough for every screen of a team. More would only cost. */
@@ -23,9 +24,11 @@ interface Viewer {
 /** Server-sent events with the state of the cluster, once per second to every open page. */
 export class LiveStreams {
   readonly #watch: ClusterWatch;
+  readonly #clock: Timers;
   readonly #viewers = new Set<Viewer>();
 
-  constructor(watch: ClusterWatch) {
+  constructor(watch: ClusterWatch, clock: Timers) {
+    this.#clock = clock;
     this.#watch = watch;
   }
 
@@ -52,7 +55,7 @@ export class LiveStreams {
     const send = (): void => {
       for (const viewer of this.#viewers) if (viewer.hasBegun) this.#send(viewer);
     };
-    setTimeout(send, answerMs).unref();
+    this.#clock.schedule(answerMs, send);
   }
 
   stop(): void {
@@ -62,7 +65,7 @@ export class LiveStreams {
   async #begin(viewer: Viewer): Promise<void> {
     this.#watch.ask();
     for (let ms = 0; ms < firstWaitMs && !this.#watch.hasAllReports; ms += firstStepMs) {
-      await pause(firstStepMs);
+      await pause(this.#clock, firstStepMs);
     }
     if (this.#viewers.has(viewer)) this.#send(viewer);
   }

@@ -56,7 +56,7 @@ async function writeUnfinished(core: StorageCore, manifest: Manifest): Promise<s
     let pieces = 0;
     for (const piece of encodeManifest(manifest, release)) {
       file.append(piece);
-      await (queue.room() ?? (++pieces % piecesPerTurn === 0 ? nextTurn() : null));
+      await (queue.room() ?? (++pieces % piecesPerTurn === 0 ? core.nextTurn() : null));
     }
     file.finish();
     await queue.drained();
@@ -80,9 +80,4 @@ async function withdraw(core: StorageCore, unfinished: string, name: string): Pr
     () => true,
     () => false,
   );
-}
-
-/** Lets all other ready work run first. */
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

@@ -1,0 +1,49 @@
+import { fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { realDisk } from '@kiwi/data-directory';
+import { realClock, realRandomness } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
+import {
+  availableMemoryBytes,
+  configuredHeapBytes,
+  engineEnvironment,
+  engineFlags,
+} from '@kiwi/process-limits';
+import type { World } from '../../assembly/world.ts';
+import { reportReady } from '../../service-manager.ts';
+import { stopSignal } from '../../signals.ts';
+
+export type ShardProcess = Pick<ChildProcess, 'on' | 'once' | 'send' | 'kill'>;
+
+/** Everything outside a supervisor. */
+export interface SupervisorWorld extends Pick<World, 'clock' | 'random' | 'disk'> {
+  /** The arguments that the configuration was read from. */
+  readonly argv: readonly string[];
+  readonly startShard: (shard: number) => ShardProcess;
+  /** Resolves with the name of the signal that requests a stop. */
+  readonly stopSignal: () => Promise<string>;
+  /** Tells the service manager that the machine serves. */
+  readonly reportReady: (logger: Logger) => void;
+}
+
+/** This process and its machine. */
+export function realSupervisorWorld(): SupervisorWorld {
+  return {
+    clock: realClock,
+    random: realRandomness,
+    disk: realDisk,
+    argv: process.argv.slice(2),
+    startShard,
+    stopSignal,
+    reportReady,
+  };
+}
+
+function startShard(shard: number): ShardProcess {
+  const flags = configuredHeapBytes() === null ? engineFlags(availableMemoryBytes()) : [];
+  return fork(process.argv[1] as string, ['shard-process', String(shard)], {
+    execArgv: [...process.execArgv, ...flags],
+    env: { ...engineEnvironment, ...process.env },
+    serialization: 'advanced',
+  });
+}

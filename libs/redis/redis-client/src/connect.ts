@@ -31,7 +31,7 @@ export async function connect(address: ServerAddress): Promise<Socket> {
   }
 }
 
-/** Whether the server asks for a password that the address lacks. `connect` reports other faults. */
+/** Whether the server wants a password that the address lacks. `connect` reports other faults. */
 export function needsPassword(address: ServerAddress): Promise<boolean> {
   return connect(address).then(
     (socket) => {

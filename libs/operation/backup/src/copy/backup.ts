@@ -23,11 +23,11 @@ export interface BackupOptions {
   readonly target: BackupTarget;
   /** How often new log is copied. */
   readonly intervalMs: number;
-  /** For how many days every moment can be restored; 0 = forever. */
+  /** The number of days for which every moment can be restored; 0 means forever. */
   readonly keepDays: number;
   /** The release of Kiwi, recorded in the backup. */
   readonly release: string;
-  /** Unix ms. */
+  /** Returns Unix milliseconds. */
   readonly wallClock: () => number;
   /** A clock in ms that nobody can set. The default is `performance.now`. */
   readonly monotonicClock?: () => number;

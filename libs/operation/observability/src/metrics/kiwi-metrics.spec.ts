@@ -228,7 +228,8 @@ describe('the metrics', () => {
     expect((await scrape(metrics)).get('kiwi_commands_total{command="get"}')).toBe(1);
     stats.called(0);
     expect((await scrape(metrics)).get('kiwi_commands_total{command="get"}')).toBe(2);
-    // Not 3: a counter that is read, not incremented, must not add up over scrapes.
+    // The value is not 3, because a counter that is read, not incremented, must not add up over
+    // scrapes.
     expect((await scrape(metrics)).get('kiwi_commands_total{command="get"}')).toBe(2);
   });
 

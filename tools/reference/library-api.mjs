@@ -2,30 +2,18 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
+import { publishedLibraries } from '../package/libraries.mjs';
 import { code, section } from './markdown.mjs';
-
-/** The libraries that are meant for other projects. */
-const libraries = [
-  'raft-core',
-  'resp-protocol',
-  'log-storage',
-  'raft-transport',
-  'checkpoint-storage',
-  'simulation',
-  'kernel',
-  'rdb',
-  'scripting',
-];
 
 /** Every export of each library, as its type declarations and their comments state it. */
 export function libraryApis() {
-  const entries = libraries.flatMap(entryPointsOf);
+  const entries = publishedLibraries.flatMap(entryPointsOf);
   const program = ts.createProgram(
     entries.map(({ types }) => types),
     { module: ts.ModuleKind.NodeNext, noLib: true, types: [] },
   );
   return Object.fromEntries(
-    libraries.map((library) => [
+    publishedLibraries.map((library) => [
       `api/${library}.md`,
       entries
         .filter((entry) => entry.library === library)

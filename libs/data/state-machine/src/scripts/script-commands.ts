@@ -187,7 +187,7 @@ export function scriptCommands(engine: ScriptEngine): readonly DataCommand[] {
           arity: 3,
           flags: ['noscript'],
           since: '3.2.0',
-          summary: 'Sets the debug mode of scripts.',
+          summary: 'Is refused, because scripts run on every node at once.',
           complexity: 'O(1)',
           handler: () => {
             throw new CommandError(

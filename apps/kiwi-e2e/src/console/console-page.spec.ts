@@ -164,6 +164,22 @@ withChromium('the web console in a browser', () => {
     testMs,
   );
 
+  it(
+    'keeps each value of the members in its column',
+    async () => {
+      const waiting = redis.duplicate();
+      waiting.blpop('never', 0).catch(() => undefined);
+      const page = await open('/', { viewport: { width: 1250, height: 800 } });
+      await page.getByRole('cell', { name: '1 blocked' }).waitFor();
+      const overflowing = `[...document.querySelectorAll('.members th, .members td')]
+        .filter((cell) => cell.scrollWidth > cell.clientWidth).map((cell) => cell.textContent)`;
+      expect(await page.evaluate(overflowing)).toEqual([]);
+      waiting.disconnect();
+      await page.context().close();
+    },
+    testMs,
+  );
+
   it.each([
     ['light', { width: 1440, height: 900 }],
     ['dark', { width: 390, height: 844 }],

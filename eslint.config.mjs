@@ -20,6 +20,17 @@ const timers = [
   'fetch',
 ].map((name) => ({ name, message: 'Timers and I/O are injected: this layer is deterministic.' }));
 
+const message = 'A node receives this as part of its World: see docs/architecture.md.';
+const outsideGlobals = ['setTimeout', 'setInterval', 'setImmediate', 'performance', 'process'].map(
+  (name) => ({ name, message }),
+);
+const outsideImports = {
+  paths: [
+    { name: 'node:crypto', importNames: ['randomBytes', 'randomInt', 'randomUUID'], message },
+  ],
+  patterns: [{ regex: '^node:(fs|timers|os|v8|perf_hooks|worker_threads|child_process)', message }],
+};
+
 export default [
   ...nx.configs['flat/base'],
   ...nx.configs['flat/typescript'],
@@ -61,6 +72,33 @@ export default [
     rules: {
       // The formatter wraps code at 100 columns, but not comments.
       'max-len': ['error', { code: 1000, comments: 100, ignoreUrls: true, ignoreStrings: true }],
+    },
+  },
+  {
+    // A running node reaches the outside only through its `World`, so that it can be simulated.
+    files: [
+      'apps/kiwi-server/src/{assembly,shards}/**/*.ts',
+      'libs/cluster/{discovery,membership,shard-node,shard-transport}/src/**/*.ts',
+      'libs/data/checkpoint/src/**/*.ts',
+      'libs/operation/{admin-api,console,data-directory,listener,node-status}/src/**/*.ts',
+      'libs/operation/restore/src/backup/**/*.ts',
+      'libs/raft/checkpoint-storage/src/**/*.ts',
+      'libs/redis/{redis-server,replica}/src/**/*.ts',
+    ],
+    ignores: [
+      '**/*.spec.ts',
+      '**/src/testing/**',
+      // These are the real world.
+      '**/{world,supervisor-world,run-shard,real-disk,real-network}.ts',
+      '**/{node-file-system,process-view}.ts',
+      // These run in a browser or in another process, or read the files of the program itself.
+      'libs/operation/console/src/{browser/**,page-files.ts,page-routes.ts}',
+      'libs/operation/data-directory/src/checkpoint-copy.ts',
+    ],
+    rules: {
+      'no-restricted-properties': ['error', ...clockAndRandomness],
+      'no-restricted-globals': ['error', ...outsideGlobals],
+      'no-restricted-imports': ['error', outsideImports],
     },
   },
   {

@@ -266,7 +266,8 @@ export class KiwiServer {
   async #abandon(): Promise<void> {
     const { redis, replica, admin, console, transport } = this.#parts;
     const { peerWatch, persistence, certificates, secrets } = this.#parts;
-    const { joiner, returning, fullSyncs } = this.#parts;
+    const { joiner, returning, fullSyncs, backup } = this.#parts;
+    backup?.abandon();
     joiner.stop();
     returning.stop();
     fullSyncs.stop();

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
+import { realDisk } from '@kiwi/data-directory';
 import { RewritableConfig } from './rewritable-config.ts';
 import { serverSettings } from './server-settings.ts';
 
@@ -15,7 +16,7 @@ describe('RewritableConfig', () => {
     directory = await mkdtemp(join(tmpdir(), 'kiwi-config-'));
     file = join(directory, 'kiwi.toml');
     await writeFile(file, '[server]\nmaxclients = 5 # few\n', { mode: 0o600 });
-    config = new RewritableConfig(file, {}, []);
+    config = new RewritableConfig(file, {}, [], realDisk);
   });
   afterEach(() => rm(directory, { recursive: true }));
 
@@ -28,7 +29,10 @@ describe('RewritableConfig', () => {
     expect(text).toBe('[server]\nmaxclients = 7 # few\n\n[parameters]\nslowlog-max-len = "9"\n');
     expect((await stat(file)).mode & 0o777).toBe(0o600);
     expect(await readdir(directory)).toEqual(['kiwi.toml']);
-    const settings = serverSettings(parseConfig({ file: { name: file, text }, env: {}, argv: [] }));
+    const settings = serverSettings(
+      parseConfig({ file: { name: file, text }, env: {}, argv: [] }),
+      Infinity,
+    );
     expect(settings).toMatchObject({ maxclients: 7, slowLogLengthMax: 9, configFile: file });
   });
 

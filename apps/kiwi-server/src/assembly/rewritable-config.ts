@@ -1,7 +1,5 @@
-import { open, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import { decodeText, parseConfig, rewriteFile } from '@kiwi/cluster-config';
-import { syncDirectory } from '@kiwi/data-directory';
+import type { Disk } from '@kiwi/data-directory';
 import type { ConfigChange, ConfigFile } from '@kiwi/redis-server';
 import { parameterRules } from './parameters.ts';
 
@@ -13,9 +11,11 @@ export class RewritableConfig implements ConfigFile {
   readonly #file: string;
   readonly #env: NodeJS.ProcessEnv;
   readonly #argv: readonly string[];
+  readonly #disk: Disk;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(file: string, env: NodeJS.ProcessEnv, argv: readonly string[]) {
+  constructor(file: string, env: NodeJS.ProcessEnv, argv: readonly string[], disk: Disk) {
+    this.#disk = disk;
     this.#file = file;
     this.#env = env;
     this.#argv = argv;
@@ -30,7 +30,7 @@ export class RewritableConfig implements ConfigFile {
 
   async #rewrite(changes: readonly ConfigChange[]): Promise<void> {
     const file = this.#file;
-    const bytes = rewriteFile(await readFile(file), changes);
+    const bytes = rewriteFile(await this.#disk.readFile(file), changes);
     // Validate the result, because the next start must accept it.
     parseConfig({
       file: { name: file, text: decodeText(bytes) },
@@ -38,22 +38,6 @@ export class RewritableConfig implements ConfigFile {
       argv: this.#argv,
       parameterRules,
     });
-    const { mode } = await stat(file);
-    const temporary = `${file}.${process.pid}.tmp`;
-    try {
-      const handle = await open(temporary, 'w', mode & 0o777);
-      try {
-        await handle.chmod(mode & 0o777);
-        await handle.writeFile(bytes);
-        await handle.sync();
-      } finally {
-        await handle.close();
-      }
-      await rename(temporary, file);
-    } catch (error) {
-      await rm(temporary, { force: true });
-      throw error;
-    }
-    await syncDirectory(dirname(file));
+    await this.#disk.replaceFile(file, bytes, { isShared: true });
   }
 }

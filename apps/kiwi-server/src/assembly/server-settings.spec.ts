@@ -7,6 +7,7 @@ describe('serverSettings', () => {
   it('keeps passwords as the bytes that clients send', () => {
     const { requirepass } = serverSettings(
       parseConfig({ env: { KIWI_SERVER_REQUIREPASS: 'gr\u00fcn\u5bc6' }, argv: [] }),
+      Infinity,
     );
     expect(Buffer.from(requirepass, 'latin1').toString('utf8')).toBe('gr\u00fcn\u5bc6');
   });
@@ -18,7 +19,7 @@ describe('serverSettings', () => {
       'tracking-table-max-keys = "77"',
     ].join('\n');
     const file = { name: 'cluster.conf', text };
-    const settings = serverSettings(parseConfig({ file, env: {}, argv: [] }));
+    const settings = serverSettings(parseConfig({ file, env: {}, argv: [] }), Infinity);
     expect(settings).toMatchObject({
       notifyKeyspaceEvents: expect.stringMatching(/K.*E|E.*K/),
       trackingTableKeysMax: 77,
@@ -33,14 +34,14 @@ describe('serverSettings', () => {
       'client-output-buffer-limit = "pubsub 1mb 1mb 5"',
     ].join('\n');
     const file = { name: 'cluster.conf', text };
-    const { outputLimits } = serverSettings(parseConfig({ file, env: {}, argv: [] }));
+    const { outputLimits } = serverSettings(parseConfig({ file, env: {}, argv: [] }), Infinity);
     expect(outputLimits.normal.hardBytes).toBe(2 ** 31);
     expect(outputLimits.pubsub.hardBytes).toBe(2 ** 20);
   });
 
   it('allows no command that would not fit a message between nodes together with a batch', () => {
     const configuration = parseConfig({ env: {}, argv: [] });
-    const { commandBytesMax, bulkBytesMax } = serverSettings(configuration);
+    const { commandBytesMax, bulkBytesMax } = serverSettings(configuration, Infinity);
     expect(commandBytesMax + configuration.raft.entryBytesMax).toBeLessThan(messageBytesCeiling);
     expect(commandBytesMax).toBeGreaterThan(bulkBytesMax);
   });

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Configuration } from '@kiwi/cluster-config';
-import { clientsAllowedBy, openFilesLimit } from '@kiwi/process-limits';
+import { clientsAllowedBy } from '@kiwi/process-limits';
 import { messageBytesCeiling } from '@kiwi/raft-transport';
 import { defaultSettings, parseParameters } from '@kiwi/redis-server';
 import type { ServerSettings } from '@kiwi/redis-server';
@@ -11,9 +11,12 @@ const entrySlackBytes = 1024;
 const bytesOf = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');
 
 /** The initial values of the settings that CONFIG SET may change. */
-export function serverSettings(configuration: Configuration): ServerSettings {
+export function serverSettings(
+  configuration: Configuration,
+  openFilesLimit: number,
+): ServerSettings {
   const { server, tls, raft, file, dataDirectory } = configuration;
-  const clientsMax = clientsAllowedBy(openFilesLimit());
+  const clientsMax = clientsAllowedBy(openFilesLimit);
   const settings: ServerSettings = {
     ...defaultSettings,
     port: server.port,

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { WorkerOptions } from 'node:worker_threads';
+import { openTarget } from '@kiwi/backup';
 import { realDisk } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import { realClock, realRandomness } from '@kiwi/kernel';
@@ -15,6 +16,8 @@ export interface World {
   readonly random: Randomness;
   readonly disk: Disk;
   readonly network: Network;
+  /** Opens the directory or bucket that a backup goes to. */
+  readonly openBackupTarget: typeof openTarget;
   readonly process: ProcessFacts;
   /** With null, the node has no watchdog, which reports a command that blocks it. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
@@ -27,6 +30,7 @@ export function realWorld(): World {
     random: realRandomness,
     disk: realDisk,
     network: realNetwork,
+    openBackupTarget: openTarget,
     process: processFacts(),
     startThread: (file, options) => new Worker(file, options),
   };

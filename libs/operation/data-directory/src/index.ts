@@ -16,7 +16,6 @@ export {
   reportProtection,
 } from './files/protected-mode.ts';
 export type { Served } from './files/protected-mode.ts';
-export { syncDirectory } from './files/sync-directory.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';
 export { openData } from './open-data.ts';
 export type { DataWorld, NodeData } from './open-data.ts';

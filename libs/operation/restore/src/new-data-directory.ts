@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { ClusterIdFile, markProtected, syncDirectory } from '@kiwi/data-directory';
+import { ClusterIdFile, dataFiles, markProtected, realDisk } from '@kiwi/data-directory';
 import { KiwiError, operationError } from '@kiwi/kernel';
 import { SegmentLogStorage } from '@kiwi/log-storage';
 import type { SnapshotMeta } from '@kiwi/raft-core';
@@ -9,7 +9,12 @@ import type { SnapshotMeta } from '@kiwi/raft-core';
 /** Where the content is prepared, in the directory itself because that may be a mounted volume. */
 const unfinished = 'restoring';
 /** The directory is of no use before the last of these is in place. */
-const content = ['protected', 'cluster-id', 'checkpoint', 'log'] as const;
+const content = [
+  dataFiles.protected,
+  dataFiles.clusterId,
+  dataFiles.checkpoint,
+  dataFiles.log,
+] as const;
 
 /** The data directory of a new cluster. */
 export class NewDataDirectory {
@@ -46,12 +51,12 @@ export class NewDataDirectory {
 
   /** Where the checkpoint of the backup belongs. */
   get checkpointDirectory(): string {
-    return join(this.unfinished, 'checkpoint');
+    return join(this.unfinished, dataFiles.checkpoint);
   }
 
   /** Call it when the checkpoint with this description is complete and closed. */
   async finish(snapshot: SnapshotMeta): Promise<void> {
-    const log = new SegmentLogStorage({ directory: join(this.unfinished, 'log') });
+    const log = new SegmentLogStorage({ directory: join(this.unfinished, dataFiles.log) });
     await log.open();
     try {
       const { index, term } = snapshot;
@@ -71,10 +76,10 @@ export class NewDataDirectory {
 
   /** Makes these parts of `unfinished` the content of the directory, in this order. */
   async moveIntoPlace(names: readonly string[]): Promise<void> {
-    await syncDirectory(this.unfinished);
+    await realDisk.syncDirectory(this.unfinished);
     for (const name of names) await rename(join(this.unfinished, name), join(this.path, name));
     await this.abandon();
-    await syncDirectory(this.path);
+    await realDisk.syncDirectory(this.path);
   }
 
   /** Removes what is not finished. */

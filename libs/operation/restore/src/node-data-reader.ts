@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { RestorePlan, StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { dataFiles } from '@kiwi/data-directory';
 import { release } from '@kiwi/kernel';
 import { KeyReader } from '@kiwi/keyspace';
 import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
@@ -41,13 +42,13 @@ export class NodeDataReader implements RestoreSource {
 
   /** @throws StorageError when the node is running, or its data are damaged */
   static async open(directory: string): Promise<NodeDataReader> {
-    const path = join(directory, 'log');
+    const path = join(directory, dataFiles.log);
     const Log = (await storedLogEngine(path)) === 'leveldb' ? LevelLogStorage : SegmentLogStorage;
     const log = new Log({ directory: path });
     const { firstIndex, lastIndex } = await log.open();
     try {
       const checkpoints = await CheckpointStorage.open({
-        directory: join(directory, 'checkpoint'),
+        directory: join(directory, dataFiles.checkpoint),
         release,
       });
       const { current } = checkpoints;

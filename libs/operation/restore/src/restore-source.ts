@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BackupReader, openTarget, readShardCount, shardTarget } from '@kiwi/backup';
 import type { StoreAccess } from '@kiwi/backup';
-import { memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
+import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { operationError } from '@kiwi/kernel';
 import { allShards, votersOf } from '@kiwi/sharding';
@@ -25,7 +25,10 @@ export async function openSources(text: string, access: StoreAccess): Promise<Re
       (found) => found.isDirectory(),
       () => false,
     );
-  if ((await isThere(join(text, 'checkpoint'))) && (await isThere(join(text, 'log')))) {
+  if (
+    (await isThere(join(text, dataFiles.checkpoint))) &&
+    (await isThere(join(text, dataFiles.log)))
+  ) {
     return [await NodeDataReader.open(text)];
   }
   const machine = await readMachineFile(text);

@@ -1,5 +1,6 @@
 import { CheckpointView } from './checkpoint-view.ts';
 import { manifestName, segmentName } from './files/file-names.ts';
+import type { ReadableFile } from './files/file-system.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
 import type { StorageCore } from './storage-core.ts';
 
@@ -7,6 +8,8 @@ export interface HeldFile {
   readonly name: string;
   readonly path: string;
   readonly bytes: number;
+  /** Opens it on the file system of the storage. */
+  readonly open: () => Promise<ReadableFile>;
 }
 
 /** The files of one checkpoint. A directory with copies of them can be opened as a storage. */
@@ -27,7 +30,10 @@ export class HeldFiles {
     files.pin(this.#manifest);
     this.meta = manifest.meta;
     this.header = manifest.header;
-    const held = (name: string, bytes: number) => ({ name, path: files.path(name), bytes });
+    const held = (name: string, bytes: number) => {
+      const path = files.path(name);
+      return { name, path, bytes, open: () => files.fileSystem.open(path) };
+    };
     this.files = [
       ...manifest.segments.map(({ number, bytes }) => held(segmentName(number), bytes)),
       held(this.#manifest, files.sizeOf(this.#manifest)),

@@ -85,6 +85,7 @@ export async function assembleConsensus(
     },
     shard,
     logger.child({ component: 'backup' }),
+    { clock: world.clock, env: world.process.env, openTarget: world.openBackupTarget },
   );
   const persistence = new PersistenceReport({
     raft,

@@ -34,6 +34,7 @@ export async function assembleMembership(
   const adminMethods = adminDefinition();
   const remote = remoteNodes({ credentials, secrets, password }, world, adminMethods);
   const clusterAdmin = new ClusterAdmin({
+    clock: world.clock,
     consensus: raft,
     remote,
     found: () => founding.found(raft),

@@ -53,7 +53,12 @@ export async function assembleRedis(
     settings,
     memoryCapacity: memory,
     ...(settings.configFile !== '' && {
-      configFile: new RewritableConfig(settings.configFile, world.process.env, world.process.argv),
+      configFile: new RewritableConfig(
+        settings.configFile,
+        world.process.env,
+        world.process.argv,
+        world.disk,
+      ),
     }),
     persistence,
     fullSync: (isUrgent) => fullSyncs.create(isUrgent),
@@ -81,7 +86,7 @@ async function settingsOf(node: NodeContext): Promise<ServerSettings> {
   const protectedMode = await isProtected(configuration, isNew, world.disk);
   const settings =
     predecessor?.redis.context.settings ??
-    Object.assign(serverSettings(configuration), { protectedMode });
+    Object.assign(serverSettings(configuration, world.process.openFilesLimit), { protectedMode });
   // The successor of a member has another directory.
   return Object.assign(settings, { dataDirectory: resolve(configuration.dataDirectory) });
 }

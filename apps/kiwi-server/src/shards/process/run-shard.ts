@@ -1,8 +1,7 @@
-import { rm } from 'node:fs/promises';
-import { setTimeout as pause } from 'node:timers/promises';
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
+import { pause, repeat } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { assertNoDataLost } from '@kiwi/membership';
 import { createLogger } from '@kiwi/observability';
@@ -60,14 +59,14 @@ async function serve(
   const { shard, configuration } = start;
   const signal = stopSignal();
   const loading = new LoadingWatch();
-  const stored = await storedMemberIds(configuration.dataDirectory, shard);
+  const stored = await storedMemberIds(configuration.dataDirectory, shard, world.disk);
   const nextMember = () =>
     memberConfiguration(start, node.map, Math.max(node.dueMemberId, ...stored));
   const starting = KiwiServer.start(nextMember(), logger, world, node);
   const first = await Promise.race([signal, loading.exceeded, starting]);
   if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
   void first.loaded.then(() => loading.stop());
-  setInterval(() => node.tick(), tickMs);
+  repeat(world.clock, tickMs, () => node.tick());
   void node.users.keepFresh();
   if (shard === 0)
     new Gossip(node.peers, otherAddresses(configuration), logger, world.clock).start();
@@ -77,9 +76,9 @@ async function serve(
   ]);
   tellSupervisor({ type: 'listening' });
   for (let server = first; ; server = await server.replaceBy(nextMember())) {
-    await deleteFormerMembers(start, logger);
+    await deleteFormerMembers(start, logger, world);
     void server.shutdown.then(() => tellSupervisor({ type: 'shutdown' }));
-    const reason = await Promise.race([signal, server.failed, failed, removal(node)]);
+    const reason = await Promise.race([signal, server.failed, failed, removal(node, world)]);
     if (reason !== null) return stopServer(server, reason);
   }
 }
@@ -94,7 +93,7 @@ async function watchForLostData(
   logger: Logger,
   world: World,
 ): Promise<Error> {
-  for (; ; await pause(tickMs)) {
+  for (; ; await pause(world.clock, tickMs)) {
     const { machines } = node.map;
     try {
       const isDue = machines.length > node.askedMachines.length && !node.hasData;
@@ -107,21 +106,22 @@ async function watchForLostData(
 }
 
 /** Resolves when the member is removed, and its clients have moved on or had the time for it. */
-async function removal(node: ShardNode): Promise<null> {
-  while (!node.isRemoved) await pause(tickMs);
+async function removal(node: ShardNode, world: World): Promise<null> {
+  while (!node.isRemoved) await pause(world.clock, tickMs);
   for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
-    await pause(tickMs);
+    await pause(world.clock, tickMs);
   return null;
 }
 
 async function deleteFormerMembers(
   { configuration, shard }: StartMessage,
   logger: Logger,
+  world: World,
 ): Promise<void> {
   const { dataDirectory } = configuration;
-  const ids = await storedMemberIds(dataDirectory, shard);
+  const ids = await storedMemberIds(dataDirectory, shard, world.disk);
   for (const member of ids.filter((id) => id < Math.max(...ids))) {
-    await rm(memberDirectory(dataDirectory, shard, member), { recursive: true, force: true });
+    await world.disk.removeAll(memberDirectory(dataDirectory, shard, member));
     logger.info('shard_data_deleted', { member });
   }
 }

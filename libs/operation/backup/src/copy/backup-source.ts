@@ -40,4 +40,9 @@ export interface CheckpointFile {
   readonly name: string;
   readonly path: string;
   readonly bytes: number;
+  readonly open: () => Promise<{
+    /** Fills `target`, unless the file ends before. Resolves with the number of bytes read. */
+    read(target: Uint8Array, position: number): Promise<number>;
+    close(): Promise<void>;
+  }>;
 }

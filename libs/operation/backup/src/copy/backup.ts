@@ -1,5 +1,5 @@
-import { silentLogger, StorageError } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import { realClock, silentLogger, StorageError } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
 import { reasonOf } from '../errors.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
@@ -31,6 +31,8 @@ export interface BackupOptions {
   readonly wallClock: () => number;
   /** A clock in ms that nobody can set. The default is `performance.now`. */
   readonly monotonicClock?: () => number;
+  /** For pauses. Default: the clock of the process. */
+  readonly clock?: Clock;
   readonly logger?: Logger;
 }
 
@@ -49,6 +51,7 @@ export interface FinishedBackup {
  */
 export class Backup {
   readonly #options: BackupOptions;
+  readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #checkpoints: CheckpointCopier;
   readonly #retention: Retention;
@@ -76,7 +79,10 @@ export class Backup {
   constructor(options: BackupOptions) {
     this.#options = options;
     this.#logger = options.logger ?? silentLogger;
-    this.#checkpoints = new CheckpointCopier(options.target, (bytes) => this.#copied(bytes));
+    this.#clock = options.clock ?? realClock;
+    this.#checkpoints = new CheckpointCopier(options.target, this.#clock, (bytes) =>
+      this.#copied(bytes),
+    );
     this.#inventory = new Inventory(options.target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
     const { monotonicClock = () => performance.now() } = options;
@@ -115,6 +121,13 @@ export class Backup {
     this.#wake();
     await this.#running;
     if (this.#isMine) await this.#copyLog();
+    this.#endSession();
+  }
+
+  /** Stops without copying the rest. A request that the target has received may still complete. */
+  abandon(): void {
+    this.#isStopped = true;
+    this.#wake();
     this.#endSession();
   }
 
@@ -277,9 +290,9 @@ export class Backup {
     const isUrgent = this.#writtenBytes >= urgentBytes && this.#failuresInARow === 0;
     if (this.#isStopped || isUrgent) return Promise.resolve();
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
+      const cancel = this.#clock.schedule(ms, resolve);
       this.#wake = () => {
-        clearTimeout(timer);
+        cancel();
         resolve();
       };
     });

@@ -1,4 +1,4 @@
-import { open } from 'node:fs/promises';
+import type { Clock } from '@kiwi/kernel';
 import { damagedError } from '../errors.ts';
 import { encodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
@@ -16,12 +16,14 @@ const pieceBytes = 8 * 1024 * 1024;
  */
 export class CheckpointCopier {
   readonly #target: BackupTarget;
+  readonly #clock: Clock;
   readonly #copied: (bytes: number) => void;
   /** The pieces of the files that were read before. */
   #files = new Map<string, RecordedFile>();
 
-  constructor(target: BackupTarget, copied: (bytes: number) => void) {
+  constructor(target: BackupTarget, clock: Clock, copied: (bytes: number) => void) {
     this.#target = target;
+    this.#clock = clock;
     this.#copied = copied;
   }
 
@@ -40,19 +42,20 @@ export class CheckpointCopier {
   }
 
   async #copyFile(
-    { name, path, bytes }: CheckpointFile,
+    { name, path, bytes, open }: CheckpointFile,
     stored: Set<string>,
     signal: AbortSignal,
   ): Promise<RecordedFile> {
     const pieces: string[] = [];
-    const file = await open(path, 'r');
+    const file = await open();
     try {
       for (let at = 0; at < bytes; at += pieceBytes) {
         signal.throwIfAborted();
         const wanted = Math.min(pieceBytes, bytes - at);
-        const { bytesRead, buffer } = await file.read(Buffer.allocUnsafe(wanted), 0, wanted, at);
+        const buffer = Buffer.allocUnsafe(wanted);
+        const bytesRead = await file.read(buffer, at);
         if (bytesRead < wanted) throw damagedError(path, `ends after ${at + bytesRead} bytes`);
-        const piece = await sha256(buffer);
+        const piece = await sha256(buffer, this.#clock);
         if (!stored.has(piece)) {
           await this.#target.write(dataPath(piece), buffer);
           this.#copied(buffer.length);

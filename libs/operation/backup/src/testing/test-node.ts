@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { BackupSource, CheckpointFile, HeldCheckpoint } from '../copy/backup-source.ts';
@@ -92,7 +92,14 @@ export class TestNode implements BackupSource {
   async #addFile(name: string, text: string): Promise<void> {
     const path = join(this.#directory, name);
     await writeFile(path, text);
+    const open = async () => {
+      const content = await readFile(path);
+      return {
+        read: async (target: Uint8Array, position: number) => content.copy(target, 0, position),
+        close: () => Promise.resolve(),
+      };
+    };
     const others = this.#files.filter((file) => file.name !== name);
-    this.#files = [...others, { name, path, bytes: Buffer.byteLength(text) }];
+    this.#files = [...others, { name, path, bytes: Buffer.byteLength(text), open }];
   }
 }

@@ -1,9 +1,17 @@
-import { Backup, openTarget, shardTarget } from '@kiwi/backup';
+import { Backup, shardTarget } from '@kiwi/backup';
+import type { openTarget } from '@kiwi/backup';
 import type { BackupConfiguration } from '@kiwi/cluster-config';
 import { release } from '@kiwi/kernel';
-import type { Logger } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import type { Shard } from '@kiwi/sharding';
 import { NodeSource } from './node-source.ts';
+
+/** The parts of the outside world that a backup uses. */
+interface BackupWorld {
+  readonly clock: Clock;
+  readonly env: Parameters<typeof openTarget>[2];
+  readonly openTarget: typeof openTarget;
+}
 
 /**
  * The configured backup of this node's cluster, or null.
@@ -15,20 +23,23 @@ export function nodeBackup(
   parts: ConstructorParameters<typeof NodeSource>[0],
   shard: Shard | null,
   logger: Logger,
+  world: BackupWorld,
 ): Backup | null {
   const { target, intervalMs, keepDays } = configuration;
   if (target === '') return null;
   return new Backup({
-    source: new NodeSource(parts),
+    source: new NodeSource(parts, world.clock),
     target: shardTarget(
-      openTarget(target, configuration, process.env),
+      world.openTarget(target, configuration, world.env),
       shard?.index ?? 0,
       shard?.count ?? 1,
     ),
     intervalMs,
     keepDays,
     release,
-    wallClock: Date.now,
+    wallClock: world.clock.wallClock,
+    monotonicClock: world.clock.now,
+    clock: world.clock,
     logger,
   });
 }

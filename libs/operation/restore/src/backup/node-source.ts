@@ -1,6 +1,8 @@
 import type { BackupSource, HeldCheckpoint, Progress } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { realClock } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import { KeyReader } from '@kiwi/keyspace';
 import type { Entry, LogStorage, RaftNode } from '@kiwi/raft-core';
 import { entryTimeMs } from '@kiwi/state-machine';
@@ -11,17 +13,22 @@ const confirmTimeoutMs = 500;
 
 /** This node as the source of a backup. */
 export class NodeSource implements BackupSource {
+  readonly #clock: Clock;
   readonly #raft: RaftNode;
   readonly #log: LogStorage;
   readonly #checkpoints: CheckpointStorage;
   readonly #cluster: ClusterIdentity;
 
-  constructor(parts: {
-    readonly raft: RaftNode;
-    readonly log: LogStorage;
-    readonly checkpoints: CheckpointStorage;
-    readonly cluster: ClusterIdentity;
-  }) {
+  constructor(
+    parts: {
+      readonly raft: RaftNode;
+      readonly log: LogStorage;
+      readonly checkpoints: CheckpointStorage;
+      readonly cluster: ClusterIdentity;
+    },
+    clock = realClock,
+  ) {
+    this.#clock = clock;
     this.#raft = parts.raft;
     this.#log = parts.log;
     this.#checkpoints = parts.checkpoints;
@@ -57,12 +64,14 @@ export class NodeSource implements BackupSource {
   }
 
   async confirmProgress(): Promise<Progress | null> {
-    const beganMs = performance.now();
-    const signal = AbortSignal.timeout(confirmTimeoutMs);
-    const point = await this.#raft.readIndex({ signal }).catch(() => null);
+    const beganMs = this.#clock.now();
+    const timeout = new AbortController();
+    const cancel = this.#clock.schedule(confirmTimeoutMs, () => timeout.abort());
+    const point = await this.#raft.readIndex({ signal: timeout.signal }).catch(() => null);
+    cancel();
     if (point === null || point.stamp === 0) return null;
     // The index may have been chosen before the stamp, but not before the question.
-    return { index: point.index, timeMs: Math.floor(point.stamp - (performance.now() - beganMs)) };
+    return { index: point.index, timeMs: Math.floor(point.stamp - (this.#clock.now() - beganMs)) };
   }
 
   checkpoint(): HeldCheckpoint | null {

@@ -39,7 +39,7 @@ const shapes: {
   readonly [M in Method]: { request: Shape<RequestOf<M>>; response: Shape<ResponseOf<M>> };
 } = controlService;
 
-/** @throws Error when the method is unknown or the request is malformed. No handler has run then. */
+/** @throws Error when the method is unknown or the request is malformed. No handler runs then. */
 export function handleCall(calls: ShardCalls, method: string, request: unknown): unknown {
   if (!isMethod(method)) throw new Error(`this release has no call ${method}`);
   return handle(calls, method, request);

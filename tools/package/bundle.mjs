@@ -1,9 +1,9 @@
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { root } from './workspace.mjs';
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
+const embedded = join(root, 'apps/kiwi-server/dist/embedded');
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 export const otherProjects = Object.keys(manifest.dependencies);
@@ -40,14 +40,24 @@ export function copyConsole(folder) {
   }
 }
 
+/** Adds to `index.js` its types, and its counterpart for CommonJS. */
+function completeIndex(folder) {
+  const declarations = readFileSync(join(embedded, 'index.d.ts'), 'utf8');
+  const types = declarations.replace(/^\/\/# sourceMappingURL=.*/m, '');
+  for (const file of ['index.d.ts', 'index.d.cts']) writeFileSync(join(folder, file), types);
+  cpSync(new URL('require-entry.cjs', import.meta.url), join(folder, 'index.cjs'));
+}
+
 /**
- * Puts the compiled server and its libraries into a few files: `kiwi.js` and what it loads. They
- * start in half the time. Packages of other projects stay separate.
+ * Puts the compiled server and its libraries into a few files: the program `kiwi.js`, `index.js`
+ * for other programs, and what they load. They start in half the time. Packages of other projects
+ * stay separate.
  */
 export async function bundleServer(folder) {
   copyConsole(folder);
+  completeIndex(folder);
   await build({
-    entryPoints,
+    entryPoints: { ...entryPoints, index: join(embedded, 'index.js') },
     outdir: folder,
     bundle: true,
     splitting: true,

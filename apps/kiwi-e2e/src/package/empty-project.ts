@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { startChild } from '../harness/child-process.ts';
 import type { RunningProgram } from '../harness/child-process.ts';
 
-const root = fileURLToPath(new URL('../../../../', import.meta.url));
+export const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const environment = { ...process.env, NODE_OPTIONS: '' };
 
 /** Creates the tarballs of packages and of the libraries that they need. Returns their paths. */

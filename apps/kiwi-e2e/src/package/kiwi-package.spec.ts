@@ -1,23 +1,27 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { freePorts } from '../harness/free-ports.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { EmptyProject, pack } from './empty-project.ts';
+import { EmptyProject, firstExample, pack, root } from './empty-project.ts';
 
 const manifest = JSON.parse(
   readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8'),
 ) as { version: string; dependencies: Record<string, string> };
 const program = 'node_modules/kiwi/dist/kiwi.js';
 
-describe('the package kiwi, installed from its tarball in an empty project', () => {
-  let project: EmptyProject;
-  beforeAll(async () => {
-    project = await EmptyProject.create();
-    await project.install(pack(['kiwi'], project.folder), Object.keys(manifest.dependencies));
-  }, 180_000);
-  afterAll(() => project.remove());
+let project: EmptyProject;
+beforeAll(async () => {
+  project = await EmptyProject.create();
+  const ofOthers = [...Object.keys(manifest.dependencies), 'ioredis'];
+  await project.install(pack(['kiwi'], project.folder), ofOthers);
+}, 180_000);
+afterAll(() => project.remove());
 
+const fileOfRepository = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+describe('the package kiwi, installed from its tarball in an empty project', () => {
   it('needs no package of this repository, and has its commands', async () => {
     const installed = await project.files('node_modules');
     expect(installed).not.toContain('@kiwi');
@@ -54,5 +58,51 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
     const ended = new Promise((resolve) => server.once('exit', resolve));
     server.kill('SIGTERM');
     expect(await ended).toBe(0);
+  }, 60_000);
+});
+
+describe('Kiwi inside a program of that project', () => {
+  it('runs the first example of its page, prints nothing, and lets the process end', async () => {
+    await project.write('first.mjs', firstExample(fileOfRepository('docs/embedding.md')));
+    expect(project.node('first.mjs')).toBe('hello\n');
+  }, 60_000);
+
+  it('neither changes its host nor takes settings from it', async () => {
+    await project.write('host.cjs', fileOfRepository('apps/kiwi-e2e/src/package/host.cjs'));
+    const host = project.start('host.cjs', ['--requirepass=of-the-host']);
+    let output = '';
+    for (const stream of [host.stdout, host.stderr]) stream.on('data', (text) => (output += text));
+    const status = await new Promise((resolve) => host.once('close', resolve));
+    expect({ output, status }).toEqual({ output: '', status: 0 });
+  }, 60_000);
+
+  it('passes the example for node:test', async () => {
+    const name = 'failover.test.mjs';
+    await project.write(name, fileOfRepository(`examples/testing/${name}`));
+    expect(project.node('--test', '--test-reporter=tap', name)).toMatch(/^# pass 2$/m);
+  }, 60_000);
+
+  it('passes the example for Jest without flags, and ignores its fake timers', async () => {
+    await project.write('example.test.cjs', fileOfRepository('examples/testing/jest.test.cjs'));
+    await project.write(
+      'timers.test.cjs',
+      `jest.useFakeTimers();
+test('elects a leader', async () => (await require('kiwi').startCluster()).close());`,
+    );
+    const config = { testRegex: '[.]test[.]cjs$', testTimeout: 50_000, cacheDirectory: 'cache' };
+    const jest = join(root, 'node_modules/jest/bin/jest.js');
+    const report = project.node(jest, '--config', JSON.stringify(config), '-i', '--json');
+    expect(JSON.parse(report)).toMatchObject({ success: true, numPassedTests: 3 });
+  }, 120_000);
+
+  it('has types for ES modules and for CommonJS', async () => {
+    const code = `import { startCluster, startKiwi } from 'kiwi';
+import type { KiwiNode } from 'kiwi';
+export const leader: Promise<KiwiNode> = startCluster({ nodes: 3 }).then((it) => it.leader());
+// @ts-expect-error A port is a number.
+void startKiwi({ port: '7379' });
+`;
+    for (const file of ['types.mts', 'types.cts']) await project.write(file, code);
+    await expect(project.compile('types.mts', 'types.cts')).resolves.toBeUndefined();
   }, 60_000);
 });

@@ -35,8 +35,7 @@ test('reads no old value from a node that was cut off', async (t) => {
   await cluster.isolate(leader);
   await redis.set('price', 2);
   const stranded = new Redis(leader.url);
-  t.after(() => stranded.disconnect());
-  const price = stranded.get('price');
+  const price = stranded.get('price').finally(() => stranded.disconnect());
   await cluster.reconnect(leader);
 
   assert.equal(await price, '2');

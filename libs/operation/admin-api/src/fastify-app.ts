@@ -31,6 +31,10 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
   const { logger } = options;
   const table = new RouteTable(options.port, options.routes);
   const app = fastify<Server>({
+    // Fastify would load its own compilers, which takes a third of the start of a node.
+    schemaController: {
+      compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas },
+    },
     logger: false,
     bodyLimit: bodyBytesMax,
     // `OPTIONS *` refers to the server as a whole (RFC 9110, section 9.3.7).
@@ -150,4 +154,8 @@ function refuseConnection(error: Error & { code?: string }, socket: Duplex): voi
     `HTTP/1.1 ${status} ${reason}\r\nContent-Type: ${jsonType}\r\n` +
       `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
   );
+}
+
+function noSchemas(): never {
+  throw new Error('The routes of the admin API have no schemas.');
 }

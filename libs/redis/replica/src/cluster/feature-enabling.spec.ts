@@ -55,6 +55,16 @@ describe('a cluster with a member of an earlier release', () => {
     expect(await enablingEntries(leader)).toEqual([false, true]);
   });
 
+  it('waits until that member, once removed, gets no more entries', async () => {
+    const leader = await startMixed();
+    const old = await cluster.follower();
+    cluster.earlierReleases.add(old.id);
+    cluster.isolate(old);
+    void leader.raft.changeMembership({ remove: [old.id] });
+    await cluster.until(() => leader.keyspace.revision === newestRevision);
+    expect(leader.raft.status.peers.map(({ id }) => id)).not.toContain(old.id);
+  });
+
   it('keeps the first revision while the release of a member is unknown', async () => {
     const leader = await startMixed();
     cluster.unheard.add(leader.id === '1' ? '2' : '1');

@@ -154,6 +154,7 @@ export class RaftCore {
       membership,
       writeFailed,
       peers: this.#replication.status(),
+      ...(this.#replication.hasPartingPeers && { hasPartingPeers: true }),
     };
   }
 

@@ -120,6 +120,10 @@ export class Replication {
     return peers.map((p) => p.status(this.#state.now));
   }
 
+  get hasPartingPeers(): boolean {
+    return [...this.#peers.values()].some(({ parting }) => parting !== null);
+  }
+
   /** Sends new entries of the log to all peers. */
   sendToAll(): void {
     for (const progress of this.#peers.values()) {

@@ -37,4 +37,6 @@ export interface RaftStatus {
   readonly writeFailed: boolean;
   /** Empty unless leader. */
   readonly peers: readonly PeerStatus[];
+  /** Whether this leader still sends entries to a removed member, to tell it of its removal. */
+  readonly hasPartingPeers?: boolean;
 }

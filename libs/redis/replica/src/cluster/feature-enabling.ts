@@ -43,15 +43,10 @@ export class FeatureEnabling {
     // A release without the second revision would stop at the entry itself.
     if (!logFeatures.some(isMissing) || !this.#mayEnable('secondRevision')) return;
     const features = logFeatures.filter((one) => isMissing(one) && this.#mayEnable(one));
-    if (features.length === 0 || this.#replicatesToRemovedMember()) return;
+    // A removed member gets entries until it knows of its removal, and may run an older release.
+    if (features.length === 0 || consensus.raft.status.hasPartingPeers === true) return;
     if (consensus.raft.offer([encodeFeaturesEntry(features, clocks.now())]) !== 'accepted') return;
     this.#appended = [...this.#appended, ...features];
-  }
-
-  /** A removed member gets entries until it knows of its removal, and may run an older release. */
-  #replicatesToRemovedMember(): boolean {
-    const { peers, membership } = this.#host.consensus.raft.status;
-    return peers.some(({ id }) => membership.removed?.includes(id) === true);
   }
 
   #mayEnable(feature: LogFeature): boolean {

@@ -43,6 +43,8 @@ export default [
         'error',
         {
           enforceBuildableLibDependency: true,
+          // A node imports it, but a short command such as `kiwi status` loads it only on demand.
+          checkDynamicDependenciesExceptions: ['@kiwi/backup'],
           depConstraints: [
             layer('kernel'),
             layer('pure', 'kernel'),

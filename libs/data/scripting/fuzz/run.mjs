@@ -1,5 +1,5 @@
-// Calls every function of Lua's libraries with extreme arguments: node libs/data/scripting/fuzz/run.mjs
-// [CALLS] [SEED]. It fails if a call throws, or exceeds the limit of time or memory.
+// Calls every function of Lua's libraries with extreme arguments. It fails if a call throws, or
+// exceeds the limit of time or memory: node libs/data/scripting/fuzz/run.mjs [CALLS] [SEED]
 import { NullReply } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptVm } from '../dist/index.js';

@@ -11,7 +11,7 @@ function digitOf(code: number): number {
   return lower >= 97 && lower <= 122 ? lower - 87 : Infinity;
 }
 
-/** As C's `strtoul` with 64 bits, in linear time. Null if anything but spaces follows the number. */
+/** As C's `strtoul` with 64 bits, in linear time. Null unless only spaces follow the number. */
 export function parseInBase(text: string, base: number): number | null {
   let [at, end] = [0, text.length];
   while (isSpace(text.charCodeAt(at))) at++;

@@ -174,7 +174,7 @@ export class RedisLibrary implements LuaLibrary {
     return 0;
   }
 
-  /** The first argument, which Redis assigns to an `int`. That is negative if it is out of range. */
+  /** The first argument, which Redis assigns to an `int`. It is negative when out of range. */
   #int(state: LuaStatePointer): number {
     const value = this.#context.machine.api.lua_tonumber(state, 1);
     if (this.#context.isFirstRevision) return value;

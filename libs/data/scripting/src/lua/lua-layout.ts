@@ -40,7 +40,7 @@ export const readOnlyErrorAddress = 16;
 /** It also has room for a question to the host, and its answer; see `corrections.ts`. */
 export const mailbox = { state: 64, answer: 68, number: 72 } as const;
 
-/** `string.byte` and `string.sub` in the table of functions. Their positions have 64 bits in Redis. */
+/** `string.byte` and `string.sub` in the table of functions. Redis gives them 64-bit positions. */
 export const functionsWithLongArguments: readonly number[] = [145, 158];
 
 /** Functions of the module by their index. Their names are those of Lua's source. */

@@ -12,7 +12,7 @@ const longJump = new LongJump('longjmp');
 
 /**
  * What the module expects of its surroundings (Emscripten's runtime). It calls `exit` when a
- * credit is used up, to ask the host, and when an error has nobody who catches it. Scripts need only error
+ * credit is used up, to ask the host, and when nothing catches an error. Scripts need only error
  * handling: they have no files, environment or clock, so every other function throws.
  */
 export function runtimeImports(

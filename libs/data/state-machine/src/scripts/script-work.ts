@@ -35,8 +35,8 @@ export class ScriptWork {
   #readsInTurn = 0;
   /**
    * The work that the scripts of the running transaction have done. They share one limit, because
-   * it cannot pause. Scripts outside the log have a limit of their own, because only the client's node runs
-   * them.
+   * it cannot pause. Scripts outside the log have a limit of their own, because only the client's
+   * node runs them.
    */
   #transaction: { logged: number; reads: number } | null = null;
 

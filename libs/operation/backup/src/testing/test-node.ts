@@ -20,6 +20,7 @@ export class TestNode implements BackupSource {
   readonly #directory: string;
   #checkpoint: Omit<HeldCheckpoint, 'release'> | null = null;
   #files: CheckpointFile[] = [];
+  #saving = Promise.resolve();
   /** How many checkpoints are in use. */
   held = 0;
 
@@ -73,8 +74,14 @@ export class TestNode implements BackupSource {
     };
   }
 
-  async save(): Promise<void> {
+  /** As in a real node, checkpoints are made one at a time, and their files never change. */
+  save(): Promise<void> {
+    return (this.#saving = this.#saving.then(() => this.#save()));
+  }
+
+  async #save(): Promise<void> {
     const index = this.lastIndex;
+    if (this.#checkpoint?.index === index) return;
     await mkdir(this.#directory, { recursive: true });
     await this.#addFile(`segment-${index}`, `the data up to ${index} `.repeat(100));
     const segments = this.#files.filter(({ name }) => name.startsWith('segment'));

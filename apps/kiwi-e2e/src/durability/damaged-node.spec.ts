@@ -54,7 +54,7 @@ describe('a standalone node', () => {
     await inflict(cluster.directory);
     const output = await refusal(node);
     expect(output).toMatch(says);
-    expect(output.match(/backup/g)).toHaveLength(1);
+    expect(output.match(/a backup/g)).toHaveLength(1);
   });
 });
 

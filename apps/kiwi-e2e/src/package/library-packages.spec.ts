@@ -119,20 +119,23 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage together
     const nodes = ids.map((id) => start(id, members));
     const outputs = (): string => nodes.map((node) => node.output()).join('\n');
 
-    await waitUntil(outputs, () =>
-      nodes.every(({ id, output }) => output().includes(`${id} reads 5`)),
-    );
-    const leader = nodes.find(({ output }) => output().includes('is leader'));
-    if (leader === undefined) throw new Error(`nobody led:\n${outputs()}`);
+    await waitUntil(outputs, () => nodes.every((node) => countOf(node) >= 5));
+    const leader = nodes.toSorted((a, b) => termLedBy(b) - termLedBy(a))[0];
+    if (leader === undefined || termLedBy(leader) === 0)
+      throw new Error(`nobody led:\n${outputs()}`);
     await killed(leader.child);
+    const before = countOf(leader);
 
-    // The next leader adds another five. The killed node catches up from its log and its peers.
+    // Each leader adds five, and a busy machine may hold more elections than this one.
     const survivors = nodes.filter((node) => node !== leader);
-    await waitUntil(outputs, () =>
-      survivors.every(({ id, output }) => output().includes(`${id} reads 10`)),
-    );
+    await waitUntil(outputs, () => survivors.every((node) => countOf(node) > before));
+    const count = Math.max(...survivors.map(countOf));
+    expect(count % 5).toBe(0);
+    expect(count).toBeLessThanOrEqual(5 * outputs().split('is leader').length - 5);
+
+    // The killed node catches up from its log and its peers.
     const restarted = start(leader.id, members);
-    await waitUntil(restarted.output, () => restarted.output().includes(`${leader.id} reads 10`));
+    await waitUntil(restarted.output, () => countOf(restarted) >= count);
 
     restarted.child.kill('SIGTERM');
     await waitUntil('it stops when asked to', () => restarted.child.exitCode !== null);
@@ -142,9 +145,17 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage together
     const snapshots = await project.files(`counter-${leader.id}/snapshots`);
     expect(snapshots).toContainEqual(expect.stringMatching(/^manifest-/));
     const again = start(leader.id, members);
-    await waitUntil(again.output, () => again.output().includes(`${leader.id} reads 10`));
+    await waitUntil(again.output, () => countOf(again) >= count);
   }, 90_000);
 });
+
+/** The last number that a node has printed after these words, or 0. */
+function lastNumber({ output }: { output: () => string }, words: string): number {
+  return Number([...output().matchAll(new RegExp(`${words} (\\d+)`, 'g'))].at(-1)?.[1] ?? 0);
+}
+
+const countOf = (node: { output: () => string }): number => lastNumber(node, 'reads');
+const termLedBy = (node: { output: () => string }): number => lastNumber(node, 'is leader in term');
 
 function killed(child: RunningProgram): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();

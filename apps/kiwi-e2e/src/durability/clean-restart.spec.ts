@@ -47,13 +47,12 @@ async function stateOf(node: KiwiProcess): Promise<unknown> {
         keys.push(...page);
         cursor = next;
       } while (cursor !== '0');
-      const values = createHash('sha256');
-      const deadlines: unknown[] = [];
-      for (const key of keys) {
-        const isHash = (await ask('TYPE', key)) === 'hash';
-        values.update(JSON.stringify(isHash ? await ask('HGETALL', key) : await ask('GET', key)));
-        deadlines.push(await ask('PEXPIRETIME', key));
-      }
+      const askAll = async (commands: readonly (readonly string[])[]): Promise<unknown[]> =>
+        (await client.pipeline(commands)).map(plainReply);
+      const types = await askAll(keys.map((key) => ['TYPE', key]));
+      const reads = keys.map((key, i) => [types[i] === 'hash' ? 'HGETALL' : 'GET', key]);
+      const values = createHash('sha256').update(JSON.stringify(await askAll(reads)));
+      const deadlines = await askAll(keys.map((key) => ['PEXPIRETIME', key]));
       databases.push({ size: await ask('DBSIZE'), keys, deadlines, values: values.digest('hex') });
     }
     return databases;

@@ -79,22 +79,19 @@ describe('a peer in its own process', () => {
   });
 
   test('is found again on the same port after a restart, and the order starts over', async () => {
-    const node = await local.start('a');
+    // Time stops for the node, so the new connection cannot come from the next regular dial.
+    const node = await local.start('a', { clock: new ManualClock() });
     const child = await startChild('b');
     await connectBoth(node, child);
     const states: string[] = [];
     node.transport.onPeerState((_peer, state) => states.push(state));
     await child.kill();
     await until(() => states.length === 1, 'the disconnection');
-    // Long enough for the delays between dials to exceed the limit asserted below.
-    await pause(1500);
     const reborn = new ChildNode('b', child.port);
     children.push(reborn);
     await reborn.untilListening();
-    const begin = performance.now();
     reborn.order({ setPeers: [{ id: 'a', address: node.address }] });
     await until(() => states.length === 2, 'the new connection');
-    expect(performance.now() - begin).toBeLessThan(500);
     expect(states).toEqual(['disconnected', 'connected']);
     node.transport.send('b', { type: 'timeoutNow', term: 1 });
     await until(() => reborn.events.includes('message'), 'a message to the reborn');

@@ -36,7 +36,8 @@ export class ChildNode {
   }
 
   async untilListening(): Promise<this> {
-    await until(() => this.#port !== 0, 'the child to listen', 10_000);
+    // The child compiles its sources first. The limit only ends a start that hangs.
+    await until(() => this.#port !== 0, 'the child to listen', 25_000);
     return this;
   }
 

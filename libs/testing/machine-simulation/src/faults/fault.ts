@@ -1,0 +1,8 @@
+import type { Stage } from '../run/stage.ts';
+
+/** One kind of trouble. Each seed enables a random subset of the kinds. */
+export interface Fault {
+  readonly name: string;
+  /** Causes the trouble once. When it resolves, the trouble is over. */
+  inflict(stage: Stage): Promise<void>;
+}

@@ -1,0 +1,64 @@
+import type { Cancel } from '@kiwi/kernel';
+import type { Scheduler } from './scheduler.ts';
+
+/**
+ * The event loop of one simulated process. Its timers, sockets and disk reach the process only
+ * through this. So a paused process does nothing, and a killed one never does anything again.
+ */
+export class EventLoop {
+  readonly scheduler: Scheduler;
+  #state: 'running' | 'paused' | 'ended' = 'running';
+  #held: (() => void)[] = [];
+  readonly #endListeners = new Set<() => void>();
+
+  constructor(scheduler: Scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  get state(): 'running' | 'paused' | 'ended' {
+    return this.#state;
+  }
+
+  /** Runs the task in the process after `delayMs` of true time, or when a pause is over. */
+  after(delayMs: number, task: () => void): Cancel {
+    let isCancelled = false;
+    const due = (): void => {
+      if (isCancelled) return;
+      if (this.#state === 'running') task();
+      else if (this.#state === 'paused') this.#held.push(due);
+    };
+    this.scheduler.after(delayMs, due);
+    return () => void (isCancelled = true);
+  }
+
+  /** Resolves in the process, like `after`. */
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.after(delayMs, resolve));
+  }
+
+  /** Acts like SIGSTOP. */
+  pause(): void {
+    if (this.#state === 'running') this.#state = 'paused';
+  }
+
+  resume(): void {
+    if (this.#state !== 'paused') return;
+    this.#state = 'running';
+    for (const due of this.#held.splice(0)) this.scheduler.after(0, due);
+  }
+
+  /** Acts like SIGKILL. */
+  end(): void {
+    if (this.#state === 'ended') return;
+    this.#state = 'ended';
+    this.#held = [];
+    for (const listener of this.#endListeners) listener();
+    this.#endListeners.clear();
+  }
+
+  /** Lets the operating system close the sockets and files of the process. */
+  onEnd(listener: () => void): Cancel {
+    this.#endListeners.add(listener);
+    return () => void this.#endListeners.delete(listener);
+  }
+}

@@ -1,0 +1,20 @@
+import type { Stage } from '../run/stage.ts';
+
+/** Clients that use one feature on keys of their own. Each seed enables a random subset. */
+export interface Workload {
+  readonly name: string;
+  /** Starts the clients. */
+  start(stage: Stage): RunningWorkload;
+}
+
+/** The methods throw a `Violation` when Kiwi has broken a promise. */
+export interface RunningWorkload {
+  /** The number of operations that the clients have begun. */
+  readonly operations: number;
+  /** Runs each kind of command once through this address, while a majority is connected. */
+  probe(address: string): Promise<void>;
+  /** Ends the clients. It resolves when none has an operation in flight. */
+  stop(): Promise<void>;
+  /** Reads the final state from the healed cluster, and checks the whole history. */
+  check(): Promise<void>;
+}

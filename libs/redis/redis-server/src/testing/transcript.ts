@@ -6,7 +6,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 
 const pollMs = 2;
 const patienceMs = 10_000;
-const stragglersMs = 200;
+const replyToPing = /(end of transcript|QUEUED|-(NOAUTH|NOPERM|BUSY) [^\r]*)\r\n$/;
 
 /** A connection with all bytes received over it. */
 class Connection {
@@ -88,17 +88,14 @@ async function waitForBlocked(control: Connection, count: number): Promise<void>
   }
 }
 
-/**
- * Waits for everything already sent to a connection: it arrives before the reply to this command,
- * which is the same on all servers. A connection without replies (CLIENT REPLY OFF) waits a short
- * time instead.
- */
+/** Waits for everything already sent to a connection, which arrives before the reply to a PING. */
 async function collect(connection: Connection): Promise<void> {
   if (connection.isClosed || connection.awaiting !== null) return;
+  const from = connection.received.length;
   connection.write(['PING', 'end of transcript']);
-  const isWhole = () => /end of transcript\r\n$|QUEUED\r\n$|-[^\r]*\r\n$/.test(connection.received);
-  for (let waitedMs = 0; waitedMs < stragglersMs; waitedMs += pollMs) {
-    if (connection.isClosed || isWhole()) return;
+  const isWhole = () => connection.isClosed || replyToPing.test(connection.received.slice(from));
+  for (let waitedMs = 0; !isWhole(); waitedMs += pollMs) {
+    if (waitedMs > patienceMs) throw new Error(`PING got no reply after: ${connection.received}`);
     await sleep(pollMs);
   }
 }

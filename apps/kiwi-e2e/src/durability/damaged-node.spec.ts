@@ -141,8 +141,11 @@ describe('a member of a cluster', () => {
 
   it('that was rebuilt and then loses its whole disk does not start without data on its own', async () => {
     // A leader elected after the loss would not know the member's progress.
-    if ((await cluster.leader()) === victim) await command(victim, 'RAFT.TRANSFER_LEADER', '1');
-    await waitUntil('another leader', async () => (await cluster.leader()) !== victim);
+    // The restart in the test before may cause a further election, which the victim can win.
+    await waitUntil('another leader', async () => {
+      await command(victim, 'RAFT.TRANSFER_LEADER', '1');
+      return (await cluster.leader()) !== victim;
+    });
     await writeSample(cluster.node(0), 'lost');
     await victim.kill();
     for (const name of ['log', 'checkpoint']) {

@@ -99,6 +99,14 @@ describe('ClusterAdmin', () => {
     expect(cluster.calls).toEqual(['1: transfer 3', '3: transfer ']);
   });
 
+  test('transfers leadership again when the target loses its election', async () => {
+    const cluster = new FakeCluster(3);
+    cluster.winners.push('1', '2');
+    await cluster.node('2').execute({ type: 'transferLeader', target: 3 });
+    expect(cluster.calls).toEqual(['1: transfer 3', '1: transfer 3', '2: transfer 3']);
+    expect(cluster.leader).toBe('3');
+  });
+
   test('only a node without a cluster can create one', async () => {
     const fresh = new FakeCluster(0);
     await fresh.node('1').execute({ type: 'initialize' });

@@ -171,7 +171,12 @@ export class ClusterAdmin {
     if (role === 'learner') {
       throw new ClusterError('invalid_request', `node ${target} is a learner and cannot lead`);
     }
-    if (String(target) !== id) await this.#consensus.transferLeadership(String(target));
+    if (String(target) === id) return;
+    await this.#consensus.transferLeadership(String(target));
+    // The target may still lose its election. The next attempt finds out who leads.
+    if (this.#consensus.status.leader !== String(target)) {
+      throw new ClusterError('indeterminate', `node ${target} has not won its election yet`);
+    }
   }
 
   async #add(request: Extract<ClusterRequest, { type: 'addMember' }>): Promise<NewMember> {

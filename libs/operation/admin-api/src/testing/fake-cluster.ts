@@ -22,6 +22,8 @@ export class FakeCluster implements RemoteNodes {
   readonly matchIndexes = new Map<string, number>();
   /** Errors with which consensus rejects the next calls. */
   readonly faults: Error[] = [];
+  /** These win the elections of the next transfers, whoever the target is. */
+  readonly winners: string[] = [];
   /** Errors that follow after the change has happened. */
   readonly lateFaults: Error[] = [];
   readonly #admins = new Map<string, ClusterAdmin>();
@@ -102,7 +104,8 @@ export class FakeCluster implements RemoteNodes {
         }),
       transferLeadership: (target) =>
         act(`transfer ${target ?? ''}`, () => {
-          this.leader = target ?? this.members.find((member) => member.id !== id)?.id ?? null;
+          const other = this.members.find((member) => member.id !== id)?.id ?? null;
+          this.leader = this.winners.shift() ?? target ?? other;
         }),
     };
   }

@@ -131,6 +131,11 @@ export class KiwiServer {
     return this.#parts.adminView.status();
   }
 
+  /** What the node consists of, for a simulator that compares members. */
+  get parts(): NodeParts {
+    return this.#parts;
+  }
+
   /** Whether the node can serve clients, as `/readyz` answers. */
   ready(): Promise<Condition> {
     return this.#parts.adminView.ready();

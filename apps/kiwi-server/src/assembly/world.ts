@@ -9,6 +9,8 @@ import { realNetwork } from '@kiwi/listener';
 import type { Network } from '@kiwi/listener';
 import { processFacts } from '@kiwi/process-limits';
 import type { ProcessFacts } from '@kiwi/process-limits';
+import { realProcess } from '@kiwi/redis-server';
+import type { ProcessView } from '@kiwi/redis-server';
 
 /** Everything outside a node. A node reaches it only through this, so each part can be replaced. */
 export interface World {
@@ -19,6 +21,8 @@ export interface World {
   /** Opens the directory or bucket that a backup goes to. */
   readonly openBackupTarget: typeof openTarget;
   readonly process: ProcessFacts;
+  /** What INFO and MEMORY report about the process, and the addresses of its machine. */
+  readonly processView: ProcessView;
   /** With null, the node has no watchdog, which reports a command that blocks it. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }
@@ -32,6 +36,7 @@ export function realWorld(): World {
     network: realNetwork,
     openBackupTarget: openTarget,
     process: processFacts(),
+    processView: realProcess,
     startThread: (file, options) => new Worker(file, options),
   };
 }

@@ -68,6 +68,7 @@ export async function assembleRedis(
     logger: logger.child({ component: 'redis' }),
     clock: world.clock,
     random: world.random,
+    process: world.processView,
     ...(settings.aclFile !== '' && { userFile: new AclFile(world.disk, settings.aclFile) }),
     usersRecord: new AclFile(
       world.disk,

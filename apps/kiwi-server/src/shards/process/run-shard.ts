@@ -4,61 +4,53 @@ import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
 import { pause, repeat } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { assertNoDataLost } from '@kiwi/membership';
-import { createLogger } from '@kiwi/observability';
-import { LoadingWatch } from '@kiwi/process-limits';
 import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
 import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
-import { realWorld } from '../../assembly/world.ts';
 import type { World } from '../../assembly/world.ts';
-import { onHangUp, stopSignal } from '../../signals.ts';
-import { stopServer } from '../../stop-server.ts';
+import type { ProcessWorld } from '../../node-process/process-world.ts';
+import { stopServer } from '../../node-process/stop-server.ts';
 
 const tickMs = 100;
 
+/** The channel between the process of a shard and its supervisor. */
+export interface SupervisorLink {
+  readonly tell: (message: ProcessMessage) => void;
+  readonly onMessage: (listener: (message: SupervisorMessage) => void) => void;
+}
+
 /** The process of one shard, which a `Supervisor` has started. */
-export async function runShard(): Promise<void> {
-  // Nobody could stop this process without its supervisor. Acknowledged data is on the disk.
-  process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
-  onHangUp(() => undefined);
-  tellSupervisor({ type: 'hello' });
-  await new Promise((resolve) => {
-    process.once('message', (start: StartMessage) => resolve(runAs(start)));
-  });
-}
-
-function tellSupervisor(message: ProcessMessage): void {
-  process.send?.(message, undefined, {}, () => undefined);
-}
-
-async function runAs(start: StartMessage): Promise<void> {
-  // CONFIG REWRITE checks its result together with the flags.
-  process.argv.splice(2, Infinity, ...start.argv);
-  const root = createLogger(start.configuration.log);
+export function runShard(
+  start: StartMessage,
+  supervisor: SupervisorLink,
+  root: Logger,
+  world: ProcessWorld,
+): Promise<void> {
   const logger = root.child({ shard: start.shard });
-  const world = realWorld();
-  const node = new ShardNode(start, tellSupervisor, logger, world);
+  const node = new ShardNode(start, supervisor.tell, logger, world);
   let isFromSupervisor = false;
-  node.peers.onMapChanged(() => isFromSupervisor || tellSupervisor({ type: 'map', map: node.map }));
-  process.on('message', (message: SupervisorMessage) => {
+  node.peers.onMapChanged(
+    () => isFromSupervisor || supervisor.tell({ type: 'map', map: node.map }),
+  );
+  supervisor.onMessage((message) => {
     isFromSupervisor = true;
     if (message.type === 'map') node.peers.merge(message.map);
-    else if (message.type === 'log') Object.assign(root, message.log);
     isFromSupervisor = false;
   });
-  await serve(start, node, logger, world).finally(() => root.close());
+  return serve(start, node, supervisor, logger, world);
 }
 
 /** Serves until a signal arrives or the node fails. A removed member makes room for a new one. */
 async function serve(
   start: StartMessage,
   node: ShardNode,
+  supervisor: SupervisorLink,
   logger: Logger,
-  world: World,
+  world: ProcessWorld,
 ): Promise<void> {
   const { shard, configuration } = start;
-  const signal = stopSignal();
-  const loading = new LoadingWatch();
+  const signal = world.stopSignal;
+  const loading = world.watchLoading();
   const stored = await storedMemberIds(configuration.dataDirectory, shard, world.disk);
   const nextMember = () =>
     memberConfiguration(start, node.map, Math.max(node.dueMemberId, ...stored));
@@ -74,12 +66,13 @@ async function serve(
     loading.exceeded,
     watchForLostData(node, nextMember, logger, world),
   ]);
-  tellSupervisor({ type: 'listening' });
+  supervisor.tell({ type: 'listening' });
   for (let server = first; ; server = await server.replaceBy(nextMember())) {
+    world.onServing(server);
     await deleteFormerMembers(start, logger, world);
-    void server.shutdown.then(() => tellSupervisor({ type: 'shutdown' }));
+    void server.shutdown.then(() => supervisor.tell({ type: 'shutdown' }));
     const reason = await Promise.race([signal, server.failed, failed, removal(node, world)]);
-    if (reason !== null) return stopServer(server, reason);
+    if (reason !== null) return stopServer(server, reason, world);
   }
 }
 

@@ -1,0 +1,32 @@
+import type { Logger } from '@kiwi/kernel';
+import { LoadingWatch } from '@kiwi/process-limits';
+import type { KiwiServer } from '../assembly/kiwi-server.ts';
+import { realWorld } from '../assembly/world.ts';
+import type { World } from '../assembly/world.ts';
+import { reportReady } from '../service-manager.ts';
+
+/** The world of a node that has a process to itself. */
+export interface ProcessWorld extends World {
+  /** Resolves with the name of the signal that requests a stop. */
+  readonly stopSignal: Promise<string>;
+  /** Watches the memory while the node loads its data. */
+  readonly watchLoading: () => Pick<LoadingWatch, 'exceeded' | 'stop'>;
+  /** Tells the service manager that the machine serves. */
+  readonly reportReady: (logger: Logger) => void;
+  /** Learns of each server that takes over the ports of the process. */
+  readonly onServing: (server: KiwiServer) => void;
+  /** Ends the process at once. */
+  readonly exit: (status: number) => void;
+}
+
+/** This process and its machine. */
+export function realProcessWorld(stopSignal: Promise<string>): ProcessWorld {
+  return {
+    ...realWorld(),
+    stopSignal,
+    watchLoading: () => new LoadingWatch(),
+    reportReady,
+    onServing: () => undefined,
+    exit: (status) => process.exit(status),
+  };
+}

@@ -1,0 +1,41 @@
+import type { Configuration } from '@kiwi/cluster-config';
+import { checkShardCount } from '@kiwi/data-directory';
+import type { Logger } from '@kiwi/kernel';
+import { KiwiServer } from '../assembly/kiwi-server.ts';
+import type { ProcessWorld } from './process-world.ts';
+import { stopServer } from './stop-server.ts';
+
+/**
+ * The process of a machine with one shard. It serves until a signal arrives or the node fails. A
+ * node that has created a cluster is assembled again.
+ */
+export async function runNode(
+  configuration: Configuration,
+  logger: Logger,
+  world: ProcessWorld,
+): Promise<void> {
+  await checkShardCount(configuration, world.disk);
+  for (;;) {
+    const loading = world.watchLoading();
+    const starting = KiwiServer.start(configuration, logger, world);
+    const server = await Promise.race([world.stopSignal, loading.exceeded, starting]);
+    if (typeof server === 'string') {
+      // Stop immediately, because loading may take long and leaves nothing to complete.
+      logger.info('start_cancelled', { reason: server });
+      return;
+    }
+    void server.loaded.then(() => loading.stop());
+    world.onServing(server);
+    world.reportReady(logger);
+    const founded = server.founded.then(() => null);
+    const reason = await Promise.race([
+      world.stopSignal,
+      server.shutdown,
+      server.failed,
+      founded,
+      loading.exceeded,
+    ]);
+    if (reason !== null) return stopServer(server, reason, world);
+    await server.stop('founded a cluster');
+  }
+}

@@ -1,0 +1,12 @@
+// What the processes of `kiwi serve` run. The simulator runs the same on worlds of its own.
+export type { KiwiServer } from './assembly/kiwi-server.ts';
+export type { NodeParts } from './assembly/node-parts.ts';
+export { parameterRules } from './assembly/parameters.ts';
+export type { World } from './assembly/world.ts';
+export type { ProcessWorld } from './node-process/process-world.ts';
+export { runNode } from './node-process/run-node.ts';
+export { stopTimeoutMs } from './node-process/stop-server.ts';
+export { Supervisor } from './shards/machine/supervisor.ts';
+export type { ShardProcess, SupervisorWorld } from './shards/machine/supervisor-world.ts';
+export { runShard } from './shards/process/run-shard.ts';
+export type { SupervisorLink } from './shards/process/run-shard.ts';

@@ -1,0 +1,102 @@
+import type { BackupTarget } from '@kiwi/backup';
+import { StorageError } from '@kiwi/kernel';
+import type { Cancel } from '@kiwi/kernel';
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { EventLoop } from '../time/event-loop.ts';
+import type { Scheduler } from '../time/scheduler.ts';
+
+/** How a store misbehaves. */
+export interface StoreTrouble {
+  /** Each request takes up to this much longer. */
+  readonly delayMs: number;
+  /** The probability that a request fails and has no effect. */
+  readonly refusals: number;
+  /** The probability that a request takes effect and is reported as failed. */
+  readonly lostReplies: number;
+}
+
+const healthy: StoreTrouble = { delayMs: 0, refusals: 0, lostReplies: 0 };
+
+/** An object store that all machines reach. A request takes effect even if its sender has died. */
+export class SimulatedBackupStore {
+  readonly #scheduler: Scheduler;
+  readonly #random: SeededRandom;
+  #objects = new Map<string, Buffer>();
+  #trouble = healthy;
+  #calmAt = 0;
+
+  constructor(scheduler: Scheduler, random: SeededRandom) {
+    this.#scheduler = scheduler;
+    this.#random = random;
+  }
+
+  /** The time at which the last request so far is answered. */
+  get calmAt(): number {
+    return this.#calmAt;
+  }
+
+  /** Returns `World.openBackupTarget` for the process with this event loop. */
+  attach(loop: EventLoop): (name: string) => BackupTarget {
+    return (name) => {
+      const request = <T>(what: string, work: () => T): Promise<T> =>
+        this.#request(loop, name, what, work);
+      return {
+        name,
+        read: (path) =>
+          request(`read ${path}`, () => {
+            const found = this.#objects.get(`${name}/${path}`);
+            return found === undefined ? null : Buffer.from(found);
+          }),
+        write: (path, bytes) => {
+          const sent = Buffer.from(bytes);
+          return request(`write ${path}`, () => void this.#objects.set(`${name}/${path}`, sent));
+        },
+        list: (folder) => request(`list ${folder}`, () => this.#namesIn(`${name}/${folder}`)),
+        remove: (path) =>
+          request(`remove ${path}`, () => void this.#objects.delete(`${name}/${path}`)),
+        removeUnfinished: () => Promise.resolve(),
+      };
+    };
+  }
+
+  disturb(trouble: Partial<StoreTrouble>): Cancel {
+    this.#trouble = { ...healthy, ...trouble };
+    return () => void (this.#trouble = healthy);
+  }
+
+  /** A healthy store with the objects of this moment, as if every machine had died now. */
+  copy(random: SeededRandom): SimulatedBackupStore {
+    const copy = new SimulatedBackupStore(this.#scheduler, random);
+    copy.#objects = new Map(this.#objects);
+    return copy;
+  }
+
+  #namesIn(folder: string): string[] {
+    const prefix = folder.endsWith('/') ? folder : `${folder}/`;
+    return [...this.#objects.keys()]
+      .filter((path) => path.startsWith(prefix) && !path.includes('/', prefix.length))
+      .map((path) => path.slice(prefix.length))
+      .sort();
+  }
+
+  #request<T>(loop: EventLoop, target: string, what: string, work: () => T): Promise<T> {
+    const random = this.#random;
+    const { delayMs, refusals, lostReplies } = this.#trouble;
+    const totalMs = random.between(1, 20 + delayMs);
+    const outwardMs = random.between(0, totalMs);
+    const [isRefused, isLost] = [random.chance(refusals), random.chance(lostReplies)];
+    this.#calmAt = Math.max(this.#calmAt, this.#scheduler.now + totalMs);
+    return new Promise((resolve, reject) => {
+      if (loop.state === 'ended') return;
+      const fail = (): void => {
+        const message = `The backup in ${target} could not ${what}.`;
+        reject(new StorageError('KIWI_BACKUP_TARGET', message, { details: { target } }));
+      };
+      if (isRefused) return void loop.after(totalMs, fail);
+      this.#scheduler.after(outwardMs, () => {
+        const result = work();
+        loop.after(totalMs - outwardMs, isLost ? fail : () => resolve(result));
+      });
+    });
+  }
+}

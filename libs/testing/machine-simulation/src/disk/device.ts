@@ -1,0 +1,64 @@
+import type { DiskSpace } from '@kiwi/data-directory';
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { EventLoop } from '../time/event-loop.ts';
+import type { Scheduler } from '../time/scheduler.ts';
+import { FileTree } from './file-tree.ts';
+
+export interface DiskOperation {
+  readonly kind: 'read' | 'create' | 'write' | 'sync' | 'rename' | 'remove' | 'sync-directory';
+  readonly path: string;
+}
+
+const volumeBytes = 100 * 1024 ** 3;
+
+/** What the processes of a machine share: the files, their locks, and the health of the disk. */
+export class Device {
+  readonly random: SeededRandom;
+  /** Small segments are begun, released and reused within a short run. */
+  readonly segmentBytes: number;
+  /** The process that holds the lock of each directory. */
+  readonly locks = new Map<string, EventLoop>();
+  readonly observers = new Set<(operation: DiskOperation) => boolean>();
+  tree = new FileTree();
+  slowness = 1;
+  stalledUntil = 0;
+  /** The size that all files together may have. */
+  bytesMax = Infinity;
+  readonly #scheduler: Scheduler;
+  readonly #syncMs: number;
+
+  constructor(scheduler: Scheduler, random: SeededRandom) {
+    this.#scheduler = scheduler;
+    this.random = random;
+    this.#syncMs = random.pick([0.1, 0.5, 2, 5]);
+    this.segmentBytes = random.pick([12, 32, 128]) * 1024;
+  }
+
+  get freeBytes(): number {
+    if (this.bytesMax === Infinity) return Infinity;
+    return Math.max(0, this.bytesMax - this.tree.bytesIn('/'));
+  }
+
+  get space(): DiskSpace {
+    const usedBytes = Math.max(this.tree.bytesIn('/'), volumeBytes - this.freeBytes);
+    return { bytes: volumeBytes, usedBytes };
+  }
+
+  wipe(): void {
+    this.tree = new FileTree();
+    this.bytesMax = Infinity;
+  }
+
+  drawLatencyMs({ kind }: DiskOperation): number {
+    const meanMs = kind === 'sync' || kind === 'sync-directory' ? this.#syncMs : 0.05;
+    const stallMs = Math.max(0, this.stalledUntil - this.#scheduler.now);
+    return stallMs + (meanMs / 2 + this.random.exponential(meanMs / 2)) * this.slowness;
+  }
+
+  /** Shows the operation to every observer, and says whether one of them makes it fail. */
+  refuses(operation: DiskOperation): boolean {
+    let isRefused = false;
+    for (const observer of this.observers) if (observer(operation)) isRefused = true;
+    return isRefused;
+  }
+}

@@ -1,0 +1,61 @@
+import type { Disk } from '@kiwi/data-directory';
+import type { Cancel } from '@kiwi/kernel';
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { EventLoop } from '../time/event-loop.ts';
+import type { Scheduler } from '../time/scheduler.ts';
+import { Device } from './device.ts';
+import type { DiskOperation } from './device.ts';
+import { ProcessDisk } from './process-disk.ts';
+import { SystemCalls } from './system-calls.ts';
+
+/** The disk of one machine. What a process has written survives its end, but not a power loss. */
+export class SimulatedDisk {
+  readonly #scheduler: Scheduler;
+  readonly #random: SeededRandom;
+  readonly #device: Device;
+
+  constructor(scheduler: Scheduler, random: SeededRandom) {
+    this.#scheduler = scheduler;
+    this.#random = random;
+    this.#device = new Device(scheduler, random);
+  }
+
+  /** The disk as the process with this event loop sees it. */
+  attach(loop: EventLoop): Disk {
+    return new ProcessDisk(new SystemCalls(this.#device, loop));
+  }
+
+  /** Drops or tears what was not synced, and says whether there was any. End the processes first. */
+  losePower(): boolean {
+    return this.#device.tree.losePower(this.#random);
+  }
+
+  /** Puts an empty disk in its place. End the processes first. */
+  wipe(): void {
+    this.#device.wipe();
+  }
+
+  /** Makes each operation take this many times as long. */
+  slowDown(factor: number): Cancel {
+    this.#device.slowness = factor;
+    return () => void (this.#device.slowness = 1);
+  }
+
+  /** Completes no operation for this time. */
+  stall(durationMs: number): void {
+    const until = this.#scheduler.now + durationMs;
+    this.#device.stalledUntil = Math.max(this.#device.stalledUntil, until);
+  }
+
+  /** Lets another program take all space but this. Files that are removed make room again. */
+  fill(freeBytes: number): Cancel {
+    this.#device.bytesMax = this.#device.tree.bytesIn('/') + freeBytes;
+    return () => void (this.#device.bytesMax = Infinity);
+  }
+
+  /** Calls the observer when an operation begins. If it returns true, that fails with `EIO`. */
+  intercept(observer: (operation: DiskOperation) => boolean): Cancel {
+    this.#device.observers.add(observer);
+    return () => void this.#device.observers.delete(observer);
+  }
+}

@@ -3,3 +3,5 @@ export { memberConfiguration } from './member-configuration.ts';
 export type { ProcessMessage, StartMessage, SupervisorMessage } from './process-messages.ts';
 export { ShardNode } from './shard-node.ts';
 export { shardRoutes } from './shard-routes.ts';
+export { steadyMs, handOverRetryMs } from './shard-leader.ts';
+export { callTimeoutMs as shardCallTimeoutMs } from './shard-peers.ts';

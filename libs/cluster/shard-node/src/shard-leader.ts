@@ -7,12 +7,12 @@ import type { MemberParts } from './member-parts.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** How long a voter must be healthy to be steady, and how far a member may lag. */
-const steadyMs = 2_000;
+export const steadyMs = 2_000;
 const lagMs = 1_000;
 /** How long the leaders must stay as they are before one hands over. The map spreads meanwhile. */
 const stableMs = 1_000;
 /** Writes pause during a hand-over, so one that failed is not repeated soon. */
-const handOverRetryMs = 30_000;
+export const handOverRetryMs = 30_000;
 
 export type LeaderParts = Pick<MemberParts, 'raft' | 'peerWatch' | 'replica'>;
 

@@ -6,7 +6,7 @@ import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/shardi
 import { checkedResponse } from './control/shard-calls.ts';
 import type { Method, RequestOf, ResponseOf } from './control/shard-calls.ts';
 
-const callTimeoutMs = 3_000;
+export const callTimeoutMs = 3_000;
 
 type Links = Pick<ShardTransport, 'call' | 'hasFailed'>;
 

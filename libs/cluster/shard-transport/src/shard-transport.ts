@@ -15,7 +15,7 @@ const silentPingsMax = 6;
 /** No cable can break within a machine. A silent process there is most likely busy. */
 const silentLocalPingsMax = 40;
 /** How long a process counts as unreachable after its link has failed. */
-const failureMs = 5_000;
+export const failureMs = 5_000;
 
 /** The process of a shard on a machine. */
 export interface LinkAddress {

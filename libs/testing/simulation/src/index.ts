@@ -23,3 +23,4 @@ export { runSeed } from './swarm/run-seed.ts';
 export type { SeedOptions, SeedReport } from './swarm/run-seed.ts';
 export { drawPlan } from './swarm/plan.ts';
 export type { NemesisPlan, SimulationPlan, WorkloadPlan } from './swarm/plan.ts';
+export { firstSeedOf, wholeNumber } from './soak/soak-options.ts';

@@ -1,7 +1,7 @@
 import { proofOf, provenSecret } from '@kiwi/kernel';
 
 /** Members' clocks may differ by this much. Later, a copied proof is useless. */
-const validMs = 5 * 60_000;
+export const validMs = 5 * 60_000;
 
 /**
  * Shows that this node knows the cluster's secret, without telling it. The proof goes with requests

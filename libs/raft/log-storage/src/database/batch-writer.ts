@@ -1,7 +1,6 @@
 import type { StorageError } from '@kiwi/kernel';
 import { GroupCommit } from '../log/group-commit.ts';
-import type { LogOperation } from './log-database.ts';
-import type { RecordDatabase } from './record-database.ts';
+import type { LogDatabase, LogOperation } from './log-database.ts';
 import { writeError } from './storage-errors.ts';
 
 interface Batch {
@@ -17,7 +16,7 @@ interface Batch {
 export class BatchWriter {
   readonly #groups: GroupCommit<Batch>;
 
-  constructor(database: RecordDatabase, directory: string) {
+  constructor(database: LogDatabase, directory: string) {
     this.#groups = new GroupCommit<Batch>({
       empty: () => ({ operations: [], sync: false }),
       write: ({ operations, sync }) => database.batch(operations, { sync }),

@@ -7,13 +7,11 @@ import type { Entry, LogIndex, LogStorage, LogWrite, StoredLog, Term } from '@ki
 import { encodeRecord } from '../database/record.ts';
 import { recordKey } from '../database/keys.ts';
 import { BatchWriter } from '../database/batch-writer.ts';
+import type { LogDatabase } from '../database/log-database.ts';
 import { checkAgainstMark, readMark, writeMark } from '../database/log-mark.ts';
-import type { LogMark } from '../database/log-mark.ts';
 import { openDatabase } from '../database/open-database.ts';
-import type { RecordDatabase } from '../database/record-database.ts';
 import { gapError, notOpenError, openError } from '../database/storage-errors.ts';
 import { readStoredRecords, segmentsFormatVersion } from '../database/stored-records.ts';
-import type { WholeFiles } from '../database/whole-files.ts';
 import { EntryCache } from '../log/entry-cache.ts';
 import { segmentsFolder } from '../log-engine.ts';
 import { ownRelease } from '../database/own-release.ts';
@@ -60,17 +58,11 @@ export interface SegmentLogStorageOptions {
   readonly wallClock?: () => number;
   /** Where to store the segments. Default: the folder `segments` of the directory. */
   readonly disk?: SegmentDisk;
-  /** Where to store the file `log.mark`. Default: the file system. */
-  readonly files?: WholeFiles;
-  /** Opens and locks the database with the node's identity. Default: LevelDB in the directory. */
-  readonly openRecords?: () => Promise<RecordDatabase>;
-  /** The source of each segment's salt. Default: `randomBytes` of `node:crypto`. */
-  readonly randomBytes?: (length: number) => Buffer;
 }
 
 /** What exists while the storage is open. */
 interface Opened {
-  readonly records: RecordDatabase;
+  readonly records: LogDatabase;
   readonly recordWriter: BatchWriter;
   readonly identity: NodeIdentityStore;
   readonly pool: SegmentPool;
@@ -124,7 +116,7 @@ export class SegmentLogStorage implements LogStorage {
     await this.#disk.makeDirectory().catch((error: unknown) => {
       throw openError(this.#directory, error);
     });
-    const records = await this.#openRecords();
+    const records = await openDatabase(this.#directory, this.#logger);
     try {
       return await this.#load(records);
     } catch (error) {
@@ -134,14 +126,7 @@ export class SegmentLogStorage implements LogStorage {
     }
   }
 
-  async #openRecords(): Promise<RecordDatabase> {
-    const { openRecords = () => openDatabase(this.#directory, this.#logger) } = this.#options;
-    return openRecords().catch((error: unknown) => {
-      throw error instanceof KiwiError ? error : openError(this.#directory, error);
-    });
-  }
-
-  async #load(records: RecordDatabase): Promise<StoredLog> {
+  async #load(records: LogDatabase): Promise<StoredLog> {
     const stored = await readStoredRecords(
       records,
       this.#directory,
@@ -154,7 +139,7 @@ export class SegmentLogStorage implements LogStorage {
       begunNumber: stored.begunSegment,
       release: this.#release,
     });
-    const mark = await readMark(this.#directory, this.#options.files);
+    const mark = await readMark(this.#directory);
     if (mark !== null) checkAgainstMark(this.#directory, mark, scan.replay.state.position);
     if (scan.isEndTorn) {
       this.#logger.warn('log_torn_end_dropped', { directory: this.#directory, ...scan.lastFrame });
@@ -167,12 +152,12 @@ export class SegmentLogStorage implements LogStorage {
     this.#removals++;
     this.#state = scan.replay.state.copy();
     this.#noteBegun(scan.replay.segments.at(-1)?.header.number ?? 0, stored.begunSegment);
-    await this.#writeMark({ ...this.#state.position, isClosed: false });
+    await writeMark(this.#directory, { ...this.#state.position, isClosed: false });
     return this.#state.stored();
   }
 
   async #start(
-    records: RecordDatabase,
+    records: LogDatabase,
     recordWriter: BatchWriter,
     scan: SegmentScan,
     identity: ConstructorParameters<typeof NodeIdentityStore>[0]['stored'],
@@ -202,7 +187,7 @@ export class SegmentLogStorage implements LogStorage {
         place: await reopenLastSegment(this.#disk, scan),
         sequence,
         release: this.#release,
-        newSalt: () => (this.#options.randomBytes ?? randomBytes)(8),
+        newSalt: () => randomBytes(8),
         capacityAfter: (bytes) => Math.min(Math.max(2 * bytes, segmentBytesMin), segmentBytesMax),
         onBegun: (number) => this.#noteBegun(number, 0),
       }),
@@ -300,12 +285,8 @@ export class SegmentLogStorage implements LogStorage {
     return this.#inBackground(async () => {
       await durable;
       await pool.release(replay.takeUnused());
-      await this.#writeMark({ ...replay.state.position, isClosed: false });
+      await writeMark(this.#directory, { ...replay.state.position, isClosed: false });
     });
-  }
-
-  #writeMark(mark: LogMark): Promise<void> {
-    return writeMark(this.#directory, mark, this.#options.files);
   }
 
   /** Records the newest segment, so that its loss would be noticed. */
@@ -335,7 +316,7 @@ export class SegmentLogStorage implements LogStorage {
     // After a failed write, memory and disk differ.
     if (writer.failure !== null) return;
     try {
-      await this.#writeMark({ ...replay.state.position, isClosed: true });
+      await writeMark(this.#directory, { ...replay.state.position, isClosed: true });
     } catch (error) {
       this.#logger.warn('log_mark_failed', { error });
     }

@@ -14,7 +14,7 @@ const refusalMs = 1_000;
  * The maximum time that a connection may stay silent. Client libraries open some of their
  * connections early.
  */
-const silentMsMax = 10 * 60_000;
+export const silentMsMax = 10 * 60_000;
 /** The maximum time from the first byte until the protocol is known. */
 const firstLineMsMax = 10_000;
 

@@ -24,7 +24,7 @@ import { SessionRouter } from '../shards/routing/session-router.ts';
 export type UnblockReason = 'timeout' | 'error';
 
 /** How long a client may be idle before it has read its last replies. */
-const lastReplyMs = 10_000;
+export const lastReplyMs = 10_000;
 
 /**
  * One client connection: its state, what CLIENT reports about it, the order of its replies, and its

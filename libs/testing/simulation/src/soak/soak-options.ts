@@ -56,7 +56,8 @@ export function firstSeedOf(day: Date): number {
   return number * 1_000_000;
 }
 
-function wholeNumber(name: string, text: string): number {
+/** The value of the flag with this name. @throws RangeError if it is no whole number */
+export function wholeNumber(name: string, text: string): number {
   const value = Number(text);
   if (!Number.isSafeInteger(value) || value < 0 || text === '') {
     throw new RangeError(`--${name} must be a whole number, not "${text}"`);

@@ -41,7 +41,7 @@ import { Queue } from './queue.ts';
 const retryStepMs = 10;
 const retryMsMax = 250;
 /** An older count is asked for again, because it makes the shard refuse more retries. */
-const serialAgeMsMax = 10_000;
+export const serialAgeMsMax = 10_000;
 
 /** A read that is slow enough makes each member look lost, and must not go round forever. */
 const silencesMax = 3;

@@ -1,6 +1,7 @@
 import type { StorageError } from '@kiwi/kernel';
 import { GroupCommit } from '../log/group-commit.ts';
-import type { LogDatabase, LogOperation } from './log-database.ts';
+import type { LogOperation } from './log-database.ts';
+import type { RecordDatabase } from './record-database.ts';
 import { writeError } from './storage-errors.ts';
 
 interface Batch {
@@ -16,7 +17,7 @@ interface Batch {
 export class BatchWriter {
   readonly #groups: GroupCommit<Batch>;
 
-  constructor(database: LogDatabase, directory: string) {
+  constructor(database: RecordDatabase, directory: string) {
     this.#groups = new GroupCommit<Batch>({
       empty: () => ({ operations: [], sync: false }),
       write: ({ operations, sync }) => database.batch(operations, { sync }),

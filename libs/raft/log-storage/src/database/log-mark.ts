@@ -1,8 +1,9 @@
-import { open, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { HardState, LogIndex, Term } from '@kiwi/raft-core';
 import { damagedError } from './storage-errors.ts';
+import { nodeWholeFiles } from './whole-files.ts';
+import type { WholeFiles } from './whole-files.ts';
 
 /** How far a log extends. */
 export interface LogPosition {
@@ -33,10 +34,13 @@ const version = 1;
  *
  * @throws StorageError `KIWI_LOG_CORRUPT`
  */
-export async function readMark(directory: string): Promise<LogMark | null> {
+export async function readMark(
+  directory: string,
+  files: WholeFiles = nodeWholeFiles,
+): Promise<LogMark | null> {
   let text: string;
   try {
-    text = await readFile(join(directory, fileName), 'latin1');
+    text = (await files.readFile(join(directory, fileName))).toString('latin1');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
@@ -49,23 +53,14 @@ export async function readMark(directory: string): Promise<LogMark | null> {
 }
 
 /** Durable when it resolves. A crash leaves either the old or the new mark. */
-export async function writeMark(directory: string, mark: LogMark): Promise<void> {
+export async function writeMark(
+  directory: string,
+  mark: LogMark,
+  files: WholeFiles = nodeWholeFiles,
+): Promise<void> {
   const line = JSON.stringify({ version, mark });
-  const path = join(directory, fileName);
-  const file = await open(`${path}.tmp`, 'w');
-  try {
-    await file.writeFile(`${line}\n${checksumOf(line)}\n`, 'latin1');
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(`${path}.tmp`, path);
-  const parent = await open(directory, 'r');
-  try {
-    await parent.sync();
-  } finally {
-    await parent.close();
-  }
+  const content = Buffer.from(`${line}\n${checksumOf(line)}\n`, 'latin1');
+  await files.replaceFile(join(directory, fileName), content);
 }
 
 /**

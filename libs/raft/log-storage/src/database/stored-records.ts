@@ -6,7 +6,7 @@ import type { RecordName } from './keys.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
 import type { TermRun } from '../log/term-runs.ts';
 import type { DirectoryClaim, StoredIdentity } from './node-identity-store.ts';
-import type { LogDatabase } from './log-database.ts';
+import type { RecordDatabase } from './record-database.ts';
 import { damagedEntryError, damagedError } from './storage-errors.ts';
 
 /**
@@ -48,7 +48,7 @@ export function encodeHardState(key: Buffer, state: HardState): Buffer {
  * @throws StorageError `KIWI_STORAGE_FORMAT`, `KIWI_LOG_CORRUPT`
  */
 export async function readStoredRecords(
-  database: LogDatabase,
+  database: RecordDatabase,
   directory: string,
   release: string,
   formatVersion: number,
@@ -86,7 +86,7 @@ interface LogFormat {
 }
 
 async function checkFormat(
-  database: LogDatabase,
+  database: RecordDatabase,
   directory: string,
   own: LogFormat,
   stored: LogFormat | null,
@@ -101,7 +101,7 @@ async function checkFormat(
       );
     }
     const key = recordKey('format');
-    await database.put(key, encodeRecord(key, own), { sync: true });
+    await database.batch([{ type: 'put', key, value: encodeRecord(key, own) }], { sync: true });
   } else if (stored.version !== own.version) {
     if (stored.version === segmentsFormatVersion) {
       throw damagedError(directory, 'it is kept in the folder segments, which is missing');
@@ -128,7 +128,7 @@ interface Records {
  * Reads all records before the entries. One range read finds a record with a damaged key as an
  * unknown one. It also avoids LevelDB's filters, whose checksums LevelDB does not verify.
  */
-async function readRecords(database: LogDatabase, directory: string): Promise<Records> {
+async function readRecords(database: RecordDatabase, directory: string): Promise<Records> {
   const singles = new Map<string, unknown>();
   const runs: TermRun[] = [];
   const memberships: StoredMembership[] = [];
@@ -173,7 +173,7 @@ function nameOfRecord(kind: 'single' | 'run' | 'membership', key: Buffer): strin
  * `index` is that of the entry.
  */
 async function readHardState(
-  database: LogDatabase,
+  database: RecordDatabase,
   directory: string,
 ): Promise<{ readonly value: HardState; readonly index: LogIndex }> {
   for await (const [key, stored] of database.iterator({ ...entryRange, reverse: true })) {
@@ -188,7 +188,7 @@ async function readHardState(
   return { value: { term: 0, votedFor: null, commitIndex: 0 }, index: 0 };
 }
 
-async function readLastEntry(database: LogDatabase, directory: string): Promise<Entry | null> {
+async function readLastEntry(database: RecordDatabase, directory: string): Promise<Entry | null> {
   for await (const [key, stored] of database.iterator({ ...entryRange, reverse: true })) {
     if (!isEntryKey(key)) continue;
     const entry = decodeEntry(key, stored);
@@ -198,7 +198,7 @@ async function readLastEntry(database: LogDatabase, directory: string): Promise<
   return null;
 }
 
-async function firstEntryIndex(database: LogDatabase): Promise<LogIndex> {
+async function firstEntryIndex(database: RecordDatabase): Promise<LogIndex> {
   for await (const key of database.keys(entryRange)) {
     if (isEntryKey(key)) return numberOfKey(key);
   }

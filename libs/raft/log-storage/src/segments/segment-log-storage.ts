@@ -7,11 +7,13 @@ import type { Entry, LogIndex, LogStorage, LogWrite, StoredLog, Term } from '@ki
 import { encodeRecord } from '../database/record.ts';
 import { recordKey } from '../database/keys.ts';
 import { BatchWriter } from '../database/batch-writer.ts';
-import type { LogDatabase } from '../database/log-database.ts';
 import { checkAgainstMark, readMark, writeMark } from '../database/log-mark.ts';
+import type { LogMark } from '../database/log-mark.ts';
 import { openDatabase } from '../database/open-database.ts';
+import type { RecordDatabase } from '../database/record-database.ts';
 import { gapError, notOpenError, openError } from '../database/storage-errors.ts';
 import { readStoredRecords, segmentsFormatVersion } from '../database/stored-records.ts';
+import type { WholeFiles } from '../database/whole-files.ts';
 import { EntryCache } from '../log/entry-cache.ts';
 import { segmentsFolder } from '../log-engine.ts';
 import { ownRelease } from '../database/own-release.ts';
@@ -58,11 +60,17 @@ export interface SegmentLogStorageOptions {
   readonly wallClock?: () => number;
   /** Where to store the segments. Default: the folder `segments` of the directory. */
   readonly disk?: SegmentDisk;
+  /** Where to store the file `log.mark`. Default: the file system. */
+  readonly files?: WholeFiles;
+  /** Opens and locks the database with the node's identity. Default: LevelDB in the directory. */
+  readonly openRecords?: () => Promise<RecordDatabase>;
+  /** The source of each segment's salt. Default: `randomBytes` of `node:crypto`. */
+  readonly randomBytes?: (length: number) => Buffer;
 }
 
 /** What exists while the storage is open. */
 interface Opened {
-  readonly records: LogDatabase;
+  readonly records: RecordDatabase;
   readonly recordWriter: BatchWriter;
   readonly identity: NodeIdentityStore;
   readonly pool: SegmentPool;
@@ -116,7 +124,7 @@ export class SegmentLogStorage implements LogStorage {
     await this.#disk.makeDirectory().catch((error: unknown) => {
       throw openError(this.#directory, error);
     });
-    const records = await openDatabase(this.#directory, this.#logger);
+    const records = await this.#openRecords();
     try {
       return await this.#load(records);
     } catch (error) {
@@ -126,7 +134,14 @@ export class SegmentLogStorage implements LogStorage {
     }
   }
 
-  async #load(records: LogDatabase): Promise<StoredLog> {
+  async #openRecords(): Promise<RecordDatabase> {
+    const { openRecords = () => openDatabase(this.#directory, this.#logger) } = this.#options;
+    return openRecords().catch((error: unknown) => {
+      throw error instanceof KiwiError ? error : openError(this.#directory, error);
+    });
+  }
+
+  async #load(records: RecordDatabase): Promise<StoredLog> {
     const stored = await readStoredRecords(
       records,
       this.#directory,
@@ -139,7 +154,7 @@ export class SegmentLogStorage implements LogStorage {
       begunNumber: stored.begunSegment,
       release: this.#release,
     });
-    const mark = await readMark(this.#directory);
+    const mark = await readMark(this.#directory, this.#options.files);
     if (mark !== null) checkAgainstMark(this.#directory, mark, scan.replay.state.position);
     if (scan.isEndTorn) {
       this.#logger.warn('log_torn_end_dropped', { directory: this.#directory, ...scan.lastFrame });
@@ -152,12 +167,12 @@ export class SegmentLogStorage implements LogStorage {
     this.#removals++;
     this.#state = scan.replay.state.copy();
     this.#noteBegun(scan.replay.segments.at(-1)?.header.number ?? 0, stored.begunSegment);
-    await writeMark(this.#directory, { ...this.#state.position, isClosed: false });
+    await this.#writeMark({ ...this.#state.position, isClosed: false });
     return this.#state.stored();
   }
 
   async #start(
-    records: LogDatabase,
+    records: RecordDatabase,
     recordWriter: BatchWriter,
     scan: SegmentScan,
     identity: ConstructorParameters<typeof NodeIdentityStore>[0]['stored'],
@@ -187,7 +202,7 @@ export class SegmentLogStorage implements LogStorage {
         place: await reopenLastSegment(this.#disk, scan),
         sequence,
         release: this.#release,
-        newSalt: () => randomBytes(8),
+        newSalt: () => (this.#options.randomBytes ?? randomBytes)(8),
         capacityAfter: (bytes) => Math.min(Math.max(2 * bytes, segmentBytesMin), segmentBytesMax),
         onBegun: (number) => this.#noteBegun(number, 0),
       }),
@@ -285,8 +300,12 @@ export class SegmentLogStorage implements LogStorage {
     return this.#inBackground(async () => {
       await durable;
       await pool.release(replay.takeUnused());
-      await writeMark(this.#directory, { ...replay.state.position, isClosed: false });
+      await this.#writeMark({ ...replay.state.position, isClosed: false });
     });
+  }
+
+  #writeMark(mark: LogMark): Promise<void> {
+    return writeMark(this.#directory, mark, this.#options.files);
   }
 
   /** Records the newest segment, so that its loss would be noticed. */
@@ -316,7 +335,7 @@ export class SegmentLogStorage implements LogStorage {
     // After a failed write, memory and disk differ.
     if (writer.failure !== null) return;
     try {
-      await writeMark(this.#directory, { ...replay.state.position, isClosed: true });
+      await this.#writeMark({ ...replay.state.position, isClosed: true });
     } catch (error) {
       this.#logger.warn('log_mark_failed', { error });
     }

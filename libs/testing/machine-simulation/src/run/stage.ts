@@ -1,13 +1,28 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { SimulatedBackupStore } from '../backup/simulated-backup-store.ts';
+import type { Cluster } from '../machines/cluster.ts';
+import type { SimulatedNetwork } from '../network/simulated-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
+import type { Plan } from './plan.ts';
 
 /** What a workload or a fault can see and touch. */
 export interface Stage {
+  readonly plan: Plan;
   readonly scheduler: Scheduler;
+  readonly cluster: Cluster;
+  readonly network: SimulatedNetwork;
+  readonly backupStore: SimulatedBackupStore;
   /** A generator of its own, so that a change to one workload does not change the others. */
   readonly random: SeededRandom;
+  /** Whether `note` keeps anything. Ask before you build a text that is expensive. */
+  readonly isTracing: boolean;
   /** Adds a line to the trace. */
   note(actor: string, text: string): void;
   /** Counts a rare path for the report of the soak. */
   reached(path: string): void;
+  /** Announces that a fault begins or ends, so that clients have commands in flight just then. */
+  stir(): void;
+  onStir(listener: () => void): void;
+  /** Draws how long something lasts: often near a time-out, and at most `plan.longestMs`. */
+  drawDuration(): number;
 }

@@ -1,8 +1,11 @@
+import type { Plan } from '../run/plan.ts';
 import type { Stage } from '../run/stage.ts';
 
 /** Clients that use one feature on keys of their own. Each seed enables a random subset. */
 export interface Workload {
   readonly name: string;
+  /** Whether a run with this plan can have it. By default, every run can. */
+  suits?(plan: Plan): boolean;
   /** Starts the clients. */
   start(stage: Stage): RunningWorkload;
 }
@@ -11,7 +14,10 @@ export interface Workload {
 export interface RunningWorkload {
   /** The number of operations that the clients have begun. */
   readonly operations: number;
-  /** Runs each kind of command once through this address, while a majority is connected. */
+  /**
+   * Runs each kind of command once through this address, while a majority is connected. If one
+   * fails, it throws a violation of `liveness`, and the run calls it again until its time is up.
+   */
   probe(address: string): Promise<void>;
   /** Ends the clients. It resolves when none has an operation in flight. */
   stop(): Promise<void>;

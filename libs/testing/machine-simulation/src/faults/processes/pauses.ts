@@ -1,0 +1,48 @@
+import type { SimulatedProcess } from '../../machines/simulated-process.ts';
+import type { Stage } from '../../run/stage.ts';
+import type { Fault } from '../fault.ts';
+import { drawProcess } from './victims.ts';
+
+/** One process stands still, as under SIGSTOP or in swap. Its clocks go on. */
+export const processPause: Fault = {
+  name: 'process-pause',
+  async inflict(stage) {
+    const process = drawProcess(stage);
+    if (process !== null) await hold(stage, [process], stage.drawDuration());
+  },
+};
+
+/** All processes of a machine stand still, as when a virtual machine moves. */
+export const machinePause: Fault = {
+  name: 'machine-pause',
+  suits: ({ shards }) => shards > 1,
+  async inflict(stage) {
+    const processes = drawProcess(stage)?.machine.processes ?? [];
+    await hold(stage, processes, stage.drawDuration());
+  },
+};
+
+/** A process on a busy host stands still again and again, each time only briefly. */
+export const hiccups: Fault = {
+  name: 'hiccups',
+  async inflict(stage) {
+    const { random, scheduler, plan } = stage;
+    const process = drawProcess(stage);
+    const pauseMs = random.between(1, plan.electionTimeoutMinMs / 2);
+    const end = scheduler.now + stage.drawDuration();
+    while (process !== null && scheduler.now < end) {
+      await hold(stage, [process], pauseMs);
+      await scheduler.sleep(random.between(1, 3 * pauseMs + 100));
+    }
+  },
+};
+
+async function hold(stage: Stage, processes: SimulatedProcess[], ms: number): Promise<void> {
+  const running = processes.filter(({ loop }) => loop.state === 'running');
+  for (const { name, loop } of running) {
+    stage.note(name, `pauses for ${Math.round(ms)} ms`);
+    loop.pause();
+  }
+  await stage.scheduler.sleep(ms);
+  for (const { loop } of running) loop.resume();
+}

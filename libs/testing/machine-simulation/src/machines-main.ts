@@ -1,0 +1,19 @@
+// The command `nx run simulation:machines`. The README describes its flags.
+import { availableParallelism } from 'node:os';
+import { parseOptions } from './soak/options.ts';
+import { runSoak } from './soak/run-soak.ts';
+import { Totals } from './soak/totals.ts';
+
+const options = parseOptions(process.argv.slice(2), new Date(), availableParallelism());
+const only = process.argv.filter((argument) => /^--(faults|workloads)=/.test(argument));
+const totals = new Totals();
+await runSoak(options, (report) => {
+  totals.add(report);
+  if (report.violation === null) return;
+  const flags = [`--seed=${report.seed}`, ...only, '--trace'].join(' ');
+  console.log(`seed ${report.seed}: ${report.violation}`);
+  console.log(`  replay: npx nx run simulation:machines -- ${flags}`);
+});
+const { user, system } = process.cpuUsage();
+for (const line of totals.lines((user + system) / 1000)) console.log(line);
+process.exitCode = totals.violations === 0 ? 0 : 1;

@@ -1,0 +1,200 @@
+import { parseConfig } from '@kiwi/cluster-config';
+import type { Configuration } from '@kiwi/cluster-config';
+import type { Cancel } from '@kiwi/kernel';
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import { parameterRules, runNode, Supervisor } from '@kiwi/kiwi-server/processes';
+import { SimulatedDisk } from '../disk/simulated-disk.ts';
+import { Violation } from '../run/violation.ts';
+import { MachineClock } from '../time/machine-clock.ts';
+import { ForcedExit, processWorld, randomnessOf } from './process-world.ts';
+import { forkShard } from './shard-process.ts';
+import { SimulatedProcess } from './simulated-process.ts';
+import type { Surroundings } from './surroundings.ts';
+
+/** Settings by their flags without the dashes, such as `{ 'node-id': 1 }`. */
+export type Settings = Record<string, string | number | boolean>;
+
+/** The time after which the service manager starts a program that has ended by itself. */
+const restartMs = 1_000;
+
+/** A computer that runs `kiwi serve` under a service manager. */
+export class Machine {
+  readonly id: number;
+  readonly name: string;
+  readonly port = 7379;
+  readonly clock: MachineClock;
+  readonly disk: SimulatedDisk;
+  /** A change of the host or of the settings takes effect at the next start. */
+  host: string;
+  readonly settings: Settings;
+  /** A fault that stops or starts the machine sets this, so that no other one interferes. */
+  isReserved = false;
+  readonly #surroundings: Surroundings;
+  readonly #random: SeededRandom;
+  readonly #processes = new Set<SimulatedProcess>();
+  readonly #tolerated = new Set<(error: unknown) => boolean>();
+  #main: SimulatedProcess | null = null;
+  #isWanted = false;
+  #parsed: { readonly line: string; readonly configuration: Configuration } | null = null;
+
+  constructor(
+    id: number,
+    host: string,
+    settings: Settings,
+    surroundings: Surroundings,
+    random: SeededRandom,
+  ) {
+    this.id = id;
+    this.name = `m${id}`;
+    this.host = host;
+    this.settings = settings;
+    this.#surroundings = surroundings;
+    this.#random = random;
+    this.clock = new MachineClock(surroundings.scheduler);
+    this.disk = new SimulatedDisk(surroundings.scheduler, random.fork());
+  }
+
+  /** The address of its first process. */
+  get address(): string {
+    return `${this.host}:${this.port}`;
+  }
+
+  /** The addresses of its processes, by shard. */
+  get addresses(): string[] {
+    const { shards } = this.#surroundings.plan;
+    return Array.from({ length: shards }, (_, shard) => `${this.host}:${this.port + shard}`);
+  }
+
+  /** Whether it has been started and not stopped. It may be starting, paused or cut off. */
+  get isUp(): boolean {
+    return this.#isWanted;
+  }
+
+  /** The processes that have not ended, with the supervisor if there is one. */
+  get processes(): SimulatedProcess[] {
+    return [...this.#processes];
+  }
+
+  get argv(): string[] {
+    const own = { 'node-id': this.id, 'server-binding': this.host, 'server-port': this.port };
+    return Object.entries({ ...own, ...this.settings }).map(
+      ([name, value]) => `--${name}=${value}`,
+    );
+  }
+
+  get configuration(): Configuration {
+    const { argv } = this;
+    const line = argv.join(' ');
+    if (this.#parsed?.line !== line)
+      this.#parsed = { line, configuration: parseConfig({ env: {}, argv, parameterRules }) };
+    return this.#parsed.configuration;
+  }
+
+  /** Starts the program, unless it runs. It listens a little later. */
+  start(): void {
+    this.#isWanted = true;
+    if (this.#main !== null) return;
+    this.#note('starts');
+    const { configuration } = this;
+    const hasShards = configuration.cluster.shards > 1;
+    const main = this.#spawn(hasShards ? null : 0);
+    this.#main = main;
+    main.run(this.#startUpMs(), () =>
+      hasShards
+        ? this.#supervise(main, configuration)
+        : runNode(configuration, main.logger, this.#worldOf(main)),
+    );
+    main.loop.onEnd(() => {
+      // The service manager ends the children of a program before it starts the next.
+      for (const process of this.processes) process.loop.end();
+      this.#main = null;
+      if (!this.#isWanted) return;
+      this.#surroundings.scheduler.after(restartMs, () => this.#isWanted && this.start());
+    });
+  }
+
+  /** Sends SIGTERM, and resolves when the program has ended. */
+  async stop(): Promise<void> {
+    this.#isWanted = false;
+    const main = this.#main;
+    if (main === null) return;
+    this.#note('gets SIGTERM');
+    main.terminate();
+    await new Promise<void>((resolve) => main.loop.onEnd(resolve));
+  }
+
+  /** Kills all its processes. The operating system keeps what they have written. */
+  kill(): void {
+    this.#note('is killed');
+    this.#endProcesses();
+  }
+
+  /** Ends everything at once. What was not synced may be lost. */
+  losePower(): void {
+    this.#note('loses power');
+    this.#surroundings.network.losePower(this.host);
+    this.#endProcesses();
+    this.disk.losePower();
+  }
+
+  /**
+   * Allows its processes to end with such errors, until the result is called. The service manager
+   * or the supervisor starts them again. Any other error is a violation.
+   */
+  tolerateExits(isExpected: (error: unknown) => boolean): Cancel {
+    this.#tolerated.add(isExpected);
+    return () => void this.#tolerated.delete(isExpected);
+  }
+
+  /** Ends the run, unless a process had a reason to end with this error. */
+  judgeExit(process: SimulatedProcess, error: unknown): void {
+    // A stop may take too long under faults, and the process then ends by design.
+    if (error instanceof ForcedExit) return;
+    if ([...this.#tolerated].some((isExpected) => isExpected(error))) return;
+    const reason = error instanceof Error ? error.stack : String(error);
+    this.#surroundings.scheduler.abort(new Violation('no crash', `${process.name}: ${reason}`));
+  }
+
+  async #supervise(main: SimulatedProcess, configuration: Configuration): Promise<void> {
+    const supervisor = await Supervisor.open(configuration, main.logger, {
+      clock: this.clock.attach(main.loop),
+      random: randomnessOf(this.#random.fork()),
+      disk: this.disk.attach(main.loop),
+      argv: this.argv,
+      startShard: (shard) => {
+        const child = this.#spawn(shard);
+        return forkShard(main, child, this.#startUpMs(), () => this.#worldOf(child));
+      },
+      stopSignal: () => main.stopSignal,
+      reportReady: () => undefined,
+    });
+    await supervisor.run().catch((error: unknown) => {
+      // The end of that shard's process has been judged, or a fault has caused it.
+      if ((error as { code?: string }).code !== 'KIWI_SHARD_NOT_STARTED') throw error;
+    });
+  }
+
+  #spawn(shard: number | null): SimulatedProcess {
+    const process = new SimulatedProcess(this, shard, this.#surroundings);
+    this.#processes.add(process);
+    process.loop.onEnd(() => this.#processes.delete(process));
+    return process;
+  }
+
+  #worldOf(process: SimulatedProcess) {
+    return processWorld(process, this.#random.fork(), this.#surroundings);
+  }
+
+  #startUpMs(): number {
+    return this.#random.between(5, 150);
+  }
+
+  #endProcesses(): void {
+    this.#isWanted = false;
+    this.#main?.loop.end();
+  }
+
+  #note(text: string): void {
+    this.#surroundings.note(this.name, text);
+  }
+}

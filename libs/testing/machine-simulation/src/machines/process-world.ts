@@ -1,0 +1,76 @@
+import type { Randomness } from '@kiwi/kernel';
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { ProcessWorld } from '@kiwi/kiwi-server/processes';
+import type { ProcessView } from '@kiwi/redis-server';
+import type { SimulatedProcess } from './simulated-process.ts';
+import type { Surroundings } from './surroundings.ts';
+
+const gibibyte = 2 ** 30;
+const heapLimitBytes = 4 * gibibyte;
+const memoryBytes = 16 * gibibyte;
+
+/** Everything outside the node of one simulated process. */
+export function processWorld(
+  process: SimulatedProcess,
+  random: SeededRandom,
+  { network, backupStore, serving }: Surroundings,
+): ProcessWorld {
+  const { machine, loop } = process;
+  return {
+    clock: machine.clock.attach(loop),
+    random: randomnessOf(random),
+    disk: machine.disk.attach(loop),
+    network: network.attach(machine.host, loop),
+    openBackupTarget: backupStore.attach(loop),
+    process: {
+      heapLimitBytes,
+      memoryBytes,
+      configuredHeapBytes: null,
+      openFilesLimit: 65_536,
+      env: {},
+      argv: machine.argv,
+      program: null,
+      isOwn: false,
+      crash: (error) => process.exit(error),
+    },
+    processView: processView(machine.host),
+    startThread: null,
+    stopSignal: process.stopSignal,
+    watchLoading: () => ({ exceeded: new Promise(() => undefined), stop: () => undefined }),
+    reportReady: () => undefined,
+    onServing: (server) => serving((process.server = server)),
+    exit: (status) => process.exit(new ForcedExit(status)),
+  };
+}
+
+/** The process has given up a graceful stop. */
+export class ForcedExit extends Error {
+  constructor(status: number) {
+    super(`exit status ${status}`);
+  }
+}
+
+export function randomnessOf(random: SeededRandom): Randomness {
+  return {
+    next: () => random.next(),
+    bytes: (length) => Buffer.from(Array.from({ length }, () => random.below(256))),
+  };
+}
+
+function processView(host: string): ProcessView {
+  const used = gibibyte / 16;
+  return {
+    pid: 1,
+    executable: '/usr/bin/node',
+    system: 'simulated',
+    nodeVersion: 'simulated',
+    cpuUsage: () => ({ user: 0, system: 0 }),
+    memoryUsage: () => ({ rss: used, heapUsed: used, heapTotal: used, external: 0 }),
+    heapLimitBytes: () => heapLimitBytes,
+    machineMemoryBytes: () => memoryBytes,
+    heapReport: () => [],
+    collectGarbage: () => undefined,
+    eventLoop: () => ({ cycles: 0, busyMs: 0 }),
+    ownAddresses: () => ['127.0.0.1', host],
+  };
+}

@@ -1,0 +1,63 @@
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import { SimulatedBackupStore } from '../backup/simulated-backup-store.ts';
+import { Cluster } from '../machines/cluster.ts';
+import { SimulatedNetwork } from '../network/simulated-network.ts';
+import { Scheduler } from '../time/scheduler.ts';
+import { drawDuration } from './durations.ts';
+import type { Plan } from './plan.ts';
+import { pathOf, watchDecisions } from './rare-paths.ts';
+import type { Stage } from './stage.ts';
+import { describeRecord, traceLine } from './trace.ts';
+import { Violation } from './violation.ts';
+
+/** A node logs these events only if it or another one has a bug. */
+const alarms = new Set(['member_differs', 'digest_failed', 'message_refused', 'command_failed']);
+
+export interface StageObservers {
+  /** Receives the lines of the trace. */
+  readonly onLine?: ((line: string) => void) | undefined;
+  readonly onReached?: (path: string) => void;
+}
+
+/** Creates the machines of a plan and everything around them. It starts nothing. */
+export function createStage(
+  plan: Plan,
+  random: SeededRandom,
+  { onLine, onReached: reached = () => undefined }: StageObservers = {},
+): Stage {
+  const scheduler = new Scheduler();
+  const shared = {
+    plan,
+    scheduler,
+    network: new SimulatedNetwork(scheduler, random.fork()),
+    backupStore: new SimulatedBackupStore(scheduler, random.fork()),
+    note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
+  };
+  const cluster = new Cluster(
+    { ...shared, serving: (server) => watchDecisions(server, reached) },
+    random.fork(),
+  );
+  cluster.onLog((record) => {
+    const path = pathOf(record);
+    if (path !== null) reached(path);
+    if (onLine !== undefined) shared.note(record.process.name, describeRecord(record));
+    if (!alarms.has(record.event)) return;
+    scheduler.abort(new Violation('no alarm', `${record.process.name}: ${describeRecord(record)}`));
+  });
+  const stirred: (() => void)[] = [];
+  return forkStage({
+    ...shared,
+    cluster,
+    random,
+    isTracing: onLine !== undefined,
+    reached,
+    stir: () => stirred.forEach((listener) => listener()),
+    onStir: (listener) => void stirred.push(listener),
+  });
+}
+
+/** The same stage with a generator of its own. */
+export function forkStage(stage: Omit<Stage, 'drawDuration'>): Stage {
+  const random = stage.random.fork();
+  return { ...stage, random, drawDuration: () => drawDuration(random, stage.plan) };
+}

@@ -1,0 +1,55 @@
+import type { NodeParts } from '@kiwi/kiwi-server/processes';
+import { dataDigestOf } from '@kiwi/redis-server';
+import type { SimulatedProcess } from '../machines/simulated-process.ts';
+import type { Stage } from './stage.ts';
+import { Violation } from './violation.ts';
+import { eventually } from './waiting.ts';
+
+/** Checks that all members of every shard catch up, and then have the same replicated state. */
+export async function checkMembersAgree(stage: Stage): Promise<void> {
+  for (let shard = 0; shard < stage.plan.shards; shard++)
+    await eventually(stage, () => compareMembers(stage, shard));
+}
+
+/** Returns why the members cannot be compared yet, or null when they agree. */
+function compareMembers({ cluster }: Stage, shard: number): string | null {
+  const leader = cluster.leaderOf(shard);
+  if (leader?.server == null) return `shard ${shard} has no leader`;
+  const { raft } = leader.server.parts;
+  const members: [SimulatedProcess, NodeParts][] = [];
+  for (const { id } of raft.membership.members) {
+    const process = cluster.processes.find(
+      (one) => one.shard === shard && one.server?.parts.replica.node === Number(id),
+    );
+    if (process?.server == null) return `member ${id} of shard ${shard} does not run`;
+    const { parts } = process.server;
+    const { appliedIndex } = parts.raft.status;
+    if (appliedIndex !== raft.status.lastIndex || parts.replica.stateMachine.isPaused)
+      return `${process.name} has applied ${appliedIndex} of ${raft.status.lastIndex} entries`;
+    members.push([process, parts]);
+  }
+  const expected = stateOf(leader.server.parts);
+  for (const [process, parts] of members) {
+    for (const [name, text] of stateOf(parts)) {
+      if (text === expected.get(name)) continue;
+      const evidence = `${leader.name} has ${expected.get(name)}, and ${process.name} has ${text}`;
+      throw new Violation('members agree', `their ${name} differ: ${evidence}`);
+    }
+  }
+  return null;
+}
+
+function stateOf({ keyspace, replica }: NodeParts): Map<string, string> {
+  const { origins, receipts, features } = replica.stateMachine;
+  const deadlines = keyspace.databases.flatMap((database) =>
+    [...database.keys()].flatMap((key) => database.deadline(key) ?? []),
+  );
+  const state = {
+    data: dataDigestOf(keyspace),
+    deadlines: deadlines.sort(),
+    origins: origins.list(),
+    receipts: receipts.stored(),
+    features: features.list(),
+  };
+  return new Map(Object.entries(state).map(([name, value]) => [name, JSON.stringify(value)]));
+}

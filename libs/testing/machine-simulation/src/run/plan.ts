@@ -1,0 +1,117 @@
+import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { Settings } from '../machines/machine.ts';
+
+/** The shape of one run. It follows from the seed. */
+export interface Plan {
+  /** The number of machines that found the cluster. */
+  readonly machines: number;
+  /** Whether the only machine runs without cluster mode. No other one can join it. */
+  readonly isStandalone: boolean;
+  readonly shards: number;
+  /** With shards: on how many machines each of them is. */
+  readonly replicas: number;
+  /** With shards: whether a further machine joins at the start. It has no shard and only forwards. */
+  readonly hasForwarder: boolean;
+  /** The password of the user `default`, or an empty text. */
+  readonly password: string;
+  /** Where the backup goes, or an empty text. */
+  readonly backupTarget: string;
+  readonly readMode: 'read_index' | 'lease';
+  /** Whether faults may make the clocks drift and step. Otherwise they all show the true time. */
+  readonly hasWrongClocks: boolean;
+  readonly requestTimeoutMs: number;
+  readonly heartbeatMs: number;
+  readonly electionTimeoutMinMs: number;
+  readonly electionTimeoutMaxMs: number;
+  /** For how long new faults begin. */
+  readonly troubleMs: number;
+  /** The longest duration that `drawDuration` gives. */
+  readonly longestMs: number;
+  /** The mean time between two operations of a client. It is long in a long run. */
+  readonly thinkMs: number;
+  /** The settings that all machines have. */
+  readonly settings: Readonly<Settings>;
+}
+
+type Shape = Omit<Plan, 'settings'>;
+
+/** Most runs are short. A few outlast the retention periods, with slow heartbeats to save work. */
+const lengths = [
+  { weight: 70, troubleMs: 8_000, longestMs: 6_000, heartbeats: [100, 100, 200] },
+  { weight: 22, troubleMs: 20_000, longestMs: 40_000, heartbeats: [200, 400] },
+  { weight: 7, troubleMs: 40_000, longestMs: 160_000, heartbeats: [500] },
+  { weight: 1, troubleMs: 60_000, longestMs: 700_000, heartbeats: [500] },
+];
+
+const layouts = [
+  { weight: 8, machines: 1, shards: 1, replicas: 3 },
+  { weight: 42, machines: 3, shards: 1, replicas: 3 },
+  { weight: 10, machines: 5, shards: 1, replicas: 3 },
+  { weight: 6, machines: 1, shards: 3, replicas: 3 },
+  { weight: 18, machines: 3, shards: 2, replicas: 3 },
+  { weight: 4, machines: 3, shards: 2, replicas: 1 },
+  { weight: 10, machines: 5, shards: 2, replicas: 3 },
+  { weight: 2, machines: 5, shards: 3, replicas: 3 },
+];
+
+export function drawPlan(random: SeededRandom): Plan {
+  const { machines, shards, replicas } = random.weighted(layouts);
+  const { troubleMs, longestMs, heartbeats } = random.weighted(lengths);
+  const heartbeatMs = random.pick(heartbeats);
+  const electionTimeoutMinMs = random.pick([4, 10]) * Math.min(heartbeatMs, 400);
+  const isStandalone = machines === 1 && random.chance(0.5);
+  const shape: Shape = {
+    machines,
+    isStandalone,
+    shards,
+    replicas,
+    hasForwarder: shards > 1 && !isStandalone && machines < 5 && random.chance(0.6),
+    password: random.chance(0.3) ? 'password-of-the-run' : '',
+    backupTarget: random.chance(0.35) ? '/backup' : '',
+    readMode: random.chance(0.25) ? 'lease' : 'read_index',
+    hasWrongClocks: random.chance(0.3),
+    requestTimeoutMs: Math.max(random.pick([1_000, 3_000, 10_000]), electionTimeoutMinMs),
+    heartbeatMs,
+    electionTimeoutMinMs,
+    electionTimeoutMaxMs: 2 * electionTimeoutMinMs,
+    troubleMs,
+    longestMs,
+    thinkMs: (troubleMs + longestMs) / random.pick([15, 30, 60]),
+  };
+  return { ...shape, settings: { ...settingsOf(shape), ...drawLimits(random) } };
+}
+
+function settingsOf(shape: Shape): Settings {
+  return {
+    'cluster-enabled': !shape.isStandalone,
+    'cluster-data-dir': '/data',
+    'cluster-shards': shape.shards,
+    'cluster-replicas': shape.replicas,
+    'cluster-heartbeat-interval-ms': shape.heartbeatMs,
+    'cluster-election-timeout-min-ms': shape.electionTimeoutMinMs,
+    'cluster-election-timeout-max-ms': shape.electionTimeoutMaxMs,
+    'server-protected-mode': 'no',
+    'server-requirepass': shape.password,
+    'server-read-mode': shape.readMode,
+    'server-request-timeout-ms': shape.requestTimeoutMs,
+    'server-enable-debug-command': 'yes',
+    'server-grpc-reflection': false,
+    'backup-target': shape.backupTarget,
+    ...((shape.shards > 1 || shape.password !== '') && {
+      'cluster-secret': 'secret-of-the-members',
+    }),
+  };
+}
+
+/** Small limits make a short run take the paths that need gigabytes in production. */
+function drawLimits(random: SeededRandom): Settings {
+  return {
+    'checkpoint-log-bytes': random.pick(['2kb', '8kb', '32kb', '64mb']),
+    'checkpoint-trailing-bytes': random.pick(['0', '1kb', '16kb', '16mb']),
+    'checkpoint-interval-ms': random.pick(['5s', '5min', '5min']),
+    'raft-entry-bytes-max': random.pick(['1kb', '16kb', '1mb']),
+    'raft-inflight-bytes-max': random.pick(['16kb', '16mb']),
+    'raft-trailing-peers': random.chance(0.8),
+    'backup-interval-ms': random.pick(['1s', '5s']),
+  };
+}

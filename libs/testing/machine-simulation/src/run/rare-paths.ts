@@ -1,0 +1,40 @@
+import type { KiwiServer } from '@kiwi/kiwi-server/processes';
+import type { LogRecord } from '../machines/surroundings.ts';
+
+/** Every run has these events, so their number says nothing. */
+const ordinaryEvents = new Set([
+  'http_request',
+  'memory_limits',
+  'node_started',
+  'peer_connected',
+  'peer_mode',
+  'role',
+  'log_features_enabled',
+]);
+
+/** The rare path that a log record stands for, or null. Lines for people have no name. */
+export function pathOf({ event }: LogRecord): string | null {
+  return ordinaryEvents.has(event) || event.includes(' ') ? null : `log ${event}`;
+}
+
+/** Counts the decisions of a state machine that no log record reports. It changes none. */
+export function watchDecisions(server: KiwiServer, reached: (path: string) => void): void {
+  const { origins, receipts } = server.parts.replica.stateMachine;
+  const admit = origins.admit.bind(origins);
+  origins.admit = (origin) => {
+    const verdict = admit(origin);
+    if (verdict !== 'next') reached(verdict === 'duplicate' ? 'resent batch' : `${verdict} batch`);
+    return verdict;
+  };
+  const fence = origins.fence.bind(origins);
+  origins.fence = (run) => {
+    reached('fence');
+    return fence(run);
+  };
+  const isNew = receipts.isNew.bind(receipts);
+  receipts.isNew = (ticket, ...rest) => {
+    if (isNew(ticket, ...rest)) return true;
+    reached(receipts.replyTo(ticket) === undefined ? 'ticket without a reply' : 'repeated ticket');
+    return false;
+  };
+}

@@ -1,0 +1,102 @@
+import { SeededRandom } from '@kiwi/kernel/testing';
+import { allFaults } from '../faults/all-faults.ts';
+import type { Fault } from '../faults/fault.ts';
+import { allWorkloads } from '../workloads/all-workloads.ts';
+import type { RunningWorkload, Workload } from '../workloads/workload.ts';
+import { createStage, forkStage } from './create-stage.ts';
+import { checkLiveness } from './liveness.ts';
+import { checkMembersAgree } from './members-agree.ts';
+import { runNemesis } from './nemesis.ts';
+import { drawPlan } from './plan.ts';
+import type { Plan } from './plan.ts';
+import type { Stage } from './stage.ts';
+import { Violation } from './violation.ts';
+import { recoveryMsOf, untilServing, within } from './waiting.ts';
+
+export interface SeedOptions {
+  /** Receives the lines of the trace. Tracing does not change the run. */
+  readonly onLine?: ((line: string) => void) | undefined;
+  /** The names of faults and workloads to use instead of the drawn ones, for work on one of them. */
+  readonly faults?: readonly string[] | undefined;
+  readonly workloads?: readonly string[] | undefined;
+}
+
+export interface SeedReport {
+  readonly seed: number;
+  readonly operations: number;
+  readonly virtualMs: number;
+  /** How often the run has reached each rare path. */
+  readonly reached: Readonly<Record<string, number>>;
+  /** The broken promise with its evidence, or null. */
+  readonly violation: string | null;
+}
+
+/** Runs one seed. A thread can run only one at a time, because it claims all uncaught errors. */
+export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedReport> {
+  const random = new SeededRandom(seed);
+  const plan = drawPlan(random.fork());
+  const faults = choose(allFaults, options.faults, plan, random.fork(), [0, 1, 2, 2, 3, 3, 4, 6]);
+  const workloads = choose(allWorkloads, options.workloads, plan, random.fork(), [1, 2, 2, 3, 4]);
+  const reached: Record<string, number> = {};
+  const onReached = (path: string): void => void (reached[path] = (reached[path] ?? 0) + 1);
+  const stage = createStage(plan, random, { onLine: options.onLine, onReached });
+  stage.note('plan', JSON.stringify(plan));
+  stage.note('faults', faults.map(({ name }) => name).join(', '));
+  stage.note('workloads', workloads.map(({ name }) => name).join(', '));
+
+  const running = new Map<string, RunningWorkload>();
+  const abort = (error: unknown): void => stage.scheduler.abort(error);
+  process.on('uncaughtException', abort).on('unhandledRejection', abort);
+  const violation = await stage.scheduler
+    .run(() => perform(stage, faults, workloads, running))
+    .then(() => null, describeFailure);
+  process.off('uncaughtException', abort).off('unhandledRejection', abort);
+  const operations = [...running.values()].reduce((sum, one) => sum + one.operations, 0);
+  return { seed, operations, virtualMs: stage.scheduler.now, reached, violation };
+}
+
+async function perform(
+  stage: Stage,
+  faults: readonly Fault[],
+  workloads: readonly Workload[],
+  running: Map<string, RunningWorkload>,
+): Promise<void> {
+  for (const machine of stage.cluster.machines) machine.start();
+  await untilServing(stage);
+  for (const workload of workloads) running.set(workload.name, workload.start(forkStage(stage)));
+  await runNemesis(forkStage(stage), faults);
+  stage.note('run', 'the faults are over');
+  await checkLiveness(forkStage(stage), running);
+  const boundMs = stage.plan.longestMs + 5 * recoveryMsOf(stage);
+  for (const step of ['stop', 'check'] as const) {
+    stage.note('run', `${step}s the workloads`);
+    await untilServing(stage);
+    await Promise.all(
+      [...running].map(([name, one]) =>
+        within(stage, boundMs, `the ${step} of ${name}`, one[step]()),
+      ),
+    );
+  }
+  await checkMembersAgree(stage);
+}
+
+/** A subset that suits the plan, of one of these sizes. Few kinds at once go deeper than all. */
+function choose<T extends Fault | Workload>(
+  all: readonly T[],
+  names: readonly string[] | undefined,
+  plan: Plan,
+  random: SeededRandom,
+  sizes: readonly number[],
+): T[] {
+  const suitable = all.filter((one) => one.suits?.(plan) ?? true);
+  if (names === undefined) return random.shuffled(suitable).slice(0, random.pick(sizes));
+  const known = all.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new RangeError(`"${unknown}" is none of: ${known.join(', ')}`);
+  return suitable.filter(({ name }) => names.includes(name));
+}
+
+function describeFailure(error: unknown): string {
+  if (error instanceof Violation) return error.message;
+  return `no crash: ${error instanceof Error ? error.stack : String(error)}`;
+}

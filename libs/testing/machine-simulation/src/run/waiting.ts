@@ -1,0 +1,47 @@
+import type { Stage } from './stage.ts';
+import { Violation } from './violation.ts';
+
+const pollMs = 50;
+
+/** The time in which a connected majority must serve. It allows for many rounds of elections. */
+export function recoveryMsOf({ plan }: Stage): number {
+  return 30_000 + 10 * plan.electionTimeoutMaxMs + 2 * plan.requestTimeoutMs;
+}
+
+/** Waits until `obstacle` returns null. @throws Violation with the last obstacle, after the bound */
+export async function eventually(stage: Stage, obstacle: () => string | null): Promise<void> {
+  const { scheduler } = stage;
+  const boundMs = recoveryMsOf(stage);
+  const end = scheduler.now + boundMs;
+  for (let text = obstacle(); text !== null; text = obstacle()) {
+    if (scheduler.now > end) throw new Violation('liveness', `after ${boundMs} ms, ${text}`);
+    await scheduler.sleep(pollMs);
+  }
+}
+
+/** Ends the run if the work takes longer than this. Otherwise a hang would never be reported. */
+export function within<T>(
+  { scheduler }: Stage,
+  boundMs: number,
+  what: string,
+  work: Promise<T>,
+): Promise<T> {
+  const overdue = () => new Violation('liveness', `${what} has not ended after ${boundMs} ms`);
+  return work.finally(scheduler.after(boundMs, () => scheduler.abort(overdue())));
+}
+
+/** Waits until every shard has a leader, and every process of a machine that is up listens. */
+export function untilServing(stage: Stage): Promise<void> {
+  const { cluster, plan } = stage;
+  return eventually(stage, () => {
+    for (const { name, processes } of cluster.machines.filter(({ isUp }) => isUp)) {
+      const servers = processes.flatMap(({ server }) => server ?? []);
+      if (servers.length < plan.shards) return `${name} does not listen`;
+      if (servers.some(({ parts }) => parts.shard?.readiness()?.ok === false))
+        return `${name} is not ready`;
+    }
+    for (let shard = 0; shard < plan.shards; shard++)
+      if (cluster.leaderOf(shard) === null) return `shard ${shard} has no leader`;
+    return null;
+  });
+}

@@ -1,0 +1,77 @@
+import type { Cancel, Clock } from '@kiwi/kernel';
+import type { EventLoop } from './event-loop.ts';
+import type { Scheduler } from './scheduler.ts';
+
+/** The true Unix time at which every run begins. */
+export const startOfRun = Date.UTC(2030, 0, 1);
+
+/** What a turn of the event loop takes. Code that turns until some time has passed needs it. */
+const turnMs = 0.125;
+/** As with `realClock`, a timer that is later than this first lets pending I/O run. */
+const lateMs = 20;
+
+/** The clocks of one machine. Both run at one rate, and only the wall clock can be stepped. */
+export class MachineClock {
+  /** How far the wall clock has been stepped. */
+  stepMs = 0;
+  readonly #scheduler: Scheduler;
+  #rate = 1;
+  #rateSince = 0;
+  #readingThen = 0;
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler;
+  }
+
+  /** Monotonic milliseconds. */
+  get now(): number {
+    return this.#readingThen + (this.#scheduler.now - this.#rateSince) * this.#rate;
+  }
+
+  get wallClock(): number {
+    return Math.floor(startOfRun + this.now + this.stepMs);
+  }
+
+  /** How far the wall clock is ahead of the true time. */
+  get errorMs(): number {
+    return this.now + this.stepMs - this.#scheduler.now;
+  }
+
+  /** With 1.01, the clocks gain 10 ms in each second from now on. */
+  runAt(rate: number): void {
+    this.#readingThen = this.now;
+    this.#rateSince = this.#scheduler.now;
+    this.#rate = rate;
+  }
+
+  /** Steps the wall clock to the true time, as NTP does. */
+  correct(): void {
+    this.stepMs -= this.errorMs;
+  }
+
+  /** The clock of a process that starts now. */
+  attach(loop: EventLoop): Clock {
+    const startedAt = this.now;
+    return {
+      now: () => this.now - startedAt,
+      wallClock: () => this.wallClock,
+      schedule: (delayMs, callback) =>
+        delayMs > 0 ? this.#timer(loop, delayMs, callback) : loop.after(turnMs, callback),
+      atEndOfTurn: (task) => void loop.after(turnMs, task),
+    };
+  }
+
+  #timer(loop: EventLoop, delayMs: number, callback: () => void): Cancel {
+    // Node.js has no timer below a millisecond.
+    const waitMs = delayMs < 1 ? 1 : delayMs;
+    const due = this.now + waitMs;
+    const fire = (): void => {
+      const leftMs = due - this.now;
+      if (leftMs > 0.001) cancel = loop.after(leftMs / this.#rate, fire);
+      else if (leftMs < -lateMs) cancel = loop.after(turnMs, callback);
+      else callback();
+    };
+    let cancel = loop.after(waitMs / this.#rate, fire);
+    return () => cancel();
+  }
+}

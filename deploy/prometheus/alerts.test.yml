@@ -85,6 +85,8 @@ tests:
           values: '0+100x200',
         }
       - { series: 'kiwi_clock_offset_seconds{job="kiwi",instance="a"}', values: '-5x200' }
+      - { series: 'kiwi_member_differs{job="kiwi",instance="a",member="2"}', values: '1x200' }
+      - { series: 'kiwi_member_differs{job="kiwi",instance="b",member="2"}', values: '1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '900x200' }
@@ -110,6 +112,7 @@ tests:
           - { labels: '{alertname="KiwiMemberLags"}', value: 1 }
           - { labels: '{alertname="KiwiLeaderChangesOften"}', value: 1 }
           - { labels: '{alertname="KiwiSlowDisk"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberDiffers"}', value: 1 }
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }
           - { labels: '{alertname="KiwiBackupFails"}', value: 1 }

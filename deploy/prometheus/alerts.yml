@@ -105,6 +105,13 @@ groups:
           summary: Writing to the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }}.
           description: Each write waits for the disks of a majority.
 
+      - alert: KiwiMemberDiffers
+        expr: max by (job, shard, member) (kiwi_member_differs) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The data of member {{ $labels.member }} differs from that of the others.
+          description: Its clients may get wrong answers. "kiwi doctor" names the slot, and docs/recovery.md says how to rebuild the member.
+
       - alert: KiwiClockWrong
         expr: abs(kiwi_clock_offset_seconds) > 1
         for: 1m

@@ -164,6 +164,12 @@ export const eventDescriptions = {
     secret_kept:
       'The file with the cluster secret cannot be used. The earlier secret stays in use.',
   },
+  'Comparison of members': {
+    member_differs:
+      'The data of `member` [differs](../recovery.md#a-member-that-differs) from that of the others in `area`.',
+    member_difference_ended: 'The member agrees in that area again, or has left the cluster.',
+    digest_failed: 'This node could not digest a piece of its data. Report it as a bug.',
+  },
   Clocks: {
     clock_differs:
       'The [clock](../operations.md#clocks) of this node differs from those of the other members.',

@@ -137,6 +137,8 @@ export interface ClusterConfiguration {
   readonly electionTimeoutMaxMs: number;
   /** 0 = a busy member counts as silent. */
   readonly busyTimeoutMs: number;
+  /** 0 = this node compares no digests with the other members. */
+  readonly digestIntervalMs: number;
   /** The host that clients get; empty = the host of this node's member entry, or the binding. */
   readonly announceHost: string;
   /** The port that clients get; 0 = `server.port`. */

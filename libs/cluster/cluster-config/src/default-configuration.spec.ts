@@ -54,6 +54,7 @@ describe('An empty configuration', () => {
       electionTimeoutMinMs: 1000,
       electionTimeoutMaxMs: 2000,
       busyTimeoutMs: 30_000,
+      digestIntervalMs: 1000,
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,

@@ -135,6 +135,7 @@ describe('The file of a three-node cluster', () => {
       electionTimeoutMinMs: 3000,
       electionTimeoutMaxMs: 6000,
       busyTimeoutMs: 30_000,
+      digestIntervalMs: 1000,
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,

@@ -137,6 +137,7 @@ function configurationOf(
       electionTimeoutMinMs: merged.integer('cluster.election_timeout_min_ms'),
       electionTimeoutMaxMs: merged.integer('cluster.election_timeout_max_ms'),
       busyTimeoutMs: merged.integer('cluster.busy_timeout_ms'),
+      digestIntervalMs: merged.integer('cluster.digest_interval_ms'),
       announceHost: announcesNobody(merged) ? '' : merged.string('cluster.announce_host'),
       announcePort: merged.integer('cluster.announce_port'),
       recoverFromPeers: merged.boolean('cluster.recover_from_peers'),

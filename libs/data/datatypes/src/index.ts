@@ -38,7 +38,15 @@ export { ListLeaf } from './list/list-leaf.ts';
 export { ListValue } from './list/list-value.ts';
 export type { ReadonlyListValue } from './list/list-value.ts';
 export { countedPage } from './map/counted-page.ts';
-export { hash32, partIndex, powerOfTwoUpTo } from './map/linear-hashing.ts';
+export {
+  cursorEnd,
+  cursorOf,
+  hash32,
+  partAtCursor,
+  partIndex,
+  powerOfTwoUpTo,
+  rangeEnd,
+} from './map/linear-hashing.ts';
 export { hashedLengthMax } from './map/long-names.ts';
 export { lookUp } from './map/look-up.ts';
 export { MapPart } from './map/map-part.ts';

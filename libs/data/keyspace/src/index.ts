@@ -22,3 +22,8 @@ export type { LoadedKeyspace } from './checkpoint/keyspace-loader.ts';
 export type { KeyspaceCut, Page } from './checkpoint/keyspace-cut.ts';
 export { finish } from './checkpoint/steps.ts';
 export type { Steps } from './checkpoint/steps.ts';
+export { elementsPerPage } from './content/content-visitor.ts';
+export type { ContentCursor, ContentText, ContentVisitor } from './content/content-visitor.ts';
+export { heldKeys, nextFilledSlot } from './content/slot-content.ts';
+export type { HeldKey } from './content/slot-content.ts';
+export { visitContent } from './content/value-content.ts';

@@ -99,3 +99,14 @@ export { describedUser, userDescribedBy } from './users/described-user.ts';
 export { waitingBytes } from './sessions/waiters.ts';
 export { observedKeyBytes } from './sessions/watches.ts';
 export { waitAofArguments, waitArguments } from './scripts/wait-arguments.ts';
+export {
+  areaCount,
+  areaName,
+  digestVersion,
+  isDigestCursor,
+  isSameCursor,
+  startOf,
+} from './digest/digest-cursor.ts';
+export type { DigestCursor } from './digest/digest-cursor.ts';
+export { digestStep } from './digest/digest-step.ts';
+export type { DigestedState, DigestStep } from './digest/digest-step.ts';

@@ -143,6 +143,10 @@ export class KiwiStateMachine implements StateMachine {
   onFence: (fence: Fence) => void = () => undefined;
   /** Called when the log has decided about killing the script with this number. */
   onKill: (script: number, outcome: KillOutcome) => void = () => undefined;
+  /** `onPassing` is called before each entry behind this index. */
+  awaitedIndex: LogIndex = Infinity;
+  /** Called inside `apply` with the index before the next entry. It may read the state. */
+  onPassing: (index: LogIndex) => void = () => undefined;
   readonly #entries = new EntryQueue((entry) => this.#execute(entry));
   #appliedIndex: LogIndex = 0;
   #hasFailed = false;
@@ -231,6 +235,7 @@ export class KiwiStateMachine implements StateMachine {
     const { position } = this.executor;
     try {
       for (const entry of this.skips.admit(entries)) {
+        if (entry.index > this.awaitedIndex) this.onPassing(entry.index - 1);
         const data = asBuffer(entry.data);
         position.stepBegins();
         this.scripts?.entryBegins(entry.index);

@@ -6,6 +6,8 @@ import { Keyspace } from '@kiwi/keyspace';
 import { MemoryCheckpoint } from '@kiwi/keyspace/testing';
 import { randomCommands } from '@kiwi/redis-oracle';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
+import { areaCount, startOf } from './digest/digest-cursor.ts';
+import { digestStep } from './digest/digest-step.ts';
 import { Executor } from './executor.ts';
 import { CallableCommands } from './scripts/callable-commands.ts';
 
@@ -32,6 +34,14 @@ class Member {
     else this.#executor.beginReads(null, step);
     this.#executor.runFor(command, args, 0, reply, isLogged);
     return [reply.take()].flat().join('');
+  }
+
+  /** The steps of a whole round, as members compare them. */
+  digests(): string {
+    const state = { keyspace: this.keyspace, scripts: null, users: { all: [] } };
+    const steps = [digestStep(state, startOf(0))];
+    for (const { next } of steps) if (next.area < areaCount) steps.push(digestStep(state, next));
+    return JSON.stringify(steps);
   }
 
   save(): void {
@@ -130,6 +140,9 @@ function firstDifference(seed: number): string | null {
     const chance = random.next();
     if (chance < 0.1) restarting.restart(random);
     else if (chance < 0.2) restarting.save();
+    if (chance < 0.05 && steady.digests() !== restarting.digests()) {
+      return `seed ${seed}, step ${step}: the digests differ`;
+    }
   }
   return null;
 }

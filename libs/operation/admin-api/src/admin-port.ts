@@ -76,6 +76,18 @@ export interface NodeStatus {
   readonly lastApplied: number;
   readonly lastIndex: number;
   readonly uptimeMs: number;
+  /** The members whose data this node has seen differ. Undefined when there are none. */
+  readonly differences?: readonly MemberDifference[];
+}
+
+interface MemberDifference {
+  readonly nodeId: number;
+  /** `slot 12`, `scripts` or `users`. */
+  readonly area: string;
+  /** The log index at which it was last seen. */
+  readonly index: number;
+  /** False if no majority agreed, so that this member may be the one that is right. */
+  readonly isOutvoted: boolean;
 }
 
 /**

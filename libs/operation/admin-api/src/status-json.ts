@@ -41,6 +41,14 @@ export function statusJson(
     last_index: status.lastIndex,
     uptime_ms: Math.round(status.uptimeMs),
     members: members.map(memberJson),
+    ...(status.differences !== undefined && {
+      differences: status.differences.map(({ nodeId, area, index, isOutvoted }) => ({
+        node_id: nodeId,
+        area,
+        index,
+        is_outvoted: isOutvoted,
+      })),
+    }),
   };
 }
 

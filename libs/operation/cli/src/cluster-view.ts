@@ -1,6 +1,6 @@
 import { CliError, UnreachableError } from './cli-error.ts';
 import { AdminClient } from './node/admin-client.ts';
-import type { Member, NodeStatus, Readiness } from './node/admin-client.ts';
+import type { Difference, Member, NodeStatus, Readiness } from './node/admin-client.ts';
 import { memberTargets } from './node/member-targets.ts';
 import type { Target } from './node/target.ts';
 
@@ -89,6 +89,13 @@ export function isAlive(view: MemberView): boolean {
 export function lagOf({ status }: ClusterView, view: MemberView): number | null {
   const position = view.member.match_index ?? view.status?.last_index ?? null;
   return position === null ? null : Math.max(0, status.last_index - position);
+}
+
+/** Where the data of a member differs, as any member has seen it. */
+export function differencesOf({ members }: ClusterView, { member }: MemberView): Difference[] {
+  return members
+    .flatMap(({ status }) => status?.differences ?? [])
+    .filter(({ node_id }) => node_id === member.node_id);
 }
 
 export function isLeader({ status }: ClusterView, { member }: MemberView): boolean {

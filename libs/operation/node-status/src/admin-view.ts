@@ -8,7 +8,7 @@ import { silenceMs } from '@kiwi/membership';
 import type { ClusterView } from '@kiwi/membership';
 import type { KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
-import type { Clocks } from '@kiwi/replica';
+import type { Clocks, Difference } from '@kiwi/replica';
 import type { ShardNode } from '@kiwi/shard-node';
 import type { PersistenceReport } from './persistence-report.ts';
 
@@ -28,6 +28,7 @@ export class AdminView implements AdminPort {
   readonly #metrics: KiwiMetrics;
   readonly #clocks: Clocks;
   readonly #areWritesStuck: () => boolean;
+  readonly #differences: () => readonly Difference[];
   readonly #joinRefusal: () => string | null;
   readonly #clock: Clock;
   readonly #startedMs: number;
@@ -48,6 +49,7 @@ export class AdminView implements AdminPort {
     clock: Clock;
     clocks: Clocks;
     areWritesStuck: () => boolean;
+    differences: () => readonly Difference[];
     /** Why the last attempt of this node to join a cluster was rejected, or null. */
     joinRefusal: () => string | null;
   }) {
@@ -65,6 +67,7 @@ export class AdminView implements AdminPort {
     this.#startedMs = options.clock.wallClock();
     this.#clocks = options.clocks;
     this.#areWritesStuck = options.areWritesStuck;
+    this.#differences = options.differences;
     this.#joinRefusal = options.joinRefusal;
   }
 
@@ -84,6 +87,10 @@ export class AdminView implements AdminPort {
   status(): NodeStatus {
     const raft = this.#raft.status;
     const commitTerm = this.#raft.termAt(raft.commitIndex);
+    const differences = this.#differences().map(({ member, ...rest }) => ({
+      nodeId: Number(member),
+      ...rest,
+    }));
     return {
       nodeId: this.#nodeId,
       address: this.#view.self.address,
@@ -99,6 +106,7 @@ export class AdminView implements AdminPort {
       lastApplied: raft.appliedIndex,
       lastIndex: raft.lastIndex,
       uptimeMs: this.#clock.wallClock() - this.#startedMs,
+      ...(differences.length > 0 && { differences }),
     };
   }
 
@@ -132,7 +140,10 @@ export class AdminView implements AdminPort {
 
   /** Problems that need attention although the node works. */
   get warnings(): readonly string[] {
-    return this.#clocks.warnings;
+    const own = this.#differences().filter(({ member }) => Number(member) === this.#nodeId);
+    if (own.length === 0) return this.#clocks.warnings;
+    const areas = own.map(({ area }) => area).join(', ');
+    return [`its data differs from another member's in ${areas}`, ...this.#clocks.warnings];
   }
 
   /** Why the disk refuses writes, or null. */
@@ -155,7 +166,7 @@ export class AdminView implements AdminPort {
     if (this.#areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };
     const asked = this.#raft.readIndex().then(
       // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
-      (): Condition => ({ ok: true, reason: null, warnings: this.warnings }),
+      (): Condition => ({ ok: true, reason: null, warnings: this.#clocks.warnings }),
       (error: Error): Condition => ({ ok: false, reason: error.message }),
     );
     const late: Condition = { ok: false, reason: 'no read point was confirmed in time' };

@@ -16,6 +16,7 @@ import type {
   ClientSample,
   ClockSample,
   CommandSample,
+  ComparisonSample,
   DataSample,
   FollowingSample,
   LogSample,
@@ -173,6 +174,12 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   clocks(): ClockSample {
     const { offsetMs, logAheadMs } = this.#attached().clocks;
     return { offsetMs, logAheadMs };
+  }
+
+  comparison(): ComparisonSample {
+    const { comparisons, rounds, differences } = this.#attached().server.context.replica.comparison;
+    const differing = [...new Set(differences.map(({ member }) => member))];
+    return { comparisons, rounds, differing };
   }
 
   access(): AccessSample {

@@ -26,6 +26,7 @@ export type {
   ClientSample,
   ClockSample,
   CommandSample,
+  ComparisonSample,
   DataSample,
   FollowingSample,
   LogSample,

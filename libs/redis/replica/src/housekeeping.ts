@@ -8,6 +8,7 @@ import type { ClusterNaming } from './cluster/cluster-naming.ts';
 import type { CommandSkipping } from './cluster/command-skipping.ts';
 import type { Consensus } from './cluster/consensus.ts';
 import type { FeatureEnabling } from './cluster/feature-enabling.ts';
+import type { StateComparison } from './comparison/state-comparison.ts';
 import type { WriteLane } from './lanes/write-lane.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { LargeCommands } from './operations/large-commands.ts';
@@ -31,6 +32,7 @@ export interface HousekeepingHost {
   readonly naming: ClusterNaming;
   readonly enabling: FeatureEnabling;
   readonly skipping: CommandSkipping;
+  readonly comparison: StateComparison;
   readonly memory: MemoryGuard;
   readonly timeOuts: TimeOuts;
   readonly openBatches: OpenBatches;
@@ -65,6 +67,7 @@ export class Housekeeping {
     timeOuts.expire();
     this.#host.longScripts.refresh();
     this.#host.skipping.refresh();
+    this.#host.comparison.refresh();
     writes.refresh();
     // The leader, or the queue to it, may have room again for rejected batches.
     if (!writes.idle) turn.schedule();

@@ -21,6 +21,10 @@ export interface ReplicaOptions {
   readonly hasAnnounced?: (member: NodeId) => boolean;
   /** The ids of the commands that the operator wants to be skipped; see `CommandSkipping`. */
   readonly skipCommands?: readonly string[];
+  /** The time between two steps of `StateComparison`. Default: 0, this node takes no part. */
+  readonly digestIntervalMs?: number;
+  /** Whether the keyspace is incomplete, because a checkpoint is being loaded into it. */
+  readonly isLoading?: () => boolean;
   /** Creates the id of a new cluster. Default: the cluster gets none. */
   readonly newClusterId?: () => string;
   readonly clock: Clock;

@@ -11,6 +11,7 @@ import { Consensus } from './cluster/consensus.ts';
 import { FeatureEnabling } from './cluster/feature-enabling.ts';
 import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
+import { StateComparison } from './comparison/state-comparison.ts';
 import { Housekeeping } from './housekeeping.ts';
 import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
@@ -68,8 +69,9 @@ export function partsOf(options: ReplicaOptions, local: LocalBatches, endOfTurn:
   const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 
   const timeOuts = new TimeOuts(features);
-  const housekeeping = new Housekeeping({ ...features, timeOuts });
-  return { ...features, timeOuts, housekeeping };
+  const comparison = new StateComparison(foundation);
+  const housekeeping = new Housekeeping({ ...features, timeOuts, comparison });
+  return { ...features, timeOuts, comparison, housekeeping };
 }
 
 function foundationOf(options: ReplicaOptions, local: LocalBatches, endOfTurn: () => void) {

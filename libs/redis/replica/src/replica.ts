@@ -11,6 +11,7 @@ import type {
 } from '@kiwi/state-machine';
 import type { WriteBatch } from './batching/write-batch.ts';
 import type { Clocks } from './clock/clocks.ts';
+import type { StateComparison } from './comparison/state-comparison.ts';
 import type { LogFeatures } from './cluster/log-features.ts';
 import { receivePeerMessage } from './cluster/peer-messages.ts';
 import type { ReplicationProgress } from './cluster/replication-progress.ts';
@@ -48,6 +49,8 @@ export class Replica implements LocalBatches {
   readonly logFeatures: LogFeatures;
   /** Compares the clocks of this node, of the other members and of the log. */
   readonly clocks: Clocks;
+  /** Compares the state of this node with that of the other members. */
+  readonly comparison: StateComparison;
   /** The waiting commands of this node's clients. */
   readonly waiting: BlockedOperations;
   /** Takes the data of a Redis that the cluster follows into the log. */
@@ -72,6 +75,7 @@ export class Replica implements LocalBatches {
     this.progress = parts.progress;
     this.logFeatures = parts.logFeatures;
     this.clocks = parts.clocks;
+    this.comparison = parts.comparison;
     this.waiting = parts.waitingCommands.blocked;
     this.followed = parts.followed;
     this.fences = parts.fences;
@@ -98,6 +102,7 @@ export class Replica implements LocalBatches {
     this.#parts.consensus.connect(raft);
     raft.on('leader', ({ leader }) => this.#leaderChanged(leader));
     this.#parts.housekeeping.start();
+    this.comparison.start();
   }
 
   /** Adds a listener for the leader known to this node. The same one may return in a later term. */

@@ -108,6 +108,7 @@ function createAdminView(
     clock: world.clock,
     clocks: replica.clocks,
     areWritesStuck: () => replica.areWritesStuck,
+    differences: () => replica.comparison.differences,
     joinRefusal: () => joiner.refusal,
   });
 }

@@ -58,7 +58,8 @@ export async function assembleConsensus(
 ): Promise<ConsensusParts> {
   const { configuration, world, logger, data, shard, audit, metrics } = node;
   const keyspace = new Keyspace(world.random.bytes(4).readUInt32LE());
-  const replica = createReplica(node, peers, keyspace, redis);
+  const isLoading = (): boolean => persistence.loading !== null;
+  const replica = createReplica(node, peers, keyspace, redis, isLoading);
   const checkpoints = createCheckpoints(node, keyspace, replica, () => raft);
   const raft: RaftNode = await createRaft(
     node,
@@ -105,6 +106,7 @@ function createReplica(
   { transport, announcements, clusterId }: TransportParts,
   keyspace: Keyspace,
   { commands }: RedisHooks,
+  isLoading: () => boolean,
 ): Replica {
   const { configuration, world, logger, data, shard, metrics, memory } = node;
   const { cluster, server, raft: raftLimits } = configuration;
@@ -125,6 +127,8 @@ function createReplica(
     logFeaturesOf: (member) => announcements.logFeaturesOf(member),
     hasAnnounced: (member) => announcements.of(member) !== null,
     skipCommands: cluster.skipCommands,
+    digestIntervalMs: cluster.digestIntervalMs,
+    isLoading,
     // A backup must know whose it is.
     ...((cluster.enabled || configuration.backup.target !== '') && {
       newClusterId: () => randomUuid(world.random),

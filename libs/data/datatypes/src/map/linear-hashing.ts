@@ -75,7 +75,7 @@ export function pageEnd(
 }
 
 /** The end of a part's range in cursor order: its start plus 2^32 divided by its modulus. */
-function rangeEnd(index: number, count: number): number {
+export function rangeEnd(index: number, count: number): number {
   const half = powerOfTwoUpTo(count);
   const isSplit = index >= half || index < count - half;
   return reverseBits(index) + cursorEnd / (isSplit ? 2 * half : half);

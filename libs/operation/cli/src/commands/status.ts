@@ -1,6 +1,13 @@
 import { backupStateOf } from '../backup-state.ts';
 import type { BackupState } from '../backup-state.ts';
-import { hasAnswered, isAlive, isLeader, lagOf, viewCluster } from '../cluster-view.ts';
+import {
+  differencesOf,
+  hasAnswered,
+  isAlive,
+  isLeader,
+  lagOf,
+  viewCluster,
+} from '../cluster-view.ts';
 import type { ClusterView, MemberView, Metrics } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
 import { print, table } from '../output.ts';
@@ -58,7 +65,7 @@ function rowOf(view: ClusterView, one: MemberView): string[] {
     String(member.node_id),
     member.address,
     isLeader(view, one) ? 'leader' : member.role,
-    stateOf(one).replace('_', ' '),
+    stateOf(view, one).replace('_', ' '),
     String(lagOf(view, one) ?? '-'),
     memory === undefined ? '-' : `${Math.round(memory / mebibyte)} MiB`,
     disk === null ? '-' : `${Math.round(disk * 100)} %`,
@@ -67,7 +74,8 @@ function rowOf(view: ClusterView, one: MemberView): string[] {
   ];
 }
 
-function stateOf(one: MemberView): string {
+function stateOf(view: ClusterView, one: MemberView): string {
+  if (hasAnswered(one) && differencesOf(view, one).length > 0) return 'differs';
   if (one.readiness !== null) return one.readiness.status;
   if (one.status !== null) return 'unknown';
   return isAlive(one) ? 'out_of_reach' : 'no_answer';
@@ -106,7 +114,7 @@ function statusJson(view: ClusterView, backup: BackupState): unknown {
       address: one.member.address,
       role: one.member.role,
       is_leader: isLeader(view, one),
-      state: stateOf(one),
+      state: stateOf(view, one),
       lag_entries: lagOf(view, one),
       memory_bytes: one.metrics?.get('process_resident_memory_bytes') ?? null,
       disk_used_bytes: one.metrics?.get('kiwi_disk_used_bytes') ?? null,

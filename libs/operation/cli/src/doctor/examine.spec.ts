@@ -72,6 +72,17 @@ describe('kiwi doctor', () => {
     expect(examine(cluster(1, {}, { mode: 'standalone' }), nowMs)).toEqual([]);
   });
 
+  it('names a member that differs once, with the slot, whoever has seen it', () => {
+    const seen = (node_id: number, is_outvoted: boolean) => ({
+      status: { differences: [{ node_id, area: 'slot 12', is_outvoted }] },
+    });
+    const findings = examine(cluster(3, { 1: seen(3, false), 2: seen(3, true) }), nowMs);
+    expect(findings.map(({ severity, what }) => [severity, what])).toEqual([
+      ['critical', 'Member 3 (a:3) differs from the majority in slot 12.'],
+    ]);
+    expect(examine(cluster(3, { 1: seen(2, false) }), nowMs)[0]?.why).toMatch(/No majority/);
+  });
+
   it('names the loss of the majority first', () => {
     const view = cluster(3, { 2: { isSilent: true }, 3: { isSilent: true } }, { leader_id: null });
     expect(codesOf(view)).toEqual(['no_majority', 'member_silent', 'member_silent']);

@@ -2,6 +2,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
 import { consensusFindings } from './consensus-rules.ts';
+import { differenceFindings } from './difference-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
 import { memberFindings } from './member-rules.ts';
@@ -10,6 +11,7 @@ import { memberFindings } from './member-rules.ts';
 export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
   const findings = [
     ...consensusFindings(view),
+    ...differenceFindings(view),
     ...view.members.flatMap((member) => memberFindings(view, member)),
     ...followingFindings(view),
     ...backupFindings(view),

@@ -29,6 +29,14 @@ export interface NodeStatus {
   readonly last_index: number;
   readonly uptime_ms: number;
   readonly members: readonly Member[];
+  readonly differences?: readonly Difference[];
+}
+
+/** A member whose data differs from the others'. */
+export interface Difference {
+  readonly node_id: number;
+  readonly area: string;
+  readonly is_outvoted: boolean;
 }
 
 export interface Readiness {

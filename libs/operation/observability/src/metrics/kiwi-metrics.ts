@@ -81,6 +81,7 @@ export class KiwiMetrics {
       backup: this.#source.backup?.() ?? null,
       following: this.#source.following?.() ?? null,
       clocks: this.#source.clocks?.() ?? null,
+      comparison: this.#source.comparison?.() ?? null,
       access: this.#source.access?.() ?? null,
       data: this.#source.data?.() ?? null,
     };

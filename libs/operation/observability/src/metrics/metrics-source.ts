@@ -121,6 +121,14 @@ export interface AccessSample {
   readonly certificateExpiresAtMs: number | null;
 }
 
+/** Whether the members hold the same data. All totals since the process start. */
+export interface ComparisonSample {
+  readonly comparisons: number;
+  readonly rounds: number;
+  /** The ids of the members that differ. */
+  readonly differing: readonly string[];
+}
+
 /** Whether clocks agree. Keys expire by the log's clock, which leaders set. */
 export interface ClockSample {
   /**
@@ -169,6 +177,8 @@ export interface MetricsSource {
   following?(): FollowingSample | null;
   /** Omitted if clocks are not compared. Then there are no such series. */
   clocks?(): ClockSample;
+  /** Omitted if members are not compared. Then there are no such series. */
+  comparison?(): ComparisonSample;
   /** Omitted if access is not controlled. Then there are no such series. */
   access?(): AccessSample;
   /** Omitted by a source without data. Then there are no such series. */

@@ -37,6 +37,10 @@ export const peerMessageKind = {
   killScript: 12,
   /** The ids of the commands that the cluster has skipped, with spaces between them. */
   skipped: 20,
+  /** The leader asks for digests of the state. It carries a `DigestQuestion` as JSON. */
+  digestQuestion: 21,
+  /** Carries a `DigestAnswer` as JSON, to all members. */
+  digestAnswer: 22,
 } as const;
 
 /**

@@ -1,6 +1,7 @@
 import type { NodeId } from '@kiwi/raft-core';
 import type { Turn } from '../batching/turn.ts';
 import type { Clocks } from '../clock/clocks.ts';
+import type { StateComparison } from '../comparison/state-comparison.ts';
 import type { LeaderLink } from '../lanes/leader-link.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
 import type { MemoryGuard } from '../memory/memory-guard.ts';
@@ -22,6 +23,7 @@ export interface PeerMessageReceivers {
   readonly turn: Turn;
   readonly longScripts: LongScripts;
   readonly skipping: CommandSkipping;
+  readonly comparison: StateComparison;
 }
 
 /** Dispatches a message of another replica. Ignores kinds that are not meant for the replica. */
@@ -36,6 +38,7 @@ export function receivePeerMessage(
     turn,
     longScripts,
     skipping,
+    comparison,
   }: PeerMessageReceivers,
   from: NodeId,
   kind: number,
@@ -56,4 +59,6 @@ export function receivePeerMessage(
   else if (kind === peerMessageKind.clockAnswer) clocks.members.answered(from, payload);
   else if (kind === peerMessageKind.killScript) longScripts.killAsked(payload);
   else if (kind === peerMessageKind.skipped) skipping.told(payload);
+  else if (kind === peerMessageKind.digestQuestion) comparison.questioned(payload);
+  else if (kind === peerMessageKind.digestAnswer) comparison.answered(from, payload);
 }

@@ -82,6 +82,7 @@ export interface MemoryNode {
 
 interface MemoryClusterOptions {
   readonly diskWriteMs?: number;
+  readonly digestIntervalMs?: number;
   /** Specs that talk to other processes need the system's clock. Default: virtual time. */
   readonly clock?: Clock;
   /** The first `earlierReleases`. While there is one, the log stays at the first revision. */
@@ -115,6 +116,7 @@ export class MemoryCluster {
     limits: Partial<ReplicaLimits> = {},
     {
       diskWriteMs = 0,
+      digestIntervalMs = 0,
       clock = new VirtualClock(),
       earlierReleases = [],
     }: MemoryClusterOptions = {},
@@ -144,6 +146,7 @@ export class MemoryCluster {
         random: () => random.next(),
         atEndOfTurn: (task) => void clock.schedule(0, task),
         limits,
+        digestIntervalMs,
       });
       const disk = new MemoryDisk(diskWriteMs > 0 ? () => cluster.sleep(diskWriteMs) : null);
       const raft = new RaftNode({

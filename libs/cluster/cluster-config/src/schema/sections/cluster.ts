@@ -181,6 +181,19 @@ export const clusterSettings: readonly Setting[] = [
   },
   {
     section: 'cluster',
+    key: 'digest_interval_ms',
+    type: 'integer',
+    default: 1000,
+    min: 0,
+    max: 3_600_000,
+    unit: 'ms',
+    doc:
+      'How often the members compare digests of the next piece of their data, to notice a member ' +
+      'that differs. A piece has up to 1,000 small keys. The value of the leader sets the pace. ' +
+      '0: this node takes no part, and nothing is compared while it leads.',
+  },
+  {
+    section: 'cluster',
     key: 'announce_host',
     type: 'string',
     default: '',

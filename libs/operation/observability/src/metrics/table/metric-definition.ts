@@ -5,6 +5,7 @@ import type {
   ClientSample,
   ClockSample,
   CommandSample,
+  ComparisonSample,
   DataSample,
   FollowingSample,
   LogSample,
@@ -26,6 +27,8 @@ export interface MetricsSample {
   readonly following: FollowingSample | null;
   /** Null when clocks are not compared. */
   readonly clocks: ClockSample | null;
+  /** Null when members are not compared. */
+  readonly comparison: ComparisonSample | null;
   /** Null when access is not controlled. */
   readonly access: AccessSample | null;
   /** Null if the source has no data. */

@@ -4,6 +4,7 @@ import type { MetricDefinition } from './metric-definition.ts';
 
 const ofFollowing = singleOf(({ following }) => following);
 const ofClocks = singleOf(({ clocks }) => clocks);
+const ofComparison = singleOf(({ comparison }) => comparison);
 const ofAccess = singleOf(({ access }) => access);
 const ofData = singleOf(({ data }) => data);
 
@@ -32,6 +33,25 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     'gauge',
     "How far the log's clock, by which keys expire, is ahead. If it is more than 1, keys expire late.",
     ({ logAheadMs }) => seconds(logAheadMs),
+  ),
+  {
+    name: 'kiwi_member_differs',
+    type: 'gauge',
+    help: 'Present and 1 for each member whose data this node has seen differ from the others.',
+    labels: ['member'],
+    read: ({ comparison }) => (comparison?.differing ?? []).map((member) => [[member], 1]),
+  },
+  ofComparison(
+    'kiwi_digest_comparisons_total',
+    'counter',
+    "Pieces of this node's data that were compared with another member's.",
+    ({ comparisons }) => comparisons,
+  ),
+  ofComparison(
+    'kiwi_digest_rounds_total',
+    'counter',
+    'How often these comparisons have reached the end of the data.',
+    ({ rounds }) => rounds,
   ),
   ofAccess(
     'kiwi_open_to_clients',

@@ -1,6 +1,13 @@
 import { createHash } from 'node:crypto';
-import { formatDouble, shortestDecimal, streamIdMax, streamIdMin } from '@kiwi/datatypes';
-import type { Database, Keyspace, ReadonlyValue } from '@kiwi/keyspace';
+import { formatDouble, shortestDecimal } from '@kiwi/datatypes';
+import { visitContent } from '@kiwi/keyspace';
+import type {
+  ContentCursor,
+  ContentVisitor,
+  Database,
+  Keyspace,
+  ReadonlyValue,
+} from '@kiwi/keyspace';
 
 const digestBytes = 20;
 /** Redis's numbers for value types. */
@@ -42,31 +49,16 @@ function addValue(digest: Digest, database: Database, key: string): void {
 }
 
 function addContent(digest: Digest, value: ReadonlyValue): void {
-  if (typeof value !== 'object' || value.type === 'string') {
-    digest.mix(String(value));
-    return;
-  }
-  switch (value.type) {
-    case 'list':
-      value.forRange(0, value.size, (element) => digest.mix(element));
-      break;
-    case 'set':
-      value.forEach((member) => digest.add(member));
-      break;
-    case 'zset':
-      value.forRange(0, value.size, (member, score) => addPair(digest, member, scoreText(score)));
-      break;
-    case 'hash':
-      value.forEach((text, field) => addPair(digest, field, text));
-      break;
-    case 'stream': {
-      const cursor = value.entries(streamIdMin, streamIdMax);
-      while (cursor.next()) {
-        digest.mix(`${cursor.id.ms}.${cursor.id.seq}`);
-        for (const text of cursor.fields()) digest.mix(text);
-      }
-    }
-  }
+  const visitor: ContentVisitor = {
+    element: (text) => digest.mix(String(text)),
+    member: (name, other) => {
+      if (other === undefined) digest.add(name);
+      else addPair(digest, name, typeof other === 'number' ? scoreText(other) : other);
+    },
+    detail: () => undefined,
+  };
+  let cursor: ContentCursor | null = [];
+  while (cursor !== null) cursor = visitContent(value, cursor, visitor);
 }
 
 function addPair(digest: Digest, first: string, second: string): void {

@@ -36,11 +36,24 @@ function raft(context: ServerContext): InfoFields {
     ['raft_first_index', persistence.firstIndex],
     ['raft_last_index', node.lastIndex],
     ['raft_snapshot_index', persistence.snapshotIndex],
+    ...comparisonFields(context),
     ['raft_num_nodes', node.members.length],
     ['raft_num_voting_nodes', node.members.filter((member) => member.role === 'voter').length],
     ...node.members.map((member): [string, string] => [
       `raft_node${member.id}`,
       `host=${member.host},port=${member.port},role=${member.role},reachable=${flag(member.reachable)}`,
+    ]),
+  ];
+}
+
+function comparisonFields({ replica }: ServerContext): InfoFields {
+  const { rounds, differences } = replica.comparison;
+  return [
+    ['raft_digest_rounds', rounds],
+    ['raft_differences', differences.length],
+    ...differences.map(({ member, area, index, isOutvoted }, i): [string, string] => [
+      `raft_difference${i}`,
+      `node=${member},area=${area},index=${index},outvoted=${flag(isOutvoted)}`,
     ]),
   ];
 }

@@ -1,0 +1,68 @@
+import { streamContent } from './stream-content.ts';
+import { elementsPerPage } from './content-visitor.ts';
+import type { ContentCursor, ContentVisitor } from './content-visitor.ts';
+import type { ReadonlyValue } from '../value.ts';
+
+/**
+ * Shows a page of a value's content to a visitor. All digests are built on it, so a new type needs
+ * only a case here. A page depends on what clients can see of the value, never on its form in
+ * memory.
+ *
+ * The value may change between pages. A walk ends where the value ended at its first page, so that
+ * it ends even if the value keeps growing.
+ *
+ * @param cursor empty for the first page
+ * @returns the cursor of the next page, or null after the last
+ */
+export function visitContent(
+  value: ReadonlyValue,
+  cursor: ContentCursor,
+  visitor: ContentVisitor,
+): ContentCursor | null {
+  if (typeof value !== 'object' || value.type === 'string') {
+    visitor.element(typeof value === 'number' ? String(value) : value);
+    return null;
+  }
+  switch (value.type) {
+    case 'list':
+      return byPosition(value.size, cursor, visitor, (from, count) =>
+        value.forRange(from, count, (element) => visitor.element(element)),
+      );
+    case 'set':
+      // Positions are replicated state, because SPOP chooses by them.
+      return byPosition(value.size, cursor, visitor, (from, count) => {
+        if (count === value.size) value.forEach((member) => visitor.member(member));
+        else for (let i = from; i < from + count; i++) visitor.member(value.at(i) as string);
+      });
+    case 'zset':
+      return byPosition(value.size, cursor, visitor, (from, count) =>
+        value.forRange(from, count, (member, score) => visitor.member(member, score)),
+      );
+    case 'hash': {
+      const { next, entries } = value.scan(Number(cursor[0] ?? 0), elementsPerPage);
+      visitor.detail(value.size);
+      for (const [field, text] of entries) {
+        visitor.member(field, text);
+        const deadlineMs = value.deadlineOf(field);
+        if (deadlineMs !== undefined) visitor.detail(field, deadlineMs);
+      }
+      return next === 0 ? null : [String(next)];
+    }
+    case 'stream':
+      return streamContent(value, cursor, visitor);
+  }
+}
+
+function byPosition(
+  size: number,
+  cursor: ContentCursor,
+  visitor: ContentVisitor,
+  visit: (from: number, count: number) => void,
+): ContentCursor | null {
+  const from = Number(cursor[0] ?? 0);
+  const end = Math.min(size, Number(cursor[1] ?? size));
+  const next = Math.min(end, from + elementsPerPage);
+  visitor.detail(size);
+  if (from < next) visit(from, next - from);
+  return next < end ? [String(next), String(end)] : null;
+}

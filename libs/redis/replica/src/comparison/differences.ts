@@ -1,0 +1,98 @@
+import type { Logger } from '@kiwi/kernel';
+import type { NodeId } from '@kiwi/raft-core';
+import { areaName, isSameCursor, startOf } from '@kiwi/state-machine';
+import type { DigestCursor, DigestStep } from '@kiwi/state-machine';
+import type { DigestQuestion } from './digest-messages.ts';
+import { dissentsOf } from './verdict.ts';
+import type { Dissent } from './verdict.ts';
+
+/** More would tell an operator nothing new. */
+const areasPerMemberMax = 8;
+
+/** A member whose state differs from that of the others. */
+export interface Difference {
+  readonly member: NodeId;
+  /** `slot 12`, `scripts` or `users`. */
+  readonly area: string;
+  /** The log index at which it was last seen. */
+  readonly index: number;
+  /** False if no majority agreed, so that this member may be the one that is right. */
+  readonly isOutvoted: boolean;
+}
+
+interface Finding extends Dissent {
+  readonly member: NodeId;
+  readonly index: number;
+  /** The member has agreed from the start of the area up to here. */
+  agreedUpTo: DigestCursor | null;
+}
+
+/**
+ * The differences that this node knows. One ends when its member has agreed on the whole area, or
+ * has left the cluster.
+ */
+export class Differences {
+  readonly #logger: Logger;
+  #findings: Finding[] = [];
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  get all(): readonly Difference[] {
+    return this.#findings.map(describe);
+  }
+
+  /** Judges the digests that at least two members have sent for one question. */
+  judge({ index, from }: DigestQuestion, steps: ReadonlyMap<NodeId, DigestStep>): void {
+    const dissents = dissentsOf(steps);
+    this.#end((finding) => {
+      const step = steps.get(finding.member);
+      const dissentArea = dissents.get(finding.member)?.area ?? Infinity;
+      return step !== undefined && dissentArea > finding.area && agrees(finding, from, step.next);
+    });
+    for (const [member, dissent] of dissents) {
+      this.#add({ ...dissent, member, index, agreedUpTo: null });
+    }
+  }
+
+  /** Forgets those who are not members any more. A member alone differs from nobody. */
+  keepOnly(members: readonly NodeId[]): void {
+    this.#end(({ member }) => members.length === 1 || !members.includes(member));
+  }
+
+  #add(finding: Finding): void {
+    const ofMember = this.#findings.filter(({ member }) => member === finding.member);
+    const known = ofMember.find(({ area }) => area === finding.area);
+    if (known === undefined && ofMember.length >= areasPerMemberMax) return;
+    if (known === undefined) this.#findings.push(finding);
+    else this.#findings[this.#findings.indexOf(known)] = finding;
+    if (known?.isOutvoted !== finding.isOutvoted) {
+      this.#logger.error('member_differs', { ...describe(finding) });
+    }
+  }
+
+  #end(hasEnded: (finding: Finding) => boolean): void {
+    this.#findings = this.#findings.filter((finding) => {
+      if (!hasEnded(finding)) return true;
+      const { member, area } = describe(finding);
+      this.#logger.info('member_difference_ended', { member, area });
+      return false;
+    });
+  }
+}
+
+/** Notes a step in which the member agreed. Returns true if that completes the area. */
+function agrees(finding: Finding, from: DigestCursor, next: DigestCursor): boolean {
+  const { area, agreedUpTo } = finding;
+  const hasNoGap =
+    from.area < area ||
+    isSameCursor(from, startOf(area)) ||
+    (agreedUpTo !== null && isSameCursor(from, agreedUpTo));
+  finding.agreedUpTo = hasNoGap && next.area === area ? next : null;
+  return hasNoGap && next.area > area;
+}
+
+function describe({ member, area, index, isOutvoted }: Finding): Difference {
+  return { member, area: areaName(area), index, isOutvoted };
+}

@@ -7,4 +7,5 @@ export { restoreBackup } from './restore-backup.ts';
 export type { RestoreOptions, RestoreResult } from './restore-backup.ts';
 export { restorePointOf } from './restore-point.ts';
 export type { RestorePoint } from './restore-point.ts';
+export type { RestoreWorld } from './restore-world.ts';
 export { formatTime } from './time-text.ts';

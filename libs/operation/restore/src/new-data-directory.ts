@@ -1,10 +1,8 @@
-import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { ClusterIdFile, dataFiles, markProtected, realDisk } from '@kiwi/data-directory';
-import { KiwiError, operationError } from '@kiwi/kernel';
-import { SegmentLogStorage } from '@kiwi/log-storage';
+import { ClusterIdFile, dataFiles, exists, markProtected } from '@kiwi/data-directory';
+import { KiwiError, operationError, randomUuid, silentLogger } from '@kiwi/kernel';
 import type { SnapshotMeta } from '@kiwi/raft-core';
+import type { RestoreWorld } from './restore-world.ts';
 
 /** Where the content is prepared, in the directory itself because that may be a mounted volume. */
 const unfinished = 'restoring';
@@ -19,29 +17,34 @@ const content = [
 /** The data directory of a new cluster. */
 export class NewDataDirectory {
   readonly path: string;
-  readonly clusterId = randomUUID();
+  readonly clusterId: string;
   /** Everything in it is removed in the end. */
   readonly unfinished: string;
+  readonly #world: RestoreWorld;
 
-  private constructor(path: string) {
+  private constructor(path: string, world: RestoreWorld) {
+    this.#world = world;
+    this.clusterId = randomUuid(world.random);
     this.path = path;
     this.unfinished = join(path, unfinished);
   }
 
   /** @throws KiwiError when there is something already */
-  static async create(directory: string): Promise<NewDataDirectory> {
-    const created = new NewDataDirectory(resolve(directory));
+  static async create(directory: string, world: RestoreWorld): Promise<NewDataDirectory> {
+    const created = new NewDataDirectory(resolve(directory), world);
+    const { disk } = world;
     const { path } = created;
     try {
-      await mkdir(path, { recursive: true, mode: 0o700 });
-      const names = (await readdir(path)).filter(
+      // A directory that was mounted may belong to another user.
+      if (!(await exists(disk, path))) await createPrivate(world, path);
+      const names = (await disk.list(path)).filter(
         (name) => !['lost+found', unfinished].includes(name),
       );
       if (names.length > 0) {
         throw operationError(`${path} is not empty. Restore into a new directory.`);
       }
       await created.abandon();
-      await mkdir(created.unfinished, { mode: 0o700 });
+      await createPrivate(world, created.unfinished);
     } catch (error) {
       if (error instanceof KiwiError) throw error;
       throw operationError(`${path} cannot be used: ${(error as Error).message}`, error);
@@ -56,7 +59,14 @@ export class NewDataDirectory {
 
   /** Call it when the checkpoint with this description is complete and closed. */
   async finish(snapshot: SnapshotMeta): Promise<void> {
-    const log = new SegmentLogStorage({ directory: join(this.unfinished, dataFiles.log) });
+    const { disk, clock } = this.#world;
+    await disk.makePrivate(this.checkpointDirectory);
+    const log = await disk.logStorage({
+      directory: join(this.unfinished, dataFiles.log),
+      engine: 'segments',
+      logger: silentLogger,
+      wallClock: clock.wallClock,
+    });
     await log.open();
     try {
       const { index, term } = snapshot;
@@ -69,21 +79,27 @@ export class NewDataDirectory {
     } finally {
       await log.close();
     }
-    await (await ClusterIdFile.open(this.unfinished)).note(this.clusterId);
-    await markProtected(this.unfinished);
+    await (await ClusterIdFile.open(this.unfinished, disk)).note(this.clusterId);
+    await markProtected(this.unfinished, disk);
     await this.moveIntoPlace(content);
   }
 
   /** Makes these parts of `unfinished` the content of the directory, in this order. */
   async moveIntoPlace(names: readonly string[]): Promise<void> {
-    await realDisk.syncDirectory(this.unfinished);
-    for (const name of names) await rename(join(this.unfinished, name), join(this.path, name));
+    const { disk } = this.#world;
+    await disk.syncDirectory(this.unfinished);
+    for (const name of names) await disk.rename(join(this.unfinished, name), join(this.path, name));
     await this.abandon();
-    await realDisk.syncDirectory(this.path);
+    await disk.syncDirectory(this.path);
   }
 
   /** Removes what is not finished. */
   async abandon(): Promise<void> {
-    await rm(this.unfinished, { recursive: true, force: true });
+    await this.#world.disk.removeAll(this.unfinished);
   }
+}
+
+async function createPrivate({ disk }: RestoreWorld, directory: string): Promise<void> {
+  await disk.createDirectory(directory);
+  await disk.makePrivate(directory);
 }

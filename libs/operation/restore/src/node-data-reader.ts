@@ -1,15 +1,16 @@
-import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RestorePlan, StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { dataFiles } from '@kiwi/data-directory';
-import { release } from '@kiwi/kernel';
+import type { Disk } from '@kiwi/data-directory';
+import { release, silentLogger } from '@kiwi/kernel';
 import { KeyReader } from '@kiwi/keyspace';
-import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
 import type { Entry, LogIndex, LogStorage } from '@kiwi/raft-core';
 import { entryTimeMs } from '@kiwi/state-machine';
+import { copyFile } from './copy-files.ts';
 import type { RestoreSource } from './restore-source.ts';
+import type { RestoreWorld } from './restore-world.ts';
 
 const pieceBytes = 8 * 1024 * 1024;
 
@@ -27,8 +28,10 @@ export class NodeDataReader implements RestoreSource {
   readonly catalog: RestoreSource['catalog'];
   readonly #checkpoints: CheckpointStorage;
   readonly #log: LogStorage;
+  readonly #disk: Disk;
 
   private constructor(
+    disk: Disk,
     checkpoints: CheckpointStorage,
     log: LogStorage,
     clusterId: string,
@@ -36,26 +39,32 @@ export class NodeDataReader implements RestoreSource {
   ) {
     this.#checkpoints = checkpoints;
     this.#log = log;
+    this.#disk = disk;
     this.clusterId = clusterId;
     this.catalog = catalog;
   }
 
   /** @throws StorageError when the node is running, or its data are damaged */
-  static async open(directory: string): Promise<NodeDataReader> {
-    const path = join(directory, dataFiles.log);
-    const Log = (await storedLogEngine(path)) === 'leveldb' ? LevelLogStorage : SegmentLogStorage;
-    const log = new Log({ directory: path });
+  static async open(directory: string, { disk, clock }: RestoreWorld): Promise<NodeDataReader> {
+    const log = await disk.logStorage({
+      directory: join(directory, dataFiles.log),
+      engine: 'segments',
+      logger: silentLogger,
+      wallClock: clock.wallClock,
+    });
     const { firstIndex, lastIndex } = await log.open();
     try {
       const checkpoints = await CheckpointStorage.open({
         directory: join(directory, dataFiles.checkpoint),
+        fileSystem: disk,
+        clock,
         release,
       });
       const { current } = checkpoints;
       const meta = current === null ? null : decodeCheckpointMeta(current.meta);
       const timeMs = current === null ? 0 : new KeyReader(current.header).appliedMs;
       const { index = 0, term = 0 } = meta?.snapshot ?? {};
-      return new NodeDataReader(checkpoints, log, meta?.clusterId || '(unknown)', {
+      return new NodeDataReader(disk, checkpoints, log, meta?.clusterId || '(unknown)', {
         checkpoints: [{ index, term, timeMs }],
         log: await piecesOf(log, Math.max(firstIndex, index + 1), lastIndex, timeMs),
       });
@@ -87,10 +96,10 @@ export class NodeDataReader implements RestoreSource {
     directory: string,
     onBytes: (bytes: number) => void = () => undefined,
   ): Promise<void> {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await this.#disk.createDirectory(directory);
     const held = this.#checkpoints.hold();
     for (const { name, path, bytes } of held?.files ?? []) {
-      await copyFile(path, join(directory, name));
+      await copyFile(this.#disk, path, join(directory, name));
       onBytes(bytes);
     }
     await held?.release();

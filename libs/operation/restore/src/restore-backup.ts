@@ -6,6 +6,7 @@ import type { BackupMoment } from './open-moment.ts';
 import { restoreGroup } from './restore-group.ts';
 import type { Restored } from './restore-group.ts';
 import { restoreMachines } from './restore-machines.ts';
+import { realRestoreWorld } from './restore-world.ts';
 import { restoredMoment } from './restored-moment.ts';
 
 const replicasMax = 9;
@@ -42,8 +43,12 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   checkCount('replicas', replicas, replicasMax);
   if (machines.length === 0) throw operationError('The new cluster needs a member.');
   return withMoment(options, async (located) => {
-    const { shards = located.length, onProgress = () => undefined } = options;
-    const job = { shards: located, onProgress };
+    const {
+      shards = located.length,
+      onProgress = () => undefined,
+      world = realRestoreWorld,
+    } = options;
+    const job = { shards: located, onProgress, world };
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
     const restored = await (shards === 1

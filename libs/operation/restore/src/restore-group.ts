@@ -6,6 +6,7 @@ import { shardOfSlot, slotsOf } from '@kiwi/sharding';
 import type { Shard } from '@kiwi/sharding';
 import type { LocatedShard } from './locate-shards.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
+import type { RestoreWorld } from './restore-world.ts';
 import { RestoredState } from './restored-state.ts';
 import { formatTime } from './time-text.ts';
 
@@ -23,6 +24,7 @@ export interface Restored {
 /** The shards to restore, and a listener for the progress. */
 export interface RestoreJob {
   readonly shards: readonly LocatedShard[];
+  readonly world: RestoreWorld;
   onProgress(text: string): void;
 }
 
@@ -36,7 +38,7 @@ export async function restoreGroup(
   const count = job.shards.length;
   const slots = slotsOf(target);
   const first = shardOfSlot(slots.first, count);
-  const directory = await NewDataDirectory.create(path);
+  const directory = await NewDataDirectory.create(path, job.world);
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
     const { state, files } = await load(job, first, directory.checkpointDirectory);
@@ -69,8 +71,9 @@ async function load(job: RestoreJob, index: number, directory: string) {
     bytes += more;
     job.onProgress(`${prefix}checkpoint: ${Math.round(bytes / 1024 / 1024)} MiB`);
   });
-  const files = await CheckpointStorage.open({ directory, release });
-  const state = new RestoredState(files, count === 1 ? null : { index, count });
+  const { disk, clock } = job.world;
+  const files = await CheckpointStorage.open({ directory, fileSystem: disk, clock, release });
+  const state = new RestoredState(files, count === 1 ? null : { index, count }, job.world);
   await state.replay(source, route, () =>
     job.onProgress(`${prefix}log: up to ${formatTime(state.timeMs)}`),
   );

@@ -1,9 +1,9 @@
-import { cp, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { machineAt, memberOn } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import { foundingFile, memberDirectory, writeMachineFile } from '@kiwi/data-directory';
 import { foundingMap, votersOf } from '@kiwi/sharding';
+import { copyDirectory } from './copy-files.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import { restoreGroup } from './restore-group.ts';
 import type { Restored, RestoreJob } from './restore-group.ts';
@@ -23,13 +23,18 @@ export async function restoreMachines(
   path: string,
   cluster: NewCluster,
 ): Promise<Restored> {
-  const directory = await NewDataDirectory.create(path);
+  const directory = await NewDataDirectory.create(path, job.world);
+  const { disk } = job.world;
   const folderOf = (id: number) =>
     join(directory.unfinished, cluster.isStandalone ? '' : `node-${id}`);
   const machines = cluster.machines.map((one) => machineAt(one)).sort((a, b) => a.id - b.id);
   const map = foundingMap(machines, cluster.shards, cluster.replicas);
   const total = { keys: 0, timeMs: 0, index: null, clusterId: '', loss: null as string | null };
   try {
+    for (const { id } of machines) {
+      await disk.createDirectory(folderOf(id));
+      await disk.makePrivate(folderOf(id));
+    }
     for (const [index, record] of map.shards.entries()) {
       const voters = machines.filter(({ id }) => votersOf(record).includes(id));
       const members = voters.map((one) => ({
@@ -40,7 +45,7 @@ export async function restoreMachines(
         memberDirectory(folderOf(id), index, id),
       );
       const restored = await restoreGroup(job, { index, count: cluster.shards }, original, members);
-      for (const copy of copies) await cp(original, copy, { recursive: true });
+      for (const copy of copies) await copyDirectory(disk, original, copy);
       total.keys += restored.keys;
       total.timeMs = Math.max(total.timeMs, restored.timeMs);
       total.loss ??= restored.loss;
@@ -50,20 +55,13 @@ export async function restoreMachines(
       await writeMachineFile(
         folderOf(id),
         foundingFile(id, { ...map, clusterId: total.clusterId }),
+        disk,
       );
     }
-    await syncTree(directory.unfinished);
-    await directory.moveIntoPlace(await readdir(directory.unfinished));
+    await directory.moveIntoPlace(await disk.list(directory.unfinished));
     return total;
   } catch (error) {
     await directory.abandon();
     throw error;
-  }
-}
-
-async function syncTree(directory: string): Promise<void> {
-  for (const name of await readdir(directory, { recursive: true })) {
-    const file = await open(join(directory, name));
-    await file.sync().finally(() => file.close());
   }
 }

@@ -1,12 +1,12 @@
-import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BackupReader, openTarget, readShardCount, shardTarget } from '@kiwi/backup';
+import { BackupReader, readShardCount, shardTarget } from '@kiwi/backup';
 import type { StoreAccess } from '@kiwi/backup';
 import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { operationError } from '@kiwi/kernel';
 import { allShards, votersOf } from '@kiwi/sharding';
 import { NodeDataReader } from './node-data-reader.ts';
+import type { RestoreWorld } from './restore-world.ts';
 
 /** Where the data of a restore come from. */
 export type RestoreSource = Pick<
@@ -19,28 +19,35 @@ export type RestoreSource = Pick<
 };
 
 /** Opens a backup, or the data directory of a stopped node. Returns a source for each shard. */
-export async function openSources(text: string, access: StoreAccess): Promise<RestoreSource[]> {
+export async function openSources(
+  text: string,
+  access: StoreAccess,
+  world: RestoreWorld,
+): Promise<RestoreSource[]> {
   const isThere = (path: string) =>
-    stat(path).then(
-      (found) => found.isDirectory(),
+    world.disk.status(path).then(
+      ({ isFile }) => !isFile,
       () => false,
     );
   if (
     (await isThere(join(text, dataFiles.checkpoint))) &&
     (await isThere(join(text, dataFiles.log)))
   ) {
-    return [await NodeDataReader.open(text)];
+    return [await NodeDataReader.open(text, world)];
   }
-  const machine = await readMachineFile(text);
-  if (machine !== null) return openMachine(text, machine);
-  const target = openTarget(text, access, process.env);
+  const machine = await readMachineFile(text, world.disk);
+  if (machine !== null) return openMachine(text, machine, world);
+  const target = world.openBackupTarget(text, access, process.env);
   const count = (await readShardCount(target)) ?? 1;
-  return Promise.all(allShards(count).map((i) => BackupReader.open(shardTarget(target, i, count))));
+  return Promise.all(
+    allShards(count).map((i) => BackupReader.open(shardTarget(target, i, count), world)),
+  );
 }
 
 async function openMachine(
   directory: string,
   { machine, map }: MachineFile,
+  world: RestoreWorld,
 ): Promise<RestoreSource[]> {
   const missing = map.shards.findIndex((record) => !votersOf(record).includes(machine));
   if (missing >= 0) {
@@ -48,8 +55,8 @@ async function openMachine(
   }
   return Promise.all(
     map.shards.map(async (_, shard) => {
-      const id = Math.max(...(await storedMemberIds(directory, shard)));
-      return NodeDataReader.open(memberDirectory(directory, shard, id));
+      const id = Math.max(...(await storedMemberIds(directory, shard, world.disk)));
+      return NodeDataReader.open(memberDirectory(directory, shard, id), world);
     }),
   );
 }

@@ -1,11 +1,10 @@
-import { randomInt } from 'node:crypto';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
 import { release, operationError } from '@kiwi/kernel';
 import { Keyspace, slotCount } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
-import { foundingSnapshot, systemClock } from '@kiwi/raft-core';
+import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
 import { sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
@@ -14,18 +13,24 @@ import { encodeScriptEntry, KiwiStateMachine, ScriptEngine } from '@kiwi/state-m
 import type { Route } from './locate.ts';
 import { readAhead } from './read-ahead.ts';
 import type { RestoreSource } from './restore-source.ts';
+import { realRestoreWorld } from './restore-world.ts';
 
 /** The state of a backup in memory: a checkpoint, and the entries after it. */
 export class RestoredState {
-  readonly keyspace = new Keyspace(randomInt(2 ** 32));
+  readonly keyspace: Keyspace;
   readonly #stateMachine: KiwiStateMachine;
   readonly #store: CheckpointStore;
   #index = 0;
   #term = 0;
 
   /** @param shard that the backup is of; null if its cluster had only one */
-  constructor(files: CheckpointStorage, shard: Shard | null = null) {
-    const { keyspace } = this;
+  constructor(
+    files: CheckpointStorage,
+    shard: Shard | null = null,
+    { clock, random } = realRestoreWorld,
+  ) {
+    const keyspace = new Keyspace(random.bytes(4).readUInt32LE());
+    this.keyspace = keyspace;
     const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, shard, commands: () => all });
     const logged = [...dataCommands, ...scripts.commands];
     const all = new CommandTable([...logged, ...sessionCommands]);
@@ -41,9 +46,9 @@ export class RestoredState {
       release,
       keyspace,
       stateMachine: this.#stateMachine,
-      now: () => systemClock.now(),
-      wallClock: Date.now,
-      nextTurn: () => new Promise((resolve) => setImmediate(resolve)),
+      now: clock.now,
+      wallClock: clock.wallClock,
+      nextTurn: () => new Promise((resolve) => clock.atEndOfTurn(resolve)),
       onReplaced: () => undefined,
     });
   }

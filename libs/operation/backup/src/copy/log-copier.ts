@@ -61,7 +61,7 @@ export class LogCopier {
       const times = entries.map((entry) => source.timeOf(entry)).filter((time) => time !== null);
       const timeMs = times.at(-1) ?? (this.#timeMs || wallClock());
       const piece = { firstIndex: this.#nextIndex, lastIndex: last.index, term: last.term, timeMs };
-      const bytes = await encodeLogPiece(source.clusterId, piece, entries);
+      const bytes = await encodeLogPiece(source.clusterId, piece, entries, target.gzip);
       await target.write(logPath(piece), bytes);
       copied(piece, bytes.length);
       this.#nextIndex = last.index + 1;

@@ -1,13 +1,10 @@
-import { promisify } from 'node:util';
-import { constants, gunzip, gzip } from 'node:zlib';
+import { constants } from 'node:zlib';
 import type { Entry } from '@kiwi/raft-core';
 import { damagedError, reasonOf } from '../errors.ts';
 import { checkFormat, formatVersion, parseObject } from './claim.ts';
+import { gzipInThreadPool } from './gzip.ts';
 import { logPath } from './names.ts';
 import type { StoredLogPiece } from './names.ts';
-
-const compress = promisify(gzip);
-const decompress = promisify(gunzip);
 
 /**
  * The limit for an unpacked piece. Pieces have a few MiB, and more only for a single huge entry.
@@ -26,6 +23,7 @@ export async function encodeLogPiece(
   clusterId: string,
   { firstIndex, lastIndex }: StoredLogPiece,
   entries: readonly Entry[],
+  { compress } = gzipInThreadPool,
 ): Promise<Buffer> {
   const commands = entries.filter(({ kind }) => kind === 'command');
   const about = {
@@ -52,6 +50,7 @@ export async function decodeLogPiece(
   clusterId: string,
   piece: StoredLogPiece,
   stored: Buffer,
+  { decompress } = gzipInThreadPool,
 ): Promise<readonly Entry[]> {
   const path = logPath(piece);
   const bytes = await decompress(stored, { maxOutputLength: pieceBytesMax }).catch(

@@ -1,5 +1,6 @@
-import { mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { realClock } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
 import { damagedError, incompleteError } from '../errors.ts';
 import { readCatalog } from '../format/catalog.ts';
@@ -15,12 +16,20 @@ import { readProgress } from '../format/progress.ts';
 import type { Progress } from '../format/progress.ts';
 import { sha256 } from '../format/digest.ts';
 import type { BackupTarget } from '../target/backup-target.ts';
+import { privateFiles } from './local-files.ts';
+import type { LocalFiles } from './local-files.ts';
 import { prefetch } from './prefetch.ts';
 
 /** A checkpoint and the log that follows it without a gap. */
 export interface RestorePlan {
   readonly checkpoint: StoredCheckpoint;
   readonly log: readonly StoredLogPiece[];
+}
+
+/** The parts of the outside world that a reader uses besides the target. */
+export interface ReaderWorld {
+  readonly disk: LocalFiles;
+  readonly clock: Clock;
 }
 
 /** Reads a backup and checks everything it reads. */
@@ -30,13 +39,16 @@ export class BackupReader {
   readonly catalog: Catalog;
   /** Null when the backup does not say up to which moment it is complete. */
   readonly progress: Progress | null;
+  readonly #world: ReaderWorld;
 
   private constructor(
     target: BackupTarget,
     clusterId: string,
     catalog: Catalog,
     progress: Progress | null,
+    world: ReaderWorld,
   ) {
+    this.#world = world;
     this.target = target;
     this.clusterId = clusterId;
     this.catalog = catalog;
@@ -44,7 +56,10 @@ export class BackupReader {
   }
 
   /** @throws StorageError `KIWI_BACKUP_INCOMPLETE` when there is nothing to restore */
-  static async open(target: BackupTarget): Promise<BackupReader> {
+  static async open(
+    target: BackupTarget,
+    world: ReaderWorld = { disk: privateFiles, clock: realClock },
+  ): Promise<BackupReader> {
     const clusterId = await readOwner(target);
     if (clusterId === null) throw incompleteError(`There is no backup in ${target.name}.`);
     // The cluster may still be copying, and the catalog must have all that the progress promises.
@@ -55,7 +70,7 @@ export class BackupReader {
         `The backup in ${target.name} has no checkpoint yet, so nothing can be restored.`,
       );
     }
-    return new BackupReader(target, clusterId, catalog, progress);
+    return new BackupReader(target, clusterId, catalog, progress, world);
   }
 
   /** The newest checkpoint that `isEarlyEnough`, with the log after it. Null if there is none. */
@@ -80,7 +95,12 @@ export class BackupReader {
 
   /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
   async entriesOf(piece: StoredLogPiece): Promise<readonly Entry[]> {
-    return decodeLogPiece(this.clusterId, piece, await this.#read(logPath(piece)));
+    return decodeLogPiece(
+      this.clusterId,
+      piece,
+      await this.#read(logPath(piece)),
+      this.target.gzip,
+    );
   }
 
   /**
@@ -94,7 +114,7 @@ export class BackupReader {
     onBytes: (bytes: number) => void = () => undefined,
   ): Promise<void> {
     const bytes = await this.#read(checkpointPath(checkpoint));
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await this.#world.disk.createDirectory(directory);
     for (const file of decodeCheckpointRecord(this.clusterId, checkpoint, bytes).files) {
       await this.#fetchFile(file, join(directory, file.name), onBytes);
     }
@@ -105,14 +125,14 @@ export class BackupReader {
     path: string,
     onBytes: (bytes: number) => void,
   ): Promise<void> {
-    const file = await open(path, 'wx', 0o600);
+    const file = await this.#world.disk.create(path);
     try {
       let written = 0;
       for await (const [piece, data] of prefetch(pieces, (one) => this.#read(dataPath(one)))) {
-        if ((await sha256(data)) !== piece) {
+        if ((await sha256(data, this.#world.clock)) !== piece) {
           throw damagedError(dataPath(piece), 'does not match its checksum');
         }
-        await file.appendFile(data);
+        await file.write(data);
         written += data.length;
         onBytes(data.length);
       }

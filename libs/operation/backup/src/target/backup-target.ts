@@ -1,3 +1,5 @@
+import type { Gzip } from '../format/gzip.ts';
+
 /** `readable` leaves out the files that a store has moved to an archive. */
 export type Listing = 'all' | 'readable';
 
@@ -8,6 +10,8 @@ export type Listing = 'all' | 'readable';
 export interface BackupTarget {
   /** The name of the target in messages. It contains no credentials. */
   readonly name: string;
+  /** A target in virtual time brings its own, because the default uses the thread pool. */
+  readonly gzip?: Gzip | undefined;
   /** Null when there is no such file. */
   read(path: string): Promise<Buffer | null>;
   /** Creates or replaces a file, completely or not at all. Resolves when it is durable. */

@@ -24,6 +24,7 @@ export function shardTarget(target: BackupTarget, index: number, count: number):
   const folder = count === 1 ? '' : `shard-${index}/`;
   return {
     name: count === 1 ? target.name : `${target.name}/shard-${index}`,
+    gzip: target.gzip,
     read: (path) => target.read(folder + path),
     list: (path, listing) => target.list(folder + path, listing),
     remove: (path) => target.remove(folder + path),

@@ -1,4 +1,5 @@
-import type { BackupTarget } from '@kiwi/backup';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { BackupTarget, Gzip } from '@kiwi/backup';
 import { StorageError } from '@kiwi/kernel';
 import type { Cancel } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
@@ -16,6 +17,11 @@ export interface StoreTrouble {
 }
 
 const healthy: StoreTrouble = { delayMs: 0, refusals: 0, lostReplies: 0 };
+
+const gzip: Gzip = {
+  compress: async (bytes, options) => gzipSync(bytes, options),
+  decompress: async (bytes, options) => gunzipSync(bytes, options),
+};
 
 /** An object store that all machines reach. A request takes effect even if its sender has died. */
 export class SimulatedBackupStore {
@@ -42,6 +48,7 @@ export class SimulatedBackupStore {
         this.#request(loop, name, what, work);
       return {
         name,
+        gzip,
         read: (path) =>
           request(`read ${path}`, () => {
             const found = this.#objects.get(`${name}/${path}`);

@@ -1,0 +1,199 @@
+import type { Cancel } from '@kiwi/kernel';
+import type { Network } from '@kiwi/listener';
+import { encodeCommand, ReplyDecoder } from '@kiwi/resp-protocol';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import type { Stage } from '../run/stage.ts';
+import { Violation } from '../run/violation.ts';
+import { describeCommand, describeOutcome, describeReply } from './call.ts';
+import type { Call, Command } from './call.ts';
+import { lost, outcomeOf } from './outcome.ts';
+import type { Outcome } from './outcome.ts';
+
+export interface SendOptions {
+  /** The errors that belong to the command, such as `/^NOSCRIPT/`. They count as replies. */
+  readonly expected?: RegExp;
+  /** How long the client waits for the next bytes before it hangs up. It may be infinite. */
+  readonly patienceMs?: number;
+}
+
+export interface ConnectionListener {
+  /** Gets the pushes of RESP3, and the messages of a subscriber in RESP2. */
+  readonly onPush?: (items: readonly PlainReply[], connection: Connection) => void;
+  readonly onClose?: (connection: Connection) => void;
+}
+
+interface Pending {
+  readonly options: SendOptions;
+  readonly command: Command;
+  readonly end: (outcome: Outcome) => void;
+}
+
+const defaultPatienceMs = 45_000;
+const messageKinds = new Set<PlainReply>(['message', 'pmessage', 'smessage']);
+const confirmation = /^[ps]?(un)?subscribe$/;
+
+/**
+ * One connection of a client. A subscription must name one channel, so that it has one reply. A
+ * reply that breaks the protocol or docs/errors.md ends the run with a violation.
+ */
+export class Connection {
+  readonly name: string;
+  readonly address: string;
+  readonly #stage: Stage;
+  readonly #listener: ConnectionListener;
+  readonly #socket: ReturnType<Network['connect']>;
+  readonly #decoder = new ReplyDecoder();
+  readonly #pending: Pending[] = [];
+  #sent = 0;
+  #isOpen = true;
+  #isSubscriber = false;
+  #isReading = true;
+  #stopWaiting: Cancel | null = null;
+
+  constructor(
+    stage: Stage,
+    network: Pick<Network, 'connect'>,
+    name: string,
+    address: string,
+    listener: ConnectionListener,
+  ) {
+    this.name = name;
+    this.address = address;
+    this.#stage = stage;
+    this.#listener = listener;
+    const [host = '', port] = address.split(':');
+    this.#socket = network.connect({ host, port: Number(port), tls: null });
+    this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk));
+    this.#socket.on('error', (error) => this.close(error.message));
+    this.#socket.on('end', () => this.close('the node closed the connection'));
+    this.#socket.on('close', () => this.close('the connection was closed'));
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Writes the commands at once, without waiting for earlier replies. No promise rejects. */
+  pipeline(commands: readonly Command[], options: SendOptions = {}): Promise<Call>[] {
+    const calls = commands.map((command) => this.#begin(command, options));
+    if (this.isOpen) {
+      this.#socket.write(Buffer.concat(commands.map(encodeCommand)));
+      if (this.#stopWaiting === null) this.#waitAnew();
+    }
+    return calls;
+  }
+
+  send(command: Command, options: SendOptions = {}): Promise<Call> {
+    return this.pipeline([command], options)[0] as Promise<Call>;
+  }
+
+  /** Leaves the replies in the buffers of the network and of the node. */
+  stopReading(): void {
+    this.#isReading = false;
+    this.#socket.pause();
+    this.#waitAnew();
+  }
+
+  resumeReading(): void {
+    if (!this.isOpen) return;
+    this.#isReading = true;
+    this.#socket.resume();
+    this.#waitAnew();
+  }
+
+  /** Hangs up. The commands in flight have an unknown outcome. */
+  close(reason = 'the client hung up'): void {
+    if (!this.isOpen) return;
+    this.#socket.destroy();
+    this.#end(reason);
+  }
+
+  /** Forgets the connection without a word, so the node takes it for open. */
+  vanish(): void {
+    if (!this.isOpen) return;
+    this.#socket.pause();
+    this.#end('the client vanished');
+  }
+
+  #begin(command: Command, options: SendOptions): Promise<Call> {
+    const { scheduler, isTracing } = this.#stage;
+    const sent = { connection: this.name, sequence: this.#sent++, command, sentMs: scheduler.now };
+    if (isTracing) this.#stage.note(this.name, `> ${describeCommand(command)}`);
+    this.#isSubscriber ||= /^[PS]?SUBSCRIBE$/i.test(command[0] ?? '');
+    return new Promise((resolve) => {
+      const end = (outcome: Outcome): void => {
+        if (isTracing) {
+          const text = `${describeCommand(command)} -> ${describeOutcome(outcome)}`;
+          this.#stage.note(this.name, `< ${text}`);
+        }
+        resolve({ ...sent, endedMs: scheduler.now, outcome });
+      };
+      if (this.isOpen) this.#pending.push({ command, options, end });
+      else end({ kind: 'refused', reason: 'the connection had ended' });
+    });
+  }
+
+  #receive(chunk: Buffer): void {
+    this.#decoder.feed(chunk);
+    try {
+      while (this.isOpen) {
+        const reply = this.#decoder.next();
+        if (reply === null) break;
+        this.#take(plainReply(reply), reply.type === 'push');
+      }
+    } catch (error) {
+      const isViolation = error instanceof Violation;
+      this.#stage.scheduler.abort(isViolation ? error : this.#violation('protocol', String(error)));
+    }
+    this.#waitAnew();
+  }
+
+  #take(value: PlainReply, isPush: boolean): void {
+    const items = Array.isArray(value) ? (value as PlainReply[]) : [];
+    const [kind = null] = items;
+    const isConfirmation = typeof kind === 'string' && confirmation.test(kind);
+    if (isPush ? !isConfirmation : this.#isSubscriber && messageKinds.has(kind)) {
+      this.#stage.note(this.name, `< push ${describeReply(value)}`);
+      this.#listener.onPush?.(items, this);
+      return;
+    }
+    const pending = this.#pending.shift();
+    if (pending === undefined) {
+      throw this.#violation('protocol', `nothing asked for ${describeReply(value)}`);
+    }
+    const outcome = outcomeOf(value, pending.options.expected);
+    if (outcome === null) {
+      const text = `${describeCommand(pending.command)} got ${describeReply(value)}`;
+      throw this.#violation('errors', text);
+    }
+    if (outcome.kind !== 'reply') {
+      this.#stage.reached(`reply ${outcome.reason.replace(/\d+/g, 'N').slice(0, 60)}`);
+    }
+    pending.end(outcome);
+  }
+
+  #waitAnew(): void {
+    this.#stopWaiting?.();
+    this.#stopWaiting = null;
+    const [oldest] = this.#pending;
+    if (oldest === undefined || !this.#isReading) return;
+    const { patienceMs = defaultPatienceMs } = oldest.options;
+    if (patienceMs === Infinity) return;
+    this.#stopWaiting = this.#stage.scheduler.after(patienceMs, () =>
+      this.close(`no reply within ${Math.round(patienceMs)} ms`),
+    );
+  }
+
+  #end(reason: string): void {
+    this.#isOpen = false;
+    this.#stopWaiting?.();
+    this.#stage.note(this.name, `closed: ${reason}`);
+    for (const { end } of this.#pending.splice(0)) end(lost(reason));
+    this.#listener.onClose?.(this);
+  }
+
+  #violation(promise: string, evidence: string): Violation {
+    return new Violation(promise, `${this.name} at ${this.address}: ${evidence}`);
+  }
+}

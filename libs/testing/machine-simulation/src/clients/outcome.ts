@@ -1,0 +1,52 @@
+import { ErrorReply } from '@kiwi/resp-protocol/testing';
+import type { PlainReply } from '@kiwi/resp-protocol/testing';
+
+/** What a client knows about one of its commands. */
+export type Outcome =
+  | { readonly kind: 'reply'; readonly value: PlainReply }
+  /** The command was not executed, and never will be. */
+  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'unknown'; readonly reason: string; readonly before: Bound };
+
+/**
+ * What a command with an unknown outcome precedes, if it takes effect. `its reply` means that it
+ * has taken effect. The others mean the later commands or writes of its connection for its shard.
+ */
+export type Bound = 'its reply' | 'later commands' | 'later writes';
+
+/** The errors that a fault may cause at any command, and that mean "not executed". */
+const refusals = [
+  /^CLUSTERDOWN /,
+  /^LOADING /,
+  /^MISCONF Kiwi cannot write to its disk/,
+  /^BUSY Redis is busy running a script/,
+  /^MOVED \d+ /,
+  /^UNBLOCKED this node is shutting down/,
+  /^ERR This command needs every member of the cluster/,
+];
+const discardedBecause = 'EXECABORT Transaction discarded because of: ';
+
+/**
+ * Reads a reply as docs/errors.md describes it. It returns null for an error that neither a fault
+ * nor `expected` explains.
+ */
+export function outcomeOf(value: PlainReply, expected?: RegExp): Outcome | null {
+  if (!(value instanceof ErrorReply)) return { kind: 'reply', value };
+  const reason = value.line;
+  if (reason.startsWith('INDETERMINATE ')) {
+    return { kind: 'unknown', reason, before: boundOf(reason) };
+  }
+  const cause = reason.replace(discardedBecause, '');
+  if (refusals.some((refusal) => refusal.test(cause))) return { kind: 'refused', reason };
+  return expected?.test(reason) === true ? { kind: 'reply', value } : null;
+}
+
+/** The outcome of a command whose connection ended before the reply. */
+export function lost(reason: string): Outcome {
+  return { kind: 'unknown', reason, before: 'later writes' };
+}
+
+function boundOf(reason: string): Bound {
+  if (reason.includes('The command took effect')) return 'its reply';
+  return /shard|machine that was lost/.test(reason) ? 'later commands' : 'later writes';
+}

@@ -20,11 +20,16 @@ export class ClientGroup {
   readonly #loops: Promise<void>[] = [];
   /** Ends the pauses when the group stops. */
   readonly #sleepers = new Set<() => void>();
+  /** Ends the pauses between turns, also at a stir. */
+  readonly #thinkers = new Set<() => void>();
   #isStopping = false;
 
   constructor(stage: Stage, name: string) {
     this.#stage = stage;
     this.#name = name;
+    stage.onStir(() => {
+      for (const wake of this.#thinkers) if (stage.random.chance(0.7)) wake();
+    });
   }
 
   get operations(): number {
@@ -44,22 +49,14 @@ export class ClientGroup {
   }
 
   /** Waits for this long, but not beyond the stop of the group. */
-  async sleep(delayMs: number): Promise<void> {
-    if (this.#isStopping) return;
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        this.#sleepers.delete(wake);
-        resolve();
-      };
-      this.#sleepers.add(wake);
-      this.#stage.scheduler.after(delayMs, wake);
-    });
+  sleep(delayMs: number): Promise<void> {
+    return this.#wait(delayMs, this.#sleepers);
   }
 
   /** Lets each client finish its turn, and hang up. */
   async stop(): Promise<void> {
     this.#isStopping = true;
-    for (const wake of this.#sleepers) wake();
+    for (const wake of [...this.#sleepers, ...this.#thinkers]) wake();
     await Promise.all(this.#loops);
   }
 
@@ -68,9 +65,7 @@ export class ClientGroup {
     const isUnreliable = random.chance(0.3);
     for (;;) {
       // Turns come in bursts, so that they meet each other, and faults meet them in flight.
-      await this.sleep(
-        random.chance(0.5) ? random.exponential(2) : random.exponential(2 * thinkMs),
-      );
+      await this.#wait(random.exponential(random.chance(0.6) ? 2 : 2 * thinkMs), this.#thinkers);
       if (this.#isStopping) break;
       const connection = await client.connect();
       if (!connection.isOpen) continue;
@@ -79,6 +74,18 @@ export class ClientGroup {
       if (random.chance(0.02)) client.close();
     }
     client.close();
+  }
+
+  async #wait(delayMs: number, wakers: Set<() => void>): Promise<void> {
+    if (this.#isStopping) return;
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        wakers.delete(wake);
+        resolve();
+      };
+      wakers.add(wake);
+      this.#stage.scheduler.after(delayMs, wake);
+    });
   }
 
   async #causeMishap(connection: Connection): Promise<void> {

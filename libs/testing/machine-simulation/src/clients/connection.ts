@@ -3,6 +3,7 @@ import type { Network } from '@kiwi/listener';
 import { encodeCommand, ReplyDecoder } from '@kiwi/resp-protocol';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import type { SimulatedSocket } from '../network/simulated-socket.ts';
 import type { Stage } from '../run/stage.ts';
 import { Violation } from '../run/violation.ts';
 import { describeCommand, describeOutcome, describeReply } from './call.ts';
@@ -42,7 +43,7 @@ export class Connection {
   readonly address: string;
   readonly #stage: Stage;
   readonly #listener: ConnectionListener;
-  readonly #socket: ReturnType<Network['connect']>;
+  readonly #socket: SimulatedSocket;
   readonly #decoder = new ReplyDecoder();
   readonly #pending: Pending[] = [];
   #sent = 0;
@@ -63,7 +64,7 @@ export class Connection {
     this.#stage = stage;
     this.#listener = listener;
     const [host = '', port] = address.split(':');
-    this.#socket = network.connect({ host, port: Number(port), tls: null });
+    this.#socket = network.connect({ host, port: Number(port), tls: null }) as SimulatedSocket;
     this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     this.#socket.on('error', (error) => this.close(error.message));
     this.#socket.on('end', () => this.close('the node closed the connection'));
@@ -112,7 +113,7 @@ export class Connection {
   /** Forgets the connection without a word, so the node takes it for open. */
   vanish(): void {
     if (!this.isOpen) return;
-    this.#socket.pause();
+    this.#socket.tcp.vanish();
     this.#end('the client vanished');
   }
 

@@ -1,4 +1,21 @@
+import { counters } from './data/counters.ts';
+import { largeValues } from './data/large-values.ts';
+import { lists } from './data/lists.ts';
+import { pipelines } from './data/pipelines.ts';
+import { registers } from './data/registers.ts';
+import { scripts } from './data/scripts.ts';
+import { transactions } from './data/transactions.ts';
+import { transfers } from './data/transfers.ts';
 import type { Workload } from './workload.ts';
 
 /** Every workload. Each seed draws its own from these. */
-export const allWorkloads: readonly Workload[] = [];
+export const allWorkloads: readonly Workload[] = [
+  counters,
+  largeValues,
+  lists,
+  pipelines,
+  registers,
+  scripts,
+  transactions,
+  transfers,
+];

@@ -1,0 +1,87 @@
+import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import type { KeyHistory } from '../../checks/key-histories.ts';
+import { accountsModel } from '../../checks/models/accounts.ts';
+import { describeCall, replyOf } from '../../clients/call.ts';
+import type { Call } from '../../clients/call.ts';
+import { demanded } from '../../clients/simulated-client.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import { Violation } from '../../run/violation.ts';
+import { dataWorkload } from './data-workload.ts';
+import type { Shared } from './data-workload.ts';
+
+/** Transfers between accounts under WATCH. No update may be lost, and the sum stays zero. */
+export const transfers = dataWorkload({
+  name: 'transfers',
+  model: accountsModel,
+  usesPerKey: 40,
+
+  turn: (shared) => (client) =>
+    (shared.random.chance(0.7) ? transfer : audit)(client, shared.keys.pick(), shared),
+
+  async probe(client, key) {
+    await client.demand(['WATCH', key]);
+    const exec = await client.transaction([['SET', key, 'a']]);
+    if (demanded(exec) === null) throw new Violation('liveness', describeCall(exec));
+  },
+
+  readAll: (client, tag) => client.insist(['MGET', ...accountsOf(tag)]),
+
+  check({ calls }) {
+    for (const call of calls) {
+      const values = replyOf(call);
+      if (call.command[0] !== 'MGET' || !Array.isArray(values) || values.length < 3) continue;
+      if (values.map(balanceOf).reduce((sum, balance) => sum + balance) !== 0) {
+        throw new Violation('atomicity', `the sum is not zero: ${describeCall(call)}`);
+      }
+    }
+  },
+});
+
+async function transfer(client: SimulatedClient, history: KeyHistory, shared: Shared) {
+  const { stage, random, unique } = shared;
+  const [from = '', to = ''] = random.shuffled(accountsOf(history.key));
+  const { connection } = client;
+  const [watch, read] = (await client.pipeline([
+    ['WATCH', from, to],
+    ['MGET', from, to],
+  ])) as [Call, Call];
+  history.calls.push(read);
+  if (random.chance(0.3)) await stage.scheduler.sleep(random.exponential(stage.plan.thinkMs));
+  const values = replyOf(read) as (string | null)[] | undefined;
+  // A watch ends with its connection.
+  if (replyOf(watch) === undefined || values === undefined || client.connection !== connection) {
+    return client.close();
+  }
+  const [oldFrom, oldTo] = [values[0] ?? '', values[1] ?? ''];
+  const amount = random.integer(1, 9);
+  const newFrom = `${balanceOf(oldFrom) - amount}/${unique()}`;
+  const newTo = `${balanceOf(oldTo) + amount}/${unique()}`;
+  const exec = await client.transaction([
+    ['SET', from, newFrom],
+    ['SET', to, newTo],
+  ]);
+  const command = ['TRANSFER', from, oldFrom, newFrom, to, oldTo, newTo];
+  // The loss of the member that watches also makes EXEC return null, so that needs no conflict.
+  const isAborted = replyOf(exec) === null;
+  stage.reached(isAborted ? 'a transaction is aborted' : 'a transaction is not aborted');
+  const outcome = isAborted ? ({ kind: 'refused', reason: 'null' } as const) : exec.outcome;
+  history.calls.push({ ...exec, command, outcome });
+}
+
+async function audit(client: SimulatedClient, history: KeyHistory, { random }: Shared) {
+  const accounts = accountsOf(history.key);
+  const command = ['MGET', ...accounts];
+  const call = await (random.chance(0.5)
+    ? client.send(command)
+    : client.transaction(accounts.map((account) => ['GET', account])));
+  history.calls.push({ ...call, command });
+}
+
+function accountsOf(tag: string): string[] {
+  return ['a', 'b', 'c'].map((name) => `{${tag}}${name}`);
+}
+
+/** A value is a balance and a unique text, such as `-7/v12`. */
+function balanceOf(value: PlainReply): number {
+  return typeof value === 'string' ? Number(value.split('/')[0]) : 0;
+}

@@ -105,12 +105,13 @@ function settingsOf(shape: Shape): Settings {
 
 /** Small limits make a short run take the paths that need gigabytes in production. */
 function drawLimits(random: SeededRandom): Settings {
+  const entryBytesMax = random.pick(['1kb', '16kb', '1mb']);
   return {
     'checkpoint-log-bytes': random.pick(['2kb', '8kb', '32kb', '64mb']),
     'checkpoint-trailing-bytes': random.pick(['0', '1kb', '16kb', '16mb']),
     'checkpoint-interval-ms': random.pick(['5s', '5min', '5min']),
-    'raft-entry-bytes-max': random.pick(['1kb', '16kb', '1mb']),
-    'raft-inflight-bytes-max': random.pick(['16kb', '16mb']),
+    'raft-entry-bytes-max': entryBytesMax,
+    'raft-inflight-bytes-max': random.pick([entryBytesMax, '16mb']),
     'raft-trailing-peers': random.chance(0.8),
     'backup-interval-ms': random.pick(['1s', '5s']),
   };

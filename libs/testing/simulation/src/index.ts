@@ -24,3 +24,5 @@ export type { SeedOptions, SeedReport } from './swarm/run-seed.ts';
 export { drawPlan } from './swarm/plan.ts';
 export type { NemesisPlan, SimulationPlan, WorkloadPlan } from './swarm/plan.ts';
 export { firstSeedOf, wholeNumber } from './soak/soak-options.ts';
+export { editedFiles } from './mutants/edit.ts';
+export type { Edit } from './mutants/edit.ts';

@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
+import { editedFiles } from './edit.ts';
 import type { Mutant } from './mutant.ts';
 
 /** The same path works from `src` and from `dist`. */
@@ -38,17 +39,8 @@ export function buildMutant(mutant: Mutant, folder: string): URL {
  *
  * @throws Error if an edit does not match exactly one place in the source
  */
-export function mutatedFiles({ name, edits }: Mutant): ReadonlyMap<string, string> {
-  const texts = new Map<string, string>();
-  for (const { file, find, replace } of edits) {
-    const text = texts.get(file) ?? readFileSync(join(raftCore, 'src/core', file), 'utf8');
-    const parts = text.split(find);
-    if (parts.length !== 2) {
-      throw new Error(`${name}: ${file} holds the text ${parts.length - 1} times: ${find}`);
-    }
-    texts.set(file, parts.join(replace));
-  }
-  return texts;
+export function mutatedFiles(mutant: Mutant): ReadonlyMap<string, string> {
+  return editedFiles(join(raftCore, 'src/core'), mutant);
 }
 
 function compile(folder: string): void {

@@ -1,4 +1,5 @@
-import type { Edit, Mutant } from './mutant.ts';
+import type { Edit } from './edit.ts';
+import type { Mutant } from './mutant.ts';
 
 const inLease = (find: string, replace: string): readonly Edit[] => [
   { file: 'leader-lease.ts', find, replace },

@@ -1,10 +1,4 @@
-/** An edit of the source. `find` must occur exactly once. */
-export interface Edit {
-  /** Relative to `libs/raft/raft-core/src/core`. */
-  readonly file: string;
-  readonly find: string;
-  readonly replace: string;
-}
+import type { Edit } from './edit.ts';
 
 /** A bug that occurred in some Raft implementation, put into ours on purpose. */
 export interface Mutant {
@@ -14,6 +8,7 @@ export interface Mutant {
    * paper.
    */
   readonly origin: string;
+  /** Their files are relative to `libs/raft/raft-core/src/core`. */
   readonly edits: readonly Edit[];
   /**
    * The spec in raft-core's `src` that must find the bug. It is set if no simulation run can

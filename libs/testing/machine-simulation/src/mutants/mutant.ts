@@ -1,0 +1,22 @@
+import { fileURLToPath } from 'node:url';
+import { editedFiles } from '@kiwi/simulation';
+import type { Edit } from '@kiwi/simulation';
+
+/** The same path works from `src` and from `dist`. */
+export const workspace = fileURLToPath(new URL('../../../../../', import.meta.url));
+
+/** A mistake that is put into the shipped code on purpose. The simulation must find it. */
+export interface Mutant {
+  readonly name: string;
+  /** What goes wrong, in one sentence. */
+  readonly mistake: string;
+  /** Their files are TypeScript sources, relative to the workspace. Types are not checked. */
+  readonly edits: readonly Edit[];
+  /** A seed that has found it. The hunt tries it first, but a change to the code may outdate it. */
+  readonly seed?: number;
+}
+
+/** @throws Error if an edit does not match exactly one place in the source */
+export function mutatedSources(mutant: Mutant): ReadonlyMap<string, string> {
+  return editedFiles(workspace, mutant);
+}

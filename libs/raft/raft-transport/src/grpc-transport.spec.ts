@@ -4,6 +4,7 @@ import { GrpcTransport } from './grpc-transport.ts';
 import {
   appendOf,
   LocalTransports,
+  patientTiming,
   pause,
   until,
   untilConnected,
@@ -116,7 +117,7 @@ describe('GrpcTransport', () => {
 
   test('delivers a message of 32 MiB, and drops one beyond the limit', async () => {
     const limits = { messageBytesMax: 32 * mebibyte };
-    const [a, b] = await local.startConnected(['a', 'b'], { limits });
+    const [a, b] = await local.startConnected(['a', 'b'], { limits, timing: patientTiming });
     a?.transport.send('b', appendOf(1, Buffer.alloc(33 * mebibyte)));
     await until(() => a?.handler.unreachable.length === 1, 'the report of the dropped message');
     a?.transport.send('b', appendOf(2, Buffer.alloc(32 * mebibyte, 'x')));
@@ -132,7 +133,7 @@ describe('GrpcTransport', () => {
   });
 
   test('does not delay control messages behind 50 MiB of data', async () => {
-    const [a, b] = await local.startConnected(['a', 'b']);
+    const [a, b] = await local.startConnected(['a', 'b'], { timing: patientTiming });
     const data = Buffer.alloc(mebibyte);
     for (let i = 1; i <= 50; i++) a?.transport.send('b', appendOf(i, data));
     a?.transport.send('b', { type: 'heartbeat', term: 1, commitIndex: 0, round: 1 });

@@ -4,17 +4,22 @@ import { ChildNode } from './testing/child-node.ts';
 import {
   appendOf,
   LocalTransports,
+  patientTiming,
   pause,
   until,
   untilConnected,
 } from './testing/local-transports.ts';
 import type { LocalNode } from './testing/local-transports.ts';
+import type { TransportTiming } from './transport-options.ts';
 
 const local = new LocalTransports();
 const children: ChildNode[] = [];
 
-async function startChild(id: string, port = 0): Promise<ChildNode> {
-  const child = new ChildNode(id, port);
+async function startChild(
+  id: string,
+  timing: Partial<TransportTiming> = patientTiming,
+): Promise<ChildNode> {
+  const child = new ChildNode(id, 0, { timing });
   children.push(child);
   return child.untilListening();
 }
@@ -49,27 +54,27 @@ describe('a peer in its own process', () => {
   });
 
   test('is reported closed when only its own connection to this node existed', async () => {
-    const node = await local.start('a');
+    const node = await local.start('a', { clock: new ManualClock() });
     const child = await startChild('b');
     child.order({ setPeers: [{ id: 'a', address: node.address }] });
     await until(() => child.events.includes('connected'), 'the child to be connected');
     child.signal('SIGKILL');
-    await until(() => node.handler.closed.length > 0, 'the report', 1000);
+    await until(() => node.handler.closed.length > 0, 'the report');
     expect(node.handler.closed).toEqual(['b']);
   });
 
   test('is reported closed when only the connection of this node existed', async () => {
-    const node = await local.start('a');
+    const node = await local.start('a', { clock: new ManualClock() });
     const child = await startChild('b');
     node.transport.setPeers([{ id: 'b', address: child.address }]);
     await untilConnected(node.transport);
     child.signal('SIGKILL');
-    await until(() => node.handler.closed.length > 0, 'the report', 1000);
+    await until(() => node.handler.closed.length > 0, 'the report');
     expect(node.handler.closed).toEqual(['b']);
   });
 
   test('is reported closed when it stops in order', async () => {
-    const node = await local.start('a');
+    const node = await local.start('a', { timing: patientTiming });
     const child = await startChild('b');
     await connectBoth(node, child);
     await child.stop();
@@ -87,7 +92,7 @@ describe('a peer in its own process', () => {
     node.transport.onPeerState((_peer, state) => states.push(state));
     await child.kill();
     await until(() => states.length === 1, 'the disconnection');
-    const reborn = new ChildNode('b', child.port);
+    const reborn = new ChildNode('b', child.port, { timing: patientTiming });
     children.push(reborn);
     await reborn.untilListening();
     reborn.order({ setPeers: [{ id: 'a', address: node.address }] });
@@ -105,7 +110,7 @@ describe('a peer in its own process', () => {
       limits: { queueBytesMax },
       timing: { pingIntervalMs: 50, silenceMaxMs: 500 },
     });
-    const child = await startChild('b');
+    const child = await startChild('b', {});
     await connectBoth(node, child);
     child.signal('SIGSTOP');
     const payload = Buffer.alloc(mebibyte);

@@ -226,7 +226,7 @@ describe('replicas of a cluster', () => {
     const startedMs = cluster.clock.now();
     expect(await client.answers()).toBe(':1\r\n');
     expect(cluster.clock.now() - startedMs).toBeLessThan(1_000);
-  }, 30_000);
+  });
 
   it('continue when a peer sends an unknown message', async () => {
     await start(3);
@@ -264,7 +264,7 @@ describe('replicas of a cluster', () => {
     await load;
     const total = await clients[0]?.run('GET', 'n');
     expect(total).toBe(`$${String(sent).length}\r\n${sent}\r\n`);
-  }, 30_000);
+  });
 
   it('report an operation as not executed or unknown when there is no majority', async () => {
     await start(3, { requestTimeoutMs: 400 });
@@ -280,5 +280,5 @@ describe('replicas of a cluster', () => {
     );
     while (leader.replica.isLeader) await cluster.sleep(10);
     expect(await client.run('SET', 'a', '3')).toMatch(/^-CLUSTERDOWN /);
-  }, 30_000);
+  });
 });

@@ -15,7 +15,7 @@ afterEach(async () => {
 describe('a peer whose event loop is blocked by a computation', () => {
   it('stays connected and gives signs, which nobody else can give, until it is stopped', async () => {
     const node = await local.start('a', { timing: { pingIntervalMs: 50, silenceMaxMs: 1_500 } });
-    child = new ChildNode('b', 0, { busyTimeoutMs: 60_000 });
+    child = new ChildNode('b', 0, { busyTimeoutMs: 60_000, timing: { pingIntervalMs: 50 } });
     await child.untilListening();
     child.order({ setPeers: [{ id: 'a', address: node.address }] });
     await until(() => child.events.includes('connected'), 'the child to be connected');
@@ -29,7 +29,7 @@ describe('a peer whose event loop is blocked by a computation', () => {
     child.order({ computeMs: 60_000 });
     const signs = node.handler.busy.length;
     // They take longer than the permitted silence.
-    await until(() => node.handler.busy.length > signs + 30, 'the signs', 20_000);
+    await until(() => node.handler.busy.length > signs + 30, 'the signs');
     expect(new Set(node.handler.busy)).toEqual(new Set(['b']));
     expect(states).toEqual([]);
 

@@ -1,6 +1,11 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { GrpcTransportOptions, MemberSecrets } from '../transport-options.ts';
-import { LocalTransports, pause, until, untilConnected } from '../testing/local-transports.ts';
+import {
+  LocalTransports,
+  patientTiming,
+  until,
+  untilConnected,
+} from '../testing/local-transports.ts';
 import type { LocalNode } from '../testing/local-transports.ts';
 import { Stranger } from '../testing/stranger.ts';
 import { helloTo } from './greeting.ts';
@@ -145,12 +150,15 @@ describe('a stranger', () => {
   });
 
   test('cannot shut members out with unfinished handshakes', async () => {
-    const [a, b] = [await local.start('a', knows('one')), await local.start('b', knows('one'))];
+    // No handshake runs out of time, so the strangers keep every place until they are displaced.
+    const options = { ...knows('one'), timing: patientTiming };
+    const [a, b] = [await local.start('a', options), await local.start('b', options)];
     for (let i = 0; i < 300; i++) strangerTo(b);
-    await pause(50);
+    const refused = () => strangers.filter(({ status }) => status !== null).length;
+    await until(() => refused() === 300 - 256, 'all places to be taken');
     a.transport.setPeers([b]);
     await untilConnected(a.transport);
-    const refused = strangers.filter(({ status }) => status !== null);
-    expect(refused.length).toBeGreaterThan(40);
+    await until(() => refused() > 300 - 256, 'a stranger to make room');
+    expect(a.transport.status.peers[0]?.state).toBe('connected');
   });
 });

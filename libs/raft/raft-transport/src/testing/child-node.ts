@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import type { NodeId } from '@kiwi/raft-core';
 import { until } from './local-transports.ts';
-import type { ChildOrder, ChildReport } from './transport-child.ts';
+import type { ChildOptions, ChildOrder, ChildReport } from './transport-child.ts';
 
 /** A transport in its own process, for specs that kill it. */
 export class ChildNode {
@@ -13,11 +13,11 @@ export class ChildNode {
   readonly #process: ChildProcess;
   #port = 0;
 
-  constructor(id: NodeId, port = 0, { busyTimeoutMs = 0 } = {}) {
+  constructor(id: NodeId, port = 0, options: ChildOptions = {}) {
     this.id = id;
     const program = fileURLToPath(new URL('./transport-child.ts', import.meta.url));
     const hooks = new URL('./typescript-hooks.mjs', import.meta.url).href;
-    this.#process = fork(program, [id, String(port), String(busyTimeoutMs)], {
+    this.#process = fork(program, [id, String(port), JSON.stringify(options)], {
       execArgv: ['--conditions=@kiwi/source', '--no-warnings', '--import', hooks],
       env: { ...process.env, NODE_OPTIONS: '' },
     });
@@ -36,8 +36,7 @@ export class ChildNode {
   }
 
   async untilListening(): Promise<this> {
-    // The child compiles its sources first. The limit only ends a start that hangs.
-    await until(() => this.#port !== 0, 'the child to listen', 25_000);
+    await until(() => this.#port !== 0, 'the child to listen');
     return this;
   }
 

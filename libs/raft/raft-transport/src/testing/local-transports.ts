@@ -34,6 +34,9 @@ export interface LocalNode {
   readonly address: string;
 }
 
+/** With this timing, a slow machine causes no redial, which would lose messages and add events. */
+export const patientTiming = { dialTimeoutMs: 60_000, silenceMaxMs: 60_000 };
+
 /** Transports on the loopback for specs. Stops all of them at the end. */
 export class LocalTransports {
   readonly #nodes: LocalNode[] = [];
@@ -83,12 +86,12 @@ export function untilConnected(transport: GrpcTransport, count = 1): Promise<voi
 
 /**
  * Resolves as soon as the condition holds. Rejects after `withinMs` with a message that names the
- * condition.
+ * condition. The limit only ends a spec that hangs.
  */
 export async function until(
   condition: () => boolean,
   what: string,
-  withinMs = 5000,
+  withinMs = 25_000,
 ): Promise<void> {
   const deadline = performance.now() + withinMs;
   while (!condition()) {

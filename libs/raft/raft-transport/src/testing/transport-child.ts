@@ -1,5 +1,11 @@
 import type { NodeId } from '@kiwi/raft-core';
 import { GrpcTransport } from '../grpc-transport.ts';
+import type { TransportTiming } from '../transport-options.ts';
+
+export interface ChildOptions {
+  readonly busyTimeoutMs?: number;
+  readonly timing?: Partial<TransportTiming>;
+}
 
 /** Messages from the parent to a child of `ChildNode`. */
 export type ChildOrder =
@@ -22,15 +28,16 @@ export type ChildReport =
         | 'computed';
     };
 
-const [id = '', port = '0', busyTimeoutMs = '0'] = process.argv.slice(2);
+const [id = '', port = '0', options = '{}'] = process.argv.slice(2);
+const { busyTimeoutMs = 0, timing = {} } = JSON.parse(options) as ChildOptions;
 const report = (message: ChildReport): void => void process.send?.(message);
 
 const transport = new GrpcTransport({
   id,
   address: `127.0.0.1:${port}`,
   listen: { host: '127.0.0.1', port: Number(port) },
-  busySigns: { busyTimeoutMs: Number(busyTimeoutMs) },
-  ...(busyTimeoutMs !== '0' && { timing: { pingIntervalMs: 50 } }),
+  busySigns: { busyTimeoutMs },
+  timing,
 });
 transport.onPeerState((_peer, event) => report({ event }));
 process.on('message', (order: ChildOrder) => {

@@ -9,20 +9,18 @@ const slowSpecs = '(crash|damage|determinism|fuzz|property|random|space|suite)[^
 module.exports = {
   cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
   testEnvironment: require.resolve('./tools/jest/environment.cjs'),
+  runtime: require.resolve('./tools/jest/runtime.cjs'),
+  // Fake timers replace the real ones, and Node.js itself needs these.
+  fakeTimers: { doNotFake: ['nextTick', 'queueMicrotask'] },
+  injectGlobals: false,
   // Only ends tests that hang. Tests of speed measure the time themselves.
   testTimeout: 60_000,
-  // Import sibling libs from their TypeScript sources, never from dist/.
-  testEnvironmentOptions: { customExportConditions: ['@kiwi/source', 'node', 'node-addons'] },
-  moduleNameMapper: {
-    '^fast-check$': require.resolve('./tools/jest/seeded-fast-check.cjs'),
-    '^unseeded-fast-check$': require.resolve('fast-check'),
-  },
   testMatch: ['<rootDir>/src/**/*.spec.ts'],
   testPathIgnorePatterns: ['/node_modules/', ...(process.env.TEST_FAST ? [slowSpecs] : [])],
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
     '^.+\\.ts$': [
-      require.resolve('./tools/jest/transform.cjs'),
+      require.resolve('@swc/jest'),
       {
         swcrc: false,
         // Inline maps would triple the text that V8 scans for every spec.

@@ -1,6 +1,12 @@
 const { AsyncLocalStorage } = require('node:async_hooks');
-const { TestEnvironment } = require('jest-environment-node');
+const { ModernFakeTimers } = require('@jest/fake-timers');
+const { ModuleMocker } = require('jest-mock');
 
+/** The symbols under which jest-circus keeps the state of a spec in the global object. */
+const stateOfSpec = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RETRY_.*)$/;
+
+// Jest creates an `AsyncLocalStorage` for each spec and never disables it. Before Node.js 24, every
+// promise pays for each of them, so a worker would get slower with every spec.
 const storages = new Set();
 const { run } = AsyncLocalStorage.prototype;
 AsyncLocalStorage.prototype.run = function (...args) {
@@ -9,13 +15,46 @@ AsyncLocalStorage.prototype.run = function (...args) {
 };
 
 /**
- * Jest creates an `AsyncLocalStorage` for each spec and never disables it. Before Node.js 24, every
- * promise pays for each of them, so a worker would get slower with every spec.
+ * Runs specs with the real global object, as the product runs. In Jest's sandbox, each look-up of a
+ * global is slow, and no module outlives its spec. The teardown undoes what Jest and specs change.
  */
-module.exports = class extends TestEnvironment {
+module.exports = class {
+  global = globalThis;
+  moduleMocker = new ModuleMocker(globalThis);
+  fakeTimers = null;
+  #console = console;
+  #process = { env: process.env, exit: process.exit, exitCode: process.exitCode };
+
+  constructor({ projectConfig }) {
+    this.fakeTimersModern = new ModernFakeTimers({ config: projectConfig, global: globalThis });
+    process.env = { ...process.env };
+    // No spec needs them, and each child would parse them for longer than the rest of its start.
+    delete process.env.NODE_EXTRA_CA_CERTS;
+  }
+
+  async setup() {
+    // A commit tries the same cases in every run.
+    const { configureGlobal } = await import('fast-check');
+    configureGlobal({ seed: Number(process.env.TEST_SEED ?? 1) });
+  }
+
   async teardown() {
+    this.fakeTimersModern.dispose();
+    globalThis.console = this.#console;
+    Object.assign(process, this.#process);
+    for (const key of Object.getOwnPropertySymbols(globalThis)) {
+      if (stateOfSpec.test(key.description)) delete globalThis[key];
+    }
     for (const storage of storages) storage.disable();
     storages.clear();
-    await super.teardown();
+  }
+
+  /** Specs import the other libraries from their TypeScript sources, never from dist/. */
+  exportConditions() {
+    return ['@kiwi/source', 'node', 'node-addons'];
+  }
+
+  getVmContext() {
+    return null;
   }
 };

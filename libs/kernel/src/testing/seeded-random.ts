@@ -1,4 +1,3 @@
-/** Local copies, because Jest makes every look-up of a global slow. */
 const { floor, imul, log } = Math;
 const twoTo32 = 4294967296;
 

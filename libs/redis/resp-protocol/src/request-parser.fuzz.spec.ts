@@ -5,7 +5,6 @@ import { ProtocolError } from './protocol-error.ts';
 import { RequestParser } from './request-parser.ts';
 
 const inputs = 100_000;
-/** Local copies, because Jest makes every look-up of a global slow. */
 const { max, min } = Math;
 
 const numbers = [

@@ -1,5 +1,11 @@
+import { forwardingMutants } from './catalog/forwarding-mutants.ts';
+import { sessionMutants } from './catalog/session-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
 import type { Mutant } from './mutant.ts';
 
 /** All mutants that must be found. */
-export const allMutants: readonly Mutant[] = [waitingMutants].flat();
+export const allMutants: readonly Mutant[] = [
+  sessionMutants,
+  forwardingMutants,
+  waitingMutants,
+].flat();

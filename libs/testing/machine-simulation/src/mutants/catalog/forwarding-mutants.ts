@@ -1,0 +1,116 @@
+import type { Mutant } from '../mutant.ts';
+
+const channel = 'libs/redis/redis-server/src/shards/forwarding/shard-channel.ts';
+const receipts = 'libs/data/state-machine/src/shards/receipts.ts';
+const fences = 'libs/redis/replica/src/operations/fences.ts';
+const once = 'libs/data/state-machine/src/shards/once-command.ts';
+const router = 'libs/redis/redis-server/src/shards/routing/session-router.ts';
+
+/** Mistakes of commands that one process forwards to another. */
+export const forwardingMutants: readonly Mutant[] = [
+  {
+    name: 'retry-outlives-receipt',
+    mistake: 'A forwarded write is repeated after its receipt has been dropped.',
+    edits: [
+      {
+        file: channel,
+        find: "if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;",
+        replace:
+          "if (position < inFlight && call.kind !== 'read') {\nif (!call.isInDoubt) call.firstSentMs = nowMs;\ncall.isInDoubt = true;\n}",
+      },
+      {
+        file: receipts,
+        find: 'return serial <= serialSeen && !(isRetry && serial > 0 && nowMs - timeMs < keptMs);',
+        replace: 'return true;',
+      },
+    ],
+  },
+  {
+    name: 'late-write',
+    mistake: 'No fence stops a write that was given up, so it can follow a later one.',
+    edits: [
+      {
+        file: channel,
+        find: 'if (lastChange >= 0) this.lostWrites.leftWithGuest();',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'fence-ignored',
+    mistake: 'A fenced member sends the writes of the fenced guest again.',
+    edits: [
+      {
+        file: fences,
+        find: "else if (operation.kind === 'write' && this.covers(operation.client)) {",
+        replace: 'else if (false) {',
+      },
+    ],
+  },
+  {
+    name: 'ticket-runs-twice',
+    mistake: 'A shard runs the latest write of a sender again when it is repeated.',
+    edits: [
+      {
+        file: receipts,
+        find: 'return sequence > last[0];',
+        replace: 'return sequence >= last[0];',
+      },
+    ],
+  },
+  {
+    name: 'retry-with-new-ticket',
+    mistake: 'A repeated write gets a new ticket.',
+    edits: [
+      {
+        file: channel,
+        find: 'call.sequence ||= ++this.#lastSequence;',
+        replace: 'call.sequence = ++this.#lastSequence;',
+      },
+    ],
+  },
+  {
+    name: 'retry-without-ticket',
+    mistake: 'A write within one machine is repeated, although it has no ticket.',
+    edits: [
+      {
+        file: channel,
+        find: 'const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;',
+        replace: 'const mayRetry = !isLate;',
+      },
+    ],
+  },
+  {
+    name: 'doubt-reported-as-refusal',
+    mistake: 'A forwarded write that may have run is reported as not executed.',
+    edits: [
+      {
+        file: channel,
+        find: 'return mayRetry ? null : outcomeUnknown(this.#shard);',
+        replace: 'return mayRetry ? null : notExecuted(this.#shard);',
+      },
+    ],
+  },
+  {
+    name: 'forwarded-watch-ignored',
+    mistake: 'A transaction from another machine runs although a watched key has changed.',
+    edits: [
+      {
+        file: once,
+        find: 'if (isUnchanged) run(',
+        replace: 'if (true) run(',
+      },
+    ],
+  },
+  {
+    name: 'own-shard-overtakes-detour',
+    mistake: 'A command runs in its own process before earlier ones that were forwarded.',
+    edits: [
+      {
+        file: router,
+        find: 'return isNext ? here : later;',
+        replace: 'return here;',
+      },
+    ],
+  },
+];

@@ -1,0 +1,135 @@
+import type { Mutant } from '../mutant.ts';
+
+const features = 'libs/redis/replica/src/cluster/log-features.ts';
+const intake = 'libs/redis/replica/src/lanes/leader-intake.ts';
+const machine = 'libs/data/state-machine/src/kiwi-state-machine.ts';
+const timeOuts = 'libs/redis/replica/src/waiting/time-outs.ts';
+const batches = 'libs/redis/replica/src/batching/open-batches.ts';
+const replica = 'libs/redis/replica/src/replica.ts';
+const reads = 'libs/redis/replica/src/lanes/read-lane.ts';
+
+/** Mistakes of sessions, and of batches that a node sends again. */
+export const sessionMutants: readonly Mutant[] = [
+  {
+    name: 'features-forgotten',
+    mistake: 'A restarted node refuses scripts while a member is dead.',
+    edits: [
+      {
+        file: features,
+        find: 'if (this.#host.isEnabled(feature)) return true;',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'stuck-follower',
+    mistake: 'A leader waits for a batch that an entry of an earlier term has brought.',
+    edits: [
+      {
+        file: intake,
+        find: 'if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'batch-applied-twice',
+    mistake: 'The other nodes apply a batch again that its node has sent twice.',
+    edits: [
+      {
+        file: machine,
+        find: "} else if (verdict === 'gap' && own) {",
+        replace:
+          "} else if (verdict === 'duplicate' && !own) {\nrest = this.#remote.execute(data, header);\n} else if (verdict === 'gap' && own) {",
+      },
+    ],
+  },
+  {
+    name: 'origins-not-restored',
+    mistake: 'A node forgets the last batch of each node when it loads a checkpoint.',
+    edits: [
+      {
+        file: machine,
+        find: 'this.origins.replaceWith(origins);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'watches-not-restored',
+    mistake: 'A node forgets the watched keys when it loads a checkpoint.',
+    edits: [
+      {
+        file: machine,
+        find: 'this.watches.replaceWith(watches);',
+        replace: 'this.watches.replaceWith([]);',
+      },
+    ],
+  },
+  {
+    name: 'sent-write-refused',
+    mistake: 'A write that times out after it was sent is reported as not executed.',
+    edits: [
+      {
+        file: timeOuts,
+        find: 'mayTakeEffect ? outcomeUnknown : refusal',
+        replace: 'refusal',
+      },
+    ],
+  },
+  {
+    name: 'refused-write-kept',
+    mistake: 'A write that times out before it was sent stays in its batch.',
+    edits: [
+      {
+        file: timeOuts,
+        find: 'if (wasSent) batch.operations[position] = unheard(operation);',
+        replace: 'if (true) batch.operations[position] = unheard(operation);',
+      },
+    ],
+  },
+  {
+    name: 'skipped-write-refused',
+    mistake: 'A write that took effect through a snapshot is reported as not executed.',
+    edits: [
+      {
+        file: timeOuts,
+        find: "operation.kind === 'write' ? replyLost : tooSlow",
+        replace: 'tooSlow',
+      },
+    ],
+  },
+  {
+    name: 'read-overtakes-write',
+    mistake: 'A read does not wait for the earlier writes of its connection.',
+    edits: [
+      {
+        file: batches,
+        find: 'this.#reads.add(batch.operations, batch.formedMs, this.#writes.last);',
+        replace: 'this.#reads.add(batch.operations, batch.formedMs, null);',
+      },
+    ],
+  },
+  {
+    name: 'write-overtakes-read',
+    mistake: 'A batch does not answer the reads before it first.',
+    edits: [
+      {
+        file: replica,
+        find: 'reads.runBefore(batch.readsBefore);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'read-without-read-point',
+    mistake: 'A read that got no read point is answered from the state of its node.',
+    edits: [
+      {
+        file: reads,
+        find: 'if (this.#waiting.length > 0) this.#ask(this.#lastId, true);',
+        replace: 'this.#readyThrough = this.#lastId;\nthis.drain();',
+      },
+    ],
+  },
+];

@@ -47,5 +47,7 @@ module.exports = class extends Runtime {
   }
 
   /** The original would replace `process.getBuiltinModule` for the whole worker. */
-  installGetBuiltinModule() {}
+  installGetBuiltinModule() {
+    // Specs use the real one.
+  }
 };

@@ -89,7 +89,11 @@ function choose<T extends Fault | Workload>(
   sizes: readonly number[],
 ): T[] {
   const suitable = all.filter((one) => one.suits?.(plan) ?? true);
-  if (names === undefined) return random.shuffled(suitable).slice(0, random.pick(sizes));
+  if (names === undefined) {
+    const mandatory = suitable.filter((one) => 'isMandatory' in one && one.isMandatory);
+    const optional = suitable.filter((one) => !mandatory.includes(one));
+    return [...random.shuffled(optional).slice(0, random.pick(sizes)), ...mandatory];
+  }
   const known = all.map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new RangeError(`"${unknown}" is none of: ${known.join(', ')}`);

@@ -10,11 +10,19 @@ const turnMs = 0.125;
 /** As with `realClock`, a timer that is later than this first lets pending I/O run. */
 const lateMs = 20;
 
+/** A time of the run in which a wall clock was wrong, and what it showed meanwhile. */
+export interface ClockError {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly shownFromMs: number;
+  readonly shownToMs: number;
+}
+
 /** The clocks of one machine. Both run at one rate, and only the wall clock can be stepped. */
 export class MachineClock {
-  /** How far the wall clock has been stepped. */
-  stepMs = 0;
   readonly #scheduler: Scheduler;
+  readonly #errors: ClockError[] = [];
+  #stepMs = 0;
   #rate = 1;
   #rateSince = 0;
   #readingThen = 0;
@@ -37,8 +45,28 @@ export class MachineClock {
     return this.now + this.stepMs - this.#scheduler.now;
   }
 
+  /** How far the wall clock has been stepped. */
+  get stepMs(): number {
+    return this.#stepMs;
+  }
+
+  set stepMs(stepMs: number) {
+    this.runAt(this.#rate);
+    this.#stepMs = stepMs;
+  }
+
+  /** The errors that have ended, in milliseconds since the start of the run. */
+  get errors(): readonly ClockError[] {
+    return this.#errors;
+  }
+
   /** With 1.01, the clocks gain 10 ms in each second from now on. */
   runAt(rate: number): void {
+    if (this.#rate !== 1 || Math.abs(this.errorMs) > 0.01) {
+      const [fromMs, toMs] = [this.#rateSince, this.#scheduler.now];
+      const [shownFromMs, shownToMs] = [this.#readingThen + this.#stepMs, this.now + this.#stepMs];
+      this.#errors.push({ fromMs, toMs, shownFromMs, shownToMs });
+    }
     this.#readingThen = this.now;
     this.#rateSince = this.#scheduler.now;
     this.#rate = rate;

@@ -6,6 +6,8 @@ export interface Workload {
   readonly name: string;
   /** Whether a run with this plan can have it. By default, every run can. */
   suits?(plan: Plan): boolean;
+  /** Whether every run that it suits has it. */
+  readonly isMandatory?: boolean;
   /** Starts the clients. */
   start(stage: Stage): RunningWorkload;
 }

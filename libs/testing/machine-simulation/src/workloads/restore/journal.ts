@@ -1,0 +1,95 @@
+import { keySlot } from '@kiwi/keyspace';
+import { shardOfSlot } from '@kiwi/sharding';
+import { describeCall, isAcknowledged, replyOf } from '../../clients/call.ts';
+import type { Call } from '../../clients/call.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
+
+/** The lists that the clients append to. With two or three shards, each shard has one at least. */
+export const journalKeys = ['{a}journal', '{b}journal', '{c}journal'];
+
+/** The elements of each list. */
+export type Lists = ReadonlyMap<string, readonly string[]>;
+
+/** A command or a transaction that appends unique elements to one list. */
+export interface Append {
+  readonly key: string;
+  readonly elements: readonly string[];
+  readonly call: Call;
+}
+
+/** What a restore promises, in the true time of the run. */
+export interface Bounds {
+  /** It has each write to this key that was acknowledged before the returned time. */
+  hasAllBefore(key: string): number;
+  /** It has no write that was sent after this time. */
+  readonly hasNoneAfter: number;
+}
+
+export async function readLists(client: SimulatedClient): Promise<Lists> {
+  const lists = new Map<string, string[]>();
+  for (const key of journalKeys) {
+    lists.set(key, replyOf(await client.insist(['LRANGE', key, '0', '-1'])) as string[]);
+  }
+  return lists;
+}
+
+export function shardOfKey(key: string, shards: number): number {
+  return shardOfSlot(keySlot(key), shards);
+}
+
+/** The complete history of the lists: who appended what and when, and their final content. */
+export class Journal {
+  readonly appends: readonly Append[];
+  readonly #final: Lists;
+  readonly #shards: number;
+
+  constructor(appends: readonly Append[], final: Lists, shards: number) {
+    this.appends = appends;
+    this.#final = final;
+    this.#shards = shards;
+  }
+
+  /** How many elements precede the append in its list, or -1 if it never took effect. */
+  positionOf({ key, elements: [first = ''] }: Append): number {
+    return this.#final.get(key)?.indexOf(first) ?? -1;
+  }
+
+  /** Says why the restored lists are not the state of one moment within the bounds, or null. */
+  objectionTo(restored: Lists, bounds: Bounds): string | null {
+    for (const [key, elements] of restored) {
+      const final = this.#final.get(key) ?? [];
+      const at = elements.findIndex((element, i) => element !== final[i]);
+      if (at >= 0) return `${key} has ${elements[at]} at ${at}, but the cluster has ${final[at]}`;
+    }
+    const present: Append[] = [];
+    const absent: Append[] = [];
+    for (const append of this.appends) {
+      const { key, elements, call } = append;
+      const found = elements.filter((element) => restored.get(key)?.includes(element)).length;
+      if (found > 0 && found < elements.length) return `it has a part of ${describe(append)}`;
+      if (found > 0) present.push(append);
+      else if (isAcknowledged(call)) absent.push(append);
+    }
+    const lost = absent.find(({ key, call }) => call.endedMs < bounds.hasAllBefore(key));
+    if (lost !== undefined) return `it lacks ${describe(lost)}`;
+    const late = present.find(({ call }) => call.sentMs > bounds.hasNoneAfter);
+    if (late !== undefined) return `it has ${describe(late)}`;
+    return this.#holeBetween(present, absent);
+  }
+
+  /** Whatever the clocks show, a shard that has a write has all that ended before it began. */
+  #holeBetween(present: readonly Append[], absent: readonly Append[]): string | null {
+    const shardOf = ({ key }: Append): number => shardOfKey(key, this.#shards);
+    for (const missing of absent) {
+      const later = present.find(
+        (one) => one.call.sentMs > missing.call.endedMs && shardOf(one) === shardOf(missing),
+      );
+      if (later !== undefined) return `it has ${describe(later)}, but lacks ${describe(missing)}`;
+    }
+    return null;
+  }
+}
+
+function describe({ key, elements, call }: Append): string {
+  return `${elements.join(' and ')} of ${key} (${describeCall(call)})`;
+}

@@ -1,0 +1,99 @@
+import { untilBackupCatchesUp } from '../../backup/caught-up.ts';
+import type { Call } from '../../clients/call.ts';
+import { ClientGroup } from '../../clients/client-group.ts';
+import { withClient } from '../../clients/simulated-client.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import type { Stage } from '../../run/stage.ts';
+import type { MachineClock } from '../../time/machine-clock.ts';
+import type { RunningWorkload, Workload } from '../workload.ts';
+import { Journal, journalKeys, readLists } from './journal.ts';
+import type { Append } from './journal.ts';
+import { RestoreCheck } from './restore-check.ts';
+import type { EarlierBackup } from './restore-check.ts';
+
+/** A transaction of this size reaches the log in parts. */
+const uploadBytes = 1_100_000;
+
+/** Clients append to lists, and each restore must give the lists of the moment that it names. */
+export const restore: Workload = {
+  name: 'restore',
+  suits: ({ backupTarget }) => backupTarget !== '',
+  isMandatory: true,
+  start: (stage) => new RunningRestore(stage),
+};
+
+class RunningRestore implements RunningWorkload {
+  readonly #stage: Stage;
+  readonly #clients: ClientGroup;
+  readonly #appends: Append[] = [];
+  readonly #earlier: EarlierBackup[] = [];
+  /** It includes the clocks of machines that have left. */
+  readonly #clocks = new Set<MachineClock>();
+  #elements = 0;
+
+  constructor(stage: Stage) {
+    const { random, scheduler, plan, backupStore } = stage;
+    this.#stage = stage;
+    this.#clients = new ClientGroup(stage, 'restore');
+    for (let i = 0; i < 3; i++) this.#clients.add((client) => this.#append(client));
+    stage.onStir(() => this.#noteClocks());
+    for (let i = 0; i < plan.shards; i++) {
+      scheduler.after(random.between(0.4, 1) * plan.troubleMs, () => {
+        this.#earlier.push({ store: backupStore.copy(random.fork()), takenMs: scheduler.now });
+      });
+    }
+  }
+
+  get operations(): number {
+    return this.#clients.operations;
+  }
+
+  /** The other workloads probe the commands. */
+  probe(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  stop(): Promise<void> {
+    return this.#clients.stop();
+  }
+
+  async check(): Promise<void> {
+    const stage = this.#stage;
+    const backup = await untilBackupCatchesUp(stage);
+    const final = await withClient(stage, 'restore-reader', {}, readLists);
+    const journal = new Journal(this.#appends, final, stage.plan.shards);
+    const clockErrors = [...this.#clocks].flatMap(({ errors }) => errors);
+    const check = new RestoreCheck(stage, journal, clockErrors);
+    await check.latest(backup);
+    await check.atSomeTime(backup);
+    for (const earlier of this.#earlier) {
+      await check.afterDisaster(earlier);
+      await check.beforeSomeCommand(backup);
+    }
+  }
+
+  async #append(client: SimulatedClient): Promise<void> {
+    const { random } = this.#stage;
+    const draw = (): string[] =>
+      Array.from({ length: random.pick([1, 1, 2, 3]) }, () => `e${++this.#elements}`);
+    if (random.chance(0.3)) {
+      const [key, elements] = [random.pick(journalKeys), draw()];
+      const commands = elements.map((element) => ['RPUSH', key, element]);
+      if (random.chance(0.002)) commands.unshift(['SET', `${key}:large`, 'x'.repeat(uploadBytes)]);
+      this.#appends.push({ key, elements, call: await client.transaction(commands) });
+      return;
+    }
+    const writes = draw().map((element) => ({
+      key: random.pick(journalKeys),
+      elements: [element],
+    }));
+    const calls = await client.pipeline(
+      writes.map(({ key, elements }) => ['RPUSH', key, ...elements]),
+    );
+    this.#appends.push(...writes.map((write, i) => ({ ...write, call: calls[i] as Call })));
+  }
+
+  #noteClocks(): void {
+    for (const { clock } of this.#stage.cluster.machines) this.#clocks.add(clock);
+  }
+}

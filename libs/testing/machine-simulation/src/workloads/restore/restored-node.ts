@@ -1,0 +1,64 @@
+import { restoreBackup } from '@kiwi/restore';
+import type { RestoreOptions, RestoreResult } from '@kiwi/restore';
+import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
+import { withClient } from '../../clients/simulated-client.ts';
+import { Cluster } from '../../machines/cluster.ts';
+import type { Machine } from '../../machines/machine.ts';
+import { randomnessOf } from '../../machines/process-world.ts';
+import { SimulatedNetwork } from '../../network/simulated-network.ts';
+import type { Stage } from '../../run/stage.ts';
+import { untilServing } from '../../run/waiting.ts';
+import { EventLoop } from '../../time/event-loop.ts';
+import { readLists } from './journal.ts';
+import type { Lists } from './journal.ts';
+
+export type Wish = Pick<RestoreOptions, 'point' | 'orEarlier'>;
+
+/**
+ * Restores a backup onto the empty disk of a new machine, cuts its power, starts it and reads the
+ * lists. The new cluster sometimes has another number of shards.
+ *
+ * @throws KiwiError when the restore refuses
+ */
+export async function restoreAndRead(
+  outer: Stage,
+  store: SimulatedBackupStore,
+  wish: Wish,
+): Promise<{ result: RestoreResult; lists: Lists }> {
+  const stage = stageOfOneMachine(outer, outer.random.pick([outer.plan.shards, 1, 1, 1, 1, 2]));
+  const machine = stage.cluster.machines[0] as Machine;
+  const loop = new EventLoop(stage.scheduler);
+  const result = await restoreBackup({
+    ...wish,
+    backup: outer.plan.backupTarget,
+    directory: machine.configuration.dataDirectory,
+    shards: stage.plan.shards,
+    world: {
+      disk: machine.disk.attach(loop),
+      clock: machine.clock.attach(loop),
+      random: randomnessOf(stage.random.fork()),
+      openBackupTarget: store.attach(loop),
+    },
+  }).finally(() => loop.end());
+  machine.losePower();
+  machine.start();
+  await untilServing(stage);
+  const lists = await withClient(stage, 'restored-reader', {}, readLists);
+  machine.kill();
+  return { result, lists };
+}
+
+/** The machine has a network of its own, so it never meets the cluster. */
+function stageOfOneMachine(outer: Stage, shards: number): Stage {
+  const { scheduler, backupStore, random } = outer;
+  const own = { 'cluster-enabled': false, 'cluster-shards': shards, 'backup-target': '' };
+  const plan = {
+    ...outer.plan,
+    ...{ machines: 1, isStandalone: true, shards, hasForwarder: false, backupTarget: '' },
+    settings: { ...outer.plan.settings, ...own },
+  };
+  const network = new SimulatedNetwork(scheduler, random.fork());
+  const note = (actor: string, text: string): void => outer.note(`restored ${actor}`, text);
+  const surroundings = { plan, scheduler, network, backupStore, note, serving: () => undefined };
+  return { ...outer, plan, network, cluster: new Cluster(surroundings, random.fork()) };
+}

@@ -1,4 +1,15 @@
 import type { Fault } from './fault.ts';
+import { damagedMember, lostDisk } from './members/lost-data.ts';
+import { joining, leaderTransfer, leaving } from './members/member-changes.ts';
+import { connectionResets, delay, packetLoss, slowLinks } from './network/bad-links.ts';
+import {
+  bridge,
+  flapping,
+  leaderIsolation,
+  oneWayPartition,
+  partition,
+  unplugging,
+} from './network/partitions.ts';
 import { blackout, gracefulStop, kill, powerLoss, shardKill } from './processes/crashes.ts';
 import { hiccups, machinePause, processPause } from './processes/pauses.ts';
 import { rollingRestart } from './processes/rolling-restart.ts';
@@ -17,4 +28,19 @@ export const allFaults: readonly Fault[] = [
   clockDrift,
   clockStep,
   rollingRestart,
+  partition,
+  oneWayPartition,
+  bridge,
+  leaderIsolation,
+  flapping,
+  unplugging,
+  packetLoss,
+  delay,
+  slowLinks,
+  connectionResets,
+  joining,
+  leaving,
+  lostDisk,
+  damagedMember,
+  leaderTransfer,
 ];

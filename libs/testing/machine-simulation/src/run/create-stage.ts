@@ -49,6 +49,7 @@ export function createStage(
     ...shared,
     cluster,
     random,
+    faults: { underWay: 0 },
     isTracing: onLine !== undefined,
     reached,
     stir: () => stirred.forEach((listener) => listener()),

@@ -12,6 +12,8 @@ export interface Stage {
   readonly cluster: Cluster;
   readonly network: SimulatedNetwork;
   readonly backupStore: SimulatedBackupStore;
+  /** How many faults are being inflicted now. */
+  readonly faults: { underWay: number };
   /** A generator of its own, so that a change to one workload does not change the others. */
   readonly random: SeededRandom;
   /** Whether `note` keeps anything. Ask before you build a text that is expensive. */

@@ -1,0 +1,79 @@
+import type { Cancel } from '@kiwi/kernel';
+import { healthThresholds } from '@kiwi/discovery';
+import { machineOf } from '@kiwi/sharding';
+import type { Machine } from '../../machines/machine.ts';
+import { operate } from '../../operator/operator.ts';
+import type { Plan } from '../../run/plan.ts';
+import type { Stage } from '../../run/stage.ts';
+import type { Fault } from '../fault.ts';
+
+/** Each further machine makes a run slower. */
+const extraMachinesMax = 2;
+
+export const isCluster = ({ isStandalone }: Plan): boolean => !isStandalone;
+
+/** A machine joins, often on a busy host. With shards, the operator then rebalances. */
+export const joining: Fault = {
+  name: 'joining',
+  suits: isCluster,
+  inflict: (stage) =>
+    operate(stage, async (operator) => {
+      const { cluster, plan, random } = stage;
+      if (cluster.machines.length >= plan.machines + extraMachinesMax) return;
+      const machine = await operator.add();
+      const relieve = random.chance(0.6) ? keepBusy(stage, machine) : null;
+      await operator.settle();
+      relieve?.();
+    }),
+};
+
+/** A machine leaves while it runs. It may be the leader. */
+export const leaving: Fault = {
+  name: 'leaving',
+  suits: isCluster,
+  inflict: (stage) =>
+    operate(stage, async (operator) => {
+      const { cluster, plan, random } = stage;
+      const machine = random.pick(cluster.machines);
+      const fewest = plan.shards === 1 ? 1 : plan.replicas;
+      if (cluster.machines.length <= fewest || random.chance(0.3)) {
+        await operator.add();
+        await operator.settle();
+      }
+      await operator.remove(machine);
+      await operator.untilFree([machine]);
+      cluster.retire(machine);
+    }),
+};
+
+export const leaderTransfer: Fault = {
+  name: 'leader-transfer',
+  suits: ({ machines, replicas }) => machines > 1 && replicas > 1,
+  inflict: (stage) =>
+    operate(stage, async (operator) => {
+      const { cluster, plan, random } = stage;
+      const shard = random.below(plan.shards);
+      const members = cluster.leaderOf(shard)?.server?.parts.raft.membership.members ?? [];
+      const voters = cluster.machines.filter(({ id }) =>
+        members.some((member) => machineOf(Number(member.id)) === id),
+      );
+      if (voters.length > 1) await operator.transfer(shard, random.pick([null, ...voters]));
+    }),
+};
+
+/** Pauses a machine again and again, each time long enough to be suspected but not to fail. */
+function keepBusy({ plan, random, scheduler, note }: Stage, machine: Machine): Cancel {
+  const { suspectedAfterMs } = healthThresholds({ ...plan, heartbeatIntervalMs: plan.heartbeatMs });
+  const pauseMs = suspectedAfterMs * random.between(1.2, 1.6);
+  const runMs = random.between(1_200, 1_900);
+  note(machine.name, `pauses for ${Math.round(pauseMs)} ms after each ${Math.round(runMs)} ms`);
+  const hiccup = (): void => {
+    for (const { loop } of machine.processes.filter(({ loop }) => loop.state === 'running')) {
+      loop.pause();
+      scheduler.after(pauseMs, () => loop.resume());
+    }
+    stop = scheduler.after(pauseMs + runMs, hiccup);
+  };
+  let stop = scheduler.after(random.between(0, runMs), hiccup);
+  return () => stop();
+}

@@ -1,3 +1,4 @@
+import { describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { ErrorReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';

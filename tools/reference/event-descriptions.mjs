@@ -151,6 +151,8 @@ export const eventDescriptions = {
   Access: {
     auth_failed:
       'A login failed. `attempts` counts the attempts of the same host since its last record.',
+    client_killed: 'CLIENT KILL of the client `by` has closed a connection.',
+    config_changed: 'A client set a parameter with CONFIG SET. Secrets appear as `***`.',
     configured_users_applied:
       'The users of the cluster are now the [configured ones](../security.md#users-in-the-configuration).',
     configured_users_not_recorded:

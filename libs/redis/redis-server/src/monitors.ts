@@ -39,6 +39,13 @@ export class Monitors {
 
 const hidden = '(redacted)';
 
+/** The parameters of CONFIG SET whose values no log may show. */
+export const secretParameters: ReadonlySet<string> = new Set([
+  'requirepass',
+  'masterauth',
+  'masteruser',
+]);
+
 /** Removes passwords. */
 export function withoutSecrets(args: readonly string[]): readonly string[] {
   const name = (args[0] as string).toLowerCase();
@@ -48,9 +55,8 @@ export function withoutSecrets(args: readonly string[]): readonly string[] {
     return at < 0 ? args : args.map((arg, i) => (i > at && i <= at + 2 ? hidden : arg));
   }
   if (name === 'config') {
-    const secrets = new Set(['requirepass', 'masterauth', 'masteruser']);
     return args.map((arg, i) =>
-      i > 2 && secrets.has((args[i - 1] as string).toLowerCase()) ? hidden : arg,
+      i > 2 && secretParameters.has((args[i - 1] as string).toLowerCase()) ? hidden : arg,
     );
   }
   if (name === 'acl') return withoutUserSecrets(args);

@@ -85,6 +85,8 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   /** Tells the next start whether the configured users have changed. */
   readonly usersRecord?: UserFile;
   readonly onAuthenticationFailed?: (address: string, user: string | null) => void;
+  readonly onParameterSet?: ServerContext['onParameterSet'];
+  readonly onClientKilled?: ServerContext['onClientKilled'];
   /** The certificates for a Redis that the cluster follows. Default: those that Node.js knows. */
   readonly sourceTls?: () => ConnectionOptions;
   /**
@@ -229,6 +231,8 @@ export class RedisServer {
       observer,
       memory,
       onAuthenticationFailed: options.onAuthenticationFailed ?? (() => undefined),
+      onParameterSet: options.onParameterSet ?? (() => undefined),
+      onClientKilled: options.onClientKilled ?? (() => undefined),
     };
     this.shardSessions = new ShardSessions(this.context);
     this.#upstream = new UpstreamLink({
@@ -343,6 +347,8 @@ export class RedisServer {
     replica.waiting.unblockAll(shuttingDown);
     for (const session of sessions) {
       session.router?.unblock((reply) => reply.error(shuttingDown));
+      // WAIT answers with the number of nodes that it has reached.
+      session.unblock('timeout');
       session.end();
     }
     const clock = this.#clock;

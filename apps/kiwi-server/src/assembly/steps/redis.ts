@@ -77,6 +77,9 @@ export async function assembleRedis(
     dial: redisDial(world.network),
     sourceTls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
     onAuthenticationFailed: (client, user) => failedLogins.record(client, user),
+    onParameterSet: (client, setting, value) =>
+      audit.record('config_changed', { client, setting, value }),
+    onClientKilled: (client, by) => audit.record('client_killed', { client, by }),
   });
   return { redis, shutdown, backlogFile, fullSyncs };
 }

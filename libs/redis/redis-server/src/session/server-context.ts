@@ -73,4 +73,8 @@ export interface ServerContext extends ServerEnvironment {
    * It is called after a failed AUTH, for the audit log. The user is null if no user has that name.
    */
   readonly onAuthenticationFailed: (address: string, user: string | null) => void;
+  /** It is called for each parameter of a CONFIG SET, for the audit log. Secrets are `***`. */
+  readonly onParameterSet: (address: string, name: string, value: string) => void;
+  /** It is called for each client that CLIENT KILL ends, for the audit log. */
+  readonly onClientKilled: (address: string, byAddress: string) => void;
 }

@@ -112,6 +112,7 @@ function ageS({ context, createdMs }: Session): number {
 
 /** A client that kills itself still gets its reply. */
 function kill(victim: Session, by: Session): void {
+  by.context.onClientKilled(victim.address, by.address);
   if (victim === by) victim.end();
   else victim.destroy();
 }

@@ -76,3 +76,15 @@ describe('WAITAOF on a single node', () => {
     while (sessions.size > 1) await new Promise((resolve) => setTimeout(resolve, 1));
   });
 });
+
+it('a server that stops answers WAIT instead of waiting for it', async () => {
+  const stopping = await MemoryServer.start();
+  const client = await stopping.connect();
+  const reply = client.command('WAIT', '3', '0');
+  while (![...stopping.redis.context.sessions].some(({ waitsForClient }) => waitsForClient)) {
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  await stopping.stop();
+  expect(plainReply(await reply)).toBe(0);
+  await client.close();
+});

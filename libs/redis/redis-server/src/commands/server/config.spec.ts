@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { MemoryServer } from '../../testing/memory-server.ts';
@@ -38,4 +38,25 @@ it.each([
   expect(await config('SET', name, value)).toBe('OK');
   expect(await config('SET', name, 'x')).toEqual({ line: expect.stringContaining('failed') });
   expect(await config('GET', name)).toEqual([name, value]);
+});
+
+it('tells the audit log of parameters without their secrets, and of killed clients', async () => {
+  const onParameterSet = jest.spyOn(server.redis.context, 'onParameterSet');
+  const onClientKilled = jest.spyOn(server.redis.context, 'onClientKilled');
+  await config('SET', 'timeout', 'never');
+  await config('SET', 'MasterAuth', 'secret', 'timeout', '0');
+  const own = expect.stringContaining('127.0.0.1:');
+  expect(onParameterSet.mock.calls).toEqual([
+    [own, 'masterauth', '***'],
+    [own, 'timeout', '0'],
+  ]);
+  const victim = await server.connect();
+  await client.command(
+    'CLIENT',
+    'KILL',
+    'ID',
+    String(plainReply(await victim.command('CLIENT', 'ID'))),
+  );
+  expect(onClientKilled.mock.calls).toEqual([[own, onParameterSet.mock.calls[0]?.[0]]]);
+  await victim.close();
 });

@@ -1,4 +1,5 @@
 import { globMatch } from '@kiwi/commands';
+import { secretParameters } from '../../monitors.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { Session } from '../../session/session.ts';
 import type { ServerSettings } from '../../settings.ts';
@@ -108,8 +109,13 @@ function namesOf(args: readonly string[]): readonly string[] {
   return args.slice(2).filter((_, i) => i % 2 === 0);
 }
 
-function logChange(session: Session, args: readonly string[]): void {
-  session.context.logger.info('config_set', { client: session.address, parameters: namesOf(args) });
+function logChange({ context, address }: Session, args: readonly string[]): void {
+  const names = namesOf(args);
+  context.logger.info('config_set', { client: address, parameters: names });
+  for (const [i, name] of names.map((one) => one.toLowerCase()).entries()) {
+    const value = secretParameters.has(name) ? '***' : (args[2 * i + 3] as string);
+    context.onParameterSet(address, name, value);
+  }
 }
 
 const resetStat: SessionCommand = {

@@ -7,7 +7,7 @@ import { areaCount, scriptsArea, startOf } from './digest-cursor.ts';
 import type { DigestCursor } from './digest-cursor.ts';
 
 /** A step ends with the page that takes its work beyond this many elements. */
-const workPerStep = 2_000;
+const workPerStep = 1_000;
 /** Finding a slot's keys and sending its digest cost as much as this many elements. */
 const workPerArea = 8;
 

@@ -189,7 +189,7 @@ export const clusterSettings: readonly Setting[] = [
     unit: 'ms',
     doc:
       'How often the members compare digests of the next piece of their data, to notice a member ' +
-      'that differs. A piece has up to 1,000 small keys. The value of the leader sets the pace. ' +
+      'that differs. A piece has up to 500 small keys. The value of the leader sets the pace. ' +
       '0: this node takes no part, and nothing is compared while it leads.',
   },
   {

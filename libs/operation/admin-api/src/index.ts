@@ -18,6 +18,8 @@ export { parseBasic } from './access/basic-credentials.ts';
 export type { BasicCredentials } from './access/basic-credentials.ts';
 export { createAdminApi } from './create-admin-api.ts';
 export type { AdminApi, AdminApiOptions } from './create-admin-api.ts';
+export { deferredAdminApi } from './deferred-admin-api.ts';
+export type { AttachedAdminApi } from './deferred-admin-api.ts';
 export { ClusterAdmin } from './cluster/cluster-admin.ts';
 export type { ClusterAdminOptions } from './cluster/cluster-admin.ts';
 export { ClusterError } from './cluster/cluster-error.ts';

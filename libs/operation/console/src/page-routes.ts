@@ -23,9 +23,11 @@ export const pageHeaders: Readonly<Record<string, string>> = {
   'x-content-type-options': 'nosniff',
 };
 
+let routes: readonly AdminRoute[] | undefined;
+
 /** The page for browsers at `/`, and its files below `/console/`. */
 export function pageRoutes(): readonly AdminRoute[] {
-  return listPageFiles().map(({ name, type, path }) => ({
+  return (routes ??= listPageFiles().map(({ name, type, path }) => ({
     method: 'GET',
     path: name === 'index.html' ? '/' : `/console/${name}`,
     purpose: 'read',
@@ -33,5 +35,5 @@ export function pageRoutes(): readonly AdminRoute[] {
       headers: { ...pageHeaders, 'content-type': type },
       body: await readFile(path),
     }),
-  }));
+  })));
 }

@@ -1,5 +1,5 @@
-import { adminService, createAdminApi } from '@kiwi/admin-api';
-import type { AdminApi } from '@kiwi/admin-api';
+import { adminService, deferredAdminApi } from '@kiwi/admin-api';
+import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
 import { Exposure, isMemberProof, UserAccess } from '@kiwi/listener';
@@ -14,7 +14,7 @@ import type { RedisParts } from './redis.ts';
 import type { TransportParts } from './transport.ts';
 
 export interface AdministrationParts {
-  readonly admin: AdminApi;
+  readonly admin: AttachedAdminApi;
   readonly adminView: AdminView;
   readonly console: Console;
 }
@@ -58,7 +58,7 @@ export async function assembleAdministration(
     world.clock,
   );
   audit.onRecord = (name, fields) => console.happened(name, fields);
-  const admin = await createAdminApi({
+  const admin = deferredAdminApi({
     logger: logger.child({ component: 'admin' }),
     clock: world.clock,
     port: adminView,

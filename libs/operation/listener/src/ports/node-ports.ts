@@ -1,4 +1,4 @@
-import type { AdminApi } from '@kiwi/admin-api';
+import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
@@ -24,7 +24,7 @@ import { refuseGrpc, refuseHttp, refuseResp } from './refusals.ts';
 export interface ServedParts {
   readonly redis: RedisServer;
   readonly transport: GrpcTransport;
-  readonly admin: AdminApi;
+  readonly admin: AttachedAdminApi;
   /** Null without TLS. */
   readonly certificates: Certificates | null;
   /** Null in a cluster with one shard. */

@@ -1,5 +1,6 @@
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
+import type { PackageDefinition } from '@grpc/proto-loader';
 import { NetworkError } from '@kiwi/kernel';
 import { peerBatchCodec, raftBatchCodec } from './batch-codec.ts';
 import type { BatchCodec } from './batch-codec.ts';
@@ -25,6 +26,9 @@ export interface NodeServices {
 export const raftServiceName = 'kiwi.raft.v1.Raft';
 export const peerServiceName = 'kiwi.peer.v1.Peer';
 
+/** The nodes of one process share the generated code, so that V8 optimizes it only once. */
+const compiled = new Map<string, PackageDefinition>();
+
 /**
  * Reads a service of this project from its `.proto` file with the common conventions: camel case,
  * 64-bit integers as numbers (they are safe integers here), bytes as `Buffer` views, and all
@@ -34,12 +38,16 @@ export function loadServices(
   protoFiles: readonly string[],
   serviceNames: readonly string[],
 ): readonly ServiceDefinition[] {
-  const definitions = loadSync([...protoFiles], {
-    includeDirs: [findProtoFolder()],
-    longs: Number,
-    defaults: true,
-    oneofs: true,
-  });
+  const key = protoFiles.join();
+  const definitions =
+    compiled.get(key) ??
+    loadSync([...protoFiles], {
+      includeDirs: [findProtoFolder()],
+      longs: Number,
+      defaults: true,
+      oneofs: true,
+    });
+  compiled.set(key, definitions);
   return serviceNames.map((name) => {
     const definition = definitions[name];
     if (definition === undefined) {
@@ -49,10 +57,7 @@ export function loadServices(
   });
 }
 
-/**
- * The services of raft.proto and peer.proto. It reads and compiles files, so call it once per
- * transport, not per connection.
- */
+/** The services of raft.proto and peer.proto. */
 export function loadNodeServices(): NodeServices {
   const [raft = {}, peer = {}] = loadServices(
     ['kiwi/raft/v1/raft.proto', 'kiwi/peer/v1/peer.proto'],

@@ -38,7 +38,12 @@ export function processWorld(
     stopSignal: process.stopSignal,
     watchLoading: () => ({ exceeded: new Promise(() => undefined), stop: () => undefined }),
     reportReady: () => undefined,
-    onServing: (server) => serving((process.server = server)),
+    onServing: (server) => {
+      process.server = server;
+      // The HTTP server of Node.js has a real timer, which would keep the dead node in memory.
+      loop.onEnd(() => void server.parts.admin.close());
+      serving(server);
+    },
     exit: (status) => process.exit(new ForcedExit(status)),
   };
 }

@@ -50,6 +50,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const violation = await stage.scheduler
     .run(() => perform(stage, faults, workloads, running))
     .then(() => null, describeFailure);
+  for (const { loop } of stage.cluster.processes) loop.end();
   process.off('uncaughtException', abort).off('unhandledRejection', abort);
   const operations = [...running.values()].reduce((sum, one) => sum + one.operations, 0);
   return { seed, operations, virtualMs: stage.scheduler.now, reached, violation };

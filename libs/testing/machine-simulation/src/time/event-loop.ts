@@ -27,8 +27,11 @@ export class EventLoop {
       if (this.#state === 'running') task();
       else if (this.#state === 'paused') this.#held.push(due);
     };
-    this.scheduler.after(delayMs, due);
-    return () => void (isCancelled = true);
+    const cancel = this.scheduler.after(delayMs, due);
+    return () => {
+      isCancelled = true;
+      cancel();
+    };
   }
 
   /** Resolves in the process, like `after`. */

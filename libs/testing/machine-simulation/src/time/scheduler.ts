@@ -1,6 +1,8 @@
 import type { Cancel } from '@kiwi/kernel';
 import { VirtualTime } from '@kiwi/simulation';
 
+const stepsPerTurn = 128;
+
 interface Event {
   task: (() => void) | null;
 }
@@ -31,25 +33,39 @@ export class Scheduler {
   }
 
   /** Advances the time until `main` settles, and settles like it. */
-  async run<T>(main: () => Promise<T>): Promise<T> {
-    const state = { isSettled: false };
-    const result = main();
-    const settle = (): void => void (state.isSettled = true);
-    result.then(settle, settle);
-    await consequences();
-    while (!state.isSettled && this.#failure === null) {
-      const event = this.#time.advance();
-      if (event === null) throw new Error('The run waits for something that nothing will cause.');
-      if (event.task === null) continue;
-      event.task();
-      await consequences();
-    }
-    if (this.#failure !== null) throw this.#failure.error;
-    return result;
+  run<T>(main: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      let isSettled = false;
+      const result = main();
+      const settle = (): void => void (isSettled = true);
+      result.then(settle, settle);
+      let stepsLeft = 0;
+      // Node.js runs all promise reactions and `nextTick` callbacks between two immediates, so
+      // those take no virtual time. Immediates that are queued together need no system call.
+      const step = (): void => {
+        stepsLeft--;
+        const isOver = isSettled || this.#failure !== null;
+        if (!isOver) this.#runNext();
+        if (stepsLeft > 0) return;
+        if (!isOver) queueSteps();
+        else if (this.#failure === null) resolve(result);
+        else reject(this.#failure.error);
+      };
+      const queueSteps = (): void => {
+        for (; stepsLeft < stepsPerTurn; stepsLeft++) setImmediate(step);
+      };
+      queueSteps();
+    });
   }
-}
 
-/** Waits for all promise reactions and `nextTick` callbacks, so that they take no virtual time. */
-function consequences(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
+  #runNext(): void {
+    try {
+      let event = this.#time.advance();
+      while (event?.task === null) event = this.#time.advance();
+      if (event === null) throw new Error('The run waits for something that nothing will cause.');
+      event.task?.();
+    } catch (error) {
+      this.abort(error);
+    }
+  }
 }

@@ -53,6 +53,11 @@ export class ClientGroup {
     return this.#wait(delayMs, this.#sleepers);
   }
 
+  /** Waits until a stir wakes the client, or the group stops. */
+  nextStir(): Promise<void> {
+    return this.#wait(Infinity, this.#thinkers);
+  }
+
   /** Lets each client finish its turn, and hang up. */
   async stop(): Promise<void> {
     this.#isStopping = true;
@@ -84,7 +89,7 @@ export class ClientGroup {
         resolve();
       };
       wakers.add(wake);
-      this.#stage.scheduler.after(delayMs, wake);
+      if (delayMs < Infinity) this.#stage.scheduler.after(delayMs, wake);
     });
   }
 

@@ -23,6 +23,8 @@ export interface Plan {
   readonly heartbeatMs: number;
   readonly electionTimeoutMinMs: number;
   readonly electionTimeoutMaxMs: number;
+  /** For how long the clients work before the first fault, which then meets old state. */
+  readonly quietMs: number;
   /** For how long new faults begin. */
   readonly troubleMs: number;
   /** The longest duration that `drawDuration` gives. */
@@ -39,7 +41,8 @@ type Shape = Omit<Plan, 'settings'>;
 const lengths = [
   { weight: 70, troubleMs: 8_000, longestMs: 6_000, heartbeats: [100, 100, 200] },
   { weight: 22, troubleMs: 20_000, longestMs: 40_000, heartbeats: [200, 400] },
-  { weight: 7, troubleMs: 40_000, longestMs: 160_000, heartbeats: [500] },
+  { weight: 4, quietMs: 140_000, troubleMs: 15_000, longestMs: 15_000, heartbeats: [500] },
+  { weight: 4, troubleMs: 40_000, longestMs: 160_000, heartbeats: [500] },
   { weight: 1, troubleMs: 60_000, longestMs: 700_000, heartbeats: [500] },
 ];
 
@@ -55,8 +58,12 @@ const layouts = [
 ];
 
 export function drawPlan(random: SeededRandom): Plan {
-  const { machines, shards, replicas } = random.weighted(layouts);
-  const { troubleMs, longestMs, heartbeats } = random.weighted(lengths);
+  const { quietMs = 0, troubleMs, longestMs, heartbeats } = random.weighted(lengths);
+  // Most of what grows old belongs to forwarding between machines.
+  const forwarding = layouts.filter((layout) => layout.machines > 1 && layout.shards > 1);
+  const { machines, shards, replicas } = random.weighted(
+    quietMs > 0 && random.chance(0.8) ? forwarding : layouts,
+  );
   const heartbeatMs = random.pick(heartbeats);
   const electionTimeoutMinMs = random.pick([4, 10]) * Math.min(heartbeatMs, 400);
   const isStandalone = machines === 1 && random.chance(0.5);
@@ -74,9 +81,10 @@ export function drawPlan(random: SeededRandom): Plan {
     heartbeatMs,
     electionTimeoutMinMs,
     electionTimeoutMaxMs: 2 * electionTimeoutMinMs,
+    quietMs,
     troubleMs,
     longestMs,
-    thinkMs: (troubleMs + longestMs) / random.pick([15, 30, 60]),
+    thinkMs: (quietMs + troubleMs + longestMs) / random.pick([15, 30, 60]),
   };
   return { ...shape, settings: { ...settingsOf(shape), ...drawLimits(random) } };
 }

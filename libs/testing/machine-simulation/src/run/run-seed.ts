@@ -65,6 +65,7 @@ async function perform(
   for (const machine of stage.cluster.machines) machine.start();
   await untilServing(stage);
   for (const workload of workloads) running.set(workload.name, workload.start(forkStage(stage)));
+  await stage.scheduler.sleep(stage.plan.quietMs);
   await runNemesis(forkStage(stage), faults);
   stage.note('run', 'the faults are over');
   await checkLiveness(forkStage(stage), running);

@@ -1,5 +1,6 @@
 import { counters } from './data/counters.ts';
 import { largeValues } from './data/large-values.ts';
+import { lateReaders } from './data/late-readers.ts';
 import { lists } from './data/lists.ts';
 import { pipelines } from './data/pipelines.ts';
 import { registers } from './data/registers.ts';
@@ -12,6 +13,7 @@ import type { Workload } from './workload.ts';
 export const allWorkloads: readonly Workload[] = [
   counters,
   largeValues,
+  lateReaders,
   lists,
   pipelines,
   registers,

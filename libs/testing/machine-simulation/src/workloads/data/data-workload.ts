@@ -17,6 +17,7 @@ export interface Shared {
   readonly stage: Stage;
   readonly random: SeededRandom;
   readonly keys: KeyHistories;
+  readonly group: ClientGroup;
   /** Returns another text at each call. */
   readonly unique: () => string;
 }
@@ -29,6 +30,8 @@ export interface DataWorkload<State> {
   readonly usesPerKey: number;
   /** It stretches the pauses of the clients, if their turns cost much. */
   readonly slowness?: number;
+  /** Without it, a run has two to four. */
+  readonly clients?: number;
   /** Returns what all clients of a run do again and again. It adds their calls to the keys. */
   turn(shared: Shared): Turn;
   /** Runs each kind of command on a key that has no history. */
@@ -48,9 +51,10 @@ export function dataWorkload<State>(definition: DataWorkload<State>): Workload {
       const { random } = stage;
       const keys = new KeyHistories(stage, name, definition.usesPerKey);
       let [values, probes] = [0, 0];
-      const turn = definition.turn({ stage, random, keys, unique: () => `v${++values}` });
       const group = new ClientGroup(stage, name);
-      for (let left = random.integer(2, 4); left > 0; left--) group.add(turn, { slowness });
+      const turn = definition.turn({ stage, random, keys, group, unique: () => `v${++values}` });
+      const { clients = random.integer(2, 4) } = definition;
+      for (let i = 0; i < clients; i++) group.add(turn, { slowness });
       return {
         get operations() {
           return group.operations;

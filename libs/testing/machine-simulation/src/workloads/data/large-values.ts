@@ -7,7 +7,7 @@ import { dataWorkload } from './data-workload.ts';
 /** A command of this size goes through the log in parts. */
 const uploadBytesMin = 1024 * 1024;
 /** Each large value costs real time on every member. */
-const largeValuesMax = 4;
+const largeValuesMax = 6;
 
 /** Registers with a few values that are uploaded in parts, among small ones. */
 export const largeValues = dataWorkload({
@@ -17,17 +17,25 @@ export const largeValues = dataWorkload({
 
   turn({ stage, random, keys, unique }) {
     let largeLeft = largeValuesMax;
+    let stirredMs = -Infinity;
+    stage.onStir(() => (stirredMs = stage.scheduler.now));
     const commandFor = (key: string): Command => {
-      if (random.chance(0.25)) return ['GET', key];
-      const isLarge = random.chance(0.08) && largeLeft-- > 0;
+      if (random.chance(0.2)) return ['GET', key];
+      // The few large values are best spent when a fault begins.
+      const isStirred = stage.scheduler.now - stirredMs < 5;
+      const isLarge = random.chance(isStirred ? 0.25 : 0.01) && largeLeft-- > 0;
       if (isLarge) stage.reached('a large value');
       const bytes = isLarge ? uploadBytesMin + random.below(100_000) : random.pick([20, 20, 3_000]);
       return ['SET', key, valueOf(`${unique()}/${bytes}`), 'GET'];
     };
     return async (client) => {
-      const histories = Array.from({ length: random.integer(1, 3) }, () => keys.pick());
-      const calls = await client.pipeline(histories.map(({ key }) => commandFor(key)));
-      calls.forEach((call, i) => histories[i]?.calls.push(withLabels(call)));
+      const sent: Promise<unknown>[] = [];
+      for (let left = random.integer(1, 4); left > 0 && client.connection !== null; left--) {
+        const { key, calls } = keys.pick();
+        sent.push(client.send(commandFor(key)).then((call) => calls.push(withLabels(call))));
+        await stage.scheduler.sleep(random.exponential(0.7));
+      }
+      await Promise.all(sent);
     };
   },
 

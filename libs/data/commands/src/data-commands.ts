@@ -9,6 +9,7 @@ import { sortedSetCommands } from './sorted-set/sorted-set-commands.ts';
 import { streamCommands } from './stream/stream-commands.ts';
 import { stringCommands } from './string/string-commands.ts';
 import type { DataCommand } from './table/command.ts';
+import { heldUntilItsRevision } from './table/later-commands.ts';
 
 /** Every command that works on the keyspace. */
 export const dataCommands: readonly DataCommand[] = [
@@ -22,4 +23,4 @@ export const dataCommands: readonly DataCommand[] = [
   ...sortedSetCommands,
   ...streamCommands,
   ...stringCommands,
-];
+].map(heldUntilItsRevision);

@@ -26,6 +26,7 @@ export { firstKeyOf, keyArguments, keysOf } from './table/command-keys.ts';
 export type { KeyArgument } from './table/command-keys.ts';
 export { writeCommandCount, writeCommandKeys, writeCommandList } from './table/command-reply.ts';
 export { checkArity, CommandTable, wrongArity } from './table/command-table.ts';
+export { notEveryMember, revisionOfCall } from './table/later-commands.ts';
 export { wrongSubcommandCall } from './table/subcommand-error.ts';
 export { parseSyntax } from './table/syntax/parse-syntax.ts';
 export type { Effects } from './table/effects.ts';

@@ -1,4 +1,4 @@
-import type { Database, Keyspace, ValueType } from '@kiwi/keyspace';
+import type { Database, Keyspace, Revision, ValueType } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { EncodingLimits } from '../generic/object/encoding-limits.ts';
 import type { Effects } from './effects.ts';
@@ -137,6 +137,8 @@ export interface CommandInfo {
   readonly syntax?: string;
   /** The first release of Redis that has the command. */
   readonly since: string;
+  /** The revision of Kiwi's rules that brings the command. Default: the first. */
+  readonly revision?: Revision;
   /** Later changes, the oldest first: the release, and a sentence in our own words. */
   readonly history?: readonly (readonly [release: string, change: string])[];
   /** The release that deprecated the command, and its replacement. */
@@ -248,6 +250,11 @@ export interface DataCommand extends CommandInfo {
   readonly runsScript?: boolean;
   /** The log feature that every member must support before the command may be logged. */
   readonly logFeature?: string;
+  /**
+   * The revision that brings the options of this call, so that a client learns why it cannot use
+   * them yet. Under an earlier revision, the handler must treat them as unknown.
+   */
+  readonly revisionOf?: (args: readonly string[]) => Revision;
   /**
    * Decides whether this call of a command with the flag `blocking` may wait. Default: every call
    * may.

@@ -1,4 +1,6 @@
 import type { CommandInfo, CommandTable, DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { workOf } from './command-work.ts';
 import type { Work } from './command-work.ts';
 
@@ -11,6 +13,8 @@ export interface CallableCommand {
   /** Null for a command of the connection. */
   readonly data: DataCommand | null;
   readonly work: Work | null;
+  /** Under an earlier revision, scripts do not know the command. */
+  readonly revision: Revision;
   readonly isForbidden: boolean;
   /** Whether its reply differs from node to node. */
   readonly isNodeSpecific: boolean;
@@ -56,6 +60,7 @@ function describe(info: CommandInfo): CallableCommand {
     info,
     data: 'handler' in info ? (info as DataCommand) : null,
     work: workOf(info),
+    revision: info.revision ?? revision.first,
     isForbidden: flags.includes('noscript'),
     isNodeSpecific: nodeSpecific.has(info.name),
     isSubcommand: info.name.includes('|'),

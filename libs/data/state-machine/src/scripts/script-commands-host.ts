@@ -114,8 +114,11 @@ export class ScriptCommandsHost implements ScriptHost {
 
   #resolve(args: readonly string[]): CallableCommand | undefined {
     const command = this.#options.commands.resolve(args);
+    if (command === undefined || command.revision > this.#context.keyspace.revision) {
+      return undefined;
+    }
     // The table also knows a subcommand by its full name, such as `object|encoding`.
-    const isFullName = command?.isSubcommand === true && (args[0] as string).includes('|');
+    const isFullName = command.isSubcommand && (args[0] as string).includes('|');
     return isFullName && !this.#isFirstRevision ? undefined : command;
   }
 

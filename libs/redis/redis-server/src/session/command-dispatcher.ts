@@ -1,5 +1,6 @@
-import { checkArity, wrongArity } from '@kiwi/commands';
+import { checkArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { newestRevision } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { LogFeature } from '@kiwi/state-machine';
@@ -20,8 +21,6 @@ import { notAMember, outOfMemory } from './session-transactions.ts';
 // Redis's exact texts, because clients compare them.
 const notAuthenticated = 'NOAUTH Authentication required.';
 const loadingError = 'LOADING Redis is loading the dataset in memory';
-const notEveryMember =
-  'ERR This command needs every member of the cluster to run this release of Kiwi, and to be known to this node';
 const notInTransaction = 'ERR Command not allowed inside a transaction';
 const monitorError = "ERR Replica can't interact with the keyspace";
 
@@ -171,6 +170,12 @@ export class CommandDispatcher {
     if (executor.refusalOf !== null && command.data !== null) {
       const refusal = executor.refusalOf(command.data);
       if (refusal !== null) return refusal;
+    }
+    if (context.keyspace.revision < newestRevision && command.data !== null) {
+      const isEarly = revisionOfCall(command.data, args) > context.keyspace.revision;
+      if (isEarly && !context.replica.logFeatures.isSupported('secondRevision')) {
+        return notEveryMember;
+      }
     }
     const feature = command.data?.logFeature;
     if (feature !== undefined && !context.replica.logFeatures.isSupported(feature as LogFeature)) {

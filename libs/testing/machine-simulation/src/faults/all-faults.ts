@@ -14,6 +14,14 @@ import { blackout, gracefulStop, kill, powerLoss, shardKill } from './processes/
 import { hiccups, machinePause, processPause } from './processes/pauses.ts';
 import { rollingRestart } from './processes/rolling-restart.ts';
 import { clockDrift, clockStep } from './processes/wrong-clocks.ts';
+import { failingBackupStore, slowBackupStore } from './storage/backup-store-faults.ts';
+import {
+  crashAtDiskOperation,
+  diskErrors,
+  diskStall,
+  fullDisk,
+  slowDisk,
+} from './storage/disk-faults.ts';
 
 /** Every kind of fault. Each seed draws its own from these. */
 export const allFaults: readonly Fault[] = [
@@ -27,6 +35,13 @@ export const allFaults: readonly Fault[] = [
   hiccups,
   clockDrift,
   clockStep,
+  slowDisk,
+  diskStall,
+  fullDisk,
+  diskErrors,
+  crashAtDiskOperation,
+  slowBackupStore,
+  failingBackupStore,
   rollingRestart,
   partition,
   oneWayPartition,

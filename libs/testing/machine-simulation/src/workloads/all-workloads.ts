@@ -7,6 +7,7 @@ import { registers } from './data/registers.ts';
 import { scripts } from './data/scripts.ts';
 import { transactions } from './data/transactions.ts';
 import { transfers } from './data/transfers.ts';
+import { restore } from './restore/restore.ts';
 import type { Workload } from './workload.ts';
 
 /** Every workload. Each seed draws its own from these. */
@@ -17,6 +18,7 @@ export const allWorkloads: readonly Workload[] = [
   lists,
   pipelines,
   registers,
+  restore,
   scripts,
   transactions,
   transfers,

@@ -1,3 +1,4 @@
+import { backupMutants } from './catalog/backup-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
@@ -8,4 +9,5 @@ export const allMutants: readonly Mutant[] = [
   sessionMutants,
   forwardingMutants,
   waitingMutants,
+  backupMutants,
 ].flat();

@@ -4,8 +4,13 @@ import { dirname, join } from 'node:path';
 import { compileLua } from '../lua/lua-module.ts';
 import type { WasmModule } from '../wasm/web-assembly.ts';
 
-/** Reads and compiles the Lua module of the package `wasmoon-lua5.1`. */
+/** A module has no state, so the nodes of one process share it. */
+let compiled: WasmModule | undefined;
+
+/** Reads and compiles the Lua module of the package `wasmoon-lua5.1`, once. */
 export function loadLua(): WasmModule {
+  if (compiled !== undefined) return compiled;
   const entry = createRequire(import.meta.url).resolve('wasmoon-lua5.1');
-  return compileLua(readFileSync(join(dirname(entry), 'liblua5.1.wasm')));
+  compiled = compileLua(readFileSync(join(dirname(entry), 'liblua5.1.wasm')));
+  return compiled;
 }

@@ -93,7 +93,7 @@ export {
 export { onceArguments } from './shards/once-frame.ts';
 export { fenceArguments } from './shards/fence-command.ts';
 export type { Fence } from './shards/fence-command.ts';
-export { retryWindowMs } from './shards/receipts.ts';
+export { retryWindowMs, keptMs as receiptsKeptMs } from './shards/receipts.ts';
 export type { StoredReceipts, Ticket } from './shards/receipts.ts';
 export { describedUser, userDescribedBy } from './users/described-user.ts';
 export { waitingBytes } from './sessions/waiters.ts';

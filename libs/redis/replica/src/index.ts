@@ -13,3 +13,7 @@ export { Replica } from './replica.ts';
 export type { ReplicaLimits, ReplicaObserver, ReplicaOptions } from './replica-options.ts';
 export { busyErrorOf } from './scripts/long-scripts.ts';
 export { ReplicaStatistics } from './replica-statistics.ts';
+export { resendAfterMs } from './lanes/write-lane.ts';
+export { prolongedMsMax, standstillMs } from './waiting/patience.ts';
+export { lostUploadMs } from './operations/large-commands.ts';
+export { clockToleranceMs } from './clock/member-clocks.ts';

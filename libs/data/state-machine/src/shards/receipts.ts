@@ -24,7 +24,7 @@ export interface StoredReceipts {
 export const retryWindowMs = 30_000;
 
 /** These limits are part of the replicated behaviour. */
-const keptMs = 4 * retryWindowMs;
+export const keptMs = 4 * retryWindowMs;
 const sendersMax = 50_000;
 const sweepEvery = 256;
 /** The limit for all replies that this node keeps. */

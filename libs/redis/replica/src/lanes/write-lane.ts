@@ -10,7 +10,7 @@ import type { LeaderLink } from './leader-link.ts';
  * A batch that is not applied after this long is sent again, in case the message or its answer was
  * lost.
  */
-const resendAfterMs = 2_000;
+export const resendAfterMs = 2_000;
 
 export interface WriteLaneHost {
   /** The current run of this node. */

@@ -26,7 +26,7 @@ const partBytes = 512 * 1024;
  */
 const partsUnderWayMax = 2;
 /** After this long without a message from a node, its uploads are aborted. */
-const lostUploadMs = 60_000;
+export const lostUploadMs = 60_000;
 
 export interface LargeCommandsHost {
   /** The current run of this node. */

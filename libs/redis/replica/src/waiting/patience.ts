@@ -10,9 +10,9 @@ const stallMs = 3 * refreshMs;
 /** A member counts as busy for this long after each of its signs. */
 const signLastsMs = 500;
 /** Delays prolong a wait by at most this time, so that every wait ends. */
-const prolongedMsMax = 60_000;
+export const prolongedMsMax = 60_000;
 /** A lost batch is sent again after two seconds, so writes that wait longer have another cause. */
-const standstillMs = 3_000;
+export const standstillMs = 3_000;
 
 export interface PatienceHost {
   /** The current run of this node. */

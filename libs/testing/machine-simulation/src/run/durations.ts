@@ -2,9 +2,16 @@ import type { SeededRandom } from '@kiwi/kernel/testing';
 import { stopTimeoutMs } from '@kiwi/kiwi-server/processes';
 import { memberProofValidMs } from '@kiwi/listener';
 import { lastReplyMs, serialAgeMsMax, silentMsMax } from '@kiwi/redis-server';
+import {
+  clockToleranceMs,
+  lostUploadMs,
+  prolongedMsMax,
+  resendAfterMs,
+  standstillMs,
+} from '@kiwi/replica';
 import { handOverRetryMs, shardCallTimeoutMs, steadyMs } from '@kiwi/shard-node';
 import { linkFailureMs } from '@kiwi/shard-transport';
-import { clockLeadMaxMs, retryWindowMs } from '@kiwi/state-machine';
+import { clockLeadMaxMs, receiptsKeptMs, retryWindowMs } from '@kiwi/state-machine';
 import type { Plan } from './plan.ts';
 
 /** The time-outs and retention periods of Kiwi. Mistakes hide just below and above them. */
@@ -17,6 +24,11 @@ export function periodsOf(plan: Plan): readonly number[] {
     2 * plan.requestTimeoutMs,
     // Batches and clocks.
     clockLeadMaxMs,
+    resendAfterMs,
+    prolongedMsMax,
+    standstillMs,
+    lostUploadMs,
+    clockToleranceMs,
     // Connections and processes.
     lastReplyMs,
     silentMsMax,
@@ -29,7 +41,7 @@ export function periodsOf(plan: Plan): readonly number[] {
     handOverRetryMs,
     serialAgeMsMax,
     retryWindowMs,
-    4 * retryWindowMs,
+    receiptsKeptMs,
   ];
 }
 

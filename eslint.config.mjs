@@ -79,27 +79,47 @@ export default [
   {
     // A running node reaches the outside only through its `World`, so that it can be simulated.
     files: [
-      'apps/kiwi-server/src/{assembly,shards}/**/*.ts',
+      'apps/kiwi-server/src/{assembly,node-process,shards}/**/*.ts',
       'libs/cluster/{discovery,membership,shard-node,shard-transport}/src/**/*.ts',
       'libs/data/checkpoint/src/**/*.ts',
       'libs/operation/{admin-api,console,data-directory,listener,node-status}/src/**/*.ts',
+      'libs/operation/backup/src/copy/**/*.ts',
       'libs/operation/restore/src/backup/**/*.ts',
-      'libs/raft/checkpoint-storage/src/**/*.ts',
+      'libs/raft/{checkpoint-storage,raft-transport}/src/**/*.ts',
+      'libs/raft/log-storage/src/{log,segments}/**/*.ts',
       'libs/redis/{redis-server,replica}/src/**/*.ts',
     ],
     ignores: [
       '**/*.spec.ts',
       '**/src/testing/**',
       // These are the real world.
-      '**/{world,supervisor-world,run-shard,real-disk,real-network}.ts',
-      '**/{node-file-system,process-view}.ts',
+      '**/{world,process-world,supervisor-world,serve-supervisor,real-disk,real-network}.ts',
+      '**/{node-file-system,node-segment-disk,process-view,system-grpc}.ts',
+      'libs/raft/raft-transport/src/busy/{sign-thread,thread-sign-sender}.ts',
+      // These name the real world as the default of an option.
+      'libs/operation/backup/src/copy/backup.ts',
+      '**/{segment-log-storage,transport-options}.ts',
       // These run in a browser or in another process, or read the files of the program itself.
       'libs/operation/console/src/{browser/**,page-files.ts,page-routes.ts}',
       'libs/operation/data-directory/src/checkpoint-copy.ts',
+      'libs/raft/raft-transport/src/wire/proto-folder.ts',
     ],
     rules: {
       'no-restricted-properties': ['error', ...clockAndRandomness],
       'no-restricted-globals': ['error', ...outsideGlobals],
+      'no-restricted-imports': ['error', outsideImports],
+    },
+  },
+  {
+    // The same seed must give the same trace.
+    files: ['libs/testing/machine-simulation/src/*/**/*.ts'],
+    ignores: ['**/*.spec.ts', '**/src/{soak,mutants}/**', '**/time/scheduler.ts'],
+    rules: {
+      'no-restricted-properties': ['error', ...clockAndRandomness],
+      'no-restricted-globals': [
+        'error',
+        ...outsideGlobals.filter(({ name }) => name !== 'process'),
+      ],
       'no-restricted-imports': ['error', outsideImports],
     },
   },

@@ -1,0 +1,55 @@
+import { execFile } from 'node:child_process';
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { regressionSeeds } from './run/regression-seeds.ts';
+
+/** It only ends a run that hangs. The result of a seed does not depend on the machine's speed. */
+const timeoutMs = 900_000;
+const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+
+/** @throws Error with the output, unless the script ends with the status 0 */
+function run(script: string, ...flags: string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, [script, ...flags], { maxBuffer: 2 ** 28 }, (error, output) => {
+      if (error === null) resolve(output);
+      else reject(new Error(`${error.message}\n${output.slice(-8_000)}`));
+    });
+  });
+}
+
+/** A seed claims the uncaught errors of its process, so it cannot share one with Jest. */
+const machines = (...flags: string[]) => run(pathOf('../dist/machines-main.js'), ...flags);
+
+beforeAll(async () => {
+  const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
+  await run(compiler, '--build', pathOf('../tsconfig.lib.json'));
+}, timeoutMs);
+
+describe('whole machines', () => {
+  it(
+    'keep every promise in the fixed seeds, and in those that once found a bug',
+    async () => {
+      const seeds = new Set([1, 2, 3, 4, 5, 6, 7, 8, ...regressionSeeds.map(({ seed }) => seed)]);
+      const output = await machines(`--seed=${[...seeds].join()}`, '--workers=1');
+      expect(output).toMatch(
+        new RegExp(`^seeds=${seeds.size} operations=\\d{3,} violations=0$`, 'm'),
+      );
+      expect(output).toContain('a history is linearizable');
+    },
+    timeoutMs,
+  );
+
+  it(
+    'give the same trace for the same seed, also after another seed in the process',
+    async () => {
+      const output = await machines('--seed=1,2,1', '--trace');
+      const [trace = ''] = output.split(/^ +times +seeds/m);
+      const [first = '', other, again] = trace.split(/^(?= +0\.0000 plan )/m);
+      expect(first).toContain('leader_changed');
+      expect(again?.split('\n')).toEqual(first.split('\n'));
+      expect(other).not.toBe(first);
+    },
+    timeoutMs,
+  );
+});

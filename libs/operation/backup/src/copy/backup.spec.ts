@@ -10,7 +10,8 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { setTimeout } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { BackupReader } from '../restore/backup-reader.ts';
 import { DirectoryTarget } from '../target/directory-target.ts';
 import { TestNode, timeOfIndex } from '../testing/test-node.ts';
@@ -192,6 +193,27 @@ describe('A backup', () => {
     }
     const { catalog } = await BackupReader.open(new DirectoryTarget(place));
     expect(catalog.checkpoints.map(({ index }) => index)).toEqual([1, 2, 3, 4]);
+  });
+});
+
+describe('A backup whose checkpoint failed while the clock was ahead', () => {
+  it('tries again after a minute, although the clock was set back', async () => {
+    const source = node('a');
+    source.write('a');
+    const rounds = jest.spyOn(source, 'confirmProgress').mock;
+    const save = jest.spyOn(source, 'save').mockRejectedValueOnce(new Error('the disk is full'));
+    let elapsedMs = 0;
+    const backup = backupOf(source, 0, () => elapsedMs);
+    clockMs += dayMs;
+    backup.start();
+    while (backup.status.failures === 0) await setTimeout(5);
+    [clockMs, elapsedMs] = [clockMs - dayMs + 60_000, 60_000];
+    const lastRound = rounds.calls.length + 2;
+    while (rounds.calls.length < lastRound) await setTimeout(5);
+    const attempts = save.mock.calls.length;
+    await backup.now();
+    await backup.stop();
+    expect(attempts).toBe(2);
   });
 });
 

@@ -52,6 +52,7 @@ export interface FinishedBackup {
 export class Backup {
   readonly #options: BackupOptions;
   readonly #clock: Clock;
+  readonly #monotonicClock: () => number;
   readonly #logger: Logger;
   readonly #checkpoints: CheckpointCopier;
   readonly #retention: Retention;
@@ -59,8 +60,8 @@ export class Backup {
   #lostFiles = 0;
   #session: Promise<BackupSession> | null = null;
   #isCopyingCheckpoint = false;
-  /** A failed copy of a checkpoint is not repeated before this time. */
-  #checkpointRetryMs = 0;
+  /** A failed copy of a checkpoint is not repeated before this time of the monotonic clock. */
+  #checkpointRetryMs = -Infinity;
   #isStopped = false;
   /** Written to the log since the last copy began. */
   #writtenBytes = 0;
@@ -85,8 +86,8 @@ export class Backup {
     );
     this.#inventory = new Inventory(options.target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
-    const { monotonicClock = () => performance.now() } = options;
-    this.#retention = new Retention(options.target, keepMs, monotonicClock);
+    this.#monotonicClock = options.monotonicClock ?? (() => performance.now());
+    this.#retention = new Retention(options.target, keepMs, this.#monotonicClock);
   }
 
   get status(): BackupStatus {
@@ -187,7 +188,7 @@ export class Backup {
       const session = await this.#claimedSession();
       await session.copyLog();
       this.#caughtUpMs = beganMs;
-      const isDue = session.isCheckpointDue && beganMs >= this.#checkpointRetryMs;
+      const isDue = session.isCheckpointDue && this.#monotonicClock() >= this.#checkpointRetryMs;
       if (isDue && !this.#isCopyingCheckpoint && !this.#isStopped) {
         // Meanwhile the log continues, because the node keeps only the newest part of its own.
         this.#copyCheckpoint(session, false).catch((error: unknown) => {
@@ -205,7 +206,7 @@ export class Backup {
     try {
       if (await session.copyCheckpoint(isWanted)) this.#checkpointCount++;
     } catch (error) {
-      if (!session.isEnded) this.#checkpointRetryMs = this.#options.wallClock() + pauseMaxMs;
+      if (!session.isEnded) this.#checkpointRetryMs = this.#monotonicClock() + pauseMaxMs;
       throw error;
     } finally {
       this.#isCopyingCheckpoint = false;

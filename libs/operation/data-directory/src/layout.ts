@@ -7,6 +7,8 @@ export const dataFiles = {
   clusterId: 'cluster-id',
   /** The address for peers that the node had in its last run. */
   address: 'address',
+  /** The members with which the cluster began. */
+  firstMembers: 'first-members',
   /** It exists if the node has created its cluster. */
   founded: 'founded',
   /** It exists if protected mode is the default. */

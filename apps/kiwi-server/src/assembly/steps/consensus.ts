@@ -2,6 +2,7 @@ import type { Backup } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { Configuration } from '@kiwi/cluster-config';
 import { CommandTable, dataCommands } from '@kiwi/commands';
+import { keepFirstMembers } from '@kiwi/data-directory';
 import type { Founding } from '@kiwi/data-directory';
 import { StaticDiscovery } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
@@ -179,16 +180,17 @@ function createCheckpoints(
 }
 
 async function createRaft(
-  { configuration, world, data, founding, nodeId }: NodeContext,
+  context: NodeContext,
   { transport }: TransportParts,
   replica: Replica,
   checkpoints: CheckpointStore,
   onWrite: (ms: number, entries: number, bytes: number) => void,
 ): Promise<RaftNode> {
+  const { configuration, world, data, nodeId } = context;
   const { cluster, server, raft: raftLimits } = configuration;
   return new RaftNode({
     id: nodeId,
-    members: data.isBeginningAnew ? [] : await firstMembers(configuration, founding),
+    members: await firstMembers(context),
     storage: data.storage,
     transport,
     clock: world.clock,
@@ -210,8 +212,17 @@ async function createRaft(
   });
 }
 
+async function firstMembers(context: NodeContext): Promise<readonly Member[]> {
+  const { configuration, world, data, founding, shard } = context;
+  if (data.isBeginningAnew) return [];
+  const configured = await configuredMembers(configuration, founding);
+  // With shards, they come from the file of the machine.
+  if (!configuration.cluster.enabled || shard !== null) return configured;
+  return keepFirstMembers(configuration.dataDirectory, configured, data.isNew, world.disk);
+}
+
 /** Empty for a node that joins a cluster, because the cluster tells it the members. */
-async function firstMembers(
+async function configuredMembers(
   configuration: Configuration,
   founding: Founding,
 ): Promise<readonly Member[]> {

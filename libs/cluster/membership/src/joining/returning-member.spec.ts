@@ -42,6 +42,7 @@ describe('a member that no leader contacts', () => {
   let member: ReturningMember;
   let announced: Map<string, string>;
   let dialed: string[];
+  let seeds: string[];
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'kiwi-returning-'));
     lastAddress = await LastAddress.open(directory);
@@ -59,7 +60,7 @@ describe('a member that no leader contacts', () => {
         return Promise.resolve(null);
       },
     };
-    [announced, dialed] = [new Map(), []];
+    [announced, dialed, seeds] = [new Map(), [], ['seed:1']];
     const link = { roundTripMs: null, pendingBytes: 0 };
     const transport = {
       status: {
@@ -80,7 +81,7 @@ describe('a member that no leader contacts', () => {
       transport,
       view,
       lastAddress,
-      seeds: () => ['seed:1'],
+      seeds: () => seeds,
       logger,
     });
   });
@@ -110,11 +111,20 @@ describe('a member that no leader contacts', () => {
   });
 
   it('does not look for a peer that has lost its data, or is behind a proxy', async () => {
+    seeds.push('two:1');
     answers.set('seed:1', { nodeId: 2, members: [] });
     answers.set('behind:1', { ...leading([2, 'behind:1'], [3, 'old:1']), nodeId: 2 });
     announced.set('2', 'behind:1');
     await member.check();
     expect(dialed).toEqual([]);
+  });
+
+  it('looks for a leader that it knows only by an old address from a checkpoint', async () => {
+    status.leader = '2';
+    answers.set('two:2', { ...leading([2, 'two:2'], [3, 'new:1']), nodeId: 2 });
+    announced.set('2', 'two:2');
+    await member.check();
+    expect(dialed).toEqual(['2 two:2']);
   });
 
   it('asks a leader that has found it to record its new address', async () => {

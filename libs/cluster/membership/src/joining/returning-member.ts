@@ -69,12 +69,13 @@ export class ReturningMember {
         return false;
       }
       view.leaderHeard();
+      const link = this.#options.transport.status.peers.find((peer) => peer.id === leader);
+      // The leader's new address may be in an entry that it sends only after an answer.
+      if (link?.state === 'disconnected') await this.#findMovedPeers();
       if (view.find(String(id))?.address === address) await lastAddress.note(address);
       else if (leader === raft.status.id) await this.#askToBeMoved(address);
-      else if ((lastAddress.address ?? address) !== address) {
-        const link = this.#options.transport.status.peers.find((peer) => peer.id === leader);
-        if (link?.state === 'connected') await this.#askToBeMoved(link.address);
-      }
+      else if ((lastAddress.address ?? address) !== address && link?.state === 'connected')
+        await this.#askToBeMoved(link.address);
       return true;
     } catch (error) {
       this.#warn(error as Error);
@@ -94,9 +95,10 @@ export class ReturningMember {
       // A node that has lost its data has lost its votes, too.
       if (!identity?.members.some(({ nodeId }) => nodeId === view.self.id)) return;
       const own = identity.members.find(({ nodeId }) => nodeId === identity.nodeId);
-      // A peer that has not moved may be known by another address on purpose, as behind a proxy.
-      if (own?.address === address && !configured.includes(address)) return;
       const peer = String(identity.nodeId);
+      // The configuration may give a peer another address on purpose, as behind a proxy.
+      const isOnPurpose = configured.includes(view.find(peer)?.address ?? '');
+      if (isOnPurpose && own?.address === address && !configured.includes(address)) return;
       if (lost.some(({ id }) => id === peer)) transport.alsoDial(peer, address);
     };
     await Promise.all(Array.from(new Set([...configured, ...announced]), probe));

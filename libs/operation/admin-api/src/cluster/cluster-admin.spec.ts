@@ -91,6 +91,16 @@ describe('ClusterAdmin', () => {
     expect(added).toEqual({ nodeId: 4, address: 'h4:1' });
   });
 
+  test('a change that may have happened is not reported as refused by a later attempt', async () => {
+    const cluster = new FakeCluster(3);
+    const lost = raftError('RAFT_INDETERMINATE', 'leadership was lost');
+    cluster.faults.push(lost, raftError('RAFT_REJECTED', 'it is not allowed'));
+    await expect(cluster.node('1').execute(remove(3))).rejects.toMatchObject({
+      reason: 'indeterminate',
+      message: expect.stringContaining('it is not allowed'),
+    });
+  });
+
   test('transfers leadership to a given voter, or to any', async () => {
     const cluster = new FakeCluster(3);
     await cluster.node('2').execute({ type: 'transferLeader', target: 3 });

@@ -90,7 +90,8 @@ export class ClusterAdmin {
         if (!(error instanceof ClusterError)) throw error;
         if (mayBeDone && this.#isDone(request, error)) return this.#added(request);
         mayBeDone ||= error.reason === 'indeterminate';
-        if (!passing.includes(error.reason) || this.#clock.now() >= deadline) throw error;
+        if (!passing.includes(error.reason) || this.#clock.now() >= deadline)
+          throw mayBeDone ? inDoubt(error) : error;
         await pause(this.#clock, this.#retryMs);
       }
     }
@@ -261,6 +262,13 @@ export class ClusterAdmin {
     const id = members.find((member) => member.address === address)?.id;
     return { nodeId: Number(id), address };
   }
+}
+
+/** Any other reason would say that nothing has changed. */
+function inDoubt(last: ClusterError): ClusterError {
+  if (last.reason === 'indeterminate') return last;
+  const text = `the change may have happened; a further attempt failed: ${last.message}`;
+  return new ClusterError('indeterminate', text, { cause: last });
 }
 
 /** Validates everything that does not depend on the cluster. */

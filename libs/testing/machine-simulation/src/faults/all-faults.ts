@@ -1,6 +1,7 @@
 import type { Fault } from './fault.ts';
 import { damagedMember, lostDisk } from './members/lost-data.ts';
 import { joining, leaderTransfer, leaving } from './members/member-changes.ts';
+import { moving } from './members/moves.ts';
 import { connectionResets, delay, packetLoss, slowLinks } from './network/bad-links.ts';
 import {
   bridge,
@@ -55,6 +56,7 @@ export const allFaults: readonly Fault[] = [
   connectionResets,
   joining,
   leaving,
+  moving,
   lostDisk,
   damagedMember,
   leaderTransfer,

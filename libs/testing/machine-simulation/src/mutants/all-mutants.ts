@@ -1,5 +1,6 @@
 import { backupMutants } from './catalog/backup-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
+import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -10,4 +11,5 @@ export const allMutants: readonly Mutant[] = [
   forwardingMutants,
   waitingMutants,
   backupMutants,
+  memberMutants,
 ].flat();

@@ -10,7 +10,8 @@ import { EventLoop } from '../../time/event-loop.ts';
 import type { Fault } from '../fault.ts';
 import { drawMinority } from '../processes/victims.ts';
 
-const headerBytes = 16;
+/** Each segment begins with two copies of its header. */
+const headerOffsets = [0, 4096];
 
 const hasSpareCopies = ({ machines, replicas }: Plan): boolean => machines > 2 && replicas > 2;
 
@@ -69,7 +70,7 @@ function withVictim(
   });
 }
 
-/** Flips a bit in the header of each segment. A disk that fails just now may keep them sound. */
+/** Flips a bit in both headers of each segment. A disk that fails just now may keep them sound. */
 async function damageLog(stage: Stage, machine: Machine, log: string): Promise<void> {
   const disk = machine.disk.attach(new EventLoop(stage.scheduler));
   const directory = join(log, 'segments');
@@ -77,8 +78,8 @@ async function damageLog(stage: Stage, machine: Machine, log: string): Promise<v
   try {
     for (const name of await disk.list(directory)) {
       const bytes = Buffer.from(await disk.readFile(join(directory, name)));
-      const place = stage.random.below(headerBytes);
-      if (place < bytes.length) bytes.writeUInt8(bytes.readUInt8(place) ^ 1, place);
+      for (const place of headerOffsets.map((offset) => offset + stage.random.below(16)))
+        if (place < bytes.length) bytes.writeUInt8(bytes.readUInt8(place) ^ 1, place);
       await disk.replaceFile(join(directory, name), bytes);
     }
   } catch (error) {

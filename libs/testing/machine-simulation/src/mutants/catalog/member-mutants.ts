@@ -1,0 +1,68 @@
+import type { Mutant } from '../mutant.ts';
+
+const clusterMap = 'libs/cluster/sharding/src/cluster-map.ts';
+const gossip = 'libs/cluster/shard-node/src/gossip.ts';
+
+/** Mistakes in the changes of members, in gossip and in the cluster map. */
+export const memberMutants: readonly Mutant[] = [
+  {
+    name: 'members-learner-must-never-pause',
+    mistake: 'A rebalance waits without end for a learner whose machine pauses now and then.',
+    edits: [
+      {
+        file: 'libs/cluster/shard-node/src/shard-leader.ts',
+        find: '(!isVoter || nowMs - health.sinceMs >= steadyMs)',
+        replace: 'nowMs - health.sinceMs >= steadyMs',
+      },
+    ],
+  },
+  {
+    name: 'members-from-edited-configuration',
+    mistake: 'A node takes the members from its configuration at every start.',
+    edits: [
+      {
+        file: 'libs/operation/data-directory/src/files/first-members.ts',
+        find: 'isNew ? [] : parse(text, path)',
+        replace: '[]',
+      },
+    ],
+  },
+  {
+    name: 'members-gossip-asks-no-seeds',
+    mistake: 'Machines that have all moved never look for each other at their new addresses.',
+    edits: [{ file: gossip, find: 'void this.#askSeeds()', replace: 'undefined' }],
+  },
+  {
+    name: 'members-gossip-ends-after-failure',
+    mistake: 'A machine never gossips again with one that has once failed to answer.',
+    edits: [
+      {
+        file: gossip,
+        find: '.catch(() => void this.#askSeeds())\n        .then(() => this.#asked.delete(id));',
+        replace: '.then(() => this.#asked.delete(id), () => void this.#askSeeds());',
+      },
+    ],
+  },
+  {
+    name: 'members-map-ignores-machine-version',
+    mistake: 'Of two records of a machine, the map may keep the older one.',
+    edits: [
+      {
+        file: clusterMap,
+        find: 'if (one.version !== other.version) return one.version > other.version;',
+        replace: 'if (one.version !== other.version) return one.version < other.version;',
+      },
+    ],
+  },
+  {
+    name: 'members-map-reuses-member-id',
+    mistake: 'A shard that returns to a machine gets the id of its removed member again.',
+    edits: [
+      {
+        file: 'libs/cluster/sharding/src/member-id.ts',
+        find: 'return Math.max(machine, ...later);',
+        replace: 'return machine;',
+      },
+    ],
+  },
+];

@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process';
-import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { regressionSeeds } from './run/regression-seeds.ts';
@@ -22,8 +21,7 @@ function run(script: string, ...flags: string[]): Promise<string> {
 const machines = (...flags: string[]) => run(pathOf('../dist/machines-main.js'), ...flags);
 
 beforeAll(async () => {
-  const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
-  await run(compiler, '--build', pathOf('../tsconfig.lib.json'));
+  await run(pathOf('../../../../node_modules/.bin/tsc'), '--build', pathOf('../tsconfig.lib.json'));
 }, timeoutMs);
 
 describe('whole machines', () => {

@@ -1,4 +1,4 @@
-import { describeCall, isAcknowledged } from '../clients/call.ts';
+import { isAcknowledged, violationBy } from '../clients/call.ts';
 import type { Call } from '../clients/call.ts';
 import { Violation } from '../run/violation.ts';
 
@@ -15,24 +15,20 @@ export function checkExactlyOnce(
   for (const mark of found) {
     const write = writes.get(mark);
     if (write === undefined) throw new Violation('exactly once', `nobody wrote "${mark}"`);
-    if (seen.has(mark)) throw violation('exactly once', 'a write took effect twice', write);
+    if (seen.has(mark)) throw violationBy('exactly once', 'a write took effect twice', write);
     if (write.outcome.kind === 'refused') {
-      throw violation('not executed', 'a refused write took effect', write);
+      throw violationBy('not executed', 'a refused write took effect', write);
     }
     const before = latest.get(write.connection);
     if (before !== undefined && before.sequence > write.sequence) {
-      throw violation('order of a connection', 'these took effect in this order', before, write);
+      throw violationBy('order of a connection', 'these took effect in this order', before, write);
     }
     seen.add(mark);
     latest.set(write.connection, write);
   }
   for (const [mark, write] of writes) {
     if (isAcknowledged(write) && !seen.has(mark)) {
-      throw violation('exactly once', 'an acknowledged write is lost', write);
+      throw violationBy('exactly once', 'an acknowledged write is lost', write);
     }
   }
-}
-
-function violation(promise: string, what: string, ...calls: Call[]): Violation {
-  return new Violation(promise, [`${what}:`, ...calls.map(describeCall)].join('\n  '));
 }

@@ -1,5 +1,6 @@
 import { ErrorReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import { Violation } from '../run/violation.ts';
 import type { Outcome } from './outcome.ts';
 
 /** The name of a command and its arguments. */
@@ -26,6 +27,11 @@ export function replyOf({ outcome }: Call): PlainReply | undefined {
 /** Whether the client knew at the end of the call that it had taken effect. */
 export function isAcknowledged({ outcome }: Call): boolean {
   return outcome.kind === 'unknown' ? outcome.before === 'its reply' : outcome.kind === 'reply';
+}
+
+/** A violation with these calls as its evidence. */
+export function violationBy(promise: string, what: string, ...calls: Call[]): Violation {
+  return new Violation(promise, [`${what}:`, ...calls.map(describeCall)].join('\n  '));
 }
 
 /** One line of evidence. */

@@ -14,8 +14,8 @@ const mishapChance = 0.08;
  * Some are impatient, and some are unreliable: they read late, hang up or vanish in a turn.
  */
 export class ClientGroup {
+  readonly name: string;
   readonly #stage: Stage;
-  readonly #name: string;
   readonly #clients: SimulatedClient[] = [];
   readonly #loops: Promise<void>[] = [];
   /** Ends the pauses when the group stops. */
@@ -26,7 +26,7 @@ export class ClientGroup {
 
   constructor(stage: Stage, name: string) {
     this.#stage = stage;
-    this.#name = name;
+    this.name = name;
     stage.onStir(() => {
       for (const wake of this.#thinkers) if (stage.random.chance(0.7)) wake();
     });
@@ -40,7 +40,7 @@ export class ClientGroup {
   add(turn: Turn, options: ClientOptions & { readonly slowness?: number } = {}): SimulatedClient {
     const { random, plan, scheduler } = this.#stage;
     const patienceMs = random.pick([0.5, 4, 4, 30]) * plan.requestTimeoutMs;
-    const name = `${this.#name}-${this.#clients.length + 1}`;
+    const name = `${this.name}-${this.#clients.length + 1}`;
     const client = new SimulatedClient(this.#stage, name, { patienceMs, ...options });
     this.#clients.push(client);
     const loop = this.#takeTurns(client, turn, plan.thinkMs * (options.slowness ?? 1));

@@ -2,6 +2,9 @@ import { backupMutants } from './catalog/backup-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
+import { cachingMutants } from './catalog/caching-mutants.ts';
+import { expiryMutants } from './catalog/expiry-mutants.ts';
+import { userMutants } from './catalog/user-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
 import type { Mutant } from './mutant.ts';
 
@@ -12,4 +15,7 @@ export const allMutants: readonly Mutant[] = [
   waitingMutants,
   backupMutants,
   memberMutants,
+  cachingMutants,
+  expiryMutants,
+  userMutants,
 ].flat();

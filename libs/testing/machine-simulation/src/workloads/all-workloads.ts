@@ -8,6 +8,14 @@ import { scripts } from './data/scripts.ts';
 import { transactions } from './data/transactions.ts';
 import { transfers } from './data/transfers.ts';
 import { restore } from './restore/restore.ts';
+import { expiry } from './deadlines/expiry.ts';
+import { locks } from './deadlines/locks.ts';
+import { caching } from './listening/caching.ts';
+import { messages } from './listening/messages.ts';
+import { users } from './users/users.ts';
+import { queues } from './waiting/queues.ts';
+import { streamGroups } from './waiting/stream-groups.ts';
+import { streams } from './waiting/streams.ts';
 import type { Workload } from './workload.ts';
 
 /** Every workload. Each seed draws its own from these. */
@@ -22,4 +30,12 @@ export const allWorkloads: readonly Workload[] = [
   scripts,
   transactions,
   transfers,
+  expiry,
+  locks,
+  caching,
+  messages,
+  users,
+  queues,
+  streamGroups,
+  streams,
 ];

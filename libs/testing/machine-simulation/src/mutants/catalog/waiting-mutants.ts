@@ -1,17 +1,71 @@
 import type { Mutant } from '../mutant.ts';
 
-const waitingCommands = 'libs/redis/replica/src/waiting/waiting-commands.ts';
-
 /** Mistakes of commands that wait. */
 export const waitingMutants: readonly Mutant[] = [
   {
-    name: 'repeated-wait-resolves-dollar-again',
+    name: 'wait-resolves-dollar-again',
     mistake: 'XREAD BLOCK with $ skips entries when its node submits the wait again.',
     edits: [
       {
-        file: waitingCommands,
+        file: 'libs/redis/replica/src/waiting/waiting-commands.ts',
         find: 'stateMachine.waiters.find(run, id)?.args ?? args',
         replace: 'args',
+      },
+    ],
+  },
+  {
+    name: 'wait-given-up-is-forgotten',
+    mistake: 'A node does not submit the waits again that the leader has given up.',
+    edits: [
+      {
+        file: 'libs/redis/replica/src/waiting/blocked-operations.ts',
+        find: 'else this.#host.submitAgain(blocked);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'wait-ends-without-the-log',
+    mistake: 'A client hears of its time-out before the log has ended the wait.',
+    edits: [
+      {
+        file: 'libs/redis/replica/src/waiting/blocked-operations.ts',
+        find: 'else this.#end(blocked, (reply) => reply.nullArray());',
+        replace:
+          'else { blocked.client.reply.nullArray(); this.answered(blocked.id); this.#host.endWait(blocked.id, () => undefined); }',
+      },
+    ],
+  },
+  {
+    name: 'wait-keeps-unclaimed-element',
+    mistake: 'An element that a pop takes after its client was answered is not put back.',
+    edits: [
+      {
+        file: 'libs/redis/replica/src/waiting/waiting-commands.ts',
+        find: 'if (command !== null) this.#giveBack(command, db);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'wait-missing-in-checkpoint',
+    mistake: 'A checkpoint leaves out the waiting commands.',
+    edits: [
+      {
+        file: 'libs/data/checkpoint/src/checkpoint-store.ts',
+        find: 'waiters: stateMachine.waiters.list(),',
+        replace: 'waiters: [],',
+      },
+    ],
+  },
+  {
+    name: 'wait-outlives-snapshot',
+    mistake: 'A client goes on waiting although a snapshot says that it was served.',
+    edits: [
+      {
+        file: 'libs/redis/replica/src/waiting/waiting-commands.ts',
+        find: 'this.blocked.keepOnly((id) => waiters.find(run, id) !== undefined, line);',
+        replace: '',
       },
     ],
   },

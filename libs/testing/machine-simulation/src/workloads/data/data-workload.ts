@@ -1,6 +1,4 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import { keySlot } from '@kiwi/keyspace';
-import { shardOfSlot } from '@kiwi/sharding';
 import { KeyHistories } from '../../checks/key-histories.ts';
 import type { KeyHistory } from '../../checks/key-histories.ts';
 import type { Model } from '../../checks/model.ts';
@@ -10,6 +8,7 @@ import type { Turn } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../run/stage.ts';
+import { running } from '../running.ts';
 import type { Workload } from '../workload.ts';
 
 /** What the clients of one workload share. */
@@ -41,8 +40,6 @@ export interface DataWorkload<State> {
   check?(history: KeyHistory, last: Call): void;
 }
 
-const probePatienceMs = 5_000;
-
 export function dataWorkload<State>(definition: DataWorkload<State>): Workload {
   const { name, slowness = 1 } = definition;
   return {
@@ -50,36 +47,25 @@ export function dataWorkload<State>(definition: DataWorkload<State>): Workload {
     start(stage) {
       const { random } = stage;
       const keys = new KeyHistories(stage, name, definition.usesPerKey);
-      let [values, probes] = [0, 0];
+      let values = 0;
       const group = new ClientGroup(stage, name);
       const turn = definition.turn({ stage, random, keys, group, unique: () => `v${++values}` });
       const { clients = random.integer(2, 4) } = definition;
       for (let i = 0; i < clients; i++) group.add(turn, { slowness });
-      return {
-        get operations() {
-          return group.operations;
-        },
-        probe: (address) => {
-          const probe = `${name}-probe-${++probes}`;
-          const patienceMs = stage.plan.requestTimeoutMs + probePatienceMs;
-          return withClient(stage, probe, { address, patienceMs }, async (client) => {
-            for (const key of keyPerShard(probe, stage.plan.shards)) {
-              await definition.probe(client, key);
-            }
-          });
-        },
-        stop: () => group.stop(),
-        check: async () => {
-          await withClient(stage, `${name}-reader`, {}, async (client) => {
-            for (const history of keys.all) {
-              const last = await definition.readAll(client, history.key);
-              history.calls.push(last);
-              definition.check?.(history, last);
-            }
-          });
-          keys.check(definition.model);
-        },
+      const check = async (): Promise<void> => {
+        await withClient(stage, `${name}-reader`, {}, async (client) => {
+          for (const history of keys.all) {
+            const last = await definition.readAll(client, history.key);
+            history.calls.push(last);
+            definition.check?.(history, last);
+          }
+        });
+        keys.check(definition.model);
       };
+      return running(stage, group, {
+        probe: (client, key) => definition.probe(client, key),
+        check,
+      });
     },
   };
 }
@@ -104,12 +90,4 @@ export async function perform(client: SimulatedClient, steps: readonly Step[]): 
 /** Most turns have one step, and the others a short pipeline. */
 export function someSteps(random: SeededRandom, step: () => Step): Step[] {
   return Array.from({ length: random.chance(0.7) ? 1 : random.integer(2, 5) }, step);
-}
-
-function keyPerShard(prefix: string, shards: number): string[] {
-  const keys = new Map<number, string>();
-  for (let i = 0; keys.size < shards; i++) {
-    keys.set(shardOfSlot(keySlot(`${prefix}:${i}`), shards), `${prefix}:${i}`);
-  }
-  return [...keys.values()];
 }

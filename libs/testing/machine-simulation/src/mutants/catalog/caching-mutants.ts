@@ -1,0 +1,43 @@
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes that leave an outdated value in the cache of a client. */
+export const cachingMutants: readonly Mutant[] = [
+  {
+    name: 'cache-survives-snapshot',
+    mistake: 'Clients keep their caches when a snapshot replaces the state.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
+        find: 'keysReplaced(): void {\n    this.invalidateAll();',
+        replace: 'keysReplaced(): void {',
+      },
+      {
+        file: 'libs/redis/redis-server/src/redis-server.ts',
+        find: 'options.replica.onLeaderLost(() => tracking.invalidateAll());',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'cache-survives-lost-guest',
+    mistake: 'A client keeps its cache when the member that tracks its keys is lost.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/shards/forwarding/session-channels.ts',
+        find: 'if (this.#session.tracking !== null) this.#invalidate(null);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'cache-survives-expiry',
+    mistake: 'A key that expires stays in the caches.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
+        find: '    this.keyChanged(db, key);\n',
+        replace: '',
+      },
+    ],
+  },
+];

@@ -1,0 +1,32 @@
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes of keys with a time to live. */
+export const expiryMutants: readonly Mutant[] = [
+  {
+    name: 'expiry-seen-before-the-log',
+    mistake: 'A read hides a key that the log has not expired, so another clock brings it back.',
+    edits: [
+      {
+        file: 'libs/data/state-machine/src/executor.ts',
+        find: 'return this.#keyspace.clock.tickWanted;',
+        replace: 'return false;',
+      },
+    ],
+  },
+  {
+    name: 'expiry-by-the-last-entry',
+    mistake: 'A read takes the time of the last entry, and an idle leader appends none.',
+    edits: [
+      {
+        file: 'libs/data/state-machine/src/executor.ts',
+        find: 'clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs',
+        replace: 'clock.appliedMs',
+      },
+      {
+        file: 'libs/redis/replica/src/housekeeping.ts',
+        find: '    this.#expireKeys();\n',
+        replace: '',
+      },
+    ],
+  },
+];

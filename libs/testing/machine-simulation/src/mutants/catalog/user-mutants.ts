@@ -1,0 +1,49 @@
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes that let a node decide by outdated users. */
+export const userMutants: readonly Mutant[] = [
+  {
+    name: 'users-missing-in-snapshot',
+    mistake: 'A node keeps its own users when a checkpoint replaces the state.',
+    edits: [
+      {
+        file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+        find: 'this.users.replaceWith(users);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'users-change-not-announced',
+    mistake: 'A change of users is acknowledged before the other shards have heard of it.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/shards/spanning/changes.ts',
+        find: 'if (!isError(reply)) await router.network.users.refreshEverywhere();',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'users-login-does-not-catch-up',
+    mistake: 'A node that lags refuses a user whom another node has confirmed.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/commands/connection/log-in.ts',
+        find: 'const isSure = user !== null && (',
+        replace: 'const isSure = user === null || (',
+      },
+    ],
+  },
+  {
+    name: 'users-early-login-stays',
+    mistake: 'A login with a revoked password outlasts the catching up of a restarted node.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/access/session-access.ts',
+        find: 'if (password === null || !this.#hasLoggedIn) return;',
+        replace: 'return;',
+      },
+    ],
+  },
+];

@@ -1,0 +1,71 @@
+import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import { checkExactlyOnce } from '../../checks/exactly-once.ts';
+import type { Call } from '../../clients/call.ts';
+import { ClientGroup } from '../../clients/client-group.ts';
+import type { Turn } from '../../clients/client-group.ts';
+import type { Connection } from '../../clients/connection.ts';
+import { withClient } from '../../clients/simulated-client.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import type { Stage } from '../../run/stage.ts';
+import { Violation } from '../../run/violation.ts';
+import { running } from '../running.ts';
+import type { Workload } from '../workload.ts';
+
+const deliveryMs = 200;
+
+/**
+ * Publishers and subscribers. A message may be lost in a fault. But it arrives at most once, and in
+ * the order of the connection that has published it.
+ */
+export const messages: Workload = {
+  name: 'messages',
+  start(stage) {
+    const { random } = stage;
+    const group = new ClientGroup(stage, 'messages');
+    const channel = `channel-${random.integer(1, 99)}`;
+    const published = new Map<string, Call>();
+    const heard = new Map<Connection, string[]>();
+    let texts = 0;
+
+    const publish: Turn = async (client) => {
+      const commands = Array.from({ length: random.integer(1, 3) }, () => {
+        return ['PUBLISH', channel, `m${++texts}`];
+      });
+      for (const call of await client.pipeline(commands))
+        published.set(call.command[2] ?? '', call);
+    };
+    const subscribe: Turn = async (client) => {
+      const connection = await client.connect();
+      if (heard.has(connection)) return;
+      heard.set(connection, []);
+      const { outcome } = await client.send([random.pick(['SUBSCRIBE', 'PSUBSCRIBE']), channel]);
+      if (outcome.kind !== 'reply') client.close();
+    };
+    const onPush = (items: readonly PlainReply[], connection: Connection): void =>
+      void heard.get(connection)?.push(items.at(-1) as string);
+    for (const turn of [publish, publish, subscribe, subscribe]) group.add(turn, { onPush });
+
+    const check = (): Promise<void> => {
+      for (const arrived of heard.values()) {
+        const wanted = new Set(arrived);
+        checkExactlyOnce(new Map([...published].filter(([text]) => wanted.has(text))), arrived);
+      }
+      return Promise.resolve();
+    };
+    return running(stage, group, { probe: (client, key) => probe(stage, client, key), check });
+  },
+};
+
+/** A message must reach a subscriber on any living machine. */
+async function probe(stage: Stage, publisher: SimulatedClient, channel: string): Promise<void> {
+  const living = stage.cluster.machines.filter(({ isUp }) => isUp);
+  const address = stage.random.pick(living.flatMap(({ addresses }) => addresses));
+  const arrived: unknown[] = [];
+  const options = { address, onPush: (items: unknown) => void arrived.push(items) };
+  await withClient(stage, `${publisher.name}-subscriber`, options, async (subscriber) => {
+    await subscriber.demand(['SUBSCRIBE', channel]);
+    await publisher.demand(['PUBLISH', channel, 'probe']);
+    await stage.scheduler.sleep(deliveryMs);
+    if (arrived.length === 0) throw new Violation('liveness', `no message reaches ${address}`);
+  });
+}

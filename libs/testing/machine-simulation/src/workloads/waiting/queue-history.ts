@@ -1,0 +1,90 @@
+import { describeCall, isAcknowledged, replyOf, violationBy } from '../../clients/call.ts';
+import type { Call } from '../../clients/call.ts';
+import { Violation } from '../../run/violation.ts';
+import { textsOf } from './waits.ts';
+
+export interface Pop {
+  readonly call: Call;
+  /** An empty reply says that the queue was empty at this time or later. */
+  readonly emptyAtMs: number;
+  /** Whether the docs let it take an element that nobody sees again, if its outcome is unknown. */
+  readonly mayLose: () => boolean;
+}
+
+/** What went into one queue and what came out. Elements are named `e1`, `e2` and so on. */
+export class QueueHistory {
+  readonly pushes = new Map<string, Call>();
+  readonly pops: Pop[] = [];
+
+  /**
+   * @param left the elements that are still in the queue
+   * @param moved those that BLMOVE has put into another list
+   */
+  check(left: readonly string[], moved: readonly string[]): void {
+    const takers = this.#takers();
+    const received = [...takers].filter(([, { command }]) => command[0] !== 'BLMOVE');
+    const found = [...received.map(([element]) => element), ...moved, ...left];
+    for (const [i, element] of found.entries()) {
+      const push = this.pushes.get(element);
+      if (push === undefined) throw new Violation('queues', `nobody pushed ${element}`);
+      if (push.outcome.kind === 'refused')
+        throw violationBy('not executed', 'a refused push took effect', push);
+      if (found.indexOf(element) < i)
+        throw violationBy('queues', `${element} came out twice`, push);
+    }
+    for (const [element, taker] of takers) {
+      if (!found.includes(element)) throw violationBy('queues', 'a moved element is lost', taker);
+    }
+    this.#checkLosses(new Set(found));
+    for (const pop of this.pops) this.#checkTurn(pop, takers, new Set(left));
+  }
+
+  #takers(): ReadonlyMap<string, Call> {
+    const takers = new Map<string, Call>();
+    for (const { call } of this.pops) {
+      const element = elementOf(call);
+      if (element === undefined) continue;
+      const other = takers.get(element);
+      if (other !== undefined) throw violationBy('queues', 'two got one element', other, call);
+      takers.set(element, call);
+    }
+    return takers;
+  }
+
+  #checkLosses(found: ReadonlySet<string>): void {
+    const lost = [...this.pushes].filter(([one, push]) => isAcknowledged(push) && !found.has(one));
+    const excuses = this.pops.filter((pop) => pop.call.outcome.kind === 'unknown' && pop.mayLose());
+    if (lost.length <= excuses.length) return;
+    const text = `${lost.length} elements are lost, and only ${excuses.length} pops may have lost one`;
+    throw violationBy('queues', text, ...lost.map(([, push]) => push));
+  }
+
+  /**
+   * A pop must not pass over an element that was there before its own, or before it found nothing.
+   * But each pop with an unknown outcome may have held one element for a while.
+   */
+  #checkTurn(
+    { call, emptyAtMs }: Pop,
+    takers: ReadonlyMap<string, Call>,
+    left: ReadonlySet<string>,
+  ): void {
+    if (call.outcome.kind !== 'reply') return;
+    const own = this.pushes.get(elementOf(call) ?? '');
+    const passed = [...this.pushes].filter(
+      ([element, push]) =>
+        isAcknowledged(push) &&
+        push.endedMs < (own?.sentMs ?? emptyAtMs) &&
+        (left.has(element) || (takers.get(element)?.sentMs ?? 0) > call.endedMs),
+    );
+    const holders = this.pops.filter(
+      (other) => other.call.outcome.kind === 'unknown' && other.call.sentMs < call.endedMs,
+    );
+    if (passed.length <= holders.length) return;
+    const text = `${describeCall(call)} passed over these elements`;
+    throw violationBy('queues', text, ...passed.map(([, push]) => push));
+  }
+}
+
+export function elementOf(call: Call): string | undefined {
+  return textsOf(replyOf(call)).find((text) => /^e\d+$/.test(text));
+}

@@ -1,0 +1,138 @@
+import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import { replyOf, violationBy } from '../../clients/call.ts';
+import type { Call, Command } from '../../clients/call.ts';
+import { ClientGroup } from '../../clients/client-group.ts';
+import { demanded, withClient } from '../../clients/simulated-client.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import type { Stage } from '../../run/stage.ts';
+import { running } from '../running.ts';
+import type { Workload } from '../workload.ts';
+import { elementOf, QueueHistory } from './queue-history.ts';
+import { drawWait, earliestTimeOutMs, textsOf } from './waits.ts';
+
+/** The commands of one type of queue. */
+interface Kind {
+  push(key: string, number: number): Command;
+  pops(key: string, seconds: string): readonly Command[];
+  /** A script that returns the elements of both keys. */
+  readonly readAll: string;
+}
+
+const list: Kind = {
+  push: (key, number) => ['RPUSH', key, `e${number}`],
+  pops: (key, seconds) => [
+    ['BLPOP', key, seconds],
+    ['BLPOP', `${key}:empty`, key, seconds],
+    ['BLMPOP', seconds, '1', key, 'LEFT'],
+    ['BLMOVE', key, `${key}:moved`, 'LEFT', 'RIGHT', seconds],
+  ],
+  readAll: "return {redis.call('LRANGE', KEYS[1], 0, -1), redis.call('LRANGE', KEYS[2], 0, -1)}",
+};
+
+const sortedSet: Kind = {
+  push: (key, number) => ['ZADD', key, String(number), `e${number}`],
+  pops: (key, seconds) => [
+    ['BZPOPMIN', key, seconds],
+    ['BZMPOP', seconds, '1', key, 'MIN'],
+  ],
+  readAll: "return {redis.call('ZRANGE', KEYS[1], 0, -1), {}}",
+};
+
+/** The time in which a healed cluster puts back the elements of clients that it has answered. */
+const givingBackMs = 5_000;
+
+/** Producers, and consumers that wait. Each element comes out once, in its turn. */
+export const queues: Workload = {
+  name: 'queues',
+  start(stage) {
+    const group = new ClientGroup(stage, 'queues');
+    const queue = new Queue(stage, group);
+    // A slow producer lets the consumers wait, and time out.
+    group.add((client) => queue.produce(client), { slowness: stage.random.pick([1, 2, 6]) });
+    for (let left = stage.random.integer(2, 4); left > 0; left--)
+      group.add((client) => queue.consume(client));
+    return running(stage, group, { probe, check: () => queue.check() });
+  },
+};
+
+class Queue {
+  readonly #stage: Stage;
+  readonly #group: ClientGroup;
+  readonly #kind: Kind;
+  readonly #key: string;
+  readonly #history = new QueueHistory();
+  #pushes = 0;
+  #lastSnapshotMs = -Infinity;
+
+  constructor(stage: Stage, group: ClientGroup) {
+    this.#stage = stage;
+    this.#group = group;
+    this.#kind = stage.random.pick([list, list, sortedSet]);
+    this.#key = `{queue-${stage.random.integer(1, 99)}}`;
+    stage.cluster.onLog(({ event }) => {
+      if (event === 'checkpoint_installed') this.#lastSnapshotMs = stage.scheduler.now;
+    });
+  }
+
+  async produce(client: SimulatedClient): Promise<void> {
+    const number = ++this.#pushes;
+    this.#history.pushes.set(`e${number}`, await client.send(this.#kind.push(this.#key, number)));
+  }
+
+  async consume(client: SimulatedClient): Promise<void> {
+    const stage = this.#stage;
+    const { timeoutMs, patienceMs } = drawWait(stage);
+    const command = stage.random.pick(this.#kind.pops(this.#key, String(timeoutMs / 1000)));
+    const pop = () => client.send(command, { patienceMs });
+    const { processes } = stage.cluster;
+    const isInterrupted = stage.random.chance(0.15);
+    const call = await (isInterrupted ? this.#interrupt(client, pop) : pop());
+    if (call === null) return;
+    const emptyAtMs = isInterrupted ? call.sentMs : earliestTimeOutMs(stage, call, timeoutMs);
+    if (replyOf(call) === null && call.endedMs < emptyAtMs)
+      throw violationBy('time-outs', 'a wait ended early', call);
+    const isPutBack = call.outcome.kind === 'unknown' && call.outcome.reason.includes('put back');
+    // Only the memory of one process knows what it must put back.
+    const isForgotten = () =>
+      this.#lastSnapshotMs >= call.sentMs ||
+      processes.some((one) => !stage.cluster.processes.includes(one));
+    const mayLose = () => command[0] !== 'BLMOVE' && (!isPutBack || isForgotten());
+    this.#history.pops.push({ call, emptyAtMs, mayLose });
+  }
+
+  async check(): Promise<void> {
+    await this.#stage.scheduler.sleep(givingBackMs);
+    const command = ['EVAL', this.#kind.readAll, '2', this.#key, `${this.#key}:moved`];
+    const last = await withClient(this.#stage, 'queues-reader', {}, (one) => one.insist(command));
+    const [left, moved] = demanded(last) as PlainReply[];
+    this.#history.check(textsOf(left), textsOf(moved));
+  }
+
+  /** Pops while another client sends CLIENT UNBLOCK. Returns null if it does not get that far. */
+  async #interrupt(client: SimulatedClient, pop: () => Promise<Call>): Promise<Call | null> {
+    const waiting = await client.connect();
+    const options = { address: waiting.address };
+    return withClient(this.#stage, `${client.name}-unblocker`, options, async (unblocker) => {
+      // With this order, the id is one of the process that both connections have reached.
+      const connection = await unblocker.connect();
+      const id = replyOf(await waiting.send(['CLIENT', 'ID']));
+      if (typeof id !== 'number' || !waiting.isOpen) return null;
+      const popping = pop();
+      await Promise.race([popping, this.#group.sleep(this.#stage.drawDuration())]);
+      const unblock = await connection.send(['CLIENT', 'UNBLOCK', String(id)]);
+      const call = await popping;
+      // A late CLIENT UNBLOCK must not meet the next wait.
+      if (unblock.outcome.kind === 'unknown') waiting.close();
+      if (replyOf(unblock) === 1) this.#stage.reached('a wait is unblocked');
+      if (replyOf(unblock) === 1 && elementOf(call) !== undefined)
+        throw violationBy('queues', 'an unblocked client got an element', unblock, call);
+      return call;
+    });
+  }
+}
+
+async function probe(client: SimulatedClient, key: string): Promise<void> {
+  await client.demand(['BLPOP', key, '0.01']);
+  await client.demand(['RPUSH', key, 'element']);
+  await client.demand(['BLPOP', key, '0']);
+}

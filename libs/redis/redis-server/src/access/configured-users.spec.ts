@@ -135,6 +135,32 @@ describe('A server', () => {
       { appliedIndex: 0, lastIndex: 1 },
     ));
 
+  it.each([
+    ['resetpass', 'closed', null],
+    ['off', 'closed', null],
+    ['>other', 'OK', '1'],
+  ])('that lags behind checks a login again when it has learned %s', (rule, reply, value) =>
+    serve(
+      {},
+      async (ask, server) => {
+        const { catchUp } = server.redis.context;
+        await ask('ACL', 'SETUSER', 'shop', 'on', '>pw', '~*', '+@all');
+        const shop = await server.connect();
+        await shop.command('GET', 'a');
+        catchUp.isDone = false;
+        expect(plainReply(await shop.command('AUTH', 'shop', 'pw'))).toBe('OK');
+        // As after a restart: the node applies a change that is older than the login.
+        catchUp.isDone = true;
+        await ask('ACL', 'SETUSER', 'shop', rule);
+        catchUp.isDone = false;
+        expect(await shop.command('SET', 'a', '1').then(plainReply, () => 'closed')).toBe(reply);
+        expect(await ask('GET', 'a')).toBe(value);
+        await shop.close();
+      },
+      { appliedIndex: 0, lastIndex: 1 },
+    ),
+  );
+
   it('forgets requirepass although the line of the default user repeats it', () =>
     serve({ requirepass: 'p', users: [['default', 'on', '>p', '~*', '+@all']] }, async (ask) => {
       expect(await ask('AUTH', 'p')).toBe('OK');

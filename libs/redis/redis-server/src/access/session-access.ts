@@ -16,6 +16,8 @@ export class SessionAccess {
   #hasLoggedIn = false;
   /** No password was asked for, by what the node knew before it had caught up with the cluster. */
   #isProvisional = false;
+  /** The password of a login that the node has accepted before it had caught up. */
+  #unconfirmedPassword: string | null = null;
 
   constructor(session: Session) {
     this.#session = session;
@@ -38,6 +40,7 @@ export class SessionAccess {
     this.#user = access.defaultUser;
     this.#hasLoggedIn = this.#user.isOpen;
     this.#isProvisional = !catchUp.isDone;
+    this.#unconfirmedPassword = null;
     catchUp.begin();
     this.#update();
   }
@@ -49,9 +52,14 @@ export class SessionAccess {
     this.#update();
   }
 
-  /** The node knows the present users from now on. */
+  /** The node knows the present users from now on. A login that they would refuse ends. */
   caughtUp(): void {
+    const password = this.#unconfirmedPassword;
     this.#isProvisional = false;
+    this.#unconfirmedPassword = null;
+    if (password === null || !this.#hasLoggedIn) return;
+    const { access } = this.#session.context;
+    if (access.authenticate(this.#user.name, password) === null) this.#session.destroy();
   }
 
   /**
@@ -73,6 +81,7 @@ export class SessionAccess {
     this.#user = user;
     this.#hasLoggedIn = true;
     this.#isProvisional = !context.catchUp.isDone && user.account.needsNoPassword;
+    this.#unconfirmedPassword = context.catchUp.isDone ? null : password;
     this.#update();
     return true;
   }

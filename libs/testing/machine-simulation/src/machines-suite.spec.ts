@@ -39,6 +39,16 @@ describe('whole machines', () => {
   );
 
   it(
+    'break a promise when a mistake is put into the shipped code',
+    async () => {
+      const only = ['--only=cache-survives-expiry', '--workloads=caching', '--faults='];
+      const output = await run(pathOf('../dist/mutants-main.js'), ...only, '--seeds=5');
+      expect(output).toMatch(/^cache-survives-expiry: seed \d.*\nmutants=1 survivors=0$/m);
+    },
+    timeoutMs,
+  );
+
+  it(
     'give the same trace for the same seed, also after another seed in the process',
     async () => {
       const output = await machines('--seed=1,2,1', '--trace');

@@ -36,6 +36,8 @@ export const expiry: Workload = {
     const clockErrorMs = watchClockError(stage);
     const mortals: Mortal[] = [];
     let keys = 0;
+    let hasDiskFailed = false;
+    stage.cluster.onLog(({ event }) => void (hasDiskFailed ||= event === 'disk_failed'));
 
     const look = async (client: SimulatedClient, { key, looks }: Mortal): Promise<void> => {
       const call = await client.send(random.pick(looksAt(key)));
@@ -59,8 +61,8 @@ export const expiry: Workload = {
     for (const turn of [read, read]) group.add(turn);
 
     const check = (): Promise<void> => {
-      // The log's clock may stay ahead of a clock that was wrong, and keys then live longer.
-      const lateMs = plan.hasWrongClocks ? Infinity : latenessMaxMs;
+      // Keys live longer by a wrong clock, and on an only voter that cannot write to its log.
+      const lateMs = plan.hasWrongClocks || hasDiskFailed ? Infinity : latenessMaxMs;
       for (const mortal of mortals) checkLife(mortal, clockErrorMs(), lateMs);
       return Promise.resolve();
     };

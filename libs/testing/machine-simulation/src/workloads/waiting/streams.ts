@@ -32,7 +32,10 @@ export const streams: Workload = {
     const begunByMs = new Map<string, number>();
     let tags = 1_000_000;
 
+    // In a quiet stream, a wait lasts long enough to meet a fault.
+    const isQuiet = random.chance(0.7);
     const write: Turn = async (client) => {
+      if (isQuiet) await group.sleep(random.between(0, stage.plan.longestMs / 2));
       for (const tag of waitingArguments(stage))
         if (!begunByMs.has(tag)) begunByMs.set(tag, scheduler.now);
       await stream.add(client);
@@ -49,7 +52,8 @@ export const streams: Workload = {
         last = entriesOf(call).at(-1)?.id ?? last;
       };
     };
-    for (let left = 2; left > 0; left--) group.add(write, { slowness: random.pick([2, 4, 8]) });
+    for (let left = isQuiet ? 1 : 2; left > 0; left--)
+      group.add(write, { slowness: isQuiet ? 0 : 2 });
     for (let left = random.integer(2, 4); left > 0; left--) group.add(reader(), { slowness: 0.2 });
 
     const check = async (): Promise<void> => {

@@ -48,6 +48,7 @@ async function receive<T>(clock: Timers, stream: ShardStream, timeoutMs: number)
   try {
     await new Promise<void>((resolve, reject) => {
       let bytes = 0;
+      let isComplete = false;
       cancelTimeout = clock.schedule(timeoutMs, () =>
         reject(new Error('it did not answer in time')),
       );
@@ -56,9 +57,13 @@ async function receive<T>(clock: Timers, stream: ShardStream, timeoutMs: number)
           chunks.push(chunk);
           bytes += chunk.length;
           if (bytes > messageBytesMax) reject(new Error('its message is too large'));
-          else if (chunk.at(-1) === lineFeed) resolve();
+          isComplete ||= chunk.at(-1) === lineFeed;
+          if (isComplete) resolve();
         },
-        closed: () => reject(new Error('the connection was lost')),
+        // Every stream closes in the end, and an error is expensive to create.
+        closed: () => {
+          if (!isComplete) reject(new Error('the connection was lost'));
+        },
       });
     });
   } catch (error) {

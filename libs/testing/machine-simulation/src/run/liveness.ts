@@ -21,7 +21,10 @@ export async function checkLiveness(
   const dead = drawMinority(stage);
   if (dead.length === 0) return;
   stage.reached('dead minority');
-  for (const machine of dead) random.chance(0.5) ? machine.kill() : machine.losePower();
+  for (const machine of dead) {
+    if (random.chance(0.5)) machine.kill();
+    else machine.losePower();
+  }
   if (random.chance(0.4)) {
     // The survivors forget what they have known only in memory.
     for (const machine of random.shuffled(cluster.machines.filter(({ isUp }) => isUp))) {

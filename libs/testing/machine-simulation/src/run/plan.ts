@@ -10,7 +10,7 @@ export interface Plan {
   readonly shards: number;
   /** With shards: on how many machines each of them is. */
   readonly replicas: number;
-  /** With shards: whether a further machine joins at the start. It has no shard and only forwards. */
+  /** With shards: whether a further machine joins at the start. It only forwards. */
   readonly hasForwarder: boolean;
   /** The password of the user `default`, or an empty text. */
   readonly password: string;

@@ -16,7 +16,7 @@ import { recoveryMsOf, untilServing, within } from './waiting.ts';
 export interface SeedOptions {
   /** Receives the lines of the trace. Tracing does not change the run. */
   readonly onLine?: ((line: string) => void) | undefined;
-  /** The names of faults and workloads to use instead of the drawn ones, for work on one of them. */
+  /** The names of faults and workloads to use instead of the drawn ones. */
   readonly faults?: readonly string[] | undefined;
   readonly workloads?: readonly string[] | undefined;
 }

@@ -8,7 +8,7 @@ export function recoveryMsOf({ plan }: Stage): number {
   return 30_000 + 10 * plan.electionTimeoutMaxMs + 2 * plan.requestTimeoutMs;
 }
 
-/** Waits until `obstacle` returns null. @throws Violation with the last obstacle, after the bound */
+/** Waits until `obstacle` returns null. @throws Violation with the last obstacle */
 export async function eventually(stage: Stage, obstacle: () => string | null): Promise<void> {
   const { scheduler } = stage;
   const boundMs = recoveryMsOf(stage);

@@ -8,7 +8,7 @@ export function freeMachines({ cluster }: Stage): Machine[] {
   return cluster.machines.filter(({ isUp, isReserved }) => isUp && !isReserved);
 }
 
-/** A running process of a free machine, or null. The loss of a leader does most, so it is likely. */
+/** A running process of a free machine, or null. It is often a leader, which matters most. */
 export function drawProcess(stage: Stage): SimulatedProcess | null {
   const { cluster, random, plan } = stage;
   const running = freeMachines(stage)

@@ -5,7 +5,9 @@ import type { SegmentDisk } from '@kiwi/log-storage';
 import { RecordFile } from './record-file.ts';
 import type { SystemCalls } from './system-calls.ts';
 
-/** The log of a real server. LevelDB cannot run on a simulated disk, so there is no other engine. */
+/**
+ * The log of a real server. LevelDB cannot run on a simulated disk, so there is no other engine.
+ */
 export function segmentLogOn(disk: Disk, calls: SystemCalls, options: LogOptions): NodeLog {
   const { directory, wallClock, logger } = options;
   const { random, segmentBytes } = calls.device;

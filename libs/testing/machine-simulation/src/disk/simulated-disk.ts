@@ -25,7 +25,9 @@ export class SimulatedDisk {
     return new ProcessDisk(new SystemCalls(this.#device, loop));
   }
 
-  /** Drops or tears what was not synced, and says whether there was any. End the processes first. */
+  /**
+   * Drops or tears what was not synced, and says whether there was any. End the processes first.
+   */
   losePower(): boolean {
     return this.#device.tree.losePower(this.#random);
   }

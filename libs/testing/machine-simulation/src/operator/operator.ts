@@ -10,7 +10,9 @@ import { isMember, unsettled } from './membership.ts';
 const retryMs = 200;
 const attended = new WeakSet<Cluster>();
 
-/** Runs a procedure of the manual, unless another one is under way. Other faults go on meanwhile. */
+/**
+ * Runs a procedure of the manual, unless another one is under way. Other faults go on meanwhile.
+ */
 export async function operate(
   stage: Stage,
   procedure: (operator: Operator) => Promise<void>,
@@ -21,7 +23,9 @@ export async function operate(
   attended.delete(stage.cluster);
 }
 
-/** Someone who changes the cluster as the manual says, and repeats a request until it has worked. */
+/**
+ * Someone who changes the cluster as the manual says, and repeats a request until it has worked.
+ */
 export class Operator {
   readonly #stage: Stage;
   readonly #client: AdminClient;

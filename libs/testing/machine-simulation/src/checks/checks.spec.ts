@@ -36,6 +36,11 @@ function plain<State>({ initial, run, isWrite }: Model<State>): Model<State> {
 }
 
 describe('the outcome of a command', () => {
+  it('is a refusal if its transaction was discarded', () => {
+    const line = 'EXECABORT Transaction discarded because of previous errors.';
+    expect(error(line)).toEqual({ kind: 'refused', reason: line });
+  });
+
   it('is no reply that only the command itself could explain, unless it is expected', () => {
     const reply = new ErrorReply('NOSCRIPT No matching script.');
     expect(outcomeOf(reply)).toBeNull();

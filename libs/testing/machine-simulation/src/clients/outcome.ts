@@ -23,6 +23,8 @@ const refusals = [
   /^MOVED \d+ /,
   /^UNBLOCKED this node is shutting down/,
   /^ERR This command needs every member of the cluster/,
+  // If another shard refuses a command of a transaction, the client does not see that error.
+  /^EXECABORT Transaction discarded because of previous errors/,
 ];
 const discardedBecause = 'EXECABORT Transaction discarded because of: ';
 

@@ -1,5 +1,4 @@
 import type { Network } from '@kiwi/listener';
-import { ErrorReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import type { Stage } from '../run/stage.ts';
 import { Violation } from '../run/violation.ts';
@@ -84,15 +83,7 @@ export class SimulatedClient {
 
   /** Runs the commands between MULTI and EXEC, and returns the call of EXEC. */
   async transaction(commands: readonly Command[], options: SendOptions = {}): Promise<Call> {
-    const expected = new RegExp(`^EXECABORT|${options.expected?.source ?? '^EXECABORT'}`);
-    const calls = await this.pipeline([['MULTI'], ...commands, ['EXEC']], { ...options, expected });
-    const exec = calls.at(-1) as Call;
-    const refusal = calls.find(({ outcome }) => outcome.kind === 'refused');
-    const isDiscarded =
-      exec.outcome.kind === 'reply' &&
-      exec.outcome.value instanceof ErrorReply &&
-      exec.outcome.value.line.startsWith('EXECABORT');
-    return isDiscarded && refusal !== undefined ? { ...exec, outcome: refusal.outcome } : exec;
+    return (await this.pipeline([['MULTI'], ...commands, ['EXEC']], options)).at(-1) as Call;
   }
 
   /** For probes: the command must get a reply at the first attempt. */

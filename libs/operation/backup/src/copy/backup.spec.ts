@@ -10,7 +10,6 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { BackupReader } from '../restore/backup-reader.ts';
 import { DirectoryTarget } from '../target/directory-target.ts';
@@ -206,10 +205,10 @@ describe('A backup whose checkpoint failed while the clock was ahead', () => {
     const backup = backupOf(source, 0, () => elapsedMs);
     clockMs += dayMs;
     backup.start();
-    while (backup.status.failures === 0) await setTimeout(5);
+    await until(() => backup.status.failures > 0);
     [clockMs, elapsedMs] = [clockMs - dayMs + 60_000, 60_000];
     const lastRound = rounds.calls.length + 2;
-    while (rounds.calls.length < lastRound) await setTimeout(5);
+    await until(() => rounds.calls.length >= lastRound);
     const attempts = save.mock.calls.length;
     await backup.now();
     await backup.stop();

@@ -43,6 +43,7 @@ export async function assembleAdministration(
       port: adminView,
       access,
       logFeatures,
+      clusterId: () => transport.clusterId,
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),
   );

@@ -39,6 +39,7 @@ export async function assembleMembership(
     remote,
     found: () => founding.found(raft),
     enabledFeatures: () => replica.stateMachine.features.list(),
+    clusterId: () => transport.clusterId,
   });
   const control: AdminPort['cluster'] = {
     execute: (request) =>

@@ -166,6 +166,16 @@ describe('a member at a new address', () => {
     ]);
   });
 
+  test('is accepted by the id of its cluster when all others have moved before it', async () => {
+    const cluster = new FakeCluster(3);
+    const members = [1, 2, 3].map((nodeId) => ({ nodeId, address: `old${nodeId}:1` }));
+    cluster.identities.set('new:1', { ...moved, members, clusterId: 'this-cluster' });
+    expect(await cluster.node('1').execute(add(2, 'new:1'))).toEqual({
+      nodeId: 2,
+      address: 'new:1',
+    });
+  });
+
   test.each<[string, Partial<NodeIdentity>, string, string]>([
     ['it has no data', { members: [] }, 'already_member', 'does not have its data'],
     ['its release is older', { committed: null }, 'wrong_node', 'does not tell'],
@@ -177,6 +187,7 @@ describe('a member at a new address', () => {
           { nodeId: 2, address: 'x:2', matchIndex: 150 },
           { nodeId: 1, address: 'x:1' },
         ],
+        clusterId: 'another-cluster',
       },
       'wrong_node',
       'none of the other members',

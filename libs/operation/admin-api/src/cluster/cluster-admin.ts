@@ -23,6 +23,8 @@ export interface ClusterAdminOptions {
   readonly found: () => Promise<void>;
   /** The log features that a new member must support. Default: none. */
   readonly enabledFeatures?: () => readonly string[];
+  /** Returns the id of the cluster, or an empty text. Default: none. */
+  readonly clusterId?: () => string;
   /**
    * How long to retry a request while there is no leader or another change is in progress. Default:
    * 10 s.
@@ -56,6 +58,7 @@ export class ClusterAdmin {
   readonly #remote: RemoteNodes;
   readonly #found: () => Promise<void>;
   readonly #enabledFeatures: () => readonly string[];
+  readonly #clusterId: () => string;
   readonly #timeoutMs: number;
   readonly #retryMs: number;
   readonly #clock: Clock;
@@ -70,6 +73,7 @@ export class ClusterAdmin {
     this.#remote = options.remote;
     this.#found = options.found;
     this.#enabledFeatures = options.enabledFeatures ?? (() => []);
+    this.#clusterId = options.clusterId ?? (() => '');
     this.#timeoutMs = options.timeoutMs ?? 10_000;
     this.#retryMs = options.retryMs ?? 50;
     this.#clock = options.clock ?? realClock;
@@ -188,7 +192,11 @@ export class ClusterAdmin {
     const identity = await this.#identify(address);
     const known = members.find(({ id }) => id === String(request.nodeId ?? identity.nodeId));
     if (known !== undefined) {
-      const parts = { consensus: this.#consensus, remote: this.#remote };
+      const parts = {
+        consensus: this.#consensus,
+        remote: this.#remote,
+        clusterId: this.#clusterId(),
+      };
       await checkHasMoved(known, address, identity, parts);
       const readdress = [{ id: known.id, address }];
       await this.#consensus.changeMembership({ ...nothing, readdress });

@@ -59,6 +59,8 @@ export interface NodeIdentity {
   readonly committed?: { readonly index: number; readonly term: number } | null;
   /** The log features that its release supports. Earlier releases report none. */
   readonly logFeatures?: readonly string[];
+  /** The id of its cluster. Earlier releases and new nodes report none. */
+  readonly clusterId?: string;
 }
 
 /** Access to other nodes by the address for peers. */

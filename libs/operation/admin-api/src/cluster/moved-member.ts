@@ -3,6 +3,13 @@ import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.t
 
 type Member = ConsensusNode['status']['membership']['members'][number];
 
+interface Cluster {
+  readonly consensus: ConsensusNode;
+  readonly remote: RemoteNodes;
+  /** Empty while it has none. */
+  readonly clusterId: string;
+}
+
 /**
  * Checks that a member has moved from its known address to another one: the node at the new address
  * is this member and has its data, and the old address does not answer. Otherwise a copy of its
@@ -14,7 +21,7 @@ export async function checkHasMoved(
   member: Member,
   address: string,
   identity: NodeIdentity,
-  { consensus, remote }: { readonly consensus: ConsensusNode; readonly remote: RemoteNodes },
+  cluster: Cluster,
 ): Promise<void> {
   const known = `node ${member.id} at ${member.address} is a member already`;
   if (identity.nodeId !== Number(member.id)) {
@@ -25,12 +32,12 @@ export async function checkHasMoved(
     const text = `${known}; the node at ${address} does not have its data, so it needs a new id`;
     throw new ClusterError('already_member', text);
   }
-  const difference = differenceOf(identity, consensus);
+  const difference = differenceOf(identity, cluster);
   if (difference !== null) {
     const text = `${known}; the node at ${address} is another one: ${difference}`;
     throw new ClusterError('wrong_node', text);
   }
-  const atOldAddress = await remote.identify(member.address).catch(() => null);
+  const atOldAddress = await cluster.remote.identify(member.address).catch(() => null);
   if (atOldAddress?.nodeId !== identity.nodeId) return;
   throw new ClusterError('already_member', `${known} and still answers there; stop it first`);
 }
@@ -39,10 +46,8 @@ export async function checkHasMoved(
  * Says why the node cannot have the log of this cluster, compared with what is known of the member.
  * Null when there is no contradiction.
  */
-function differenceOf(
-  { nodeId, members, committed }: NodeIdentity,
-  consensus: ConsensusNode,
-): string | null {
+function differenceOf(identity: NodeIdentity, { consensus, clusterId }: Cluster): string | null {
+  const { nodeId, members, committed } = identity;
   if (!committed) return 'its release does not tell what its log holds';
   const { peers = [], membership } = consensus.status;
   const term = consensus.termAt?.(committed.index) ?? null;
@@ -53,7 +58,9 @@ function differenceOf(
   const isShared = others.some(({ nodeId: id, address }) =>
     membership.members.some((one) => one.id === String(id) && one.address === address),
   );
-  if (others.length > 0 && !isShared) return 'it knows none of the other members';
+  // A member that was away while all others moved knows only their old addresses.
+  const hasSameId = clusterId !== '' && identity.clusterId === clusterId;
+  if (others.length > 0 && !isShared && !hasSameId) return 'it knows none of the other members';
   const stored = members.find((one) => one.nodeId === nodeId)?.matchIndex ?? 0;
   const acknowledged = peers.find(({ id }) => id === String(nodeId))?.matchIndex ?? 0;
   if (stored >= acknowledged) return null;

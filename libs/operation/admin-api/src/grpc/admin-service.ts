@@ -41,13 +41,21 @@ export interface AdminServiceOptions {
   readonly executeHere: (request: ClusterRequest) => Promise<ClusterAnswer>;
   /** The log features that this release supports. Default: none. */
   readonly logFeatures?: readonly string[];
+  /** Returns the id of this node's cluster, or an empty text. Default: none. */
+  readonly clusterId?: () => string;
   /** Who may call the methods. Default: everybody. */
   readonly access?: AdminAccess;
 }
 
 /** The methods of `kiwi.admin.v1.Admin`, for `addService` of a gRPC server. */
 export function adminService(options: AdminServiceOptions): UntypedServiceImplementation {
-  const { port, executeHere, access = openAccess, logFeatures = [] } = options;
+  const {
+    port,
+    executeHere,
+    access = openAccess,
+    logFeatures = [],
+    clusterId = () => '',
+  } = options;
   const check = (purpose: AccessPurpose, call: ServerUnaryCall<unknown, object>): void => {
     const refusal = access.refusalOf(purpose, callerOf(call));
     if (refusal !== null) throw new ClusterError(refusal.reason, refusal.message);
@@ -70,7 +78,11 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
         return respond();
       });
   return {
-    Identify: read('identity', () => ({ ...identityMessage(port), logFeatures })),
+    Identify: read('identity', () => ({
+      ...identityMessage(port),
+      logFeatures,
+      clusterId: clusterId(),
+    })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),
     Metrics: read('metrics', () => port.metrics()),

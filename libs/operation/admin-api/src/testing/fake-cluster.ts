@@ -45,6 +45,7 @@ export class FakeCluster implements RemoteNodes {
         remote: this,
         found: () => Promise.resolve(void this.calls.push(`${id}: found`)),
         enabledFeatures: () => this.enabledFeatures,
+        clusterId: () => 'this-cluster',
         timeoutMs: 300,
         retryMs: 5,
       });

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { ClusterRequest, NodeIdentity } from '@kiwi/admin-api';
 import { LastAddress } from '@kiwi/data-directory';
 import { realClock, silentLogger } from '@kiwi/kernel';
@@ -134,6 +134,18 @@ describe('a member that no leader contacts', () => {
     expect(asked).toEqual([
       ['one:2', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
     ]);
+  });
+
+  it('asks also when only its own configuration has the new address', async () => {
+    jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
+    await lastAddress.note('old:1');
+    status.leader = '1';
+    answers.set('one:2', leading([3, 'old:1']));
+    await member.check();
+    expect([asked.length, lastAddress.address]).toEqual([1, 'old:1']);
+    answers.set('one:2', leading([3, 'new:1']));
+    await member.check();
+    expect([asked.length, lastAddress.address]).toEqual([1, 'new:1']);
   });
 
   it('does not ask at its old address, because others may reach it by another one', async () => {

@@ -72,10 +72,12 @@ export class ReturningMember {
       const link = this.#options.transport.status.peers.find((peer) => peer.id === leader);
       // The leader's new address may be in an entry that it sends only after an answer.
       if (link?.state === 'disconnected') await this.#findMovedPeers();
-      if (view.find(String(id))?.address === address) await lastAddress.note(address);
-      else if (leader === raft.status.id) await this.#askToBeMoved(address);
-      else if ((lastAddress.address ?? address) !== address && link?.state === 'connected')
-        await this.#askToBeMoved(link.address);
+      const isRecorded = view.find(String(id))?.address === address;
+      const isLeading = leader === raft.status.id;
+      const hasMoved = (lastAddress.address ?? address) !== address;
+      if (isRecorded && (isLeading || !hasMoved)) await lastAddress.note(address);
+      else if (isLeading) await this.#askToBeMoved(address);
+      else if (hasMoved && link?.state === 'connected') await this.#tellLeader(link.address);
       return true;
     } catch (error) {
       this.#warn(error as Error);
@@ -135,6 +137,19 @@ export class ReturningMember {
       if (identity !== null && isLeading === true) return { address: leader.address, identity };
     }
     return null;
+  }
+
+  /**
+   * The leader's view decides. Until the members first change, each node takes their addresses from
+   * its own configuration, so its own view may have the new address while no other one has.
+   */
+  async #tellLeader(leader: string): Promise<void> {
+    const { remote, view, lastAddress } = this.#options;
+    const { id, address } = view.self;
+    if (view.find(String(id))?.address !== address) return this.#askToBeMoved(leader);
+    const { members } = await remote.identify(leader);
+    const isKnown = members.some((one) => one.nodeId === id && one.address === address);
+    await (isKnown ? lastAddress.note(address) : this.#askToBeMoved(leader));
   }
 
   async #askToBeMoved(leader: string): Promise<void> {

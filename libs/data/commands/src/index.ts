@@ -38,6 +38,7 @@ export type {
   CommandHandler,
   CommandInfo,
   DataCommand,
+  DueTime,
   WaitsFor,
   KeyFlag,
   KeySpec,

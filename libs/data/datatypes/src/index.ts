@@ -105,9 +105,21 @@ export { Consumer, ConsumerLeaf } from './stream/consumer.ts';
 export { ConsumerGroup } from './stream/consumer-group.ts';
 export type { PendingEntry, PendingPlace } from './stream/consumer-group.ts';
 export type { EntryCursor } from './stream/entry-cursor.ts';
-export type { TrimOptions } from './stream/entry-log.ts';
+export type { TrimFilter, TrimOptions } from './stream/entry-log.ts';
 export { GroupPart } from './stream/group-part.ts';
-export { PendingLeaf } from './stream/pending-leaf.ts';
+export { idleEntries, idleTime, nextIdleMs } from './stream/idle-entries.ts';
+export type { IdleSearch } from './stream/idle-entries.ts';
+export { noConsumer, PendingLeaf } from './stream/pending-leaf.ts';
+export { recordsMax } from './stream/producers/producers.ts';
+export type { ReadonlyProducers } from './stream/producers/producers.ts';
+export {
+  defaultRetention,
+  longestRetention,
+  ProducersPart,
+} from './stream/producers/producers-part.ts';
+export type { Retention } from './stream/producers/producers-part.ts';
+export { keyOfRecord, RecordLeaf } from './stream/producers/record-leaf.ts';
+export { releasedEntries } from './stream/released-entries.ts';
 export {
   compareStreamIds,
   formatStreamId,
@@ -119,10 +131,21 @@ export {
 export type { StreamId } from './stream/stream-id.ts';
 export { nodeEntriesMax, StreamNode } from './stream/stream-node.ts';
 export type { NodeContent } from './stream/stream-node.ts';
-export { consumersKind, groupKind, nodeKind, pendingKind, uint64Of } from './stream/stream-part.ts';
+export {
+  consumersKind,
+  groupKind,
+  nodeKind,
+  orderedGroupKind,
+  orderedPendingKind,
+  pendingKind,
+  producersKind,
+  recordsKind,
+  uint64Of,
+} from './stream/stream-part.ts';
 export type { StreamHeader, StreamPart } from './stream/stream-part.ts';
 export { StreamValue } from './stream/stream-value.ts';
 export type { ReadonlyConsumerGroup, ReadonlyStreamValue } from './stream/stream-value.ts';
+export { xxh128 } from './xxh3/xxh128.ts';
 export { blockOf, byteOf } from './string/byte-block.ts';
 export type { ByteString } from './string/byte-block.ts';
 export { ChunkedString } from './string/chunked-string.ts';

@@ -1,6 +1,6 @@
 export { decodeValue, isStream, payloadOf } from './file/decode-value.ts';
 export { recordOfPayload } from './file/payload-record.ts';
-export { RdbFileWriter } from './file/rdb-file-writer.ts';
+export { incompleteStreamAux, RdbFileWriter } from './file/rdb-file-writer.ts';
 export { RdbParser } from './file/rdb-parser.ts';
 export type {
   RdbAux,
@@ -17,6 +17,8 @@ export {
   readFunctionPayload,
   writeFunctionPayload,
 } from './payload/function-payload.ts';
+export { revisionOfPayload } from './payload/payload-revision.ts';
 export { portablePayload } from './payload/portable-payload.ts';
-export { deserialize, serialize } from './payload/value-payload.ts';
+export { deserialize, serialize, serializeForRedis7 } from './payload/value-payload.ts';
 export { MalformedPayload } from './primitives/malformed-payload.ts';
+export { releasedEntriesHolder } from './values/stream-group-writer.ts';

@@ -312,6 +312,7 @@ export class KiwiStateMachine implements StateMachine {
   #endEntry(): null {
     const expired = this.#expireDue(this.#expiredPerEntryMax);
     if (this.waiters.hasReady) this.serveWaiters();
+    if (this.waiters.timed.nextMs <= this.#keyspace.clock.appliedMs) this.#serveDueWaiters();
     if (expired > 0) this.#onExpired(expired);
     return null;
   }
@@ -329,6 +330,7 @@ export class KiwiStateMachine implements StateMachine {
     const isNothingDue =
       this.followed.isFollowing || (this.#keyspace.nextDeadline() ?? Infinity) > formerMs;
     if (isNothingDue && timestampMs < formerMs) this.executor.setClock(timestampMs);
+    this.waiters.timed.resetAll();
     if (this.waiters.hasReady) this.serveWaiters();
     if (expired > 0) this.#onExpired(expired);
   }
@@ -442,6 +444,15 @@ export class KiwiStateMachine implements StateMachine {
     }
   }
 
+  #serveDueWaiters(): void {
+    // A read of this node may have moved the clock, and all members must see the same keys.
+    this.executor.continueEntry();
+    for (const waiter of this.waiters.timed.due(this.executor.nowMs)) {
+      this.#runAgain(waiter);
+      this.serveWaiters();
+    }
+  }
+
   #typeAt({ db, key }: ReadyKey): ValueType | null {
     const value = this.#keyspace.databases[db]?.peek(key);
     return value === undefined ? null : typeOf(value);
@@ -488,6 +499,7 @@ export class KiwiStateMachine implements StateMachine {
     const reply = waiting?.replyOf(id) ?? null;
     if (this.executor.runBlocking(command, args, db, reply, true) !== null) {
       this.waiters.rewind(ready);
+      this.waiters.timed.reset(waiter);
       return;
     }
     this.waiters.remove(waiter);

@@ -72,7 +72,7 @@ export class Housekeeping {
     // The leader, or the queue to it, may have room again for rejected batches.
     if (!writes.idle) turn.schedule();
     clocks.refresh();
-    this.#expireKeys();
+    this.#tickWhenDue();
     memory.refresh();
     log.submitLate();
     this.#endWaitsOfTheDead();
@@ -84,16 +84,17 @@ export class Housekeeping {
   }
 
   /**
-   * Deletions go through the log. When keys are due and nobody writes, the leader appends an empty
-   * batch.
+   * Only entries delete keys and serve waiting commands. When one of these is due and nobody
+   * writes, the leader appends an empty batch.
    */
-  #expireKeys(): void {
+  #tickWhenDue(): void {
     const { consensus, stateMachine, keyspace, openBatches, clocks } = this.#host;
     if (!consensus.isLeader || !this.#isLogIdle) return;
     // A followed Redis decides when keys end.
     if (stateMachine.followed.isFollowing) return;
     const nowMs = Math.max(clocks.now(), keyspace.clock.appliedMs);
-    if ((keyspace.nextDeadline() ?? Infinity) <= nowMs) openBatches.requestTick(0);
+    const dueMs = Math.min(keyspace.nextDeadline() ?? Infinity, stateMachine.waiters.timed.nextMs);
+    if (dueMs <= nowMs) openBatches.requestTick(0);
   }
 
   #endWaitsOfTheDead(): void {

@@ -100,6 +100,7 @@ export const intendedDifferences: Readonly<Record<string, ComparisonRule>> = {
   expiretime: { rule: 'near', tolerance: 2, reason: clock },
   pexpiretime: { rule: 'near', tolerance: 2000, reason: clock },
   xinfo: { rule: 'stream times', tolerance: 5000, reason: clock },
+  xreadgroup: { rule: 'stream times', tolerance: 5000, reason: clock },
   xpending: { rule: 'stream times', tolerance: 5000, reason: clock },
 };
 
@@ -177,6 +178,9 @@ export const uncomparedDifferences: readonly string[] = [
   'SORT turns a small sorted set of redis-server into a skiplist; here OBJECT ENCODING goes by sizes only.',
   'PFCOUNT of a single key stores nothing, for it is a read that one node answers; redis-server keeps the count in the value, where GET shows it.',
   'XREAD takes the id `+` as from Redis 7.4 on.',
+  'The delivery count of a pending entry stops at 2^63 - 1, as from Redis 8.6 on.',
+  'XINFO STREAM shows the fields of Redis 8.6 and 8.8 only for a stream with idempotent producers or released entries.',
+  'The record of an idempotent message expires on time; redis-server may keep it for a second longer.',
   'HELP says it in our own words.',
   'Strings end at 512 MB less 24 bytes, the longest that V8 can hold.',
 ];

@@ -3,7 +3,7 @@ import type { Reply } from '@kiwi/resp-protocol/testing';
 /** Labels in replies of XINFO that precede a time or a duration. */
 const timeLabels = new Set(['idle', 'seen-time', 'inactive', 'active-time']);
 
-/** Fields of XINFO that came after the release that Kiwi follows: in Redis 8.6 and 8.8. */
+/** Fields of XINFO from Redis 8.6 and 8.8. Kiwi shows them only for a stream that needs them. */
 const laterLabels = new Set([
   ...['idmp-duration', 'idmp-maxsize', 'pids-tracked', 'iids-tracked', 'iids-added'],
   ...['iids-duplicates', 'nacked-count'],
@@ -18,22 +18,37 @@ export interface TimedReply {
 }
 
 /**
- * Extracts the times from a reply of XPENDING or XINFO. They follow their labels, or precede the
- * delivery count of a pending entry.
+ * Extracts the times from a reply of XPENDING, XREADGROUP or XINFO. They follow their labels, or
+ * precede the delivery count of a pending entry.
+ * @param actual Kiwi's reply, which decides whether the later fields are compared
  */
-export function timedReply(reply: Reply): TimedReply {
+export function timedReply(reply: Reply, actual: Reply = reply): TimedReply {
   const times: number[] = [];
-  const rest = withoutTimes(reply, times);
+  const rest = withoutTimes(hasLaterFields(actual) ? reply : withoutLaterFields(reply), times);
   return { rest, times };
 }
 
-function withoutTimes(reply: Reply, times: number[]): unknown {
+function isLaterLabel(reply: Reply | undefined): boolean {
+  return reply?.type === 'bulk' && laterLabels.has(reply.value);
+}
+
+function hasLaterFields(reply: Reply): boolean {
+  if (reply.type === 'map') return reply.entries.some(([label]) => isLaterLabel(label));
+  return 'items' in reply && reply.items.some(isLaterLabel);
+}
+
+function withoutLaterFields(reply: Reply): Reply {
   if (reply.type === 'map') {
-    const entries = reply.entries.filter(
-      ([label]) => label.type !== 'bulk' || !laterLabels.has(label.value),
-    );
-    return ['map', labelled(entries.flat(), times)];
+    const kept = reply.entries.filter(([label]) => !isLaterLabel(label));
+    return { ...reply, entries: kept.map(([label, value]) => [label, withoutLaterFields(value)]) };
   }
+  if (!('items' in reply)) return reply;
+  const kept = reply.items.filter((_, i, items) => !isLaterLabel(items[i - (i % 2)]));
+  return { ...reply, items: kept.map(withoutLaterFields) };
+}
+
+function withoutTimes(reply: Reply, times: number[]): unknown {
+  if (reply.type === 'map') return ['map', labelled(reply.entries.flat(), times)];
   if (reply.type === 'integer') return Number(reply.value);
   if (!('items' in reply)) return reply;
   const { items } = reply;
@@ -61,10 +76,10 @@ function labelled(items: readonly Reply[], times: number[]): unknown[] {
   return rest;
 }
 
-/** Id, optional consumer, time, count. */
+/** Id, perhaps the consumer or the fields, time, count. */
 function isPendingEntry(items: readonly Reply[]): boolean {
   const types = items.map(({ type }) => type).join();
-  return types === 'bulk,bulk,integer,integer' || types === 'bulk,integer,integer';
+  return /^bulk,(?:bulk,|array,)?integer,integer$/.test(types);
 }
 
 function valueOf(reply: Reply | undefined): number {

@@ -14,9 +14,6 @@ const translations: ReadonlyMap<string, (args: Call) => Call | null> = new Map(
     hsetex: (args: Call) => withFieldsLast(args, 2, 2),
     xadd: withPlainStreamOptions,
     xtrim: withPlainStreamOptions,
-    // These only concern what Redis remembers to recognise a repeated XADD.
-    xcfgset: () => null,
-    xidmprecord: () => null,
     // The target of a slot migration replicates RESTORE under this name.
     'restore-asking': (args: Call) => args.with(0, 'RESTORE'),
     function: withPortableLibraries,

@@ -6,11 +6,8 @@ const optionLengths: ReadonlyMap<string, number> = new Map(
   }),
 );
 
-/**
- * A replicated XADD or XTRIM without the options that have no effect on its result. Null for an
- * XADD that has added nothing.
- */
-export function withPlainStreamOptions(args: readonly string[]): readonly string[] | null {
+/** A replicated XADD or XTRIM without the options that have no effect on its result. */
+export function withPlainStreamOptions(args: readonly string[]): readonly string[] {
   const options: (readonly [name: string, words: readonly string[]])[] = [];
   let at = 2;
   while (at < args.length) {
@@ -20,18 +17,15 @@ export function withPlainStreamOptions(args: readonly string[]): readonly string
     const hasSign = isThreshold(name) && (args[at + 1] === '=' || args[at + 1] === '~');
     options.push([name, args.slice(at, (at += hasSign ? length + 1 : length))]);
   }
-  // Redis replicates an entry with its id. A message that a producer has repeated gets none.
-  if (args[at] === '*' && options.some(([name]) => isProducer(name))) return null;
   const threshold = options.find(([name]) => isThreshold(name))?.[1];
   const kept = options.filter(([name]) => {
     // After trimming approximately, Redis replicates the exact result, but leaves LIMIT in place.
     if (name === 'limit') return threshold?.[1] !== '=';
     if (name === 'delref' || name === 'acked') return threshold !== undefined;
-    return name !== 'keepref' && !isProducer(name);
+    return name !== 'keepref';
   });
   if (kept.length === options.length) return args;
   return [...args.slice(0, 2), ...kept.flatMap(([, words]) => words), ...args.slice(at)];
 }
 
 const isThreshold = (name: string): boolean => name === 'maxlen' || name === 'minid';
-const isProducer = (name: string): boolean => name === 'idmp' || name === 'idmpauto';

@@ -1,5 +1,6 @@
 import { formatStreamId } from '@kiwi/datatypes';
-import type { ConsumerGroup, StreamId } from '@kiwi/datatypes';
+import type { ConsumerGroup, StreamId, StreamValue } from '@kiwi/datatypes';
+import { releasedEntriesHolder } from '@kiwi/rdb';
 
 /** The state of a group before a command that delivers entries to one of its consumers. */
 export interface GroupBefore {
@@ -39,6 +40,21 @@ export function groupEffects(
     effects.push(['XGROUP', 'SETID', key, name, formatStreamId(lastId), ...read]);
   }
   return effects;
+}
+
+/**
+ * Released entries for a Redis that has no XNACK: a consumer of their own holds them, with the
+ * longest idle time. XCLAIM would drop one that the stream no longer has, so that one is left alone.
+ */
+export function releaseEffects(
+  key: string,
+  stream: StreamValue,
+  group: ConsumerGroup,
+  ids: readonly StreamId[],
+): (readonly string[])[] {
+  const before = { hasConsumer: true, lastId: group.lastId };
+  const existing = ids.filter((id) => stream.has(id));
+  return groupEffects(key, group, releasedEntriesHolder, before, existing);
 }
 
 /** The ids that are pending, by the time and number of their deliveries. */

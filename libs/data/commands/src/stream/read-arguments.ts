@@ -8,6 +8,8 @@ export interface ReadArguments {
   readonly count: number;
   readonly group: { readonly name: string; readonly consumer: string } | null;
   readonly noAck: boolean;
+  /** The idle time from which pending entries are claimed. Null: none are. */
+  readonly claimAfterMs: number | null;
   /** Maximum waiting time in milliseconds; 0 means forever. Null: do not wait. */
   readonly blockMs: number | null;
   /** The keys, each with its id as the client wrote it. */
@@ -21,6 +23,9 @@ const onlyForGroups = (option: string) =>
   );
 const groupInXread = onlyForGroups('GROUP');
 const noAckInXread = onlyForGroups('NOACK');
+const claimInXread = onlyForGroups('CLAIM');
+const idleNotAnInteger = new CommandError('ERR min-idle-time is not an integer or out of range');
+const idleNegative = new CommandError('ERR min-idle-time must be a positive integer');
 const groupMissing = new CommandError('ERR Missing GROUP option for XREADGROUP');
 const unbalanced = (command: string, specialId: string) =>
   new CommandError(
@@ -51,11 +56,13 @@ export function streamKeys(startFrom: number): readonly KeySpec[] {
 export function readArguments(
   args: readonly string[],
   command: 'xread' | 'xreadgroup',
+  knowsClaim: boolean,
 ): ReadArguments {
   const isGroupRead = command === 'xreadgroup';
   let count = Infinity;
   let group: ReadArguments['group'] = null;
   let noAck = false;
+  let claimAfterMs: number | null = null;
   let blockMs: number | null = null;
   for (let i = 1; i < args.length; i++) {
     const more = args.length - i - 1;
@@ -69,7 +76,15 @@ export function readArguments(
       if (more % 2 === 1) throw isGroupRead ? unbalancedGroupRead : unbalancedRead;
       if (isGroupRead && group === null) throw groupMissing;
       const keys = args.slice(i + 1, i + 1 + more / 2);
-      return { count, group, noAck, blockMs, keys, ids: args.slice(i + 1 + more / 2) };
+      return {
+        count,
+        group,
+        noAck,
+        claimAfterMs,
+        blockMs,
+        keys,
+        ids: args.slice(i + 1 + more / 2),
+      };
     } else if (option === 'group' && more >= 2) {
       if (!isGroupRead) throw groupInXread;
       group = { name: args[i + 1] as string, consumer: args[i + 2] as string };
@@ -77,6 +92,10 @@ export function readArguments(
     } else if (option === 'noack') {
       if (!isGroupRead) throw noAckInXread;
       noAck = true;
+    } else if (option === 'claim' && more >= 1 && knowsClaim) {
+      if (!isGroupRead) throw claimInXread;
+      claimAfterMs = Number(integerArgument(args[++i] as string, idleNotAnInteger));
+      if (claimAfterMs < 0) throw idleNegative;
     } else throw syntaxError;
   }
   throw syntaxError;
@@ -86,6 +105,17 @@ function blockArgument(text: string): number {
   const timeoutMs = integerArgument(text, timeoutNotAnInteger);
   if (timeoutMs < 0) throw timeoutNegative;
   return Number(timeoutMs);
+}
+
+/** Whether a call of XREADGROUP has the option CLAIM. */
+export function namesClaim(args: readonly string[]): boolean {
+  for (let i = 1; i < args.length; i++) {
+    const word = (args[i] as string).toLowerCase();
+    if (word === 'claim') return true;
+    if (word === 'streams') return false;
+    if (word === 'group') i += 2;
+  }
+  return false;
 }
 
 /** Whether a call may wait. */

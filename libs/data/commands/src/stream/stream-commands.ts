@@ -1,12 +1,16 @@
 import type { DataCommand } from '../table/command.ts';
+import { xcfgset } from './idempotence/xcfgset.ts';
+import { xidmprecord } from './idempotence/xidmprecord.ts';
 import { xack } from './xack.ts';
 import { xadd } from './xadd.ts';
 import { xautoclaim } from './xautoclaim.ts';
 import { xclaim } from './xclaim.ts';
 import { xdel } from './xdel.ts';
+import { xackdel, xdelex } from './xdelex.ts';
 import { xgroup } from './xgroup.ts';
 import { xinfo } from './xinfo.ts';
 import { xlen } from './xlen.ts';
+import { xnack } from './xnack.ts';
 import { xpending } from './xpending.ts';
 import { xrange, xrevrange } from './xrange.ts';
 import { xread } from './xread.ts';
@@ -17,13 +21,18 @@ import { xtrim } from './xtrim.ts';
 /** The commands of Redis's group "stream". */
 export const streamCommands: readonly DataCommand[] = [
   xack,
+  xackdel,
   xadd,
   xautoclaim,
+  xcfgset,
   xclaim,
   xdel,
+  xdelex,
   xgroup,
+  xidmprecord,
   xinfo,
   xlen,
+  xnack,
   xpending,
   xrange,
   xrevrange,

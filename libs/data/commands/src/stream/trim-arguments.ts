@@ -3,6 +3,8 @@ import type { Int64, StreamId, StreamValue, TrimOptions } from '@kiwi/datatypes'
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import { idArgument } from './id-arguments.ts';
+import { policyOf, References } from './references.ts';
+import type { ReferencePolicy } from './references.ts';
 
 /** The default limit of entries that approximate trimming removes per call. */
 const defaultLimit = 100 * nodeEntriesMax;
@@ -25,6 +27,12 @@ export class TrimArguments {
   private minId: StreamId | null = null;
   private isApproximate = false;
   private limit: Int64 | null = null;
+  private policy: ReferencePolicy | null = null;
+  private readonly knowsPolicies: boolean;
+
+  constructor(knowsPolicies: boolean) {
+    this.knowsPolicies = knowsPolicies;
+  }
 
   get isGiven(): boolean {
     return this.maxLength !== null || this.minId !== null;
@@ -35,8 +43,13 @@ export class TrimArguments {
    * no trimming option.
    */
   read(args: readonly string[], at: number): number {
+    const word = (args[at] as string).toLowerCase();
+    if (this.knowsPolicies && this.policy === null) {
+      this.policy = policyOf(word);
+      if (this.policy !== null) return at + 1;
+    }
     if (at + 1 >= args.length) return at;
-    switch ((args[at] as string).toLowerCase()) {
+    switch (word) {
       case 'maxlen': {
         const value = this.strategyAt(args, at);
         const maxLength = integerArgument(args[value] as string);
@@ -68,10 +81,21 @@ export class TrimArguments {
     if (limit !== null && !this.isApproximate) throw limitWhenExact;
   }
 
+  /** The filter for {@link trim}. Undefined if trimming does not concern the groups. */
+  referencesOf(stream: StreamValue): References | undefined {
+    const { policy, isGiven } = this;
+    const isPlain = policy === null || policy === 'keepref' || !isGiven;
+    return isPlain ? undefined : new References(stream, policy);
+  }
+
   /** Trims the stream and returns the number of removed entries. */
-  trim(stream: StreamValue): number {
+  trim(stream: StreamValue, filter: References | undefined): number {
     const limit = this.limit ?? (this.isApproximate ? defaultLimit : 0);
-    const options: TrimOptions = { isApproximate: this.isApproximate, limit: Number(limit) };
+    const options: TrimOptions = {
+      isApproximate: this.isApproximate,
+      limit: Number(limit),
+      filter,
+    };
     if (this.minId !== null) return stream.trimBefore(this.minId, options);
     return this.maxLength === null ? 0 : stream.trimToLength(Number(this.maxLength), options);
   }

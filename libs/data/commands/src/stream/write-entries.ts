@@ -13,7 +13,10 @@ export function writeEntries(cursor: EntryCursor, countMax: number, reply: Reply
 export function writeEntry(cursor: EntryCursor, reply: ReplySink): void {
   reply.array(2);
   reply.bulk(formatStreamId(cursor.id));
-  const fields = cursor.fields();
+  writeFields(cursor.fields(), reply);
+}
+
+export function writeFields(fields: readonly string[], reply: ReplySink): void {
   reply.array(fields.length);
   for (const text of fields) reply.bulk(text);
 }

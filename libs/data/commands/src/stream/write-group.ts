@@ -34,21 +34,26 @@ export function writeFullGroup(
   stream: ReadonlyStreamValue,
   group: ReadonlyConsumerGroup,
   countMax: number,
+  hasLaterFields: boolean,
   reply: ReplySink,
 ): void {
-  reply.map(7);
+  reply.map(hasLaterFields ? 8 : 7);
   reply.bulk('name');
   reply.bulk(group.name);
   writeProgress(stream, group, reply);
   reply.bulk('pel-count');
   reply.integer(group.pendingCount);
+  if (hasLaterFields) {
+    reply.bulk('nacked-count');
+    reply.integer(group.releasedCount);
+  }
   reply.bulk('pending');
   const pending = pendingOfGroup(group, countMax);
   reply.array(pending.length);
   for (const entry of pending) {
     reply.array(4);
     reply.bulk(formatStreamId(entry.id));
-    reply.bulk(entry.consumer.name);
+    reply.bulk(entry.consumer?.name ?? '');
     writeDelivery(entry, reply);
   }
   reply.bulk('consumers');

@@ -6,13 +6,18 @@ import {
   streamIdMax,
   streamIdMin,
 } from '@kiwi/datatypes';
-import type { StreamId, Uint64 } from '@kiwi/datatypes';
+import type { ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { DataCommand } from '../table/command.ts';
-import { newIdArgument } from './id-arguments.ts';
-import { streamAt, streamForWriteOrNew } from './stream-at.ts';
-import { TrimArguments } from './trim-arguments.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
+import { addArguments, hasLaterOptions } from './add-arguments.ts';
+import type { NewId } from './add-arguments.ts';
+import { hasLaterStreams } from './deliveries.ts';
+import { messageNameOf } from './idempotence/message-name.ts';
+import { isReplicated, makeRoomForRecord } from './idempotence/record-room.ts';
+import { streamAt, streamForWrite, streamForWriteOrNew } from './stream-at.ts';
+import { trimEffects } from './trim-effects.ts';
 
 const unpaired = wrongArgumentCount('xadd');
 const zeroId = new CommandError('ERR The ID specified in XADD must be greater than 0-0');
@@ -22,39 +27,6 @@ const exhausted = new CommandError(
 const notAbove = new CommandError(
   'ERR The ID specified in XADD is equal or smaller than the target stream top item',
 );
-
-/** The id argument. Null for `*`; `seq` is null for `ms-*`. */
-type NewId = { readonly ms: Uint64; readonly seq: Uint64 | null } | null;
-
-interface AddArguments {
-  readonly id: NewId;
-  readonly trim: TrimArguments;
-  readonly mayCreate: boolean;
-  /** Position of the first field. */
-  readonly fields: number;
-}
-
-function addArguments(args: readonly string[]): AddArguments {
-  const trim = new TrimArguments();
-  let mayCreate = true;
-  let id: NewId = null;
-  let at = 2;
-  while (at < args.length) {
-    const text = args[at] as string;
-    if (text === '*') break;
-    const next = trim.read(args, at);
-    if (next !== at) at = next;
-    else if (text.toLowerCase() === 'nomkstream') {
-      mayCreate = false;
-      at++;
-    } else {
-      id = newIdArgument(text);
-      break;
-    }
-  }
-  trim.check();
-  return { id, trim, mayCreate, fields: at + 1 };
-}
 
 /** The id of the new entry. Throws when it is not greater than the last one. */
 function idOfNewEntry(wanted: NewId, last: StreamId, nowMs: number): StreamId {
@@ -70,15 +42,33 @@ function idOfNewEntry(wanted: NewId, last: StreamId, nowMs: number): StreamId {
   return id;
 }
 
+/** The entry that a message has already become; null if the message is new. */
+function formerEntry(
+  { keyspace, nowMs }: CommandContext,
+  stream: ReadonlyStreamValue,
+  [producer, message]: readonly [string, string],
+  wanted: NewId,
+): StreamId | null {
+  const known = stream.producers?.find(producer, message, nowMs) ?? null;
+  if (!isReplicated(keyspace)) return known;
+  // Redis replicates a new message with its id, and a repeated one with `*` or with its old id.
+  if (wanted === null) return known ?? stream.lastId;
+  const id = { ms: wanted.ms, seq: wanted.seq ?? streamIdMax.seq };
+  return compareStreamIds(id, stream.lastId) <= 0 ? id : null;
+}
+
 export const xadd: DataCommand = {
   name: 'xadd',
   syntax:
-    'key [NOMKSTREAM@6.2.0] [trim{strategy(MAXLEN | MINID@6.2.0) [operator(equal="=" | ' +
+    'key [NOMKSTREAM@6.2.0] [condition(KEEPREF | DELREF | ACKED)] ' +
+    '[idmp(IDMPAUTO pid | IDMP idmp{pid iid})@8.6.0] ' +
+    '[trim{strategy(MAXLEN | MINID@6.2.0) [operator(equal="=" | ' +
     'approximately="~")] threshold [LIMIT count:integer@6.2.0]}] id-selector(auto-id="*" | ' +
     'id) data{field value}...',
   history: [
     ['6.2.0', 'Accepts NOMKSTREAM, MINID and LIMIT.'],
     ['7.0.0', 'Accepts an id whose second part is *.'],
+    ['8.2.0', 'Accepts KEEPREF, DELREF and ACKED.'],
   ],
   arity: -5,
   flags: ['write', 'denyoom', 'fast'],
@@ -99,27 +89,42 @@ export const xadd: DataCommand = {
   complexity:
     'O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.',
   tips: ['nondeterministic_output'],
-  handler: ({ db, nowMs, effects }, args, reply) => {
-    const { id: wanted, trim, mayCreate, fields } = addArguments(args);
+  revisionOf: (args) => (hasLaterOptions(args) ? revision.second : revision.first),
+  handler: (context, args, reply) => {
+    const { db, keyspace, nowMs, effects } = context;
+    const request = addArguments(args, hasLaterStreams(keyspace), isReplicated(keyspace));
+    const { id: wanted, trim, mayCreate, sender, fields } = request;
     const fieldArguments = args.length - fields;
     if (fieldArguments < 2 || fieldArguments % 2 === 1) throw unpaired;
     if (wanted !== null && wanted.ms === 0 && wanted.seq === 0) throw zeroId;
     const key = args[1] as string;
     const existing = streamAt(db, key);
-    if (existing === undefined && !mayCreate) {
-      reply.null();
-      return;
+    if (existing === undefined && !mayCreate) return reply.null();
+    const sent =
+      sender && ([sender.producer, sender.message ?? messageNameOf(args, fields)] as const);
+    const former = sent && existing ? formerEntry(context, existing, sent, wanted) : null;
+    if (former !== null) {
+      streamForWrite(db, key)?.producersOrNew().countDuplicate();
+      effects?.replace();
+      return reply.bulk(formatStreamId(former));
     }
     const last = existing?.lastId ?? streamIdMin;
     if (compareStreamIds(last, streamIdMax) === 0) throw exhausted;
     const id = idOfNewEntry(wanted, last, nowMs);
+    if (sent && existing) makeRoomForRecord(db, key, existing, nowMs);
     const stream = streamForWriteOrNew(db, key);
     stream.append(id, args, fields);
+    stream.producers?.removeExpired(nowMs);
+    if (sent !== null) stream.producersOrNew().record(...sent, id);
     db.notify('t', 'xadd', key);
-    const isTrimmed = trim.trim(stream) > 0;
+    const references = trim.referencesOf(stream);
+    const isTrimmed = trim.trim(stream, references) > 0;
     if (isTrimmed) db.notify('t', 'xtrim', key);
-    const length = isTrimmed ? ['MAXLEN', '=', String(stream.length)] : [];
-    effects?.replace(['XADD', key, ...length, formatStreamId(id), ...args.slice(fields)]);
+    const length = isTrimmed && !references ? ['MAXLEN', '=', String(stream.length)] : [];
+    effects?.replaceAll([
+      ['XADD', key, ...length, formatStreamId(id), ...args.slice(fields)],
+      ...(references ? trimEffects(key, stream, references) : []),
+    ]);
     reply.bulk(formatStreamId(id));
   },
 };

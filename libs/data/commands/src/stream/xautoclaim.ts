@@ -1,4 +1,4 @@
-import { formatStreamId, incrementUint64, streamIdAfter, streamIdMin } from '@kiwi/datatypes';
+import { formatStreamId, streamIdAfter, streamIdMin } from '@kiwi/datatypes';
 import type {
   Consumer,
   ConsumerGroup,
@@ -10,11 +10,11 @@ import type {
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
+import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import { intervalStart } from './id-arguments.ts';
-import { idleTime } from './idle-time.ts';
 import { consumerOf, groupAt, streamForWrite } from './stream-at.ts';
 import { writeEntryWithId } from './write-entries.ts';
 
@@ -63,14 +63,16 @@ function claimEntries(
   group: ConsumerGroup,
   consumer: Consumer,
   { minIdleMs, start, count, onlyIds }: Claim,
-  nowMs: number,
+  { keyspace, nowMs }: CommandContext,
 ): Result {
+  beginDeliveries(keyspace, group);
   const claimed: StreamId[] = [];
   const deleted: StreamId[] = [];
   let attempts = count * attemptsPerCount;
   let place: PendingPlace | null = group.pendingFrom(start);
   while (place !== null && attempts-- > 0 && claimed.length + deleted.length < count) {
-    const { id, timeMs, count: deliveries } = group.pendingAt(place);
+    const entry = group.pendingAt(place);
+    const { id, count: deliveries } = entry;
     if (!stream.has(id)) {
       group.acknowledge(id);
       deleted.push(id);
@@ -78,8 +80,8 @@ function claimEntries(
       place = after === null ? null : group.pendingFrom(after);
       continue;
     }
-    if (minIdleMs <= 0 || idleTime(timeMs, nowMs) >= minIdleMs) {
-      const next = onlyIds ? deliveries : (incrementUint64(deliveries) ?? 0);
+    if (isIdleFor(entry, minIdleMs, nowMs)) {
+      const next = onlyIds ? deliveries : countAfterDelivery(keyspace, deliveries);
       group.claim(place, consumer, nowMs, next);
       claimed.push(id);
     }
@@ -106,7 +108,8 @@ export const xautoclaim: DataCommand = {
   summary: 'Transfers entries that have been pending for some time to another consumer.',
   complexity: 'O(1) if COUNT is small.',
   tips: ['nondeterministic_output'],
-  handler: ({ db, nowMs, effects }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, nowMs, effects } = context;
     const [, key = '', groupName = '', consumerName = ''] = args;
     const claim = claimArguments(args);
     groupAt(db, key, groupName);
@@ -114,7 +117,7 @@ export const xautoclaim: DataCommand = {
     const group = stream.group(groupName) as ConsumerGroup;
     const before = groupBefore(group, consumerName);
     const consumer = consumerOf(db, key, group, consumerName, nowMs);
-    const { claimed, deleted, next } = claimEntries(stream, group, consumer, claim, nowMs);
+    const { claimed, deleted, next } = claimEntries(stream, group, consumer, claim, context);
     group.seen(consumer, nowMs, claimed.length > 0);
     effects?.replaceAll(groupEffects(key, group, consumerName, before, claimed, deleted));
     reply.array(3);

@@ -1,4 +1,4 @@
-import { compareStreamIds, incrementUint64, streamIdMin } from '@kiwi/datatypes';
+import { compareStreamIds, streamIdMin } from '@kiwi/datatypes';
 import type {
   Consumer,
   ConsumerGroup,
@@ -10,11 +10,11 @@ import type {
 import { formatStreamId } from '@kiwi/datatypes';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
+import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import { idArgument, idArgumentOrNull } from './id-arguments.ts';
-import { idleTime } from './idle-time.ts';
 import { consumerOf, cString, groupAt, streamForWrite } from './stream-at.ts';
 import { writeEntryWithId } from './write-entries.ts';
 
@@ -87,10 +87,11 @@ function claimEntries(
   group: ConsumerGroup,
   consumer: Consumer,
   claim: Claim,
-  nowMs: number,
+  { keyspace, nowMs }: CommandContext,
 ): StreamId[] {
   const { minIdleMs, timeMs, retryCount, isForced, onlyIds } = claim;
   const claimed: StreamId[] = [];
+  beginDeliveries(keyspace, group);
   for (const id of claim.ids) {
     if (!stream.has(id)) {
       group.acknowledge(id);
@@ -101,9 +102,9 @@ function claimEntries(
       if (!isForced) continue;
       group.addPending(id, consumer, timeMs, retryCount ?? (onlyIds ? 1 : 2));
     } else {
-      const { timeMs: formerMs, count } = group.pendingAt(place);
-      if (minIdleMs > 0 && idleTime(formerMs, nowMs) < minIdleMs) continue;
-      const next = onlyIds ? count : (incrementUint64(count) ?? 0);
+      const entry = group.pendingAt(place);
+      if (!isIdleFor(entry, minIdleMs, nowMs)) continue;
+      const next = onlyIds ? entry.count : countAfterDelivery(keyspace, entry.count);
       group.claim(place, consumer, timeMs, retryCount ?? next);
     }
     claimed.push(id);
@@ -126,7 +127,8 @@ export const xclaim: DataCommand = {
   summary: 'Transfers pending entries to another consumer of the group.',
   complexity: 'O(log N) with N being the number of messages in the PEL of the consumer group.',
   tips: ['nondeterministic_output'],
-  handler: ({ db, nowMs, effects }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, nowMs, effects } = context;
     const [, key = '', groupName = '', consumerName = ''] = args;
     groupAt(db, key, groupName);
     const claim = claimArguments(args, nowMs);
@@ -137,7 +139,7 @@ export const xclaim: DataCommand = {
       group.setPosition(claim.lastId, group.entriesRead);
     }
     const consumer = consumerOf(db, key, group, consumerName, nowMs);
-    const claimed = claimEntries(stream, group, consumer, claim, nowMs);
+    const claimed = claimEntries(stream, group, consumer, claim, context);
     group.seen(consumer, nowMs, claimed.length > 0);
     if (effects != null) {
       const dropped = claim.ids.filter((id) => !stream.has(id));

@@ -1,10 +1,18 @@
-import { streamIdMin } from '@kiwi/datatypes';
-import type { ConsumerGroup, ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
+import { releasedEntries, streamIdMin } from '@kiwi/datatypes';
+import type {
+  ConsumerGroup,
+  ReadonlyStreamValue,
+  StreamId,
+  StreamValue,
+  Uint64,
+} from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
+import { releasedEntriesHolder } from '@kiwi/rdb';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { DataCommand, KeyFlag, KeySpec } from '../table/command.ts';
 import { containerOf, helpLines } from '../table/container.ts';
+import { releaseEffects } from './group-effects.ts';
 import { idArgument, idOrEdgeArgument } from './id-arguments.ts';
 import { noSuchGroup, streamAt, streamForWrite, streamForWriteOrNew } from './stream-at.ts';
 import { wrongSubcommandCall } from '../table/subcommand-error.ts';
@@ -162,12 +170,18 @@ const delconsumer: DataCommand = {
   flags: ['write'],
   keys: keyOf('RW', 'delete'),
   summary: 'Deletes a consumer of a group and returns the number of its pending entries.',
-  handler: ({ db }, args, reply) => {
+  handler: ({ db, effects }, args, reply) => {
     const [, , key = '', name = '', consumerName = ''] = args;
     const group = groupForWrite(db, key, name);
     const consumer = group.consumer(consumerName);
     const pending = consumer === undefined ? 0 : group.deleteConsumer(consumer);
     if (consumer !== undefined) db.notify('t', 'xgroup-delconsumer', key);
+    if (effects != null && consumerName === releasedEntriesHolder && group.releasedCount > 0) {
+      // On a replica, this consumer also holds the released entries.
+      const released = releasedEntries(group).map(({ id }) => id);
+      const stream = streamForWrite(db, key) as StreamValue;
+      effects.replaceAll([args, ...releaseEffects(key, stream, group, released)]);
+    }
     reply.integer(pending);
   },
 };

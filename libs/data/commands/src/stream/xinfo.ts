@@ -1,4 +1,4 @@
-import { formatStreamId, streamIdMax, streamIdMin } from '@kiwi/datatypes';
+import { defaultRetention, formatStreamId, streamIdMax, streamIdMin } from '@kiwi/datatypes';
 import type { ReadonlyStreamValue } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -53,6 +53,23 @@ function writeCounts(stream: ReadonlyStreamValue, reply: ReplySink): void {
   reply.bulk(formatStreamId(stream.firstId));
 }
 
+function writeProducers({ producers }: ReadonlyStreamValue, nowMs: number, reply: ReplySink): void {
+  const { seconds, recordsPerProducer } = producers?.retention ?? defaultRetention;
+  const counts = producers?.countsAt(nowMs);
+  const fields = {
+    'idmp-duration': seconds,
+    'idmp-maxsize': recordsPerProducer,
+    'pids-tracked': counts?.producers ?? 0,
+    'iids-tracked': counts?.records ?? 0,
+    'iids-added': producers?.added ?? 0,
+    'iids-duplicates': producers?.duplicates ?? 0,
+  };
+  for (const [name, value] of Object.entries(fields)) {
+    reply.bulk(name);
+    reply.integer(value);
+  }
+}
+
 function writeEdge(stream: ReadonlyStreamValue, isLast: boolean, reply: ReplySink): void {
   const cursor = stream.entries(streamIdMin, streamIdMax, isLast);
   if (cursor.next()) writeEntry(cursor, reply);
@@ -79,14 +96,20 @@ const stream: DataCommand = {
       'Shows max-deleted-entry-id, entries-added, recorded-first-entry-id, entries-read and lag.',
     ],
     ['7.2.0', 'Shows active-time; seen-time is that of the last attempt.'],
+    ['8.6.0', 'Shows the settings and counters of idempotent producers.'],
+    ['8.8.0', 'Shows nacked-count with FULL.'],
   ],
   arity: -3,
   summary: 'Describes a stream and, with FULL, its groups, consumers and pending entries.',
-  handler: ({ db }, args, reply) => {
+  handler: ({ db, nowMs }, args, reply) => {
     const value = existingStream(db, args[2] as string);
     const count = fullCount(args);
-    reply.map(count === null ? 10 : 9);
+    // Some clients read the fields by position or refuse unknown ones. So only a stream that uses
+    // the features of Redis 8 gets their fields.
+    const { hasLaterState } = value;
+    reply.map((count === null ? 10 : 9) + (hasLaterState ? 6 : 0));
     writeCounts(value, reply);
+    if (hasLaterState) writeProducers(value, nowMs, reply);
     if (count === null) {
       reply.bulk('groups');
       reply.integer(value.groups.length);
@@ -100,7 +123,7 @@ const stream: DataCommand = {
     writeEntries(value.entries(streamIdMin, streamIdMax), count, reply);
     reply.bulk('groups');
     reply.array(value.groups.length);
-    for (const group of value.groups) writeFullGroup(value, group, count, reply);
+    for (const group of value.groups) writeFullGroup(value, group, count, hasLaterState, reply);
   },
 };
 

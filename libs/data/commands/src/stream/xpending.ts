@@ -1,4 +1,4 @@
-import { compareStreamIds, formatStreamId } from '@kiwi/datatypes';
+import { compareStreamIds, formatStreamId, idleTime } from '@kiwi/datatypes';
 import type {
   Consumer,
   Int64,
@@ -12,8 +12,8 @@ import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
+import { isIdleFor } from './deliveries.ts';
 import { intervalEnd, intervalStart } from './id-arguments.ts';
-import { idleTime } from './idle-time.ts';
 import { signed } from './signed.ts';
 import { groupAt } from './stream-at.ts';
 
@@ -78,7 +78,7 @@ function pendingEntries(
   const add = (place: PendingPlace): boolean => {
     const entry = group.pendingAt(place);
     if (compareStreamIds(entry.id, end) > 0) return false;
-    if (minIdleMs === 0 || idleTime(entry.timeMs, nowMs) >= minIdleMs) found.push(entry);
+    if (isIdleFor(entry, minIdleMs, nowMs)) found.push(entry);
     return found.length < count;
   };
   if (count === 0) return found;
@@ -125,8 +125,8 @@ export const xpending: DataCommand = {
     for (const { id, consumer, timeMs, count } of entries) {
       reply.array(4);
       reply.bulk(formatStreamId(id));
-      reply.bulk(consumer.name);
-      reply.integer(idleTime(timeMs, nowMs));
+      reply.bulk(consumer?.name ?? '');
+      reply.integer(consumer === null ? -1 : idleTime(timeMs, nowMs));
       reply.integer(signed(count));
     }
   },

@@ -1,22 +1,22 @@
-import {
-  compareStreamIds,
-  formatStreamId,
-  NameMap,
-  streamIdAfter,
-  streamIdMax,
-} from '@kiwi/datatypes';
-import type { Consumer, ConsumerGroup, StreamId, StreamValue } from '@kiwi/datatypes';
+import { compareStreamIds, formatStreamId, streamIdMax } from '@kiwi/datatypes';
+import type { StreamId } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
-import type { DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
+import { beginDeliveries, hasLaterStreams } from './deliveries.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import type { GroupBefore } from './group-effects.ts';
+import { readHistory, readNew } from './group-reading.ts';
+import type { ReadEntry, Reader } from './group-reading.ts';
 import { idArgument } from './id-arguments.ts';
-import { namesBlock, readArguments, streamKeys } from './read-arguments.ts';
+import { claimTimeOf } from './idle-claims.ts';
+import { namesBlock, namesClaim, readArguments, streamKeys } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
+import { signed } from './signed.ts';
 import { consumerOf, cString, streamAt, streamForWrite } from './stream-at.ts';
-import { writeEntry, writeEntryWithId } from './write-entries.ts';
+import { writeFields } from './write-entries.ts';
 import { beginStream, beginStreams } from './write-streams.ts';
 
 const lastIdMeaningless = new CommandError(
@@ -25,14 +25,19 @@ const lastIdMeaningless = new CommandError(
 );
 
 /** A stream to read: its new entries, or the consumer's pending entries with ids above `after`. */
-interface Source {
+interface Source extends Reader {
   readonly key: string;
-  readonly stream: StreamValue;
-  readonly group: ConsumerGroup;
-  readonly consumer: Consumer;
   /** Null means new entries. */
   readonly after: StreamId | null;
   readonly before: GroupBefore;
+}
+
+/** What a source has delivered. */
+interface Result {
+  readonly source: Source;
+  readonly entries: readonly ReadEntry[];
+  /** Whether the entries are shown with their idle times and delivery counts. */
+  readonly isClaiming: boolean;
 }
 
 /** Pending entries after this id are read. Null means new entries. */
@@ -58,7 +63,7 @@ function afterIds(db: Database, { keys, ids, group }: ReadArguments): (StreamId 
 }
 
 /** Returns the streams to read. As in Redis 7.2, an attempt to read creates the consumer. */
-function sourcesOf(db: Database, request: ReadArguments, nowMs: number): Source[] {
+function sourcesOf({ db, keyspace, nowMs }: CommandContext, request: ReadArguments): Source[] {
   const { keys, group: wanted } = request;
   const after = afterIds(db, request);
   const sources: Source[] = [];
@@ -69,98 +74,69 @@ function sourcesOf(db: Database, request: ReadArguments, nowMs: number): Source[
     const before = groupBefore(group, wanted.consumer);
     const consumer = consumerOf(db, key, group, wanted.consumer, nowMs);
     group.seen(consumer, nowMs, false);
+    beginDeliveries(keyspace, group);
     sources.push({ key, stream, group, consumer, after: after[i] as StreamId | null, before });
   }
   return sources;
 }
 
-/** Whether there are entries to return. */
-function isReady({ stream, group, after }: Source): boolean {
-  if (after !== null) return true;
-  return stream.length > 0 && compareStreamIds(stream.lastEntryId, group.lastId) > 0;
-}
-
-/** A stream that is named again has only the new entries that its earlier mentions leave. */
-function readySources(all: readonly Source[], count: number): Source[] {
-  const claimed = new NameMap<number>();
-  return all.filter(isReady).filter(({ key, stream, group, after }) => {
-    if (after !== null) return true;
-    const taken = claimed.get(key) ?? 0;
-    claimed.set(key, taken + count);
-    if (taken === 0) return true;
-    const start = streamIdAfter(group.lastId) ?? streamIdMax;
-    return stream.entries(start, streamIdMax).countUpTo(taken + 1) > taken;
-  });
-}
-
-/** Delivers entries that no consumer of the group has received yet. Returns their ids. */
-function writeNew(
-  { stream, group, consumer }: Source,
-  { count, noAck }: ReadArguments,
-  nowMs: number,
-  reply: ReplySink,
-): StreamId[] {
-  const delivered: StreamId[] = [];
-  const start = streamIdAfter(group.lastId) ?? streamIdMax;
-  const cursor = stream.entries(start, streamIdMax);
-  const found = cursor.countUpTo(count);
-  reply.array(found);
-  for (let i = 0; i < found && cursor.next(); i++) {
-    stream.deliver(group, noAck ? null : consumer, cursor.id, nowMs);
-    if (!noAck) delivered.push(cursor.id);
-    writeEntry(cursor, reply);
-  }
-  if (!noAck && found > 0) group.seen(consumer, nowMs, true);
-  return delivered;
-}
-
-/**
- * Delivers the consumer's pending entries again. Entries that have been deleted are returned as ids
- * only. Returns the ids.
- */
-function writeHistory(
-  { stream, group, consumer }: Source,
-  after: StreamId,
-  countMax: number,
-  nowMs: number,
-  reply: ReplySink,
-): StreamId[] {
-  const ids: StreamId[] = [];
-  let place = consumer.pendingFrom(streamIdAfter(after) ?? streamIdMax);
-  while (place !== null && ids.length < countMax) {
-    ids.push(place.leaf.idAt(place.offset));
-    place = consumer.pendingAfter(place);
-  }
-  reply.array(ids.length);
-  for (const id of ids) {
-    if (writeEntryWithId(stream, id, reply)) {
-      const pending = group.findPending(id);
-      if (pending !== null) group.deliverAgain(pending, nowMs);
-    } else {
-      reply.array(2);
-      reply.bulk(formatStreamId(id));
-      reply.nullArray();
-    }
-  }
-  return ids;
-}
-
-/** @param delivered the ids that were delivered from each source */
-function effectsOf(
+function readAll(
   sources: readonly Source[],
-  delivered: ReadonlyMap<Source, readonly StreamId[]>,
-): readonly (readonly string[])[] {
-  return sources.flatMap((source) => {
-    const { key, group, consumer, before } = source;
-    return groupEffects(key, group, consumer.name, before, delivered.get(source) ?? []);
+  request: ReadArguments,
+  context: CommandContext,
+): Result[] {
+  let rest = request;
+  return sources.map((source) => {
+    if (source.after === null) {
+      const isClaiming = rest.claimAfterMs !== null;
+      return { source, entries: readNew(source, rest, context), isClaiming };
+    }
+    // As in Redis, an id other than `>` turns CLAIM off for the following streams too.
+    rest = { ...request, claimAfterMs: null };
+    const entries = readHistory(source, source.after, request.count, context);
+    return { source, entries, isClaiming: false };
   });
+}
+
+function writeResult({ source, entries, isClaiming }: Result, reply: ReplySink): void {
+  beginStream(source.key, reply);
+  reply.array(entries.length);
+  for (const { id, fields, claimed } of entries) {
+    reply.array(isClaiming ? 4 : 2);
+    reply.bulk(formatStreamId(id));
+    if (fields === null) reply.nullArray();
+    else writeFields(fields, reply);
+    if (!isClaiming) continue;
+    reply.integer(claimed?.idleMs ?? 0);
+    reply.integer(signed(claimed?.count ?? 0));
+  }
+}
+
+function effectsOf(
+  { source, entries }: Result,
+  { noAck }: ReadArguments,
+  { keyspace }: CommandContext,
+): (readonly string[])[] {
+  const { key, group, consumer, before, after } = source;
+  const delivered = entries.filter(({ fields, claimed }) => {
+    if (after === null) return !noAck || claimed !== undefined;
+    // XCLAIM makes a replica drop an entry that the stream no longer has.
+    return fields !== null || !hasLaterStreams(keyspace);
+  });
+  return groupEffects(
+    key,
+    group,
+    consumer.name,
+    before,
+    delivered.map(({ id }) => id),
+  );
 }
 
 export const xreadgroup: DataCommand = {
   name: 'xreadgroup',
   syntax:
     'GROUP group-block{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] ' +
-    '[NOACK] STREAMS streams{key... id...}',
+    '[CLAIM min-idle-time:integer] [NOACK] STREAMS streams{key... id...}',
   arity: -7,
   flags: ['write', 'blocking', 'movablekeys'],
   group: 'stream',
@@ -171,29 +147,20 @@ export const xreadgroup: DataCommand = {
   complexity:
     'For each stream mentioned: O(M) with M being the number of elements returned. If M is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1). On the other side when XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients blocked on the stream getting new data.',
   mayBlock: namesBlock,
-  waitsFor: { type: 'stream', orNothing: true },
-  handler: ({ db, nowMs, blocking, effects }, args, reply) => {
-    const request = readArguments(args, 'xreadgroup');
-    const all = sourcesOf(db, request, nowMs);
-    const sources = readySources(all, request.count);
-    const delivered = new Map<Source, readonly StreamId[]>();
-    const report = () => effects?.replaceAll(effectsOf(all, delivered));
-    if (sources.length === 0) {
-      report();
-      if (request.blockMs === null || blocking === null) reply.nullArray();
-      else blocking.block(request.keys, request.blockMs);
-      return;
-    }
-    beginStreams(sources.length, reply);
-    for (const source of sources) {
-      beginStream(source.key, reply);
-      const { after } = source;
-      const ids =
-        after === null
-          ? writeNew(source, request, nowMs, reply)
-          : writeHistory(source, after, request.count, nowMs, reply);
-      delivered.set(source, ids);
-    }
-    report();
+  waitsFor: { type: 'stream', orNothing: true, dueTimeOf: claimTimeOf },
+  revisionOf: (args) => (namesClaim(args) ? revision.second : revision.first),
+  handler: (context, args, reply) => {
+    const { keyspace, blocking, effects } = context;
+    const request = readArguments(args, 'xreadgroup', hasLaterStreams(keyspace));
+    const results = readAll(sourcesOf(context, request), request, context);
+    effects?.replaceAll(results.flatMap((result) => effectsOf(result, request, context)));
+    const shown = results.filter(
+      ({ source, entries }) => source.after !== null || entries.length > 0,
+    );
+    if (shown.length > 0) {
+      beginStreams(shown.length, reply);
+      for (const result of shown) writeResult(result, reply);
+    } else if (request.blockMs === null || blocking === null) reply.nullArray();
+    else blocking.block(request.keys, request.blockMs);
   },
 };

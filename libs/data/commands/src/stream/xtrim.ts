@@ -1,8 +1,12 @@
+import { revision } from '@kiwi/keyspace';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
+import { hasLaterStreams } from './deliveries.ts';
+import { policyOf } from './references.ts';
 import { streamForWrite } from './stream-at.ts';
 import { TrimArguments } from './trim-arguments.ts';
+import { trimEffects } from './trim-effects.ts';
 
 const noStrategy = new CommandError(
   'ERR syntax error, XTRIM must be called with a trimming strategy',
@@ -12,8 +16,12 @@ export const xtrim: DataCommand = {
   name: 'xtrim',
   syntax:
     'key trim{strategy(MAXLEN | MINID@6.2.0) [operator(equal="=" ' +
-    '| approximately="~")] threshold [LIMIT count:integer@6.2.0]}',
-  history: [['6.2.0', 'Accepts MINID and LIMIT.']],
+    '| approximately="~")] threshold [LIMIT count:integer@6.2.0] ' +
+    '[condition(KEEPREF | DELREF | ACKED)]}',
+  history: [
+    ['6.2.0', 'Accepts MINID and LIMIT.'],
+    ['8.2.0', 'Accepts KEEPREF, DELREF and ACKED.'],
+  ],
   arity: -4,
   flags: ['write'],
   group: 'stream',
@@ -24,8 +32,12 @@ export const xtrim: DataCommand = {
   complexity:
     'O(N), with N being the number of evicted entries. Constant times are very small however, since entries are organized in macro nodes containing multiple entries that can be released with a single deallocation.',
   tips: ['nondeterministic_output'],
-  handler: ({ db, effects }, args, reply) => {
-    const trim = new TrimArguments();
+  revisionOf: (args) =>
+    args.some((arg, i) => i > 1 && policyOf(arg.toLowerCase()) !== null)
+      ? revision.second
+      : revision.first,
+  handler: ({ db, keyspace, effects }, args, reply) => {
+    const trim = new TrimArguments(hasLaterStreams(keyspace));
     for (let at = 2; at < args.length;) {
       const next = trim.read(args, at);
       if (next === at) throw syntaxError;
@@ -34,9 +46,11 @@ export const xtrim: DataCommand = {
     trim.check(noStrategy);
     const key = args[1] as string;
     const stream = streamForWrite(db, key);
-    const trimmed = stream === undefined ? 0 : trim.trim(stream);
+    const references = stream && trim.referencesOf(stream);
+    const trimmed = stream === undefined ? 0 : trim.trim(stream, references);
     if (trimmed > 0) db.notify('t', 'xtrim', key);
     if (stream === undefined || trimmed === 0) effects?.replace();
+    else if (references !== undefined) effects?.replaceAll(trimEffects(key, stream, references));
     else effects?.replace(['XTRIM', key, 'MAXLEN', '=', String(stream.length)]);
     reply.integer(trimmed);
   },

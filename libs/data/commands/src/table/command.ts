@@ -195,7 +195,15 @@ export interface WaitsFor {
    * fail.
    */
   readonly orNothing?: boolean;
+  /** For a call that time alone can serve, it returns what says when. Null for any other call. */
+  readonly dueTimeOf?: (args: readonly string[]) => DueTime | null;
 }
+
+/**
+ * The first time from `nowMs` on when a waiting command has something to reply, unless its keys
+ * change before; Infinity for never. It follows from the data alone, and changes nothing.
+ */
+export type DueTime = (db: Database, nowMs: number) => number;
 
 /** Lets a command wait. */
 export interface Blocking {

@@ -1,5 +1,4 @@
 import { NameMap } from '../map/name-map.ts';
-import { incrementUint64 } from '../number/uint64.ts';
 import type { Uint64 } from '../number/uint64.ts';
 import {
   arrayBytes,
@@ -15,13 +14,14 @@ import { leavesInOrder } from '../tree/leaf.ts';
 import { Consumer, ConsumerLeaf } from './consumer.ts';
 import type { GroupPart } from './group-part.ts';
 import { IdTree } from './id-tree.ts';
-import { PendingLeaf } from './pending-leaf.ts';
+import { noConsumer, PendingLeaf } from './pending-leaf.ts';
+import type { Delivery } from './pending-leaf.ts';
 import { compareStreamIds, streamIdMin } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
 
 /**
  * Memory of a group without its parts, of a consumer with its own index, and of a pending entry:
- * five numbers in the group's leaf, two in the consumer's.
+ * six numbers in the group's leaf, two in the consumer's.
  */
 const groupBytes = objectBytes(6) + 2 * mapBytes(0) + 2 * objectBytes(5) + arrayBytes(0);
 const consumerBytes = 2 * mapEntryBytes + 640;
@@ -30,11 +30,14 @@ const pendingBytes = 80;
 /** An entry that was delivered to a consumer and not acknowledged yet. */
 export interface PendingEntry {
   readonly id: StreamId;
-  readonly consumer: Consumer;
-  /** The time of the last delivery in Unix milliseconds. */
+  /** Null if the consumer has released the entry. */
+  readonly consumer: Consumer | null;
+  /** The time of the last delivery in Unix milliseconds; 0 for a released entry. */
   readonly timeMs: number;
   /** The number of deliveries. */
   readonly count: Uint64;
+  /** Orders the deliveries of one millisecond, and the releases; 0 if it is unknown. */
+  readonly turn: number;
 }
 
 /**
@@ -51,6 +54,7 @@ export class ConsumerGroup {
   private readonly byName = new NameMap<Consumer>();
   private readonly byNumber = new Map<number, Consumer>();
   private readonly pending: IdTree<PendingLeaf>;
+  private released = 0;
 
   constructor(parts: PartList, part: GroupPart) {
     this.parts = parts;
@@ -81,6 +85,11 @@ export class ConsumerGroup {
     return this.pending.size;
   }
 
+  /** The number of pending entries that no consumer holds. */
+  get releasedCount(): number {
+    return this.released;
+  }
+
   get firstPendingId(): StreamId | null {
     return this.pending.firstId;
   }
@@ -109,6 +118,13 @@ export class ConsumerGroup {
     this.parts.willChange(this.part);
     this.part.lastId = lastId;
     this.part.entriesRead = entriesRead;
+  }
+
+  /** Counts turns from now on, which members of earlier releases cannot store. */
+  countTurns(): void {
+    if (this.part.nextTurn > 0) return;
+    this.parts.willChange(this.part);
+    this.part.nextTurn = 1;
   }
 
   /** Creates a consumer. The name must not exist yet. */
@@ -167,12 +183,18 @@ export class ConsumerGroup {
     return this.pending.after(place);
   }
 
+  /** The leaves with the pending entries from this id on, for a search for idle ones. */
+  pendingLeavesFrom(id: StreamId): Iterable<PendingLeaf> {
+    return this.pending.leavesFrom(id);
+  }
+
   pendingAt({ leaf, offset }: PendingPlace): PendingEntry {
     return {
       id: leaf.idAt(offset),
-      consumer: this.byNumber.get(leaf.consumers[offset] as number) as Consumer,
+      consumer: this.byNumber.get(leaf.consumers[offset] as number) ?? null,
       timeMs: leaf.times[offset] as number,
       count: leaf.counts[offset] as Uint64,
+      turn: leaf.turns[offset] as number,
     };
   }
 
@@ -192,33 +214,32 @@ export class ConsumerGroup {
   }
 
   /** Assigns a pending entry to a consumer, possibly the current one, with a new time and count. */
-  claim(place: PendingPlace, consumer: Consumer, timeMs: number, count: Uint64): void {
+  claim(place: PendingPlace, consumer: Consumer | null, timeMs: number, count: Uint64): void {
     const { leaf, offset } = place;
     this.pending.willChange(leaf);
+    const delivery = this.nextDelivery(consumer, timeMs, count);
     const former = leaf.consumers[offset] as number;
-    if (former !== consumer.number) {
+    if (former !== delivery.consumer) {
       const id = leaf.idAt(offset);
-      this.byNumber.get(former)?.removePending(id);
-      consumer.addPending(id);
-      leaf.consumers[offset] = consumer.number;
+      this.takeFrom(former, id);
+      this.giveTo(consumer, id);
     }
-    leaf.times[offset] = timeMs;
-    leaf.counts[offset] = count;
+    leaf.update(offset, delivery);
   }
 
-  /** Records another delivery of a pending entry to the same consumer. */
-  deliverAgain({ leaf, offset }: PendingPlace, nowMs: number): void {
-    this.pending.willChange(leaf);
-    leaf.times[offset] = nowMs;
-    const count = leaf.counts[offset] as Uint64;
-    leaf.counts[offset] = incrementUint64(count) ?? 0;
+  /** Makes an entry pending without a consumer, so that the next one that claims gets it. */
+  release(id: StreamId, count: Uint64): void {
+    this.countTurns();
+    const place = this.pending.placeToInsert(id);
+    if (place.leaf.holds(place.offset, id)) this.claim(place, null, 0, count);
+    else this.insertAt(place, id, null, 0, count);
   }
 
   /** Removes a pending entry. Returns false if it was not pending. */
   acknowledge(id: StreamId): boolean {
     const place = this.pending.find(id);
     if (place === null) return false;
-    this.byNumber.get(place.leaf.consumers[place.offset] as number)?.removePending(id);
+    this.takeFrom(place.leaf.consumers[place.offset] as number, id);
     this.pending.remove(place);
     this.parts.contentBytes -= pendingBytes;
     return true;
@@ -269,9 +290,10 @@ export class ConsumerGroup {
           throw new RangeError('pending ids do not ascend');
         }
         former = id;
-        const consumer = this.byNumber.get(leaf.consumers[offset] as number);
+        const number = leaf.consumers[offset] as number;
+        const consumer = number === noConsumer ? null : this.byNumber.get(number);
         if (consumer === undefined) throw new RangeError('a pending entry has no consumer');
-        consumer.addPending(id);
+        this.giveTo(consumer, id);
       }
     }
     yield* this.pending.restore(pending);
@@ -295,14 +317,34 @@ export class ConsumerGroup {
   private insertAt(
     place: PendingPlace,
     id: StreamId,
-    consumer: Consumer,
+    consumer: Consumer | null,
     timeMs: number,
     count: Uint64,
   ): void {
-    place.leaf.insertPending(place.offset, id, consumer.number, timeMs, count);
+    place.leaf.insertPending(place.offset, id, this.nextDelivery(consumer, timeMs, count));
     this.pending.inserted(place);
-    consumer.addPending(id);
+    this.giveTo(consumer, id);
     this.parts.contentBytes += pendingBytes;
+  }
+
+  private nextDelivery(consumer: Consumer | null, timeMs: number, count: Uint64): Delivery {
+    const { part } = this;
+    const turn = part.nextTurn;
+    if (turn > 0) {
+      this.parts.willChange(part);
+      part.nextTurn++;
+    }
+    return { consumer: consumer?.number ?? noConsumer, timeMs, count, turn };
+  }
+
+  private giveTo(consumer: Consumer | null, id: StreamId): void {
+    if (consumer === null) this.released++;
+    else consumer.addPending(id);
+  }
+
+  private takeFrom(consumer: number, id: StreamId): void {
+    if (consumer === noConsumer) this.released--;
+    else this.byNumber.get(consumer)?.removePending(id);
   }
 
   /** The leaf where the consumer with this name is or would be. */

@@ -1,3 +1,4 @@
+import type { Uint64 } from '../number/uint64.ts';
 import type { PartList } from '../part/part-list.ts';
 import { CountedTree } from '../tree/counted-tree.ts';
 import { EntryCursor, firstFrom } from './entry-cursor.ts';
@@ -15,6 +16,16 @@ export interface TrimOptions {
   readonly isApproximate: boolean;
   /** Keeps a node if its removal would exceed this number of removed entries; 0 for no limit. */
   readonly limit: number;
+  /** Decides about each entry. With it, approximate trimming also removes a part of a node. */
+  readonly filter?: TrimFilter | undefined;
+}
+
+/** Chooses the entries that trimming removes. */
+export interface TrimFilter {
+  /** All entries above this id stay. */
+  readonly upTo: StreamId;
+  /** Trimming asks in the order of the ids, and removes the entry if this returns true. */
+  takes(id: StreamId): boolean;
 }
 
 /** The entries of a stream ordered by id, in the same nodes as Redis. */
@@ -130,11 +141,13 @@ export class EntryLog {
    */
   trimToLength(length: number, options: TrimOptions): number {
     // The common case: XADD asks every time, and there is nothing to do.
-    if (options.isApproximate && this.total - this.tree.first.live < length) return 0;
+    const keepsNodesWhole = options.isApproximate && options.filter === undefined;
+    if (keepsNodesWhole && this.total - this.tree.first.live < length) return 0;
     return this.trim(options, {
       isDone: () => this.total <= length,
       isWhole: (node) => this.total - node.live >= length,
       countIn: () => this.total - length,
+      keeps: () => this.total <= length,
     });
   }
 
@@ -144,6 +157,7 @@ export class EntryLog {
       isDone: () => false,
       isWhole: (node) => compareStreamIds(node.lastId, id) < 0,
       countIn: (node) => firstFrom(node.entryIndex(), id, false),
+      keeps: (entry) => compareStreamIds(entry, id) >= 0,
     });
   }
 
@@ -168,7 +182,8 @@ export class EntryLog {
    * Trims like Redis's `streamTrim`: whole nodes first, then part of the next one if the result
    * must be exact.
    */
-  private trim({ isApproximate, limit }: TrimOptions, rule: TrimRule): number {
+  private trim({ isApproximate, limit, filter }: TrimOptions, rule: TrimRule): number {
+    if (filter !== undefined) return this.trimEach(limit, rule, filter);
     const { tree } = this;
     let removed = 0;
     while (!rule.isDone()) {
@@ -194,6 +209,40 @@ export class EntryLog {
     }
     if (removed > 0) this.findFirst();
     return removed;
+  }
+
+  /** Trims entry by entry. As in Redis, it ends with the first node that is not to go as a whole. */
+  private trimEach(limit: number, rule: TrimRule, filter: TrimFilter): number {
+    const before = this.total;
+    let node: StreamNode | null = this.tree.first;
+    while (node !== null && node.slots > 0 && !rule.isDone()) {
+      if (limit > 0 && before - this.total + node.live > limit) break;
+      if (node.live > 0 && compareStreamIds(node.masterId, filter.upTo) > 0) break;
+      const isWhole = rule.isWhole(node);
+      const next: StreamNode | null = isWhole ? this.tree.next(node) : null;
+      this.trimNode(node, rule, filter);
+      if (isWhole && node.live === 0) this.removeNode(node);
+      node = next;
+    }
+    if (this.total < before) this.findFirst();
+    return before - this.total;
+  }
+
+  private trimNode(node: StreamNode, rule: TrimRule, filter: TrimFilter): void {
+    const index = node.entryIndex();
+    const positions: number[] = [];
+    for (let i = 0; i < node.live; i++) {
+      const id = { ms: index.ms[i] as Uint64, seq: index.seq[i] as Uint64 };
+      if (rule.keeps(id) || compareStreamIds(id, filter.upTo) > 0) break;
+      if (!filter.takes(id)) continue;
+      positions.push(i);
+      this.total--;
+    }
+    if (positions.length === 0) return;
+    this.tree.willChange(node);
+    const before = node.textBytes;
+    node.removeEach(index, positions);
+    this.parts.contentBytes += node.textBytes - before;
   }
 
   private removeNode(node: StreamNode): void {
@@ -226,4 +275,6 @@ interface TrimRule {
   isWhole(node: StreamNode): boolean;
   /** The number of entries to remove from it otherwise. */
   countIn(node: StreamNode): number;
+  /** Whether this entry and all later ones stay. */
+  keeps(id: StreamId): boolean;
 }

@@ -1,6 +1,6 @@
 import type { Uint64 } from '../number/uint64.ts';
 import type { StreamId } from './stream-id.ts';
-import { groupKind, writeStreamId, writeUint64 } from './stream-part.ts';
+import { groupKind, orderedGroupKind, writeStreamId, writeUint64 } from './stream-part.ts';
 import type { StreamHeader, StreamPart } from './stream-part.ts';
 
 /** The stored data of a consumer group without its consumers and pending entries. */
@@ -21,6 +21,8 @@ export class GroupPart implements StreamPart {
   entriesRead: Uint64 | null;
   /** The number of the next consumer. */
   nextConsumer = 0;
+  /** The turn of the next delivery or release; 0 while the group does not count turns. */
+  nextTurn = 0;
 
   constructor(number: number, name: string, lastId: StreamId, entriesRead: Uint64 | null) {
     this.number = number;
@@ -30,7 +32,9 @@ export class GroupPart implements StreamPart {
   }
 
   writeContent(content: (number | string)[]): void {
-    content.push(groupKind, this.number, this.name, this.nextConsumer);
+    if (this.nextTurn === 0) content.push(groupKind);
+    else content.push(orderedGroupKind, this.nextTurn);
+    content.push(this.number, this.name, this.nextConsumer);
     writeStreamId(this.lastId, content);
     content.push(this.entriesRead === null ? 0 : 1);
     writeUint64(this.entriesRead ?? 0, content);
@@ -41,6 +45,7 @@ export class GroupPart implements StreamPart {
     const part = new GroupPart(this.number, this.name, this.lastId, this.entriesRead);
     part.index = this.index;
     part.nextConsumer = this.nextConsumer;
+    part.nextTurn = this.nextTurn;
     return part;
   }
 }

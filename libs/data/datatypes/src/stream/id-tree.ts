@@ -51,6 +51,13 @@ export class IdTree<L extends IdLeaf> {
     return this.seek(streamIdMin);
   }
 
+  /** The leaves that hold this id or later ones. */
+  *leavesFrom(id: StreamId): Generator<L, void, undefined> {
+    for (let leaf = this.seek(id)?.leaf ?? null; leaf !== null; leaf = this.tree.next(leaf)) {
+      yield leaf;
+    }
+  }
+
   /** Makes room for a new id. The caller adds the leaf's data for it before {@link inserted}. */
   placeToInsert(id: StreamId): LeafPlace<L> {
     const place = this.placeFor(id);

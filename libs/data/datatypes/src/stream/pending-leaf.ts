@@ -1,8 +1,26 @@
 import type { Uint64 } from '../number/uint64.ts';
 import { IdLeaf } from './id-leaf.ts';
 import type { StreamId } from './stream-id.ts';
-import { pendingKind, writeUint64 } from './stream-part.ts';
+import { orderedPendingKind, pendingKind, writeUint64 } from './stream-part.ts';
 import type { StreamHeader, StreamPart } from './stream-part.ts';
+
+/** Takes the place of a consumer's number in an entry that its consumer has released. */
+export const noConsumer = -1;
+
+/** The stored data of a pending entry without its id. */
+export interface Delivery {
+  readonly consumer: number;
+  readonly timeMs: number;
+  readonly count: Uint64;
+  readonly turn: number;
+}
+
+/** The range of a leaf's delivery times, and the lowest turn at the earliest one. */
+export interface DeliverySpan {
+  readonly earliestMs: number;
+  readonly latestMs: number;
+  readonly turn: number;
+}
 
 /** A run of a group's pending entries, each with its consumer, delivery time and delivery count. */
 export class PendingLeaf extends IdLeaf implements StreamPart {
@@ -15,29 +33,58 @@ export class PendingLeaf extends IdLeaf implements StreamPart {
   readonly times: number[] = [];
   /** For each entry, the number of deliveries. */
   readonly counts: Uint64[] = [];
+  /** For each entry, what orders the deliveries of one millisecond; 0 if it is unknown. */
+  readonly turns: number[] = [];
+  private knownSpan: DeliverySpan | null = null;
 
   constructor(group: number) {
     super();
     this.group = group;
   }
 
-  insertPending(
-    offset: number,
-    id: StreamId,
-    consumer: number,
-    timeMs: number,
-    count: Uint64,
-  ): void {
+  /** Lets a search for idle entries skip the leaf. It is computed once after each change. */
+  get span(): DeliverySpan {
+    if (this.knownSpan !== null) return this.knownSpan;
+    const span = { earliestMs: Infinity, latestMs: -Infinity, turn: 0 };
+    for (let i = 0; i < this.size; i++) {
+      const timeMs = this.orderTimeAt(i);
+      const turn = this.turns[i] as number;
+      if (timeMs < span.earliestMs || (timeMs === span.earliestMs && turn < span.turn)) {
+        span.earliestMs = timeMs;
+        span.turn = turn;
+      }
+      span.latestMs = Math.max(span.latestMs, timeMs);
+    }
+    return (this.knownSpan = span);
+  }
+
+  /** The time by which an entry is claimed. A released one comes before all others. */
+  orderTimeAt(offset: number): number {
+    return this.consumers[offset] === noConsumer ? -1 : (this.times[offset] as number);
+  }
+
+  insertPending(offset: number, id: StreamId, { consumer, timeMs, count, turn }: Delivery): void {
     this.insert(offset, id);
+    this.knownSpan = null;
     if (offset === this.consumers.length) {
       this.consumers.push(consumer);
       this.times.push(timeMs);
       this.counts.push(count);
+      this.turns.push(turn);
       return;
     }
     this.consumers.splice(offset, 0, consumer);
     this.times.splice(offset, 0, timeMs);
     this.counts.splice(offset, 0, count);
+    this.turns.splice(offset, 0, turn);
+  }
+
+  update(offset: number, { consumer, timeMs, count, turn }: Delivery): void {
+    this.consumers[offset] = consumer;
+    this.times[offset] = timeMs;
+    this.counts[offset] = count;
+    this.turns[offset] = turn;
+    this.knownSpan = null;
   }
 
   override remove(offset: number): void {
@@ -45,6 +92,8 @@ export class PendingLeaf extends IdLeaf implements StreamPart {
     this.consumers.splice(offset, 1);
     this.times.splice(offset, 1);
     this.counts.splice(offset, 1);
+    this.turns.splice(offset, 1);
+    this.knownSpan = null;
   }
 
   override fresh(): PendingLeaf {
@@ -56,15 +105,21 @@ export class PendingLeaf extends IdLeaf implements StreamPart {
     target.consumers.push(...this.consumers.splice(offset));
     target.times.push(...this.times.splice(offset));
     target.counts.push(...this.counts.splice(offset));
+    target.turns.push(...this.turns.splice(offset));
+    this.knownSpan = target.knownSpan = null;
   }
 
   writeContent(content: (number | string)[]): void {
     const { size } = this;
-    content.push(pendingKind, this.nextNumber, this.group, size);
+    const isOrdered = this.turns.some((turn) => turn > 0);
+    content.push(isOrdered ? orderedPendingKind : pendingKind, this.nextNumber, this.group, size);
     for (let i = 0; i < size; i++) {
       writeUint64(this.ms[i] as Uint64, content);
       writeUint64(this.seq[i] as Uint64, content);
-      content.push(this.consumers[i] as number, this.times[i] as number);
+      const consumer = this.consumers[i] as number;
+      if (isOrdered) content.push(this.turns[i] as number, consumer - noConsumer);
+      else content.push(consumer);
+      content.push(this.times[i] as number);
       writeUint64(this.counts[i] as Uint64, content);
     }
   }
@@ -79,6 +134,7 @@ export class PendingLeaf extends IdLeaf implements StreamPart {
     leaf.consumers.push(...this.consumers);
     leaf.times.push(...this.times);
     leaf.counts.push(...this.counts);
+    leaf.turns.push(...this.turns);
     return leaf;
   }
 }

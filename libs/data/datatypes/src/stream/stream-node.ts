@@ -144,6 +144,18 @@ export class StreamNode extends Leaf implements StreamPart {
     this.live -= count;
   }
 
+  /** Removes the entries at ascending positions of {@link entryIndex}. */
+  removeEach({ starts }: NodeIndex, positions: readonly number[]): void {
+    let kept = '';
+    let from = 0;
+    for (const position of positions) {
+      kept += this.text.slice(from, starts[position]);
+      from = starts[position + 1] as number;
+    }
+    this.text = flat(kept + this.text.slice(from));
+    this.live -= positions.length;
+  }
+
   /** Removes all entries, including the slots of deleted ones. */
   clear(): void {
     this.masterId = this.lastId = streamIdMin;

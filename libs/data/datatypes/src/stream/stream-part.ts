@@ -15,8 +15,8 @@ export interface StreamHeader {
 }
 
 /**
- * A part of a stream: a node of entries, a group, a run of its consumers, or a run of its pending
- * entries.
+ * A part of a stream: a node of entries, a group, a run of its consumers, a run of its pending
+ * entries, the settings for idempotent producers, or a run of their records.
  */
 export interface StreamPart extends NumberedPart {
   /**
@@ -35,6 +35,11 @@ export const nodeKind = 0;
 export const groupKind = 1;
 export const consumersKind = 2;
 export const pendingKind = 3;
+/** A group and its pending entries, with the turns of their deliveries. */
+export const orderedGroupKind = 4;
+export const orderedPendingKind = 5;
+export const producersKind = 6;
+export const recordsKind = 7;
 
 const half = 2 ** 32;
 

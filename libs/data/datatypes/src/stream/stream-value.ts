@@ -16,6 +16,10 @@ import type { TrimOptions } from './entry-log.ts';
 import { GroupPart } from './group-part.ts';
 import { entriesReadAfter, entriesUpTo, lagOf } from './group-progress.ts';
 import { PendingLeaf } from './pending-leaf.ts';
+import { Producers } from './producers/producers.ts';
+import type { ReadonlyProducers } from './producers/producers.ts';
+import { ProducersPart } from './producers/producers-part.ts';
+import { RecordLeaf } from './producers/record-leaf.ts';
 import { compareStreamIds, streamIdMin } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
 import { StreamNode } from './stream-node.ts';
@@ -49,6 +53,7 @@ export class StreamValue implements PartedValue {
   private readonly groupsByName = new NameMap<ConsumerGroup>();
   /** Ordered by name. */
   private readonly groupList: ConsumerGroup[] = [];
+  private knownProducers: Producers | null = null;
 
   countedBytes = 0;
 
@@ -179,6 +184,24 @@ export class StreamValue implements PartedValue {
     return true;
   }
 
+  /** Null until the stream gets an idempotent message, or settings for them. */
+  get producers(): Producers | null {
+    return this.knownProducers;
+  }
+
+  /** Works like {@link producers}, but creates them if needed. */
+  producersOrNew(): Producers {
+    if (this.knownProducers !== null) return this.knownProducers;
+    const part = new ProducersPart();
+    this.list.add(part);
+    return (this.knownProducers = new Producers(this.list, part));
+  }
+
+  /** Whether the stream has idempotent producers or released entries, which Redis 7 lacks. */
+  get hasLaterState(): boolean {
+    return this.producers !== null || this.groups.some(({ releasedCount }) => releasedCount > 0);
+  }
+
   /** The number of entries ever added up to this id; null if unknown. */
   entriesUpTo(id: StreamId): Uint64 | null {
     return entriesUpTo(this, id);
@@ -247,7 +270,7 @@ export class StreamValue implements PartedValue {
     this.maxDeleted = header.maxDeletedId;
     this.added = header.entriesAdded;
     this.nextGroup = header.nextGroup;
-    const { nodes, groups, consumers, pending } = yield* sorted(parts);
+    const { nodes, groups, consumers, pending, producers, records } = yield* sorted(parts);
     const inOrder = yield* leavesInOrder(nodes);
     yield* this.log.restore(inOrder);
     if (compareStreamIds(inOrder[inOrder.length - 1]?.lastLiveId ?? streamIdMin, this.last) > 0) {
@@ -265,6 +288,13 @@ export class StreamValue implements PartedValue {
       this.insertGroup(group);
     }
     if (consumers.size + pending.size > 0) throw new RangeError('a group is missing');
+    if (producers.length !== Math.min(records.length, 1)) {
+      throw new RangeError('the producers do not fit their records');
+    }
+    for (const part of producers) {
+      this.knownProducers = new Producers(this.list, part);
+      yield* this.knownProducers.restore(records);
+    }
     yield* this.list.restore(parts);
     (parts[0] as StreamPart).header = null;
   }
@@ -294,7 +324,7 @@ export class StreamValue implements PartedValue {
 }
 
 /** Parts that can be copied. */
-type CopiedPart = StreamNode | GroupPart | ConsumerLeaf | PendingLeaf;
+type CopiedPart = StreamNode | GroupPart | ConsumerLeaf | PendingLeaf | ProducersPart | RecordLeaf;
 
 /** A part's content contains the number of the next leaf. */
 function precedingLeaf(part: NumberedPart): Part | null {
@@ -305,19 +335,30 @@ function precedingLeaf(part: NumberedPart): Part | null {
 interface SortedParts {
   readonly nodes: StreamNode[];
   readonly groups: GroupPart[];
+  readonly producers: ProducersPart[];
+  readonly records: RecordLeaf[];
   /** The keys of these maps are the numbers of the groups. */
   readonly consumers: Map<number, ConsumerLeaf[]>;
   readonly pending: Map<number, PendingLeaf[]>;
 }
 
 function* sorted(parts: readonly StreamPart[]): Generator<undefined, SortedParts, undefined> {
-  const sorted: SortedParts = { nodes: [], groups: [], consumers: new Map(), pending: new Map() };
+  const sorted: SortedParts = {
+    nodes: [],
+    groups: [],
+    producers: [],
+    records: [],
+    consumers: new Map(),
+    pending: new Map(),
+  };
   for (const [i, part] of parts.entries()) {
     if (i % leavesPerStep === leavesPerStep - 1) yield;
     if (part instanceof StreamNode) sorted.nodes.push(part);
     else if (part instanceof GroupPart) sorted.groups.push(part);
     else if (part instanceof ConsumerLeaf) addTo(sorted.consumers, part);
     else if (part instanceof PendingLeaf) addTo(sorted.pending, part);
+    else if (part instanceof ProducersPart) sorted.producers.push(part);
+    else if (part instanceof RecordLeaf) sorted.records.push(part);
   }
   return sorted;
 }
@@ -335,6 +376,8 @@ export type ReadonlyConsumerGroup = Pick<
   | 'lastId'
   | 'entriesRead'
   | 'pendingCount'
+  | 'releasedCount'
+  | 'pendingLeavesFrom'
   | 'firstPendingId'
   | 'lastPendingId'
   | 'consumerCount'
@@ -363,7 +406,9 @@ export type ReadonlyStreamValue = Pick<
   | 'entries'
   | 'lagOf'
   | 'clone'
+  | 'hasLaterState'
 > & {
+  readonly producers: ReadonlyProducers | null;
   readonly groups: readonly ReadonlyConsumerGroup[];
   group(name: string): ReadonlyConsumerGroup | undefined;
 };

@@ -1,12 +1,17 @@
-import { compareStreamIds, streamIdMin } from '@kiwi/datatypes';
-import type { ReadonlyConsumerGroup, ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
+import { compareStreamIds, keyOfRecord, streamIdMin } from '@kiwi/datatypes';
+import type {
+  ReadonlyConsumerGroup,
+  ReadonlyProducers,
+  ReadonlyStreamValue,
+  StreamId,
+} from '@kiwi/datatypes';
 import { elementsPerPage } from './content-visitor.ts';
 import type { ContentCursor, ContentVisitor } from './content-visitor.ts';
 
 /**
  * A page of a stream; see `visitContent`. Section 0 has the entries. Each group has two more: its
- * consumers, and its pending entries. The cursor holds the section, the last id of the walk, and
- * the next id or position in the section.
+ * consumers, and its pending entries. Idempotent producers have the last one. The cursor holds the
+ * section, the last id of the walk, and the next id or position in the section.
  */
 export function streamContent(
   stream: ReadonlyStreamValue,
@@ -21,9 +26,10 @@ export function streamContent(
   if (section === 0) rest = entries(stream, from, end, visitor);
   else if (group !== undefined) {
     rest = section % 2 === 1 ? consumers(group, from, visitor) : pending(group, from, end, visitor);
-  }
+  } else if (stream.producers !== null) rest = records(stream.producers, from, end, visitor);
   if (rest !== null) return [section, end.ms, end.seq, rest.ms, rest.seq].map(String);
-  return section < 2 * stream.groups.length ? [section + 1, end.ms, end.seq].map(String) : null;
+  const lastSection = 2 * stream.groups.length + (stream.producers === null ? 0 : 1);
+  return section < lastSection ? [section + 1, end.ms, end.seq].map(String) : null;
 }
 
 function entries(
@@ -71,10 +77,27 @@ function pending(
 ): StreamId | null {
   let place = group.pendingFrom(from);
   for (let visited = 0; place !== null; visited++, place = group.pendingAfter(place)) {
-    const { id, consumer, timeMs, count } = group.pendingAt(place);
+    const { id, consumer, timeMs, count, turn } = group.pendingAt(place);
     if (compareStreamIds(id, end) > 0) break;
     if (visited === elementsPerPage) return id;
-    visitor.detail(textOf(id), consumer.name, timeMs, count);
+    visitor.detail(textOf(id), consumer?.name ?? -1, timeMs, count, turn);
+  }
+  return null;
+}
+
+function records(
+  producers: ReadonlyProducers,
+  from: StreamId,
+  end: StreamId,
+  visitor: ContentVisitor,
+): StreamId | null {
+  const { retention, added, duplicates, size } = producers;
+  visitor.detail(retention.seconds, retention.recordsPerProducer, added, duplicates, size);
+  let visited = 0;
+  for (const record of producers.recordsFrom(from)) {
+    if (record.id.ms > end.ms) break;
+    if (visited++ === elementsPerPage) return keyOfRecord(record);
+    visitor.detail(record.producer, record.message, textOf(record.id), record.number);
   }
   return null;
 }

@@ -2,13 +2,19 @@ import type { ReadonlyValue } from '@kiwi/keyspace';
 import { Crc64 } from '../primitives/crc64.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
 import { baseVersion } from '../values/rdb-types.ts';
+import { isLaterStream } from '../values/stream-serializer.ts';
 import { writeValue } from '../values/write-value.ts';
 import { opcodes } from './opcodes.ts';
 
 const expectedBytesMax = 4 * 1024 * 1024;
 
+/** The name of the field that follows a stream which lacks a part of its state. It holds the key. */
+export const incompleteStreamAux = 'kiwi-incomplete-stream';
+
 /**
  * Writes an RDB file that Redis 7.0 and later load. A hash with field deadlines needs Redis 7.4.
+ * A stream loses its idempotent producers, and a consumer gets its released entries, unless the
+ * writer keeps whole streams. Such a stream then needs Redis 8.8.
  *
  * `take` returns what was written since the last call. Call it often, because until then everything
  * is in memory.
@@ -17,8 +23,12 @@ export class RdbFileWriter {
   #writer = new RdbWriter();
   readonly #checksum = new Crc64();
   #database = -1;
+  readonly #hasWholeStreams: boolean;
+  /** The keys of the streams that lack a part of their state in the file. */
+  readonly incompleteStreams: string[] = [];
 
-  constructor() {
+  constructor({ hasWholeStreams = false } = {}) {
+    this.#hasWholeStreams = hasWholeStreams;
     this.#writer.bytes(`REDIS${String(baseVersion).padStart(4, '0')}`);
   }
 
@@ -56,7 +66,11 @@ export class RdbFileWriter {
       this.#writer.uint64(BigInt(deadlineMs));
     }
     this.#writer.key = key;
+    this.#writer.isForRedis7 = !this.#hasWholeStreams;
     writeValue(this.#writer, value);
+    if (this.#hasWholeStreams || !isLaterStream(value)) return;
+    this.aux(incompleteStreamAux, key);
+    this.incompleteStreams.push(key);
   }
 
   /** Ends the file and returns its last bytes. */

@@ -1,11 +1,18 @@
-import type { ReadonlyValue, Value } from '@kiwi/keyspace';
+import { newestRevision, revision } from '@kiwi/keyspace';
+import type { ReadonlyValue, Revision, Value } from '@kiwi/keyspace';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
 import { RdbReader } from '../primitives/rdb-reader.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
 import { baseVersion, fieldDeadlinesVersion, rdbTypes } from '../values/rdb-types.ts';
 import { readValue } from '../values/read-value.ts';
+import { isLaterStream, readPlainStream } from '../values/stream-serializer.ts';
 import { writeValue } from '../values/write-value.ts';
 import { footerBytes, isSealed, sealPayload, versionMax, versionOf } from './payload.ts';
+
+/** The type of the values of modules, which the first revision does not know. */
+export const moduleValueType = 7;
+/** The RDB version of Redis 8.8. */
+const laterStreamsVersion = 14;
 
 /** The reply of DUMP: the value in Redis's RDB format with version and checksum. */
 export function serialize(value: ReadonlyValue): string {
@@ -14,7 +21,17 @@ export function serialize(value: ReadonlyValue): string {
   return sealPayload(writer.take(), versionFor(value));
 }
 
+/** Works like {@link serialize}, but leaves out of a stream what Redis 7 cannot hold. */
+export function serializeForRedis7(value: ReadonlyValue): string {
+  if (!isLaterStream(value)) return serialize(value);
+  const writer = new RdbWriter();
+  writer.isForRedis7 = true;
+  writeValue(writer, value);
+  return sealPayload(writer.take(), baseVersion);
+}
+
 function versionFor(value: ReadonlyValue): number {
+  if (isLaterStream(value)) return laterStreamsVersion;
   const hasDeadlines = typeof value === 'object' && value.type === 'hash' && value.expiring > 0;
   return hasDeadlines ? fieldDeadlinesVersion : baseVersion;
 }
@@ -23,14 +40,18 @@ function versionFor(value: ReadonlyValue): number {
  * The value of a payload that DUMP of Kiwi or of Redis up to version 8 made. Null when version or
  * checksum is wrong. Throws `MalformedPayload` for any other invalid bytes.
  */
-export function deserialize(payload: string): Value | null {
+export function deserialize(payload: string, rules: Revision = newestRevision): Value | null {
+  const isFirst = rules < revision.second;
   const bytes = Buffer.from(payload, 'latin1');
-  if (!isSealed(bytes) || versionOf(payload) > versionMax) return null;
+  const isNewStream =
+    bytes[0] === rdbTypes.streamListpacks4 || bytes[0] === rdbTypes.streamListpacks5;
+  const newestVersion = isNewStream && !isFirst ? laterStreamsVersion : versionMax;
+  if (!isSealed(bytes) || versionOf(payload) > newestVersion) return null;
   const reader = new RdbReader(bytes, bytes.length - footerBytes);
   const type = reader.byte();
   // With the versions above, Valkey's type means something else.
-  if (type === rdbTypes.hashWithAbsoluteDeadlines) {
+  if (type === rdbTypes.hashWithAbsoluteDeadlines || (isFirst && type === moduleValueType)) {
     throw new MalformedPayload(`a value of the unknown type ${type}`);
   }
-  return readValue(reader, type);
+  return isNewStream && isFirst ? readPlainStream(reader, type) : readValue(reader, type);
 }

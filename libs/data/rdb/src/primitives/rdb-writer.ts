@@ -14,6 +14,8 @@ export class RdbWriter {
   #length = 0;
   /** The key of the next value, for a file. */
   key: string | null = null;
+  /** Whether streams are written without the state that only Redis 8 can hold. */
+  isForRedis7 = false;
 
   constructor(expectedBytes = 256) {
     this.#buffer = Buffer.allocUnsafe(expectedBytes);

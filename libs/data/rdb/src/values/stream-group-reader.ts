@@ -3,9 +3,7 @@ import type { Consumer, ConsumerGroup, StreamId, StreamValue, Uint64 } from '@ki
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
 import type { RdbReader } from '../primitives/rdb-reader.ts';
 import { rdbTypes } from './rdb-types.ts';
-import { readId, readIdKey } from './stream-serializer.ts';
-
-const unknownCount = 2n ** 64n - 1n;
+import { readId, readIdKey, unknownCount } from './stream-id-codec.ts';
 
 interface Delivery {
   readonly timeMs: number;
@@ -13,7 +11,12 @@ interface Delivery {
 }
 
 /** Reads the consumer groups of a stream whose entries are already read. */
-export function readStreamGroups(reader: RdbReader, type: number, stream: StreamValue): void {
+export function readStreamGroups(
+  reader: RdbReader,
+  type: number,
+  stream: StreamValue,
+  hasLaterState: boolean,
+): void {
   const groupCount = reader.size();
   for (let i = 0; i < groupCount; i++) {
     const name = reader.string();
@@ -24,7 +27,7 @@ export function readStreamGroups(reader: RdbReader, type: number, stream: Stream
     const group = stream.createGroup(name, lastId, entriesRead);
     const deliveries = readDeliveries(reader);
     readConsumers(reader, type, group, deliveries);
-    if (type >= rdbTypes.streamListpacks5) readReleased(reader, group, deliveries);
+    if (type >= rdbTypes.streamListpacks5) readReleased(reader, group, deliveries, hasLaterState);
     if (deliveries.size > 0) throw new MalformedPayload('a pending entry has no consumer');
   }
 }
@@ -68,16 +71,18 @@ function readConsumers(
 }
 
 /**
- * Reads the pending entries that a consumer gave back with XNACK. In Kiwi each has a consumer: they
- * go to the first one. Their idle time is the longest possible, so XAUTOCLAIM takes them at once.
+ * Reads the pending entries that a consumer gave back with XNACK, in the order of their release.
+ * Where a stream may not hold such entries, they go to the first consumer.
  */
 function readReleased(
   reader: RdbReader,
   group: ConsumerGroup,
   deliveries: Map<string, Delivery>,
+  hasLaterState: boolean,
 ): void {
   const count = reader.size();
   if (count === 0) return;
+  if (hasLaterState) return readPending(reader, count, group, null, deliveries);
   const [first] = group.consumers();
   readPending(reader, count, group, first ?? group.createConsumer('released', 0), deliveries);
 }
@@ -86,7 +91,7 @@ function readPending(
   reader: RdbReader,
   count: number,
   group: ConsumerGroup,
-  consumer: Consumer,
+  consumer: Consumer | null,
   deliveries: Map<string, Delivery>,
 ): void {
   for (let i = 0; i < count; i++) {
@@ -95,7 +100,8 @@ function readPending(
     const delivery = deliveries.get(text);
     if (delivery === undefined) throw new MalformedPayload('a pending entry is unknown');
     deliveries.delete(text);
-    group.addPending(id, consumer, delivery.timeMs, delivery.count);
+    if (consumer === null) group.release(id, delivery.count);
+    else group.addPending(id, consumer, delivery.timeMs, delivery.count);
   }
 }
 

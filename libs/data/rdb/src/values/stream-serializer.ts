@@ -1,27 +1,29 @@
-import {
-  compareStreamIds,
-  fitUint64,
-  streamIdMax,
-  streamIdMin,
-  StreamValue,
-} from '@kiwi/datatypes';
-import type { ReadonlyConsumerGroup, ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
+import { compareStreamIds, fitUint64, streamIdMin, StreamValue } from '@kiwi/datatypes';
+import type { ReadonlyStreamValue } from '@kiwi/datatypes';
+import type { ReadonlyValue } from '@kiwi/keyspace';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
 import type { RdbReader } from '../primitives/rdb-reader.ts';
 import { rdbTypes } from './rdb-types.ts';
 import type { RdbWriter } from '../primitives/rdb-writer.ts';
 import { readStreamGroups } from './stream-group-reader.ts';
+import { writeStreamGroup } from './stream-group-writer.ts';
+import { readId, readIdKey, writeId, writeIdKey } from './stream-id-codec.ts';
 import { readStreamNode, streamNodes } from './stream-node-codec.ts';
+import { readProducers, skipProducers, writeProducers } from './stream-producers-codec.ts';
 
-/** Means "unknown" for the number of entries that a group has read. */
-const unknownCount = 2n ** 64n - 1n;
+/** Whether a value is a stream with state that Redis 7 cannot hold. */
+export function isLaterStream(value: ReadonlyValue): boolean {
+  return typeof value === 'object' && value.type === 'stream' && value.hasLaterState;
+}
 
 /**
  * Writes the type and the stream. Uses the type of Redis 7.0, which does not store when consumers
- * were last active.
+ * were last active. A stream with idempotent producers or released entries gets the type of Redis
+ * 8.8, unless the writer is for Redis 7.
  */
 export function writeStream(writer: RdbWriter, stream: ReadonlyStreamValue): void {
-  writer.type(rdbTypes.streamListpacks2);
+  const isLater = stream.hasLaterState && !writer.isForRedis7;
+  writer.type(isLater ? rdbTypes.streamListpacks5 : rdbTypes.streamListpacks2);
   const nodes = [...streamNodes(stream)];
   writer.size(nodes.length);
   for (const { firstId, listpack } of nodes) {
@@ -35,58 +37,28 @@ export function writeStream(writer: RdbWriter, stream: ReadonlyStreamValue): voi
   writeId(writer, stream.maxDeletedId);
   writer.size(stream.entriesAdded);
   writer.size(stream.groups.length);
-  for (const group of stream.groups) writeGroup(writer, group);
-}
-
-function writeGroup(writer: RdbWriter, group: ReadonlyConsumerGroup): void {
-  writer.string(group.name);
-  writeId(writer, group.lastId);
-  writer.size(group.entriesRead ?? unknownCount);
-  writer.size(group.pendingCount);
-  let place = group.pendingFrom(streamIdMin);
-  while (place !== null) {
-    const { id, timeMs, count } = group.pendingAt(place);
-    writeIdKey(writer, id);
-    writer.uint64(BigInt(timeMs));
-    writer.size(count);
-    place = group.pendingAfter(place);
-  }
-  writer.size(group.consumerCount);
-  for (const consumer of group.consumers()) {
-    writer.string(consumer.name);
-    writer.uint64(BigInt(consumer.seenMs));
-    writer.size(consumer.pendingCount);
-    let pending = consumer.pendingFrom(streamIdMin);
-    while (pending !== null) {
-      writeIdKey(writer, pending.leaf.idAt(pending.offset));
-      pending = consumer.pendingAfter(pending);
-    }
-  }
-}
-
-/** Writes an id as two numbers. */
-function writeId(writer: RdbWriter, { ms, seq }: StreamId): void {
-  writer.size(ms);
-  writer.size(seq);
-}
-
-/** Writes an id as 16 bytes that sort like the ids. */
-function writeIdKey(writer: RdbWriter, { ms, seq }: StreamId): void {
-  writer.uint64BigEndian(BigInt(ms));
-  writer.uint64BigEndian(BigInt(seq));
+  for (const group of stream.groups) writeStreamGroup(writer, group, isLater);
+  if (isLater) writeProducers(writer, stream.producers);
 }
 
 /** Reads the types 15, 19, 21, 26 and 27. Each contains more than the one before. */
 export function readStream(reader: RdbReader, type: number): StreamValue {
-  return readStreamOfLength(reader, type, (length, entries) => length === entries);
+  return readStreamOfLength(reader, type, isEqual, true);
 }
+
+/** Works like {@link readStream}, but leaves out what the streams of the first revision lack. */
+export function readPlainStream(reader: RdbReader, type: number): StreamValue {
+  return readStreamOfLength(reader, type, isEqual, false);
+}
+
+const isEqual = (length: number, entries: number): boolean => length === entries;
 
 /**
  * Works like {@link readStream}, for a file of Redis 5 or 6. These sometimes stored a wrong length.
  * The entries themselves are right.
  */
 export function readOldStream(reader: RdbReader): StreamValue {
-  const stream = readStreamOfLength(reader, rdbTypes.streamListpacks, () => true);
+  const stream = readStreamOfLength(reader, rdbTypes.streamListpacks, () => true, false);
   countEntriesRead(stream);
   return stream;
 }
@@ -105,6 +77,7 @@ function readStreamOfLength(
   reader: RdbReader,
   type: number,
   isRight: (length: number, entries: number) => boolean,
+  hasLaterState: boolean,
 ): StreamValue {
   const stream = new StreamValue();
   const nodeCount = reader.size();
@@ -133,34 +106,9 @@ function readStreamOfLength(
     }
     stream.setCounts(lastId, entriesAdded, maxDeletedId);
   }
-  readStreamGroups(reader, type, stream);
-  if (type >= rdbTypes.streamListpacks4) skipProducers(reader);
+  readStreamGroups(reader, type, stream, hasLaterState);
+  if (type < rdbTypes.streamListpacks4) return stream;
+  if (hasLaterState) readProducers(reader, stream);
+  else skipProducers(reader);
   return stream;
-}
-
-/** Skips what Redis 8.6 remembers to recognise repeated XADDs. Kiwi has no such option. */
-function skipProducers(reader: RdbReader): void {
-  reader.bigSize(); // The time to remember an id
-  reader.bigSize(); // The ids to remember
-  for (let producers = reader.size(); producers > 0; producers--) {
-    reader.string();
-    for (let ids = reader.size(); ids > 0; ids--) {
-      reader.string();
-      readId(reader);
-    }
-  }
-  reader.bigSize(); // Ids added
-  reader.bigSize(); // Ids that came again
-}
-
-export function readId(reader: RdbReader): StreamId {
-  return streamIdOf(reader.bigSize(), reader.bigSize());
-}
-
-export function readIdKey(reader: RdbReader): StreamId {
-  return streamIdOf(reader.uint64BigEndian(), reader.uint64BigEndian());
-}
-
-function streamIdOf(ms: bigint, seq: bigint): StreamId {
-  return { ms: fitUint64(ms) ?? streamIdMax.ms, seq: fitUint64(seq) ?? streamIdMax.seq };
 }

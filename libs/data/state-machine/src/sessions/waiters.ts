@@ -1,6 +1,7 @@
 import type { WaitsFor } from '@kiwi/commands';
 import { NameMap, NameSet } from '@kiwi/datatypes';
 import type { Keyspace, KeyObserver } from '@kiwi/keyspace';
+import { TimedWaiters } from './timed-waiters.ts';
 import type { Incarnation } from './watches.ts';
 import { observedKeyBytes } from './watches.ts';
 
@@ -38,6 +39,7 @@ export interface ReadyKey {
  * commands wait.
  */
 export class Waiters implements KeyObserver {
+  readonly timed: TimedWaiters;
   readonly #keyspace: Keyspace;
   readonly #runs = new Map<number, RunOfNode>();
   /** The waiters of each key, by database, in order of arrival. */
@@ -58,6 +60,7 @@ export class Waiters implements KeyObserver {
     waitsForOf: (args: readonly string[]) => WaitsFor | undefined = () => undefined,
   ) {
     this.#keyspace = keyspace;
+    this.timed = new TimedWaiters(keyspace);
     this.#waitsForOf = waitsForOf;
     this.#byKey = keyspace.databases.map(() => new NameMap());
     this.#readyKeys = keyspace.databases.map(() => new NameSet());
@@ -91,6 +94,7 @@ export class Waiters implements KeyObserver {
       waiters.add(waiter);
       byKey?.set(key, waiters);
     }
+    this.timed.add(waiter);
     this.#size++;
     this.#memoryBytes += waitingBytes(waiter.args);
     if (this.#size === 1) this.#keyspace.addKeyObserver(this);
@@ -112,6 +116,7 @@ export class Waiters implements KeyObserver {
       waiters?.delete(waiter);
       if (waiters?.size === 0) byKey?.delete(key);
     }
+    this.timed.remove(waiter);
     this.#size--;
     this.#memoryBytes -= waitingBytes(waiter.args);
     if (this.#size === 0) this.#keyspace.removeKeyObserver(this);

@@ -8,6 +8,7 @@ const progressMs = 1000;
 
 export interface ExportFlags extends NodeOptions {
   readonly dataDir?: string;
+  readonly wholeStreams?: boolean;
 }
 
 /** Executes `kiwi export`. */
@@ -22,14 +23,21 @@ export async function runExport(
   const startMs = performance.now();
   let written = 0;
   const progress = setInterval(() => stderr.write(`${written} keys\n`), progressMs);
-  const { keys, bytes, index } = await exportData({
+  const { keys, bytes, index, incompleteStreams } = await exportData({
     source,
     file,
     dataDirectory: flags.dataDir,
+    hasWholeStreams: flags.wholeStreams,
     stopSignal: () => environment.stopSignal(),
     onProgress: (count) => (written = count),
   }).finally(() => clearInterval(progress));
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const moment = index === undefined ? '' : `, as of log index ${index}`;
   stdout.write(`Exported ${keys} keys to ${file} (${bytes} bytes) in ${seconds} s${moment}.\n`);
+  if (incompleteStreams.length === 0) return;
+  stderr.write(
+    'Redis 7 cannot hold all of these streams. In the file they have no idempotent producers, ' +
+      'and the consumer "" holds their released entries. --whole-streams keeps both.\n',
+  );
+  for (const key of incompleteStreams) stderr.write(`  ${JSON.stringify(key)}\n`);
 }

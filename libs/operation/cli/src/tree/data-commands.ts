@@ -92,6 +92,7 @@ function exportOptions(command: Command): Command {
       '--data-dir <directory>',
       "the node's data directory, if it has another name here than for the node",
     )
+    .option('--whole-streams', 'keep the state of streams that only Redis 8.8 and Kiwi can load')
     .addHelpText('after', exportHelp);
 }
 

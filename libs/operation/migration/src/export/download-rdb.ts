@@ -1,6 +1,6 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { operationError } from '@kiwi/kernel';
-import { RdbParser } from '@kiwi/rdb';
+import { incompleteStreamAux, RdbParser } from '@kiwi/rdb';
 import { connect, hostAndPort } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { SourceConnection } from '@kiwi/redis-server';
@@ -13,7 +13,7 @@ export async function downloadRdb(
   address: ServerAddress,
   path: string,
   onKeys: (keys: number) => void,
-): Promise<{ keys: number; bytes: number }> {
+): Promise<{ keys: number; bytes: number; incompleteStreams: readonly string[] }> {
   const connection = new SourceConnection(await connect(address));
   const unfinished = `${path}.${process.pid}.tmp`;
   try {
@@ -21,6 +21,7 @@ export async function downloadRdb(
     const file = await open(unfinished, 'w');
     const parser = new RdbParser();
     let keys = 0;
+    const incompleteStreams: string[] = [];
     try {
       while (!parser.isDone) {
         const chunk = await connection.chunk();
@@ -28,6 +29,9 @@ export async function downloadRdb(
         parser.feed(chunk);
         for (let record = parser.next(); record !== null; record = parser.next()) {
           if (record.kind === 'key') keys++;
+          else if (record.kind === 'aux' && record.name === incompleteStreamAux) {
+            incompleteStreams.push(record.value);
+          }
         }
         onKeys(keys);
       }
@@ -36,7 +40,7 @@ export async function downloadRdb(
       await file.close();
     }
     await rename(unfinished, path);
-    return { keys, bytes: parser.offset };
+    return { keys, bytes: parser.offset, incompleteStreams };
   } catch (error) {
     await rm(unfinished, { force: true });
     const from = hostAndPort(address);

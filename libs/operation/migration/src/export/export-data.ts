@@ -12,6 +12,8 @@ export interface ExportOptions {
   readonly file: string;
   /** The node's data directory, if it has another name here than for the node. */
   readonly dataDirectory?: string | undefined;
+  /** Keeps all state of streams. A stream with features of Redis 8 then needs Redis 8.8. */
+  readonly hasWholeStreams?: boolean | undefined;
   /** The export calls it when it is connected, and stops when it resolves with a reason. */
   readonly stopSignal?: () => Promise<string>;
   /** The export calls it often, with the number of keys that it has written. */
@@ -23,11 +25,13 @@ export interface ExportResult {
   readonly bytes: number;
   /** The last log entry that the file includes. It is absent with shards, which share no log. */
   readonly index?: number;
+  /** The keys of the streams that lack what Redis 7 cannot hold. */
+  readonly incompleteStreams: readonly string[];
 }
 
 /** Writes all data of a running Kiwi to an RDB file. The file appears when it is complete. */
 export async function exportData(options: ExportOptions): Promise<ExportResult> {
-  const { source, file } = options;
+  const { source, file, hasWholeStreams = false } = options;
   const client = await RedisClient.connect(source);
   let stoppedBy: string | null = null;
   void options.stopSignal?.().then((reason) => (stoppedBy = reason));
@@ -37,9 +41,15 @@ export async function exportData(options: ExportOptions): Promise<ExportResult> 
   };
   try {
     const hasShards = (await client.info('raft')).includes('raft_num_shards:');
+    if (hasShards && hasWholeStreams) {
+      throw operationError(
+        'A cluster with shards exports streams only as Redis 7 holds them. ' +
+          'Copy single streams with DUMP and RESTORE.',
+      );
+    }
     if (hasShards) return await downloadRdb(source, file, onKeys);
     const { checkpoint, remove } = await copyCheckpoint(await saveCheckpoint(client, options));
-    return await writeRdbFile(checkpoint, file, onKeys).finally(remove);
+    return await writeRdbFile(checkpoint, file, onKeys, undefined, hasWholeStreams).finally(remove);
   } finally {
     client.close();
   }

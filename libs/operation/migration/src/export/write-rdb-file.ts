@@ -16,6 +16,8 @@ export interface WrittenFile {
   readonly bytes: number;
   /** The position in the log that the file shows. */
   readonly index: number;
+  /** The keys of the streams that lack what Redis 7 cannot hold. */
+  readonly incompleteStreams: readonly string[];
 }
 
 /**
@@ -27,6 +29,7 @@ export async function writeRdbFile(
   path: string,
   onKeys: (keys: number) => void,
   pace = new Pace(),
+  hasWholeStreams = false,
 ): Promise<WrittenFile> {
   const { current } = checkpoint;
   if (current === null) throw operationError('The node has no checkpoint yet.');
@@ -40,7 +43,7 @@ export async function writeRdbFile(
         'The cluster is still copying its data from a Redis. Export them later.',
       );
     }
-    const writer = new RdbFileWriter();
+    const writer = new RdbFileWriter({ hasWholeStreams });
     writer.aux('kiwi-log-index', String(snapshot.index));
     for (const { kind, source } of scripts) if (kind === 'library') writer.function(source);
     const writePiece = async () => {
@@ -60,7 +63,12 @@ export async function writeRdbFile(
     const { size } = await file.stat();
     await file.close();
     await rename(unfinished, path);
-    return { keys, bytes: size, index: snapshot.index };
+    return {
+      keys,
+      bytes: size,
+      index: snapshot.index,
+      incompleteStreams: writer.incompleteStreams,
+    };
   } catch (error) {
     await file.close();
     await rm(unfinished, { force: true });

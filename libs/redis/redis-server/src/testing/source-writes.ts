@@ -141,6 +141,11 @@ export const followedWrites = casesOf(`
   XCLAIM x g d 0 1-1 IDLE 5 RETRYCOUNT 4 ; XCLAIM x g e 0 3-1 TIME 5 FORCE JUSTID LASTID 3-1
   XDEL x 1-1 ; XAUTOCLAIM x g d 0 0 COUNT 5 ; XAUTOCLAIM x g e 0 0 JUSTID
   XDEL x 1-1 ; XCLAIM x g d 0 1-1 2-1
+  ${each('DELREF|ACKED', (option) => `XACK x g 1-1 ; XADD x ${option} MAXLEN 1 * f 4`)}
+  ${each('DELREF|ACKED', (option) => `XACK x g 1-1 ; XTRIM x MAXLEN 1 ${option}`)}
+  ${each('KEEPREF|DELREF|ACKED', (option) => `XACK x g 1-1 ; XDELEX x ${option} IDS 1 1-1`)}
+  ${each('KEEPREF|DELREF|ACKED', (option) => `XACKDEL x g ${option} IDS 1 1-1`)}
+  ${each('SILENT|FAIL|FATAL', (mode) => `XNACK x g ${mode} IDS 1 1-1 RETRYCOUNT 2 FORCE`)}
 `);
 
 /** Kiwi has nothing with the same effect, so each of these must halt the link. */
@@ -150,11 +155,6 @@ export const haltingWrites = casesOf(`
   GEOSEARCHSTORE k geo BYPOLYGON 3 13 52 14 52 13.4 53
   ${each('NX EX 900|PX 900000|EXAT $later|PXAT $laterMs', (option) => `MSETEX 1 k v ${option}`)}
   MSETEX 2 s v t v XX KEEPTTL
-  ${each('DELREF|ACKED', (option) => `XACK x g 1-1 ; XADD x ${option} MAXLEN 1 * f 4`)}
-  ${each('DELREF|ACKED', (option) => `XACK x g 1-1 ; XTRIM x MAXLEN 1 ${option}`)}
-  ${each('KEEPREF|DELREF|ACKED', (option) => `XACK x g 1-1 ; XDELEX x ${option} IDS 1 1-1`)}
-  ${each('KEEPREF|DELREF|ACKED', (option) => `XACKDEL x g ${option} IDS 1 1-1`)}
-  ${each('SILENT|FAIL|FATAL', (mode) => `XNACK x g ${mode} IDS 1 1-1 RETRYCOUNT 2 FORCE`)}
   ARSET k 0 a b c d ; ARMSET k 9 e ; ARDEL k 0 ; ARDELRANGE k 1 2
   ARINSERT k a ; ARSEEK k 5 ; ARRING m 2 a
   VADD k REDUCE 2 VALUES 3 1 2 3 a CAS Q8 EF 9 SETATTR {} M 4 ; VSETATTR k a [] ; VREM k a

@@ -3,6 +3,9 @@ import type { Script } from '@kiwi/redis-recording';
 import { entries } from './stream-entries.ts';
 import { streamGroupCases } from './stream-group-cases.ts';
 import { streamPendingCases } from './stream-pending-cases.ts';
+import { streamProducerCases } from './stream-producer-cases.ts';
+import { streamReferenceCases } from './stream-reference-cases.ts';
+import { streamReleaseCases } from './stream-release-cases.ts';
 import { streamTrimCases } from './stream-trim-cases.ts';
 
 export const streamCases: readonly Script[] = [
@@ -250,6 +253,9 @@ export const streamCases: readonly Script[] = [
   ...streamTrimCases,
   ...streamGroupCases,
   ...streamPendingCases,
+  ...streamReferenceCases,
+  ...streamReleaseCases,
+  ...streamProducerCases,
   script(
     'streams and generic commands',
     String.raw`

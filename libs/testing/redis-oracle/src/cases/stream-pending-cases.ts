@@ -68,8 +68,8 @@ export const streamPendingCases: readonly Script[] = [
       XCLAIM s g a 0 1-0
       XPENDING s g - + 10
     `,
-    // Later releases stop at the greatest one.
-    { until: '8.4' },
+    // Earlier releases go on with negative counts.
+    { since: '8.6' },
   ),
   script(
     'XCLAIM',

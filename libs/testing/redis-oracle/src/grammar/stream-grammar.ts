@@ -123,7 +123,7 @@ export const streamGrammar: Grammar = {
       ...[pick.key(), group(pick), consumer(pick), minIdle(pick)],
       ...pick.several(3, () => [id(pick)]),
       ...pick.maybe('IDLE', pick.of('0', '900000')),
-      ...pick.maybe('RETRYCOUNT', pick.of('0', '5', '-1', '9223372036854775807')),
+      ...pick.maybe('RETRYCOUNT', pick.of('0', '5', '-1', '9223372036854770000')),
       ...pick.maybe('FORCE'),
       ...pick.maybe('JUSTID'),
       ...pick.maybe('LASTID', id(pick)),

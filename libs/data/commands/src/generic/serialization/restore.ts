@@ -1,5 +1,11 @@
-import type { Value } from '@kiwi/keyspace';
-import { deserialize, MalformedPayload, portablePayload, serialize } from '@kiwi/rdb';
+import type { Revision, Value } from '@kiwi/keyspace';
+import {
+  deserialize,
+  MalformedPayload,
+  portablePayload,
+  revisionOfPayload,
+  serializeForRedis7,
+} from '@kiwi/rdb';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
 import type { DataCommand } from '../../table/command.ts';
@@ -46,9 +52,9 @@ function restoreOptions(args: readonly string[]): RestoreOptions {
 }
 
 /** Throws Redis's errors for an invalid payload. */
-function valueOf(payload: string): Value {
+function valueOf(payload: string, rules: Revision): Value {
   try {
-    const value = deserialize(payload);
+    const value = deserialize(payload, rules);
     if (value === null) throw wrongChecksum;
     return value;
   } catch (error) {
@@ -78,13 +84,14 @@ export const restore: DataCommand = {
     const payload = portablePayload(args[3] as string);
     return payload === null ? null : args.with(3, payload);
   },
-  handler: ({ db, nowMs, effects }, args, reply) => {
+  revisionOf: (args) => revisionOfPayload(args[3] ?? ''),
+  handler: ({ db, keyspace, nowMs, effects }, args, reply) => {
     const key = args[1] as string;
     const { replace, isAbsolute, idleMs, frequency } = restoreOptions(args);
     if (!replace && db.has(key)) throw busyKey;
     const ttl = Number(integerArgument(args[2] as string));
     if (ttl < 0) throw invalidTtl;
-    const value = valueOf(args[3] as string);
+    const value = valueOf(args[3] as string, keyspace.revision);
     const deadlineMs = ttl === 0 || isAbsolute ? ttl : ttl + nowMs;
     const isReplaced = db.delete(key);
     if (ttl === 0 || !db.hasPassed(deadlineMs)) {
@@ -95,7 +102,7 @@ export const restore: DataCommand = {
       db.notify('g', 'restore', key);
       // Another server may not read the client's payload, which can have any version.
       const options = ['REPLACE', 'ABSTTL'];
-      effects?.replace(['RESTORE', key, String(deadlineMs), serialize(value), ...options]);
+      effects?.replace(['RESTORE', key, String(deadlineMs), serializeForRedis7(value), ...options]);
     } else {
       if (isReplaced) db.notify('g', 'del', key);
       effects?.replace(['DEL', key]);

@@ -4,9 +4,16 @@ import {
   consumersKind,
   GroupPart,
   groupKind,
+  noConsumer,
   nodeKind,
+  orderedGroupKind,
+  orderedPendingKind,
   PendingLeaf,
   pendingKind,
+  producersKind,
+  ProducersPart,
+  RecordLeaf,
+  recordsKind,
   StreamNode,
   StreamValue,
   uint64Of,
@@ -58,11 +65,19 @@ function* readContent(reader: PageReader): Steps<StreamPart> {
     case nodeKind:
       return readNode(reader);
     case groupKind:
-      return readGroup(reader);
+      return readGroup(reader, 0);
+    case orderedGroupKind:
+      return readGroup(reader, reader.integer());
     case consumersKind:
       return yield* readConsumers(reader);
     case pendingKind:
-      return yield* readPending(reader);
+      return yield* readPending(reader, false);
+    case orderedPendingKind:
+      return yield* readPending(reader, true);
+    case producersKind:
+      return readProducers(reader);
+    case recordsKind:
+      return yield* readRecords(reader);
     default:
       throw new MalformedPage('a part of a stream has an unknown kind');
   }
@@ -82,7 +97,7 @@ function readNode(reader: PageReader): StreamNode {
   return node;
 }
 
-function readGroup(reader: PageReader): GroupPart {
+function readGroup(reader: PageReader, nextTurn: number): GroupPart {
   const number = reader.integer();
   const name = reader.string();
   const nextConsumer = reader.integer();
@@ -91,6 +106,7 @@ function readGroup(reader: PageReader): GroupPart {
   const entriesRead = readUint64(reader);
   const part = new GroupPart(number, name, lastId, isKnown ? entriesRead : null);
   part.nextConsumer = nextConsumer;
+  part.nextTurn = nextTurn;
   return part;
 }
 
@@ -109,7 +125,7 @@ function* readConsumers(reader: PageReader): Steps<ConsumerLeaf> {
   return leaf;
 }
 
-function* readPending(reader: PageReader): Steps<PendingLeaf> {
+function* readPending(reader: PageReader, isOrdered: boolean): Steps<PendingLeaf> {
   const next = reader.integer();
   const leaf = new PendingLeaf(reader.integer());
   leaf.storedNext = next;
@@ -117,9 +133,34 @@ function* readPending(reader: PageReader): Steps<PendingLeaf> {
   for (let i = 0; i < count; i++) {
     if (reader.isPauseDue) yield;
     const id = readId(reader);
-    const consumer = reader.integer();
+    const turn = isOrdered ? reader.integer() : 0;
+    const consumer = reader.integer() + (isOrdered ? noConsumer : 0);
     const timeMs = reader.integer();
-    leaf.insertPending(i, id, consumer, timeMs, readUint64(reader));
+    leaf.insertPending(i, id, { consumer, timeMs, count: readUint64(reader), turn });
+  }
+  return leaf;
+}
+
+function readProducers(reader: PageReader): ProducersPart {
+  const part = new ProducersPart();
+  const seconds = reader.integer();
+  part.retention = { seconds, recordsPerProducer: reader.integer() };
+  part.added = reader.integer();
+  part.duplicates = reader.integer();
+  part.nextRecord = reader.integer();
+  return part;
+}
+
+function* readRecords(reader: PageReader): Steps<RecordLeaf> {
+  const leaf = new RecordLeaf();
+  leaf.storedNext = reader.integer();
+  const count = reader.integer();
+  for (let i = 0; i < count; i++) {
+    if (reader.isPauseDue) yield;
+    const producer = reader.string();
+    const message = reader.string();
+    const number = reader.integer();
+    leaf.insertRecord(i, { producer, message, id: readId(reader), number });
   }
   return leaf;
 }

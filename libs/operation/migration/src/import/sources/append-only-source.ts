@@ -27,7 +27,7 @@ export async function appendOnlySource(name: string): Promise<ImportSource> {
   const total = keyspace.databases.reduce((sum, { size }) => sum + size, 0);
 
   function* rdbFile(): Generator<Buffer, void, undefined> {
-    const writer = new RdbFileWriter();
+    const writer = new RdbFileWriter({ hasWholeStreams: true });
     for (const source of replay.functions.values()) writer.function(source);
     for (const database of keyspace.databases) {
       for (const key of database.keys()) {

@@ -46,6 +46,8 @@ export class CommandReplay {
 
   constructor() {
     this.keyspace.clock.nowMs = this.keyspace.clock.appliedMs = beforeDeadlinesMs;
+    // The commands come from a Redis that has executed them.
+    this.keyspace.clock.keepsExpired = true;
     this.#context = {
       db: this.keyspace.databases[0] as Database,
       keyspace: this.keyspace,

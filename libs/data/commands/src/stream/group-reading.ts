@@ -1,0 +1,101 @@
+import { idleTime, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import type {
+  Consumer,
+  ConsumerGroup,
+  PendingPlace,
+  StreamId,
+  StreamValue,
+  Uint64,
+} from '@kiwi/datatypes';
+import type { CommandContext } from '../table/command.ts';
+import { countAfterDelivery } from './deliveries.ts';
+import { claimableEntries } from './idle-claims.ts';
+import type { ReadArguments } from './read-arguments.ts';
+
+/** A consumer that reads a stream. */
+export interface Reader {
+  readonly stream: StreamValue;
+  readonly group: ConsumerGroup;
+  readonly consumer: Consumer;
+}
+
+/** An entry that XREADGROUP returns. */
+export interface ReadEntry {
+  readonly id: StreamId;
+  /** Null if the stream no longer has the entry. */
+  readonly fields: readonly string[] | null;
+  /** Only an entry that was claimed has its idle time and delivery count from before that. */
+  readonly claimed?: { readonly idleMs: number; readonly count: Uint64 };
+}
+
+/** Delivers idle entries if the call claims any, then those that no consumer has received yet. */
+export function readNew(
+  reader: Reader,
+  request: ReadArguments,
+  context: CommandContext,
+): ReadEntry[] {
+  const { stream, group, consumer } = reader;
+  const { count, noAck } = request;
+  const { nowMs } = context;
+  const entries = claimIdle(reader, request, context);
+  const hasClaimed = entries.length > 0;
+  const start = streamIdAfter(group.lastId);
+  if (start !== null) {
+    const cursor = stream.entries(start, streamIdMax);
+    while (entries.length < count && cursor.next()) {
+      stream.deliver(group, noAck ? null : consumer, cursor.id, nowMs);
+      entries.push({ id: cursor.id, fields: cursor.fields() });
+    }
+  }
+  if (hasClaimed || (!noAck && entries.length > 0)) group.seen(consumer, nowMs, true);
+  return entries;
+}
+
+/** Delivers the consumer's pending entries with ids above `after` again. */
+export function readHistory(
+  reader: Reader,
+  after: StreamId,
+  countMax: number,
+  context: CommandContext,
+): ReadEntry[] {
+  const { stream, group, consumer } = reader;
+  const entries: ReadEntry[] = [];
+  let own = consumer.pendingFrom(streamIdAfter(after) ?? streamIdMax);
+  while (own !== null && entries.length < countMax) {
+    const id = own.leaf.idAt(own.offset);
+    const fields = fieldsOf(stream, id);
+    if (fields !== null) deliverAgain(reader, group.findPending(id) as PendingPlace, context);
+    entries.push({ id, fields });
+    own = consumer.pendingAfter(own);
+  }
+  return entries;
+}
+
+function claimIdle(
+  reader: Reader,
+  { claimAfterMs, count: countMax }: ReadArguments,
+  context: CommandContext,
+): ReadEntry[] {
+  if (claimAfterMs === null) return [];
+  const { stream, group } = reader;
+  return claimableEntries(stream, group, claimAfterMs, context.nowMs, countMax).map((id) => {
+    const place = group.findPending(id) as PendingPlace;
+    const { timeMs, count } = group.pendingAt(place);
+    deliverAgain(reader, place, context);
+    const claimed = { idleMs: idleTime(timeMs, context.nowMs), count };
+    return { id, fields: fieldsOf(stream, id), claimed };
+  });
+}
+
+function deliverAgain(
+  { group, consumer }: Reader,
+  place: PendingPlace,
+  { keyspace, nowMs }: CommandContext,
+): void {
+  group.claim(place, consumer, nowMs, countAfterDelivery(keyspace, group.pendingAt(place).count));
+}
+
+function fieldsOf(stream: StreamValue, id: StreamId): readonly string[] | null {
+  const cursor = stream.entries(id, id);
+  return cursor.next() ? cursor.fields() : null;
+}

@@ -34,6 +34,26 @@ export {
   isHyperLogLog,
   mergeRegisters,
 } from './hyperloglog/hyperloglog.ts';
+export { formatJson } from './json/format-json.ts';
+export type { JsonLayout } from './json/format-json.ts';
+export { bytesOf as jsonBytesOf, isJsonContainer } from './json/item-tree.ts';
+export { jsonBytesMax, jsonDepthMax, JsonError, jsonTooLarge } from './json/json-limits.ts';
+export { JsonArray, JsonObject } from './json/json-node.ts';
+export type { JsonNode } from './json/json-node.ts';
+export {
+  formatJsonNumber,
+  isJsonInteger,
+  isJsonNumber,
+  jsonFloat,
+  numericValue,
+} from './json/json-number.ts';
+export type { JsonNumber } from './json/json-number.ts';
+export type { JsonPartContent } from './json/json-parts.ts';
+export { escapeJsonString, unescapeJsonString } from './json/json-string.ts';
+export { checkJsonLimits, JsonValue } from './json/json-value.ts';
+export type { ReadonlyJsonValue } from './json/json-value.ts';
+export { parseJson } from './json/parse-json.ts';
+export { visitJson } from './json/visit-json.ts';
 export { ListLeaf } from './list/list-leaf.ts';
 export { ListValue } from './list/list-value.ts';
 export type { ReadonlyListValue } from './list/list-value.ts';

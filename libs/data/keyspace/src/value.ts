@@ -1,10 +1,12 @@
 import type {
   ChunkedString,
   HashValue,
+  JsonValue,
   ListValue,
   PartedValue,
   ReadonlyChunkedString,
   ReadonlyHashValue,
+  ReadonlyJsonValue,
   ReadonlyListValue,
   ReadonlySetValue,
   ReadonlySortedSetValue,
@@ -33,6 +35,7 @@ export interface StoredCollection extends PartedValue {
 export type Collection =
   | ChunkedString
   | HashValue
+  | JsonValue
   | ListValue
   | SetValue
   | SortedSetValue
@@ -55,22 +58,24 @@ export type ReadonlyValue =
   | number
   | ReadonlyChunkedString
   | ReadonlyHashValue
+  | ReadonlyJsonValue
   | ReadonlyListValue
   | ReadonlySetValue
   | ReadonlySortedSetValue
   | ReadonlyStreamValue;
 
 /** The name that TYPE reports. */
-export type ValueType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stream';
+export type ValueType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stream' | 'ReJSON-RL';
 
 export function typeOf(value: ReadonlyValue): ValueType {
   return typeof value === 'object' ? value.type : 'string';
 }
 
-/** The number of elements. The bytes of a string are none: it counts as one. */
+/** The number of elements. A string or a JSON document counts as one. */
 export function elementsOf(value: Exclude<ReadonlyValue, string | number>): number {
   switch (value.type) {
     case 'string':
+    case 'ReJSON-RL':
       return 1;
     case 'stream':
       return value.length;

@@ -1,7 +1,11 @@
+import { jsonBytesOf, visitJson } from '@kiwi/datatypes';
+import type { JsonNode } from '@kiwi/datatypes';
 import { streamContent } from './stream-content.ts';
 import { elementsPerPage } from './content-visitor.ts';
 import type { ContentCursor, ContentVisitor } from './content-visitor.ts';
 import type { ReadonlyValue } from '../value.ts';
+
+const jsonBytesPerPlace = 32;
 
 /**
  * Shows a page of a value's content to a visitor. All digests are built on it, so a new type needs
@@ -50,7 +54,19 @@ export function visitContent(
     }
     case 'stream':
       return streamContent(value, cursor, visitor);
+    case 'ReJSON-RL':
+      return jsonContent(value.root, cursor, visitor);
   }
+}
+
+/** The places of a document are stretches of its memory estimate. */
+function jsonContent(root: JsonNode, cursor: ContentCursor, visitor: ContentVisitor) {
+  const places = Math.ceil(jsonBytesOf(root) / jsonBytesPerPlace);
+  return byPosition(places, cursor, visitor, (from, count) =>
+    visitJson(root, from * jsonBytesPerPlace, (from + count) * jsonBytesPerPlace, (token) =>
+      visitor.element(token),
+    ),
+  );
 }
 
 function byPosition(

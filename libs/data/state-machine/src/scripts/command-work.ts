@@ -132,5 +132,6 @@ function sizeOf(value: ReadonlyValue | undefined): number {
   if (value === undefined || typeof value === 'number') return 0;
   if (typeof value === 'string') return value.length / bytesPerElement;
   if (value.type === 'string') return value.length / bytesPerElement;
+  if (value.type === 'ReJSON-RL') return value.memoryBytes / bytesPerElement;
   return value.type === 'stream' ? value.length : value.size;
 }

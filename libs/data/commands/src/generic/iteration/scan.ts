@@ -26,7 +26,7 @@ export const scan: DataCommand = {
     const found = page.keys.filter((key) => {
       if (!matches(key)) return false;
       const value = type === null ? undefined : db.lookup(key);
-      return value === undefined ? type === null : typeOf(value) === type;
+      return value === undefined ? type === null : typeOf(value).toLowerCase() === type;
     });
     reply.array(2);
     reply.bulk(String(page.next));

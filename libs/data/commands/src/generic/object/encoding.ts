@@ -15,6 +15,7 @@ export function encodingOf(value: ReadonlyValue, limits: EncodingLimits): string
   switch (value.type) {
     // Only strings that were changed in place are objects.
     case 'string':
+    case 'ReJSON-RL':
       return 'raw';
     case 'hash':
       return isSmall(value.peaks, limits.hashListpackEntriesMax, limits.hashListpackValueBytesMax)

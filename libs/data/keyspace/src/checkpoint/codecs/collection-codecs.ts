@@ -2,6 +2,7 @@ import type { Collection } from '../../value.ts';
 import { UnknownFormat } from '../page-reader.ts';
 import type { CollectionCodec } from './collection-codec.ts';
 import { hashCodec } from './hash-codec.ts';
+import { jsonCodec } from './json-codec.ts';
 import { listCodec } from './list-codec.ts';
 import { setCodec } from './set-codec.ts';
 import { sortedSetCodec } from './sorted-set-codec.ts';
@@ -11,6 +12,7 @@ import { stringCodec } from './string-codec.ts';
 /** The codecs of all collection types. */
 const collectionCodecs: readonly CollectionCodec[] = [
   hashCodec,
+  jsonCodec,
   listCodec,
   setCodec,
   sortedSetCodec,

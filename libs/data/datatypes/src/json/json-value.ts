@@ -1,0 +1,134 @@
+import { objectBytes } from '../memory/heap-bytes.ts';
+import { untracked } from '../part/part.ts';
+import type { Part, PartedValue, PartTracker } from '../part/part.ts';
+import { formatJson } from './format-json.ts';
+import { bytesOf, depthOf, itemOf, nodeOf } from './item-tree.ts';
+import type { Item } from './item-tree.ts';
+import { jsonBytesMax, jsonDepthMax, JsonError, jsonTooLarge } from './json-limits.ts';
+import type { JsonNode } from './json-node.ts';
+import { jsonPartKinds, JsonParts } from './json-parts.ts';
+import type { JsonPartContent } from './json-parts.ts';
+import { parseJson } from './parse-json.ts';
+import { restoreItems } from './restore-items.ts';
+import type { RestoredPart } from './restore-items.ts';
+
+/** A document with up to this much memory is a single part. */
+const singlePartBytesMax = 16 * 1024;
+const documentBytes = objectBytes(7);
+
+/** The methods of {@link JsonValue} that do not change it. */
+export type ReadonlyJsonValue = Omit<JsonValue, 'setRoot' | 'trackBy' | 'countedBytes'>;
+
+/**
+ * A JSON document. Its nodes are immutable, and a change replaces the root by one that shares most
+ * of them. The document is its own part 0. A large one has further parts; see `JsonParts`.
+ */
+export class JsonValue implements PartedValue, Part {
+  countedBytes = 0;
+  index = 0;
+  epoch = 0;
+  captured: readonly unknown[] | null = null;
+  private tracker: PartTracker = untracked;
+  private item: Item = null;
+  private large: JsonParts | null = null;
+
+  /** @param root must have passed {@link checkJsonLimits} or come from `parseJson` */
+  constructor(root: JsonNode) {
+    this.setRoot(root);
+  }
+
+  /** Reads JSON from UTF-8 bytes. Throws a `JsonError`. */
+  static parse(text: string): JsonValue {
+    return new JsonValue(parseJson(text));
+  }
+
+  /** Builds a document from its stored parts. Throws a RangeError unless they fit together. */
+  static *restore(
+    contents: readonly JsonPartContent[],
+  ): Generator<undefined, JsonValue, undefined> {
+    const [first, ...others] = contents;
+    if (first?.[0] !== jsonPartKinds.root) throw new RangeError('a JSON value has no root');
+    const parts = others.map((content): RestoredPart => ({ content, item: null, references: 0 }));
+    const [root] = yield* restoreItems(first, new Map(parts.map((it) => [it.content[1], it])));
+    if (root === undefined || first[2] !== 0) throw new RangeError('a JSON value has no root');
+    const document = new JsonValue(null);
+    document.item = root;
+    if (bytesOf(root) > singlePartBytesMax) document.large = new JsonParts(document, untracked);
+    if ((document.large === null) !== (parts.length === 0)) {
+      throw new RangeError('a JSON value has the wrong number of parts');
+    }
+    for (const { content, item, references } of parts) {
+      if (item === null) throw new RangeError('nothing refers to a part of a JSON value');
+      document.large?.add(content[1], item, references);
+    }
+    return document;
+  }
+
+  /** The name that Redis gives this type. */
+  get type() {
+    return 'ReJSON-RL' as const;
+  }
+
+  get root(): JsonNode {
+    return nodeOf(this.item);
+  }
+
+  /** Estimated memory in bytes. It follows from the content alone. */
+  get memoryBytes(): number {
+    return documentBytes + bytesOf(this.item);
+  }
+
+  /** Takes time in proportion to what the new root does not share with the old one. */
+  setRoot(root: JsonNode): void {
+    if (this.epoch !== this.tracker.epoch) this.tracker.touch(this, this);
+    const { item: former, large } = this;
+    const item = itemOf(root);
+    const isLarge = bytesOf(item) > singlePartBytesMax;
+    if (isLarge) (this.large ??= new JsonParts(this, this.tracker)).retain(item);
+    large?.release(former);
+    if (!isLarge) this.large = null;
+    this.item = item;
+  }
+
+  /** The compact JSON as UTF-8 bytes. */
+  toString(): string {
+    return formatJson(this.root);
+  }
+
+  clone(): JsonValue {
+    return new JsonValue(this.root);
+  }
+
+  get partCount(): number {
+    return this.large?.list.count ?? 1;
+  }
+
+  get isTracked(): boolean {
+    return this.tracker !== untracked;
+  }
+
+  trackBy(tracker: PartTracker): void {
+    this.tracker = tracker;
+    this.large?.list.trackBy(tracker);
+  }
+
+  parts(): readonly Part[] {
+    return this.large?.list.all() ?? [this];
+  }
+
+  partAt(index: number): Part | undefined {
+    return index === 0 ? this : this.large?.list.at(index);
+  }
+
+  contentOf(part: Part): JsonPartContent {
+    if (this.large === null) return [jsonPartKinds.root, 0, 0, this.toString()];
+    if (part !== this) return this.large.contentOf(part);
+    return [jsonPartKinds.root, 0, 0, this.large.stored(this.item)];
+  }
+}
+
+/** Throws a `JsonError` unless a document may have this root. */
+export function checkJsonLimits(root: JsonNode): void {
+  if (depthOf(root) > jsonDepthMax) throw new JsonError('ERR recursion limit exceeded');
+  if (bytesOf(root) > jsonBytesMax) throw jsonTooLarge();
+}

@@ -113,6 +113,7 @@ export class Executor {
       encodingLimits,
       blocking: null,
       effects: null,
+      isRepeating: false,
     };
   }
 
@@ -139,6 +140,11 @@ export class Executor {
   endTransaction(): void {
     this.scriptWork?.transactionEnds();
     this.#effects?.endTransaction();
+  }
+
+  /** States whether the next commands are those of a followed server. */
+  repeat(isRepeating: boolean): void {
+    this.#context.isRepeating = isRepeating;
   }
 
   /** Sets the observer of this node's commands. */

@@ -116,6 +116,7 @@ export type CommandGroup =
   | 'stream'
   | 'hyperloglog'
   | 'geo'
+  | 'bf'
   | 'scripting'
   | 'sentinel';
 
@@ -184,6 +185,8 @@ export interface CommandContext {
   effects?: Effects | null;
   /** Whether a script has called the command. */
   readonly isInScript?: boolean;
+  /** Whether the command has already run on another server, which Kiwi follows or imports. */
+  isRepeating?: boolean;
 }
 
 /** The condition for running a waiting command again after one of its keys has changed. */
@@ -234,6 +237,14 @@ export type CommandHandler = (
   reply: ReplySink,
 ) => void;
 
+/** What a call needs at most. It follows from the arguments and the data alone. */
+export interface Demand {
+  /** The memory that the call reserves. */
+  readonly bytes: number;
+  /** Its work, in units of about one Lua instruction. */
+  readonly steps: number;
+}
+
 /**
  * A command that works on the keyspace. A command with the flag `write` goes through the log; any
  * other runs at the read point.
@@ -268,6 +279,11 @@ export interface DataCommand extends CommandInfo {
    * may.
    */
   readonly mayBlock?: (args: readonly string[]) => boolean;
+  /**
+   * For a command whose short calls can need much memory or work. A node refuses a call whose memory
+   * does not fit, and a script pays for both.
+   */
+  readonly demandOf?: (db: Database, args: readonly string[]) => Demand;
   /** States what wakes the command when it waits. Default: any change of one of its keys. */
   readonly waitsFor?: WaitsFor;
   /** Only a container has subcommands; `containerOf` creates one. */

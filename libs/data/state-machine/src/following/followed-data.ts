@@ -101,6 +101,7 @@ export class FollowedData {
     const { keyspace, executor, scripts } = this.#host;
     keyspace.clock.keepsExpired = true;
     executor.refusalOf = null;
+    executor.repeat(true);
     if (scripts !== null) scripts.isReplica = false;
   }
 
@@ -125,6 +126,7 @@ export class FollowedData {
 
   endCommands(): void {
     this.#host.keyspace.clock.keepsExpired = false;
+    this.#host.executor.repeat(false);
     this.#guard();
   }
 

@@ -1,6 +1,7 @@
 import { checkArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { newestRevision } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { LogFeature } from '@kiwi/state-machine';
@@ -186,6 +187,11 @@ export class CommandDispatcher {
     }
     if (context.replica.memory.isFull && (command.denyOom || session.transactions.isOpen)) {
       return outOfMemory;
+    }
+    if (command.denyOom && command.data?.demandOf !== undefined) {
+      const db = context.keyspace.databases[session.db] as Database;
+      const { bytes } = command.data.demandOf(db, args);
+      if (bytes > 0 && !context.replica.memory.hasRoomFor(bytes)) return outOfMemory;
     }
     const mayGrow = feature !== undefined || command.blocking;
     return mayGrow ? refusalOfGrowth(session, command, args) : null;

@@ -128,6 +128,11 @@ export class MemoryGuard {
     return this.#pressure === memoryPressure.full;
   }
 
+  /** Whether a new value of this size fits, if necessary after evictions. */
+  hasRoomFor(bytes: number): boolean {
+    return bytes <= this.#limits.room;
+  }
+
   /** How much data this node can hold, regardless of `maxmemory`. */
   get capacity(): MemoryCapacity {
     return this.#limits.capacity;

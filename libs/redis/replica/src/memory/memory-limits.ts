@@ -75,6 +75,20 @@ export class MemoryLimits {
     return { heapBytes: heapBytes - this.otherHeapBytes, totalBytes: totalBytes - this.otherBytes };
   }
 
+  /** The memory that a new value may take. Other keys count only if none is ever evicted. */
+  get room(): number {
+    const { maxmemoryBytes, maxmemoryPolicy } = this.settings;
+    const { heapBytes, totalBytes } = this.keyspaceCapacity;
+    const bySetting = maxmemoryBytes > 0 ? maxmemoryBytes - emptyBytes : Infinity;
+    if (maxmemoryPolicy !== 'noeviction') return Math.min(bySetting, heapBytes, totalBytes);
+    const keyspace = this.#keyspace;
+    return Math.min(
+      bySetting - keyspace.contentBytes,
+      heapBytes - keyspace.heapBytes,
+      totalBytes - keyspace.memoryBytes,
+    );
+  }
+
   /** Whether deleting keys can help against the exceeded limit. */
   get isFreeable(): boolean {
     return this.exceeded !== 'maxmemory' || this.settings.maxmemoryBytes >= emptyBytes;

@@ -1,4 +1,5 @@
 import { backupMutants } from './catalog/backup-mutants.ts';
+import { clockMutants } from './catalog/clock-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
@@ -18,4 +19,5 @@ export const allMutants: readonly Mutant[] = [
   cachingMutants,
   expiryMutants,
   userMutants,
+  clockMutants,
 ].flat();

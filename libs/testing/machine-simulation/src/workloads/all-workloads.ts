@@ -10,6 +10,7 @@ import { transfers } from './data/transfers.ts';
 import { restore } from './restore/restore.ts';
 import { expiry } from './deadlines/expiry.ts';
 import { locks } from './deadlines/locks.ts';
+import { massExpiry } from './deadlines/mass-expiry.ts';
 import { caching } from './listening/caching.ts';
 import { messages } from './listening/messages.ts';
 import { users } from './users/users.ts';
@@ -32,6 +33,7 @@ export const allWorkloads: readonly Workload[] = [
   transfers,
   expiry,
   locks,
+  massExpiry,
   caching,
   messages,
   users,

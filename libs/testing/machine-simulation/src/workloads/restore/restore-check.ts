@@ -8,6 +8,7 @@ import { startOfRun } from '../../time/machine-clock.ts';
 import type { ClockError } from '../../time/machine-clock.ts';
 import { shardOfKey } from './journal.ts';
 import type { Append, Bounds, Journal, Lists } from './journal.ts';
+import { repeatedElements } from './repeated-elements.ts';
 import { restoreAndRead } from './restored-node.ts';
 import type { Wish } from './restored-node.ts';
 
@@ -21,8 +22,6 @@ export interface EarlierBackup {
 const roundingMs = 2;
 /** The log's clock may lead by a second, and is set back within another. */
 const clockMarginMs = 2_500;
-/** A write that took this long has probably been repeated. */
-const slowMs = 150;
 
 /** The refusals that docs/backup.md describes, for a moment that the backup does not have. */
 const lacksMoment =
@@ -86,13 +85,16 @@ export class RestoreCheck {
     const { random, plan } = this.#stage;
     const journal = this.#journal;
     const isStored = ({ call }: Append) => startOfRun + call.sentMs > gaplessFromMs + roundingMs;
+    const repeated = await repeatedElements(this.#stage, store);
     const undone = this.#prefer(
       journal.appends.filter((append) => journal.positionOf(append) >= 0),
       isStored,
-      ({ call }) => call.endedMs - call.sentMs > slowMs && call.outcome.kind === 'reply',
+      ({ elements }) => elements.some((element) => repeated.has(element)),
+      ({ elements }) => elements.length > 1,
     );
     if (undone === undefined) return;
     const { key, elements, call } = undone;
+    if (elements.some((one) => repeated.has(one))) this.#stage.reached('restore before a repeat');
     const words = ['RPUSH', key, random.pick(elements)];
     const hasRightClocks = this.#clockErrors.length === 0;
     // The other shards go by the time of the command.

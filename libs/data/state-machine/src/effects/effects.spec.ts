@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import { Keyspace } from '@kiwi/keyspace';
+import { Keyspace, revision } from '@kiwi/keyspace';
 import { RequestParser, encodeCommand, replayRequestLimits } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { BatchBuilder } from '../entry/batch-builder.ts';
@@ -12,14 +12,16 @@ import { encodeEffects, transactionFrames } from '../sessions/session-frames.ts'
 const start = 1_767_225_600_000;
 const table = new CommandTable(dataCommands);
 let machine: KiwiStateMachine;
+let keyspace: Keyspace;
 let bytes: Buffer[];
 let index: number;
 let nowMs: number;
 
 beforeEach(() => {
   const scripts = new ScriptEngine({ lua: loadLua, commands: () => table });
+  keyspace = new Keyspace();
   machine = new KiwiStateMachine({
-    keyspace: new Keyspace(),
+    keyspace,
     commands: new CommandTable([...dataCommands, ...scripts.commands]),
     scripts,
     local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
@@ -95,6 +97,36 @@ describe('the effect of a command', () => {
       'XGROUP SETID x g 1-1 ENTRIESREAD 1',
       'EXEC',
     ]);
+  });
+});
+
+describe('a stream command of Redis 8 has effects that Redis 7.0 knows', () => {
+  beforeEach(() => {
+    keyspace.revision = revision.second;
+    run(...[1, 2, 3, 4].map((id) => `XADD x ${id} f v`), 'XGROUP CREATE x g 0');
+    run('XREADGROUP GROUP g me STREAMS x >', 'XACK x g 1 3');
+  });
+
+  it.each([
+    ['XDELEX x DELREF IDS 2 1 2', 'XACK x g 2-0, XDEL x 1-0 2-0'],
+    ['XACKDEL x g IDS 2 1 2', 'XACK x g 2-0, XDEL x 2-0'],
+    ['XTRIM x MAXLEN 2 DELREF', 'XACK x g 2-0, XTRIM x MAXLEN = 2'],
+    ['XTRIM x MAXLEN 0 ACKED', 'XTRIM x MAXLEN = 3, XDEL x 3-0, XSETID x 4-0 MAXDELETEDID 0-0'],
+    ['XNACK x g SILENT IDS 1 2', 'XCLAIM x g  0 2-0 TIME 0 RETRYCOUNT 0 FORCE JUSTID'],
+    ['XADD x IDMP p a * f v', `XADD x ${start}-0 f v`],
+    ['XCFGSET x IDMP-MAXSIZE 5', ''],
+    [
+      'XREADGROUP GROUP g me CLAIM 0 NOACK STREAMS x >',
+      `XCLAIM x g me 0 2-0 4-0 TIME ${start} RETRYCOUNT 2 FORCE JUSTID`,
+    ],
+  ])('%s', (line, expected) => {
+    const effects = run(line).filter((effect) => effect.startsWith('X'));
+    expect(effects.join(', ')).toBe(expected);
+  });
+
+  it('and reading a deleted entry again leaves it pending there', () => {
+    run('XDEL x 2 4');
+    expect(run('XREADGROUP GROUP g me STREAMS x 0')).toEqual([]);
   });
 });
 

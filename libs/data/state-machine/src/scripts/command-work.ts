@@ -3,6 +3,7 @@ import type { CommandContext, CommandInfo } from '@kiwi/commands';
 import { stringBytesMax } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReadonlyValue } from '@kiwi/keyspace';
+import { streamWorks } from './stream-work.ts';
 
 /** Bytes of a string that cost as much as one element. */
 const bytesPerElement = 32;
@@ -98,6 +99,7 @@ const works: Readonly<Record<string, Work>> = {
   ...{ georadiusbymember: all(40), georadiusbymember_ro: all(20) },
   ...{ bitcount: all(1), bitpos: all(1), bitop: storing(all(4), all(16)) },
   zrangestore: storing(() => 0, all(40)),
+  ...streamWorks,
   bitfield,
   setbit: (context, args) => growth(context, args, Number(args[2])),
   setrange: (context, args) => growth(context, args, 8 * Number(args[2])),
@@ -133,5 +135,5 @@ function sizeOf(value: ReadonlyValue | undefined): number {
   if (typeof value === 'string') return value.length / bytesPerElement;
   if (value.type === 'string') return value.length / bytesPerElement;
   if (value.type === 'ReJSON-RL') return value.memoryBytes / bytesPerElement;
-  return value.type === 'stream' ? value.length : value.size;
+  return value.type === 'stream' ? value.length + (value.producers?.size ?? 0) : value.size;
 }

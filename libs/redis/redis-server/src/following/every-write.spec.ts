@@ -163,7 +163,7 @@ function coverageOf([name = '', ...words]: readonly string[]): string[] {
 
 for (const [server, counts] of [
   [followedRedis, { equal: 98, fault: 1 }],
-  [newestRedis, { equal: 144, fault: 30 }],
+  [newestRedis, { equal: 157, fault: 17 }],
   [valkey, { equal: 129, fault: 9 }],
 ] as const) {
   needs(describe, server.program)(`A cluster that follows ${server.program}`, () => {

@@ -301,6 +301,16 @@ describe('waiting commands', () => {
     while (replica.waiting.size !== count) await new Promise((resolve) => setTimeout(resolve, 1));
   };
 
+  it('claim an entry that becomes idle while nobody writes', async () => {
+    await other.command('XADD', 's', '1-1', 'f', 'v');
+    await other.command('XGROUP', 'CREATE', 's', 'g', '0');
+    await other.command('XREADGROUP', 'GROUP', 'g', 'first', 'STREAMS', 's', '>');
+    const read = 'XREADGROUP GROUP g second BLOCK 0 CLAIM 150 STREAMS s >'.split(' ');
+    expect(await answer(waiting, ...read)).toEqual([
+      ['s', [['1-1', ['f', 'v'], expect.any(Number), 1]]],
+    ]);
+  });
+
   it('end by CLIENT UNBLOCK, which returns whether they waited', async () => {
     const id = String(await answer(waiting, 'CLIENT', 'ID'));
     expect(await answer(other, 'CLIENT', 'UNBLOCK', id)).toBe(0);

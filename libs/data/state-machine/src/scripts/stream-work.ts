@@ -1,0 +1,42 @@
+import type { ReadonlyStreamValue } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import { keysOf } from '@kiwi/commands';
+import type { Work } from './command-work.ts';
+
+/** Work to look an id up in a group. */
+const unitsPerLookup = 10;
+/** The options of XADD, XTRIM and XREADGROUP are among this many arguments. */
+const optionsMax = 16;
+
+/** Work for each stream of a call. The first revision knows none of the calls that have it. */
+const perStream =
+  (work: (stream: ReadonlyStreamValue, args: readonly string[]) => number): Work =>
+  ({ db, keyspace }, args, command) => {
+    if (keyspace.revision < revision.second) return 0;
+    return keysOf(command, args).reduce((sum, key) => {
+      const value = db.peek(key);
+      return typeof value === 'object' && value.type === 'stream' ? sum + work(value, args) : sum;
+    }, 0);
+  };
+
+function names(args: readonly string[], option: string): boolean {
+  return args.slice(2, optionsMax).some((arg) => arg.toLowerCase() === option);
+}
+
+function pendingOf({ groups }: ReadonlyStreamValue): number {
+  return groups.reduce((sum, { pendingCount }) => sum + pendingCount, 0);
+}
+
+/** XADD has paid for the entries that go. ACKED may pass over every pending one, in each call. */
+const trimming = perStream((stream, args) => {
+  if (names(args, 'acked')) return unitsPerLookup * (stream.groups.length + pendingOf(stream));
+  return names(args, 'delref') ? unitsPerLookup * stream.groups.length : 0;
+});
+
+const deleting = perStream(({ groups }, args) => unitsPerLookup * groups.length * args.length);
+
+/** The stream commands whose cost does not follow from their arguments and their reply. */
+export const streamWorks: Readonly<Record<string, Work>> = {
+  ...{ xadd: trimming, xtrim: trimming, xdelex: deleting, xackdel: deleting },
+  xreadgroup: perStream((stream, args) => (names(args, 'claim') ? pendingOf(stream) / 4 : 0)),
+};

@@ -15,6 +15,7 @@ const titles = {
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
+  bf: 'Bloom filters',
   pubsub: 'Pub/sub',
   transactions: 'Transactions',
   scripting: 'Scripts and functions',

@@ -2,6 +2,24 @@ export { addToBitField, fitIntoBitField, readBitField, writeBitField } from './b
 export type { BitFieldOverflow, BitFieldType, ByteTarget } from './bits/bit-field.ts';
 export { firstBitOf, firstOtherByte } from './bits/bit-position.ts';
 export { populationCount } from './bits/population-count.ts';
+export { BloomFilter } from './bloom/bloom-filter.ts';
+export type { BloomOutcome, BloomPartContent, ReadonlyBloomFilter } from './bloom/bloom-filter.ts';
+export {
+  areKnownBloomOptions,
+  bloomExpansionOf,
+  bloomOptionsOf,
+  decodeBloomHeader,
+  encodeBloomHeader,
+} from './bloom/bloom-header.ts';
+export {
+  bloomBytesMax,
+  bloomErrorRate,
+  bloomLayersMax,
+  bloomTotal,
+  checkBloomLayout,
+} from './bloom/bloom-layout.ts';
+export type { BloomLayer, BloomLayout } from './bloom/bloom-layout.ts';
+export { newBloomLayout, nextBloomLayer } from './bloom/bloom-sizing.ts';
 export { emptyListpackBytes, listpackStringBytes } from './encoding/listpack-size.ts';
 export { SizePeaks } from './encoding/size-peaks.ts';
 export { distanceBetween } from './geo/distance.ts';

@@ -1,9 +1,11 @@
 import type {
+  BloomFilter,
   ChunkedString,
   HashValue,
   JsonValue,
   ListValue,
   PartedValue,
+  ReadonlyBloomFilter,
   ReadonlyChunkedString,
   ReadonlyHashValue,
   ReadonlyJsonValue,
@@ -33,6 +35,7 @@ export interface StoredCollection extends PartedValue {
 
 /** All of them. */
 export type Collection =
+  | BloomFilter
   | ChunkedString
   | HashValue
   | JsonValue
@@ -56,6 +59,7 @@ export type Value = string | number | Collection;
 export type ReadonlyValue =
   | string
   | number
+  | ReadonlyBloomFilter
   | ReadonlyChunkedString
   | ReadonlyHashValue
   | ReadonlyJsonValue
@@ -65,17 +69,26 @@ export type ReadonlyValue =
   | ReadonlyStreamValue;
 
 /** The name that TYPE reports. */
-export type ValueType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stream' | 'ReJSON-RL';
+export type ValueType =
+  | 'string'
+  | 'hash'
+  | 'list'
+  | 'set'
+  | 'zset'
+  | 'stream'
+  | 'ReJSON-RL'
+  | 'MBbloom--';
 
 export function typeOf(value: ReadonlyValue): ValueType {
   return typeof value === 'object' ? value.type : 'string';
 }
 
-/** The number of elements. A string or a JSON document counts as one. */
+/** The number of elements. A string, a JSON document or a Bloom filter counts as one. */
 export function elementsOf(value: Exclude<ReadonlyValue, string | number>): number {
   switch (value.type) {
     case 'string':
     case 'ReJSON-RL':
+    case 'MBbloom--':
       return 1;
     case 'stream':
       return value.length;

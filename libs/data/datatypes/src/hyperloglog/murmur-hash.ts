@@ -13,7 +13,7 @@ const multiplierLower = 0x5bd1e995;
 const multiplierHigh = multiplierLower >>> 16;
 const multiplierLow = multiplierLower & 0xffff;
 
-const seed = 0xadc83b19;
+const hyperLogLogSeed = 0xadc83b19;
 /**
  * The algorithm always shifts by 47 bits. That leaves the upper word without its lowest 15 bits, as
  * the new lower word.
@@ -24,14 +24,18 @@ const product: Hash64 = { lower: 0, upper: 0 };
 const hash: Hash64 = { lower: 0, upper: 0 };
 
 /**
- * MurmurHash64A by Austin Appleby (https://github.com/aappleby/smhasher) with the seed of Redis's
- * HyperLogLog. Words are little-endian on every machine.
+ * MurmurHash64A by Austin Appleby (https://github.com/aappleby/smhasher). The default seed is that
+ * of Redis's HyperLogLog. Words are little-endian on every machine.
  */
-export function murmurHash64(text: string): Readonly<Hash64> {
+export function murmurHash64(
+  text: string,
+  seedLower = hyperLogLogSeed,
+  seedUpper = 0,
+): Readonly<Hash64> {
   const { length } = text;
   multiply(length >>> 0, 0);
-  let lower = (product.lower ^ seed) >>> 0;
-  let upper = product.upper;
+  let lower = (product.lower ^ seedLower) >>> 0;
+  let upper = (product.upper ^ seedUpper) >>> 0;
   const whole = length - (length % 8);
   for (let at = 0; at < whole; at += 8) {
     multiply(wordAt(text, at), wordAt(text, at + 4));

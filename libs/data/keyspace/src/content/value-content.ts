@@ -1,11 +1,12 @@
-import { jsonBytesOf, visitJson } from '@kiwi/datatypes';
-import type { JsonNode } from '@kiwi/datatypes';
+import { encodeBloomHeader, jsonBytesOf, visitJson } from '@kiwi/datatypes';
+import type { JsonNode, ReadonlyBloomFilter } from '@kiwi/datatypes';
 import { streamContent } from './stream-content.ts';
 import { elementsPerPage } from './content-visitor.ts';
 import type { ContentCursor, ContentVisitor } from './content-visitor.ts';
 import type { ReadonlyValue } from '../value.ts';
 
 const jsonBytesPerPlace = 32;
+const bloomBytesPerPlace = 128;
 
 /**
  * Shows a page of a value's content to a visitor. All digests are built on it, so a new type needs
@@ -54,6 +55,8 @@ export function visitContent(
     }
     case 'stream':
       return streamContent(value, cursor, visitor);
+    case 'MBbloom--':
+      return bloomContent(value, cursor, visitor);
     case 'ReJSON-RL':
       return jsonContent(value.root, cursor, visitor);
   }
@@ -67,6 +70,16 @@ function jsonContent(root: JsonNode, cursor: ContentCursor, visitor: ContentVisi
       visitor.element(token),
     ),
   );
+}
+
+/** The places of a filter are stretches of its bytes. */
+function bloomContent(filter: ReadonlyBloomFilter, cursor: ContentCursor, visitor: ContentVisitor) {
+  if (cursor.length === 0) visitor.element(encodeBloomHeader(filter));
+  const { length } = filter;
+  return byPosition(Math.ceil(length / bloomBytesPerPlace), cursor, visitor, (from, count) => {
+    const end = Math.min(length, (from + count) * bloomBytesPerPlace);
+    visitor.element(filter.read(from * bloomBytesPerPlace, end));
+  });
 }
 
 function byPosition(

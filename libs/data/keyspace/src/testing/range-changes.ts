@@ -1,17 +1,19 @@
 import {
+  BloomFilter,
   ChunkedString,
   HashValue,
   ListValue,
+  newBloomLayout,
   SetValue,
   SortedSetValue,
   StreamValue,
 } from '@kiwi/datatypes';
-import type { StreamId } from '@kiwi/datatypes';
+import type { BloomLayout, StreamId } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
 
 /** Operations on a range of a value's elements or of a slot's keys. */
 export const rangeChanges = [
-  ...(['string', 'growString', 'writeString', 'fillSlot', 'emptySlot'] as const),
+  ...(['string', 'growString', 'writeString', 'fillSlot', 'emptySlot', 'addItems'] as const),
   ...(['setFields', 'deleteFields', 'fieldDeadlines'] as const),
   ...(['pushElements', 'popElements', 'setElements', 'removeElements'] as const),
   ...(['addMembers', 'deleteMembers', 'addScores', 'deleteScores', 'removeRange'] as const),
@@ -127,6 +129,17 @@ function changeString(target: Database, { name, key, from, count }: RangeChange,
   }
 }
 
+/** A filter begins as one part or as many, and grows in both. */
+function addItems(target: Database, { key, from, count }: RangeChange): void {
+  const found = target.lookupForWrite(key);
+  const filter =
+    found instanceof BloomFilter
+      ? found
+      : new BloomFilter(newBloomLayout(from % 2 === 0 ? 20 : 30_000, 0.01, 8) as BloomLayout);
+  for (let item = from; item < from + count; item++) filter.add(`i${item}`);
+  if (found !== filter) target.putKeepingTtl(key, filter);
+}
+
 /** Applies a change; `i` makes its values unique. */
 export function changeRange(target: Database, step: RangeChange, i: number): void {
   switch (step.name) {
@@ -201,6 +214,8 @@ export function changeRange(target: Database, step: RangeChange, i: number): voi
     case 'growString':
     case 'writeString':
       return changeString(target, step, i);
+    case 'addItems':
+      return addItems(target, step);
     case 'fillSlot':
       for (let k = step.from; k < step.from + step.count; k++)
         target.putKeepingTtl(`{t}${k}`, text(k));

@@ -1,5 +1,5 @@
 import { keyArguments } from '@kiwi/commands';
-import type { CommandContext, CommandInfo } from '@kiwi/commands';
+import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
 import { stringBytesMax } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReadonlyValue } from '@kiwi/keyspace';
@@ -116,7 +116,16 @@ function hyperLogLogs(_: CommandContext, args: readonly string[]): number {
  * The cost of a command without its arguments and its reply, in units of about one Lua instruction.
  * Null if there is none. It depends only on the sizes of values, so it is the same on every node.
  */
-export function workOf({ name }: CommandInfo): Work | null {
+export function workOf({
+  name,
+  demandOf,
+}: CommandInfo & Pick<DataCommand, 'demandOf'>): Work | null {
+  if (demandOf !== undefined) {
+    return ({ db }, args) => {
+      const { bytes, steps } = demandOf(db, args);
+      return bytes / 2 + steps;
+    };
+  }
   return works[name] ?? null;
 }
 
@@ -134,6 +143,7 @@ function sizeOf(value: ReadonlyValue | undefined): number {
   if (value === undefined || typeof value === 'number') return 0;
   if (typeof value === 'string') return value.length / bytesPerElement;
   if (value.type === 'string') return value.length / bytesPerElement;
+  if (value.type === 'MBbloom--') return value.length / bytesPerElement;
   if (value.type === 'ReJSON-RL') return value.memoryBytes / bytesPerElement;
   return value.type === 'stream' ? value.length + (value.producers?.size ?? 0) : value.size;
 }

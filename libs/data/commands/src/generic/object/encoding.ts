@@ -16,6 +16,7 @@ export function encodingOf(value: ReadonlyValue, limits: EncodingLimits): string
     // Only strings that were changed in place are objects.
     case 'string':
     case 'ReJSON-RL':
+    case 'MBbloom--':
       return 'raw';
     case 'hash':
       return isSmall(value.peaks, limits.hashListpackEntriesMax, limits.hashListpackValueBytesMax)

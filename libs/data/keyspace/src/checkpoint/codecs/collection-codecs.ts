@@ -1,5 +1,6 @@
 import type { Collection } from '../../value.ts';
 import { UnknownFormat } from '../page-reader.ts';
+import { bloomCodec } from './bloom-codec.ts';
 import type { CollectionCodec } from './collection-codec.ts';
 import { hashCodec } from './hash-codec.ts';
 import { jsonCodec } from './json-codec.ts';
@@ -11,6 +12,7 @@ import { stringCodec } from './string-codec.ts';
 
 /** The codecs of all collection types. */
 const collectionCodecs: readonly CollectionCodec[] = [
+  bloomCodec,
   hashCodec,
   jsonCodec,
   listCodec,

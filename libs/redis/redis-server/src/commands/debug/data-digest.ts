@@ -10,8 +10,17 @@ import type {
 } from '@kiwi/keyspace';
 
 const digestBytes = 20;
-/** Redis's numbers for value types. */
-const typeNumbers = { string: 0, list: 1, set: 2, zset: 3, hash: 4, stream: 6 } as const;
+/** Redis's numbers for value types. The types of modules share one. */
+const typeNumbers = {
+  string: 0,
+  list: 1,
+  set: 2,
+  zset: 3,
+  hash: 4,
+  stream: 6,
+  'ReJSON-RL': 5,
+  'MBbloom--': 5,
+} as const;
 
 /**
  * A digest of all data, equal to Redis's for the same data in any key order (Redis:

@@ -22,3 +22,4 @@ export { portablePayload } from './payload/portable-payload.ts';
 export { deserialize, serialize, serializeForRedis7 } from './payload/value-payload.ts';
 export { MalformedPayload } from './primitives/malformed-payload.ts';
 export { releasedEntriesHolder } from './values/stream-group-writer.ts';
+export { moduleType } from './values/rdb-types.ts';

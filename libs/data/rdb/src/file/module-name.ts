@@ -8,3 +8,10 @@ export function moduleName(id: number | bigint): string {
   }
   return name;
 }
+
+/** The id of a module's type with this version of its encoding. */
+export function moduleId(name: string, version: number): bigint {
+  let id = 0n;
+  for (const character of name) id = (id << 6n) | BigInt(characters.indexOf(character));
+  return (id << 10n) | BigInt(version);
+}

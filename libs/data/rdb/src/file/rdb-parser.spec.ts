@@ -5,6 +5,7 @@ import { deserialize, serialize } from '../payload/value-payload.ts';
 import { sampleFile, sampleValues } from '../testing/sample-file.ts';
 import { decodeValue, payloadOf } from './decode-value.ts';
 import { recordOfPayload } from './payload-record.ts';
+import { moduleId } from './module-name.ts';
 import { RdbParser } from './rdb-parser.ts';
 import type { RdbRecord } from './rdb-record.ts';
 
@@ -38,14 +39,6 @@ function fileOf(write: (writer: RdbWriter) => void, header = 'REDIS0011'): Buffe
   writer.uint64(crc64(writer.take()));
   return writer.take();
 }
-
-/** The id of the module "ReJSON-RL", version 3. */
-const jsonModule = [...'ReJSON-RL'].reduce(
-  (id, character) =>
-    (id << 6n) |
-    BigInt('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'.indexOf(character)),
-  0n,
-);
 
 describe('An RDB file', () => {
   it.each([1, 7, 4096, 1e9])('has the same records in pieces of %d bytes', (pieceBytes) => {
@@ -91,7 +84,7 @@ describe('An RDB file', () => {
 
   it('names the data of modules, and goes on after it', () => {
     const data = (writer: RdbWriter) => {
-      writer.size((jsonModule << 10n) | 3n);
+      writer.size(moduleId('TSDB-TYPE', 3));
       for (const byte of [1, 5, 2, 6, 3, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 5]) {
         writer.byte(byte);
       }
@@ -107,8 +100,8 @@ describe('An RDB file', () => {
       for (const byte of [0, 1, 97, 1, 98]) writer.byte(byte);
     });
     expect(recordsOf(file, 1)).toMatchObject([
-      { kind: 'module', module: 'ReJSON-RL', key: null },
-      { kind: 'module', module: 'ReJSON-RL', key: 'document' },
+      { kind: 'module', module: 'TSDB-TYPE', key: null },
+      { kind: 'module', module: 'TSDB-TYPE', key: 'document' },
       { kind: 'key', key: 'a' },
     ]);
   });

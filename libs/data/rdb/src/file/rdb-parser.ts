@@ -1,5 +1,6 @@
 import type { StorageError } from '@kiwi/kernel';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
+import { isKnownModuleValue } from '../values/module-serializer.ts';
 import { arrayType, earlyHashTypes, rdbTypes } from '../values/rdb-types.ts';
 import { headerBytes, readFileHeader } from './file-header.ts';
 import type { FileHeader } from './file-header.ts';
@@ -164,10 +165,16 @@ export class RdbParser {
         }
         case opcodes.moduleValue: {
           const key = yield* text(input);
+          const { offset } = input;
           const module = moduleName(yield* arrived(() => input.size()));
           yield* skipModuleData(input);
-          yield { kind: 'module', module, database, key };
+          const value = input.since(offset);
+          const { hasMetadata, ...use } = attributes;
           attributes = noAttributes();
+          if (isKnownModuleValue(value)) {
+            yield { kind: 'key', database, key, ...use, type, value, offset };
+            if (hasMetadata) yield { kind: 'unsupported', what: moduleMetadata, database, key };
+          } else yield { kind: 'module', module, database, key };
           break;
         }
         default: {

@@ -19,10 +19,10 @@ export interface RdbKey {
   readonly offset: number;
 }
 
-/** Data of a Redis module. It cannot be used without the module. */
+/** Data of a Redis module. A JSON document or a Bloom filter is a key instead. */
 export interface RdbModuleData {
   readonly kind: 'module';
-  /** `ReJSON-RL`, for example. */
+  /** `TSDB-TYPE`, for example. */
   readonly module: string;
   readonly database: number;
   /** Null for data that belongs to no key. */

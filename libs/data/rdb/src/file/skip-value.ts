@@ -1,12 +1,10 @@
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
+import { moduleFields } from '../values/module-fields.ts';
 import { rdbTypes } from '../values/rdb-types.ts';
 import type { RdbInput } from './rdb-input.ts';
 
 /** Goes on when more bytes have arrived. */
 export type Waiting<T = void> = Generator<null, T, undefined>;
-
-/** Stands between the fields of a module's data. Each tells what follows. */
-const moduleFields = { end: 0, signed: 1, unsigned: 2, float: 3, double: 4, string: 5 } as const;
 
 /** Stands before each element of an array. */
 const arrayElements = { string: 0, integer: 1, double: 2, shortString: 3 } as const;

@@ -1,14 +1,14 @@
 import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
-import { rdbTypes } from '../values/rdb-types.ts';
+import { moduleType, rdbTypes } from '../values/rdb-types.ts';
 import { isLaterStream } from '../values/stream-serializer.ts';
-import { deserialize, moduleValueType } from './value-payload.ts';
+import { deserialize } from './value-payload.ts';
 
 /** The first revision under which RESTORE keeps all that a payload holds. */
 export function revisionOfPayload(payload: string): Revision {
   const type = payload.charCodeAt(0);
-  if (type === moduleValueType) return revision.second;
+  if (type === moduleType) return revision.second;
   if (type !== rdbTypes.streamListpacks4 && type !== rdbTypes.streamListpacks5) {
     return revision.first;
   }

@@ -3,14 +3,12 @@ import type { ReadonlyValue, Revision, Value } from '@kiwi/keyspace';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
 import { RdbReader } from '../primitives/rdb-reader.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
-import { baseVersion, fieldDeadlinesVersion, rdbTypes } from '../values/rdb-types.ts';
+import { baseVersion, fieldDeadlinesVersion, moduleType, rdbTypes } from '../values/rdb-types.ts';
 import { readValue } from '../values/read-value.ts';
 import { isLaterStream, readPlainStream } from '../values/stream-serializer.ts';
 import { writeValue } from '../values/write-value.ts';
 import { footerBytes, isSealed, sealPayload, versionMax, versionOf } from './payload.ts';
 
-/** The type of the values of modules, which the first revision does not know. */
-export const moduleValueType = 7;
 /** The RDB version of Redis 8.8. */
 const laterStreamsVersion = 14;
 
@@ -50,7 +48,7 @@ export function deserialize(payload: string, rules: Revision = newestRevision): 
   const reader = new RdbReader(bytes, bytes.length - footerBytes);
   const type = reader.byte();
   // With the versions above, Valkey's type means something else.
-  if (type === rdbTypes.hashWithAbsoluteDeadlines || (isFirst && type === moduleValueType)) {
+  if (type === rdbTypes.hashWithAbsoluteDeadlines || (isFirst && type === moduleType)) {
     throw new MalformedPayload(`a value of the unknown type ${type}`);
   }
   return isNewStream && isFirst ? readPlainStream(reader, type) : readValue(reader, type);

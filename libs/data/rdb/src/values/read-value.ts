@@ -17,7 +17,8 @@ import {
   readQuicklist,
   readQuicklistOfZiplists,
 } from './list-serializer.ts';
-import { rdbTypes } from './rdb-types.ts';
+import { readModuleValue } from './module-serializer.ts';
+import { moduleType, rdbTypes } from './rdb-types.ts';
 import { readSet, readSetIntset, readSetListpack } from './set-serializer.ts';
 import {
   readSortedSet,
@@ -53,6 +54,7 @@ const readers: ReadonlyMap<number, (reader: RdbReader, type: number) => Value> =
   [rdbTypes.streamListpacks3, readStream],
   [rdbTypes.streamListpacks4, readStream],
   [rdbTypes.streamListpacks5, readStream],
+  [moduleType, readModuleValue],
 ] as [number, (reader: RdbReader, type: number) => Value][]);
 
 export function isKnownType(type: number): boolean {

@@ -3,6 +3,7 @@ import type { ReadonlyValue } from '@kiwi/keyspace';
 import type { RdbWriter } from '../primitives/rdb-writer.ts';
 import { writeHash } from './hash-serializer.ts';
 import { writeList } from './list-serializer.ts';
+import { writeModuleValue } from './module-serializer.ts';
 import { rdbTypes } from './rdb-types.ts';
 import { writeSet } from './set-serializer.ts';
 import { writeSortedSet } from './sorted-set-serializer.ts';
@@ -26,5 +27,8 @@ export function writeValue(writer: RdbWriter, value: ReadonlyValue): void {
       return writeStream(writer, value);
     case 'zset':
       return writeSortedSet(writer, value);
+    case 'MBbloom--':
+    case 'ReJSON-RL':
+      return writeModuleValue(writer, value);
   }
 }

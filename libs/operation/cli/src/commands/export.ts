@@ -23,7 +23,7 @@ export async function runExport(
   const startMs = performance.now();
   let written = 0;
   const progress = setInterval(() => stderr.write(`${written} keys\n`), progressMs);
-  const { keys, bytes, index, incompleteStreams } = await exportData({
+  const { keys, bytes, index, incompleteStreams, moduleKeys } = await exportData({
     source,
     file,
     dataDirectory: flags.dataDir,
@@ -34,6 +34,13 @@ export async function runExport(
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const moment = index === undefined ? '' : `, as of log index ${index}`;
   stdout.write(`Exported ${keys} keys to ${file} (${bytes} bytes) in ${seconds} s${moment}.\n`);
+  if (moduleKeys.count > 0) {
+    stderr.write(
+      `${moduleKeys.count} of the keys hold JSON or Bloom filters, such as ` +
+        `${JSON.stringify(moduleKeys.example)}. A server without these types refuses the file. ` +
+        'Redis 8 has both, and Valkey can load only JSON.\n',
+    );
+  }
   if (incompleteStreams.length === 0) return;
   stderr.write(
     'Redis 7 cannot hold all of these streams. In the file they have no idempotent producers, ' +

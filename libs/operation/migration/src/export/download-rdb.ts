@@ -1,9 +1,11 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { operationError } from '@kiwi/kernel';
-import { incompleteStreamAux, RdbParser } from '@kiwi/rdb';
+import { incompleteStreamAux, moduleType, RdbParser } from '@kiwi/rdb';
 import { connect, hostAndPort } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { SourceConnection } from '@kiwi/redis-server';
+import { ModuleKeys } from './module-keys.ts';
+import type { WrittenFile } from './write-rdb-file.ts';
 
 /**
  * Fetches all data as a replica does, because no machine of a cluster with shards may have all of
@@ -13,7 +15,7 @@ export async function downloadRdb(
   address: ServerAddress,
   path: string,
   onKeys: (keys: number) => void,
-): Promise<{ keys: number; bytes: number; incompleteStreams: readonly string[] }> {
+): Promise<Omit<WrittenFile, 'index'>> {
   const connection = new SourceConnection(await connect(address));
   const unfinished = `${path}.${process.pid}.tmp`;
   try {
@@ -22,12 +24,14 @@ export async function downloadRdb(
     const parser = new RdbParser();
     let keys = 0;
     const incompleteStreams: string[] = [];
+    const moduleKeys = new ModuleKeys();
     try {
       while (!parser.isDone) {
         const chunk = await connection.chunk();
         await file.appendFile(chunk);
         parser.feed(chunk);
         for (let record = parser.next(); record !== null; record = parser.next()) {
+          if (record.kind === 'key' && record.type === moduleType) moduleKeys.add(record.key);
           if (record.kind === 'key') keys++;
           else if (record.kind === 'aux' && record.name === incompleteStreamAux) {
             incompleteStreams.push(record.value);
@@ -40,7 +44,7 @@ export async function downloadRdb(
       await file.close();
     }
     await rename(unfinished, path);
-    return { keys, bytes: parser.offset, incompleteStreams };
+    return { keys, bytes: parser.offset, incompleteStreams, moduleKeys };
   } catch (error) {
     await rm(unfinished, { force: true });
     const from = hostAndPort(address);

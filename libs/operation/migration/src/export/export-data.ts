@@ -4,6 +4,7 @@ import { operationError } from '@kiwi/kernel';
 import { hostAndPort, RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { downloadRdb } from './download-rdb.ts';
+import type { ModuleKeys } from './module-keys.ts';
 import { writeRdbFile } from './write-rdb-file.ts';
 
 export interface ExportOptions {
@@ -27,6 +28,7 @@ export interface ExportResult {
   readonly index?: number;
   /** The keys of the streams that lack what Redis 7 cannot hold. */
   readonly incompleteStreams: readonly string[];
+  readonly moduleKeys: ModuleKeys;
 }
 
 /** Writes all data of a running Kiwi to an RDB file. The file appears when it is complete. */

@@ -2,9 +2,10 @@ import { open, rename, rm } from 'node:fs/promises';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { operationError } from '@kiwi/kernel';
-import { KeyReader, LargeValue, largeValueOfPage } from '@kiwi/keyspace';
-import type { StoredKey } from '@kiwi/keyspace';
+import { KeyReader, LargeValue, largeValueOfPage, typeOf } from '@kiwi/keyspace';
+import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
+import { ModuleKeys } from './module-keys.ts';
 import { Pace } from './pace.ts';
 import { PageSpool } from './page-spool.ts';
 
@@ -18,6 +19,7 @@ export interface WrittenFile {
   readonly index: number;
   /** The keys of the streams that lack what Redis 7 cannot hold. */
   readonly incompleteStreams: readonly string[];
+  readonly moduleKeys: ModuleKeys;
 }
 
 /**
@@ -50,7 +52,7 @@ export async function writeRdbFile(
       await file.appendFile(writer.take());
       await pace.rest();
     };
-    const keys = await writeKeys(
+    const { keys, moduleKeys } = await writeKeys(
       checkpoint,
       new KeyReader(current.header),
       spool,
@@ -68,6 +70,7 @@ export async function writeRdbFile(
       bytes: size,
       index: snapshot.index,
       incompleteStreams: writer.incompleteStreams,
+      moduleKeys,
     };
   } catch (error) {
     await file.close();
@@ -85,9 +88,16 @@ async function writeKeys(
   writer: RdbFileWriter,
   writePiece: () => Promise<void>,
   onKeys: (keys: number) => void,
-): Promise<number> {
+): Promise<Pick<WrittenFile, 'keys' | 'moduleKeys'>> {
   const large: (StoredKey & { readonly value: LargeValue })[] = [];
   let keys = 0;
+  const moduleKeys = new ModuleKeys();
+  const write = ({ database, key, deadlineMs }: StoredKey, value: ReadonlyValue) => {
+    writer.key(database, key, value, deadlineMs);
+    keys++;
+    const type = typeOf(value);
+    if (type === 'ReJSON-RL' || type === 'MBbloom--') moduleKeys.add(key);
+  };
   const flush = async () => {
     onKeys(keys);
     if (writer.length >= pieceBytes) await writePiece();
@@ -98,23 +108,19 @@ async function writeKeys(
       // Pages of other kinds hold commands that are still arriving.
       if (!page.key.startsWith('k') || largeValueOfPage(page.key) !== null) continue;
       for (const stored of reader.keysOf(page)) {
-        const { database, key, value, deadlineMs } = stored;
+        const { value } = stored;
         if (value instanceof LargeValue) large.push({ ...stored, value });
-        else {
-          writer.key(database, key, value, deadlineMs);
-          keys++;
-        }
+        else write(stored, value);
       }
       await flush();
     }
   }
   reader.end();
-  for (const { database, key, value, deadlineMs } of large) {
-    const whole = reader.readLargeValue(value, await spool.pagesOf(value.id));
-    writer.key(database, key, whole, deadlineMs);
-    keys++;
+  for (const stored of large) {
+    const { value } = stored;
+    write(stored, reader.readLargeValue(value, await spool.pagesOf(value.id)));
     await flush();
   }
   onKeys(keys);
-  return keys;
+  return { keys, moduleKeys };
 }

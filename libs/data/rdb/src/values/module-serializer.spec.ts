@@ -1,0 +1,111 @@
+import { describe, expect, it } from '@jest/globals';
+import { BloomFilter, JsonValue, newBloomLayout } from '@kiwi/datatypes';
+import type { BloomLayout } from '@kiwi/datatypes';
+import { decodeValue } from '../file/decode-value.ts';
+import { moduleId } from '../file/module-name.ts';
+import { recordOfPayload } from '../file/payload-record.ts';
+import { RdbFileWriter } from '../file/rdb-file-writer.ts';
+import { RdbParser } from '../file/rdb-parser.ts';
+import type { RdbKey } from '../file/rdb-record.ts';
+import { footerBytes, sealPayload } from '../payload/payload.ts';
+import { deserialize, serialize } from '../payload/value-payload.ts';
+import { MalformedPayload } from '../primitives/malformed-payload.ts';
+import { RdbWriter } from '../primitives/rdb-writer.ts';
+import { moduleType } from './rdb-types.ts';
+
+type Field = number | bigint | string | { readonly double: number };
+
+function payloadWith(module: string, version: number, fields: readonly Field[]): string {
+  const writer = new RdbWriter();
+  writer.byte(moduleType);
+  writer.size(moduleId(module, version));
+  for (const field of fields) {
+    writer.byte(typeof field === 'string' ? 5 : typeof field === 'object' ? 4 : 2);
+    if (typeof field === 'string') writer.string(field);
+    else if (typeof field === 'object') writer.double(field.double);
+    else writer.size(BigInt.asUintN(64, BigInt(field)));
+  }
+  writer.byte(0);
+  return sealPayload(writer.take(), 10);
+}
+
+const text = '{"a":[-9223372036854775808,1.0,true,null],"b\\"":"\xc3\xa4\\n"}';
+const nodes = [
+  ...[0x20, 2, 0x80, 'a', 0x40, 4, 0x08, -(2n ** 63n), 0x04, { double: 1 }, 0x10, '1', 0x01],
+  ...[0x80, 'b"', 0x02, '\xc3\xa4\n'],
+];
+
+function scaledFilter(): BloomFilter {
+  const filter = new BloomFilter(newBloomLayout(2, 0.1, 2) as BloomLayout);
+  for (const item of 'abcde') filter.add(item);
+  return filter;
+}
+
+describe('the values of modules', () => {
+  it.each<[number, Field[]]>([
+    [3, [text]],
+    [2, [text, 0]],
+    [2, [text, 1, 'index', 'field']],
+    [0, nodes],
+  ])(
+    'give a document for JSON in encoding %d, which is written in encoding 3',
+    (version, fields) => {
+      const document = deserialize(payloadWith('ReJSON-RL', version, fields)) as JsonValue;
+      expect(serialize(document)).toBe(payloadWith('ReJSON-RL', 3, [text]));
+    },
+  );
+
+  it('are keys of a file, with their deadlines, in whatever pieces it arrives', () => {
+    const values = [JsonValue.parse(text), scaledFilter(), JsonValue.parse('7')];
+    const writer = new RdbFileWriter();
+    for (const [i, value] of values.entries()) writer.key(2, `k${i}`, value, 5e12 + i);
+    const parser = new RdbParser();
+    const read: unknown[] = [];
+    for (const byte of writer.end()) {
+      parser.feed(Uint8Array.of(byte));
+      const record = parser.next() as RdbKey | null;
+      if (record !== null) read.push([record.deadlineMs, serialize(decodeValue(record))]);
+    }
+    expect(read).toEqual(values.map((value, i) => [5e12 + i, serialize(value)]));
+  });
+
+  it.each<[string, number, Field[]]>([
+    ['ReJSON-RL', 4, ['{}']],
+    ['bloomfltr', 1, [1]],
+    ['MBbloom--', 2, [0, 1, 5]],
+    ['MBbloom--', 4, [0, 1, 4, 2]],
+  ])('are named, and never misread, for %s in encoding %d with %j', (module, version, fields) => {
+    const payload = payloadWith(module, version, fields);
+    const record = recordOfPayload(0, 'key', Buffer.from(payload, 'latin1'));
+    expect(record).toEqual({ kind: 'module', module, database: 0, key: 'key' });
+    expect(() => deserialize(payload)).toThrow(MalformedPayload);
+  });
+
+  it('are refused if they are nested too deeply', () => {
+    const deep = Array.from({ length: 20_000 }, (_, i) => (i % 2 === 0 ? 0x40 : 1));
+    expect(() => deserialize(payloadWith('ReJSON-RL', 0, deep))).toThrow(MalformedPayload);
+  });
+
+  it('are either valid or refused, whichever byte changes', () => {
+    const payloads = [serialize(scaledFilter()), payloadWith('ReJSON-RL', 0, nodes)];
+    for (const payload of payloads) {
+      const value = Buffer.from(payload.slice(0, -footerBytes), 'latin1');
+      for (let at = 1; at < value.length; at++) {
+        for (const byte of [0, 0x3f, 0x81, 0xff]) {
+          const changed = sealPayload(Buffer.from(value).fill(byte, at, at + 1), 10);
+          const again = writtenAgain(changed);
+          if (again !== null) expect(writtenAgain(again)).toBe(again);
+        }
+      }
+    }
+  });
+});
+
+function writtenAgain(payload: string): string | null {
+  try {
+    return serialize(deserialize(payload) ?? '');
+  } catch (error) {
+    if (error instanceof MalformedPayload) return null;
+    throw error;
+  }
+}

@@ -111,6 +111,9 @@ export const commandsMax = 1_000;
 
 /** The commands that the page uses. */
 export const consoleCommands = [
+  'bf.add',
+  'bf.exists',
+  'bf.info',
   'del',
   'eval',
   'expire',
@@ -118,6 +121,8 @@ export const consoleCommands = [
   'hdel',
   'hscan',
   'hset',
+  'json.get',
+  'json.set',
   'lrange',
   'memory|usage',
   'persist',

@@ -3,13 +3,15 @@ import type { ConsoleSession } from '../console-data.ts';
 import { byteStringOf } from '../view/byte-text.ts';
 import { button, element } from '../view/dom.ts';
 import { openForm } from '../view/form-dialog.ts';
+import { bloomType } from './bloom-view.ts';
 import { hashOf, keyAddressOf } from './key-address.ts';
 import type { KeyAddress } from './key-address.ts';
 import { KeyList } from './key-list.ts';
 import { KeyView } from './key-view.ts';
+import { jsonType } from './text-view.ts';
 import { collectionTypes } from './value-types.ts';
 
-const types = ['string', ...Object.keys(collectionTypes)];
+const types = ['string', ...Object.keys(collectionTypes), jsonType, bloomType];
 
 /** Finds, shows and changes keys. */
 export class KeyBrowser {
@@ -95,6 +97,8 @@ export class KeyBrowser {
 
 /** The command that creates a key with its first element. */
 function creation(type: string, key: string, first: string, value: string): readonly string[] {
+  if (type === jsonType) return ['JSON.SET', key, '$', value, 'NX'];
+  if (type === bloomType) return ['BF.ADD', key, value];
   const collection = collectionTypes[type];
   if (collection === undefined) return ['SET', key, value, 'NX'];
   const row = type === 'zset' ? [value, first] : collection.columns.map(() => value);

@@ -4,9 +4,10 @@ import { shown } from '../view/byte-text.ts';
 import { button, element } from '../view/dom.ts';
 import { openForm } from '../view/form-dialog.ts';
 import { bytes, duration } from '../view/format.ts';
+import { bloomType, bloomView } from './bloom-view.ts';
 import { CollectionView } from './collection-view.ts';
 import type { KeyOfUser } from './collection-view.ts';
-import { textView } from './text-view.ts';
+import { jsonType, jsonView, textView } from './text-view.ts';
 import { collectionTypes } from './value-types.ts';
 
 /** One key: its type, size and time to live, and its value. */
@@ -48,6 +49,10 @@ export class KeyView {
         parts.push(view.root);
       } else if (type === 'string') {
         parts.push(await textView(user));
+      } else if (type === jsonType) {
+        parts.push(await jsonView(user, size));
+      } else if (type === bloomType) {
+        parts.push(await bloomView(user, reload));
       }
       if (turn === this.#turn) this.root.replaceChildren(...parts);
     } catch (error) {

@@ -117,6 +117,7 @@ export type CommandGroup =
   | 'hyperloglog'
   | 'geo'
   | 'bf'
+  | 'json'
   | 'scripting'
   | 'sentinel';
 
@@ -187,6 +188,8 @@ export interface CommandContext {
   readonly isInScript?: boolean;
   /** Whether the command has already run on another server, which Kiwi follows or imports. */
   isRepeating?: boolean;
+  /** In a script, a command adds here the units of work that only its run shows. */
+  unpaidWork?: number;
 }
 
 /** The condition for running a waiting command again after one of its keys has changed. */

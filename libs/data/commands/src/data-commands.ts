@@ -2,6 +2,7 @@ import { bitmapCommands } from './bitmap/bitmap-commands.ts';
 import { genericCommands } from './generic/generic-commands.ts';
 import { geoCommands } from './geo/geo-commands.ts';
 import { hashCommands } from './hash/hash-commands.ts';
+import { jsonCommands } from './json/json-commands.ts';
 import { listCommands } from './list/list-commands.ts';
 import { hyperloglogCommands } from './hyperloglog/hyperloglog-commands.ts';
 import { setCommands } from './set/set-commands.ts';
@@ -18,6 +19,7 @@ export const dataCommands: readonly DataCommand[] = [
   ...geoCommands,
   ...hashCommands,
   ...hyperloglogCommands,
+  ...jsonCommands,
   ...listCommands,
   ...setCommands,
   ...sortedSetCommands,

@@ -73,6 +73,7 @@ export class ScriptCommandsHost implements ScriptHost {
       encodingLimits: defaultEncodingLimits,
       blocking: null,
       isInScript: true,
+      unpaidWork: 0,
       effects,
     };
   }
@@ -162,6 +163,7 @@ export class ScriptCommandsHost implements ScriptHost {
     const { weight } = lookups;
     const isCounted = observer?.begin(info) === true;
     if (isCounted) lookups.weight = command.isRead ? 1 : 0;
+    this.#context.unpaidWork = 0;
     try {
       if (data === null) this.#runSessionCommand(info.name, args, reply);
       else if (command.isWrite) this.#write(data, args, reply);
@@ -170,6 +172,7 @@ export class ScriptCommandsHost implements ScriptHost {
       lookups.weight = weight;
     }
     if (isCounted) observer?.end(info, args, reply.errorLine !== null);
+    if (this.#context.unpaidWork > 0) reply.charge(this.#context.unpaidWork);
   }
 
   /**

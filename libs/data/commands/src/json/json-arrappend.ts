@@ -1,0 +1,104 @@
+import { formatJson, JsonArray, jsonBytesMax, jsonBytesOf, parseJson } from '@kiwi/datatypes';
+import type { JsonNode } from '@kiwi/datatypes';
+import type { ReplySink } from '@kiwi/resp-protocol';
+import { wrongArgumentCount } from '../table/arguments.ts';
+import { indexArgument, indexOutOfBounds, jsonCommand, missingPathOr } from './json-command.ts';
+import type { JsonCall } from './json-command.ts';
+import { units } from './json-work.ts';
+import { pathOf, updateMatches, writeIntegers, writeResults } from './matches.ts';
+import { clampedPosition } from './path/select.ts';
+
+export const noArray = missingPathOr('not an array');
+
+const arrays = {
+  accepts: (value: JsonNode) => value instanceof JsonArray,
+  unmatched: noArray,
+};
+
+export const jsonArrappend = jsonCommand({
+  name: 'json.arrappend',
+  syntax: 'key path value...',
+  arity: -4,
+  access: 'grows',
+  summary: 'Appends values to the arrays at a path, and returns their lengths.',
+  run: (call, reply) => insert(call, call.args.slice(3), null, reply),
+});
+
+export const jsonArrinsert = jsonCommand({
+  name: 'json.arrinsert',
+  syntax: 'key path index:integer value...',
+  arity: -5,
+  access: 'grows',
+  summary: 'Inserts values into the arrays at a path, and returns their lengths.',
+  run: (call, reply) =>
+    insert(call, call.args.slice(4), indexArgument(call.args[3] as string), reply),
+});
+
+export const jsonArrtrim = jsonCommand({
+  name: 'json.arrtrim',
+  syntax: 'key path start:integer stop:integer',
+  arity: 5,
+  access: 'changes',
+  summary: 'Keeps only a range of each array at a path, and returns their lengths.',
+  run(call, reply) {
+    const path = pathOf(call);
+    const [start, stop] = call.args.slice(3).map(indexArgument) as [number, number];
+    const lengths = updateMatches(call, path, {
+      ...arrays,
+      change(array) {
+        call.work.charge(2 * units.resizing);
+        const { size } = array;
+        const from = clampedPosition(start, size);
+        const end = Math.max(from, Math.min(size, clampedPosition(stop, size) + 1));
+        return [array.withRange(end, size, []).withRange(0, from, []), end - from];
+      },
+    });
+    writeIntegers(reply, path, lengths);
+  },
+});
+
+export const jsonArrpop = jsonCommand({
+  name: 'json.arrpop',
+  syntax: 'key [path{path [index:integer]}]',
+  arity: -2,
+  access: 'changes',
+  summary: 'Removes an element from each array at a path, and returns these as JSON.',
+  run(call, reply) {
+    if (call.args.length > 4) throw wrongArgumentCount('json.arrpop');
+    const path = pathOf(call);
+    const index = indexArgument(call.args[3] ?? '-1');
+    const popped = updateMatches<JsonArray, { element: JsonNode } | null>(call, path, {
+      ...arrays,
+      change(array) {
+        if (array.size === 0) return [array, null];
+        call.work.charge(units.resizing);
+        const position = Math.min(array.size - 1, clampedPosition(index, array.size));
+        return [array.without(position), { element: array.valueAt(position) }];
+      },
+      isChange: (result) => result !== null,
+    });
+    writeResults(reply, path, popped, ({ element }) => reply.bulk(formatJson(element)));
+  },
+});
+
+/** @param index null for the end */
+function insert(call: JsonCall, texts: string[], index: number | null, reply: ReplySink): void {
+  const path = pathOf(call);
+  let bytesLeft = jsonBytesMax;
+  const elements = texts.map((text) => {
+    const element = parseJson(text, bytesLeft);
+    bytesLeft -= jsonBytesOf(element);
+    return element;
+  });
+  const lengths = updateMatches(call, path, {
+    ...arrays,
+    change(array) {
+      const { size } = array;
+      if (index !== null && Math.abs(index) > size) throw indexOutOfBounds;
+      call.work.charge(units.resizing + units.value * elements.length);
+      const position = clampedPosition(index ?? size, size);
+      return [array.withRange(position, position, elements), size + elements.length];
+    },
+  });
+  writeIntegers(reply, path, lengths);
+}

@@ -1,0 +1,76 @@
+import { JsonError, parseInt64 } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
+import { CommandError } from '../table/command-error.ts';
+import type { DataCommand } from '../table/command.ts';
+import { oneKey } from '../table/key-specs.ts';
+import { JsonWork } from './json-work.ts';
+
+/** One call of a JSON command. */
+export interface JsonCall {
+  readonly db: Database;
+  readonly args: readonly string[];
+  readonly work: JsonWork;
+}
+
+type Described = 'name' | 'arity' | 'summary';
+
+export interface JsonCommand
+  extends Pick<DataCommand, Described>, Partial<Omit<DataCommand, Described | 'handler'>> {
+  /** A command that `grows` a document is refused when the memory is full. */
+  readonly access: 'reads' | 'changes' | 'grows';
+  /** May also throw a `JsonError`. */
+  run(call: JsonCall, reply: ReplySink): void;
+}
+
+const unitsPerArgumentByte = 10;
+
+const flags = { reads: ['readonly'], changes: ['write'], grows: ['write', 'denyoom'] } as const;
+
+/** Adds what all JSON commands have in common. */
+export function jsonCommand({ access, run, ...info }: JsonCommand): DataCommand {
+  return {
+    flags: flags[access],
+    group: 'json',
+    categories: [access === 'reads' ? 'read' : 'write', 'slow', 'json'],
+    keys: access === 'reads' ? oneKey('RO', 'access') : oneKey('RW', 'access', 'update'),
+    since: '1.0.0',
+    complexity: 'O(N) where N is the number of values that the path visits, plus the result.',
+    revision: revision.second,
+    ...info,
+    handler(context, args, reply) {
+      const work = new JsonWork();
+      try {
+        run({ db: context.db, args, work }, reply);
+      } catch (error) {
+        throw error instanceof JsonError ? new CommandError(error.message) : error;
+      } finally {
+        if (context.unpaidWork !== undefined) context.unpaidWork += work.used + parsingUnits(args);
+      }
+    },
+  };
+}
+
+/** A short text of JSON can make many values. The limit of size bounds this work. */
+function parsingUnits(args: readonly string[]): number {
+  return args.reduce((sum, arg) => sum + unitsPerArgumentByte * arg.length, 0);
+}
+
+export const missingKey = new CommandError(
+  "ERR could not perform this operation on a key that doesn't exist",
+);
+export const missingPath = new CommandError('ERR Path does not exist');
+export const indexOutOfBounds = new CommandError('ERR index out of bounds');
+
+/** The error for a path of the older syntax that leads to no value of the right type. */
+export function missingPathOr(problem: string): CommandError {
+  return new CommandError(`${missingPath.message} or ${problem}`);
+}
+
+/** An index into an array. Far beyond any array, it need not be exact. */
+export function indexArgument(text: string): number {
+  const index = parseInt64(text);
+  if (index === null) throw new CommandError("Couldn't parse as integer");
+  return Number(index);
+}

@@ -1,0 +1,18 @@
+import type { DataCommand } from '../table/command.ts';
+import { jsonArrappend, jsonArrinsert, jsonArrpop, jsonArrtrim } from './json-arrappend.ts';
+import { jsonArrindex, jsonArrlen } from './json-arrlen.ts';
+import { jsonClear, jsonDel, jsonForget } from './json-del.ts';
+import { jsonGet, jsonMget } from './json-get.ts';
+import { jsonNumincrby, jsonNummultby, jsonNumpowby } from './json-numincrby.ts';
+import { jsonObjkeys, jsonObjlen } from './json-objkeys.ts';
+import { jsonMerge, jsonMset, jsonSet } from './json-set.ts';
+import { jsonStrappend, jsonStrlen } from './json-strappend.ts';
+import { jsonToggle } from './json-toggle.ts';
+import { jsonDebug, jsonResp, jsonType } from './json-type.ts';
+
+export const jsonCommands: readonly DataCommand[] = [
+  ...[jsonArrappend, jsonArrindex, jsonArrinsert, jsonArrlen, jsonArrpop, jsonArrtrim],
+  ...[jsonClear, jsonDebug, jsonDel, jsonForget, jsonGet, jsonMerge, jsonMget, jsonMset],
+  ...[jsonNumincrby, jsonNummultby, jsonNumpowby, jsonObjkeys, jsonObjlen, jsonResp, jsonSet],
+  ...[jsonStrappend, jsonStrlen, jsonToggle, jsonType],
+];

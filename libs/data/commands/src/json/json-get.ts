@@ -1,0 +1,100 @@
+import {
+  escapeJsonString,
+  formatJson,
+  JsonArray,
+  JsonObject,
+  JsonValue,
+  NameSet,
+} from '@kiwi/datatypes';
+import type { JsonLayout, JsonNode } from '@kiwi/datatypes';
+import { wrongArgumentCount } from '../table/arguments.ts';
+import { CommandError } from '../table/command-error.ts';
+import { rootAt } from './json-at.ts';
+import { jsonCommand, missingPath } from './json-command.ts';
+import type { JsonWork } from './json-work.ts';
+import { checkReplySize } from './matches.ts';
+import type { JsonPath } from './path/json-path.ts';
+import { parsePath } from './path/parse-path.ts';
+import { select } from './path/select.ts';
+
+const compact: JsonLayout = { indent: '', newline: '', space: '' };
+
+export const jsonGet = jsonCommand({
+  name: 'json.get',
+  syntax: 'key [INDENT indent] [NEWLINE newline] [SPACE space] [path...]',
+  arity: -2,
+  access: 'reads',
+  summary: 'Returns the values at one or more paths as JSON.',
+  run({ db, args, work }, reply) {
+    const { texts, layout } = optionsOf(args);
+    const paths = texts.map((text) => parsePath(text, work));
+    const root = rootAt(db, args[1] as string);
+    if (root === undefined) return reply.null();
+    const isLegacy = paths.every((path) => path.isLegacy);
+    const results = paths.map((path) => {
+      const result = resultOf(root, path, isLegacy, work);
+      if (result === undefined) throw missingPath;
+      return result;
+    });
+    checkReplySize(results);
+    const result = results.length === 1 ? (results[0] as JsonNode) : byPath(texts, results);
+    reply.bulk(formatJson(result, layout));
+  },
+});
+
+export const jsonMget = jsonCommand({
+  name: 'json.mget',
+  syntax: 'key... path',
+  arity: -3,
+  access: 'reads',
+  keys: [{ type: 'range', first: 1, last: -2, step: 1, flags: ['RO', 'access'] }],
+  summary: 'Returns the values at one path of several documents as JSON.',
+  run({ db, args, work }, reply) {
+    const path = parsePath(args.at(-1) as string, work);
+    const results = args.slice(1, -1).map((key) => {
+      const value = db.lookup(key);
+      return value instanceof JsonValue
+        ? resultOf(value.root, path, path.isLegacy, work)
+        : undefined;
+    });
+    checkReplySize(results.filter((result) => result !== undefined));
+    reply.array(results.length);
+    for (const result of results)
+      reply.bulkOrNull(result === undefined ? null : formatJson(result));
+  },
+});
+
+/** An array of all matches, or the first match for the older syntax. */
+function resultOf(root: JsonNode, { steps }: JsonPath, isLegacy: boolean, work: JsonWork) {
+  const matches = select(root, steps, work);
+  return isLegacy ? matches[0]?.value : JsonArray.of(matches.map(({ value }) => value));
+}
+
+function byPath(texts: readonly string[], results: readonly JsonNode[]): JsonObject {
+  const seen = new NameSet();
+  return JsonObject.of(
+    texts.flatMap((text, i) => {
+      if (seen.has(text)) return [];
+      seen.add(text);
+      return [escapeJsonString(text), results[i] as JsonNode];
+    }),
+  );
+}
+
+function optionsOf(args: readonly string[]): { texts: string[]; layout: JsonLayout | null } {
+  const texts: string[] = [];
+  let layout: JsonLayout | null = null;
+  for (let i = 2; i < args.length; i++) {
+    const text = args[i] as string;
+    const word = text.startsWith('$') ? '' : text.toLowerCase();
+    if (word === 'indent' || word === 'newline' || word === 'space') {
+      const value = args[++i];
+      if (value === undefined) throw wrongArgumentCount('json.get');
+      layout = Object.assign({}, layout ?? compact, { [word]: value });
+    } else if (word === 'format' && i + 1 < args.length) {
+      if (args[++i]?.toLowerCase() !== 'string') throw new CommandError('ERR wrong reply format');
+      // Clients of the first RedisJSON send NOESCAPE, which is how strings are always written.
+    } else if (word !== 'noescape') texts.push(text);
+  }
+  return { texts: texts.length === 0 ? ['.'] : texts, layout };
+}

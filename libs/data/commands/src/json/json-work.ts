@@ -1,0 +1,37 @@
+import { CommandError } from '../table/command-error.ts';
+
+const unitsMax = 100_000_000;
+
+/**
+ * What things cost, in units of about one Lua instruction. All members must end a command at the
+ * same place, so any change of a cost needs a new revision.
+ */
+export const units = {
+  /** A value that a path reaches, a condition that it tests, or a pair that is compared. */
+  value: 20,
+  /** Finding a name in an object or a position in an array of this size. */
+  search: (size: number): number => Math.min(size, 128),
+  /** A changed copy of an array or object with another value in one place. */
+  replacement: 60,
+  /** A changed copy with more or fewer places. */
+  resizing: 300,
+  /** Comparing, copying or searching through a text of this length. */
+  text: (length: number): number => length >>> 4,
+} as const;
+
+const tooMuchWork = new CommandError(
+  `ERR the JSON command needs more than ${unitsMax} units of work; use a narrower path`,
+);
+
+/** Counts the work of one command. The count depends on the content of documents alone. */
+export class JsonWork {
+  used = 0;
+  /** The regular expressions whose compilation this command has paid for. */
+  paidPatterns: Set<string> | null = null;
+
+  /** Must be called before the work is done. Throws when the command has reached its limit. */
+  charge(count: number): void {
+    if (this.used + count > unitsMax) throw tooMuchWork;
+    this.used += count;
+  }
+}

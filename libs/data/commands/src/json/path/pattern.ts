@@ -1,0 +1,81 @@
+import { unescapeJsonString, unshared } from '@kiwi/datatypes';
+import { RE2JS, RE2JSSyntaxException } from 're2js';
+import { CommandError } from '../../table/command-error.ts';
+import type { JsonWork } from '../json-work.ts';
+
+const patternBytesMax = 1024;
+/** The engine refuses more repetitions, also as the product of nested ones. */
+const repetitionsMax = 1000;
+/** A compiled pattern may keep megabytes of states. */
+const cachedPatternsMax = 8;
+
+const cache = new Map<string, RE2JS | CommandError>();
+
+/**
+ * Whether a regular expression matches a part of a string. Both are escaped. The engine takes time
+ * in proportion to the size of the program times the length of the string. That size is part of the
+ * work, so a release of the engine that changes it needs a new revision.
+ *
+ * @param isInPath a wrong pattern is an error in a path. In a document, it matches nothing.
+ */
+export function matchesPattern(
+  text: string,
+  pattern: string,
+  isInPath: boolean,
+  work: JsonWork,
+): boolean {
+  if (pattern.length > patternBytesMax) {
+    throw new CommandError(`ERR a regular expression may have up to ${patternBytesMax} bytes`);
+  }
+  // The command pays as if the cache had been empty, because it differs among members.
+  const paid = (work.paidPatterns ??= new Set());
+  if (!paid.has(pattern)) {
+    work.charge(compilationUnits(pattern));
+    if (paid.size >= cachedPatternsMax / 2) paid.clear();
+    paid.add(pattern);
+  }
+  const program = compiled(pattern);
+  if (program instanceof CommandError) {
+    if (isInPath) throw program;
+    return false;
+  }
+  work.charge(pattern.length + 2 * program.programSize() * (text.length + 1));
+  return program.test(decoded(text));
+}
+
+/** An upper bound. Repetitions are written out, and classes of Unicode have many ranges. */
+function compilationUnits(pattern: string): number {
+  let copies = 1;
+  for (const [, low, high] of pattern.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) {
+    copies = Math.min(repetitionsMax, copies * Math.max(1, Number(low), Number(high ?? 0)));
+  }
+  const classes = pattern.match(/\\[pP]/g)?.length ?? 0;
+  const foldedRanges = /\(\?[a-zA-Z]*i/.test(pattern)
+    ? (pattern.match(/-(?:\\\\x\{|[\x80-\xff])/g)?.length ?? 0)
+    : 0;
+  return (pattern.length + 10) * (200 + 100 * copies) + 200_000 * classes + 2e6 * foldedRanges;
+}
+
+function compiled(pattern: string): RE2JS | CommandError {
+  let program = cache.get(pattern);
+  if (program === undefined) {
+    // The oldest goes, so a pattern that a command has paid for is compiled twice at most.
+    if (cache.size >= cachedPatternsMax) cache.delete(cache.keys().next().value as string);
+    cache.set(unshared(pattern), (program = compile(pattern)));
+  }
+  return program;
+}
+
+function compile(pattern: string): RE2JS | CommandError {
+  try {
+    return RE2JS.compile(decoded(pattern));
+  } catch (error) {
+    if (!(error instanceof RE2JSSyntaxException)) throw error;
+    return new CommandError(`ERR invalid regular expression: ${error.getDescription()}`);
+  }
+}
+
+function decoded(escaped: string): string {
+  const bytes = unescapeJsonString(escaped);
+  return /[\x80-\xff]/.test(bytes) ? Buffer.from(bytes, 'latin1').toString() : bytes;
+}

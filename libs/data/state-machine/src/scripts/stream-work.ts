@@ -38,5 +38,6 @@ const deleting = perStream(({ groups }, args) => unitsPerLookup * groups.length 
 /** The stream commands whose cost does not follow from their arguments and their reply. */
 export const streamWorks: Readonly<Record<string, Work>> = {
   ...{ xadd: trimming, xtrim: trimming, xdelex: deleting, xackdel: deleting },
+  'xinfo|stream': perStream(({ producers }) => producers?.size ?? 0),
   xreadgroup: perStream((stream, args) => (names(args, 'claim') ? pendingOf(stream) / 4 : 0)),
 };

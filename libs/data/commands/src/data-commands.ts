@@ -1,4 +1,5 @@
 import { bitmapCommands } from './bitmap/bitmap-commands.ts';
+import { bloomCommands } from './bloom/bloom-commands.ts';
 import { genericCommands } from './generic/generic-commands.ts';
 import { geoCommands } from './geo/geo-commands.ts';
 import { hashCommands } from './hash/hash-commands.ts';
@@ -15,6 +16,7 @@ import { heldUntilItsRevision } from './table/later-commands.ts';
 /** Every command that works on the keyspace. */
 export const dataCommands: readonly DataCommand[] = [
   ...bitmapCommands,
+  ...bloomCommands,
   ...genericCommands,
   ...geoCommands,
   ...hashCommands,

@@ -1,5 +1,6 @@
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { describe, expect, it } from '@jest/globals';
+import type { BloomFilter } from '@kiwi/datatypes';
 import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '../entry/batch-builder.ts';
@@ -150,4 +151,14 @@ describe('A followed command that fails', () => {
     member.apply(['REPLICAOF', 'NONE', 'FORCE'], ['INCR', 'n']);
     expect(member.value('n')).toBe('3');
   });
+});
+
+it('keeps the items of a full Bloom filter that has had other false positives there', () => {
+  const member = following();
+  member.machine.features.enable(logFeatures);
+  const items = Array.from({ length: 40 }, (_, i) => `item${i}`);
+  member.follow('a', 100, 110, 'BF.RESERVE f 0.001 2 NONSCALING', `BF.MADD f ${items.join(' ')}`);
+  const filter = member.keyspace.databases[0]?.peek('f') as BloomFilter;
+  expect([filter.has('item2'), filter.has('item39')]).toEqual([true, false]);
+  expect(member.machine.followed.state).toMatchObject({ offset: 110, isLinked: true });
 });

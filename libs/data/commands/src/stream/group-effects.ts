@@ -44,7 +44,7 @@ export function groupEffects(
 
 /**
  * Released entries for a Redis that has no XNACK: a consumer of their own holds them, with the
- * longest idle time. XCLAIM would drop one that the stream no longer has, so that one is left alone.
+ * longest idle time. XCLAIM would drop one that the stream no longer has, so that one is left out.
  */
 export function releaseEffects(
   key: string,

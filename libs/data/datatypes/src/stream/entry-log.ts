@@ -211,7 +211,7 @@ export class EntryLog {
     return removed;
   }
 
-  /** Trims entry by entry. As in Redis, it ends with the first node that is not to go as a whole. */
+  /** Trims entry by entry. As in Redis, it ends with the first node that may not go whole. */
   private trimEach(limit: number, rule: TrimRule, filter: TrimFilter): number {
     const before = this.total;
     let node: StreamNode | null = this.tree.first;

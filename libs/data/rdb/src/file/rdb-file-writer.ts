@@ -8,7 +8,7 @@ import { opcodes } from './opcodes.ts';
 
 const expectedBytesMax = 4 * 1024 * 1024;
 
-/** The name of the field that follows a stream which lacks a part of its state. It holds the key. */
+/** Names the field after a stream that lacks a part of its state. The field holds the key. */
 export const incompleteStreamAux = 'kiwi-incomplete-stream';
 
 /**

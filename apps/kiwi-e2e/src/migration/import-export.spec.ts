@@ -101,7 +101,7 @@ needs(it, newestRedis.program)(
       await ask(redis, 'SAVE');
       const lacking = [
         '(an array, which Kiwi lacks): "array"',
-        '(data of the module vectorset): "vectors"',
+        '(a vector set, which Kiwi lacks): "vectors"',
         '(in database 17, and Kiwi has 16): "far"',
       ];
       const forbidden = ['may not read it): "secret"', 'FUNCTION DUMP: NOPERM'];
@@ -110,7 +110,13 @@ needs(it, newestRedis.program)(
         [`redis://reader:p@127.0.0.1:${redis.port}`, 2, [...lacking, ...forbidden]],
       ] as const) {
         await kiwi.command('FLUSHALL');
-        const { code, output } = await run('import', source);
+        expect(await run('import', source)).toMatchObject({
+          code: 1,
+          output: expect.stringMatching(
+            /in the key "(array|vectors)", which Kiwi lacks. --skip-uns/,
+          ),
+        });
+        const { code, output } = await run('import', source, '--replace', '--skip-unsupported');
         for (const line of lines) expect(output).toContain(line);
         expect([code, plainReply(await kiwi.command('DBSIZE'))]).toEqual([1, keys]);
       }

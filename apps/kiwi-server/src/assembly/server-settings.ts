@@ -31,6 +31,7 @@ export function serverSettings(
     requirepass: bytesOf(server.requirepass),
     masterauth: bytesOf(server.masterauth),
     masteruser: bytesOf(server.masteruser),
+    skipUnsupported: server.skipUnsupported,
     sentinelName: bytesOf(server.sentinelName),
     users: server.users.map((words) => words.map(bytesOf)),
     aclPubsubDefault: server.aclPubsubDefault,

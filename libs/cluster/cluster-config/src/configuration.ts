@@ -34,6 +34,7 @@ export interface ServerConfiguration {
   /** The password and user for a Redis that the cluster follows; empty = none. */
   readonly masterauth: string;
   readonly masteruser: string;
+  readonly skipUnsupported: boolean;
   /** Empty when there is none. */
   readonly aclFile: string;
   /** Users instead of that file: for each its name, then its rules. */

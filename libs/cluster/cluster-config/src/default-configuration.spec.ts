@@ -20,6 +20,7 @@ describe('An empty configuration', () => {
       unixSocketPermissions: '700',
       readonlyMaxAgeMs: 0,
       sentinelName: 'mymaster',
+      skipUnsupported: false,
       enableDebugCommand: 'no',
       port: 7379,
       binding: '127.0.0.1',

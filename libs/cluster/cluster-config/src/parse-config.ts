@@ -193,6 +193,7 @@ function serverOf(merged: MergedSettings): Configuration['server'] {
     requirepass: merged.string('server.requirepass'),
     masterauth: merged.string('server.masterauth'),
     masteruser: merged.string('server.masteruser'),
+    skipUnsupported: merged.boolean('server.skip_unsupported'),
     aclFile: merged.string('server.acl_file'),
     users: usersOf(merged),
     aclPubsubDefault: merged.string(

@@ -1,6 +1,7 @@
 import { User } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import { StorageError } from '@kiwi/kernel';
+import { databaseCount } from '@kiwi/keyspace';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 import { isLogFeature, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
 import type {
@@ -291,7 +292,7 @@ function decodeUser(value: unknown): StoredUser {
 
 function decodeFollowing(value: unknown): StoredFollowing {
   const { host, port, link, isLinked, fault, data, ...position } = isObject(value) ? value : {};
-  const { replicationId, offset, database, heardMs, loss } = position;
+  const { replicationId, offset, database, heardMs, loss, leftOut } = position;
   const texts = [host, link, fault, replicationId];
   const extent = (['none', 'partial', 'complete'] as const).find((one) => one === data);
   if (!areTexts(texts) || typeof isLinked !== 'boolean' || extent === undefined) {
@@ -305,7 +306,19 @@ function decodeFollowing(value: unknown): StoredFollowing {
     ...{ host: hostName, port, link: linkId, isLinked, fault: reason },
     ...{ data: extent, replicationId: id, offset, database, heardMs },
     ...(loss !== undefined && { loss: decodeLoss(loss) }),
+    ...(leftOut !== undefined && { leftOut: decodeLeftOut(leftOut) }),
   };
+}
+
+function decodeLeftOut(value: unknown): NonNullable<StoredFollowing['leftOut']> {
+  const fault = () => corrupt('has no list of the keys that were left out');
+  if (!Array.isArray(value)) throw fault();
+  return value.map((entry: unknown) => {
+    const [db, key, what] = Array.isArray(entry) ? (entry as unknown[]) : [];
+    const isKey = key === null || typeof key === 'string';
+    if (!isIndex(db) || db >= databaseCount || !isKey || typeof what !== 'string') throw fault();
+    return [db, key, what] as const;
+  });
 }
 
 function decodeLoss(value: unknown): NonNullable<StoredFollowing['loss']> {

@@ -154,7 +154,7 @@ export class CheckpointStore implements SnapshotStore {
       users: stateMachine.users?.list() ?? [],
       clusterId: stateMachine.cluster?.id ?? '',
       effects: stateMachine.effects?.stored() ?? null,
-      following: stateMachine.followed?.state ?? null,
+      following: stateMachine.followed?.following.stored() ?? null,
       receipts: stateMachine.receipts?.stored() ?? null,
       features: stateMachine.features?.list() ?? [],
       skipped: stateMachine.skips?.list() ?? [],

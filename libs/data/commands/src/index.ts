@@ -44,6 +44,16 @@ export type {
   KeySpec,
 } from './table/command.ts';
 export { clientCallOf } from './replicated/client-call.ts';
+export {
+  describeLacking,
+  lackingDataOfCall,
+  lackingDataOfRecord,
+} from './replicated/lacking-data.ts';
+export type { LackingData } from './replicated/lacking-data.ts';
+export { lackingTypeOf } from './replicated/lacking-types.ts';
+export { LeftOutKeys } from './replicated/left-out-keys.ts';
+export type { LeftOutKey } from './replicated/left-out-keys.ts';
+export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replicated-commands.ts';
 export { allKeys, oneKey } from './table/key-specs.ts';
 export { waitTimeoutOf } from './table/wait-timeout.ts';
 export { copyOf } from './generic/keys/copy.ts';

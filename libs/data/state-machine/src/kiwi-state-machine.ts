@@ -1,6 +1,6 @@
 import { Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
-import { CommandTable } from '@kiwi/commands';
+import { CommandTable, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { typeOf } from '@kiwi/keyspace';
 import type { Keyspace, ValueType } from '@kiwi/keyspace';
@@ -182,7 +182,7 @@ export class KiwiStateMachine implements StateMachine {
       endOwnStream: () => this.restoreEffects(null),
     });
     this.replicaOf = replicaOf(this.followed);
-    const system = new CommandTable([this.replicaOf, this.once, this.fence]);
+    const system = new CommandTable([this.replicaOf, this.once, this.fence, ...replicatedCommands]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
   }
 

@@ -166,9 +166,13 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
 
   following(): FollowingSample | null {
     const { stateMachine, leader } = this.#attached().server.context.replica;
-    const { state } = stateMachine.followed;
+    const { state, following } = stateMachine.followed;
     if (state === null) return null;
-    return { isLinked: state.isLinked && leader !== null, isDataMissing: state.loss !== undefined };
+    return {
+      isLinked: state.isLinked && leader !== null,
+      isDataMissing: state.loss !== undefined,
+      leftOutKeys: following.leftOut.size,
+    };
   }
 
   clocks(): ClockSample {

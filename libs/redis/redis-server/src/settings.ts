@@ -28,6 +28,8 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
   masterauth: string;
   /** The user for a Redis that the cluster follows. Empty for `default`. */
   masteruser: string;
+  /** Whether to follow a Redis without the keys of types that Kiwi lacks. */
+  skipUnsupported: boolean;
   /** Whether to use TLS for a Redis that the cluster follows. */
   tlsReplication: boolean;
   /** Whether a node without a password serves only its own machine. */
@@ -125,6 +127,7 @@ export const defaultSettings: ServerSettings = {
   requirepass: '',
   masterauth: '',
   masteruser: '',
+  skipUnsupported: false,
   tlsReplication: false,
   protectedMode: false,
   aclFile: '',

@@ -17,6 +17,7 @@ const translations: ReadonlyMap<string, (args: Call) => Call | null> = new Map(
     // The target of a slot migration replicates RESTORE under this name.
     'restore-asking': (args: Call) => args.with(0, 'RESTORE'),
     function: withPortableLibraries,
+    cluster: asTrimSlots,
   }),
 );
 
@@ -51,4 +52,10 @@ function withPortableLibraries(args: Call): Call {
   const [, action = '', payload] = args;
   if (!/^restore$/i.test(action) || payload === undefined) return args;
   return args.with(2, portableFunctionPayload(payload));
+}
+
+/** CLUSTER FLUSHSLOT of Valkey does what TRIMSLOTS does in Redis. */
+function asTrimSlots(args: Call): Call {
+  const [, action = '', slot = ''] = args;
+  return /^flushslot$/i.test(action) ? ['TRIMSLOTS', 'RANGES', '1', slot, slot] : args;
 }

@@ -1,7 +1,7 @@
-import { firstKeyOf } from '@kiwi/commands';
+import { CommandError, firstKeyOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
-import type { Keyspace } from '@kiwi/keyspace';
+import type { Keyspace, Revision } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { Executor } from '../executor.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
@@ -56,6 +56,11 @@ export class FollowedData {
   /** Null while the cluster follows no Redis. */
   get state(): StoredFollowing | null {
     return this.following.state;
+  }
+
+  /** The rules under which the commands of the Redis run. */
+  get revision(): Revision {
+    return this.#host.keyspace.revision;
   }
 
   /** Whether the Redis decides when keys end. */
@@ -114,11 +119,11 @@ export class FollowedData {
   run(command: DataCommand, args: readonly string[], db: number): string | null {
     if (this.state?.loss?.isHalted === true) return null;
     const reply = this.#reply;
-    this.#host.executor.write(command, args, db, reply);
+    this.#write(command, args, db);
     if (reply.line === null) return null;
     const fault = failureOf(command, args, reply.line);
     reply.line = null;
-    if (this.#piece !== null && this.#host.keyspace.revision >= revision.second) {
+    if (this.#piece !== null && this.revision >= revision.second) {
       this.following.halt(this.#piece.link, fault, this.#piece.from);
     }
     return fault;
@@ -141,6 +146,16 @@ export class FollowedData {
     const isPartial = this.state?.data === 'partial';
     this.following.end();
     if (isPartial) this.#deleteAll();
+  }
+
+  #write(command: DataCommand, args: readonly string[], db: number): void {
+    try {
+      const call = this.following.leftOut.follow({ command, args, db });
+      if (call !== null) this.#host.executor.write(call.command, call.args, call.db, this.#reply);
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      this.#reply.error(error.message);
+    }
   }
 
   #deleteAll(): void {

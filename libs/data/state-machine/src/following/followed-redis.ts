@@ -1,3 +1,6 @@
+import { LeftOutKeys } from '@kiwi/commands';
+import type { LeftOutKey } from '@kiwi/commands';
+
 /**
  * How much of the followed Redis's data the cluster has.
  *
@@ -32,6 +35,8 @@ export interface StoredFollowing extends StreamPosition {
   readonly heardMs: number;
   /** Present from a lasting fault until a full copy is complete. */
   readonly loss?: Loss | undefined;
+  /** Only a checkpoint has them here; see `FollowedRedis.leftOut`. */
+  readonly leftOut?: readonly LeftOutKey[];
 }
 
 /** The Redis has data that the cluster could not take over. Only a full copy can mend that. */
@@ -59,6 +64,8 @@ export interface FollowedPiece {
 export class FollowedRedis {
   /** Called after each change except that of the position. */
   onChanged: () => void = () => undefined;
+  /** The keys of the Redis that the operator has chosen to do without. */
+  readonly leftOut = new LeftOutKeys();
   #state: StoredFollowing | null = null;
 
   /** Null while the cluster follows no Redis. */
@@ -79,6 +86,7 @@ export class FollowedRedis {
   }
 
   end(): void {
+    this.leftOut.replaceWith([]);
     this.#change(null);
   }
 
@@ -101,6 +109,7 @@ export class FollowedRedis {
   /** The link receives all data again. Returns false if there is a newer link. */
   beginResync(link: string): boolean {
     if (this.#state?.link !== link) return false;
+    this.leftOut.replaceWith([]);
     this.#change({ ...this.#state, data: 'partial', replicationId: '', offset: 0, database: 0 });
     return true;
   }
@@ -121,8 +130,19 @@ export class FollowedRedis {
     return true;
   }
 
+  /** The state for a checkpoint. */
+  stored(): StoredFollowing | null {
+    const state = this.#state;
+    return state === null || this.leftOut.size === 0
+      ? state
+      : { ...state, leftOut: [...this.leftOut] };
+  }
+
   /** Restores the state of a checkpoint. */
-  replaceWith(state: StoredFollowing | null): void {
+  replaceWith(stored: StoredFollowing | null): void {
+    if (stored === null) return this.end();
+    const { leftOut = [], ...state } = stored;
+    this.leftOut.replaceWith(leftOut);
     this.#change(state);
   }
 

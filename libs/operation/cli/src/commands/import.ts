@@ -13,6 +13,7 @@ export interface ImportFlags extends NodeOptions {
   readonly replace?: boolean;
   readonly resume?: string;
   readonly follow?: boolean;
+  readonly skipUnsupported?: boolean;
   readonly rate?: string;
 }
 
@@ -35,6 +36,7 @@ export async function runImport(
     target: await withPassword(node, kiwiPassword, environment),
     isReplacing: flags.replace === true,
     isFollowing,
+    skipsUnsupported: flags.skipUnsupported === true,
     resumeAt: flags.resume,
     keysPerSecond,
     stopSignal: () => environment.stopSignal(),

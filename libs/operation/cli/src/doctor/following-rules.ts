@@ -21,10 +21,24 @@ const linkDown: Finding = {
     '(kiwi_master_link_fault).',
 };
 
+const keysLeftOut: Finding = {
+  code: 'following_keys_left_out',
+  severity: 'warning',
+  what: 'The cluster follows a Redis without the keys of types that Kiwi lacks.',
+  why: 'After a takeover, clients will not find them.',
+  advice: 'INFO replication names them (kiwi_left_out). See docs/migration.md.',
+};
+
 /** Whether the cluster could take over from the Redis that it follows. */
 export function followingFindings({ members }: ClusterView): readonly Finding[] {
   const reports = (name: string, value: number) =>
     members.some(({ metrics }) => metrics?.get(name) === value);
   if (reports('kiwi_following_data_missing', 1)) return [dataMissing];
-  return reports('kiwi_following_link_up', 0) ? [linkDown] : [];
+  const hasLeftOut = members.some(
+    ({ metrics }) => (metrics?.get('kiwi_following_left_out_keys') ?? 0) > 0,
+  );
+  return [
+    ...(reports('kiwi_following_link_up', 0) ? [linkDown] : []),
+    ...(hasLeftOut ? [keysLeftOut] : []),
+  ];
 }

@@ -16,7 +16,8 @@ The data go into a running Kiwi, through any of its nodes. The source is one of:
 Passwords come from the variables REDISCLI_AUTH (of Kiwi) and SOURCE_AUTH (of the source), or from
 the terminal.
 
-Exit codes: 0 = success, 1 = anything was not imported, also when no node answers.`;
+Exit codes: 0 = success, 1 = anything was not imported, also when no node answers. What
+--skip-unsupported leaves out does not count.`;
 
 const exportHelp = `
 Redis 7.0 and later load the file. It shows the data at one moment. Run the export on the machine of
@@ -81,6 +82,7 @@ function importOptions(command: Command): Command {
       '--follow',
       'go on copying the keys that change on a running server, until Ctrl-C; includes --replace',
     )
+    .option('--skip-unsupported', 'go on without the keys of types that Kiwi lacks, and name them')
     .option('--rate <keys>', 'load at most this many keys per second')
     .addHelpText('after', importHelp);
 }

@@ -19,6 +19,8 @@ export interface ImportOptions {
   readonly isReplacing?: boolean;
   /** Whether to go on copying the changes of a running server until the stop. It overwrites. */
   readonly isFollowing?: boolean;
+  /** Whether to go on without the keys of types that Kiwi lacks. Otherwise the first one ends it. */
+  readonly skipsUnsupported?: boolean;
   /** The position at which an earlier import of the same RDB file was interrupted. */
   readonly resumeAt?: number | string | undefined;
   readonly keysPerSecond?: number | undefined;
@@ -72,8 +74,8 @@ export async function importData(options: ImportOptions): Promise<ImportSummary>
   }
 }
 
-function open({ source, isFollowing }: ImportOptions): Promise<ImportSource> {
-  if (isFollowing !== true) return openSource(source);
+function open({ source, isFollowing, skipsUnsupported }: ImportOptions): Promise<ImportSource> {
+  if (isFollowing !== true) return openSource(source, skipsUnsupported === true);
   if (typeof source !== 'string') return FollowedRedisSource.open(source);
   throw operationError('--follow needs a running server: redis://host:6379');
 }
@@ -104,6 +106,7 @@ async function load(
     await restoreKeys(source.batches, connection, {
       isReplacing: isReplacing || isFollowing,
       isFollowing,
+      skipsUnsupported: options.skipsUnsupported === true,
       rate: keysPerSecond,
       summary,
       stoppedBy: () => stoppedBy,

@@ -1,3 +1,6 @@
+import { describeLacking } from '@kiwi/commands';
+import type { LackingData } from '@kiwi/commands';
+
 /** The summary shows this many names for each reason. */
 const examplesMax = 100;
 /** A key that exists is no surprise, and a repeated import meets all of them. */
@@ -21,17 +24,20 @@ export class ImportSummary {
   position: number | null = null;
   readonly notes = new Set<string>();
   readonly #skipped = new Map<string, Skipped>();
+  /** What the user has chosen to do without, by its kind. It does not count as skipped. */
+  readonly #leftOut = new Map<string, Skipped>();
 
   get skipped(): number {
     return [...this.#skipped.values()].reduce((sum, { count }) => sum + count, 0);
   }
 
   skip(reason: string, name: string): void {
-    let skipped = this.#skipped.get(reason);
-    if (skipped === undefined) this.#skipped.set(reason, (skipped = { count: 0, examples: [] }));
-    skipped.count++;
-    const shownMax = reason === keyExists ? existingExamplesMax : examplesMax;
-    if (skipped.examples.length < shownMax) skipped.examples.push(name);
+    count(this.#skipped, reason, name);
+  }
+
+  leaveOut({ what, keys }: LackingData): void {
+    if (keys.length === 0) this.notes.add(`Left out ${what}, which Kiwi lacks.`);
+    for (const key of keys) count(this.#leftOut, `${what}, which Kiwi lacks`, nameOf(key));
   }
 
   /** Describes the result for people, with one line for each fact. */
@@ -42,13 +48,33 @@ export class ImportSummary {
       `Imported ${this.imported} keys in ${seconds.toFixed(1)} s (${perSecond} per second).`,
     ];
     if (this.expired > 0) lines.push(`Left out ${this.expired} keys that have expired.`);
-    lines.push(...this.notes);
-    for (const [reason, { count, examples }] of this.#skipped) {
-      const more = count > examples.length ? ', …' : '';
-      lines.push(`Not imported: ${count} (${reason}): ${examples.join(', ')}${more}`);
-    }
+    lines.push(
+      ...this.notes,
+      ...linesOf('Left out', this.#leftOut),
+      ...linesOf('Not imported', this.#skipped),
+    );
     return `${lines.join('\n')}\n`;
   }
+}
+
+function count(reasons: Map<string, Skipped>, reason: string, name: string): void {
+  let skipped = reasons.get(reason);
+  if (skipped === undefined) reasons.set(reason, (skipped = { count: 0, examples: [] }));
+  skipped.count++;
+  const shownMax = reason === keyExists ? existingExamplesMax : examplesMax;
+  if (skipped.examples.length < shownMax) skipped.examples.push(name);
+}
+
+function linesOf(title: string, reasons: ReadonlyMap<string, Skipped>): string[] {
+  return [...reasons].map(([reason, { count: all, examples }]) => {
+    const more = all > examples.length ? ', …' : '';
+    return `${title}: ${all} (${reason}): ${examples.join(', ')}${more}`;
+  });
+}
+
+/** Says why an import stops at data of a type that Kiwi lacks. */
+export function lackingText(lacking: LackingData): string {
+  return `${describeLacking(lacking)}, which Kiwi lacks. --skip-unsupported goes on without such data.`;
 }
 
 /** Quotes and shortens a key for a message, because keys can be binary. */

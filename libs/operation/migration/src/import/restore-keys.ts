@@ -1,9 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { lackingDataOfRecord } from '@kiwi/commands';
+import type { LackingData } from '@kiwi/commands';
 import { StorageError, operationError } from '@kiwi/kernel';
 import { databaseCount } from '@kiwi/keyspace';
 import { writeFunctionPayload } from '@kiwi/rdb';
 import type { RdbKey } from '@kiwi/rdb';
-import { keyExists, nameOf } from './import-summary.ts';
+import { keyExists, lackingText, nameOf } from './import-summary.ts';
 import type { ImportSummary } from './import-summary.ts';
 import { keyFrame } from './key-frame.ts';
 import type { LineConnection } from './line-connection.ts';
@@ -14,6 +16,8 @@ export interface RestoreOptions {
   readonly isReplacing: boolean;
   /** Whether a key may come again, with a newer state. */
   readonly isFollowing: boolean;
+  /** Whether to go on without the keys of types that Kiwi lacks. */
+  readonly skipsUnsupported: boolean;
   /** Keys per second; Infinity for no limit. */
   readonly rate: number;
   readonly summary: ImportSummary;
@@ -77,13 +81,14 @@ class Restorer {
     const { summary } = this.#options;
     if (record.kind === 'note') summary.notes.add(record.text);
     else if (record.kind === 'omission') summary.skip(record.reason, record.name);
-    else if (record.kind === 'unsupported') {
-      summary.skip(`${record.what}, which Kiwi lacks`, nameOf(record.key));
-    } else if (record.kind === 'module') {
-      const what = `data of the module ${record.module}`;
-      // A module may write a record without a key although nobody uses it.
-      if (record.key === null) summary.notes.add(`Left out ${what} that belongs to no key.`);
-      else summary.skip(what, nameOf(record.key));
+    else if (record.kind === 'lacking') return this.#leaveOut(record, null);
+    else {
+      const lacking = lackingDataOfRecord(record);
+      if (lacking !== null)
+        return this.#leaveOut(lacking, 'database' in record ? record.database : null);
+      if (record.kind === 'module') {
+        summary.notes.add(`Left out data of the module ${record.module} that belongs to no key.`);
+      }
     }
     return null;
   }
@@ -94,6 +99,18 @@ class Restorer {
     if (this.#refusal !== null) throw operationError(`The server refused ${this.#refusal}`);
     const signal = this.#options.stoppedBy();
     if (signal !== null) throw operationError(`Stopped by ${signal}.`);
+  }
+
+  async #leaveOut(lacking: LackingData, database: number | null): Promise<void> {
+    const { skipsUnsupported, isFollowing, summary } = this.#options;
+    if (!skipsUnsupported) {
+      await this.settle();
+      throw operationError(`The source has ${lackingText(lacking)}`);
+    }
+    summary.leaveOut(lacking);
+    if (!isFollowing || database === null) return;
+    // The key may have had another type when it was last copied.
+    for (const key of lacking.keys) await this.#delete({ kind: 'deletion', database, key });
   }
 
   #restoreKey(record: RdbKey): Promise<void> | null {

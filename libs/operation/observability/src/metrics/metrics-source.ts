@@ -109,6 +109,8 @@ export interface FollowingSample {
   readonly isLinked: boolean;
   /** Whether the Redis has data that the cluster could not take over. */
   readonly isDataMissing: boolean;
+  /** How many keys the cluster does without, because Kiwi lacks their types. */
+  readonly leftOutKeys: number;
 }
 
 /** Who can use the node without proving anything. */

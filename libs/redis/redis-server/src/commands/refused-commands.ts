@@ -1,3 +1,4 @@
+import { lackingTypeOf } from '@kiwi/commands';
 import { lookUp } from '@kiwi/datatypes';
 
 const modules = 'Kiwi loads no modules';
@@ -53,6 +54,11 @@ export function isRefusedCommand(fullName: string): boolean {
  */
 export function refusalOf(args: readonly string[]): string | null {
   const name = (args[0] as string).toLowerCase();
+  const type = lackingTypeOf(name);
+  if (type !== undefined && /^[\w.]{1,40}$/.test(name)) {
+    // Clients that probe for a module look for Redis's first words.
+    return `ERR unknown command '${args[0]}': Kiwi lacks ${type.plural}`;
+  }
   const full = `${name}|${(args[1] ?? '').toLowerCase()}`;
   const found = lookUp(refusedCommands, name) === undefined ? full : name;
   const reason = lookUp(refusedCommands, found);

@@ -1,9 +1,10 @@
+import { lackingDataOfRecord } from '@kiwi/commands';
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { RdbParser, payloadOf } from '@kiwi/rdb';
 import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { FollowedStep } from '@kiwi/replica';
-import { PermanentError } from './permanent-error.ts';
+import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 import type { PieceQueue } from './piece-queue.ts';
 import type { SourceCommands } from './source-commands.ts';
 import type { SourceConnection } from './source-connection.ts';
@@ -47,10 +48,10 @@ export async function loadSnapshot(
       if (record.kind === 'aux' && record.name === 'repl-stream-db') {
         database = Math.max(0, Number(record.value));
       }
-      if (record.kind === 'module' && record.key === null) {
+      const step = lasting(() => stepOf(record, commands));
+      if (step === null && record.kind === 'module' && record.key === null) {
         logger.warn('module_data_ignored', { module: record.module });
       }
-      const step = stepOf(record, commands);
       if (step === null) continue;
       steps.push(step);
       bytes += step.frame.length;
@@ -68,14 +69,9 @@ export async function loadSnapshot(
 function stepOf(record: RdbRecord, commands: SourceCommands): FollowedStep | null {
   if (record.kind === 'key') return commands.step(restoreCall(record), record.database);
   if (record.kind === 'function') return commands.step(['FUNCTION', 'LOAD', record.source], 0);
-  if (record.kind === 'unsupported') throw lacking(record.what, record.key);
-  // A module may write a record without a key although nobody uses it.
-  if (record.kind !== 'module' || record.key === null) return null;
-  throw lacking(`data of the module ${record.module}`, record.key);
-}
-
-function lacking(what: string, key: string): PermanentError {
-  return new PermanentError(`it has ${what} in the key ${JSON.stringify(key)}, which Kiwi lacks`);
+  const lacking = lackingDataOfRecord(record);
+  if (lacking === null) return null;
+  return commands.stepWithout(lacking, 'database' in record ? record.database : 0);
 }
 
 /** The next file would be as unreadable as this one, and each costs the Redis a fork. */
@@ -83,6 +79,7 @@ function lasting<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
+    if (error instanceof UnfinishedUpgrade) throw new PermanentError(error.message);
     if (!(error instanceof StorageError)) throw error;
     throw new PermanentError(`its data cannot be read: ${error.message.replace(/\.$/, '')}`);
   }
@@ -90,7 +87,7 @@ function lasting<T>(read: () => T): T {
 
 function restoreCall(record: RdbKey): readonly string[] {
   const { key, deadlineMs, idleSeconds, frequency } = record;
-  const payload = lasting(() => payloadOf(record)).toString('latin1');
+  const payload = payloadOf(record).toString('latin1');
   const call = ['RESTORE', key, String(deadlineMs ?? 0), payload, 'ABSTTL'];
   if (idleSeconds !== null) call.push('IDLETIME', String(idleSeconds));
   else if (frequency !== null) call.push('FREQ', String(frequency));

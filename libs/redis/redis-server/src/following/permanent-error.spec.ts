@@ -28,7 +28,10 @@ async function connect({ port }: { readonly port: number }) {
 }
 
 async function startSource(program: RedisProgram) {
-  const redis = await OracleServer.start({ hz: '100', 'repl-diskless-sync': 'no' }, program);
+  const redis = await OracleServer.start(
+    { hz: '100', 'repl-diskless-sync': 'no', 'enable-debug-command': 'yes' },
+    program,
+  );
   cleanups.push(() => redis.stop());
   return { port: redis.port, source: await connect(redis) };
 }
@@ -55,12 +58,13 @@ async function followFile(header: string, records: string, state: RegExp) {
 itWithRedis('the offset of a command that failed is never acknowledged', async () => {
   const { port, source } = await startSource(newestRedis);
   const kiwi = await follow(port, /status:up/);
-  await source('SET s v');
+  await source('MSET s v d v');
   await until(async () => (await source('WAIT 1 100')) === 1);
-  const replies = await Promise.all(['BITOP DIFF d s s', 'SET s w', 'WAIT 1 300'].map(source));
+  await source('DEBUG REPLICATE DEL d');
+  const replies = await Promise.all(['RENAME d e', 'SET s w', 'WAIT 1 300'].map(source));
   expect(replies.at(-1)).toBe(0);
-  await until(async () => /fault:its BITOP of the key "d"/.test(String(await kiwi('INFO'))));
-  expect(await kiwi('SLAVEOF no one')).toEqual({ line: expect.stringContaining('BITOP') });
+  await until(async () => /fault:its RENAME of the key "d"/.test(String(await kiwi('INFO'))));
+  expect(await kiwi('SLAVEOF no one')).toEqual({ line: expect.stringContaining('RENAME') });
   expect(await kiwi('REPLICAOF none force')).toBe('OK');
   expect(await kiwi('GETDEL s')).toBe('v');
 });
@@ -68,9 +72,36 @@ itWithRedis('the offset of a command that failed is never acknowledged', async (
 itWithRedis('an array halts the link by its name', async () => {
   const { port, source } = await startSource(newestRedis);
   await source('ARSET a 0 x');
-  await follow(port, /fault:it has an array in the key "a", which Kiwi lacks\s+kiwi_master_data/);
+  await follow(
+    port,
+    /fault:it has an array in the key "a", which Kiwi lacks .*\s+kiwi_master_data/,
+  );
   expect(await source('INFO stats')).toContain('sync_full:1');
 });
+
+itWithRedis(
+  'the cluster can follow without the types that it lacks, and names their keys',
+  async () => {
+    const { port, source } = await startSource(newestRedis);
+    for (const line of ['ARSET a 0 x', 'VADD v VALUES 1 1 e', 'MSET s 1 t 2']) await source(line);
+    const kiwi = await follow(port, /data_missing:1/);
+    await kiwi('CONFIG SET skip-unsupported yes');
+    await kiwi(`REPLICAOF 127.0.0.1 ${port}`);
+    const shows = (text: RegExp) =>
+      until(async () => text.test(String(await kiwi('INFO replication'))));
+    await shows(/status:up.*left_out_keys:2\r/s);
+    const restore = `EVAL redis.call('RESTORE',KEYS[2],0,redis.call('DUMP',KEYS[1]),'REPLACE') 2 v t`;
+    for (const line of ['ARSET a 1 y', 'EXPIRE a 900', 'RENAME a s', restore, 'SET v 3 XX']) {
+      await source(line);
+    }
+    await shows(/status:up.*left_out:an array in the key "s", a vector set in the key "t"\r/s);
+    expect(await kiwi('ARGET s 0')).toEqual({
+      line: "ERR unknown command 'ARGET': Kiwi lacks arrays",
+    });
+    expect(await kiwi('REPLICAOF NO ONE')).toBe('OK');
+    expect(await kiwi('MGET a s t v')).toEqual([null, null, null, '3']);
+  },
+);
 
 it('a type of a newer server halts the link', async () => {
   const kiwi = await followFile('REDIS0015', '1d 0161', /kiwi_master_data_missing:1/);
@@ -95,7 +126,7 @@ needs(it, 'valkey-server-9.1')('field deadlines of Valkey are no fault', async (
 });
 
 itWithRedis(
-  'beside a member of an earlier release, the link ends, and the next one copies everything',
+  'beside a member of an earlier release, a failure ends the link, and a new command waits',
   async () => {
     const { port, source } = await startSource(newestRedis);
     const cluster = await MemoryCluster.start(
@@ -121,12 +152,18 @@ itWithRedis(
     };
     await link();
     await source('SET s v');
-    await source('BITOP ONE d s');
-    await until(() => followed.state?.fault.includes('BITOP') === true);
+    await source('DEBUG REPLICATE DEL s');
+    await source('RENAME s d');
+    await until(() => followed.state?.fault.includes('RENAME') === true);
     expect(followed.state).not.toHaveProperty('loss');
     expect(await source('WAIT 1 50')).toBe(0);
     await link();
     expect(String(first.keyspace.databases[0]?.peek('d'))).toBe('v');
+
+    await source('XADD x IDMP producer id * f v');
+    await until(() => /XADD of the key "x", which must wait/.test(followed.state?.fault ?? ''));
+    expect(first.keyspace.databases[0]?.has('x')).toBe(false);
+    expect(await source('WAIT 1 50')).toBe(0);
   },
   30_000,
 );

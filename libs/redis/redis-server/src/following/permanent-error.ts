@@ -14,3 +14,6 @@ export class FailedCommand extends PermanentError {
     this.offset = offset;
   }
 }
+
+/** The Redis has sent what the cluster can apply only when a rolling upgrade has ended. */
+export class UnfinishedUpgrade extends Error {}

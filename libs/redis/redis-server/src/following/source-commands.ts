@@ -1,12 +1,24 @@
-import { checkArity, clientCallOf } from '@kiwi/commands';
-import type { DataCommand } from '@kiwi/commands';
-import { databaseCount } from '@kiwi/keyspace';
+import {
+  checkArity,
+  clientCallOf,
+  CommandTable,
+  describeLacking,
+  firstKeyOf,
+  lackingDataOfCall,
+  leaveOut,
+  leaveOutCall,
+  replicatedCommands,
+  revisionOfCall,
+} from '@kiwi/commands';
+import type { DataCommand, LackingData } from '@kiwi/commands';
+import { databaseCount, keySlot } from '@kiwi/keyspace';
 import type { FollowedStep } from '@kiwi/replica';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { encodePublish } from '@kiwi/state-machine';
+import { encodePublish, isSlotOf } from '@kiwi/state-machine';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
 import type { Shard } from '@kiwi/sharding';
-import { PermanentError } from './permanent-error.ts';
+import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
+import type { ServerSettings } from '../settings.ts';
 import { shareOf } from '../shards/replication/followed-share.ts';
 
 /** Redis also replicates commands that have no effect on data. */
@@ -14,44 +26,87 @@ const ignored = new Set(['ping', 'replconf', 'script']);
 
 /** Turns commands that a Redis replicates into steps for the log. */
 export class SourceCommands {
-  readonly #commands: KiwiStateMachine['commands'];
+  readonly #machine: Pick<KiwiStateMachine, 'commands' | 'followed'>;
+  readonly #replicated = new CommandTable(replicatedCommands);
+  readonly #settings: Pick<ServerSettings, 'skipUnsupported'>;
   readonly #shard: Shard | null;
 
   /** @param shard keeps only what concerns this shard */
-  constructor(commands: KiwiStateMachine['commands'], shard: Shard | null = null) {
+  constructor(
+    machine: Pick<KiwiStateMachine, 'commands' | 'followed'>,
+    settings: Pick<ServerSettings, 'skipUnsupported'>,
+    shard: Shard | null,
+  ) {
+    this.#machine = machine;
+    this.#settings = settings;
     this.#shard = shard;
-    this.#commands = commands;
   }
 
   /**
    * Null for a command without an effect.
    * @param frame the command as RESP if it has arrived like that
-   * @throws PermanentError for a command or a database that Kiwi does not have
+   * @throws PermanentError for a command, a type or a database that Kiwi does not have
+   * @throws UnfinishedUpgrade for a call that the rules in force do not have
    */
   step(received: readonly string[], db: number, frame: Buffer | null = null): FollowedStep | null {
     const name = (received[0] ?? '').toLowerCase();
     if (ignored.has(name)) return null;
-    if (!(db < databaseCount)) throw new PermanentError(`it uses database ${db}, and Kiwi has 16`);
+    checkDatabase(db);
     if (name === 'publish' || name === 'spublish') {
       // Subscribers listen to all shards, so one of them is enough.
       return (this.#shard?.index ?? 0) === 0 ? publication(received, db) : null;
     }
     const written = clientCallOf(received);
     if (written === null) return null;
+    const lacking = lackingDataOfCall(written);
+    if (lacking !== null) return this.stepWithout(lacking, db);
     const command = this.#find(written);
     if (!command.flags.includes('write') && command.isLogged !== true) return null;
     const share = this.#shard === null ? written : shareOf(this.#shard, command, written);
     if (share === null) return null;
+    this.#checkRevision(command, share);
     const args = command.portableArgs?.(share) ?? share;
     return { command, args, db, frame: args === received && frame ? frame : encodeCommand(args) };
   }
 
+  /** The step that records data as left out. It throws as `step`, unless the operator wants that. */
+  stepWithout(lacking: LackingData, db: number): FollowedStep | null {
+    checkDatabase(db);
+    if (!this.#settings.skipUnsupported) {
+      throw new PermanentError(
+        `it has ${describeLacking(lacking)}, which Kiwi lacks (see skip-unsupported)`,
+      );
+    }
+    const shard = this.#shard;
+    const keys = lacking.keys.filter((key) => shard === null || isSlotOf(shard, keySlot(key)));
+    const isOwn = lacking.keys.length > 0 ? keys.length > 0 : (shard?.index ?? 0) === 0;
+    if (!isOwn) return null;
+    const args = leaveOutCall({ what: lacking.what, keys });
+    this.#checkRevision(leaveOut, args, `it has ${describeLacking(lacking)}`);
+    return { command: leaveOut, args, db, frame: encodeCommand(args) };
+  }
+
+  #checkRevision(command: DataCommand, args: readonly string[], fact: string | null = null): void {
+    if (revisionOfCall(command, args) <= this.#machine.followed.revision) return;
+    const key = firstKeyOf(command, args)?.slice(0, 100);
+    const call = `${command.name.toUpperCase()}${key === undefined ? '' : ` of the key ${JSON.stringify(key)}`}`;
+    throw new UnfinishedUpgrade(
+      `${fact ?? `it sent ${call}`}, which must wait until every member runs this release of Kiwi`,
+    );
+  }
+
   #find(args: readonly string[]): DataCommand {
-    const command = this.#commands.clientCommandOf(args);
+    const command =
+      (this.#replicated.resolve(args) as DataCommand | undefined) ??
+      this.#machine.commands.clientCommandOf(args);
     if (command !== undefined && checkArity(command, args.length)) return command;
     const name = JSON.stringify(args[0] ?? '');
     throw new PermanentError(`it sent the command ${name}, which Kiwi does not have`);
   }
+}
+
+function checkDatabase(db: number): void {
+  if (!(db < databaseCount)) throw new PermanentError(`it uses database ${db}, and Kiwi has 16`);
 }
 
 function publication(args: readonly string[], db: number): FollowedStep {

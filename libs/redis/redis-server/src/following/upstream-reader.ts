@@ -23,7 +23,7 @@ const acknowledgeMs = 1_000;
 
 export type UpstreamSettings = Pick<
   ServerSettings,
-  'port' | 'masteruser' | 'masterauth' | 'tlsReplication'
+  'port' | 'masteruser' | 'masterauth' | 'tlsReplication' | 'skipUnsupported'
 >;
 
 export interface UpstreamReaderOptions extends Pick<ServerEnvironment, 'clock' | 'dial'> {
@@ -51,7 +51,8 @@ export class UpstreamReader {
   /** @param id the link in the replicated state */
   constructor(options: UpstreamReaderOptions, id: string, signal: AbortSignal) {
     this.#options = options;
-    this.#commands = new SourceCommands(options.replica.stateMachine.commands, options.shards);
+    const { replica, shards, settings } = options;
+    this.#commands = new SourceCommands(replica.stateMachine, settings, shards);
     this.#id = id;
     this.#signal = signal;
   }

@@ -167,6 +167,17 @@ export const serverSettings: readonly Setting[] = [
   },
   {
     section: 'server',
+    key: 'skip_unsupported',
+    type: 'boolean',
+    default: false,
+    redisName: 'skip-unsupported',
+    doc:
+      'Whether the cluster follows a Redis without the keys of types that Kiwi lacks, such as ' +
+      'arrays and time series. Otherwise the first such key halts the link. Any node may become ' +
+      'the leader, which decides this, so set the same on all nodes.',
+  },
+  {
+    section: 'server',
     key: 'acl_file',
     type: 'string',
     default: '',

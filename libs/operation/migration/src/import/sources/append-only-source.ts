@@ -12,8 +12,11 @@ const pieceBytes = 1024 * 1024;
  * Executes the commands of an append-only file in memory and returns the resulting keys. So the
  * file's FLUSHALL or INCR cannot harm what Kiwi already holds, and an import can be repeated.
  */
-export async function appendOnlySource(name: string): Promise<ImportSource> {
-  const replay = new CommandReplay();
+export async function appendOnlySource(
+  name: string,
+  skipsUnsupported: boolean,
+): Promise<ImportSource> {
+  const replay = new CommandReplay(skipsUnsupported);
   const files = name.endsWith('.manifest') ? await filesOf(name) : [name];
   for (const [i, file] of files.entries()) {
     for await (const piece of createReadStream(file, { highWaterMark: pieceBytes })) {
@@ -44,6 +47,11 @@ export async function appendOnlySource(name: string): Promise<ImportSource> {
 
   async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
     yield replay.leftOut;
+    yield [...replay.lackingKeys].map(([, key, what]) => ({
+      kind: 'lacking',
+      what,
+      keys: key === null ? [] : [key],
+    }));
     yield* readRdbInBatches(rdbFile());
   }
 

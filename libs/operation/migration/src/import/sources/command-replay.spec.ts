@@ -8,8 +8,8 @@ function fileOf(...lines: readonly string[]): Buffer {
 }
 
 /** Replays files in pieces of this size. */
-function replayOf(files: readonly Buffer[], pieceBytes = 1e9): CommandReplay {
-  const replay = new CommandReplay();
+function replayOf(files: readonly Buffer[], pieceBytes = 1e9, skips = false): CommandReplay {
+  const replay = new CommandReplay(skips);
   files.forEach((file, i) => {
     for (let at = 0; at < file.length; at += pieceBytes) {
       replay.feed(file.subarray(at, at + pieceBytes), `file ${i}`);
@@ -86,14 +86,65 @@ describe('An append-only file', () => {
   });
 
   it('is refused at a command that fails, by its name', () => {
-    expect(() => replayOf([fileOf('SET a 1', 'ZUNIONSTORE k 1 z AGGREGATE COUNT')])).toThrow(
-      'file 0: at byte 27: the command ZUNIONSTORE k failed here: ERR syntax error. Import an RDB',
+    expect(() => replayOf([fileOf('SET a 1', 'RENAME k m')])).toThrow(
+      'file 0: at byte 27: the command RENAME k failed here: ERR no such key. Import an RDB',
     );
   });
 
   it('is refused at the byte of an unknown command', () => {
-    expect(() => replayOf([fileOf('SET a 1', 'JSON.SET a $ 1')])).toThrow(
-      'file 0: at byte 27: the command JSON.SET a is unknown here',
+    expect(() => replayOf([fileOf('SET a 1', 'GRAPH.QUERY a q')])).toThrow(
+      'file 0: at byte 27: the command GRAPH.QUERY a is unknown here',
     );
+  });
+});
+
+describe('An append-only file with a type that Kiwi lacks', () => {
+  const skipping = (lines: string) => replayOf([fileOf(...lines.split(' ; '))], 1e9, true);
+  const keysOf = ({ keyspace, lackingKeys }: CommandReplay) => [
+    ...keyspace.databases.flatMap((db) => [...db.keys()].map((key) => `${db.index}:${key}`)).sort(),
+    ...[...lackingKeys].map(([db, key]) => `-${db}:${key}`).sort(),
+  ];
+
+  it.each([
+    ['ARSET k 0 v', 'an array in the key "k"'],
+    ['TS.ADD k 1 1', 'a time series in the key "k"'],
+    ['CF.ADD k v', 'a cuckoo filter in the key "k"'],
+    ['BF.INSERT k SEED s ITEMS a', 'a Bloom filter of Valkey in the key "k"'],
+    ['FT.CREATE index SCHEMA a TEXT', 'a search index'],
+  ])('is refused at %s', (line, what) => {
+    expect(() => replayOf([fileOf(line)])).toThrow(
+      `it holds ${what}, which Kiwi lacks. --skip-unsupported`,
+    );
+  });
+
+  // A minus marks a key that is left out.
+  it.each([
+    ['PEXPIREAT k 5 ; PERSIST k', '0:s -0:k'],
+    ['DEL k', '0:s'],
+    ['RENAME k s', '-0:s'],
+    ['RENAMENX k m', '0:s -0:m'],
+    ['RENAME s k', '0:k'],
+    ['COPY k s REPLACE', '-0:k -0:s'],
+    ['COPY s k REPLACE', '0:k 0:s'],
+    ['COPY s s DB 1 ; COPY k s DB 1 REPLACE', '0:s -0:k -1:s'],
+    ['MOVE k 2 ; SWAPDB 2 3', '0:s -3:k'],
+    ['COPY k k DB 1 ; FLUSHDB', '-1:k'],
+    ['COPY k k DB 1 ; FLUSHALL', ''],
+    ['SET k XX XX', '0:k 0:s'],
+    ['ARDEL k 0 ; RPUSH k a', '0:k 0:s'],
+    ['CLUSTER FLUSHSLOT 7629', '0:s'],
+    ['TRIMSLOTS RANGES 1 0 5000', '-0:k'],
+    ['TS.MADD a 1 1 b 1 1', '0:s -0:a -0:b -0:k'],
+    ['FT.CREATE i SCHEMA a TEXT', '0:s -0:k -0:null'],
+  ])('goes on without it through %s', (lines, keys) => {
+    expect(keysOf(skipping(`SET s v ; ARSET k 0 v ; ${lines}`)).join(' ')).toBe(keys);
+  });
+
+  it.each([
+    ['SET k v KEEPTTL', 'keeps the deadline of a key that was left out'],
+    ['RENAME other m', 'no such key'],
+    ['FT.DROPINDEX i DD', 'is unknown here'],
+  ])('is still refused at %s', (line, reason) => {
+    expect(() => skipping(`ARSET k 0 v ; ${line}`)).toThrow(reason);
   });
 });

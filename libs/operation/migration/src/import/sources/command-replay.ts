@@ -4,22 +4,28 @@ import {
   CommandTable,
   dataCommands,
   defaultEncodingLimits,
+  lackingDataOfCall,
+  lackingDataOfRecord,
+  leaveOut,
+  leaveOutCall,
+  LeftOutKeys,
+  replicatedCommands,
 } from '@kiwi/commands';
-import type { CommandContext, DataCommand } from '@kiwi/commands';
+import type { CommandContext, DataCommand, LackingData } from '@kiwi/commands';
 import { operationError } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
 import type { RdbRecord } from '@kiwi/rdb';
 import { NullReply, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
-import { nameOf } from '../import-summary.ts';
+import { lackingText } from '../import-summary.ts';
 import type { ImportRecord } from './import-source.ts';
 
 /** Before every deadline, so that keys live until the file deletes them. */
 const beforeDeadlinesMs = 1;
 
-/** Any later command may depend on what a replay has left out, so it leaves out nothing. */
-const useRdbFile = 'Import an RDB file or the running server instead: both skip what Kiwi lacks.';
+/** Any later command may depend on one that has failed, so a replay leaves out none. */
+const useRdbFile = 'Import an RDB file or the running server instead.';
 
 /** Some commands reply with an error instead of throwing one. */
 class FailingReply extends NullReply {
@@ -35,7 +41,10 @@ export class CommandReplay {
   readonly functions = new Map<string, string>();
   /** What the files hold beside keys and functions, and the import must mention. */
   readonly leftOut: ImportRecord[] = [];
-  readonly #table = new CommandTable(dataCommands);
+  /** The keys of types that Kiwi lacks. */
+  readonly lackingKeys = new LeftOutKeys();
+  readonly #skipsUnsupported: boolean;
+  readonly #table = new CommandTable([...dataCommands, ...replicatedCommands]);
   readonly #context: CommandContext;
   readonly #reply = new FailingReply();
   /** The commands since MULTI; null outside of a transaction. */
@@ -44,7 +53,9 @@ export class CommandReplay {
   #commands: RequestParser | null = null;
   #offset = 0;
 
-  constructor() {
+  /** @param skipsUnsupported whether to go on without data of types that Kiwi lacks */
+  constructor(skipsUnsupported = false) {
+    this.#skipsUnsupported = skipsUnsupported;
     this.keyspace.clock.nowMs = this.keyspace.clock.appliedMs = beforeDeadlinesMs;
     // The commands come from a Redis that has executed them.
     this.keyspace.clock.keepsExpired = true;
@@ -56,6 +67,7 @@ export class CommandReplay {
       random: () => 0,
       encodingLimits: defaultEncodingLimits,
       blocking: null,
+      isRepeating: true,
     };
   }
 
@@ -95,12 +107,15 @@ export class CommandReplay {
 
   #load(record: RdbRecord, file: string): void {
     if (record.kind === 'function') this.#addFunctions(record.source);
-    if (record.kind === 'module' && record.key === null) this.leftOut.push(record);
-    else if (record.kind === 'module' || record.kind === 'unsupported') {
-      const what = record.kind === 'module' ? `data of the module ${record.module}` : record.what;
-      throw operationError(
-        `${file} holds ${what} (${nameOf(record.key ?? '')}), which commands may use. ${useRdbFile}`,
-      );
+    const lacking = lackingDataOfRecord(record);
+    if (lacking === null && record.kind === 'module') this.leftOut.push(record);
+    if (lacking !== null) {
+      const db = this.#database('database' in record ? record.database : 0, file);
+      try {
+        this.#leaveOut(lacking, db.index);
+      } catch (error) {
+        throw operationError(`${file}: ${(error as Error).message}`, error);
+      }
     }
     if (record.kind !== 'key') return;
     const database = this.#database(record.database, file);
@@ -143,16 +158,34 @@ export class CommandReplay {
       return;
     }
     if (name === 'function') return this.#changeFunctions(args);
+    const db = this.#context.db.index;
+    const lacking = lackingDataOfCall(args);
+    if (lacking !== null) return this.#leaveOut(lacking, db);
     const call = `the command ${args.slice(0, 2).join(' ').slice(0, 60)}`;
     const command = this.#table.resolve(args) as DataCommand | undefined;
     if (command === undefined || !checkArity(command, args.length)) {
       throw new Error(`${call} is unknown here. ${useRdbFile}`);
     }
     try {
-      command.handler(this.#context, command.portableArgs?.(args) ?? args, this.#reply);
+      this.#write(command, command.portableArgs?.(args) ?? args, db);
     } catch (cause) {
       throw new Error(`${call} failed here: ${(cause as Error).message}. ${useRdbFile}`, { cause });
     }
+  }
+
+  #leaveOut(lacking: LackingData, db: number): void {
+    if (!this.#skipsUnsupported) throw new Error(`it holds ${lackingText(lacking)}`);
+    this.#write(leaveOut, leaveOutCall(lacking), db);
+  }
+
+  #write(command: DataCommand, args: readonly string[], db: number): void {
+    const call = this.lackingKeys.follow({ command, args, db });
+    if (call === null) return;
+    const context = this.#context;
+    const selected = context.db;
+    context.db = this.keyspace.databases[call.db] as Database;
+    call.command.handler(context, call.args, this.#reply);
+    context.db = selected;
   }
 
   #changeFunctions(args: readonly string[]): void {

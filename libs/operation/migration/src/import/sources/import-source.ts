@@ -1,3 +1,4 @@
+import type { LackingData } from '@kiwi/commands';
 import type { RdbRecord } from '@kiwi/rdb';
 
 /** A key that the source no longer has. */
@@ -21,7 +22,12 @@ export interface Note {
   readonly text: string;
 }
 
-export type ImportRecord = RdbRecord | Deletion | Omission | Note;
+/** Data of a type that Kiwi lacks, which an append-only file holds at its end. */
+export interface Lacking extends LackingData {
+  readonly kind: 'lacking';
+}
+
+export type ImportRecord = RdbRecord | Lacking | Deletion | Omission | Note;
 
 /** Data to import. Every source gives it in the form of an RDB file. */
 export interface ImportSource {

@@ -8,12 +8,18 @@ import { rdbFileSource } from './rdb-file-source.ts';
 import { runningRedisSource } from './running-redis-source.ts';
 
 /** Opens a running server, or finds out what kind of file a path names and opens that. */
-export async function openSource(name: ServerAddress | string): Promise<ImportSource> {
+export async function openSource(
+  name: ServerAddress | string,
+  skipsUnsupported = false,
+): Promise<ImportSource> {
   if (typeof name !== 'string') return runningRedisSource(name);
   try {
-    if ((await stat(name)).isDirectory()) return await appendOnlySource(await manifestIn(name));
+    if ((await stat(name)).isDirectory())
+      return await appendOnlySource(await manifestIn(name), skipsUnsupported);
     const isAppendOnly = /\.(?:aof|manifest)$/.test(name) || (await firstByte(name)) === '*';
-    return isAppendOnly ? await appendOnlySource(name) : await rdbFileSource(name);
+    return isAppendOnly
+      ? await appendOnlySource(name, skipsUnsupported)
+      : await rdbFileSource(name);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') throw operationError(`${name}: no such file or directory`, error);

@@ -22,6 +22,12 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     '1 from a lasting fault of the link to that Redis until a full copy is complete.',
     ({ isDataMissing }) => (isDataMissing ? 1 : 0),
   ),
+  ofFollowing(
+    'kiwi_following_left_out_keys',
+    'gauge',
+    'Keys of that Redis that the cluster has left out, because Kiwi lacks their types.',
+    ({ leftOutKeys }) => leftOutKeys,
+  ),
   ofClocks(
     'kiwi_clock_offset_seconds',
     'gauge',

@@ -67,7 +67,7 @@ function bytes(
 }
 
 function yesOrNo(
-  key: 'latencyTracking' | 'protectedMode' | 'tlsReplication',
+  key: 'latencyTracking' | 'protectedMode' | 'skipUnsupported' | 'tlsReplication',
 ): NonNullable<ConfigParameter['parse']> {
   return (value) =>
     /^(?:yes|no)$/i.test(value)
@@ -347,6 +347,11 @@ export const configParameters: readonly ConfigParameter[] = [
     name: 'tcp-keepalive',
     get: (context) => String(context.settings.tcpKeepaliveS),
     parse: integer('tcpKeepaliveS', 0, 2147483647),
+  },
+  {
+    name: 'skip-unsupported',
+    get: (context) => (context.settings.skipUnsupported ? 'yes' : 'no'),
+    parse: yesOrNo('skipUnsupported'),
   },
   {
     name: 'tls-replication',

@@ -1,8 +1,13 @@
+import { describeLacking } from '@kiwi/commands';
+import type { LeftOutKeys } from '@kiwi/commands';
 import type { StoredFollowing } from '@kiwi/state-machine';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from './info-sections.ts';
 import { replicasOf, replicationOffset } from './replicas.ts';
 import { redisMode } from './server-info.ts';
+
+/** INFO names this many of the keys that were left out. */
+const shownKeysMax = 20;
 
 /**
  * Returns the fields of INFO replication. In mode `proxy`, every node serves reads and writes, so
@@ -17,6 +22,7 @@ export function replicationFields(context: ServerContext): InfoFields {
     ['role', isFirst && followed === null ? 'master' : 'slave'],
     ...(isFirst ? sourceFields(context, followed) : leaderFields(context, followed)),
     ...faultFields(followed),
+    ...leftOutFields(replica.stateMachine.followed.following.leftOut),
     ...replicaFields(context),
     ['master_failover_state', 'no-failover'],
     ['master_replid', followed?.replicationId || replica.stateMachine.effects.id || node.runId],
@@ -55,6 +61,20 @@ function faultFields(followed: StoredFollowing | null): InfoFields {
   return [
     ...(reason === undefined ? [] : [['kiwi_master_link_fault', reason] as const]),
     ...(loss === undefined ? [] : [['kiwi_master_data_missing', 1] as const]),
+  ];
+}
+
+function leftOutFields(leftOut: LeftOutKeys): InfoFields {
+  if (leftOut.size === 0) return [];
+  const shown: string[] = [];
+  for (const [db, key, what] of leftOut) {
+    const place = key === null || db === 0 ? '' : ` of database ${db}`;
+    const text = describeLacking({ what, keys: key === null ? [] : [key] }) + place;
+    if (shown.push(text) === shownKeysMax) break;
+  }
+  return [
+    ['kiwi_left_out_keys', leftOut.size],
+    ['kiwi_left_out', shown.join(', ')],
   ];
 }
 

@@ -5,6 +5,7 @@ import type { SpanningCommand } from './spanning-call.ts';
 
 const keyspaceSection = /# Keyspace\r\n(?:.+\r\n)*/;
 const replicationSection = /# Replication\r\n(?:.+\r\n)*/;
+const leftOutLines = /^kiwi_left_out_keys:(\d+)\r\nkiwi_left_out:(.*)\r\n/m;
 
 /**
  * INFO describes this process, but the keys of all shards. While the cluster follows a Redis, the
@@ -25,7 +26,9 @@ export const info: SpanningCommand = async (call) => {
   const text = contentOf(own)
     .replace(/^txt:/, '')
     .replace(keyspaceSection, () => keyspaceOf(texts, missing))
-    .replace(replicationSection, (section) => furthestBehind(texts, missing) ?? section);
+    .replace(replicationSection, (section) =>
+      withAllLeftOut(furthestBehind(texts, missing) ?? section, texts),
+    );
   const reply = new ReplyEncoder();
   reply.protocol = session.reply.protocol;
   reply.verbatim('txt', text);
@@ -60,4 +63,13 @@ function furthestBehind(texts: readonly string[], missing: number): string | und
     .filter((section) => section.includes('master_sync_in_progress'))
     .sort((a, b) => offsetOf(a) - offsetOf(b));
   return missing > 0 ? last?.replace(isUp, 'master_link_status:down') : last;
+}
+
+/** Each shard knows only which of its own keys were left out. */
+function withAllLeftOut(section: string, texts: readonly string[]): string {
+  const found = texts.map((text) => leftOutLines.exec(text)).filter((match) => match !== null);
+  if (found.length === 0) return section;
+  const count = found.reduce((sum, [, keys]) => sum + Number(keys), 0);
+  const names = found.map(([, , shown]) => shown).join(', ');
+  return `${section.replace(leftOutLines, '')}kiwi_left_out_keys:${count}\r\nkiwi_left_out:${names}\r\n`;
 }

@@ -1,0 +1,78 @@
+import { recordOfPayload } from '@kiwi/rdb';
+import type { RdbRecord } from '@kiwi/rdb';
+import { lackingTypeOf, searchIndexes, valueOfModule } from './lacking-types.ts';
+
+/** Data of another server that Kiwi cannot hold. */
+export interface LackingData {
+  /** Names the value in messages: `an array`. */
+  readonly what: string;
+  /** Empty for data that are no key. */
+  readonly keys: readonly string[];
+}
+
+/** Longer keys are cut off in messages. */
+const shownKeyBytesMax = 100;
+/** The first byte of a payload with a value of a module, and the last that Kiwi always reads. */
+const moduleType = 7;
+const lastKnownType = 27;
+
+export function describeLacking({ what, keys: [key] }: LackingData): string {
+  if (key === undefined) return what;
+  return `${what} in the key ${JSON.stringify(key.slice(0, shownKeyBytesMax))}`;
+}
+
+/** What Kiwi lacks of a record of an RDB file, or null. */
+export function lackingDataOfRecord(record: RdbRecord): LackingData | null {
+  if (record.kind === 'unsupported') {
+    const { what, key } = record;
+    // The key itself has a record of its own.
+    return { what, keys: what.startsWith('metadata') ? [] : [key] };
+  }
+  if (record.kind !== 'module') return null;
+  const what = valueOfModule(record.module);
+  if (record.key !== null) return { what, keys: [record.key] };
+  // Other modules write a record without a key although nobody uses them.
+  return what === searchIndexes.what ? { what, keys: [] } : null;
+}
+
+/** What a replicated call writes that Kiwi lacks. Null if it may write anything else. */
+export function lackingDataOfCall(args: readonly string[]): LackingData | null {
+  const name = (args[0] ?? '').toLowerCase();
+  if (name === 'restore') return lackingDataOfPayload(args[1] ?? '', args[3] ?? '');
+  if (name === 'bf.insert' && hasSeed(args)) {
+    return { what: valueOfModule('bloomfltr'), keys: args.slice(1, 2) };
+  }
+  // Most calls need no search.
+  const type = /^(?:ar|v)|\./.test(name) ? lackingTypeOf(name) : undefined;
+  if (type === undefined) return null;
+  if (type === searchIndexes) return changesDocuments(args) ? null : { what: type.what, keys: [] };
+  const keys = name === 'ts.madd' ? args.filter((_, i) => i % 3 === 1) : args.slice(1, 2);
+  return { what: type.what, keys };
+}
+
+function lackingDataOfPayload(key: string, payload: string): LackingData | null {
+  const type = payload.charCodeAt(0);
+  if (type !== moduleType && !(type > lastKnownType)) return null;
+  try {
+    return lackingDataOfRecord(recordOfPayload(0, key, Buffer.from(payload, 'latin1')));
+  } catch {
+    // RESTORE itself reports a damaged payload.
+    return null;
+  }
+}
+
+/**
+ * Valkey replicates a new filter with the seed of its hash function, and later only the items that
+ * have changed a bit. With another hash function, a filter would miss the other items.
+ */
+function hasSeed(args: readonly string[]): boolean {
+  const word = args.find((one, i) => i > 1 && /^(?:seed|items)$/i.test(one));
+  return word?.toLowerCase() === 'seed';
+}
+
+/** Whether a command of search may also write or delete the indexed keys. */
+function changesDocuments([name = '', , ...options]: readonly string[]): boolean {
+  if (/\.(?:add|safeadd|del)$/i.test(name)) return true;
+  if (/\._?drop(?:ifx)?$/i.test(name)) return !options.some((word) => /keepdocs$/i.test(word));
+  return /\._?dropindex/i.test(name) && options.some((word) => /^dd$/i.test(word));
+}

@@ -98,6 +98,7 @@ describe('paths', () => {
     ['$.a[', error('position 4')],
     ['$.a[::0]', error('expected one of the following')],
     ['$.l[?(@.s =~ "(")]', error('invalid regular expression')],
+    [`$.l[?(@.s =~ "(?:${'a'.repeat(30)}){999}")]`, error('20000 instructions')],
     [`$[?${'('.repeat(40)}@${')'.repeat(40)}]`, error('nested up to 32')],
   ])('%s', (path, expected) => {
     expect(call('GET', utf8(path))).toEqual(expected);

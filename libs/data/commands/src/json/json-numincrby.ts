@@ -46,7 +46,7 @@ function calculating(name: string, operation: Operation, verb: string): DataComm
       if (!isJsonNumber(operand)) throw badNumber;
       const results = updateMatches(call, path, {
         accepts: isJsonNumber,
-        // A follower applies the command without the client's protocol. Nothing changes either way.
+        // In RESP3, the older syntax gets an array too, which may be empty.
         unmatched: reply.protocol === 2 ? noNumber : null,
         change(value: JsonNumber) {
           call.work.charge(operation.units);

@@ -4,6 +4,9 @@ import type { JsonArray, JsonNode } from './json-node.ts';
 import { formatJsonNumber } from './json-number.ts';
 import { TextBuilder } from './text-builder.ts';
 
+/** A smaller value needs no `TextBuilder`, and is written faster without one. */
+const smallBytesMax = 4096;
+
 /** The texts between the tokens of JSON. They need not be white space. */
 export interface JsonLayout {
   /** Comes once per level at the start of a line. */
@@ -19,9 +22,22 @@ export interface JsonLayout {
  */
 export function formatJson(node: JsonNode, layout: JsonLayout | null = null): string {
   if (!isJsonContainer(node)) return formatScalar(node);
+  if (layout === null && node.bytes <= smallBytesMax) return formatSmall(node);
   const text = new TextBuilder();
   write(text, node, layout, 0);
   return text.text();
+}
+
+function formatSmall(node: JsonNode): string {
+  if (!isJsonContainer(node)) return formatScalar(node);
+  const isObject = node instanceof JsonObject;
+  const nodes = node.nodes();
+  let text = isObject ? '{' : '[';
+  for (let i = 0; i < nodes.length; i++) {
+    if (i > 0) text += isObject && i % 2 === 1 ? ':' : ',';
+    text += formatSmall(nodes[i] as JsonNode);
+  }
+  return text + (isObject ? '}' : ']');
 }
 
 function formatScalar(node: Exclude<JsonNode, JsonArray | JsonObject>): string {

@@ -85,7 +85,8 @@ export abstract class ItemTree {
   /** What the constructor needs for a copy with another node at a position. */
   protected replaced(position: number, item: Item): [items: Item[], figures: Figures] {
     const items = this.items.slice();
-    let [at, added] = [position, item];
+    let at = position;
+    let added = item;
     if (this.hasChunks) {
       let rest = position;
       for (at = 0; rest >= (items[at] as Chunk).length; at++) rest -= (items[at] as Chunk).length;
@@ -169,7 +170,9 @@ export function isJsonContainer(node: JsonNode): node is JsonArray | JsonObject 
 }
 
 function figuresOf(items: readonly Item[]): Figures {
-  let [length, itemBytes, itemDepth] = [0, 0, 0];
+  let length = 0;
+  let itemBytes = 0;
+  let itemDepth = 0;
   for (const item of items) {
     length += item instanceof Chunk ? item.length : 1;
     itemBytes += bytesOf(item);

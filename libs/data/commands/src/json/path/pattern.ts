@@ -7,7 +7,8 @@ const patternBytesMax = 1024;
 /** The engine refuses more repetitions, also as the product of nested ones. */
 const repetitionsMax = 1000;
 /** A compiled pattern may keep megabytes of states. */
-const cachedPatternsMax = 8;
+const cachedPatternsMax = 16;
+const instructionsMax = 20_000;
 
 const cache = new Map<string, RE2JS | CommandError>();
 
@@ -68,11 +69,13 @@ function compiled(pattern: string): RE2JS | CommandError {
 
 function compile(pattern: string): RE2JS | CommandError {
   try {
-    return RE2JS.compile(decoded(pattern));
+    const program = RE2JS.compile(decoded(pattern));
+    if (program.programSize() <= instructionsMax) return program;
   } catch (error) {
     if (!(error instanceof RE2JSSyntaxException)) throw error;
     return new CommandError(`ERR invalid regular expression: ${error.getDescription()}`);
   }
+  throw new CommandError(`ERR a regular expression may have up to ${instructionsMax} instructions`);
 }
 
 function decoded(escaped: string): string {

@@ -27,7 +27,7 @@ export const multiplication: Operation = {
 };
 
 export const exponentiation: Operation = {
-  units: 5000,
+  units: 10_000,
   ofIntegers(a, b) {
     if (b < 0n) return null;
     if (b < 64n) return fitInt64(a ** b);

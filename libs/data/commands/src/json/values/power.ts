@@ -26,10 +26,10 @@ export function power(base: number, exponent: number): number {
 
 /** A positive double as 53 binary digits and a power of two. */
 function split(value: number): [digits: bigint, twos: bigint] {
-  let [digits, twos] = [value, 0n];
+  let [digits, twos] = [value, 0];
   for (; digits < 0x10_0000_0000_0000; twos--) digits *= 2;
   for (; digits >= 0x20_0000_0000_0000; twos++) digits /= 2;
-  return [BigInt(digits), twos];
+  return [BigInt(digits), BigInt(twos)];
 }
 
 /** The natural logarithm of a number from 1 to 2, by the series of the inverse tanh. */

@@ -15,6 +15,7 @@ const titles = {
   bitmap: 'Bitmaps',
   hyperloglog: 'HyperLogLog',
   geo: 'Geospatial indexes',
+  json: 'JSON',
   bf: 'Bloom filters',
   pubsub: 'Pub/sub',
   transactions: 'Transactions',

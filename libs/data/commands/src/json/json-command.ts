@@ -35,7 +35,7 @@ export function jsonCommand({ access, run, ...info }: JsonCommand): DataCommand 
     group: 'json',
     categories: [access === 'reads' ? 'read' : 'write', 'slow', 'json'],
     keys: access === 'reads' ? oneKey('RO', 'access') : oneKey('RW', 'access', 'update'),
-    since: '1.0.0',
+    since: '8.0.0',
     complexity: 'O(N) where N is the number of values that the path visits, plus the result.',
     revision: revision.second,
     ...info,

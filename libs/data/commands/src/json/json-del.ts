@@ -52,7 +52,6 @@ export const jsonClear = jsonCommand({
   syntax: 'key [path]',
   arity: -2,
   access: 'changes',
-  since: '2.0.0',
   summary: 'Empties the arrays and objects at a path, and sets its numbers to 0.',
   run(call, reply) {
     const { db, args, work } = call;

@@ -56,7 +56,6 @@ export const jsonMset = jsonCommand({
   arity: -4,
   access: 'grows',
   keys: allKeys(3, 'RW', 'update'),
-  since: '2.6.0',
   summary: 'Sets values in several JSON documents, either all or none.',
   run({ db, args, work }, reply) {
     if (args.length % 3 !== 1) throw wrongArgumentCount('json.mset');
@@ -85,7 +84,6 @@ export const jsonMerge = jsonCommand({
   syntax: 'key path value',
   arity: -4,
   access: 'grows',
-  since: '2.6.0',
   summary: 'Applies a JSON Merge Patch to the values at a path.',
   run({ db, args, work }, reply) {
     if (args.length > 4) throw syntaxError;

@@ -8,7 +8,6 @@ export const jsonToggle = jsonCommand({
   syntax: 'key path',
   arity: 3,
   access: 'changes',
-  since: '2.0.0',
   summary: 'Negates the booleans at a path, and returns the results.',
   run(call, reply) {
     const path = pathOf(call);

@@ -38,6 +38,12 @@ describe('the work of a command in a script', () => {
     expect(unitsOf(`'sort', 'large', 'by', 'nosort', 'limit', 0, 1`)).toBeGreaterThan(20_000);
   });
 
+  it('includes the values that a JSON path visits', () => {
+    run('JSON.SET', 'document', '$', JSON.stringify(members));
+    expect(unitsOf(`'json.get', 'document', '$[5]'`)).toBeLessThan(1000);
+    expect(unitsOf(`'json.del', 'document', '$..none'`)).toBeGreaterThan(20_000);
+  });
+
   it('does not grow with values of which it touches only a part', () => {
     expect(unitsOf(`'sismember', 'large', 'member:5'`)).toBeLessThan(1000);
     expect(unitsOf(`'setbit', 'bits', 7000000, 1`)).toBeLessThan(1000);

@@ -2,8 +2,7 @@ import { Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import { CommandTable, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
-import { typeOf } from '@kiwi/keyspace';
-import type { Keyspace, ValueType } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { EnabledFeatures } from './enabled-features.ts';
@@ -34,8 +33,9 @@ import type { StoredScript } from './scripts/script-store.ts';
 import type { Publication } from './sessions/transaction.ts';
 import { Uploads } from './sessions/uploads.ts';
 import type { StoredUpload } from './sessions/uploads.ts';
+import { WaiterService } from './sessions/waiter-service.ts';
 import { Waiters } from './sessions/waiters.ts';
-import type { ReadyKey, StoredWaiter, Waiter } from './sessions/waiters.ts';
+import type { StoredWaiter, Waiter } from './sessions/waiters.ts';
 import { UserCommands } from './users/user-commands.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation, StoredWatch } from './sessions/watches.ts';
@@ -133,6 +133,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly #onExpired: (keys: number) => void;
   readonly #onEvicted: (keys: number) => void;
   readonly #remote = new RemoteBatches(this);
+  readonly #service: WaiterService;
   readonly #recorder: EffectRecorder;
   #isRecording = false;
   /** Receives the messages that transactions publish, except those of this node's clients. */
@@ -156,6 +157,7 @@ export class KiwiStateMachine implements StateMachine {
     this.features = new EnabledFeatures(options.keyspace);
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args).waitsFor);
+    this.#service = new WaiterService(options.keyspace, this.waiters, (one) => this.#runAgain(one));
     this.scripts = options.scripts ?? null;
     if (options.scripts !== undefined) {
       options.scripts.onPublished = (publication) => this.onPublished(publication);
@@ -427,35 +429,13 @@ export class KiwiStateMachine implements StateMachine {
    * each command or transaction.
    */
   serveWaiters(): void {
-    const { waiters } = this;
-    for (let ready = waiters.takeReady(); ready !== undefined; ready = waiters.takeReady()) {
-      let type = this.#typeAt(ready);
-      const wasThere = type !== null;
-      for (const waiter of waiters.waitingFor(ready)) {
-        const { waitsFor } = waiter;
-        if (waitsFor !== undefined && waitsFor.type !== type && waitsFor.orNothing !== true)
-          continue;
-        this.#runAgain(waiter);
-        type = this.#typeAt(ready);
-        // Nothing is left for the other waiting commands. If the deletion ends their wait, it has
-        // marked the key as ready again.
-        if (wasThere && type === null) break;
-      }
-    }
+    this.#service.serveReady();
   }
 
   #serveDueWaiters(): void {
     // A read of this node may have moved the clock, and all members must see the same keys.
     this.executor.continueEntry();
-    for (const waiter of this.waiters.timed.due(this.executor.nowMs)) {
-      this.#runAgain(waiter);
-      this.serveWaiters();
-    }
-  }
-
-  #typeAt({ db, key }: ReadyKey): ValueType | null {
-    const value = this.#keyspace.databases[db]?.peek(key);
-    return value === undefined ? null : typeOf(value);
+    this.#service.serveDue(this.executor.nowMs);
   }
 
   /** Begins the stream of effects with this id, or prolongs it. */

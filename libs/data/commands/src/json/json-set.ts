@@ -82,11 +82,10 @@ export const jsonMset = jsonCommand({
 export const jsonMerge = jsonCommand({
   name: 'json.merge',
   syntax: 'key path value',
-  arity: -4,
+  arity: 4,
   access: 'grows',
   summary: 'Applies a JSON Merge Patch to the values at a path.',
   run({ db, args, work }, reply) {
-    if (args.length > 4) throw syntaxError;
     const [, key, pathText, json] = args as [string, string, string, string];
     const root = rootForWrite(db, key);
     const patch = parseJson(json);

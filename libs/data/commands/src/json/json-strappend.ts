@@ -19,12 +19,14 @@ export const jsonStrappend = jsonCommand({
     if (args.length > 4) throw wrongArgumentCount('json.strappend');
     const path = args.length === 4 ? pathOf(call) : parsePath('.', work);
     const suffix = parseJson(args.at(-1) as string);
+    let bytes = 0;
     const lengths = updateMatches(call, path, {
       accepts: (value) => typeof value === 'string',
       unmatched: noString,
       change(value) {
         if (typeof suffix !== 'string') throw wrongValueType('string', suffix);
-        if (value.length + suffix.length > jsonBytesMax) throw jsonTooLarge();
+        bytes += value.length + suffix.length;
+        if (bytes > jsonBytesMax) throw jsonTooLarge();
         const longer = value + suffix;
         return [longer, lengthOf(longer, work)];
       },

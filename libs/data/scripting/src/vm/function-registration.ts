@@ -48,6 +48,10 @@ export class FunctionRegistration {
   readonly #register = (state: LuaStatePointer): number => this.#registerFunction(state);
   readonly functions: readonly HostFunction[] = [this.#register];
 
+  get isLoading(): boolean {
+    return this.#found !== null;
+  }
+
   /** Makes `redis` what a library sees while it is loaded: it cannot run commands. */
   startLoading(state: LuaStatePointer, found: NameMap<FunctionInfo>): void {
     const { machine } = this.#context;

@@ -26,6 +26,8 @@ describe('the second revision answers as Redis, and the first keeps its result',
     [`('abc'):find('b', 1/0)`, 'nil', '2'],
     [`('%x'):format(2^63 + 2^62)`, '8000000000000000', 'c000000000000000'],
     [`cjson.decode_invalid_numbers('off')`, 'true', 'false'],
+    [`server == redis`, "nonexistent global variable 'server'", 'true'],
+    [`os == os and os.clock() < 1`, "nonexistent global variable 'os'", 'true'],
     [`cjson.null`, 'userdata: 0', 'userdata: (nil)'],
   ])('%s', (expression, first, second) => {
     const source = `local value = ${expression} return tostring(value)`;
@@ -48,6 +50,20 @@ describe('the second revision answers as Redis, and the first keeps its result',
     expect(run(source, 1)).toContain(spent);
     expect(run(source, 2)).toBe(':180000\r\n');
   });
+});
+
+it('os.clock counts the work of a script, across its pauses', () => {
+  const source = `local last = 0
+    repeat local now = os.clock() assert(now >= last) last = now until now > 0.002
+    return tostring(last)`;
+  const vm = newVm();
+  const reply = new ReplyEncoder();
+  vm.run(vm.compile(source), { ...plainCall, budget: 1e6, pauseAfter: 5e4 }, reply);
+  let pauses = 0;
+  for (; vm.isPaused && pauses < 100; pauses++) vm.resume(reply);
+  expect(pauses).toBeGreaterThan(1);
+  expect(reply.take().toString()).toMatch(/\n0\.002\d*\r/);
+  expect(run(source, 2, 1e6, vm)).toBe(run(source, 2, 1e6));
 });
 
 describe.each([1, 2] as const)('revision %i', (revision) => {

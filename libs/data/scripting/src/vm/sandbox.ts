@@ -18,6 +18,7 @@ import type { WasmModule } from '../wasm/web-assembly.ts';
 import { answer } from './answers.ts';
 import { FunctionRegistration } from './function-registration.ts';
 import { protectGlobals, raiseUndefinedGlobal, removeForbiddenGlobals } from './globals.ts';
+import { LaterGlobals } from './later-globals.ts';
 import { functionsOf, installLibrary } from './lua-context.ts';
 import type { LuaContext, LuaLibrary } from './lua-context.ts';
 import { describeError } from './script-error.ts';
@@ -39,14 +40,22 @@ export class Sandbox implements LuaContext {
   isFirstRevision = true;
   heapBytesMax = firstHeapBytesMax;
   heldBytes = 0;
+  /** Whether the run sees the {@link LaterGlobals}. */
+  hasLaterGlobals = false;
+  /** The work of the run before its last pause. */
+  unitsBeforePause = 0;
   readonly budget = new WorkBudget(() => this.machine.hastenReport());
   readonly charge = this.budget.charge;
   readonly surcharge = this.budget.surcharge;
   readonly redis: RedisLibrary;
   readonly registration = new FunctionRegistration(this);
-  readonly onUndefined: HostFunction = (state) => raiseUndefinedGlobal(this.machine, state);
+  readonly onUndefined: HostFunction = (state) =>
+    this.hasLaterGlobals && this.#laterGlobals.push(state, this.registration.isLoading)
+      ? 1
+      : raiseUndefinedGlobal(this.machine, state);
   /** The memory before any script. It has the error handler on its stack. */
   readonly base: MemoryImage;
+  readonly #laterGlobals = new LaterGlobals(this, () => this.unitsBeforePause + this.budget.used);
   readonly #json = new JsonLibrary(this);
   readonly #math = new MathLibrary(this);
   readonly #string = new StringLibrary(this);
@@ -65,7 +74,7 @@ export class Sandbox implements LuaContext {
     const onError: HostFunction = (state) => describeError(this.machine, state);
     const functions = [
       ...[...libraries.flatMap(functionsOf), ...string.hidden, ...Object.values(globals)],
-      ...[...this.registration.functions, this.onUndefined, onError],
+      ...[...this.registration.functions, this.onUndefined, onError, this.#laterGlobals.clock],
     ];
     this.#newMachine = () => {
       this.budget.start(Infinity);
@@ -114,7 +123,7 @@ export class Sandbox implements LuaContext {
     this.#isDamaged = false;
     this.machine.restore(image);
     this.follow(revision);
-    this.heldBytes = 0;
+    this.heldBytes = this.unitsBeforePause = 0;
     this.#json.reset();
     this.#string.cache.reset();
     this.#math.seed(seed);
@@ -123,6 +132,7 @@ export class Sandbox implements LuaContext {
   /** Sets the rules for the rest of the run. */
   follow(revision: 1 | 2): void {
     this.isFirstRevision = this.budget.isFirstRevision = revision === 1;
+    this.hasLaterGlobals = revision === 2;
     this.heapBytesMax = revision === 1 ? firstHeapBytesMax : heapBytesMax;
     this.machine.allow(this.heapBytesMax);
   }

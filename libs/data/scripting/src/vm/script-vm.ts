@@ -135,13 +135,24 @@ export class ScriptVm {
 
   /**
    * Runs the code of a library, which registers its functions. The result is the same for all
-   * revisions, so that it does not matter when a node loaded it.
+   * revisions that accept the library, so that it does not matter when a node loaded it.
    *
    * @throws ScriptSyntaxError, or a FunctionLibraryError if the code fails
    */
-  loadLibrary(source: string): FunctionLibrary {
+  loadLibrary(source: string, revision: 1 | 2 = 2): FunctionLibrary {
+    try {
+      return this.#loadLibrary(source, false);
+    } catch (error) {
+      // Only a library that fails without the name `server` gets it. Others could notice it.
+      if (revision === 1 || !(error instanceof FunctionLibraryError)) throw error;
+      return this.#loadLibrary(source, true);
+    }
+  }
+
+  #loadLibrary(source: string, hasLaterGlobals: boolean): FunctionLibrary {
     const sandbox = this.#sandbox;
     sandbox.begin(sandbox.base, 1);
+    sandbox.hasLaterGlobals = hasLaterGlobals;
     this.#compile(source, libraryChunkName);
     const functions = new NameMap<FunctionInfo>();
     return this.#whileLoading(functions, () => {
@@ -275,7 +286,9 @@ export class ScriptVm {
     } finally {
       if (this.#paused === null) this.#sandbox.redis.connect(null);
     }
-    return this.#sandbox.budget.used;
+    const { used } = this.#sandbox.budget;
+    this.#sandbox.unitsBeforePause += used;
+    return used;
   }
 
   #writeResult(reply: ReplySink): void {

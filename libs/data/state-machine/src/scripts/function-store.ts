@@ -88,7 +88,7 @@ export class FunctionStore {
       const shown = request?.command === 'restore' ? name : `'${name}'`;
       throw new CommandError(`ERR Library ${shown} already exists`);
     }
-    const library = this.#run(code, isStrict);
+    const library = this.#run(code, isStrict, request?.rules);
     const others = this.libraries.filter((other) => other.name !== name);
     const names = new NameMap<string>();
     for (const one of library.functions.keys()) {
@@ -126,11 +126,11 @@ export class FunctionStore {
     }
   }
 
-  #run(code: string, isStrict: boolean): FunctionLibrary {
+  #run(code: string, isStrict: boolean, rules: Revision | undefined): FunctionLibrary {
     let library: FunctionLibrary;
     try {
       if (isStrict) this.#vm().checkLibrary(code);
-      library = this.#vm().loadLibrary(code);
+      library = this.#vm().loadLibrary(code, rules);
     } catch (error) {
       if (error instanceof ScriptSyntaxError) {
         throw new CommandError(`ERR Error compiling function: ${error.message}`);

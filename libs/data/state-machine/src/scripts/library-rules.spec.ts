@@ -24,6 +24,15 @@ describe('from the second revision on', () => {
     expect(store.find('Test', revision.second)?.name).toBe('Test');
   });
 
+  it("a library may use Valkey's name for redis, also when a checkpoint has it", () => {
+    const source = libraryOf('lua name=v', 'f').replace('redis.', 'server.');
+    expect(() => newStore().add(source, false, first)).toThrow("global variable 'server'");
+    expect(newStore().add(source, false, second)).toBe('v');
+    expect(newStore().add(source, false)).toBe('v');
+    const timed = libraryOf('lua name=t', 'f', 'local t = os.clock()');
+    expect(() => newStore().add(timed, false, second)).toThrow("global variable 'os'");
+  });
+
   it('the header is split like a command', () => {
     const quoted = libraryOf('lua name="q"', 'f');
     expect(() => newStore().add(quoted, false, first)).toThrow('Library names can only');

@@ -11,6 +11,7 @@ describe('a script needs no log entry', () => {
     `-- redis.call('SET', 'a', 1)\nlocal text = [[redis.call('SET')]] return redis.call('ttl', text)`,
     `--[==[ redis.call('SET', 'a', 1) ]] ]==] return redis.call('RANDOMKEY')`,
     `#!lua flags=no-writes\nlocal call = redis.call return call('SET', 'a', 1)`,
+    `return server.call('GET', KEYS[1])`,
     'return #KEYS',
   ])('if it can only read: %s', (source) => {
     expect(onlyReads(source, table)).toBe(true);
@@ -19,6 +20,7 @@ describe('a script needs no log entry', () => {
   it.each([
     `return redis.call('SET', KEYS[1], 1)`,
     `return redis.call('GETDEL', KEYS[1])`,
+    `return server.call('DEL', 'a')`,
     `return redis.call('nosuch')`,
     `return redis.call('GET' .. 'DEL', KEYS[1])`,
     `return redis.call(('GET'):gsub('GET', 'DEL'), KEYS[1])`,

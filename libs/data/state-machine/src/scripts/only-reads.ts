@@ -38,7 +38,7 @@ export function onlyReads(source: string, commands: CommandTable): boolean {
   const tokens = (code.match(token) ?? []).filter((one) => !ignored.test(one));
   return tokens.every((one, i) => {
     if (detours.has(one)) return false;
-    if (one !== 'redis') return true;
+    if (one !== 'redis' && one !== 'server') return true;
     const [dot, member = '', bracket, argument = '', next = ''] = tokens.slice(i + 1, i + 6);
     if (dot !== '.') return false;
     if (member !== 'call' && member !== 'pcall') return true;

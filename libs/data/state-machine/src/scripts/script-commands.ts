@@ -1,5 +1,6 @@
 import { CommandError, containerOf, helpLines } from '@kiwi/commands';
 import type { DataCommand, KeySpec } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { ScriptEngine, ScriptRequest } from './script-engine.ts';
 
 /** The keys of a call after its script and their number. `isUnknown` adds Redis's remark. */
@@ -46,6 +47,8 @@ const help = helpLines('SCRIPT', [
   '    Ends the running script, unless it has written.',
   'LOAD <script>',
   '    Stores a script for EVALSHA, on every node.',
+  'SHOW <sha1>',
+  '    Returns the source of a script in the cache.',
 ]);
 
 /** The commands that run and manage scripts. */
@@ -143,6 +146,22 @@ export function scriptCommands(engine: ScriptEngine): readonly DataCommand[] {
             for (const sha of args.slice(2)) {
               reply.integer(engine.store.find(sha.toLowerCase()) === undefined ? 0 : 1);
             }
+          },
+        },
+        {
+          ...subcommand,
+          name: 'script|show',
+          syntax: 'sha1',
+          arity: 3,
+          flags: ['noscript', 'stale'],
+          since: '8.0.0',
+          revision: revision.second,
+          summary: 'Returns the source of a script in the cache.',
+          complexity: 'O(1)',
+          handler: (_, args, reply) => {
+            const script = engine.store.find((args[2] as string).toLowerCase());
+            if (script === undefined) throw new CommandError('NOSCRIPT No matching script.');
+            reply.bulk(script.source);
           },
         },
         {

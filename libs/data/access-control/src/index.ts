@@ -6,6 +6,7 @@ export type { Denial } from './check/denial.ts';
 export { formatUserFile, parseUserFile, parseUserLines } from './file/user-file.ts';
 export type { ParsedUserFile } from './file/user-file.ts';
 export { withAllChannels } from './user/all-channels.ts';
+export { namesDatabases } from './user/databases.ts';
 export { hashPassword } from './user/password-hash.ts';
 export { rulesForTheLog } from './user/rules-for-the-log.ts';
 export type { CommandRuleCheck, Selector } from './user/selector.ts';

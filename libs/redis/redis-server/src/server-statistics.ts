@@ -22,7 +22,7 @@ export class ServerStatistics {
   readonly synchronizations = { full: 0, partial: 0, refused: 0 };
   authenticationFailures = 0;
   /** The number of denied commands, by the kind of missing permission. */
-  readonly accessDenials = { command: 0, key: 0, channel: 0 };
+  readonly accessDenials = { command: 0, key: 0, channel: 0, database: 0 };
   readonly eventLoop: EventLoopStatistics;
   /**
    * The command that is currently running for a client of this node. Error replies count as its
@@ -59,7 +59,7 @@ export class ServerStatistics {
     this.protocolErrors = 0;
     this.authenticationFailures = 0;
     Object.assign(this.synchronizations, { full: 0, partial: 0, refused: 0 });
-    Object.assign(this.accessDenials, { command: 0, key: 0, channel: 0 });
+    Object.assign(this.accessDenials, { command: 0, key: 0, channel: 0, database: 0 });
     this.errors.clear();
     this.eventLoop.reset();
   }

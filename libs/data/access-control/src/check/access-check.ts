@@ -4,10 +4,11 @@ import { keyAccess } from '../user/key-patterns.ts';
 import type { Selector } from '../user/selector.ts';
 import type { User } from '../user/user.ts';
 import { CommandPermissions } from './command-permissions.ts';
+import { deniedDatabase } from './database-use.ts';
 import type { Denial } from './denial.ts';
 
 /** If several selectors deny a call, the denial that comes last in this order is reported. */
-const order = ['command', 'key', 'channel'] as const;
+const order = ['database', 'command', 'key', 'channel'] as const;
 
 interface KeyUse {
   readonly key: string;
@@ -28,17 +29,21 @@ export class AccessCheck {
     this.#commands = commands;
   }
 
-  /** Why a user may not make this call, or null if it is allowed. */
-  denialOf(user: User, command: CommandInfo, args: readonly string[]): Denial | null {
+  /**
+   * Why a user may not make this call, or null if it is allowed.
+   * @param db the database in which the call runs
+   */
+  denialOf(user: User, command: CommandInfo, args: readonly string[], db = 0): Denial | null {
     if (user.isUnrestricted) return null;
-    let denial: Refusal = { reason: 'command', object: command.name, position: 0 };
+    let denial: Refusal | null = null;
     let keys: readonly KeyUse[] | null = null;
     for (const selector of user.selectors) {
-      if (!this.#permissionsOf(selector).allows(command, args)) continue;
-      keys ??= keysOf(command, args);
-      const found = deniedKey(selector, keys) ?? deniedChannel(selector, command, args);
+      const found =
+        this.#deniedCommand(selector, command, args, db) ??
+        deniedKey(selector, (keys ??= keysOf(command, args))) ??
+        deniedChannel(selector, command, args);
       if (found === null) return null;
-      if (isMoreRelevant(found, denial)) denial = found;
+      if (denial === null || isMoreRelevant(found, denial)) denial = found;
     }
     return denial;
   }
@@ -47,10 +52,10 @@ export class AccessCheck {
    * Why a user may not use the options of this call, as an error line. The patterns of SORT's
    * options BY and GET can refer to any key, so these options require access to all keys.
    */
-  optionDenialOf(user: User, command: CommandInfo, args: readonly string[]): string | null {
+  optionDenialOf(user: User, command: CommandInfo, args: readonly string[], db = 0): string | null {
     if (user.isUnrestricted || !/^sort(?:_ro)?$/.test(command.name)) return null;
     const option = patternOption(args);
-    if (option === null || this.#readsEveryKey(user, command, args)) return null;
+    if (option === null || this.#readsEveryKey(user, command, args, db)) return null;
     return `ERR ${option} option of SORT denied due to insufficient ACL permissions.`;
   }
 
@@ -66,12 +71,25 @@ export class AccessCheck {
     return user.selectors.some((selector) => this.#permissionsOf(selector).allows(command, []));
   }
 
-  #readsEveryKey(user: User, command: CommandInfo, args: readonly string[]): boolean {
+  /** Checks a call apart from its keys and channels. */
+  #deniedCommand(
+    selector: Selector,
+    command: CommandInfo,
+    args: readonly string[],
+    db: number,
+  ): Refusal | null {
+    const object = deniedDatabase(selector.databases, command, args, db);
+    if (object !== null) return { reason: 'database', object, position: 0 };
+    if (this.#permissionsOf(selector).allows(command, args)) return null;
+    return { reason: 'command', object: command.name, position: 0 };
+  }
+
+  #readsEveryKey(user: User, command: CommandInfo, args: readonly string[], db: number): boolean {
     const keys = keysOf(command, args);
     return user.selectors.some(
       (selector) =>
         selector.keys.allowsEvery(keyAccess.read) &&
-        this.#permissionsOf(selector).allows(command, args) &&
+        this.#deniedCommand(selector, command, args, db) === null &&
         deniedKey(selector, keys) === null,
     );
   }

@@ -21,6 +21,8 @@ export const categories = [
   'connection',
   'transaction',
   'scripting',
+  'json',
+  'bloom',
 ] as const;
 
 export function isCategory(name: string): boolean {

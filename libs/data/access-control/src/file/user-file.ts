@@ -62,12 +62,6 @@ export function formatUserFile(users: readonly User[]): string {
   return users.map((user) => `${user.describe()}\n`).join('');
 }
 
-/** Valkey writes `alldbs` into every selector. In Kiwi, every user has all databases. */
-function withoutAllDatabases(rule: string): string {
-  if (rule.startsWith('(')) return rule.replaceAll(/(?<=[( ])alldbs(?=[ )])/gi, '');
-  return rule.toLowerCase() === 'alldbs' ? '' : rule;
-}
-
 function parseUser(
   name: string,
   rules: readonly string[],
@@ -78,7 +72,7 @@ function parseUser(
   const found: string[] = [];
   let joined: readonly string[];
   try {
-    joined = joinSelectors(rules).map(withoutAllDatabases);
+    joined = joinSelectors(rules);
     if (hasAllChannels) joined = ['allchannels', ...withAllChannels(joined)];
   } catch {
     return { user, found: ['Unmatched parenthesis in selector definition.'] };

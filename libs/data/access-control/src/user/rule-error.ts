@@ -3,6 +3,7 @@ export type RuleFault =
   | 'unknown'
   | 'syntax'
   | 'hash'
+  | 'database'
   | 'firstArgument'
   | 'allKeys'
   | 'allChannels'
@@ -18,6 +19,7 @@ const texts: Readonly<Record<RuleFault, string>> = {
   unknown: 'Unknown command or category name in ACL',
   syntax: 'Syntax error',
   hash: 'The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters',
+  database: 'The provided database ID is out of range',
   firstArgument: 'Allowing first-arg of a subcommand is not supported',
   allKeys: pointless('patterns', 'allkeys', 'resetkeys'),
   allChannels: pointless('channels', 'allchannels', 'resetchannels'),
@@ -39,6 +41,6 @@ export class RuleError {
 
   /** Whether the same rule may be valid for a user with other rules. */
   get dependsOnUser(): boolean {
-    return !['unknown', 'syntax', 'hash', 'firstArgument'].includes(this.fault);
+    return !['unknown', 'syntax', 'hash', 'database', 'firstArgument'].includes(this.fault);
   }
 }

@@ -62,6 +62,11 @@ export class User {
     return new User(name, account, [first[0], ...more]);
   }
 
+  /** Whether some selector lacks a database. The first revision has no such users. */
+  get limitsDatabases(): boolean {
+    return this.selectors.some(({ databases }) => !databases.isAll);
+  }
+
   /** Whether the user can log in without a password. */
   get isOpen(): boolean {
     return this.account.isEnabled && this.account.needsNoPassword;

@@ -102,7 +102,9 @@ export class ScriptCommandsHost implements ScriptHost {
     const { user, access } = this.#options;
     const command = this.#resolve(args);
     if (command === undefined) return null;
-    return user === null || access.denialOf(user, command.info, args) === null;
+    return (
+      user === null || access.denialOf(user, command.info, args, this.#context.db.index) === null
+    );
   }
 
   log(level: number, text: string): void {
@@ -149,8 +151,9 @@ export class ScriptCommandsHost implements ScriptHost {
   #denialOf(command: CommandInfo, args: readonly string[]): string | null {
     const { user, access, onDenied } = this.#options;
     if (user === null) return null;
-    const denial = access.denialOf(user, command, args);
-    if (denial === null) return access.optionDenialOf(user, command, args);
+    const db = this.#context.db.index;
+    const denial = access.denialOf(user, command, args, db);
+    if (denial === null) return access.optionDenialOf(user, command, args, db);
     onDenied(denial);
     return `ERR ACL failure in script: ${denialText(denial, user, command)}`;
   }

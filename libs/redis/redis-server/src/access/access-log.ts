@@ -5,7 +5,7 @@ export type AccessContext = 'toplevel' | 'multi' | 'lua';
 
 /** A refused login or command. */
 export interface AccessDenial {
-  readonly reason: 'auth' | 'command' | 'key' | 'channel';
+  readonly reason: 'auth' | 'command' | 'key' | 'channel' | 'database';
   readonly context: AccessContext;
   readonly object: string;
   readonly userName: string;

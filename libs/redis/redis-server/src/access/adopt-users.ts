@@ -1,3 +1,4 @@
+import { User } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import type { Replica } from '@kiwi/replica';
 import { encodeCommand } from '@kiwi/resp-protocol';
@@ -9,7 +10,8 @@ export function adoptUsers(
   users: readonly StoredUser[],
   replaces: boolean,
 ): Promise<string | null> {
-  if (!replica.logFeatures.isSupported(replaces ? 'users' : 'secondRevision')) {
+  const isNewer = !replaces || users.some((user) => User.restore(user).limitsDatabases);
+  if (!replica.logFeatures.isSupported(isNewer ? 'secondRevision' : 'users')) {
     return Promise.resolve('ERR Some member runs an earlier release');
   }
   const { userCommands } = replica.stateMachine;

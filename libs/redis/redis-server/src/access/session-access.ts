@@ -89,15 +89,21 @@ export class SessionAccess {
   /** Why the user may not make this call, as an error line. Null if it is allowed. */
   refusalOf(command: RegisteredCommand, args: readonly string[]): string | null {
     const { check } = this.#session.context.access;
-    const denial = check.denialOf(this.#user, command.info, args);
-    if (denial === null) return check.optionDenialOf(this.#user, command.info, args);
+    const { transactions, db: selected } = this.#session;
+    const db = transactions.queued?.databaseAfter(selected) ?? selected;
+    const denial = check.denialOf(this.#user, command.info, args, db);
+    if (denial === null) return check.optionDenialOf(this.#user, command.info, args, db);
     this.#denied(denial);
     return `NOPERM ${denialText(denial, this.#user, command.info)}`;
   }
 
   /** The same for a call that was allowed when it was queued in a transaction. */
-  refusalInTransaction({ info }: RegisteredCommand, args: readonly string[]): string | null {
-    const denial = this.#session.context.access.check.denialOf(this.#user, info, args);
+  refusalInTransaction(
+    { info }: RegisteredCommand,
+    args: readonly string[],
+    db: number,
+  ): string | null {
+    const denial = this.#session.context.access.check.denialOf(this.#user, info, args, db);
     if (denial === null) return null;
     this.#denied(denial, true);
     return `NOPERM ${denialTextInTransaction(denial)}`;

@@ -10,6 +10,7 @@ const slots = 'the slots of a Kiwi cluster follow from cluster.shards (docs/shar
 const epochs = 'the epoch of a Kiwi cluster is the term of Raft, which only elections raise';
 const failover = 'use FAILOVER or RAFT.TRANSFER_LEADER to move leadership';
 const masters = 'the only master is the leader, which the members elect';
+const slotMoves = 'slots never move between the shards of a Kiwi cluster (docs/shards.md)';
 const storage = 'Raft stores the members in its log';
 
 /**
@@ -22,6 +23,17 @@ export const refusedCommands: Readonly<Record<string, string>> = {
   'module|unload': modules,
   migrate: migration,
   'restore-asking': migration,
+  hotkeys: 'Kiwi keeps no ranking of keys; OBJECT FREQ and MONITOR show which keys are used',
+  clusterscan: 'use SCAN, whose cursor is valid on every node',
+  trimslots: slotMoves,
+  'client|import-source': 'use REPLICAOF or kiwi import to bring data in (docs/migration.md)',
+  'cluster|cancelslotmigrations': slotMoves,
+  'cluster|flushslot': 'list the keys with CLUSTER GETKEYSINSLOT, and delete them with UNLINK',
+  'cluster|getslotmigrations': slotMoves,
+  'cluster|migrateslots': slotMoves,
+  'cluster|migration': slotMoves,
+  'cluster|slot-stats': 'Kiwi measures no load by slot; CLUSTER COUNTKEYSINSLOT counts its keys',
+  'cluster|syncslots': slotMoves,
   'cluster|addslots': slots,
   'cluster|addslotsrange': slots,
   'cluster|bumpepoch': epochs,

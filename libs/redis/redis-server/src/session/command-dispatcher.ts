@@ -183,7 +183,9 @@ export class CommandDispatcher {
       return notEveryMember;
     }
     if (!session.access.isFree && runsScript(command)) {
-      if (!context.replica.logFeatures.isSupported('users')) return notEveryMember;
+      // The entry names the user, or has its rules.
+      const needed = session.access.user.limitsDatabases ? 'secondRevision' : 'users';
+      if (!context.replica.logFeatures.isSupported(needed)) return notEveryMember;
     }
     if (context.replica.memory.isFull && (command.denyOom || session.transactions.isOpen)) {
       return outOfMemory;

@@ -122,7 +122,7 @@ export class SessionTransactions {
       return;
     }
     const steps = queue.steps(session.db, {
-      refuse: ({ command, args }) => this.#refusalInTransaction(command, args),
+      refuse: ({ command, args }, db) => this.#refusalInTransaction(command, args, db),
       logged: ({ command, args }) => loggedCallOf(session, command, args),
       run: ({ command, args }) => {
         this.isRunning = true;
@@ -229,9 +229,13 @@ export class SessionTransactions {
   }
 
   /** The user may have lost permissions since the command was queued. */
-  #refusalInTransaction(command: RegisteredCommand, args: readonly string[]): (() => void) | null {
+  #refusalInTransaction(
+    command: RegisteredCommand,
+    args: readonly string[],
+    db: number,
+  ): (() => void) | null {
     const { access, reply } = this.#session;
-    const line = access.isFree ? null : access.refusalInTransaction(command, args);
+    const line = access.isFree ? null : access.refusalInTransaction(command, args, db);
     return line === null ? null : () => reply.error(line);
   }
 

@@ -60,6 +60,8 @@ export class Session implements ReplicaClient, Caller {
   readOnly = false;
   noEvict = false;
   noTouch = false;
+  /** CLIENT CAPA REDIRECT sets it. Only the filters of CLIENT read it. */
+  followsRedirects = false;
   /** Whether it receives the commands of all clients. */
   isMonitor = false;
   replyMode: ReplyMode = 'on';

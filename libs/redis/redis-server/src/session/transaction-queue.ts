@@ -22,7 +22,7 @@ export interface QueuedCommandRunner {
    * Returns a function that writes an error instead of the reply if the command may no longer run,
    * else null.
    */
-  refuse(queued: QueuedCommand): (() => void) | null;
+  refuse(queued: QueuedCommand, db: number): (() => void) | null;
   /** Returns the form in which the command enters the log; see `loggedCallOf`. */
   logged(queued: QueuedCommand): LoggedCall | null;
   /** Runs a connection command. */
@@ -37,6 +37,8 @@ export class TransactionQueue {
   readonly #bytesMax: number;
   #bytes = 0;
   #memoryBytes = 0;
+  /** The database of the last valid SELECT, or null without one. */
+  #selected: number | null = null;
 
   /** @param bytesMax limit for all commands, if lower than the general one */
   constructor(bytesMax: number) {
@@ -65,6 +67,9 @@ export class TransactionQueue {
 
   add(queued: QueuedCommand): void {
     this.commands.push(queued);
+    if (queued.command.info.name === 'select') {
+      this.#selected = selectedDatabase(queued.args[1]) ?? this.#selected;
+    }
     this.#bytes += bytesOf(queued);
     this.#memoryBytes += queuedHeapBytes(queued);
   }
@@ -76,9 +81,7 @@ export class TransactionQueue {
 
   /** The selected database after the transaction, if `db` is selected before it. */
   databaseAfter(db: number): number {
-    return this.commands
-      .filter(({ command }) => command.info.name === 'select')
-      .reduce((current, { args }) => selectedDatabase(args[1], current), db);
+    return this.#selected ?? db;
   }
 
   /**
@@ -88,7 +91,7 @@ export class TransactionQueue {
     let current = db;
     return this.commands.map((queued) => {
       const { command, args, frame } = queued;
-      const refusal = refuse(queued);
+      const refusal = refuse(queued, current);
       if (refusal !== null) return { action: refusal };
       const call = logged(queued);
       if (call !== null) {
@@ -97,7 +100,7 @@ export class TransactionQueue {
       if (command.data !== null) {
         return { command: command.data, args, db: current, isLogged: command.write, frame };
       }
-      if (command.info.name === 'select') current = selectedDatabase(args[1], current);
+      if (command.info.name === 'select') current = selectedDatabase(args[1]) ?? current;
       const action = () => run(queued);
       const publication = publicationOf(queued);
       if (publication === null) return { action };
@@ -123,7 +126,7 @@ function publicationOf({ command, args }: QueuedCommand): Publication | null {
   return { isSharded, channel: args[1] ?? '', message: args[2] ?? '' };
 }
 
-/** The database after SELECT. An invalid argument leaves it unchanged. */
-function selectedDatabase(text: string | undefined, current: number): number {
-  return text !== undefined && /^(?:\d|1[0-5])$/.test(text) ? Number(text) : current;
+/** The database that SELECT chooses. Null for an invalid argument. */
+function selectedDatabase(text: string | undefined): number | null {
+  return text !== undefined && /^(?:\d|1[0-5])$/.test(text) ? Number(text) : null;
 }

@@ -1,3 +1,4 @@
+import { CommandError } from '@kiwi/commands';
 /** Common properties of the ACL subcommands that every user may run. */
 export const forAll = {
   group: 'server',
@@ -17,3 +18,7 @@ export const forAdmins = {
 
 /** The tips of subcommands that change something on every node. */
 export const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] as const;
+
+export const databasesTooEarly = new CommandError(
+  'ERR Rules about databases need every member of the cluster to run this release of Kiwi',
+);

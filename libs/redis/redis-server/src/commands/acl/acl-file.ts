@@ -3,7 +3,7 @@ import { CommandError } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { readUserFile } from '../../access/read-users.ts';
 import type { SessionCommand } from '../session-command.ts';
-import { allNodes, forAdmins } from './acl-command.ts';
+import { allNodes, databasesTooEarly, forAdmins } from './acl-command.ts';
 
 const noFile = new CommandError(
   'ERR This Redis instance is not configured to use an ACL file. You may want to specify users ' +
@@ -26,16 +26,19 @@ export const aclLoad: SessionCommand = {
       context.access.checkRule,
     );
     if (faults.length > 0) return null;
+    const isNewer = users.some((user) => user.limitsDatabases);
+    if (isNewer && !context.replica.logFeatures.isSupported('secondRevision')) return null;
     context.access.configured.fileHas(users);
     const stored = JSON.stringify(users.map((user) => user.store()));
     const call = ['ACL', 'REPLACE', stored];
     const { replaceUsers } = context.replica.stateMachine.userCommands;
     return { command: replaceUsers, args: call, frame: encodeCommand(call) };
   },
-  /** Reports the faults of the file. */
+  /** Reports the faults of the file, or that some member could not apply it. */
   run({ context }) {
     if (context.userFile === null) throw noFile;
     const { faults } = readUserFile(context.userFile, context.settings, context.access.checkRule);
+    if (faults.length === 0) throw databasesTooEarly;
     throw new CommandError(
       `ERR ${faults.join('')}WARNING: ACL errors detected, no change to the previously active ACL rules was performed`,
     );

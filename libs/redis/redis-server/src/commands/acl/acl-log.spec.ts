@@ -49,7 +49,8 @@ describeBesideRedis('ACL LOG, compared with redis-server', (ports) => {
     await Promise.all([admin, clients.a, clients.b].map((client) => client.close()));
     return {
       newest: newest.length,
-      denied: info.split('\r\n').filter((line) => line.startsWith('acl_')),
+      // Only Valkey counts denied databases.
+      denied: info.split('\r\n').filter((line) => /^acl_(?!access_denied_db)/.test(line)),
       entries: entries.map((entry) => {
         const fields = Object.fromEntries(
           entry.flatMap((name, i) => (i % 2 === 0 ? [[String(name), entry[i + 1]]] : [])),

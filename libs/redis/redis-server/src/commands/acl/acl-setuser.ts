@@ -1,8 +1,8 @@
-import { rulesForTheLog, withAllChannels } from '@kiwi/access-control';
+import { namesDatabases, rulesForTheLog, withAllChannels } from '@kiwi/access-control';
 import { CommandError } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { SessionCommand } from '../session-command.ts';
-import { allNodes, forAdmins } from './acl-command.ts';
+import { allNodes, databasesTooEarly, forAdmins } from './acl-command.ts';
 
 export const aclSetUser: SessionCommand = {
   ...forAdmins,
@@ -21,8 +21,10 @@ export const aclSetUser: SessionCommand = {
     const [, , name = '', ...rules] = args;
     const logged = rulesForTheLog(name, rules, context.access.checkRule);
     if (logged === null) return null;
-    if (context.settings.aclPubsubDefault === 'allchannels') {
-      if (!context.replica.logFeatures.isSupported('secondRevision')) return null;
+    const hasAllChannels = context.settings.aclPubsubDefault === 'allchannels';
+    const isNewer = hasAllChannels || namesDatabases(logged);
+    if (isNewer && !context.replica.logFeatures.isSupported('secondRevision')) return null;
+    if (hasAllChannels) {
       return {
         command: context.replica.stateMachine.userCommands.setListener,
         args: ['ACL', 'SETUSER', name, ...withAllChannels(rules)],
@@ -36,6 +38,7 @@ export const aclSetUser: SessionCommand = {
   /** Runs only if a rule is invalid for every user, or if some member could not apply it. */
   run({ context }, [, , name = '', ...rules]) {
     context.replica.stateMachine.users.changed(name, rules, context.access.checkRule);
+    if (context.settings.aclPubsubDefault !== 'allchannels') throw databasesTooEarly;
     throw new CommandError(
       'ERR acl-pubsub-default allchannels needs every member of the cluster to run this release of Kiwi',
     );

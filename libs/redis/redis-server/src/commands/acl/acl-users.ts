@@ -66,7 +66,7 @@ export const aclDryRun: SessionCommand = {
   arity: -4,
   since: '7.0.0',
   summary: 'Checks whether a user may run a command, without running it.',
-  run({ reply, context }, args) {
+  run({ reply, context, db }, args) {
     const { access, commands } = context;
     const [, , name = '', ...call] = args;
     const user = access.find(name);
@@ -74,7 +74,7 @@ export const aclDryRun: SessionCommand = {
     const command = commands.table.resolve(call);
     if (command === undefined) throw new CommandError(`ERR Command '${call[0]}' not found`);
     if (!checkArity(command, call.length)) throw new CommandError(wrongArity(command));
-    const denial = access.check.denialOf(user, command, call);
+    const denial = access.check.denialOf(user, command, call, db);
     if (denial === null) reply.ok();
     else reply.bulk(detailedDenialText(denial, user, command));
   },
@@ -82,28 +82,37 @@ export const aclDryRun: SessionCommand = {
 
 function writeUser(user: User, reply: ReplySink): void {
   const [first, ...more] = user.selectors;
-  reply.map(6);
+  // Other users keep the shape that clients of Redis expect.
+  const { limitsDatabases } = user;
+  reply.map(limitsDatabases ? 7 : 6);
   reply.bulk('flags');
   reply.set(user.flags.length);
   for (const flag of user.flags) reply.bulk(flag);
   reply.bulk('passwords');
   writeTexts(user.account.passwords, reply);
-  writeSelector(first, reply);
+  writeSelector(first, limitsDatabases, reply);
   reply.bulk('selectors');
   reply.array(more.length);
   for (const selector of more) {
-    reply.map(3);
-    writeSelector(selector, reply);
+    reply.map(limitsDatabases ? 4 : 3);
+    writeSelector(selector, limitsDatabases, reply);
   }
 }
 
-function writeSelector({ commands, keys, channels }: Selector, reply: ReplySink): void {
+function writeSelector(
+  { commands, keys, channels, databases }: Selector,
+  showsDatabases: boolean,
+  reply: ReplySink,
+): void {
   reply.bulk('commands');
   reply.bulk(commands.describe());
   reply.bulk('keys');
   reply.bulk(keys.describe().join(' '));
   reply.bulk('channels');
   reply.bulk(channels.describe().join(' '));
+  if (!showsDatabases) return;
+  reply.bulk('databases');
+  reply.bulk(databases.isNone ? '' : databases.describe());
 }
 
 function writeTexts(texts: readonly string[], reply: ReplySink): void {

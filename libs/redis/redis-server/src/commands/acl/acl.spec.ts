@@ -248,7 +248,6 @@ compareWithRedis('Users', {
     1: ACL DELUSER a
     1: PING`,
   'other subcommands': `
-    1: ACL CAT
     1: ACL CAT nothing
     1: ACL CAT a b
     1: ACL WHOAMI x

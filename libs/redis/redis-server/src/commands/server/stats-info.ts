@@ -42,6 +42,7 @@ export function statsFields(context: ServerContext): InfoFields {
     ['acl_access_denied_cmd', statistics.accessDenials.command],
     ['acl_access_denied_key', statistics.accessDenials.key],
     ['acl_access_denied_channel', statistics.accessDenials.channel],
+    ['acl_access_denied_db', statistics.accessDenials.database],
     ['kiwi_batches', replica.statistics.batches],
     ['kiwi_batched_operations', replica.statistics.batchedOperations],
   ];

@@ -92,7 +92,7 @@ export const sessionCases: readonly Script[] = [
     ACL GENPASS x
     ACL GENPASS 4097
     ACL NOSUCH
-    MODULE LIST
+    MODULE LIST x
     MODULE NOSUCH
     CLIENT PAUSE x
     CLIENT PAUSE -1

@@ -37,13 +37,21 @@ export function writeCommandList(
   for (const name of names) reply.bulk(name);
 }
 
+/** The modules of Redis whose commands are built in, with the beginning of their names. */
+const modulePrefixes: ReadonlyMap<string, string> = new Map([
+  ['ReJSON', 'json.'],
+  ['bf', 'bf.'],
+]);
+
 function commandFilter(filter: readonly string[]): (command: CommandInfo) => boolean {
   if (filter.length === 0) return () => true;
   const [filterBy = '', kind = '', value = ''] = filter;
   if (filter.length !== 3 || filterBy.toUpperCase() !== 'FILTERBY') throw syntaxError;
   switch (kind.toUpperCase()) {
-    case 'MODULE':
-      return () => false;
+    case 'MODULE': {
+      const prefix = modulePrefixes.get(value);
+      return (command) => prefix !== undefined && command.name.startsWith(prefix);
+    }
     case 'ACLCAT':
       return (command) => command.categories.includes(value.toLowerCase());
     case 'PATTERN':

@@ -21,6 +21,7 @@ import { publish, shardPublish } from './pubsub/publish.ts';
 import { pubsub } from './pubsub/pubsub.ts';
 import { subscribeCommands } from './pubsub/subscribe.ts';
 import { command } from './server/command.ts';
+import { commandlog } from './server/commandlog.ts';
 import { config } from './server/config.ts';
 import { failover } from './server/failover.ts';
 import { info } from './server/info.ts';
@@ -44,6 +45,7 @@ export const sessionCommands: readonly SessionCommand[] = [
   client,
   cluster,
   command,
+  commandlog,
   config,
   debug,
   echo,

@@ -45,9 +45,16 @@ export function compareWithRedis(
   });
 }
 
+/** Empties the list of modules in replies of HELLO, because the compared Redis has none. */
+export function withoutModules(lines: readonly string[]): string[] {
+  const modules = /^modules\n\*2\n(?:[^]*?\nargs\n\*0\n){2}/gm;
+  return lines.join('\n').replaceAll(modules, 'modules\n*0\n').split('\n');
+}
+
 /** The replies of HELLO and of a first CLIENT ID differ. */
 function withoutIds(lines: readonly string[]): readonly string[] {
-  const modules = lines.indexOf('modules');
-  const rest = modules < 0 ? lines : lines.slice(modules + 2);
+  const plain = withoutModules(lines);
+  const modules = plain.indexOf('modules');
+  const rest = modules < 0 ? plain : plain.slice(modules + 2);
   return /^:\d+$/.test(rest[0] ?? '') ? rest.slice(1) : rest;
 }

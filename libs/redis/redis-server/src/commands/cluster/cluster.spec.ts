@@ -118,18 +118,20 @@ describe('the replies to cluster clients', () => {
     ['SLAVEOF host3 port', /^ERR Invalid master port$/],
     ['migrate h 1 k 0 1', /^ERR MIGRATE is not supported: /],
     ['MODULE LOAD x', /^ERR MODULE LOAD is not supported: /],
+    ['HOTKEYS GET', /^ERR HOTKEYS is not supported: /],
+    ['CLUSTER SLOT-STATS x', /^ERR CLUSTER SLOT-STATS is not supported: /],
+    ['FT._LIST', /^ERR unknown command 'FT._LIST': Kiwi lacks search indexes$/],
     ['constructor x', /^ERR unknown command 'constructor'/],
     ['CLUSTER constructor', /^ERR unknown subcommand 'constructor'\. Try CLUSTER HELP\.$/],
   ])('answers %s with what there is instead', async (command, expected) => {
     expect(await ask(...command.split(' '))).toMatch(expected);
   });
 
-  it('describe role, users and modules', async () => {
+  it('describe role and users', async () => {
     expect(await ask('ROLE')).toEqual(['master', expect.any(Number), [['host2', '7002', '41']]]);
     expect(await ask('ACL', 'WHOAMI')).toBe('default');
     expect(await ask('ACL', 'CAT')).toEqual(expect.arrayContaining(['dangerous', 'string']));
     expect(await ask('ACL', 'CAT', 'dangerous')).toEqual(expect.arrayContaining(['keys', 'info']));
-    expect(await ask('MODULE', 'LIST')).toEqual([]);
     expect(String(await ask('LOLWUT'))).toMatch(/\nKiwi ver\. 0\.0\.0\n$/);
     expect(await ask('FAILOVER', 'ABORT')).toBe('ERR No failover in progress.');
     expect(await ask('FAILOVER', 'TO', 'nowhere', '1')).toBe(

@@ -40,7 +40,7 @@ export function clientLine(session: Session): string {
 }
 
 /** Redis's letters in Redis's order. */
-function clientFlags(session: Session): string {
+export function clientFlags(session: Session): string {
   const letters: readonly (readonly [string, boolean])[] = [
     ['O', session.isMonitor],
     ['S', session.isReplica],

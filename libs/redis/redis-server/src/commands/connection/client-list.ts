@@ -1,15 +1,17 @@
+import { CommandError } from '@kiwi/commands';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { forAdmins, perConnection } from './client-command.ts';
+import { isFilterName, matchingClients, newerFilters } from './client-filters.ts';
 import { clientLine } from './client-line.ts';
-import { isClientType, isOfType } from './client-type.ts';
 
 export const clientList: SessionCommand = {
   ...forAdmins,
   name: 'client|list',
   syntax:
     '[TYPE client-type(NORMAL | MASTER | REPLICA | PUBSUB)@5.0.0] [ID ' +
-    'client-id:integer...@6.2.0]',
+    'client-id:integer...@6.2.0] [USER username@8.1.0] [ADDR addr@8.1.0] [LADDR laddr@8.1.0] ' +
+    `[SKIPME skipme(YES | NO)@8.1.0] [MAXAGE maxage:integer@8.1.0] ${newerFilters.join(' ')}`,
   history: [
     ['2.8.12', 'Shows id.'],
     ['5.0.0', 'Accepts TYPE.'],
@@ -24,28 +26,16 @@ export const clientList: SessionCommand = {
   complexity: perConnection,
   tips: ['nondeterministic_output'],
   run(session, args) {
-    const chosen = chooseClients(session, args);
-    if (typeof chosen === 'string') session.reply.error(chosen);
-    else session.reply.verbatim('txt', chosen.map((one) => `${clientLine(one)}\n`).join(''));
+    const lines = chooseClients(session, args.slice(2)).map((one) => `${clientLine(one)}\n`);
+    session.reply.verbatim('txt', lines.join(''));
   },
 };
 
-/** The clients selected by the arguments of CLIENT LIST, or an error line. */
-function chooseClients(session: Session, args: readonly string[]): Session[] | string {
-  const all = session.context.sessions;
-  if (args.length === 2) return [...all];
-  const option = (args[2] as string).toUpperCase();
-  if (option === 'TYPE' && args.length === 4) {
-    const type = args[3] as string;
-    if (!isClientType(type)) return `ERR Unknown client type '${type}'`;
-    return [...all].filter((one) => isOfType(one, type));
-  }
-  if (option === 'ID' && args.length > 3) {
-    const ids = args.slice(3);
-    if (!ids.every((one) => /^\d{1,15}$/.test(one))) {
-      return 'ERR Invalid client ID';
-    }
-    return ids.flatMap((one) => all.get(Number(one)) ?? []);
-  }
-  return 'ERR syntax error';
+/** With nothing but ids, Redis keeps their order and has an error of its own. */
+function chooseClients(session: Session, words: readonly string[]): Session[] {
+  const [option = '', ...ids] = words;
+  const isOnlyIds = option.toUpperCase() === 'ID' && ids.length > 0 && !ids.some(isFilterName);
+  if (!isOnlyIds) return matchingClients(session, words);
+  if (!ids.every((id) => /^\d{1,15}$/.test(id))) throw new CommandError('ERR Invalid client ID');
+  return ids.flatMap((id) => session.context.sessions.get(Number(id)) ?? []);
 }

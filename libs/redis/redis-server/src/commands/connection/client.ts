@@ -1,3 +1,4 @@
+import { revision } from '@kiwi/keyspace';
 import { helpCommand } from '../help-command.ts';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
@@ -77,6 +78,22 @@ const setInfo: SessionCommand = {
   },
 };
 
+/** Any node serves a client of a single server, so Kiwi never sends Valkey's -REDIRECT. */
+const capa: SessionCommand = {
+  ...forAll,
+  name: 'client|capa',
+  syntax: 'capability...',
+  arity: -3,
+  flags: [...forAll.flags, 'allow_busy'],
+  since: '8.0.0',
+  revision: revision.second,
+  summary: 'Records what the client can handle, and ignores unknown capabilities.',
+  run(session, args) {
+    session.followsRedirects ||= args.some((word) => word.toLowerCase() === 'redirect');
+    session.reply.ok();
+  },
+};
+
 const info: SessionCommand = {
   ...forAll,
   name: 'client|info',
@@ -136,6 +153,8 @@ const help = helpCommand(
   [
     'CACHING (YES|NO)',
     '    Decide whether the keys of the next command are tracked.',
+    'CAPA <capability> [<capability> ...]',
+    '    Record what this client can handle.',
     'GETNAME',
     '    Return the name of this connection.',
     'GETREDIR',
@@ -146,10 +165,12 @@ const help = helpCommand(
     '    Describe this connection.',
     'KILL <ip:port>',
     '    Close the connection from that address.',
-    'KILL <option> <value> [<option> <value> [...]]',
-    '    Close connections. Options are: ID, ADDR, LADDR, TYPE (normal|pubsub), USER, MAXAGE <seconds>, SKIPME (yes|no).',
-    'LIST [TYPE (normal|pubsub)] [ID <id> [...]]',
-    '    Describe connections of this node.',
+    'KILL <filter> <value> [<filter> <value> ...]',
+    '    Close the connections that match all filters: MAXAGE <seconds>, IDLE <seconds>,',
+    '    SKIPME (YES|NO), and with or without NOT-: ID, TYPE, USER, ADDR, LADDR, IP, NAME,',
+    '    FLAGS, LIB-NAME, LIB-VER, DB, CAPA.',
+    'LIST [<filter> <value> ...]',
+    '    Describe connections of this node. The filters are those of KILL.',
     'NO-EVICT (ON|OFF)',
     '    Protect this connection from being closed to free memory.',
     'NO-TOUCH (ON|OFF)',
@@ -189,6 +210,7 @@ export const client: SessionCommand = {
     getName,
     setName,
     setInfo,
+    capa,
     info,
     clientList,
     clientKill,

@@ -1,4 +1,4 @@
-import { compareWithRedis } from '../../testing/compared-scripts.ts';
+import { compareWithRedis, withoutModules } from '../../testing/compared-scripts.ts';
 
 /** `transcript` explains the notation. */
 const scripts: Readonly<Record<string, string>> = {
@@ -120,7 +120,7 @@ compareWithRedis('several connections', scripts, withoutTimes);
 
 /** Times and ports in MONITOR lines differ, and so does the server information of HELLO. */
 function withoutTimes(lines: readonly string[]): string[] {
-  return lines
+  return withoutModules(lines)
     .join('\n')
     .replaceAll(/^\+\d+\.\d{6} \[(\d+) 127\.0\.0\.1:\d+\]/gm, '+time [$1 address]')
     .replaceAll(/^\$\d\n\d\.\d+\.\d+$/gm, 'version')

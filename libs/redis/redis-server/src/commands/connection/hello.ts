@@ -1,5 +1,6 @@
-import { redisVersion } from '../../compatibility.ts';
+import { announcementOf } from '../../compatibility.ts';
 import type { Session } from '../../session/session.ts';
+import { writeModules } from '../server/module.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { logIn } from './log-in.ts';
 import { refusalOfClientName } from './client-name.ts';
@@ -87,7 +88,7 @@ function describe(session: Session): void {
   reply.bulk('server');
   reply.bulk('redis');
   reply.bulk('version');
-  reply.bulk(redisVersion);
+  reply.bulk(announcementOf(context.replica).version);
   reply.bulk('proto');
   reply.integer(reply.protocol);
   reply.bulk('id');
@@ -97,5 +98,5 @@ function describe(session: Session): void {
   reply.bulk('role');
   reply.bulk(clusterMode && !context.replica.isLeader ? 'replica' : 'master');
   reply.bulk('modules');
-  reply.array(0);
+  writeModules(session);
 }

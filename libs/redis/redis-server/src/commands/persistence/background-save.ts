@@ -10,14 +10,16 @@ import { persistenceCommand } from './persistence-command.ts';
 export const backgroundSave: SessionCommand = {
   ...persistenceCommand,
   name: 'bgsave',
-  syntax: '[SCHEDULE@3.2.2]',
+  syntax: '[SCHEDULE@3.2.2] [CANCEL@8.1.0]',
   history: [['3.2.2', 'Accepts SCHEDULE.']],
   arity: -1,
   summary: 'Starts a checkpoint. With SCHEDULE, it starts after one that is in progress.',
   complexity: 'O(1)',
   run(session, args) {
     const schedule = args[1]?.toLowerCase() === 'schedule';
-    if (args.length > 2 || (args.length === 2 && !schedule)) {
+    if (args.length === 2 && args[1]?.toLowerCase() === 'cancel') {
+      session.reply.error(refusalToCancel(session));
+    } else if (args.length > 2 || (args.length === 2 && !schedule)) {
       session.reply.error('ERR syntax error');
     } else if (session.context.persistence.savingSinceMs === null) {
       saveInBackground(session);
@@ -46,6 +48,12 @@ export const rewriteAppendOnlyFile: SessionCommand = {
     );
   },
 };
+
+function refusalToCancel({ context }: Session): string {
+  return context.persistence.savingSinceMs === null
+    ? 'ERR Background saving is currently not in progress or scheduled'
+    : 'ERR A checkpoint cannot be cancelled: it keeps the log short, and clients are served meanwhile. INFO persistence shows when it has ended';
+}
 
 function saveInBackground({ context }: Session): void {
   context.persistence.save().catch((error: unknown) => {

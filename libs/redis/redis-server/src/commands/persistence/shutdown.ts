@@ -1,18 +1,21 @@
 import { CommandError } from '@kiwi/commands';
+import type { ServerContext } from '../../session/server-context.ts';
 import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { persistenceCommand } from './persistence-command.ts';
 
-type Word = 'save' | 'nosave' | 'now' | 'force' | 'abort';
+const knownWords = ['save', 'nosave', 'now', 'force', 'abort', 'safe', 'failover'] as const;
+type Word = (typeof knownWords)[number];
 
 /**
  * NOW is accepted and ignored. A shutdown never waits for replicas, because acknowledged writes are
- * already on a majority of the disks.
+ * already on a majority of the disks. FAILOVER changes nothing either: a leader always hands over.
  */
 export const shutdown: SessionCommand = {
   ...persistenceCommand,
   name: 'shutdown',
-  syntax: '[save-selector(NOSAVE | SAVE)] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0]',
+  syntax:
+    '[save-selector(NOSAVE | SAVE)] [NOW@7.0.0] [FORCE@7.0.0] [ABORT@7.0.0] [SAFE@9.0.0] [FAILOVER@9.0.0]',
   history: [['7.0.0', 'Accepts NOW, FORCE and ABORT.']],
   arity: -1,
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy'],
@@ -26,10 +29,8 @@ export const shutdown: SessionCommand = {
   },
 };
 
-const knownWords: ReadonlySet<string> = new Set(['save', 'nosave', 'now', 'force', 'abort']);
-
 function isWord(text: string): text is Word {
-  return knownWords.has(text);
+  return (knownWords as readonly string[]).includes(text);
 }
 
 function parseWords(args: readonly string[]): ReadonlySet<Word> {
@@ -51,12 +52,30 @@ function abort({ context, reply }: Session): void {
   else reply.error('ERR No shutdown in progress.');
 }
 
+/** Refuses to stop a node that the other members need for their majority. */
+function checkSafety({ node, shards }: ServerContext): void {
+  if (shards !== null) {
+    throw new CommandError(
+      'ERR SHUTDOWN SAFE is not supported with shards, because a process knows only its own shard: check kiwi status, then send SHUTDOWN',
+    );
+  }
+  const voters = node.members.filter(({ role }) => role === 'voter');
+  const others = voters.filter(({ id }) => id !== node.nodeId);
+  const isNeeded = node.members.length > 1 && others.length < voters.length;
+  if (isNeeded && others.filter(({ reachable }) => reachable).length <= voters.length / 2) {
+    throw new CommandError(
+      'ERR The cluster would have no majority without this node. SHUTDOWN without SAFE stops it anyway',
+    );
+  }
+}
+
 function stop(session: Session, words: ReadonlySet<Word>): void {
   const { context } = session;
   if (!context.shutdown.possible) {
     session.reply.error('ERR This server cannot be stopped by a command');
     return;
   }
+  if (words.has('safe') && !words.has('force')) checkSafety(context);
   context.logger.info('shutdown_requested', { client: session.address, options: [...words] });
   // While loading, all data is still in the files.
   const save = !words.has('nosave') && context.persistence.loading === null;

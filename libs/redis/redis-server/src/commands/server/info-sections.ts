@@ -5,7 +5,7 @@ import { commandStatistics, errorStatistics, latencyStatistics } from './command
 import { memoryFields } from '../memory/memory-info.ts';
 import { persistenceFields } from './persistence-info.ts';
 import { replicationFields } from './replication-info.ts';
-import { cpuFields, redisMode, serverFields } from './server-info.ts';
+import { cpuFields, moduleFields, redisMode, serverFields } from './server-info.ts';
 import { statsFields } from './stats-info.ts';
 
 export type InfoFields = readonly (readonly [string, string | number])[];
@@ -93,7 +93,7 @@ export const infoSections: readonly InfoSection[] = [
   { name: 'replication', title: 'Replication', byDefault: true, fields: replicationFields },
   { name: 'raft', title: 'Raft', byDefault: true, fields: raft },
   { name: 'cpu', title: 'CPU', byDefault: true, fields: cpuFields },
-  { name: 'modules', title: 'Modules', byDefault: true, fields: () => [] },
+  { name: 'modules', title: 'Modules', byDefault: true, fields: moduleFields },
   { name: 'commandstats', title: 'Commandstats', byDefault: false, fields: commandStatistics },
   { name: 'errorstats', title: 'Errorstats', byDefault: true, fields: errorStatistics },
   { name: 'latencystats', title: 'Latencystats', byDefault: false, fields: latencyStatistics },

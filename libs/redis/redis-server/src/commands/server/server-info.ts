@@ -1,4 +1,4 @@
-import { redisVersion } from '../../compatibility.ts';
+import { announcementOf } from '../../compatibility.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from './info-sections.ts';
 
@@ -7,7 +7,7 @@ export function serverFields(context: ServerContext): InfoFields {
   const { settings, node, process } = context;
   const uptimeS = Math.floor((context.wallClock() - context.startedMs) / 1000);
   return [
-    ['redis_version', redisVersion],
+    ['redis_version', announcementOf(context.replica).version],
     // Redis shows these values when it was not built from its repository.
     ['redis_git_sha1', '00000000'],
     ['redis_git_dirty', 0],
@@ -28,6 +28,14 @@ export function serverFields(context: ServerContext): InfoFields {
     ['config_file', settings.configFile],
     ['io_threads_active', 0],
   ];
+}
+
+/** Returns the fields of INFO modules. */
+export function moduleFields({ replica }: ServerContext): InfoFields {
+  return announcementOf(replica).modules.map(({ name, version }) => [
+    'module',
+    `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
+  ]);
 }
 
 /** In mode `proxy`, every node behaves like a standalone server. */

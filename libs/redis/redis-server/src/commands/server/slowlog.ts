@@ -11,7 +11,7 @@ const common = {
 
 const shownDefault = 10;
 
-const get: SessionCommand = {
+export const slowlogGet: SessionCommand = {
   ...common,
   name: 'slowlog|get',
   syntax: '[count:integer]',
@@ -48,7 +48,7 @@ const get: SessionCommand = {
   },
 };
 
-const len: SessionCommand = {
+export const slowlogLen: SessionCommand = {
   ...common,
   name: 'slowlog|len',
   arity: 2,
@@ -58,7 +58,7 @@ const len: SessionCommand = {
   run: ({ reply, context }) => reply.integer(context.slowLog.length),
 };
 
-const reset: SessionCommand = {
+export const slowlogReset: SessionCommand = {
   ...common,
   name: 'slowlog|reset',
   arity: 2,
@@ -96,6 +96,6 @@ export const slowlog: SessionCommand = {
   since: '2.2.12',
   summary: 'Commands about slow commands.',
   complexity: 'Depends on subcommand.',
-  subcommands: [get, len, reset, help],
+  subcommands: [slowlogGet, slowlogLen, slowlogReset, help],
   run: (session) => session.reply.error("ERR wrong number of arguments for 'slowlog' command"),
 };

@@ -10,7 +10,7 @@ const refusals = {
 } as const;
 
 /**
- * Adds items to the filter of a key. Returns their outcomes, up to the first item that does not fit.
+ * Adds items to the filter of a key. Returns their outcomes, up to the first that does not fit.
  * @param created gives the layout if the key does not exist
  */
 export function addItems(
@@ -47,8 +47,8 @@ export function addItems(
 }
 
 /**
- * A false positive takes no room, and each server has other ones. So a full filter of another server
- * may hold some items more than its capacity. This is far more than chance can give.
+ * A false positive takes no room, and each server has other ones. So another server's full filter
+ * may hold some items more than its capacity. The result is far more than chance can give.
  */
 function excessOf(layout: BloomLayout): number {
   const falsePositives = bloomErrorRate(layout) * bloomTotal(layout.layers, 'capacity');

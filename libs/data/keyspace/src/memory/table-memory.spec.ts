@@ -215,7 +215,7 @@ function change(value: Collection, text: string): void {
       if (text.startsWith('a') && value.size > 1) value.removeRange(0, 1);
       else for (let i = 0; i < 7; i++) value.set(`${text}${i}`, text.length);
       return;
-    default:
+    case 'string':
       value.write(value.length, text);
   }
 }

@@ -283,8 +283,8 @@ export interface DataCommand extends CommandInfo {
    */
   readonly mayBlock?: (args: readonly string[]) => boolean;
   /**
-   * For a command whose short calls can need much memory or work. A node refuses a call whose memory
-   * does not fit, and a script pays for both.
+   * For a command whose short calls can need much memory or work. A node refuses a call whose
+   * memory does not fit, and a script pays for both.
    */
   readonly demandOf?: (db: Database, args: readonly string[]) => Demand;
   /** States what wakes the command when it waits. Default: any change of one of its keys. */

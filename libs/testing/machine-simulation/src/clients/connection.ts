@@ -16,6 +16,11 @@ export interface SendOptions {
   readonly expected?: RegExp;
   /** How long the client waits for the next bytes before it hangs up. It may be infinite. */
   readonly patienceMs?: number;
+  /**
+   * Whether the client hangs up only if the node has lost the connection. A reply that never comes
+   * then keeps the workload from stopping, which is a violation of liveness.
+   */
+  readonly isReplyDue?: boolean;
 }
 
 export interface ConnectionListener {
@@ -179,11 +184,12 @@ export class Connection {
     this.#stopWaiting = null;
     const [oldest] = this.#pending;
     if (oldest === undefined || !this.#isReading) return;
-    const { patienceMs = defaultPatienceMs } = oldest.options;
+    const { patienceMs = defaultPatienceMs, isReplyDue = false } = oldest.options;
     if (patienceMs === Infinity) return;
-    this.#stopWaiting = this.#stage.scheduler.after(patienceMs, () =>
-      this.close(`no reply within ${Math.round(patienceMs)} ms`),
-    );
+    this.#stopWaiting = this.#stage.scheduler.after(patienceMs, () => {
+      if (isReplyDue && this.#socket.tcp.isPeerOpen) this.#waitAnew();
+      else this.close(`no reply within ${Math.round(patienceMs)} ms`);
+    });
   }
 
   #end(reason: string): void {

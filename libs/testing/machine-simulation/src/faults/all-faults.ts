@@ -12,7 +12,7 @@ import {
   unplugging,
 } from './network/partitions.ts';
 import { blackout, gracefulStop, kill, powerLoss, shardKill } from './processes/crashes.ts';
-import { hiccups, machinePause, processPause } from './processes/pauses.ts';
+import { hiccups, longPause, machinePause, processPause } from './processes/pauses.ts';
 import { rollingRestart } from './processes/rolling-restart.ts';
 import { clockDrift, clockStep } from './processes/wrong-clocks.ts';
 import { failingBackupStore, slowBackupStore } from './storage/backup-store-faults.ts';
@@ -32,6 +32,7 @@ export const allFaults: readonly Fault[] = [
   blackout,
   shardKill,
   processPause,
+  longPause,
   machinePause,
   hiccups,
   clockDrift,

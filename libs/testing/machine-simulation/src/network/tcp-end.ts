@@ -72,6 +72,10 @@ export class TcpEnd {
     if (loop.state === 'ended') this.close();
   }
 
+  get isPeerOpen(): boolean {
+    return this.#peer?.isOpen === true;
+  }
+
   get isOpen(): boolean {
     return this.#isOpen;
   }

@@ -3,12 +3,13 @@ import { allFaults } from '../faults/all-faults.ts';
 import type { Fault } from '../faults/fault.ts';
 import { allWorkloads } from '../workloads/all-workloads.ts';
 import type { RunningWorkload, Workload } from '../workloads/workload.ts';
+import { choose, named } from './choice.ts';
+import type { Choice } from './choice.ts';
 import { createStage, forkStage } from './create-stage.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkMembersAgree } from './members-agree.ts';
 import { runNemesis } from './nemesis.ts';
 import { drawPlan } from './plan.ts';
-import type { Plan } from './plan.ts';
 import type { Stage } from './stage.ts';
 import { Violation } from './violation.ts';
 import { recoveryMsOf, untilServing, within } from './waiting.ts';
@@ -35,8 +36,16 @@ export interface SeedReport {
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedReport> {
   const random = new SeededRandom(seed);
   const plan = drawPlan(random.fork());
-  const faults = choose(allFaults, options.faults, plan, random.fork(), [0, 1, 2, 2, 3, 3, 4, 6]);
-  const workloads = choose(allWorkloads, options.workloads, plan, random.fork(), [1, 2, 2, 3, 4]);
+  const some = <T extends Choice>(
+    all: readonly T[],
+    sizes: number[],
+    names?: readonly string[],
+  ) => {
+    const drawn = choose(all, plan, random.fork(), sizes);
+    return names === undefined ? drawn : named(all, plan, names);
+  };
+  const faults = some(allFaults, [0, 1, 2, 2, 3, 3, 4, 6], options.faults);
+  const workloads = some(allWorkloads, [1, 2, 2, 3, 4], options.workloads);
   const reached: Record<string, number> = {};
   const onReached = (path: string): void => void (reached[path] = (reached[path] ?? 0) + 1);
   const stage = createStage(plan, random, { onLine: options.onLine, onReached });
@@ -80,26 +89,6 @@ async function perform(
     );
   }
   await checkMembersAgree(stage);
-}
-
-/** A subset that suits the plan, of one of these sizes. Few kinds at once go deeper than all. */
-function choose<T extends Fault | Workload>(
-  all: readonly T[],
-  names: readonly string[] | undefined,
-  plan: Plan,
-  random: SeededRandom,
-  sizes: readonly number[],
-): T[] {
-  const suitable = all.filter((one) => one.suits?.(plan) ?? true);
-  if (names === undefined) {
-    const mandatory = suitable.filter((one) => 'isMandatory' in one && one.isMandatory);
-    const optional = suitable.filter((one) => !mandatory.includes(one));
-    return [...random.shuffled(optional).slice(0, random.pick(sizes)), ...mandatory];
-  }
-  const known = all.map(({ name }) => name);
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new RangeError(`"${unknown}" is none of: ${known.join(', ')}`);
-  return suitable.filter(({ name }) => names.includes(name));
 }
 
 function describeFailure(error: unknown): string {

@@ -1,13 +1,8 @@
-import type { Plan } from '../run/plan.ts';
+import type { Choice } from '../run/choice.ts';
 import type { Stage } from '../run/stage.ts';
 
 /** Clients that use one feature on keys of their own. Each seed enables a random subset. */
-export interface Workload {
-  readonly name: string;
-  /** Whether a run with this plan can have it. By default, every run can. */
-  suits?(plan: Plan): boolean;
-  /** Whether every run that it suits has it. */
-  readonly isMandatory?: boolean;
+export interface Workload extends Choice {
   /** Starts the clients. */
   start(stage: Stage): RunningWorkload;
 }

@@ -15,6 +15,7 @@ export const isCluster = ({ isStandalone }: Plan): boolean => !isStandalone;
 /** A machine joins, often on a busy host. With shards, the operator then rebalances. */
 export const joining: Fault = {
   name: 'joining',
+  weight: 2,
   suits: isCluster,
   inflict: (stage) =>
     operate(stage, async (operator) => {

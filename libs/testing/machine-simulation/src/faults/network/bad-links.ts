@@ -29,6 +29,7 @@ export const slowLinks: Fault = {
  */
 export const connectionResets: Fault = {
   name: 'connection-resets',
+  weight: 3,
   async inflict(stage) {
     const { cluster, network, random, scheduler, plan } = stage;
     const machine = random.pick(cluster.machines);

@@ -36,6 +36,7 @@ export const bridge: Fault = {
 /** A leader loses all other machines, and often its successor does, too. */
 export const leaderIsolation: Fault = {
   name: 'leader-isolation',
+  weight: 2,
   suits: hasPeers,
   async inflict(stage) {
     const { cluster, random, plan, scheduler } = stage;

@@ -6,6 +6,7 @@ import { drawProcess, freeMachines } from './victims.ts';
 
 export const kill: Fault = {
   name: 'kill',
+  weight: 2,
   inflict: (stage) => takeDownOne(stage, (machine) => machine.kill()),
 };
 
@@ -31,6 +32,7 @@ export const blackout: Fault = {
 /** One process of a machine dies, and its supervisor starts it again. */
 export const shardKill: Fault = {
   name: 'shard-kill',
+  weight: 4,
   suits: ({ shards }) => shards > 1,
   async inflict(stage) {
     const process = drawProcess(stage);

@@ -3,12 +3,28 @@ import type { Stage } from '../../run/stage.ts';
 import type { Fault } from '../fault.ts';
 import { drawProcess } from './victims.ts';
 
+/** A link within a machine fails after 20 s of silence. */
+const longPauseMs = { min: 19_000, max: 35_000 };
+
 /** One process stands still, as under SIGSTOP or in swap. Its clocks go on. */
 export const processPause: Fault = {
   name: 'process-pause',
+  weight: 3,
   async inflict(stage) {
     const process = drawProcess(stage);
     if (process !== null) await hold(stage, [process], stage.drawDuration());
+  },
+};
+
+/** A process stands still for so long that even the others of its machine give up on it. */
+export const longPause: Fault = {
+  name: 'long-pause',
+  weight: 12,
+  suits: ({ shards, longestMs }) => shards > 1 && longestMs >= longPauseMs.max,
+  async inflict(stage) {
+    const process = drawProcess(stage);
+    const pauseMs = stage.random.between(longPauseMs.min, longPauseMs.max);
+    if (process !== null) await hold(stage, [process], pauseMs);
   },
 };
 

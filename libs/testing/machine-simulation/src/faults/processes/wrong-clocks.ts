@@ -25,6 +25,7 @@ export const clockDrift: Fault = {
 /** Somebody sets the wall clock of a machine forward or back, and corrects it later. */
 export const clockStep: Fault = {
   name: 'clock-step',
+  weight: 5,
   suits: ({ hasWrongClocks }) => hasWrongClocks,
   async inflict(stage) {
     const { random } = stage;

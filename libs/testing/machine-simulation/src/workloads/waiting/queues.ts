@@ -44,6 +44,7 @@ const givingBackMs = 5_000;
 /** Producers, and consumers that wait. Each element comes out once, in its turn. */
 export const queues: Workload = {
   name: 'queues',
+  weight: 2,
   start(stage) {
     const group = new ClientGroup(stage, 'queues');
     const queue = new Queue(stage, group);
@@ -81,9 +82,9 @@ class Queue {
 
   async consume(client: SimulatedClient): Promise<void> {
     const stage = this.#stage;
-    const { timeoutMs, patienceMs } = drawWait(stage);
+    const { timeoutMs, sending } = drawWait(stage);
     const command = stage.random.pick(this.#kind.pops(this.#key, String(timeoutMs / 1000)));
-    const pop = () => client.send(command, { patienceMs });
+    const pop = () => client.send(command, sending);
     const { processes } = stage.cluster;
     const isInterrupted = stage.random.chance(0.15);
     const call = await (isInterrupted ? this.#interrupt(client, pop) : pop());

@@ -52,10 +52,10 @@ class Consumers {
       if (isAcknowledged(await client.send(create(key), existing))) this.#isCreated = true;
       return;
     }
-    const { timeoutMs, patienceMs } = drawWait(this.#stage);
+    const { timeoutMs, sending } = drawWait(this.#stage);
     const name = `consumer-${++this.#names}`;
     const command = read(key, name, 'COUNT', '2', 'BLOCK', String(timeoutMs));
-    const call = await client.send(command, { patienceMs });
+    const call = await client.send(command, sending);
     this.#reads.set(name, call);
     for (const { id } of entriesOf(call)) {
       const other = this.#takers.get(id);

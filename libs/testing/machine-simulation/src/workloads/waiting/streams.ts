@@ -23,6 +23,7 @@ interface Read {
 /** Readers that wait with XREAD, from `$` or from their last entry. None may skip an entry. */
 export const streams: Workload = {
   name: 'streams',
+  weight: 2,
   start(stage) {
     const { random, scheduler } = stage;
     const group = new ClientGroup(stage, 'streams');
@@ -44,10 +45,10 @@ export const streams: Workload = {
       let last = '$';
       return async (client) => {
         const [after, tag] = [random.chance(0.6) ? '$' : last, String(++tags)];
-        const { timeoutMs, patienceMs } = drawWait(stage);
+        const { timeoutMs, sending } = drawWait(stage);
         const options = ['COUNT', tag, 'BLOCK', String(timeoutMs)];
         const command = ['XREAD', ...options, 'STREAMS', stream.key, after];
-        const call = await client.send(command, { patienceMs });
+        const call = await client.send(command, sending);
         reads.push({ call, after, tag, timesOutAtMs: earliestTimeOutMs(stage, call, timeoutMs) });
         last = entriesOf(call).at(-1)?.id ?? last;
       };

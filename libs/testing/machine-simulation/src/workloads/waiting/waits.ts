@@ -1,5 +1,6 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import type { Call } from '../../clients/call.ts';
+import type { SendOptions } from '../../clients/connection.ts';
 import type { Stage } from '../../run/stage.ts';
 
 /** No fault makes a clock run faster than this. */
@@ -8,14 +9,15 @@ const clockRateMax = 1.5;
 export interface Wait {
   /** The time-out of the command. With 0, it waits until its client hangs up. */
   readonly timeoutMs: number;
-  readonly patienceMs: number;
+  readonly sending: SendOptions;
 }
 
 export function drawWait(stage: Stage): Wait {
   const { random, plan } = stage;
   const durationMs = Math.ceil(stage.drawDuration());
-  if (random.chance(0.3)) return { timeoutMs: 0, patienceMs: durationMs + plan.longestMs };
-  return { timeoutMs: durationMs, patienceMs: durationMs + plan.longestMs + plan.requestTimeoutMs };
+  const patienceMs = durationMs + plan.longestMs;
+  if (random.chance(0.3)) return { timeoutMs: 0, sending: { patienceMs } };
+  return { timeoutMs: durationMs, sending: { patienceMs, isReplyDue: true } };
 }
 
 /** The earliest true time at which a command can time out. */

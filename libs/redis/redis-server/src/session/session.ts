@@ -330,7 +330,8 @@ export class Session implements ReplicaClient, Caller {
 
   /** Ends the wait for keys with this reply. Returns false when there is none. */
   endBlock(ending: (reply: RewindableReply) => void): boolean {
-    return this.router?.unblock(ending) === true || this.context.replica.unblock(this, ending);
+    const elsewhere = this.router?.unblock(ending) ?? null;
+    return elsewhere !== null || this.context.replica.unblock(this, ending);
   }
 
   /** Ends a wait that is not in the log. Returns false when there is none. */

@@ -56,8 +56,12 @@ export const clientUnblock: SessionCommand = {
       const isEnding =
         blocked?.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;
       session.reply.integer(isEnding ? 1 : 0);
-    } else if (blocked?.router?.unblock(endings[reason]) === true) {
-      session.answer(() => session.reply.integer(1));
+      return;
+    }
+    const elsewhere = blocked?.router?.unblock(endings[reason]) ?? null;
+    if (elsewhere !== null) {
+      // With shards, this command runs only after all earlier ones of its client have their replies.
+      session.replyLater(elsewhere.then((isEnded) => (reply) => reply.integer(isEnded ? 1 : 0)));
     } else if (blocked?.isBlocked === true) replica.unblockFor(session, blocked, endings[reason]);
     else session.answer(() => session.reply.integer(blocked?.unblock(reason) === true ? 1 : 0));
   },

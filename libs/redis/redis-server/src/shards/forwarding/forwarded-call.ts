@@ -41,6 +41,8 @@ export class ForwardedCall {
   reply: RawReply | null = null;
   onReply: ((reply: RawReply) => void) | null = null;
   onWaiting: (() => void) | null = null;
+  /** Hears at its end whether it got `replyIfDropped`. */
+  onEnded: ((wasDropped: boolean) => void) | null = null;
 
   constructor(kind: CallKind, request: string | Buffer) {
     this.kind = kind;

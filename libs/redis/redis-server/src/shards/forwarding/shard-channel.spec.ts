@@ -95,6 +95,35 @@ it('a write to a lost machine is repeated with the same ticket and the count bef
   expect(call.reply).toBe(':1\r\n');
 });
 
+it('a wait counts as withdrawn only if its shard has not served it first', async () => {
+  const shard = channelTo(true);
+  const [served, dropped] = [shard.send('unrepeatable', 'A'), new ForwardedCall('read', 'B')];
+  const first = shard.channel.withdraw(served, '*-1\r\n');
+  shard.answer('+element\r\n');
+  shard.channel.send(dropped);
+  const second = shard.channel.withdraw(dropped, '*-1\r\n');
+  const again = shard.channel.withdraw(dropped, '-UNBLOCKED\r\n');
+  shard.close(true);
+  expect(await Promise.all([first, second, again])).toEqual([false, true, false]);
+  expect([served.reply, dropped.reply]).toEqual(['+element\r\n', '*-1\r\n']);
+});
+
+it('a wait that no guest has received is withdrawn at once', async () => {
+  const shard = channelTo(true);
+  const call = new ForwardedCall('unrepeatable', 'A');
+  shard.channel.send(call);
+  expect(await shard.channel.withdraw(call, '*-1\r\n')).toBe(true);
+  shard.answer('');
+  expect(shard.received()).toBe('');
+});
+
+it('a withdrawal ends when the waiting client is gone', async () => {
+  const shard = channelTo(true);
+  const withdrawn = shard.channel.withdraw(shard.send('unrepeatable', 'A'), '*-1\r\n');
+  shard.channel.close();
+  expect(await withdrawn).toBe(false);
+});
+
 it('a refused retry is no failure, because the first attempt may have run', () => {
   const shard = channelTo(true);
   const call = shard.send('write', 'A');

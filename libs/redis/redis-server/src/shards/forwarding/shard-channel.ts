@@ -151,6 +151,24 @@ export class ShardChannel {
     this.#stream?.requestEnd();
   }
 
+  /**
+   * Ends a waiting call with this reply, unless its shard serves it first or is lost. It resolves
+   * with whether the call got the reply.
+   */
+  withdraw(call: ForwardedCall, reply: string): Promise<boolean> {
+    if (call.onEnded !== null) return Promise.resolve(false);
+    call.replyIfDropped = reply;
+    const ended = new Promise<boolean>((resolve) => (call.onEnded = resolve));
+    if (this.#sent > 0 || this.awaited !== call) this.replaceGuest();
+    else {
+      // No guest has the call, and the next one would let it wait again.
+      this.#calls.shift();
+      answer(call, reply);
+      this.#owner.progressed(this);
+    }
+    return ended;
+  }
+
   /** Drops a guest that may hold a lost write, so that the next call waits for its fence. */
   leaveLostWrites(): void {
     if (this.lostWrites.isGuestHolding) this.#dropGuest();
@@ -165,7 +183,9 @@ export class ShardChannel {
   close(): void {
     this.#cancelRetry?.();
     this.#cancelRetry = null;
-    const inFlight = this.#calls.takeAll().slice(0, this.#sent);
+    const calls = this.#calls.takeAll();
+    for (const call of calls) call.onEnded?.(false);
+    const inFlight = calls.slice(0, this.#sent);
     if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithGuest();
     this.#dropGuest();
   }
@@ -339,6 +359,7 @@ export class ShardChannel {
 function answer(call: ForwardedCall, reply: RawReply): void {
   call.reply = reply;
   call.onReply?.(reply);
+  call.onEnded?.(reply === call.replyIfDropped);
 }
 
 function notExecuted(shard: number): string {

@@ -171,15 +171,17 @@ export class SessionRouter {
     }
   }
 
-  /** Ends a wait in another process with this reply. Returns false when there is none. */
-  unblock(ending: (reply: RewindableReply) => void): boolean {
-    if (this.#blocked === null) return false;
+  /**
+   * Ends a wait in another process with this reply, and resolves with whether that came before any
+   * other end. Returns null when there is no such wait.
+   */
+  unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
+    if (this.#blocked === null) return null;
     const reply = new ReplyEncoder();
     reply.protocol = this.#session.reply.protocol;
     ending(reply);
-    this.#blocked.call.replyIfDropped = textOf(reply.take());
-    this.channels.to(this.#blocked.shard).replaceGuest();
-    return true;
+    const { shard, call } = this.#blocked;
+    return this.channels.to(shard).withdraw(call, textOf(reply.take()));
   }
 
   /** Moves a command that waits in this process to another member. */

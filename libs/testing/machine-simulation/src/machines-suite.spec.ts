@@ -43,7 +43,7 @@ describe('whole machines', () => {
     async () => {
       const only = ['--only=cache-survives-expiry', '--workloads=caching', '--faults='];
       const output = await run(pathOf('../dist/mutants-main.js'), ...only, '--seeds=5');
-      expect(output).toMatch(/^cache-survives-expiry: seed \d.*\nmutants=1 survivors=0$/m);
+      expect(output).toMatch(/^cache-survives-expiry: seed \d.*\nmutants=1 survivors=0 /m);
     },
     timeoutMs,
   );

@@ -7,7 +7,7 @@ import { replacementsOf } from './mutants/hunt/replacements.ts';
 import { SeedThread } from './mutants/hunt/seed-thread.ts';
 
 const options = parseHuntOptions(process.argv.slice(2), availableParallelism());
-const { mutants, only } = options;
+const { mutants, unproven, only } = options;
 const pending = mutants.values();
 let survivors = 0;
 
@@ -34,5 +34,6 @@ async function work(): Promise<void> {
 }
 
 await Promise.all(Array.from({ length: options.workers }, work));
-console.log(`mutants=${mutants.length} survivors=${survivors}`);
+for (const { name } of unproven) console.log(`${name}: not hunted, because no seed is known`);
+console.log(`mutants=${mutants.length} survivors=${survivors} unproven=${unproven.length}`);
 process.exitCode = survivors === 0 ? 0 : 1;

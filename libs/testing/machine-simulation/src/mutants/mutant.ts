@@ -12,7 +12,10 @@ export interface Mutant {
   readonly mistake: string;
   /** Their files are TypeScript sources, relative to the workspace. Types are not checked. */
   readonly edits: readonly Edit[];
-  /** A seed that has found it. The hunt tries it first, but a change to the code may outdate it. */
+  /**
+   * A seed whose drawn faults and workloads have found it. The hunt tries it first, but a change to
+   * the code may outdate it. Without one, nothing shows that the simulation finds this mistake.
+   */
   readonly seed?: number;
 }
 

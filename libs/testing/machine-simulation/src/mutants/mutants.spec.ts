@@ -33,6 +33,13 @@ describe('the hunt', () => {
     expect(seedsWith('--seeds=3', '--fresh')).toEqual([1, 2, 3]);
   });
 
+  it('names the mutants without a seed, and hunts them only on request', () => {
+    const { mutants, unproven } = parseHuntOptions([], 1);
+    expect(mutants).toEqual(allMutants.filter(({ seed }) => seed !== undefined));
+    expect(unproven).toEqual(allMutants.filter(({ seed }) => seed === undefined));
+    expect(parseHuntOptions(['--fresh'], 1).mutants).toEqual(allMutants);
+  });
+
   it('refuses a name that no mutant has', () => {
     expect(() => parseHuntOptions(['--only=nothing-like-it'], 1)).toThrow('No mutant');
   });

@@ -24,7 +24,7 @@ export const expiryMutants: readonly Mutant[] = [
       },
       {
         file: 'libs/redis/replica/src/housekeeping.ts',
-        find: '    this.#expireKeys();\n',
+        find: '    this.#tickWhenDue();\n',
         replace: '',
       },
     ],

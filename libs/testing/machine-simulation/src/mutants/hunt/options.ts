@@ -6,6 +6,8 @@ import type { Setup } from './seed-thread.ts';
 
 export interface HuntOptions {
   readonly mutants: readonly Mutant[];
+  /** The mutants that are left out, because no seed is known to find them. */
+  readonly unproven: readonly Mutant[];
   readonly workers: number;
   readonly only: Setup['only'];
   seedsFor(mutant: Mutant): Iterable<number>;
@@ -32,8 +34,12 @@ export function parseHuntOptions(argv: readonly string[], processors: number): H
   const first = wholeNumber('first', values.first);
   const seeds = Array.from({ length: wholeNumber('seeds', values.seeds) }, (_, i) => first + i);
   const namesIn = (list?: string) => list?.split(',').filter((name) => name !== '');
+  const wanted = allMutants.filter(({ name }) => parts.some((part) => name.includes(part)));
+  const isSearch = values.only !== '' || values.fresh;
+  const unproven = isSearch ? [] : wanted.filter(({ seed }) => seed === undefined);
   return {
-    mutants: allMutants.filter(({ name }) => parts.some((part) => name.includes(part))),
+    mutants: wanted.filter((mutant) => !unproven.includes(mutant)),
+    unproven,
     workers,
     only: { faults: namesIn(values.faults), workloads: namesIn(values.workloads) },
     seedsFor: ({ seed }) =>

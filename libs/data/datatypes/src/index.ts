@@ -32,6 +32,7 @@ export {
   scoreOfPosition,
 } from './geo/geohash.ts';
 export type { Cell, Position } from './geo/geohash.ts';
+export { polygonOf } from './geo/polygon.ts';
 export { cellsCovering, isWithin } from './geo/search-area.ts';
 export type { SearchShape } from './geo/search-area.ts';
 export { fieldDeadlineMax } from './hash/field-deadlines.ts';
@@ -113,6 +114,9 @@ export { decodeString, encodeString } from './number/encoded-string.ts';
 export type { EncodedString } from './number/encoded-string.ts';
 export {
   addExtendedFloats,
+  compareExtendedFloats,
+  largestExtendedFloat,
+  negateExtendedFloat,
   formatExtendedFloat,
   parseExtendedFloat,
 } from './number/extended-float.ts';
@@ -183,6 +187,7 @@ export {
 export type { StreamHeader, StreamPart } from './stream/stream-part.ts';
 export { StreamValue } from './stream/stream-value.ts';
 export type { ReadonlyConsumerGroup, ReadonlyStreamValue } from './stream/stream-value.ts';
+export { xxh64 } from './xxh3/xxh64.ts';
 export { xxh128 } from './xxh3/xxh128.ts';
 export { blockOf, byteOf } from './string/byte-block.ts';
 export type { ByteString } from './string/byte-block.ts';

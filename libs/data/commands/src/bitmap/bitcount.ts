@@ -1,5 +1,6 @@
 import { blockOf, byteOf, populationCount } from '@kiwi/datatypes';
 import type { ByteString } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
@@ -12,8 +13,11 @@ const oneByte = new Uint8Array(1);
 
 export const bitcount: DataCommand = {
   name: 'bitcount',
-  syntax: 'key [range{start:integer end:integer [unit(BYTE | BIT)@7.0.0]}]',
-  history: [['7.0.0', 'Accepts BYTE and BIT.']],
+  syntax: 'key [range{start:integer [end-unit-block{end:integer [unit(BYTE | BIT)@7.0.0]}]}]',
+  history: [
+    ['7.0.0', 'Accepts BYTE and BIT.'],
+    ['8.0.0', 'Accepts a start without an end.'],
+  ],
   arity: -2,
   flags: ['readonly'],
   group: 'bitmap',
@@ -22,14 +26,16 @@ export const bitcount: DataCommand = {
   since: '2.6.0',
   summary: 'Counts the bits that are one in the string at a key or in a range of it.',
   complexity: 'O(N)',
-  handler: ({ db }, args, reply) => {
+  revisionOf: (args) => (args.length === 3 ? revision.second : revision.first),
+  handler: ({ db, keyspace }, args, reply) => {
     const key = args[1] as string;
     const value = byteStringAt(db, key);
     if (value.length === 0 && !db.has(key)) {
       reply.integer(0);
       return;
     }
-    if (args.length === 3 || args.length > 5) throw syntaxError;
+    if (args.length === 3 && keyspace.revision < revision.second) throw syntaxError;
+    if (args.length > 5) throw syntaxError;
     const start = Number(integerArgument(args[2] ?? '0'));
     const end = Number(integerArgument(args[3] ?? '-1'));
     // Redis 7.2 answers this before it reads the unit.

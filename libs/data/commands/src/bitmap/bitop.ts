@@ -1,11 +1,15 @@
 import { blockOf, chunkBytes, ChunkedString, firstOtherByte } from '@kiwi/datatypes';
 import type { ByteString } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { plainStringBytesMax } from '../string/string-value.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { byteStringAt } from './byte-string-at.ts';
 
-const operations = ['AND', 'OR', 'XOR', 'NOT'] as const;
+/** These set the first source against the union of the others. */
+const contrasts = ['DIFF', 'DIFF1', 'ANDOR'] as const;
+const laterOperations = [...contrasts, 'ONE'] as const;
+const operations = ['AND', 'OR', 'XOR', 'NOT', ...laterOperations] as const;
 type Operation = (typeof operations)[number];
 
 const oneSourceOnly = new CommandError('ERR BITOP NOT must be called with a single source key.');
@@ -15,10 +19,19 @@ const result = Buffer.alloc(chunkBytes);
 const operand = Buffer.alloc(chunkBytes);
 const resultWords = new Int32Array(result.buffer, result.byteOffset, chunkBytes / 4);
 const operandWords = new Int32Array(operand.buffer, operand.byteOffset, chunkBytes / 4);
+/** The bits of the current block that several sources have. */
+const repeatedWords = new Int32Array(chunkBytes / 4);
+
+const isContrast = (name: string) => contrasts.some((one) => one === name);
+
+function revisionOf([, name = '']: readonly string[]) {
+  const isLater = laterOperations.some((one) => one === name.toUpperCase());
+  return isLater ? revision.second : revision.first;
+}
 
 export const bitop: DataCommand = {
   name: 'bitop',
-  syntax: 'operation(AND | OR | XOR | NOT) destkey#0 key#1...',
+  syntax: 'operation(AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE) destkey#0 key#1...',
   arity: -4,
   flags: ['write', 'denyoom'],
   group: 'bitmap',
@@ -30,16 +43,27 @@ export const bitop: DataCommand = {
   since: '2.6.0',
   summary: 'Combines the bits of the strings at several keys and stores the result at a key.',
   complexity: 'O(N)',
-  handler: ({ db }, args, reply) => {
+  revisionOf,
+  handler: ({ db, keyspace, effects }, args, reply) => {
     const name = (args[1] as string).toUpperCase();
     const operation = operations.find((one) => one === name);
-    if (operation === undefined) throw syntaxError;
+    if (operation === undefined || revisionOf(args) > keyspace.revision) throw syntaxError;
+    if (isContrast(operation) && args.length < 5) {
+      throw new CommandError(
+        `ERR BITOP ${operation} must be called with at least two source keys.`,
+      );
+    }
     if (operation === 'NOT' && args.length !== 4) throw oneSourceOnly;
     const key = args[2] as string;
     const sources = args.slice(3).map((source) => byteStringAt(db, source));
     const length = sources.reduce((longest, source) => Math.max(longest, source.length), 0);
+    const value = combined(operation, sources, length);
+    // A replica may not know the operation.
+    if (revisionOf(args) > revision.first) {
+      effects?.replace(length > 0 ? ['SET', key, value.toString()] : ['DEL', key]);
+    }
     if (length > 0) {
-      db.put(key, combined(operation, sources, length));
+      db.put(key, value);
       db.notify('$', 'set', key);
     } else if (db.delete(key)) db.notify('g', 'del', key);
     reply.integer(length);
@@ -71,6 +95,8 @@ function combined(
 
 /** Computes the block that starts at byte `at` into `result`. */
 function combineBlock(operation: Operation, sources: readonly ByteString[], at: number): void {
+  if (operation === 'ONE') return findSingleBits(sources, at);
+  if (isContrast(operation)) return contrast(operation, sources, at);
   readBlock(sources[0] as ByteString, at, result);
   if (operation === 'NOT') {
     for (let i = 0; i < resultWords.length; i++) resultWords[i] = ~(resultWords[i] as number);
@@ -80,6 +106,32 @@ function combineBlock(operation: Operation, sources: readonly ByteString[], at: 
     if (operation === 'AND') intersect();
     else if (operation === 'OR') unite();
     else exclude();
+  }
+}
+
+function contrast(operation: Operation, sources: readonly ByteString[], at: number): void {
+  combineBlock('OR', sources.slice(1), at);
+  readBlock(sources[0] as ByteString, at, operand);
+  const invertsOthers = operation === 'DIFF' ? -1 : 0;
+  const invertsFirst = operation === 'DIFF1' ? -1 : 0;
+  for (let i = 0; i < resultWords.length; i++) {
+    resultWords[i] =
+      ((resultWords[i] as number) ^ invertsOthers) & ((operandWords[i] as number) ^ invertsFirst);
+  }
+}
+
+/** Finds the bits that exactly one source has. */
+function findSingleBits(sources: readonly ByteString[], at: number): void {
+  resultWords.fill(0);
+  repeatedWords.fill(0);
+  for (const source of sources) {
+    readBlock(source, at, operand);
+    for (let i = 0; i < resultWords.length; i++) {
+      const [single, word] = [resultWords[i] as number, operandWords[i] as number];
+      const repeated = (repeatedWords[i] as number) | (single & word);
+      repeatedWords[i] = repeated;
+      resultWords[i] = (single | word) & ~repeated;
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 import { formatFixed, isOnMap } from '@kiwi/datatypes';
 import type { Position } from '@kiwi/datatypes';
-import { doubleArgument } from '../table/arguments.ts';
+import { doubleArgument, integerArgumentBetween } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 
 const unknownUnit = new CommandError('ERR unsupported unit provided. please use M, KM, FT, MI');
@@ -9,6 +9,8 @@ const radiusNegative = new CommandError('ERR radius cannot be negative');
 const widthNotNumeric = new CommandError('ERR need numeric width');
 const heightNotNumeric = new CommandError('ERR need numeric height');
 const sideNegative = new CommandError('ERR height or width cannot be negative');
+const invalidVertexCount = new CommandError('ERR invalid number of vertices');
+const tooFewVertices = new CommandError('ERR GEOSEARCH BYPOLYGON must have at least 3 vertices');
 
 /** Metres per unit, by its lower-case name. */
 const units: ReadonlyMap<string, number> = new Map([
@@ -33,6 +35,15 @@ export function positionArgument(longitudeText = '', latitudeText = ''): Positio
   if (isOnMap(position)) return position;
   const pair = `${formatFixed(longitude, 6)},${formatFixed(latitude, 6)}`;
   throw new CommandError(`ERR invalid longitude,latitude pair ${pair}`);
+}
+
+/** Reads `count longitude latitude...` from argument `at` on. */
+export function verticesArgument(args: readonly string[], at: number): Position[] {
+  const count = integerArgumentBetween(args[at] ?? '', -(2 ** 31), 2 ** 31 - 1, invalidVertexCount);
+  if (count < 3 || at + 2 * count >= args.length) throw tooFewVertices;
+  return Array.from({ length: count }, (_, i) =>
+    positionArgument(args[at + 2 * i + 1], args[at + 2 * i + 2]),
+  );
 }
 
 /** A length in `unit`, which is given in metres. */

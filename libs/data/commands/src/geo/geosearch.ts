@@ -1,21 +1,39 @@
+import { revision } from '@kiwi/keyspace';
 import { sortedSetAt } from '../sorted-set/sorted-set-at.ts';
-import type { DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
 import { searchRequest } from './search-request.ts';
+import type { SearchForm } from './search-request.ts';
 import { answerSearch } from './search.ts';
 
 const shape =
-  'from(FROMMEMBER member | FROMLONLAT fromlonlat{longitude:double latitude:double}) ' +
-  'by(circle{BYRADIUS radius:double unit(M | KM | FT | MI)} | box{BYBOX width:double height:double unit(M | KM | FT | MI)}) ' +
+  '[from(FROMMEMBER member | FROMLONLAT fromlonlat{longitude:double latitude:double})] ' +
+  'by(circle{BYRADIUS radius:double unit(M | KM | FT | MI)} | box{BYBOX width:double height:double unit(M | KM | FT | MI)} ' +
+  '| polygon{BYPOLYGON num-vertices:integer vertices{longitude:double latitude:double}...}@9.0.0) ' +
   '[order(ASC | DESC)] [count-block{COUNT count:integer [ANY]}]';
 
 const common = {
   group: 'geo',
   since: '6.2.0',
-  history: [['7.0.0', 'Accepts units in upper case.']],
+  history: [
+    ['7.0.0', 'Accepts units in upper case.'],
+    ['9.0.0', 'Accepts BYPOLYGON.'],
+  ],
   complexity:
     'O(N + log M) where N is the number of elements in the cells around the shape and M that of all elements.',
 } as const;
+
+function formOf({ keyspace }: CommandContext, target: string | null): SearchForm {
+  const mayBePolygon = keyspace.revision >= revision.second;
+  return { isSearch: true, mayStore: false, mayBePolygon, target };
+}
+
+/** @param first the position of the first option */
+function revisionFrom(first: number) {
+  const isPolygon = (word: string, i: number, args: readonly string[]) =>
+    i >= first && /^bypolygon$/i.test(word) && !/^frommember$/i.test(args[i - 1] ?? '');
+  return (args: readonly string[]) => (args.some(isPolygon) ? revision.second : revision.first);
+}
 
 export const geosearch: DataCommand = {
   ...common,
@@ -25,11 +43,11 @@ export const geosearch: DataCommand = {
   flags: ['readonly'],
   categories: ['read', 'geo', 'slow'],
   keys: oneKey('RO', 'access'),
-  summary: 'Returns the members within a circle or a rectangle.',
+  summary: 'Returns the members within a circle, a rectangle or a polygon.',
+  revisionOf: revisionFrom(2),
   handler: (context, args, reply) => {
     const set = sortedSetAt(context.db, args[1] as string);
-    const form = { isSearch: true, mayStore: false, target: null };
-    answerSearch(context, set, searchRequest(set, args, 2, form), reply);
+    answerSearch(context, set, searchRequest(set, args, 2, formOf(context, null)), reply);
   },
 };
 
@@ -44,11 +62,11 @@ export const geosearchstore: DataCommand = {
     { type: 'range', first: 1, last: 1, step: 1, flags: ['OW', 'update'] },
     { type: 'range', first: 2, last: 2, step: 1, flags: ['RO', 'access'] },
   ],
-  summary: 'Stores the members within a circle or a rectangle.',
+  summary: 'Stores the members within a circle, a rectangle or a polygon.',
+  revisionOf: revisionFrom(3),
   handler: (context, args, reply) => {
     const [, target = '', source = ''] = args;
     const set = sortedSetAt(context.db, source);
-    const form = { isSearch: true, mayStore: false, target };
-    answerSearch(context, set, searchRequest(set, args, 3, form), reply);
+    answerSearch(context, set, searchRequest(set, args, 3, formOf(context, target)), reply);
   },
 };

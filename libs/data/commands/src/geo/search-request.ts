@@ -1,8 +1,13 @@
-import { positionOfScore } from '@kiwi/datatypes';
+import { polygonOf, positionOfScore } from '@kiwi/datatypes';
 import type { Position, ReadonlySortedSetValue, SearchShape } from '@kiwi/datatypes';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import { boxArgument, positionArgument, radiusArgument } from './geo-arguments.ts';
+import {
+  boxArgument,
+  positionArgument,
+  radiusArgument,
+  verticesArgument,
+} from './geo-arguments.ts';
 import type { Box, Radius } from './geo-arguments.ts';
 
 const noSuchMember = new CommandError('ERR could not decode requested zset member');
@@ -35,6 +40,8 @@ export interface SearchRequest {
 export interface SearchForm {
   /** GEOSEARCH and GEOSEARCHSTORE: centre and shape are among the options, in any order. */
   readonly isSearch: boolean;
+  /** Whether BYPOLYGON is allowed. */
+  readonly mayBePolygon?: boolean;
   /** Whether STORE and STOREDIST are allowed. */
   readonly mayStore: boolean;
   /** The target key of GEOSEARCHSTORE, which also accepts STOREDIST; otherwise null. */
@@ -63,6 +70,7 @@ export function searchRequest(
   let center = form.center ?? null;
   let radius = form.radius ?? null;
   let box: Box | null = null;
+  let vertices: readonly Position[] | null = null;
   let from: 'member' | 'position' | null = null;
   let order: SearchRequest['order'] = null;
   let count = 0;
@@ -79,6 +87,11 @@ export function searchRequest(
       target = args[++i] as string;
       storesDistance = option === 'storedist';
     } else if (option === 'storedist' && isSearch && form.target !== null) storesDistance = true;
+    else if (option === 'bypolygon' && form.mayBePolygon === true && following >= 2) {
+      if ((from ?? radius ?? box) !== null) throw syntaxError;
+      vertices = verticesArgument(args, i + 1);
+      i += 1 + 2 * vertices.length;
+    } else if (vertices !== null) throw syntaxError;
     else if (option === 'frommember' && isSearch && following >= 1 && from !== 'position') {
       from = 'member';
       const member = args[++i] as string;
@@ -97,13 +110,14 @@ export function searchRequest(
   }
   const details = ['withdist', 'withhash', 'withcoord'].some((flag) => flags.has(flag));
   if (target !== null && details) throw notCompatible(isSearch);
-  if (isSearch && from === null) throw exactlyOne('FROMMEMBER or FROMLONLAT', args[0]);
-  if (isSearch && radius === null && box === null) {
+  if (isSearch && (from ?? vertices) === null)
+    throw exactlyOne('FROMMEMBER or FROMLONLAT', args[0]);
+  if (isSearch && (radius ?? box ?? vertices) === null) {
     throw exactlyOne('BYRADIUS and BYBOX', args[0]);
   }
   if (flags.has('any') && count === 0) throw anyWithoutCount;
   return {
-    shape: center === null ? null : shapeOf(center, radius, box),
+    shape: vertices === null ? shapeOf(center, radius, box) : polygonOf(vertices),
     unit: (radius ?? box)?.unit ?? 1,
     // COUNT without ANY means the nearest ones.
     order: order ?? (count > 0 && !flags.has('any') ? 'ascending' : null),
@@ -118,7 +132,12 @@ export function searchRequest(
   };
 }
 
-function shapeOf(center: Position, radius: Radius | null, box: Box | null): SearchShape | null {
+function shapeOf(
+  center: Position | null,
+  radius: Radius | null,
+  box: Box | null,
+): SearchShape | null {
+  if (center === null) return null;
   if (radius !== null) return { center, radius: radius.radius * radius.unit };
   if (box === null) return null;
   return { center, width: box.width * box.unit, height: box.height * box.unit };

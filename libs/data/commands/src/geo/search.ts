@@ -10,9 +10,18 @@ import {
 import type { Position, ReadonlySortedSetValue, SearchShape } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { storeSortedSet } from '../sorted-set/sorted-set-at.ts';
+import { storeEffects } from '../sorted-set/store-effects.ts';
+import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { writeDistance, writePosition } from './geo-reply.ts';
 import type { SearchRequest } from './search-request.ts';
+
+/** Each member near a polygon is tested against each edge. So many tests take about a second. */
+const edgeTestsMax = 250_000_000;
+
+const tooManyEdgeTests = new CommandError(
+  `ERR the vertices of the polygon times the members near it exceed ${edgeTestsMax}`,
+);
 
 /** A member within the shape. */
 interface Found {
@@ -26,10 +35,14 @@ interface Found {
 /** The members within a shape, cell by cell. Stops after `limit` members, unless that is 0. */
 function membersWithin(set: ReadonlySortedSetValue, shape: SearchShape, limit: number): Found[] {
   const found: Found[] = [];
-  for (const cell of cellsCovering(shape)) {
+  const ranges = cellsCovering(shape).map((cell) => {
     const start = set.countBefore(belowScore(scoreOfCell(cell)));
-    const end = set.countBefore(belowScore(scoreEndOf(cell)));
-    set.forRange(start, end - start, (member, score) => {
+    return { start, count: set.countBefore(belowScore(scoreEndOf(cell))) - start };
+  });
+  const near = ranges.reduce((sum, { count }) => sum + count, 0);
+  if ('vertices' in shape && near * shape.vertices.length > edgeTestsMax) throw tooManyEdgeTests;
+  for (const { start, count } of ranges) {
+    set.forRange(start, count, (member, score) => {
       if (limit > 0 && found.length >= limit) return;
       const position = positionOfScore(score);
       if (isWithin(shape, position)) found.push({ member, score, position, distance: 0 });
@@ -55,7 +68,7 @@ function results(set: ReadonlySortedSetValue, request: SearchRequest): Found[] {
 
 /** Replies to a search, or stores its result. */
 export function answerSearch(
-  { db }: CommandContext,
+  { db, effects }: CommandContext,
   set: ReadonlySortedSetValue | undefined,
   request: SearchRequest,
   reply: ReplySink,
@@ -71,6 +84,8 @@ export function answerSearch(
     ({ member, score, distance }) => [member, storesDistance ? distance / unit : score] as const,
   );
   reply.integer(storeSortedSet(db, target, result, request.storeEvent));
+  if (request.shape !== null && 'vertices' in request.shape)
+    effects?.replaceAll(storeEffects(db, target));
 }
 
 function writeFound(

@@ -5,6 +5,7 @@ import { hsetex } from './field-expiry/hsetex.ts';
 import { hexpiretime, hpersist, hpexpiretime, hpttl, httl } from './field-expiry/httl.ts';
 import { hdel } from './hdel.ts';
 import { hexists } from './hexists.ts';
+import { withOptionsAnywhere } from './field-expiry/option-order.ts';
 import { hget } from './hget.ts';
 import { hlen } from './hlen.ts';
 import { hmget } from './hmget.ts';
@@ -21,13 +22,13 @@ import { hmset, hset, hsetnx } from './hset.ts';
 export const hashCommands: readonly DataCommand[] = [
   hdel,
   hexists,
-  hexpire,
-  hexpireat,
+  withOptionsAnywhere(hexpire, 3, 1),
+  withOptionsAnywhere(hexpireat, 3, 1),
   hexpiretime,
   hget,
   hgetall,
   hgetdel,
-  hgetex,
+  withOptionsAnywhere(hgetex, 2, 1),
   hincrby,
   hincrbyfloat,
   hkeys,
@@ -35,14 +36,14 @@ export const hashCommands: readonly DataCommand[] = [
   hmget,
   hmset,
   hpersist,
-  hpexpire,
-  hpexpireat,
+  withOptionsAnywhere(hpexpire, 3, 1),
+  withOptionsAnywhere(hpexpireat, 3, 1),
   hpexpiretime,
   hpttl,
   hrandfield,
   hscan,
   hset,
-  hsetex,
+  withOptionsAnywhere(hsetex, 2, 2),
   hsetnx,
   hstrlen,
   httl,

@@ -27,7 +27,7 @@ export const hscan: DataCommand = {
       reply.array(0);
       return;
     }
-    const { count, matches, noValues } = scanOptions(args, 3, false, true);
+    const { count, matches, noValues } = scanOptions(args, 3, false, 'novalues');
     const page = honoursCount(context, hash)
       ? countedPage(hash.scan.bind(hash), ([field]) => field, cursor, count)
       : hash.scan(cursor, count);

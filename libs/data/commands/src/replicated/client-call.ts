@@ -1,15 +1,17 @@
 import { portableFunctionPayload } from '@kiwi/rdb';
+import { withFieldsLast } from '../hash/field-expiry/option-order.ts';
 import { withPlainStreamOptions } from './stream-options.ts';
+import { isComparison } from '../string/comparison.ts';
+import { isExpiryUnit } from '../string/extended-options.ts';
 
 type Call = readonly string[];
-
-const comparison = /^if(?:eq|ne|deq|dne)$/i;
 
 /** A server replicates a conditional write only if it took effect, so the condition can go. */
 const translations: ReadonlyMap<string, (args: Call) => Call | null> = new Map(
   Object.entries({
     set: withoutComparison,
     delex: (args: Call) => ['DEL', ...args.slice(1, 2)],
+    msetex: withLastExpiryOnly,
     hpexpireat: (args: Call) => withFieldsLast(args, 3, 1),
     hsetex: (args: Call) => withFieldsLast(args, 2, 2),
     xadd: withPlainStreamOptions,
@@ -32,20 +34,18 @@ export function clientCallOf(replicated: Call): Call | null {
 }
 
 function withoutComparison(args: Call): Call {
-  const at = args.findIndex((word, i) => i > 2 && comparison.test(word));
-  return at < 0 ? args : args.toSpliced(at, 2);
+  const at = args.findIndex((word, i) => i > 2 && isComparison(word));
+  return at < 0 ? args : withoutComparison(args.toSpliced(at, 2));
 }
 
-/**
- * Redis 8 also accepts options after the fields.
- * @param first the position of the first option
- * @param width the number of arguments per field
- */
-function withFieldsLast(args: Call, first: number, width: number): Call {
-  const start = args.findIndex((word, i) => i >= first && /^fields$/i.test(word));
-  const end = start + 2 + width * Number(args[start + 1]);
-  if (start < 0 || !(end < args.length)) return args;
-  return [...args.slice(0, start), ...args.slice(end), ...args.slice(start, end)];
+/** If a client repeats a relative time, the servers make only the last one absolute. */
+function withLastExpiryOnly(args: Call): Call {
+  const end = 2 + 2 * Number(args[1]);
+  if (!(end < args.length)) return args;
+  const options = args.slice(end).map((word) => word.toUpperCase());
+  const at = options.findLastIndex(isExpiryUnit);
+  const expiry = at < 0 ? options.filter((word) => word === 'KEEPTTL') : options.slice(at, at + 2);
+  return [...args.slice(0, end), ...expiry];
 }
 
 function withPortableLibraries(args: Call): Call {

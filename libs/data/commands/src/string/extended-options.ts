@@ -1,9 +1,12 @@
 import { syntaxError } from '../table/command-error.ts';
+import { isComparison } from './comparison.ts';
+import type { Comparison } from './comparison.ts';
 import type { ExpiryUnit } from './deadline-argument.ts';
 
-/** The options that SET and GETEX share. */
+/** The options that SET, MSETEX and GETEX share. */
 export interface ExtendedOptions {
   condition: 'NX' | 'XX' | null;
+  comparison: Comparison | null;
   get: boolean;
   keepTtl: boolean;
   persist: boolean;
@@ -20,10 +23,12 @@ export interface ExtendedOptions {
 export function parseExtendedOptions(
   args: readonly string[],
   start: number,
-  command: 'SET' | 'GETEX',
+  command: 'SET' | 'MSETEX' | 'GETEX',
+  mayCompare = false,
 ): ExtendedOptions {
   const options: ExtendedOptions = {
     condition: null,
+    comparison: null,
     get: false,
     keepTtl: false,
     persist: false,
@@ -33,14 +38,16 @@ export function parseExtendedOptions(
   for (let i = start; i < args.length; i++) {
     const option = (args[i] as string).toUpperCase();
     if (isExpiryUnit(option)) setExpiry(options, option, args[++i]);
-    else if (command === 'SET') setFlagOfSet(options, option);
+    else if (mayCompare && isComparison(option)) setComparison(options, option, args[++i]);
+    else if (command === 'MSETEX' && option === 'GET') throw syntaxError;
+    else if (command !== 'GETEX') setFlagOfSet(options, option);
     else if (option === 'PERSIST' && options.expiryUnit === null) options.persist = true;
     else throw syntaxError;
   }
   return options;
 }
 
-function isExpiryUnit(option: string): option is ExpiryUnit {
+export function isExpiryUnit(option: string): option is ExpiryUnit {
   return option === 'EX' || option === 'PX' || option === 'EXAT' || option === 'PXAT';
 }
 
@@ -49,6 +56,12 @@ function setExpiry(options: ExtendedOptions, unit: ExpiryUnit, text: string | un
   if (options.keepTtl || options.persist || otherUnit || text === undefined) throw syntaxError;
   options.expiryUnit = unit;
   options.expiryText = text;
+}
+
+function setComparison(options: ExtendedOptions, name: string, operand: string | undefined): void {
+  const isOther = options.comparison !== null && options.comparison.name !== name;
+  if (options.condition !== null || isOther || operand === undefined) throw syntaxError;
+  options.comparison = { name, operand };
 }
 
 function setFlagOfSet(options: ExtendedOptions, option: string): void {

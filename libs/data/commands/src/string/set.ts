@@ -1,17 +1,20 @@
 import { encodeString } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import type { CommandContext, CommandHandler, DataCommand } from '../table/command.ts';
+import type { CommandContext, CommandHandler, DataCommand, KeyFlag } from '../table/command.ts';
 import { wrongType } from '../table/command-error.ts';
 import { oneKey } from '../table/key-specs.ts';
+import { isComparison, meets } from './comparison.ts';
 import { deadlineArgument } from './deadline-argument.ts';
 import { parseExtendedOptions } from './extended-options.ts';
 import type { ExtendedOptions } from './extended-options.ts';
-import { isString, stringAt, textOf } from './string-value.ts';
+import { isString, storedStringAt, stringAt, textOf } from './string-value.ts';
 
 export const set: DataCommand = {
   name: 'set',
   syntax:
-    'key value [condition(NX | XX)@2.6.12] [GET@6.2.0] ' +
+    'key value [condition(NX | XX | IFEQ ifeq-value@8.4.0 | IFNE ifne-value@8.4.0 ' +
+    '| IFDEQ ifdeq-digest:integer@8.4.0 | IFDNE ifdne-digest:integer@8.4.0)@2.6.12] [GET@6.2.0] ' +
     '[expiration(EX seconds:integer@2.6.12 | PX milliseconds:integer@2.6.12 ' +
     '| EXAT unix-time-seconds:unix-time@6.2.0 ' +
     '| PXAT unix-time-milliseconds:unix-time@6.2.0 | KEEPTTL@6.0.0)]',
@@ -20,6 +23,7 @@ export const set: DataCommand = {
     ['6.0.0', 'Accepts KEEPTTL.'],
     ['6.2.0', 'Accepts GET, EXAT and PXAT.'],
     ['7.0.0', 'NX and GET can be combined.'],
+    ['8.4.0', 'Accepts IFEQ, IFNE, IFDEQ and IFDNE.'],
   ],
   arity: -3,
   flags: ['write', 'denyoom'],
@@ -32,7 +36,7 @@ export const set: DataCommand = {
       last: 1,
       step: 1,
       flags: ['RW', 'access', 'update', 'variable_flags'],
-      flagsOf: (args) => (namesGet(args) ? ['RW', 'access', 'update'] : ['OW', 'update']),
+      flagsOf: keyFlagsOf,
       notes: 'RW and ACCESS due to the optional `GET` argument',
     },
   ],
@@ -40,6 +44,7 @@ export const set: DataCommand = {
   summary:
     'Sets a key to a string and replaces any value. Options add a condition or a time to live.',
   complexity: 'O(1)',
+  revisionOf: (args) => (args.slice(3).some(isComparison) ? revision.second : revision.first),
   handler: (context, args, reply) => {
     if (args.length > 3) return setWithOptions(context, args, reply);
     const key = args[1] as string;
@@ -49,19 +54,27 @@ export const set: DataCommand = {
   },
 };
 
-function namesGet(args: readonly string[]): boolean {
-  return args.slice(3).some((option) => option.toUpperCase() === 'GET');
+function keyFlagsOf(args: readonly string[]): readonly KeyFlag[] {
+  const options = args.slice(3);
+  if (options.some((option) => option.toUpperCase() === 'GET')) return ['RW', 'access', 'update'];
+  return [options.some(isComparison) ? 'RW' : 'OW', 'update'];
 }
 
 const setWithOptions: CommandHandler = (context, args, reply) => {
   const { db } = context;
   const key = args[1] as string;
-  const options = parseExtendedOptions(args, 3, 'SET');
+  const options = parseExtendedOptions(
+    args,
+    3,
+    'SET',
+    context.keyspace.revision >= revision.second,
+  );
   const deadlineMs = deadlineOf(options, context);
   const old = db.lookup(key);
   if (options.get && old !== undefined && !isString(old)) throw wrongType;
   const refused =
-    options.condition !== null && (options.condition === 'NX') === (old !== undefined);
+    (options.condition !== null && (options.condition === 'NX') === (old !== undefined)) ||
+    (options.comparison !== null && !meets(storedStringAt(db, key), options.comparison));
   if (!refused) {
     const value = encodeString(args[2] as string);
     if (deadlineMs !== null) db.putUntil(key, value, deadlineMs);
@@ -80,7 +93,7 @@ const setWithOptions: CommandHandler = (context, args, reply) => {
 };
 
 /** SET with the resulting deadline instead of conditions and relative times. */
-function setEffect(db: Database, key: string, value: string): readonly string[] {
+export function setEffect(db: Database, key: string, value: string): readonly string[] {
   const deadlineMs = db.deadline(key);
   return ['SET', key, value, ...(deadlineMs === null ? [] : ['PXAT', String(deadlineMs)])];
 }

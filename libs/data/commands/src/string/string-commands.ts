@@ -1,5 +1,9 @@
 import type { DataCommand } from '../table/command.ts';
 import { decr, decrby, incr, incrby } from './incr.ts';
+import { delex, delifeq } from './delex.ts';
+import { digest } from './digest.ts';
+import { increx } from './increx/increx.ts';
+import { msetex } from './msetex.ts';
 import { get } from './get.ts';
 import { getdel } from './getdel.ts';
 import { getex } from './getex.ts';
@@ -18,6 +22,9 @@ export const stringCommands: readonly DataCommand[] = [
   append,
   decr,
   decrby,
+  delex,
+  delifeq,
+  digest,
   get,
   getdel,
   getex,
@@ -26,9 +33,11 @@ export const stringCommands: readonly DataCommand[] = [
   incr,
   incrby,
   incrbyfloat,
+  increx,
   lcs,
   mget,
   mset,
+  msetex,
   msetnx,
   psetex,
   set,

@@ -1,16 +1,20 @@
 import { cosine } from './trigonometry.ts';
 import {
   isCloserThan,
+  distanceBetween,
   distanceOfLatitudes,
   earthRadius,
   toDegrees,
   toRadians,
 } from './distance.ts';
-import { boundsOf, cellOf, neighbourOf, stepsMax } from './geohash.ts';
+import { boundsOf, cellOf, isOnMap, neighbourOf, stepsMax } from './geohash.ts';
 import type { Cell, CellBounds, Position } from './geohash.ts';
+import { isInPolygon } from './polygon.ts';
+import type { Polygon } from './polygon.ts';
 
-/** A circle or a rectangle around a position, in metres. */
+/** A polygon, or a circle or a rectangle around a position, in metres. */
 export type SearchShape =
+  | Polygon
   | { readonly center: Position; readonly radius: number }
   | { readonly center: Position; readonly width: number; readonly height: number };
 
@@ -19,6 +23,7 @@ const mapHalf = 20037726.37;
 
 /** Whether a position is inside the shape. */
 export function isWithin(shape: SearchShape, position: Position): boolean {
+  if ('vertices' in shape) return isInPolygon(shape, position);
   const { center } = shape;
   if ('radius' in shape) return isCloserThan(center, position, shape.radius);
   if (distanceOfLatitudes(position.latitude, center.latitude) > shape.height / 2) return false;
@@ -32,10 +37,7 @@ export function isWithin(shape: SearchShape, position: Position): boolean {
  */
 export function cellsCovering(shape: SearchShape): readonly Cell[] {
   const box = boundingBox(shape);
-  let center = cellOf(shape.center, stepsFor(shape));
-  if (center.steps > 1 && exceedsNeighbours(center, shape, box)) {
-    center = cellOf(shape.center, center.steps - 1);
-  }
+  const center = middleCell(shape, box);
   const cell = boundsOf(center);
   const isNarrow = center.steps >= 2;
   const needs = {
@@ -72,6 +74,30 @@ export function cellsCovering(shape: SearchShape): readonly Cell[] {
   return cells.filter((one, i) => i < 2 || !isSameCell(one, cells[i - 1] as Cell));
 }
 
+function middleCell(shape: SearchShape, box: CellBounds): Cell {
+  // The centre of a polygon can be nearer to a pole than the map reaches.
+  const position = isOnMap(shape.center) ? shape.center : { longitude: 0, latitude: 0 };
+  let cell = cellOf(position, stepsFor(shape));
+  if (cell.steps > 1 && exceedsNeighbours(cell, shape, box))
+    cell = cellOf(position, cell.steps - 1);
+  // It can also lie far from the middle of the bounds.
+  while ('vertices' in shape && cell.steps > 1 && !coversWithNeighbours(cell, box)) {
+    cell = cellOf(position, cell.steps - 1);
+  }
+  return cell;
+}
+
+function coversWithNeighbours(cell: Cell, box: CellBounds): boolean {
+  const { west, east, south, north } = boundsOf(cell);
+  const [width, height] = [east - west, north - south];
+  return (
+    west - width <= box.west &&
+    east + width >= box.east &&
+    south - height <= box.south &&
+    north + height >= box.north
+  );
+}
+
 function isSameCell(a: Cell, b: Cell): boolean {
   return a.x === b.x && a.y === b.y;
 }
@@ -92,11 +118,19 @@ function stepsFor(shape: SearchShape): number {
 /** The largest distance from the centre. */
 function reachOf(shape: SearchShape): number {
   if ('radius' in shape) return shape.radius;
+  if ('vertices' in shape) {
+    const { west, east, south, north } = shape.bounds;
+    const corners = [west, east].flatMap((longitude) =>
+      [south, north].map((latitude) => ({ longitude, latitude })),
+    );
+    return Math.max(...corners.map((corner) => distanceBetween(shape.center, corner)));
+  }
   return Math.sqrt((shape.width / 2) ** 2 + (shape.height / 2) ** 2);
 }
 
 /** The range of degrees that contains the whole shape. */
 function boundingBox(shape: SearchShape): CellBounds {
+  if ('vertices' in shape) return shape.bounds;
   const { longitude, latitude } = shape.center;
   const [width, height] =
     'radius' in shape ? [shape.radius, shape.radius] : [shape.width / 2, shape.height / 2];

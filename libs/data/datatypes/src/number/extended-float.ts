@@ -22,6 +22,11 @@ const textCharactersMax = 5 * 1024 - 1;
 const decimalExponentBound = 12_000;
 const fractionDigits = 17;
 
+export const largestExtendedFloat: ExtendedFloat = {
+  mantissa: 2n ** BigInt(mantissaBits) - 1n,
+  exponent: exponentMax,
+};
+
 const decimalPattern = /^([+-]?)(?:(\d+)\.?(\d*)|\.(\d+))(?:e([+-]?\d+))?$/i;
 const hexadecimalPattern = /^([+-]?)0x(?:([\da-f]+)\.?([\da-f]*)|\.([\da-f]+))(?:p([+-]?\d+))?$/i;
 const infinityPattern = /^[+-]?inf(?:inity)?$/i;
@@ -79,6 +84,20 @@ export function addExtendedFloats(a: ExtendedFloat, b: ExtendedFloat): ExtendedF
   const rounded = roundShifted(sum < 0n ? -sum : sum, exponent);
   if (rounded.exponent === Infinity) return null;
   return sum < 0n ? { mantissa: -rounded.mantissa, exponent: rounded.exponent } : rounded;
+}
+
+export function negateExtendedFloat({ mantissa, exponent }: ExtendedFloat): ExtendedFloat {
+  return { mantissa: -mantissa, exponent };
+}
+
+/** Negative if `a` is the smaller one, positive if it is the larger one, and otherwise 0. */
+export function compareExtendedFloats(a: ExtendedFloat, b: ExtendedFloat): number {
+  const infinity = ({ mantissa, exponent }: ExtendedFloat) =>
+    exponent === Infinity ? Number(mantissa) : 0;
+  if (infinity(a) !== 0 || infinity(b) !== 0) return infinity(a) - infinity(b);
+  const exponent = Math.min(a.exponent, b.exponent);
+  const scaled = (value: ExtendedFloat) => value.mantissa << BigInt(value.exponent - exponent);
+  return Number(scaled(a) - scaled(b));
 }
 
 /**

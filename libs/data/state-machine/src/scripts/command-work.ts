@@ -81,6 +81,23 @@ const bitfield: Work = (context, args) => {
   return growth(context, args, Math.max(...ends));
 };
 
+/** The hash that IFDEQ and IFDNE compute of the value. */
+const digesting: Work = (context, args, command) => {
+  const isHashed = args.length > 3 && args.some((arg) => /^ifd(?:eq|ne)$/i.test(arg));
+  return isHashed && context.keyspace.revision >= revision.second
+    ? all(4)(context, args, command)
+    : 0;
+};
+
+/** A search by position. A polygon adds a test of each member against each edge. */
+const searching =
+  (units: number): Work =>
+  (context, args, command) => {
+    const isPolygon =
+      context.keyspace.revision >= revision.second && args.some((arg) => /^bypolygon$/i.test(arg));
+    return all(units + (isPolygon ? args.length / 4 : 0))(context, args, command);
+  };
+
 const works: Readonly<Record<string, Work>> = {
   keys: ({ db }) => (unitsPerKey / 2) * db.size,
   ...{ scan: page, hscan: page, sscan: page, zscan: page },
@@ -95,7 +112,9 @@ const works: Readonly<Record<string, Work>> = {
   ...{ sinter: smallest(60), sintercard: smallest(60), sinterstore: smallest(60) },
   ...{ zdiff: all(60), zdiffstore: all(80), zunion: all(60), zunionstore: all(80) },
   ...{ zinter: smallest(60), zintercard: smallest(20), zinterstore: smallest(80) },
-  ...{ geosearch: all(20), geosearchstore: all(40), georadius: all(40), georadius_ro: all(20) },
+  ...{ digest: all(4), delex: digesting, set: digesting },
+  ...{ geosearch: searching(20), geosearchstore: searching(40) },
+  ...{ georadius: all(40), georadius_ro: all(20) },
   ...{ georadiusbymember: all(40), georadiusbymember_ro: all(20) },
   ...{ bitcount: all(1), bitpos: all(1), bitop: storing(all(4), all(16)) },
   zrangestore: storing(() => 0, all(40)),

@@ -19,7 +19,7 @@ export interface ScanOptions {
   matches(element: string): boolean;
   /** The type name given with TYPE, in lower case. Null without TYPE. */
   readonly type: string | null;
-  /** NOVALUES: return fields only. */
+  /** NOVALUES or NOSCORES: return names only. */
   readonly noValues: boolean;
 }
 
@@ -35,14 +35,15 @@ export function scanCursor(text: string): number {
 }
 
 /**
- * Reads the options from argument `first` on. TYPE and NOVALUES are errors unless allowed. The last
- * of repeated options wins.
+ * Reads the options from argument `first` on. TYPE is an error unless allowed. The last of repeated
+ * options wins.
+ * @param namesOnly the option that leaves out the values, if the command has one
  */
 export function scanOptions(
   args: readonly string[],
   first: number,
   allowType: boolean,
-  allowNoValues = false,
+  namesOnly?: 'novalues' | 'noscores',
 ): ScanOptions {
   let count = defaultCount;
   let pattern = '*';
@@ -50,7 +51,7 @@ export function scanOptions(
   let noValues = false;
   for (let i = first; i < args.length; i += 2) {
     const value = args[i + 1];
-    if (allowNoValues && (args[i] as string).toLowerCase() === 'novalues') {
+    if ((args[i] as string).toLowerCase() === namesOnly) {
       noValues = true;
       i--;
       continue;

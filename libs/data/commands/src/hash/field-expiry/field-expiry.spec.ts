@@ -204,7 +204,7 @@ describe('HSETEX', () => {
   it.each([
     ['HSETEX h FNX FXX FIELDS 1 a 1', 'Only one of FXX or FNX'],
     ['HSETEX h EX 1 KEEPTTL FIELDS 1 a 1', 'KEEPTTL arguments can be specified'],
-    ['HSETEX h NX FIELDS 1 a 1', 'unknown argument: NX'],
+    ['HSETEX h GT FIELDS 1 a 1', 'unknown argument: GT'],
     ['HSETEX h FIELDS 2 a 1 b', 'wrong number of arguments'],
     ['HSETEX h FIELDS 0 a 1', 'invalid number of fields'],
   ])('refuses %s', (text, error) => {

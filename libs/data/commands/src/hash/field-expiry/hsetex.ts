@@ -1,7 +1,8 @@
 import { lookUp } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
-import { CommandError } from '../../table/command-error.ts';
-import type { DataCommand } from '../../table/command.ts';
+import { CommandError, syntaxError } from '../../table/command-error.ts';
+import type { CommandContext, DataCommand } from '../../table/command.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { oneKey } from '../../table/key-specs.ts';
 import { hashAt, hashForWrite, setFields } from '../hash-at.ts';
@@ -26,16 +27,19 @@ interface SetexOptions {
   readonly keepDeadlines: boolean;
   /** Set the fields only when none (`fnx`) or all (`fxx`) of them exist. */
   readonly condition: 'fnx' | 'fxx' | null;
+  /** Set the fields only when the key is missing (`nx`) or exists (`xx`). */
+  readonly keyCondition: 'nx' | 'xx' | null;
 }
 
 /**
- * Reads `[FNX | FXX] [EX time | PX time | EXAT time | PXAT time | KEEPTTL] FIELDS count field
- * value...`.
+ * Reads `[NX | XX] [FNX | FXX] [EX time | PX time | EXAT time | PXAT time | KEEPTTL] FIELDS count
+ * field value...`.
  */
-function setexOptions(args: readonly string[], nowMs: number): SetexOptions {
+function setexOptions(args: readonly string[], { nowMs, keyspace }: CommandContext): SetexOptions {
   let deadlineMs: number | null = null;
   let keepDeadlines = false;
   let condition: SetexOptions['condition'] = null;
+  let keyCondition: SetexOptions['keyCondition'] = null;
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
     const time = lookUp(fieldTimes, option);
@@ -43,7 +47,12 @@ function setexOptions(args: readonly string[], nowMs: number): SetexOptions {
       if (i + 3 >= args.length) throw wrongCount;
       const count = shortCount(args[i + 1] as string);
       if (2 * count !== args.length - i - 2) throw wrongCount;
-      return { first: i + 2, deadlineMs, keepDeadlines, condition };
+      return { first: i + 2, deadlineMs, keepDeadlines, condition, keyCondition };
+    }
+    if ((option === 'nx' || option === 'xx') && keyspace.revision >= revision.second) {
+      if (keyCondition !== null && keyCondition !== option) throw syntaxError;
+      keyCondition = option;
+      continue;
     }
     if (option === 'fnx' || option === 'fxx') {
       if (condition !== null) throw exclusiveConditions;
@@ -65,7 +74,8 @@ function setexOptions(args: readonly string[], nowMs: number): SetexOptions {
 export const hsetex: DataCommand = {
   name: 'hsetex',
   syntax:
-    'key [condition(FNX | FXX)] [expiration(EX seconds:integer | PX milliseconds:integer ' +
+    'key [key-condition(NX | XX)@9.0.0] [condition(FNX | FXX)] ' +
+    '[expiration(EX seconds:integer | PX milliseconds:integer ' +
     '| EXAT unix-time-seconds:unix-time | PXAT unix-time-milliseconds:unix-time ' +
     '| KEEPTTL)] FIELDS fields{numfields:integer data{field value}...}',
   arity: -6,
@@ -76,13 +86,22 @@ export const hsetex: DataCommand = {
   since: '8.0.0',
   summary: 'Sets fields of a hash together with their time to live.',
   complexity: 'O(N) where N is the number of fields.',
-  handler: ({ db, nowMs, effects }, args, reply) => {
+  revisionOf: (args) => {
+    const word = args.slice(2).find((one) => /^(?:nx|xx|fields)$/i.test(one));
+    return word?.length === 2 ? revision.second : revision.first;
+  },
+  handler: (context, args, reply) => {
+    const { db, effects } = context;
     const key = args[1] as string;
-    const { first, deadlineMs, keepDeadlines, condition } = setexOptions(args, nowMs);
+    const { first, deadlineMs, keepDeadlines, condition, keyCondition } = setexOptions(
+      args,
+      context,
+    );
     const found = hashAt(db, key);
     const fields = args.filter((_, i) => i >= first && (i - first) % 2 === 0);
     const isRefused = (field: string) => (found?.has(field) === true) !== (condition === 'fxx');
-    if (condition !== null && fields.some(isRefused)) {
+    const isKeyRefused = keyCondition === (found === undefined ? 'xx' : 'nx');
+    if (isKeyRefused || (condition !== null && fields.some(isRefused))) {
       reply.integer(0);
       return;
     }

@@ -1,7 +1,9 @@
 import { int64Max } from '@kiwi/datatypes';
-import type { Database } from '@kiwi/keyspace';
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { doubleArgument, integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
+import type { CommandContext } from '../../table/command.ts';
 import { inputAt } from './inputs.ts';
 import type { Input } from './inputs.ts';
 
@@ -9,9 +11,9 @@ const weightNotAFloat = new CommandError('ERR weight value is not a float');
 const limitNegative = new CommandError("ERR LIMIT can't be negative");
 
 /** How to combine the scores that a member has in several inputs. */
-export type Aggregate = 'sum' | 'min' | 'max';
+export type Aggregate = 'sum' | 'min' | 'max' | 'count';
 
-const aggregates: readonly Aggregate[] = ['sum', 'min', 'max'];
+const aggregates: readonly Aggregate[] = ['sum', 'min', 'max', 'count'];
 
 export interface WeightedInput {
   readonly input: Input;
@@ -42,7 +44,7 @@ export interface AlgebraForm {
  * keys are checked before the options.
  */
 export function algebraRequest(
-  db: Database,
+  { db, keyspace }: CommandContext,
   args: readonly string[],
   first: number,
   form: AlgebraForm,
@@ -69,6 +71,7 @@ export function algebraRequest(
       i += count;
     } else if (option === 'aggregate' && form.isWeighted && following >= 1) {
       aggregate = aggregateOf(args[++i] as string);
+      if (aggregate === 'count' && keyspace.revision < revision.second) throw syntaxError;
     } else if (option === 'withscores' && form.returnsElements) withScores = true;
     else if (option === 'limit' && form.isCount && following >= 1)
       limit = limitOf(args[++i] as string);
@@ -76,6 +79,13 @@ export function algebraRequest(
   }
   const weighted = inputs.map((input, i) => ({ input, weight: weights[i] ?? 1 }));
   return { inputs: weighted, aggregate, withScores, limit };
+}
+
+/** The revision that brings the options of a call whose `numkeys` is argument `first`. */
+export function revisionOfAlgebra(args: readonly string[], first: number): Revision {
+  const options = args.slice(first + 1 + Number(args[first])).map((word) => word.toLowerCase());
+  const counts = options.some((word, i) => word === 'count' && options[i - 1] === 'aggregate');
+  return counts ? revision.second : revision.first;
 }
 
 function aggregateOf(text: string): Aggregate {

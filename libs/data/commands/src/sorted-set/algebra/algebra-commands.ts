@@ -3,7 +3,8 @@ import type { ScoredMember } from '@kiwi/datatypes';
 import type { DataCommand, KeySpec } from '../../table/command.ts';
 import { writeElement, writeElementCount } from '../score-reply.ts';
 import { storeSortedSet } from '../sorted-set-at.ts';
-import { algebraRequest } from './algebra-arguments.ts';
+import { storeEffects } from '../store-effects.ts';
+import { algebraRequest, revisionOfAlgebra } from './algebra-arguments.ts';
 import type { AlgebraForm, AlgebraRequest } from './algebra-arguments.ts';
 import { difference, intersection, intersectionSize, union } from './combine.ts';
 import type { Emit } from './combine.ts';
@@ -15,7 +16,16 @@ const storeKeys: readonly KeySpec[] = [
   { type: 'range', first: 1, last: 1, step: 1, flags: ['OW', 'update'] },
   { type: 'keynum', count: 2, first: 3, step: 1, flags: ['RO', 'access'] },
 ];
-const weighing = ' [WEIGHTS weight:integer...] [AGGREGATE aggregate(SUM | MIN | MAX)]';
+const weighing =
+  ' [WEIGHTS weight:integer...] [AGGREGATE aggregate(SUM | MIN | MAX | COUNT@8.8.0)]';
+
+/** What AGGREGATE COUNT adds to a command whose `numkeys` is argument `first`. */
+function counting(first: number): Pick<DataCommand, 'history' | 'revisionOf'> {
+  return {
+    history: [['8.8.0', 'Accepts AGGREGATE COUNT.']],
+    revisionOf: (args) => revisionOfAlgebra(args, first),
+  };
+}
 
 function formOf(name: string, isWeighted: boolean, returnsElements: boolean): AlgebraForm {
   return { name, isWeighted, returnsElements, isCount: false };
@@ -32,6 +42,7 @@ function answering(
   return {
     name,
     syntax: `numkeys:integer key...${isWeighted ? weighing : ''} [WITHSCORES]`,
+    ...(isWeighted && counting(1)),
     arity: -3,
     flags: ['readonly', 'movablekeys'],
     group: 'sorted-set',
@@ -40,8 +51,8 @@ function answering(
     since: '6.2.0',
     summary: `Returns ${summary}`,
     complexity,
-    handler: ({ db }, args, reply) => {
-      const request = algebraRequest(db, args, 1, form);
+    handler: (context, args, reply) => {
+      const request = algebraRequest(context, args, 1, form);
       const result = new SortedSetValue();
       operation(request, (member, score) => result.set(member, score));
       const { withScores } = request;
@@ -65,6 +76,7 @@ function storing(
   return {
     name,
     syntax: `destination:key#0 numkeys:integer key#1...${isWeighted ? weighing : ''}`,
+    ...(isWeighted && counting(2)),
     arity: -4,
     flags: ['write', 'denyoom', 'movablekeys'],
     group: 'sorted-set',
@@ -73,11 +85,13 @@ function storing(
     since,
     summary: `Stores ${summary}`,
     complexity,
-    handler: ({ db }, args, reply) => {
-      const request = algebraRequest(db, args, 2, form);
+    handler: (context, args, reply) => {
+      const { db, effects } = context;
+      const request = algebraRequest(context, args, 2, form);
       const result: ScoredMember[] = [];
       operation(request, (member, score) => result.push([member, score]));
       reply.integer(storeSortedSet(db, args[1] as string, result, name));
+      if (request.aggregate === 'count') effects?.replaceAll(storeEffects(db, args[1] as string));
     },
   };
 }
@@ -132,7 +146,7 @@ export const zintercard: DataCommand = {
   since: '7.0.0',
   summary: 'Counts the members that several sorted sets have in common.',
   complexity: 'O(N*K) where N is the size of the smallest input and K the number of inputs.',
-  handler: ({ db }, args, reply) => {
-    reply.integer(intersectionSize(algebraRequest(db, args, 1, countForm)));
+  handler: (context, args, reply) => {
+    reply.integer(intersectionSize(algebraRequest(context, args, 1, countForm)));
   },
 };

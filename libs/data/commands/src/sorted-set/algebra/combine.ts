@@ -12,12 +12,18 @@ function numberOr0(score: number): number {
 function aggregated(aggregate: Aggregate, a: number, b: number): number {
   switch (aggregate) {
     case 'sum':
+    case 'count':
       return numberOr0(a + b);
     case 'min':
       return b < a ? b : a;
     case 'max':
       return b > a ? b : a;
   }
+}
+
+/** With COUNT, a member counts as one in each input, whatever its score. */
+function weigh(aggregate: Aggregate, weight: number, score: number): number {
+  return aggregate === 'count' ? weight : weight * score;
 }
 
 /**
@@ -36,7 +42,7 @@ export function union({ inputs, aggregate }: AlgebraRequest, emit: Emit): void {
   const scores = new NameMap<number>();
   for (const { input, weight } of bySize(inputs)) {
     input.forEach((member, score) => {
-      const weighted = numberOr0(weight * score);
+      const weighted = numberOr0(weigh(aggregate, weight, score));
       const former = scores.get(member);
       const next = former === undefined ? weighted : aggregated(aggregate, former, weighted);
       scores.set(member, next);
@@ -49,11 +55,11 @@ export function union({ inputs, aggregate }: AlgebraRequest, emit: Emit): void {
 export function intersection({ inputs, aggregate }: AlgebraRequest, emit: Emit): void {
   const [smallest, ...others] = bySize(inputs) as [WeightedInput, ...WeightedInput[]];
   smallest.input.forEach((member, score) => {
-    let sum = numberOr0(smallest.weight * score);
+    let sum = numberOr0(weigh(aggregate, smallest.weight, score));
     for (const { input, weight } of others) {
       const other = input.scoreOf(member);
       if (other === undefined) return;
-      sum = aggregated(aggregate, sum, weight * other);
+      sum = aggregated(aggregate, sum, weigh(aggregate, weight, other));
     }
     emit(member, sum);
   });

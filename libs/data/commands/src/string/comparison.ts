@@ -1,0 +1,38 @@
+import { CommandError } from '../table/command-error.ts';
+import { digestDigits, digestOf } from './digest.ts';
+import { bytesOf, textOf } from './string-value.ts';
+import type { StoredString } from './string-value.ts';
+
+const comparisonForm = /^if(?:eq|ne|deq|dne)$/i;
+
+const invalidDigest = new CommandError(
+  `ERR must be exactly ${digestDigits} hexadecimal characters`,
+);
+
+/** A condition on the value that SET replaces or DELEX deletes. */
+export interface Comparison {
+  /** IFEQ, IFNE, IFDEQ or IFDNE, in upper case. */
+  readonly name: string;
+  /** A value, or the digest of one. */
+  readonly operand: string;
+}
+
+export function isComparison(word: string): boolean {
+  return comparisonForm.test(word);
+}
+
+/** Whether a value meets the condition. A missing value differs from everything. */
+export function meets(value: StoredString | undefined, { name, operand }: Comparison): boolean {
+  const isEqual =
+    value !== undefined && (name.startsWith('IFD') ? hasDigest : hasText)(value, operand);
+  return isEqual === name.endsWith('EQ');
+}
+
+function hasText(value: StoredString, text: string): boolean {
+  return bytesOf(value) === text.length && textOf(value) === text;
+}
+
+function hasDigest(value: StoredString, digest: string): boolean {
+  if (digest.length !== digestDigits) throw invalidDigest;
+  return digestOf(textOf(value)) === digest.toLowerCase();
+}

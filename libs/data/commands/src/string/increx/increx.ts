@@ -1,0 +1,98 @@
+import { encodeString } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
+import { setDeadlineOrDelete } from '../../generic/expiry/set-deadline.ts';
+import { CommandError } from '../../table/command-error.ts';
+import type { CommandContext, DataCommand } from '../../table/command.ts';
+import { oneKey } from '../../table/key-specs.ts';
+import { deadlineArgument } from '../deadline-argument.ts';
+import { setEffect } from '../set.ts';
+import { storedStringAt, textOf } from '../string-value.ts';
+import { floats, integers } from './arithmetic.ts';
+import type { Arithmetic } from './arithmetic.ts';
+import { increxOptions } from './increx-options.ts';
+import type { IncrexOptions } from './increx-options.ts';
+
+const crossedBounds = new CommandError("ERR LBOUND can't be greater than UBOUND");
+const noExpiration = new CommandError('ERR ENX flag requires an expiration');
+
+export const increx: DataCommand = {
+  name: 'increx',
+  syntax:
+    'key [increment(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] ' +
+    '[LBOUND lowerbound] [UBOUND upperbound] [expiration(EX seconds:integer ' +
+    '| PX milliseconds:integer | EXAT unix-time-seconds:unix-time ' +
+    '| PXAT unix-time-milliseconds:unix-time | PERSIST)] [ENX]',
+  arity: -2,
+  flags: ['write', 'denyoom', 'fast'],
+  group: 'string',
+  categories: ['write', 'string', 'fast'],
+  keys: oneKey('RW', 'access', 'update'),
+  since: '8.8.0',
+  revision: revision.second,
+  summary: 'Adds to the number at a key within bounds, and sets its time to live.',
+  complexity: 'O(1)',
+  handler: (context, args, reply) => {
+    const options = increxOptions(args);
+    if (options.isFloat) count(floats, context, args[1] as string, options, reply);
+    else count(integers, context, args[1] as string, options, reply);
+  },
+};
+
+/** Replies with the value after the call, and with the amount by which it has changed. */
+function count<T>(
+  numbers: Arithmetic<T>,
+  context: CommandContext,
+  key: string,
+  options: IncrexOptions,
+  reply: ReplySink,
+): void {
+  const { lowerBound, upperBound, expiry } = options;
+  const increment = numbers.parse(options.increment ?? '1', 'Increment');
+  const lowest = lowerBound === undefined ? numbers.lowest : numbers.parse(lowerBound, 'LBOUND');
+  const highest = upperBound === undefined ? numbers.highest : numbers.parse(upperBound, 'UBOUND');
+  if (numbers.compare(lowest, highest) > 0) throw crossedBounds;
+  if (options.keepsDeadline && expiry === undefined) throw noExpiration;
+  const deadlineMs = expiry && deadlineArgument(expiry.text, expiry.unit, context.nowMs, 'increx');
+  const stored = storedStringAt(context.db, key) ?? 0;
+  // A string in chunks is too long to be a number.
+  const old = numbers.parse(typeof stored === 'object' ? '' : textOf(stored), 'value');
+
+  const sum = numbers.add(old, increment);
+  let bound: T | null = null;
+  if (sum === null) bound = numbers.compare(increment, numbers.zero) > 0 ? highest : lowest;
+  else if (numbers.compare(sum, highest) > 0) bound = highest;
+  else if (numbers.compare(sum, lowest) < 0) bound = lowest;
+  const isRefused = bound !== null && !options.saturates;
+  const result = isRefused ? old : ((bound ?? sum) as T);
+  const change = numbers.subtract(result, old);
+  if (change === null) throw numbers.overflow;
+
+  if (isRefused) context.effects?.replace();
+  else store(context, key, numbers.format(result), numbers.event, { ...options, deadlineMs });
+  reply.array(2);
+  numbers.write(reply, result);
+  numbers.write(reply, change);
+}
+
+function store(
+  { db, effects }: CommandContext,
+  key: string,
+  text: string,
+  event: string,
+  options: IncrexOptions & { readonly deadlineMs: number | undefined },
+): void {
+  const isKept = options.keepsDeadline && db.has(key) && db.deadline(key) !== null;
+  const deadlineMs = isKept ? undefined : options.deadlineMs;
+  if (deadlineMs !== undefined && db.hasPassed(deadlineMs)) {
+    if (db.delete(key)) db.notify('g', 'del', key);
+    effects?.replace(['DEL', key]);
+    return;
+  }
+  // As in Redis, a float is stored as text, even when it is an integer.
+  db.putKeepingTtl(key, options.isFloat ? text : encodeString(text));
+  db.notify('$', event, key);
+  if (deadlineMs !== undefined) setDeadlineOrDelete(db, key, deadlineMs);
+  else if (options.persists && db.clearDeadline(key)) db.notify('g', 'persist', key);
+  effects?.replace(setEffect(db, key, text));
+}

@@ -3,7 +3,8 @@ import {
   ClientSubject,
   OracleServer,
   describeMismatch,
-  followedRelease,
+  followedRedis,
+  referenceOf,
   randomCommands,
   runScript,
   stateCommands,
@@ -32,7 +33,6 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
 
   beforeAll(async () => {
     [alone, cluster] = await Promise.all([KiwiCluster.start(1), KiwiCluster.start(3)]);
-    for (const target of targets) await target.start();
   }, 60_000);
   afterAll(async () => {
     for (const target of targets) await target.stop();
@@ -40,7 +40,7 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
   });
 
   const scripts = [
-    ...handWrittenCases(followedRelease),
+    ...handWrittenCases().filter((script) => referenceOf(script) === followedRedis),
     ...Array.from({ length: 60 }, (_, i) => randomCase(i + 1)),
   ].map((script, i) => ({ ...script, protocol: i % 2 === 0 ? (2 as const) : (3 as const) }));
 

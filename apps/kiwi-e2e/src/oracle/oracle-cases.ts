@@ -1,7 +1,7 @@
 import { dataCommands } from '@kiwi/commands';
 import {
-  arityScript,
-  isAmong,
+  arityScripts,
+  laterSequences,
   luaCases,
   oracleCases,
   randomGroupCommands,
@@ -14,23 +14,27 @@ import { sessionCases } from './session-cases.ts';
 
 const randomCaseCommands = 25;
 
-/** The hand-written scripts that this release of Redis answers as Kiwi does, with unique names. */
-export function handWrittenCases(release: string): readonly Script[] {
-  const all = [
+/** The hand-written scripts with unique names. */
+export function handWrittenCases(): readonly Script[] {
+  return [
     ...Object.entries(oracleCases).flatMap(([group, scripts]) =>
       scripts.map((script) => ({ ...script, name: `${group}: ${script.name}` })),
     ),
-    arityScript(dataCommands, release),
+    ...arityScripts(dataCommands),
     connectionScript,
     ...luaCases,
     ...sessionCases,
   ];
-  return all.filter(({ releases = {} }) => isAmong(release, releases));
 }
 
 /** A short sequence of random commands. The same seed gives the same commands. */
 export function randomCase(seed: number): Script {
   return { name: `seed ${seed}`, commands: randomGroupCommands(seed, randomCaseCommands) };
+}
+
+/** Like {@link randomCase}, with what came after the release that Kiwi follows. */
+export function randomLaterCases(seed: number): Script[] {
+  return laterSequences(seed, 2 * randomCaseCommands);
 }
 
 /** Like {@link randomCase}, with scripts and functions. */

@@ -1,10 +1,10 @@
 import { dataCommands } from '@kiwi/commands';
-import { OptionCoverage, describeMismatch, followedRelease } from '@kiwi/redis-oracle';
+import { OptionCoverage, describeMismatch } from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
 import { KiwiCluster, testShards, testsClusterClient } from '../harness/kiwi-cluster.ts';
 import { waitForSpreadLeaders } from '../shards/slot-leaders.ts';
-import { handWrittenCases, randomCase, randomLuaCase } from './oracle-cases.ts';
+import { handWrittenCases, randomCase, randomLaterCases, randomLuaCase } from './oracle-cases.ts';
 import type { OracleOptions } from './oracle-options.ts';
 import { OracleTarget } from './oracle-target.ts';
 import { CrossSlotFilter } from './cross-slot-filter.ts';
@@ -13,6 +13,10 @@ import { CrossSlotFilter } from './cross-slot-filter.ts';
 const differencesMax = 20;
 /** An odd number, so that Lua's cases meet both targets and both protocols. */
 const luaEvery = 5;
+/** A prime, so that the cases for the later servers do so too. */
+const laterEvery = 7;
+/** Valkey's, which is above that of every command and option. */
+const newestRelease = '9.1';
 
 export interface OracleResult {
   /** Number of different commands called. Each subcommand counts separately. */
@@ -32,7 +36,7 @@ interface Job {
  * in a cluster of three.
  */
 export class OracleRun {
-  readonly coverage = new OptionCoverage([...dataCommands, ...sessionCommands]);
+  readonly coverage = new OptionCoverage([...dataCommands, ...sessionCommands], newestRelease);
   /** Null with one shard. */
   readonly crossSlot = testShards > 1 ? new CrossSlotFilter() : null;
   readonly #options: OracleOptions;
@@ -63,7 +67,6 @@ export class OracleRun {
       new OracleTarget('standalone', async () => alone.node(0).port + shard(), observer),
       new OracleTarget('follower', follower, observer),
     ];
-    for (const target of this.#targets) await target.start();
   }
 
   async stop(): Promise<void> {
@@ -103,17 +106,18 @@ export class OracleRun {
   *#jobs(target: number): Generator<Job> {
     const { cases, seed, single } = this.#options;
     if (single) {
-      for (const script of [randomCase(seed), randomLuaCase(seed)]) {
+      for (const script of [randomCase(seed), randomLuaCase(seed), ...randomLaterCases(seed)]) {
         for (const protocol of [2, 3] as const) yield { script, protocol };
       }
       return;
     }
-    const byHand = handWrittenCases(followedRelease);
+    const byHand = handWrittenCases();
     for (const script of byHand) for (const protocol of [2, 3] as const) yield { script, protocol };
     const random = Math.max(0, cases - byHand.length * 4);
     for (let i = target; i < random; i += 2) {
       const script = i % luaEvery === 0 ? randomLuaCase(seed + i) : randomCase(seed + i);
-      yield { script, protocol: i % 4 < 2 ? 2 : 3 };
+      const later = i % laterEvery === 0 ? randomLaterCases(seed + i) : [];
+      for (const one of [script, ...later]) yield { script: one, protocol: i % 4 < 2 ? 2 : 3 };
     }
   }
 }

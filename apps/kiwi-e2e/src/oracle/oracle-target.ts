@@ -2,13 +2,15 @@ import {
   ClientSubject,
   OracleServer,
   decodeReply,
+  followedRedis,
   itemsOf,
+  referenceOf,
   randomDatabases,
   runPipelined,
   runScriptPipelined,
   stateOfKey,
 } from '@kiwi/redis-oracle';
-import type { Mismatch, Script, Subject } from '@kiwi/redis-oracle';
+import type { Mismatch, RedisProgram, Script, Subject } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
 import { testsClusterClient } from '../harness/kiwi-cluster.ts';
 import { ClusterSubject } from './cluster-subject.ts';
@@ -22,12 +24,12 @@ const comparedKeysMax = 50;
 /** Receives every call with Redis's reply. */
 export type CallObserver = (args: readonly string[], reply: string) => void;
 
-/** A Kiwi server and its own redis-server, which run the same scripts. */
+/** A Kiwi server and its own reference servers, which run the same scripts. */
 export class OracleTarget {
   readonly name: string;
   readonly #port: () => Promise<number>;
   readonly #observer: CallObserver;
-  #redis: OracleServer | null = null;
+  readonly #servers = new Map<RedisProgram, OracleServer>();
 
   /** @param port of the Kiwi server; called again for each script, because roles may change */
   constructor(name: string, port: () => Promise<number>, observer: CallObserver = () => undefined) {
@@ -36,13 +38,9 @@ export class OracleTarget {
     this.#observer = observer;
   }
 
-  async start(): Promise<void> {
-    this.#redis = await OracleServer.start();
-  }
-
   async stop(): Promise<void> {
-    await this.#redis?.stop();
-    this.#redis = null;
+    for (const server of this.#servers.values()) await server.stop();
+    this.#servers.clear();
   }
 
   /**
@@ -50,16 +48,19 @@ export class OracleTarget {
    * Returns the differences.
    */
   async run(script: Script, protocol: 2 | 3): Promise<Mismatch[]> {
-    if (this.#redis === null) throw new Error('not started');
+    const reference = referenceOf(script);
+    const server = this.#servers.get(reference) ?? (await OracleServer.start({}, reference));
+    this.#servers.set(reference, server);
     const kiwi = await (testsClusterClient ? connectCluster : connect)(
       await this.#port(),
       protocol,
     );
-    const redis = await connect(this.#redis.port, protocol, this.#redis.release);
+    const redis = await connect(server.port, protocol, server.release);
     try {
       const expected = this.#observed(redis.subject);
       const mismatches = await runScriptPipelined(script, expected, kiwi.subject);
-      return mismatches.length > 0 || endsConnection(script)
+      // Later servers describe the same data otherwise, so their scripts read it themselves.
+      return mismatches.length > 0 || endsConnection(script) || reference !== followedRedis
         ? mismatches
         : await this.#compareState(expected, kiwi.subject);
     } finally {

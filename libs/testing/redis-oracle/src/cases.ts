@@ -3,6 +3,8 @@ import { errorCases } from './cases/error-cases.ts';
 import { genericCases } from './cases/generic-cases.ts';
 import { geoCases } from './cases/geo-cases.ts';
 import { hashCases } from './cases/hash-cases.ts';
+import { redis8Cases } from './cases/redis-8-cases.ts';
+import { valkeyCases } from './cases/valkey-cases.ts';
 import { listCases } from './cases/list-cases.ts';
 import { hyperloglogCases } from './cases/hyperloglog-cases.ts';
 import { objectCases } from './cases/object-cases.ts';
@@ -13,8 +15,8 @@ import { streamCases } from './cases/stream-cases.ts';
 import { sortCases } from './cases/sort-cases.ts';
 import { stringCases } from './cases/string-cases.ts';
 import type { CommandInfo } from '@kiwi/commands';
-import { isKnownTo } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
+import { referenceOfCommand, references } from './references.ts';
 
 /** Hand-written scripts by group: right and wrong arguments, binary data, limits, wrong types. */
 export const oracleCases: Readonly<Record<string, readonly Script[]>> = {
@@ -32,15 +34,24 @@ export const oracleCases: Readonly<Record<string, readonly Script[]>> = {
   'sorted set': sortedSetCases,
   stream: streamCases,
   errors: errorCases,
+  'redis 8': redis8Cases,
+  valkey: valkeyCases,
 };
 
 /**
- * Calls every command of a release with too few and, where there is a limit, too many arguments, in
- * different upper and lower case spellings.
+ * Calls every command with too few and, where there is a limit, too many arguments, in different
+ * upper and lower case spellings. Each reference has a script for its commands.
  */
-export function arityScript(commands: readonly CommandInfo[], release: string): Script {
-  const known = commands.filter((command) => isKnownTo(release, command));
-  const calls = known.flatMap(({ name, arity }) => {
+export function arityScripts(commands: readonly CommandInfo[]): Script[] {
+  return references.map((server) => ({
+    name: `wrong numbers of arguments, ${server.program}`,
+    commands: wrongCalls(commands.filter((command) => referenceOfCommand(command) === server)),
+    server,
+  }));
+}
+
+function wrongCalls(commands: readonly CommandInfo[]): string[][] {
+  return commands.flatMap(({ name, arity }) => {
     const tooFew = Array.from({ length: Math.abs(arity) - 1 }, (_, count) => count + 1);
     const counts = arity > 0 ? [...tooFew, arity + 1, arity + 9] : tooFew;
     return counts.flatMap((count) =>
@@ -50,7 +61,6 @@ export function arityScript(commands: readonly CommandInfo[], release: string): 
       ]),
     );
   });
-  return { name: 'wrong numbers of arguments', commands: calls };
 }
 
 function capitalized(name: string): string {

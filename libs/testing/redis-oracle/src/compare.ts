@@ -2,7 +2,7 @@ import { ReplyDecoder } from '@kiwi/resp-protocol/testing';
 import type { Reply } from '@kiwi/resp-protocol/testing';
 import { followedRelease, isAmong } from '@kiwi/redis-recording';
 import type { ComparisonRule } from './differences.ts';
-import { intendedDifferences } from './differences.ts';
+import { intendedDifferences, isOnlyValkeys } from './differences.ts';
 import { sameDoubles } from './double-replies.ts';
 import { timedReply } from './stream-times.ts';
 
@@ -22,6 +22,7 @@ export function sameReply(
   release: string = followedRelease,
 ): boolean {
   if (expected === actual) return true;
+  if (isOnlyValkeys(args) && expected === '-ERR syntax error\r\n') return true;
   const rule = ruleFor(args, release);
   if (rule === undefined) return false;
   const a = decodeReply(expected);
@@ -103,6 +104,9 @@ function isMissing(reply: Reply): boolean {
 }
 
 function near(a: Reply, b: Reply, tolerance: number): boolean {
+  if (a.type === 'array' && b.type === 'array' && a.items.length === b.items.length) {
+    return a.items.every((item, i) => near(item, b.items[i] as Reply, tolerance));
+  }
   if (a.type !== 'integer' || b.type !== 'integer') return false;
   if (a.value < 0 || b.value < 0) return a.value === b.value;
   return Math.abs(Number(a.value) - Number(b.value)) <= tolerance;

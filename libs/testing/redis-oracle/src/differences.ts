@@ -99,10 +99,25 @@ export const intendedDifferences: Readonly<Record<string, ComparisonRule>> = {
   pttl: { rule: 'near', tolerance: 2000, reason: clock },
   expiretime: { rule: 'near', tolerance: 2, reason: clock },
   pexpiretime: { rule: 'near', tolerance: 2000, reason: clock },
+  httl: { rule: 'near', tolerance: 2, reason: clock },
+  hpttl: { rule: 'near', tolerance: 2000, reason: clock },
+  hexpiretime: { rule: 'near', tolerance: 2, reason: clock },
+  hpexpiretime: { rule: 'near', tolerance: 2000, reason: clock },
   xinfo: { rule: 'stream times', tolerance: 5000, reason: clock },
   xreadgroup: { rule: 'stream times', tolerance: 5000, reason: clock },
   xpending: { rule: 'stream times', tolerance: 5000, reason: clock },
 };
+
+/** The groups of commands that none of the compared servers has, with what specifies them. */
+export const groupsWithoutServer: Readonly<Record<string, string>> = {
+  json: "a module of Redis has them; their own specs follow Redis's documentation",
+  bf: "a module of Redis has them; their own specs follow Redis's documentation",
+};
+
+/** Whether Redis refuses a call that Kiwi accepts as Valkey does. */
+export function isOnlyValkeys([name = '', ...rest]: readonly string[]): boolean {
+  return name.toLowerCase() === 'bitcount' && rest.length === 2;
+}
 
 const clusterMode = 'redis-server answers it in cluster mode only';
 const ownDisk = 'it is about what is on the disk; its forms are compared in redis-server';
@@ -181,6 +196,12 @@ export const uncomparedDifferences: readonly string[] = [
   'The delivery count of a pending entry stops at 2^63 - 1, as from Redis 8.6 on.',
   'XINFO STREAM shows the fields of Redis 8.6 and 8.8 only for a stream with idempotent producers or released entries.',
   'The record of an idempotent message expires on time; redis-server may keep it for a second longer.',
+  'SET with IFDEQ or IFDNE, GET and a digest of a wrong length gets one reply, the error; Redis 8.8 sends two.',
+  'SET with a deadline that has passed publishes `set` and `expire`, as in Redis 7.2; later releases publish `del`.',
+  'MSETEX, and SET with IFEQ, have the errors and the order of key events of Redis 8.8, not those of Valkey.',
+  'The commands for deadlines of hash fields have the errors of the release that brought them.',
+  'HEXPIRE and its relatives have the flag denyoom, which Redis 8.8 does not give them.',
+  'BYPOLYGON also finds the members that Valkey misses when the centre of a very large polygon lies far from them, and limits its work.',
   'HELP says it in our own words.',
   'Strings end at 512 MB less 24 bytes, the longest that V8 can hold.',
 ];

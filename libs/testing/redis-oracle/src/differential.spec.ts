@@ -3,14 +3,15 @@ import { dataCommands } from '@kiwi/commands';
 import { needs } from '@kiwi/test-needs';
 import {
   followedRedis,
-  followedRelease,
   isAmong,
-  isKnownTo,
+  referenceOf,
   newestRedis,
   OracleServer,
 } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
-import { arityScript, oracleCases } from './cases.ts';
+import { oracleCases, arityScripts } from './cases.ts';
+import { laterCommandNames, laterSequences } from './later-sequences.ts';
+import { referenceOfCommand, references } from './references.ts';
 import {
   randomCommandNames,
   randomCommands,
@@ -30,16 +31,14 @@ const hangMs = 120_000;
 
 it('random commands are drawn from all commands but DBSIZE, which may count expired keys, and PFSELFTEST', () => {
   const names = dataCommands
-    .filter((command) => isKnownTo(followedRelease, command))
+    .filter((command) => referenceOfCommand(command) !== null)
     .map(({ name }) => name);
-  expect(names.filter((name) => !randomCommandNames.includes(name))).toEqual([
-    'dbsize',
-    'pfselftest',
-  ]);
+  const drawn = [...randomCommandNames, ...laterCommandNames];
+  expect(names.filter((name) => !drawn.includes(name))).toEqual(['dbsize', 'pfselftest']);
 });
 
-for (const server of [followedRedis, newestRedis]) {
-  needs(describe, server.program)(`replies equal those of redis-server ${server.release}`, () => {
+for (const server of references) {
+  needs(describe, server.program)(`replies equal those of ${server.program}`, () => {
     let redis: OracleServer;
 
     beforeAll(async () => {
@@ -54,19 +53,21 @@ for (const server of [followedRedis, newestRedis]) {
     };
     const isFollowed = server === followedRedis;
 
-    // Other releases show which replies are specific to one release.
+    // The newest release also shows which of the other replies are specific to one release.
+    const alsoAnswers = ({ server: only, releases = {} }: Script) =>
+      server === newestRedis && only === undefined && isAmong(server.release, releases);
+    const later = seeds.flatMap((seed) => laterSequences(seed, 250));
+    const groups = { ...oracleCases, arity: arityScripts(dataCommands), random: later };
+
     for (const protocol of isFollowed ? ([2, 3] as const) : ([3] as const)) {
-      for (const [group, scripts] of Object.entries(oracleCases)) {
+      for (const [group, scripts] of Object.entries(groups)) {
         describe(`RESP${protocol}, ${group}`, () => {
           for (const script of scripts) {
-            if (!isAmong(server.release, script.releases ?? {})) continue;
+            if (referenceOf(script) !== server && !alsoAnswers(script)) continue;
             it(script.name, () => compare(script, protocol));
           }
         });
       }
-
-      it(`RESP${protocol}: wrong numbers of arguments`, () =>
-        compare(arityScript(dataCommands, server.release), protocol));
 
       if (!isFollowed) continue;
 

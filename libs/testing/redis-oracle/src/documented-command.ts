@@ -18,21 +18,24 @@ export interface DocumentedCommand {
   readonly flags: readonly string[];
   readonly deprecatedSince: string | null;
   /**
-   * The releases of the changes, without their descriptions, up to the release that Kiwi follows.
+   * The releases of the changes, without their descriptions, up to the compared release.
    */
   readonly history: readonly string[];
-  /** Without arguments that are newer than the release that Kiwi follows. */
+  /** Without arguments that are newer than the compared release. */
   readonly arguments: readonly DocumentedArgument[];
 }
 
 /** The commands in a reply to COMMAND DOCS, by name. Subcommands have their full names. */
-export function documentedCommands(reply: Reply): ReadonlyMap<string, DocumentedCommand> {
+export function documentedCommands(
+  reply: Reply,
+  release = followedRelease,
+): ReadonlyMap<string, DocumentedCommand> {
   const found = new Map<string, DocumentedCommand>();
-  collect(reply, found);
+  collect(reply, release, found);
   return found;
 }
 
-function collect(reply: Reply, found: Map<string, DocumentedCommand>): void {
+function collect(reply: Reply, release: string, found: Map<string, DocumentedCommand>): void {
   for (const [name, docs] of entriesOf(reply)) {
     const fields = entriesOf(docs);
     found.set(name, {
@@ -42,23 +45,24 @@ function collect(reply: Reply, found: Map<string, DocumentedCommand>): void {
       deprecatedSince: fields.has('replaced_by') ? textOf(fields.get('deprecated_since')) : null,
       history: items(fields.get('history'))
         .map((change) => textOf(items(change)[0]))
-        .filter((since) => isAmong(followedRelease, { since })),
-      arguments: documentedArguments(fields.get('arguments')),
+        .filter((since) => isAmong(release, { since })),
+      arguments: documentedArguments(fields.get('arguments'), release),
     });
     const subcommands = fields.get('subcommands');
-    if (subcommands !== undefined) collect(subcommands, found);
+    if (subcommands !== undefined) collect(subcommands, release, found);
   }
 }
 
-function documentedArguments(reply: Reply | undefined): DocumentedArgument[] {
+function documentedArguments(reply: Reply | undefined, release: string): DocumentedArgument[] {
   return items(reply).flatMap((one) => {
     const { arguments: parts, flags, since, ...fields } = Object.fromEntries(entriesOf(one));
-    if (since !== undefined && !isAmong(followedRelease, { since: textOf(since) })) return [];
+    delete fields['summary'];
+    if (since !== undefined && !isAmong(release, { since: textOf(since) })) return [];
     return {
       ...Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, textOf(value)])),
       ...(since && { since: textOf(since) }),
       flags: items(flags).map(textOf).sort(),
-      ...(parts && { arguments: documentedArguments(parts) }),
+      ...(parts && { arguments: documentedArguments(parts, release) }),
     };
   });
 }

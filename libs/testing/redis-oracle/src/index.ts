@@ -1,9 +1,9 @@
 export * from '@kiwi/redis-recording';
-export { arityScript, oracleCases } from './cases.ts';
+export { arityScripts, oracleCases } from './cases.ts';
 export { luaCases } from './cases/lua-cases.ts';
 export { OptionCoverage } from './coverage/option-coverage.ts';
 export { decodeReply, itemsOf, sameReply } from './compare.ts';
-export { intendedDifferences, uncomparedDifferences } from './differences.ts';
+export { groupsWithoutServer, intendedDifferences, uncomparedDifferences } from './differences.ts';
 export type { ComparisonRule } from './differences.ts';
 export { recordScript, runAgainstRecording } from './recording/recorded-script.ts';
 export {
@@ -17,6 +17,8 @@ export {
   stateOfKey,
 } from './random-commands.ts';
 export type { LoggedCommand } from './random-commands.ts';
+export { laterSequences } from './later-sequences.ts';
+export { references } from './references.ts';
 export { randomLuaCalls, randomScriptedCommands } from './random-lua.ts';
 export {
   describeMismatch,

@@ -3,15 +3,16 @@ import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { dataCommands } from '@kiwi/commands';
 import { RecordedEvents } from '@kiwi/commands/testing';
 import { needs } from '@kiwi/test-needs';
-import { OracleServer } from '@kiwi/redis-recording';
+import { followedRedis, OracleServer, referenceOf } from '@kiwi/redis-recording';
 import { oracleCases } from './cases.ts';
+import { laterSequences } from './later-sequences.ts';
+import { references } from './references.ts';
 import { randomCommands } from './random-commands.ts';
 import { HandlerSubject } from './handler-subject.ts';
 
 const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 1) }, (_, i) => i + 1);
 /** After a time-out on a busy machine, a test would keep running and disturb the next one. */
 const hangMs = 120_000;
-const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 /** The events of a command, as a list of `event@database key`. */
 type Events = readonly string[];
@@ -87,40 +88,49 @@ function listed(commands: readonly (readonly string[])[], events: readonly Event
   });
 }
 
-describeWithRedis('events of keys equal those of redis-server, in number and order', () => {
-  let redis: OracleServer;
-  let theirs: RedisEvents;
+for (const server of references) {
+  needs(describe, server.program)(
+    `events of keys equal those of ${server.program}, in number and order`,
+    () => {
+      let redis: OracleServer;
+      let theirs: RedisEvents;
 
-  beforeAll(async () => {
-    redis = await OracleServer.start();
-    theirs = await RedisEvents.open(redis.port);
-  });
-  afterAll(async () => {
-    await theirs.close();
-    await redis.stop();
-  });
+      beforeAll(async () => {
+        redis = await OracleServer.start({}, server);
+        theirs = await RedisEvents.open(redis.port);
+      });
+      afterAll(async () => {
+        await theirs.close();
+        await redis.stop();
+      });
 
-  const compare = async (commands: readonly (readonly string[])[]) => {
-    expect(listed(commands, await ownEvents(commands))).toEqual(
-      listed(commands, await theirs.of(commands)),
-    );
-  };
+      const compare = async (commands: readonly (readonly string[])[]) => {
+        expect(listed(commands, await ownEvents(commands))).toEqual(
+          listed(commands, await theirs.of(commands)),
+        );
+      };
 
-  for (const [group, scripts] of Object.entries(oracleCases)) {
-    it(
-      group,
-      async () => {
-        for (const { commands } of scripts) await compare(commands);
-      },
-      hangMs,
-    );
-  }
+      const later = seeds.flatMap((seed) => laterSequences(seed, 400));
+      for (const [group, all] of Object.entries({ ...oracleCases, random: later })) {
+        const scripts = all.filter((script) => referenceOf(script) === server);
+        if (scripts.length === 0) continue;
+        it(
+          group,
+          async () => {
+            for (const { commands } of scripts) await compare(commands);
+          },
+          hangMs,
+        );
+      }
 
-  it.each(seeds)(
-    '2000 random commands from seed %i',
-    async (seed) => {
-      await compare(randomCommands(seed, 2000));
+      if (server !== followedRedis) return;
+      it.each(seeds)(
+        '2000 random commands from seed %i',
+        async (seed) => {
+          await compare(randomCommands(seed, 2000));
+        },
+        hangMs,
+      );
     },
-    hangMs,
   );
-});
+}

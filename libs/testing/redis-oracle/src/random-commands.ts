@@ -61,12 +61,13 @@ export function randomGroupCommands(seed: number, count: number): string[][] {
 }
 
 /** A call of one of these commands, preceded by the commands it needs. */
-function randomCall(pick: Choice, names: readonly string[]): string[][] {
+export function randomCall(pick: Choice, names: readonly string[], from?: Grammar): string[][] {
   const name = pick.of(...names);
-  const grammar = groupOfCommand.get(name) as Grammar;
+  const grammar = from ?? (groupOfCommand.get(name) as Grammar);
   pick.useKeysOf(grammar.group);
   const args = grammar.commands[name]?.(pick) ?? [];
-  return [...(grammar.before?.(name, args) ?? []), call(pick, name, args)];
+  const own = grammar.isAlwaysWellFormed ? [name, ...args] : call(pick, name, args);
+  return [...(grammar.before?.(name, args) ?? []), own];
 }
 
 /** A command as stored in the log. */

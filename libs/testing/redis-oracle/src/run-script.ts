@@ -115,14 +115,15 @@ export async function runCommand(
   const replies = await Promise.all([expected.raw(command), actual.raw(command)]);
   if (sameReply(command, ...replies, expected.release)) return null;
   const rule = ruleFor(command, expected.release ?? followedRelease);
+  const hasPairs = !command.some((word) => /^no(?:values|scores)$/i.test(word));
   const [first, second] = replies.map(decodeReply) as [Reply, Reply];
   if (rule?.rule === 'scan' && first.type === 'array' && second.type === 'array') {
     const wholes = await Promise.all([
-      wholeScan(command, first, rule, expected),
-      wholeScan(command, second, rule, actual),
+      wholeScan(command, first, { ...rule, pairs: rule.pairs && hasPairs }, expected),
+      wholeScan(command, second, { ...rule, pairs: rule.pairs && hasPairs }, actual),
     ]);
     if (sameElements(...wholes)) return null;
-    if (rule.scores === true && samePairs(...wholes)) return null;
+    if (rule.scores === true && hasPairs && samePairs(...wholes)) return null;
   }
   return { command, expected: replies[0], actual: replies[1] };
 }

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { OracleServer } from './oracle-server.ts';
+import { followedRedis } from './redis-programs.ts';
+import type { RedisProgram } from './redis-programs.ts';
 
 /** `npm run test:record` sets this variable. */
 const isRecording = process.env['TEST_RECORD'] === 'yes';
@@ -19,7 +21,7 @@ interface Answer {
 export class Recording {
   readonly #file: URL;
   readonly #answers: Map<string, Answer>;
-  #server: OracleServer | undefined;
+  readonly #servers = new Map<RedisProgram, OracleServer>();
 
   constructor(folder: URL, title: string) {
     this.#file = new URL(`${title.toLowerCase().replace(/\W+/g, '-')}.json.br`, folder);
@@ -36,12 +38,14 @@ export class Recording {
     name: string,
     question: unknown,
     ask: (redis: OracleServer) => Promise<T>,
+    program: RedisProgram = followedRedis,
   ): Promise<T> {
     const digest = createHash('sha256').update(JSON.stringify(question)).digest('hex');
     if (isRecording) {
       if (this.#answers.has(name)) throw new Error(`Two cases are named "${name}".`);
-      this.#server ??= await OracleServer.start();
-      this.#answers.set(name, { digest, value: await ask(this.#server) });
+      const server = this.#servers.get(program) ?? (await OracleServer.start({}, program));
+      this.#servers.set(program, server);
+      this.#answers.set(name, { digest, value: await ask(server) });
     }
     const answer = this.#answers.get(name);
     if (answer?.digest === digest) return answer.value as T;
@@ -50,8 +54,8 @@ export class Recording {
 
   /** Writes the file, if this run has recorded anything. */
   async close(): Promise<void> {
-    if (this.#server === undefined) return;
-    await this.#server.stop();
+    if (this.#servers.size === 0) return;
+    for (const server of this.#servers.values()) await server.stop();
     mkdirSync(new URL('.', this.#file), { recursive: true });
     writeFileSync(this.#file, brotliCompressSync(JSON.stringify([...this.#answers])));
   }

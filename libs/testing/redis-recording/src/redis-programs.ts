@@ -16,6 +16,8 @@ export const followedRedis: RedisProgram = {
 
 export const newestRedis: RedisProgram = { program: 'redis-server-8.8', release: '8.8.0' };
 
+export const newestValkey: RedisProgram = { program: 'valkey-server-9.1', release: '7.2.4' };
+
 /** The newest release, the followed one, and the one that the system's packages provide. */
 export function everyRedis(): readonly RedisProgram[] {
   const { stdout } = spawnSync('redis-server', ['--version'], { encoding: 'latin1' });

@@ -1,4 +1,7 @@
 import { RequestParser } from '@kiwi/resp-protocol';
+import { followedRedis, newestRedis } from './redis-programs.ts';
+import type { RedisProgram } from './redis-programs.ts';
+import { followedRelease, isAmong } from './releases.ts';
 import type { Releases } from './releases.ts';
 
 /** Commands to run one after another on an empty server. */
@@ -7,6 +10,13 @@ export interface Script {
   readonly commands: readonly (readonly string[])[];
   /** The releases of Redis that answer the whole script as Kiwi does. Default: all. */
   readonly releases?: Releases;
+  /** The only server that answers the script as Kiwi does, if `releases` cannot name it. */
+  readonly server?: RedisProgram;
+}
+
+/** The server whose replies to a script Kiwi must give. */
+export function referenceOf({ server, releases = {} }: Script): RedisProgram {
+  return server ?? (isAmong(followedRelease, releases) ? followedRedis : newestRedis);
 }
 
 /**

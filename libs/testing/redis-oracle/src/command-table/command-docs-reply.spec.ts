@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { dataCommands, writeCommandDocs, CommandTable } from '@kiwi/commands';
 import { needs } from '@kiwi/test-needs';
@@ -7,7 +7,9 @@ import { documentedCommands } from '../documented-command.ts';
 import type { DocumentedCommand } from '../documented-command.ts';
 import { RecordingReply, wordCounts, parseSyntax } from '@kiwi/commands/testing';
 import type { CommandInfo } from '@kiwi/commands';
-import { followedRelease, isKnownTo, OracleServer } from '@kiwi/redis-recording';
+import { newestRedis, newestValkey, OracleServer } from '@kiwi/redis-recording';
+import type { RedisProgram } from '@kiwi/redis-recording';
+import { referenceOfCommand, references } from '../references.ts';
 
 const common = { group: 'generic', flags: [], categories: [], keys: [], since: '1.0.0' } as const;
 const example: CommandInfo = {
@@ -113,33 +115,61 @@ describe('the syntax of every command', () => {
     (name, syntax, arity) => {
       const { least, most } = wordCounts(parseSyntax(syntax));
       const ownWords = name.includes('|') ? 2 : 1;
-      expect(ownWords + least).toBe(Math.abs(arity));
+      // The syntax cannot say that only a polygon goes without the two words of a centre.
+      const centerWords = syntax.includes('BYPOLYGON') ? 2 : 0;
+      expect(ownWords + least + centerWords).toBe(Math.abs(arity));
       expect(ownWords + most === Math.abs(arity)).toBe(arity > 0);
     },
   );
 });
 
-const describeWithRedis = needs(describe, 'redis-server-7.2');
+/** Later servers changed the arguments of these commands without marking each change. */
+const reshaped: Readonly<Record<string, RedisProgram>> = {
+  ...{ bitop: newestRedis, xadd: newestRedis, xtrim: newestRedis, xreadgroup: newestRedis },
+  ...{ bitcount: newestValkey, geosearch: newestValkey, geosearchstore: newestValkey },
+};
+/** The commands of the data groups that the session answers or refuses. */
+const notOnData = ['migrate', 'wait', 'waitaof'];
 
-describeWithRedis('compared with redis-server 7.2', () => {
-  let redis: OracleServer;
-  let theirs: ReadonlyMap<string, DocumentedCommand>;
-  let ours: ReadonlyMap<string, DocumentedCommand>;
-  beforeAll(async () => {
-    redis = await OracleServer.start();
-    const subject = await redis.connect(3);
-    theirs = documentedCommands(decodeReply(await subject.raw(['COMMAND', 'DOCS'])));
-    ours = documentedCommands(decodeReply(rawDocs()));
-  });
-  afterAll(() => redis.stop());
+type Arguments = DocumentedCommand['arguments'];
+const tokensOf = (parts: Arguments = []): unknown[] =>
+  parts.flatMap(({ token, arguments: inner }) => [token ?? [], tokensOf(inner)].flat());
 
-  it.each(all.filter((command) => isKnownTo(followedRelease, command)).map(({ name }) => name))(
-    '%s has the same arguments, history and flags',
-    (name) => {
+for (const server of references) {
+  needs(describe, server.program)(`compared with ${server.program}`, () => {
+    // Valkey numbers its own releases.
+    const release = server === newestValkey ? '9.1' : server.release;
+    let theirs: ReadonlyMap<string, DocumentedCommand>;
+    let ours: ReadonlyMap<string, DocumentedCommand>;
+    beforeAll(async () => {
+      const redis = await OracleServer.start({}, server);
+      const reply = await (await redis.connect(3)).raw(['COMMAND', 'DOCS']);
+      await redis.stop();
+      theirs = documentedCommands(decodeReply(reply), release);
+      ours = documentedCommands(decodeReply(rawDocs()), release);
+    });
+
+    const own = all.filter((one) => (reshaped[one.name] ?? referenceOfCommand(one)) === server);
+    it.each(own.map(({ name }) => name))('%s has the same arguments, history and flags', (name) => {
       expect(ours.get(name)).toEqual(theirs.get(name));
-    },
-  );
-});
+    });
+
+    it('has every data command and option of the server', () => {
+      const groups = new Set<string>(all.map(({ group }) => group));
+      groups.delete('server');
+      const missing = [...theirs]
+        .filter(([name, { group }]) => groups.has(group) && !notOnData.includes(name))
+        .flatMap(([name, { arguments: parts }]) => {
+          const syntax = all.find((command) => command.name === name)?.syntax ?? '';
+          if (!ours.has(name)) return [name];
+          const tokens = tokensOf(parts).map(String);
+          const words = new Set(syntax.toUpperCase().split(/[\s[\](){}|@".]+/));
+          return tokens.filter((token) => !words.has(token)).map((token) => `${name} ${token}`);
+        });
+      expect(missing).toEqual([]);
+    });
+  });
+}
 
 function rawDocs(): string {
   const reply = new ReplyEncoder();

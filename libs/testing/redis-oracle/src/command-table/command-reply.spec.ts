@@ -11,10 +11,12 @@ import {
   CommandTable,
 } from '@kiwi/commands';
 import { needs } from '@kiwi/test-needs';
+import { laterSequences } from '../later-sequences.ts';
+import { referenceOfCommand, references } from '../references.ts';
 import { randomCommands } from '../random-commands.ts';
 import { RecordingReply } from '@kiwi/commands/testing';
-import type { CommandInfo } from '@kiwi/commands';
-import { followedRelease, isKnownTo, OracleServer } from '@kiwi/redis-recording';
+import type { CommandInfo, DataCommand } from '@kiwi/commands';
+import { followedRedis, OracleServer, referenceOf } from '@kiwi/redis-recording';
 import type { ClientSubject } from '@kiwi/redis-recording';
 
 const object: CommandInfo = {
@@ -132,6 +134,39 @@ describe('COMMAND LIST', () => {
   );
 });
 
+for (const server of references.filter((one) => one !== followedRedis)) {
+  needs(describe, server.program)(`compared with ${server.program}`, () => {
+    let redis: OracleServer;
+    let subject: ClientSubject;
+    beforeAll(async () => {
+      redis = await OracleServer.start({}, server);
+      subject = await redis.connect(3);
+    });
+    afterAll(() => redis.stop());
+
+    const own = dataCommands.filter((command) => referenceOfCommand(command) === server);
+    it.each(own.map(({ name }) => name))('COMMAND INFO %s is the same', async (name) => {
+      const ours = raw(3, (reply) => writeCommandInfo(dataTable, [name], reply));
+      // Kiwi keeps the flag denyoom of these commands, because a deadline needs memory.
+      const compared = /^hp?expire(?:at)?$/.test(name)
+        ? ours.replace('~3\r\n+write\r\n+denyoom', '~2\r\n+write')
+        : ours;
+      expect(compared).toBe(await subject.raw(['COMMAND', 'INFO', name]));
+    });
+
+    it('COMMAND GETKEYSANDFLAGS of random calls of its commands is the same', async () => {
+      const calls = laterSequences(1, 200)
+        .flatMap((script) => (referenceOf(script) === server ? script.commands : []))
+        .filter((call) => call.length > 1 && own.includes(dataTable.resolve(call) as DataCommand));
+      const theirs = calls.map((call) => subject.raw(['COMMAND', 'GETKEYSANDFLAGS', ...call]));
+      const ours = calls.map((call) =>
+        raw(3, (reply) => writeCommandKeys(dataTable, call, true, reply)),
+      );
+      expect(ours).toEqual(await Promise.all(theirs));
+    });
+  });
+}
+
 const describeWithRedis = needs(describe, 'redis-server-7.2');
 
 describeWithRedis('compared with redis-server 7.2', () => {
@@ -150,7 +185,7 @@ describeWithRedis('compared with redis-server 7.2', () => {
 
       it.each(
         dataCommands
-          .filter((command) => isKnownTo(followedRelease, command))
+          .filter((command) => referenceOfCommand(command) === followedRedis)
           .map(({ name }) => name),
       )('COMMAND INFO %s is the same', async (name) => {
         const theirs = await subject.raw(['COMMAND', 'INFO', name]);

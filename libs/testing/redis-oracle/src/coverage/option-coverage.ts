@@ -3,7 +3,7 @@ import type { CommandInfo } from '@kiwi/commands';
 import type { Argument } from '@kiwi/commands/testing';
 import { parseSyntax } from '@kiwi/commands/testing';
 import { followedRelease, isAmong, isKnownTo } from '@kiwi/redis-recording';
-import { incomparableCommands } from '../differences.ts';
+import { groupsWithoutServer, incomparableCommands } from '../differences.ts';
 import { matchSyntax } from './match-syntax.ts';
 
 /** HELP subcommands are excluded, because their text is our own. */
@@ -19,18 +19,21 @@ function isComparable(name: string): boolean {
  * succeeded.
  */
 export class OptionCoverage {
+  readonly #release: string;
   readonly #table: CommandTable;
   readonly #commands: readonly CommandInfo[];
   readonly #syntaxes = new Map<CommandInfo, readonly Argument[]>();
   readonly #called = new Set<CommandInfo>();
   readonly #used = new Set<Argument>();
 
-  /** Considers only commands that the followed release has and that can be compared. */
-  constructor(commands: readonly CommandInfo[]) {
+  /** Considers only commands and options that came up to this release and can be compared. */
+  constructor(commands: readonly CommandInfo[], release = followedRelease) {
+    this.#release = release;
     this.#table = new CommandTable(commands);
     this.#commands = commands
       .flatMap((command) => command.subcommands ?? [command])
-      .filter((command) => isKnownTo(followedRelease, command) && !isHelp(command))
+      .filter((command) => isKnownTo(release, command) && !isHelp(command))
+      .filter(({ group }) => !(group in groupsWithoutServer))
       .filter(({ name }) => !name.startsWith('raft.') && isComparable(name));
     for (const command of this.#commands) {
       this.#syntaxes.set(command, parseSyntax(command.syntax ?? ''));
@@ -71,7 +74,7 @@ export class OptionCoverage {
 
   *#unused(syntax: readonly Argument[]): Generator<Argument> {
     for (const argument of syntax) {
-      if (!isAmong(followedRelease, argument)) continue;
+      if (!isAmong(this.#release, argument)) continue;
       if (!this.#used.has(argument)) yield argument;
       // Arguments inside an unused option are not listed separately.
       else if (argument.arguments !== undefined) yield* this.#unused(argument.arguments);

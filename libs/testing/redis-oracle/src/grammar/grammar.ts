@@ -14,6 +14,8 @@ export interface Grammar {
    * reply with errors for other types.
    */
   state(key: string): string[][];
+  /** Whether no call may lose or gain an argument, because releases have other errors for that. */
+  readonly isAlwaysWellFormed?: boolean;
   /** Commands to run before such a call, so that its result is deterministic. */
   readonly before?: (name: string, args: readonly string[]) => readonly string[][];
 }

@@ -1,4 +1,4 @@
-import { followedRelease } from '@kiwi/redis-recording';
+import { followedRelease, referenceOf } from '@kiwi/redis-recording';
 import type { Script, Subject } from '@kiwi/redis-recording';
 import { decodeReply, itemsOf, ruleFor } from '../compare.ts';
 import { runPipelined, withEmptyStart } from '../run-script.ts';
@@ -49,6 +49,7 @@ export function runAgainstRecording(
   let next = 0;
   let pages: string[] = [];
   const recorded: Subject = {
+    release: referenceOf(script).release,
     // Anything but the script's next command asks for the next page of a scan.
     raw: (args) => {
       if (args === commands[next]) pages = [replies[next++] ?? []].flat();

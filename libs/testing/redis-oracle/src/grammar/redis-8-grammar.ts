@@ -1,0 +1,131 @@
+import type { Choice } from './choice.ts';
+import type { Grammar } from './grammar.ts';
+
+const value = (pick: Choice) => pick.of('1', '1', '7', '', '0.5', 'hello', '\x00\xff\x55');
+/** The first is the digest of `1`. */
+const digest = (pick: Choice) => pick.of('65cd25028f98f158', '65CD25028F98F158', '0'.repeat(16));
+const deadline = (pick: Choice) =>
+  pick.chance(0.5) ? ['EXAT', pick.of('4102444800', '4200000000')] : ['PXAT', '4102444800123'];
+const expiry = (pick: Choice) =>
+  pick.chance(0.7) ? deadline(pick) : [pick.of('EX', 'px'), pick.of('5000000', '0', 'x')];
+const counted = (words: readonly string[], width: number) => [
+  String(words.length / width),
+  ...words,
+];
+const fields = (pick: Choice) => [
+  'FIELDS',
+  ...counted(
+    pick.several(3, () => [pick.field()]),
+    1,
+  ),
+];
+const ofFields = (pick: Choice) => [pick.key(), ...fields(pick)];
+const expire = (time: string) => (pick: Choice) => [
+  pick.key(),
+  time,
+  ...pick.maybe(pick.of('NX', 'XX', 'GT', 'LT')),
+  ...fields(pick),
+];
+
+function comparison(pick: Choice): string[] {
+  return pick.chance(0.6)
+    ? [pick.of('IFEQ', 'ifne'), value(pick)]
+    : [pick.of('IFDEQ', 'IFDNE'), digest(pick)];
+}
+
+function increx(pick: Choice): string[] {
+  const isFloat = pick.chance(0.3);
+  const number = () => (isFloat ? pick.float() : pick.integer());
+  return [
+    pick.key(),
+    ...(isFloat ? ['BYFLOAT', number()] : pick.maybe('BYINT', number())),
+    ...[...pick.maybe('LBOUND', number()), ...pick.maybe('UBOUND', number())],
+    ...pick.maybe('SATURATE'),
+    ...(pick.chance(0.3) ? [...expiry(pick), ...pick.maybe('ENX')] : pick.maybe('PERSIST')),
+  ];
+}
+
+function counting(pick: Choice): string[] {
+  const keys = pick.several(3, () => [pick.key()]);
+  const weights = keys.map(() => pick.of('1', '2.5', '-1', '0', 'inf'));
+  return [...counted(keys, 1), ...pick.maybe('WEIGHTS', ...weights), 'AGGREGATE', 'COUNT'];
+}
+
+/** What Redis 7.4 and 8 have added outside streams, with calls that give it data to work on. */
+export const redis8Grammar: Grammar = {
+  group: 'later',
+  commands: {
+    set: (pick) => [
+      ...[pick.key(), value(pick), ...(pick.chance(0.6) ? comparison(pick) : [])],
+      ...(pick.chance(0.1) ? [pick.of('NX', 'XX')] : pick.maybe(pick.of('GET', 'KEEPTTL'))),
+      ...pick.maybe(...expiry(pick)),
+    ],
+    delex: (pick) => [pick.key(), ...(pick.chance(0.5) ? comparison(pick) : [])],
+    digest: (pick) => [pick.key()],
+    msetex: (pick) => [
+      ...counted(
+        pick.several(2, () => [pick.key(), value(pick)]),
+        2,
+      ),
+      ...[
+        ...pick.maybe(pick.of('NX', 'XX')),
+        ...pick.maybe('KEEPTTL'),
+        ...pick.maybe(...expiry(pick)),
+      ],
+    ],
+    increx,
+    bitop: (pick) => [
+      pick.of('DIFF', 'diff1', 'ANDOR', 'ONE'),
+      pick.key(),
+      ...pick.several(4, () => [pick.key()]),
+    ],
+    zadd: (pick) => [pick.key(), ...pick.several(3, () => [pick.of('1', '-2'), pick.field()])],
+    zunion: (pick) => [...counting(pick), 'WITHSCORES'],
+    zinter: (pick) => [...counting(pick), 'WITHSCORES'],
+    zunionstore: (pick) => [pick.key(), ...counting(pick)],
+    zinterstore: (pick) => [pick.key(), ...counting(pick)],
+    del: (pick) => [pick.key(), pick.key(), pick.key()],
+  },
+  state: (key) => [
+    ['GET', key],
+    ['TTL', key],
+    ['ZRANGE', key, '0', '-1', 'WITHSCORES'],
+  ],
+};
+
+/** Deadlines of hash fields. */
+export const fieldExpiryGrammar: Grammar = {
+  group: 'hash',
+  isAlwaysWellFormed: true,
+  commands: {
+    hsetex: (pick) => [
+      ...[pick.key(), ...pick.maybe(pick.of('FNX', 'FXX'))],
+      ...(pick.chance(0.5) ? deadline(pick) : pick.maybe('KEEPTTL')),
+      ...[
+        'FIELDS',
+        ...counted(
+          pick.several(3, () => [pick.field(), value(pick)]),
+          2,
+        ),
+      ],
+    ],
+    hgetex: (pick) => [
+      pick.key(),
+      ...(pick.chance(0.5) ? deadline(pick) : pick.maybe('PERSIST')),
+      ...fields(pick),
+    ],
+    // Two relative times would compare by the moments of their calls.
+    hexpire: (pick) => [pick.key(), '5000', ...pick.maybe(pick.of('NX', 'XX')), ...fields(pick)],
+    hpexpire: (pick) => [
+      pick.key(),
+      '7000000',
+      ...pick.maybe(pick.of('NX', 'XX')),
+      ...fields(pick),
+    ],
+    hexpireat: expire('4102444800'),
+    hpexpireat: expire('4150000000123'),
+    ...{ hgetdel: ofFields, hpersist: ofFields, httl: ofFields, hpttl: ofFields },
+    ...{ hexpiretime: ofFields, hpexpiretime: ofFields },
+  },
+  state: (key) => [['HGETALL', key]],
+};

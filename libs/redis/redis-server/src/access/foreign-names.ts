@@ -1,10 +1,10 @@
 import { lackingTypeOf } from '@kiwi/commands';
 import { isRefusedCommand } from '../commands/refused-commands.ts';
 
-/** Further commands and categories of Redis 8, of the modules that come with it, and of Valkey 9. */
+/** Further commands and categories of Redis 8, of its modules, and of Valkey 9. */
 const others = `
   hotkeys|get hotkeys|help hotkeys|reset hotkeys|start hotkeys|stop
-  json.debug|help json.debug|memory delex delifeq digest increx msetex
+  json.debug|help json.debug|memory
   @array @cms @cuckoo @search @tdigest @timeseries @topk @vectorset
 `;
 

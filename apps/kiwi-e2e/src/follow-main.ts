@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
-import { OracleServer } from '@kiwi/redis-oracle';
+import { followedRedis, newestRedis, newestValkey, OracleServer } from '@kiwi/redis-oracle';
 import { KiwiCluster } from './harness/kiwi-cluster.ts';
+import { importFiles } from './migration/files-test.ts';
 import { FollowTest } from './migration/follow-test.ts';
 import { runReplicaTest } from './migration/replica-test.ts';
 
@@ -8,6 +9,8 @@ import { runReplicaTest } from './migration/replica-test.ts';
  * A cluster that follows a busy redis-server while its leaders are killed:
  * `nx run kiwi-e2e:follow -- [--kills=10] [--writes-per-second=5000] [--seed=N]`. Ends with status
  * 1 if data differ, or were copied in full more than once. With `--reverse`, Redis follows.
+ * `--server=redis-server-8.8` or `valkey-server-9.1` chooses the server. With `--files`, its
+ * append-only file and its RDB file are imported and compared at the end.
  */
 const { values } = parseArgs({
   // `nx run kiwi-e2e:follow -- --kills=3` may pass on the separator.
@@ -16,6 +19,8 @@ const { values } = parseArgs({
     kills: { type: 'string', default: '10' },
     'writes-per-second': { type: 'string', default: '5000' },
     reverse: { type: 'boolean', default: false },
+    server: { type: 'string', default: followedRedis.program },
+    files: { type: 'boolean', default: false },
     seed: { type: 'string', default: '1' },
   },
 });
@@ -28,12 +33,19 @@ if (!Object.values(options).every((value) => value > 0)) {
   throw new RangeError('all options must be positive numbers');
 }
 
-const redisOptions = { 'enable-debug-command': 'yes', 'repl-diskless-sync-delay': '0' };
+const server = [followedRedis, newestRedis, newestValkey].find(
+  (one) => one.program === values.server,
+);
+if (server === undefined) throw new RangeError(`unknown server: ${values.server}`);
+
+const redisOptions = {
+  'enable-debug-command': 'yes',
+  'repl-diskless-sync-delay': '0',
+  'repl-backlog-size': '64mb',
+  appendonly: values.files ? 'yes' : 'no',
+};
 const cluster = await KiwiCluster.start(3, ['--enable-debug-command=yes']);
-const redis = await OracleServer.start(redisOptions, {
-  program: 'redis-server-7.2',
-  release: '7.2.4',
-});
+const redis = await OracleServer.start(redisOptions, server);
 const stop = () => Promise.all([cluster.destroy(), redis.stop()]);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.on(signal, () => void stop().then(() => process.exit(130)));
@@ -41,13 +53,16 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 try {
   const result = values.reverse
     ? await runReplicaTest(cluster, redis, options)
-    : await new FollowTest(cluster, redis, options).run((line) => console.log(line));
+    : await new FollowTest(cluster, redis, { ...options, server: server.program }).run((line) =>
+        console.log(line),
+      );
+  const failedImports = values.files ? await importFiles(cluster, redis, console.log) : 0;
   console.log(
-    Object.entries(result)
+    Object.entries({ ...result, ...(values.files && { failedImports }) })
       .map(([name, value]) => `${name}=${value}`)
       .join(' '),
   );
-  process.exitCode = result.divergent === 0 && result.fullSyncs === 1 ? 0 : 1;
+  process.exitCode = result.divergent + failedImports === 0 && result.fullSyncs === 1 ? 0 : 1;
 } finally {
   await stop();
 }

@@ -3,7 +3,8 @@ import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { ask } from '../harness/ask.ts';
 import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { removeDeadlines, writeRandomly } from './random-load.ts';
+import { dataAt, differencesOf, removeNearDeadlines } from './compared-data.ts';
+import { writeRandomly } from './random-load.ts';
 import type { LoadOptions } from './random-load.ts';
 
 const linkTimeoutMs = 60_000;
@@ -18,20 +19,19 @@ export interface FollowResult {
   readonly seconds: number;
   readonly kills: number;
   readonly fullSyncs: number;
-  /** Nodes whose data differ from those of Redis at the end. */
+  /** How often the data of a node have differed from those of Redis. */
   readonly divergent: number;
 }
 
 /**
  * Lets a cluster follow a redis-server that receives random writes of all types, while the
- * connection breaks and leaders are killed. Compares all data at the end.
+ * connection breaks and leaders are killed. Compares all data after each leader.
  */
 export class FollowTest {
   readonly #cluster: KiwiCluster;
   readonly #redis: OracleServer;
   readonly #options: FollowOptions;
 
-  /** Both sides need DEBUG. */
   constructor(cluster: KiwiCluster, redis: OracleServer, options: FollowOptions) {
     this.#cluster = cluster;
     this.#redis = redis;
@@ -42,60 +42,84 @@ export class FollowTest {
     const { kills } = this.#options;
     const source = await RespClient.connect({ port: this.#redis.port });
     const started = Date.now();
-    let isOver = false;
-    const loading = writeRandomly(this.#redis.port, this.#options, () => isOver, isReplicated);
-    try {
-      await ask(this.#cluster.node(0), 'REPLICAOF', '127.0.0.1', String(this.#redis.port));
-      await this.#linked(source);
-      await source.command('CLIENT', 'KILL', 'TYPE', 'replica');
-      await this.#linked(source);
-      for (let kill = 1; kill <= kills; kill++) {
+    let [writes, divergent] = [0, 0];
+    for (let kill = 1; kill <= kills; kill++) {
+      writes += await this.#underLoad(kill, async () => {
+        if (kill === 1) await this.#begin(source);
         const leader = await this.#cluster.leader(linkTimeoutMs);
         await leader.kill();
         await this.#linked(source);
         leader.launch();
         await leader.ready(linkTimeoutMs);
-        report(`${kill} of ${kills} leaders killed`);
-      }
-    } finally {
-      isOver = true;
+      });
+      divergent += await this.#divergentNodes(source, report);
+      report(`${kill} of ${kills} leaders killed`);
     }
-    const writes = await loading;
     const seconds = (Date.now() - started) / 1000;
-    const divergent = await this.#divergentNodes(source);
     const fullSyncs = Number(fieldOf(await textOf(source, 'INFO', 'stats'), 'sync_full'));
     await source.close();
     return { writes, seconds, kills, fullSyncs, divergent };
   }
 
+  /** Returns the number of writes. */
+  async #underLoad(round: number, action: () => Promise<void>): Promise<number> {
+    const options = { ...this.#options, seed: 1000 * this.#options.seed + round };
+    let isOver = false;
+    const [writes] = await Promise.all([
+      writeRandomly(this.#redis.port, options, () => isOver, isReplicated),
+      action().finally(() => (isOver = true)),
+    ]);
+    return writes;
+  }
+
+  async #begin(source: RespClient): Promise<void> {
+    await ask(this.#cluster.node(0), 'REPLICAOF', '127.0.0.1', String(this.#redis.port));
+    await this.#linked(source);
+    await source.command('CLIENT', 'KILL', 'TYPE', 'replica');
+    await this.#linked(source);
+    // An append-only file gets an RDB base with data.
+    if ((await textOf(source, 'INFO', 'persistence')).includes('aof_enabled:1')) {
+      await source.command('BGREWRITEAOF');
+    }
+  }
+
   /** Waits until the leader of the cluster is connected to Redis. */
   async #linked(source: RespClient): Promise<void> {
+    let fault: string | null = null;
     const isLinked = async (): Promise<boolean> => {
       const replication = await textOf(source, 'INFO', 'replication');
       const own = String(await ask(await this.#cluster.leader(), 'INFO', 'replication'));
+      if (fieldOf(own, 'kiwi_master_data_missing') !== undefined) fault = own;
+      if (fault !== null) return true;
       return (
         fieldOf(replication, 'connected_slaves') === '1' &&
         fieldOf(own, 'master_link_status') === 'up'
       );
     };
     await waitUntil('the leader follows Redis', isLinked, linkTimeoutMs);
+    if (fault !== null) throw new Error(`the link has halted: ${String(fault)}`);
   }
 
-  async #divergentNodes(source: RespClient): Promise<number> {
-    await removeDeadlines(source);
+  async #divergentNodes(source: RespClient, report: (line: string) => void): Promise<number> {
+    await removeNearDeadlines(source);
+    // WAIT waits for the last write of its connection.
+    await source.command('INCR', 'comparisons');
+    await this.#linked(source);
     const isApplied = async () => plainReply(await source.command('WAIT', '1', '1000')) === 1;
     await waitUntil('the cluster has applied everything', isApplied, linkTimeoutMs);
-    const expected = plainReply(await source.command('DEBUG', 'DIGEST'));
-    const digests = await Promise.all(
-      this.#cluster.nodes.map((node) => ask(node, 'DEBUG', 'DIGEST')),
-    );
-    return digests.filter((digest) => digest !== expected).length;
+    const expected = await dataAt(this.#redis);
+    const copies = await Promise.all(this.#cluster.nodes.map(dataAt));
+    const differences = copies.map((found) => differencesOf(expected, found));
+    for (const difference of new Set(differences.flat())) report(difference);
+    return differences.filter(({ length }) => length > 0).length;
   }
 }
 
-/** Redis 7.2 does not tell its replicas about a string that a failed BITFIELD has made longer. */
-function isReplicated([name = '', ...args]: readonly string[]): boolean {
-  return !(name.toUpperCase() === 'BITFIELD' && args.includes('FAIL'));
+/** After these calls, a replica of Redis itself may differ; see docs/migration.md. */
+function isReplicated(args: readonly string[]): boolean {
+  const words = args.map((word) => word.toUpperCase());
+  const has = (...wanted: string[]) => wanted.every((word) => words.includes(word));
+  return !has('BITFIELD', 'FAIL') && !has('MINID', '~', 'ACKED') && !has('XDELEX', 'DELREF');
 }
 
 async function textOf(client: RespClient, ...args: string[]): Promise<string> {

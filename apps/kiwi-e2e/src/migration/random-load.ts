@@ -1,4 +1,5 @@
-import { randomWrites } from '@kiwi/redis-oracle';
+import { laterSequences, randomWrites } from '@kiwi/redis-oracle';
+import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { sleep } from '../harness/wait-until.ts';
 
@@ -11,17 +12,19 @@ const script = `redis.call('SADD', KEYS[1], ARGV[1], math.random(1000))
 export interface LoadOptions {
   readonly writesPerSecond: number;
   readonly seed: number;
+  /** The program of a newer server. A third of the load are then the commands that it has added. */
+  readonly server?: string;
 }
 
 /** Sends random writes, transactions and scripts until `stop` returns true. Counts the writes. */
 export async function writeRandomly(
   port: number,
-  { writesPerSecond, seed }: LoadOptions,
+  { writesPerSecond, seed, server }: LoadOptions,
   stop: () => boolean,
   isWanted: (args: readonly string[]) => boolean = () => true,
 ): Promise<number> {
   const client = await RespClient.connect({ port });
-  const writes = randomWrites(seed, 200_000).filter(
+  const writes = mixed(randomWrites(seed, 30_000), laterCalls(seed, server)).filter(
     ({ args }) => !leftOut.test(args[0] ?? '') && isWanted(args),
   );
   const started = Date.now();
@@ -46,6 +49,24 @@ export async function writeRandomly(
   }
   await client.close();
   return sent;
+}
+
+function laterCalls(seed: number, program: string | undefined): LoggedCommand[] {
+  if (program === undefined) return [];
+  const lists = laterSequences(seed, 2000)
+    .filter(({ server }) => server?.program === program)
+    .map(({ commands }) => commands.filter((args) => !args.some((word) => /^block$/i.test(word))));
+  // The grammars take turns.
+  return (lists[0] ?? [])
+    .flatMap((_, i) => lists.flatMap((list) => list.slice(i, i + 1)))
+    .map((args) => ({ db: 0, args }));
+}
+
+function mixed(writes: LoggedCommand[], later: readonly LoggedCommand[]): LoggedCommand[] {
+  if (later.length === 0) return writes;
+  return writes.flatMap((write, i) =>
+    i % 2 === 0 ? [write, later[(i / 2) % later.length] as LoggedCommand] : [write],
+  );
 }
 
 /** Nothing may expire while the data are compared. */

@@ -31,3 +31,4 @@ export type { Mismatch } from './run-script.ts';
 export { documentedCommands } from './documented-command.ts';
 export type { DocumentedCommand } from './documented-command.ts';
 export { HandlerSubject } from './handler-subject.ts';
+export { fieldsOf, visibleDataOf } from './visible-data.ts';

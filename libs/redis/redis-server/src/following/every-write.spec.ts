@@ -2,7 +2,14 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { followedRedis, newestRedis, OracleServer } from '@kiwi/redis-oracle';
+import {
+  fieldsOf,
+  followedRedis,
+  newestRedis,
+  newestValkey,
+  OracleServer,
+  visibleDataOf,
+} from '@kiwi/redis-oracle';
 import type { RedisProgram } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
@@ -14,9 +21,7 @@ import {
   haltingWrites,
 } from '../testing/source-writes.ts';
 import { until } from '../testing/until.ts';
-import { fieldsOf, visibleDataOf } from '../testing/visible-data.ts';
 
-const valkey: RedisProgram = { program: 'valkey-server-9.1', release: '7.2.4' };
 const library = `#!lua name=library
 redis.register_function('write', function(keys) return redis.call('APPEND', keys[1], 'x') end)`;
 
@@ -72,7 +77,9 @@ class Pair {
     if (offset === before) return 'no effect';
     this.calls.push(...calls);
     if (await this.#isHalted()) return (await hasAll()) ? 'a fault with equal offsets' : 'fault';
-    const [expected, found] = await Promise.all([this.#source, this.#copy].map(visibleDataOf));
+    const [expected, found] = await Promise.all(
+      [this.#source, this.#copy].map((client) => visibleDataOf(client)),
+    );
     return isDeepStrictEqual(expected, found) ? 'equal' : { expected, found };
   }
 
@@ -163,11 +170,11 @@ function coverageOf([name = '', ...words]: readonly string[]): string[] {
 
 for (const [server, counts] of [
   [followedRedis, { equal: 98, fault: 1 }],
-  [newestRedis, { equal: 157, fault: 17 }],
-  [valkey, { equal: 129, fault: 9 }],
+  [newestRedis, { equal: 169, fault: 5 }],
+  [newestValkey, { equal: 137, fault: 1 }],
 ] as const) {
   needs(describe, server.program)(`A cluster that follows ${server.program}`, () => {
-    it('has equal data or a fault after each write command and option that it lists', async () => {
+    it('has equal data after each write and option that it lists, but arrays and vectors', async () => {
       const [pair, node] = await Promise.all([Pair.start(server), clusterPair(server)]);
       await provideValues(pair, server);
       const outcomes = new Map<string, unknown>();
@@ -178,7 +185,7 @@ for (const [server, counts] of [
       for (const line of clusterWrites) outcomes.set(line, await node.outcomeOf(line));
 
       const ran = [...outcomes].filter(([, outcome]) => outcome !== null);
-      const expectedOf = (line: string) => (followedWrites.includes(line) ? 'equal' : 'fault');
+      const expectedOf = (line: string) => (haltingWrites.includes(line) ? 'fault' : 'equal');
       expect(ran.filter(([line, outcome]) => outcome !== expectedOf(line))).toEqual([]);
       const covered = new Set([...pair.calls, ...node.calls].flatMap(coverageOf));
       expect((await writesOf(pair)).filter((write) => !covered.has(write))).toEqual([]);

@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { RequestParser } from '@kiwi/resp-protocol';
 
-/** Pretends to be a Redis with this RDB file. It sends only the beginning, then nothing. */
+/** Pretends to be a Redis with this RDB file. It may send only the beginning. */
 export class PartialRedis {
   readonly #server: Server;
 
@@ -10,7 +10,8 @@ export class PartialRedis {
     this.#server = server;
   }
 
-  static async start(file: Buffer, sentBytes: number): Promise<PartialRedis> {
+  /** @param stream what it replicates after the file */
+  static async start(file: Buffer, sentBytes: number, stream = ''): Promise<PartialRedis> {
     const server = createServer((socket) => {
       const parser = new RequestParser();
       socket.on('error', () => undefined);
@@ -21,6 +22,7 @@ export class PartialRedis {
           else if (args[0] === 'PSYNC') {
             socket.write(`+FULLRESYNC ${'a'.repeat(40)} 100\r\n\n\n$${file.length}\r\n`);
             socket.write(file.subarray(0, sentBytes));
+            socket.write(stream, 'latin1');
           } else if (args[1] !== 'ACK') socket.write('-ERR unknown command\r\n');
         }
       });

@@ -146,15 +146,16 @@ export const followedWrites = casesOf(`
   ${each('KEEPREF|DELREF|ACKED', (option) => `XACK x g 1-1 ; XDELEX x ${option} IDS 1 1-1`)}
   ${each('KEEPREF|DELREF|ACKED', (option) => `XACKDEL x g ${option} IDS 1 1-1`)}
   ${each('SILENT|FAIL|FATAL', (mode) => `XNACK x g ${mode} IDS 1 1-1 RETRYCOUNT 2 FORCE`)}
-`);
 
-/** Kiwi has nothing with the same effect, so each of these must halt the link. */
-export const haltingWrites = casesOf(`
   ${each('DIFF|DIFF1|ANDOR|ONE', (operation) => `BITOP ${operation} k s n`)}
   ${each('ZUNIONSTORE|ZINTERSTORE', (name) => `${name} k 2 z y AGGREGATE COUNT`)}
   GEOSEARCHSTORE k geo BYPOLYGON 3 13 52 14 52 13.4 53
   ${each('NX EX 900|PX 900000|EXAT $later|PXAT $laterMs', (option) => `MSETEX 1 k v ${option}`)}
   MSETEX 2 s v t v XX KEEPTTL
+`);
+
+/** Kiwi lacks these types and this database, so each of these must halt the link. */
+export const haltingWrites = casesOf(`
   ARSET k 0 a b c d ; ARMSET k 9 e ; ARDEL k 0 ; ARDELRANGE k 1 2
   ARINSERT k a ; ARSEEK k 5 ; ARRING m 2 a
   VADD k REDUCE 2 VALUES 3 1 2 3 a CAS Q8 EF 9 SETATTR {} M 4 ; VSETATTR k a [] ; VREM k a
@@ -162,7 +163,7 @@ export const haltingWrites = casesOf(`
   MOVE s 17
 `);
 
-/** Writes that need a node of a cluster. `$slot` is the slot of the key `s`. */
+/** These must be followed too, and need a node of a cluster. `$slot` is the slot of the key `s`. */
 export const clusterWrites = casesOf(`
   ${each('ASYNC|SYNC', (option) => `SET s v ; CLUSTER FLUSHSLOT $slot ${option}`)}
   SET s v ; CLUSTER DELSLOTS $slot ; TRIMSLOTS RANGES 1 $slot $slot ; CLUSTER ADDSLOTS $slot

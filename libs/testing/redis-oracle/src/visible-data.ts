@@ -6,8 +6,13 @@ type Ask = (...args: string[]) => Promise<unknown>;
 /**
  * All data of a server as its clients read them, with exact deadlines. Unlike a digest, it shows
  * what differs, and it needs no DUMP that Kiwi can read.
+ * @param hasDeliveries whether to show when and how often pending entries were delivered. Redis
+ *   does not replicate that when a consumer reads its own again.
  */
-export async function visibleDataOf(client: RespClient): Promise<Record<string, unknown>> {
+export async function visibleDataOf(
+  client: RespClient,
+  hasDeliveries = true,
+): Promise<Record<string, unknown>> {
   const ask: Ask = async (...args) => plainReply(await client.command(...args));
   const libraries = (await ask('FUNCTION', 'LIST', 'WITHCODE')) as unknown[];
   const data: Record<string, unknown> = {
@@ -17,7 +22,10 @@ export async function visibleDataOf(client: RespClient): Promise<Record<string, 
   for (const [, database = ''] of keyspace.matchAll(/^db(\d+):/gm)) {
     await ask('SELECT', database);
     for (const key of (await ask('KEYS', '*')) as string[]) {
-      const [value, deadline] = await Promise.all([valueOf(ask, key), ask('PEXPIRETIME', key)]);
+      const [value, deadline] = await Promise.all([
+        valueOf(ask, key, hasDeliveries),
+        ask('PEXPIRETIME', key),
+      ]);
       data[`${database} ${key}`] = { value, deadline };
     }
   }
@@ -25,7 +33,7 @@ export async function visibleDataOf(client: RespClient): Promise<Record<string, 
   return data;
 }
 
-async function valueOf(ask: Ask, key: string): Promise<unknown> {
+async function valueOf(ask: Ask, key: string, hasDeliveries: boolean): Promise<unknown> {
   const type = await ask('TYPE', key);
   switch (type) {
     case 'string': {
@@ -42,7 +50,7 @@ async function valueOf(ask: Ask, key: string): Promise<unknown> {
     case 'hash':
       return hashOf(ask, key);
     case 'stream':
-      return streamOf(ask, key);
+      return streamOf(ask, key, hasDeliveries);
     default:
       return { type };
   }
@@ -60,13 +68,17 @@ async function hashOf(ask: Ask, key: string): Promise<unknown> {
  * It leaves out the times of consumers and the entries that groups have read, because replicas
  * differ there.
  */
-async function streamOf(ask: Ask, key: string): Promise<unknown> {
+async function streamOf(ask: Ask, key: string, hasDeliveries: boolean): Promise<unknown> {
   const stream = fieldsOf(await ask('XINFO', 'STREAM', key, 'FULL', 'COUNT', '0'));
   const groups = (stream['groups'] as unknown[]).map(fieldsOf);
   const shown = ['entries', 'last-generated-id', 'max-deleted-entry-id', 'entries-added'];
   return {
     stream: shown.map((name) => stream[name]),
-    groups: groups.map((group) => [group['name'], group['last-delivered-id'], group['pending']]),
+    groups: groups.map((group) => [
+      group['name'],
+      group['last-delivered-id'],
+      (group['pending'] as unknown[][]).map((entry) => (hasDeliveries ? entry : entry.slice(0, 2))),
+    ]),
   };
 }
 

@@ -1,0 +1,39 @@
+import { isDeepStrictEqual } from 'node:util';
+import { visibleDataOf } from '@kiwi/redis-oracle';
+import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+
+/** No comparison takes this long. */
+const nearMs = 600_000;
+
+export type VisibleData = Awaited<ReturnType<typeof visibleDataOf>>;
+
+/** Removes the deadlines of keys and fields that could pass during a comparison. */
+export async function removeNearDeadlines(source: RespClient): Promise<void> {
+  const ask = async (...args: string[]) => plainReply(await source.command(...args));
+  for (const [, db = ''] of String(await ask('INFO', 'keyspace')).matchAll(/^db(\d+):/gm)) {
+    await ask('SELECT', db);
+    for (const key of (await ask('KEYS', '*')) as string[]) {
+      if (Number(await ask('PTTL', key)) < nearMs) await ask('PERSIST', key);
+      const fields = await ask('HKEYS', key);
+      for (const field of Array.isArray(fields) ? (fields as string[]) : []) {
+        const named = [key, 'FIELDS', '1', field];
+        if (Number(await ask('HPTTL', ...named)) < nearMs) await ask('HPERSIST', ...named);
+      }
+    }
+  }
+  await ask('SELECT', '0');
+}
+
+export async function dataAt({ port }: { readonly port: number }): Promise<VisibleData> {
+  const client = await RespClient.connect({ port });
+  return visibleDataOf(client, false).finally(() => client.close());
+}
+
+/** Describes each key that differs. */
+export function differencesOf(expected: VisibleData, found: VisibleData): string[] {
+  const shown = (value: unknown) =>
+    JSON.stringify(value ?? null, (_, one: unknown) => (typeof one === 'bigint' ? `${one}` : one));
+  return [...new Set([...Object.keys(expected), ...Object.keys(found)])]
+    .filter((key) => !isDeepStrictEqual(expected[key], found[key]))
+    .map((key) => `${key}: expected ${shown(expected[key])}, found ${shown(found[key])}`);
+}

@@ -35,6 +35,9 @@ const anyMeta = fc.record({
       ...{ host: fc.string(), port: fc.nat(65535), link: fc.string(), isLinked: fc.boolean() },
       ...{ fault: fc.string(), data: fc.constantFrom('none', 'partial', 'complete') },
       ...{ replicationId: fc.string(), offset: count, database: fc.nat(15), heardMs: count },
+      leftOut: fc.option(fc.array(fc.tuple(fc.nat(15), fc.option(fc.string()), fc.string())), {
+        nil: undefined,
+      }),
       loss: fc.option(fc.record({ reason: fc.string(), isHalted: fc.boolean() }), {
         nil: undefined,
       }),

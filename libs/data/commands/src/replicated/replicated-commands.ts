@@ -14,10 +14,10 @@ const common = {
   complexity: 'O(N) where N is the number of keys.',
 } satisfies Partial<DataCommand>;
 
-/** `KIWI.LEAVEOUT what [key ...]` stands for a write of data that Kiwi lacks. */
+/** `LEAVEOUT what [key ...]` stands for a write of data that Kiwi lacks. */
 export const leaveOut: DataCommand = {
   ...common,
-  name: 'kiwi.leaveout',
+  name: 'leaveout',
   arity: -2,
   keys: allKeys(2, 'RM', 'delete'),
   summary: 'Deletes keys to which another server has given a value that Kiwi lacks.',
@@ -29,7 +29,7 @@ export const leaveOut: DataCommand = {
 };
 
 export const leaveOutCall = ({ what, keys }: LackingData): readonly string[] => [
-  'KIWI.LEAVEOUT',
+  'LEAVEOUT',
   what,
   ...keys,
 ];

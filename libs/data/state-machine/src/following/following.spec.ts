@@ -1,4 +1,4 @@
-import { CommandTable, dataCommands } from '@kiwi/commands';
+import { CommandTable, dataCommands, leaveOutCall } from '@kiwi/commands';
 import { describe, expect, it } from '@jest/globals';
 import type { BloomFilter } from '@kiwi/datatypes';
 import { Keyspace } from '@kiwi/keyspace';
@@ -105,13 +105,26 @@ it('deletes partial data when the cluster becomes independent', () => {
   expect(member.keyspace.databases[0]?.size).toBe(0);
 });
 
+it('knows the keys that were left out on every member, also after a checkpoint', () => {
+  const [member, restarted] = [following(), following()];
+  for (const { machine } of [member, restarted]) machine.features.enable(logFeatures);
+  member.follow('a', 100, 110, leaveOutCall({ what: 'array', keys: ['k'] }).join(' '));
+  restarted.machine.followed.following.replaceWith(member.machine.followed.following.stored());
+  restarted.follow('a', 110, 120, 'SET s v', 'RENAME k s');
+  expect(restarted.value('s')).toBeUndefined();
+  expect(restarted.machine.followed.following.stored()).toMatchObject({
+    offset: 120,
+    leftOut: [[0, 's', 'array']],
+  });
+});
+
 describe('A followed command that fails', () => {
   const fault = 'its BITOP of the key "k" failed in Kiwi: ERR syntax error';
   function failed(features: typeof logFeatures | [] = logFeatures): Member {
     const member = following();
     member.machine.features.enable(features);
     member.follow('a', 100, 110, 'INCR n');
-    member.follow('a', 110, 120, 'INCR n', 'BITOP DIFF k n n', 'INCR n');
+    member.follow('a', 110, 120, 'INCR n', 'BITOP NAND k n n', 'INCR n');
     member.follow('a', 120, 130, 'INCR n');
     return member;
   }

@@ -19,7 +19,7 @@ export interface ImportOptions {
   readonly isReplacing?: boolean;
   /** Whether to go on copying the changes of a running server until the stop. It overwrites. */
   readonly isFollowing?: boolean;
-  /** Whether to go on without the keys of types that Kiwi lacks. Otherwise the first one ends it. */
+  /** Whether to go on without the keys of types that Kiwi lacks. Otherwise one ends the import. */
   readonly skipsUnsupported?: boolean;
   /** The position at which an earlier import of the same RDB file was interrupted. */
   readonly resumeAt?: number | string | undefined;

@@ -69,7 +69,7 @@ export class SourceCommands {
     return { command, args, db, frame: args === received && frame ? frame : encodeCommand(args) };
   }
 
-  /** The step that records data as left out. It throws as `step`, unless the operator wants that. */
+  /** Records data as left out if the operator has chosen that, and otherwise throws as `step`. */
   stepWithout(lacking: LackingData, db: number): FollowedStep | null {
     checkDatabase(db);
     if (!this.#settings.skipUnsupported) {

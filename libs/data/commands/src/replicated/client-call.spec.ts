@@ -16,6 +16,7 @@ it.each([
   ['SET k v IFEQ a IFEQ b', 'SET k v'],
   ['MSETEX 1 ex 1 NX EX 5 PXAT 9', 'MSETEX 1 ex 1 PXAT 9'],
   ['MSETEX 1 k v keepttl XX', 'MSETEX 1 k v KEEPTTL'],
+  ['XGROUP SETID s g 1-1 ENTRIESREAD -9223372036854775808', 'XGROUP SETID s g 1-1 ENTRIESREAD -1'],
   ['DELEX k IFNE v', 'DEL k'],
   ['HPEXPIREAT fields 5 FIELDS 1 fields NX', 'HPEXPIREAT fields 5 NX FIELDS 1 fields'],
   ['HSETEX h FNX FIELDS 1 f v PXAT 5', 'HSETEX h FNX PXAT 5 FIELDS 1 f v'],

@@ -16,6 +16,7 @@ const translations: ReadonlyMap<string, (args: Call) => Call | null> = new Map(
     hsetex: (args: Call) => withFieldsLast(args, 2, 2),
     xadd: withPlainStreamOptions,
     xtrim: withPlainStreamOptions,
+    xgroup: withValidEntriesRead,
     // The target of a slot migration replicates RESTORE under this name.
     'restore-asking': (args: Call) => args.with(0, 'RESTORE'),
     function: withPortableLibraries,
@@ -58,4 +59,10 @@ function withPortableLibraries(args: Call): Call {
 function asTrimSlots(args: Call): Call {
   const [, action = '', slot = ''] = args;
   return /^flushslot$/i.test(action) ? ['TRIMSLOTS', 'RANGES', '1', slot, slot] : args;
+}
+
+/** A group's count of read entries can overflow in Redis. Then it is unknown, which -1 means. */
+function withValidEntriesRead(args: Call): Call {
+  const isNegative = /^entriesread$/i.test(args[5] ?? '') && args[6]?.startsWith('-') === true;
+  return isNegative ? args.with(6, '-1') : args;
 }

@@ -7,6 +7,7 @@ import { drawPage, drawRest, MemoryCheckpoint } from '@kiwi/keyspace/testing';
 import { dataCommands } from '../data-commands.ts';
 import { notEveryMember } from '../table/later-commands.ts';
 import { CommandRunner } from '../testing/run.ts';
+import { jsonDebug } from './json-type.ts';
 import { power } from './values/power.ts';
 
 const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
@@ -315,6 +316,10 @@ describe('a large document', () => {
         call('SET', '$', JSON.stringify(Object.assign(model, { list: [], map: {} })));
     }
   });
+});
+
+it('tells cluster clients that the key of JSON.DEBUG has no fixed position', () => {
+  expect(jsonDebug.flags).toEqual(['readonly', 'movablekeys']);
 });
 
 /** What a digest sees of a value. */

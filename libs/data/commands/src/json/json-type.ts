@@ -66,6 +66,7 @@ export const jsonDebug = jsonCommand({
   syntax: 'subcommand(memory{MEMORY key [path]} | HELP)',
   arity: -2,
   access: 'reads',
+  flags: ['readonly', 'movablekeys'],
   keys: [
     {
       type: 'keyword',

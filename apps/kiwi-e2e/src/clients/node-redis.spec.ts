@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createClient, createCluster } from 'redis';
+import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { expectJsonAndBloom, withNodeRedis } from './json-and-bloom.ts';
 
 describe('node-redis', () => {
   let cluster: KiwiCluster;
@@ -53,4 +55,38 @@ describe('node-redis', () => {
     }
     await client.close();
   }, 20_000);
+
+  it.each([2, 3] as const)(
+    'has its JSON and Bloom APIs over RESP%d',
+    async (RESP) => {
+      await expectJsonAndBloom({ port: cluster.node(0).port, RESP, isCluster: false }, 'api');
+      await expectJsonAndBloom({ port: redirecting.node(0).port, RESP, isCluster: true }, 'api');
+    },
+    120_000,
+  );
+
+  it('finds its documents and filters after a failover, and after a restart', async () => {
+    const atLeader = async (action: Parameters<typeof withNodeRedis>[1]) =>
+      withNodeRedis({ port: (await redirecting.leader()).port, RESP: 3, isCluster: true }, action);
+    await atLeader(async ({ json, bf }) => {
+      await json.set('order', '$', { steps: ['placed'] });
+      await bf.add('seen', 'placed');
+    });
+
+    await (await redirecting.leader()).kill();
+    const survivors = redirecting.nodes.filter(({ running }) => running);
+    await atLeader(async ({ json, bf }) => {
+      for (const node of survivors) expect(await ask(node, 'SAVE')).toBe('OK');
+      expect(await json.arrAppend('order', '$.steps', 'paid')).toEqual([2]);
+      expect(await bf.mAdd('seen', ['placed', 'paid'])).toEqual([false, true]);
+    });
+
+    await redirecting.kill();
+    await redirecting.launch();
+    for (const { output } of survivors) expect(output).toContain('checkpoint_loaded');
+    await atLeader(async ({ json, bf }) => {
+      expect(await json.get('order')).toEqual({ steps: ['placed', 'paid'] });
+      expect(await bf.mExists('seen', ['placed', 'paid', 'sent'])).toEqual([true, true, false]);
+    });
+  }, 120_000);
 });

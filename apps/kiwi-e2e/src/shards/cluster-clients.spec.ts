@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { keySlot } from '@kiwi/keyspace';
 import { needs } from '@kiwi/test-needs';
 import { allDrivers } from '../clients/drivers/all-drivers.ts';
+import { expectJsonAndBloom } from '../clients/json-and-bloom.ts';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
 import { runProgram } from '../harness/run-program.ts';
@@ -92,6 +93,15 @@ itWithCli('redis-cli finds the cluster consistent', async () => {
   ]);
   expect(output).toMatch(/3 keys in 3 masters[^]*All nodes agree[^]*All 16384 slots covered/);
 });
+
+it.each([2, 3] as const)(
+  'node-redis has its JSON and Bloom APIs on all shards over RESP%d',
+  async (RESP) => {
+    const route = { port: cluster.node(1).port, RESP, isCluster: true };
+    for (const key of keys) await expectJsonAndBloom(route, key);
+  },
+  120_000,
+);
 
 it('a machine that returns leads a shard again', async () => {
   await cluster.node(2).kill();

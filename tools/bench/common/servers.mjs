@@ -43,6 +43,24 @@ export async function startRedis(directory) {
   };
 }
 
+/** Starts a Kvrocks that, like Kiwi, has every write on disk before it replies. */
+export async function startKvrocks(directory) {
+  const [port] = await freePorts(1);
+  const flags = [
+    ...['--port', port, '--bind', '127.0.0.1', '--dir', directory],
+    ...['--rocksdb.write_options.sync', 'yes'],
+  ];
+  const server = spawnLogged(directory, (stdio) =>
+    spawn('kvrocks', flags.map(String), { stdio, detached: true }),
+  );
+  return {
+    name: 'kvrocks',
+    targets: { kvrocks: async () => [port] },
+    ready: () => waitFor('Kvrocks', [server], () => ping(port)),
+    stop: () => stopAll([server]),
+  };
+}
+
 /** Starts a single Kiwi node. */
 export async function startOneNode(directory, shards = 1) {
   const [port] = await freePorts(1, shards);

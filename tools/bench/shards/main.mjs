@@ -1,10 +1,10 @@
 // Processor time per command with one shard and with several: npm run bench -- shards.
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildServer } from '../../cluster/kiwi-node.mjs';
+import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
 import { startOneNode } from '../common/servers.mjs';
 import { median } from '../common/statistics.mjs';
@@ -98,10 +98,4 @@ async function compare(ways, command, depth) {
     const ratio = median(own.map((cost, round) => cost / costs[0][round]));
     return `${median(own).toFixed(1)} µs${i === 0 ? '' : ` (${ratio.toFixed(2)})`}`;
   });
-}
-
-function processorSeconds(load) {
-  const texts = load.map(({ port }) => execFileSync('redis-cli', ['-p', `${port}`, 'INFO', 'cpu']));
-  const fields = [...texts.join('').matchAll(/^used_cpu_(?:sys|user):(\S+)/gm)];
-  return fields.reduce((sum, [, value]) => sum + Number(value), 0);
 }

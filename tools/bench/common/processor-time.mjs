@@ -1,0 +1,10 @@
+import { execFileSync } from 'node:child_process';
+
+/** The processor time that the servers at the ports of these loads have used so far. */
+export function processorSeconds(loads) {
+  const texts = loads.map(({ port }) =>
+    execFileSync('redis-cli', ['-p', `${port}`, 'INFO', 'cpu']),
+  );
+  const fields = [...texts.join('').matchAll(/^used_cpu_(?:sys|user):(\S+)/gm)];
+  return fields.reduce((sum, [, value]) => sum + Number(value), 0);
+}

@@ -1,5 +1,6 @@
 import { backupMutants } from './catalog/backup-mutants.ts';
 import { clockMutants } from './catalog/clock-mutants.ts';
+import { dataMutants } from './catalog/data-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
@@ -20,4 +21,5 @@ export const allMutants: readonly Mutant[] = [
   expiryMutants,
   userMutants,
   clockMutants,
+  dataMutants,
 ].flat();

@@ -1,4 +1,9 @@
+import { bloomFilters } from './data/bloom-filters.ts';
+import { conditionalWrites } from './data/conditional-writes.ts';
 import { counters } from './data/counters.ts';
+import { idempotentProducers } from './data/idempotent-producers.ts';
+import { jsonArrays } from './data/json-arrays.ts';
+import { jsonFields } from './data/json-fields.ts';
 import { largeValues } from './data/large-values.ts';
 import { lateReaders } from './data/late-readers.ts';
 import { lists } from './data/lists.ts';
@@ -21,7 +26,12 @@ import type { Workload } from './workload.ts';
 
 /** Every workload. Each seed draws its own from these. */
 export const allWorkloads: readonly Workload[] = [
+  bloomFilters,
+  conditionalWrites,
   counters,
+  idempotentProducers,
+  jsonArrays,
+  jsonFields,
   largeValues,
   lateReaders,
   lists,

@@ -1,0 +1,38 @@
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes in JSON documents, Bloom filters and idempotent producers. */
+export const dataMutants: readonly Mutant[] = [
+  {
+    name: 'data-checkpoint-misses-json-change',
+    mistake: 'A change of a JSON document does not tell the next checkpoint about its key.',
+    edits: [
+      {
+        file: 'libs/data/commands/src/json/json-at.ts',
+        find: 'db.lookupForWrite(key)',
+        replace: 'db.peek(key)',
+      },
+    ],
+  },
+  {
+    name: 'data-bloom-filter-loads-empty',
+    mistake: 'A Bloom filter comes out of a checkpoint without its bits.',
+    edits: [
+      {
+        file: 'libs/data/keyspace/src/checkpoint/codecs/bloom-codec.ts',
+        find: 'filter.write(content[0], content[1])',
+        replace: "filter.write(content[0], '\\0'.repeat(content[1].length))",
+      },
+    ],
+  },
+  {
+    name: 'data-stream-forgets-messages',
+    mistake: 'The retry of an idempotent XADD adds a second entry.',
+    edits: [
+      {
+        file: 'libs/data/commands/src/stream/xadd.ts',
+        find: 'if (!isReplicated(keyspace)) return known;',
+        replace: 'if (!isReplicated(keyspace)) return null;',
+      },
+    ],
+  },
+];

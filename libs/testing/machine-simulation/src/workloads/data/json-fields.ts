@@ -1,0 +1,54 @@
+import { registerModel } from '../../checks/models/register.ts';
+import type { Command } from '../../clients/call.ts';
+import { dataWorkload, perform, someSteps } from './data-workload.ts';
+import type { Step } from './data-workload.ts';
+import { Preparation } from './preparation.ts';
+
+/** The further members spread a document over several parts of a checkpoint. */
+const firstDocument = JSON.stringify({
+  fields: Object.fromEntries(Array.from({ length: 300 }, (_, i) => [i, '.'.repeat(40)])),
+});
+
+const creationOf = (document: string): Command => ['JSON.SET', document, '$', firstDocument, 'NX'];
+/** Fields share a few documents, so a write that disturbs a neighbour shows. */
+const documentOf = (field: string): string => `json-fields:${Number(field.split(':').at(-1)) % 3}`;
+const pathOf = (field: string): string => `$.fields['${field}']`;
+const readOf = (field: string): Command => ['JSON.GET', documentOf(field), pathOf(field)];
+
+/** Each field of a JSON document is a register. Its state is the text of its list of matches. */
+export const jsonFields = dataWorkload({
+  name: 'json-fields',
+  model: { ...registerModel, initial: '[]' },
+  usesPerKey: 40,
+
+  turn({ random, keys, unique }) {
+    const preparation = new Preparation((document) => [creationOf(document)]);
+    const step = (): Step => {
+      const history = keys.pick();
+      const field = history.key;
+      if (random.chance(0.5)) return { history, command: readOf(field), meaning: ['GET', field] };
+      const value = random.chance(0.7) ? unique() : [unique(), { nested: true }];
+      const text = JSON.stringify(value);
+      const command = random.chance(0.7)
+        ? ['JSON.SET', documentOf(field), pathOf(field), text]
+        : ['JSON.MERGE', documentOf(field), '$.fields', JSON.stringify({ [field]: value })];
+      return { history, command, meaning: ['SET', field, `[${text}]`] };
+    };
+    return async (client) => {
+      const steps = someSteps(random, step);
+      const documents = steps.map(({ history }) => documentOf(history.key));
+      if (await preparation.ensure(client, documents)) await perform(client, steps);
+    };
+  },
+
+  async probe(client, key) {
+    await client.demand(['JSON.SET', key, '$', '{"a":1}']);
+    await client.demand(['JSON.MERGE', key, '$', '{"a":2}']);
+    await client.demand(['JSON.GET', key, '$.a']);
+  },
+
+  async readAll(client, field) {
+    await client.insist(creationOf(documentOf(field)));
+    return { ...(await client.insist(readOf(field))), command: ['GET', field] };
+  },
+});

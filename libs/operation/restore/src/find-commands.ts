@@ -144,9 +144,10 @@ async function* entriesBackwards(
   source: RestoreSource,
   pieces: readonly StoredLogPiece[],
 ): AsyncGenerator<Entry, void, undefined> {
-  /** Pieces may overlap. */
+  // Pieces may overlap, and one may even lie within an earlier one.
+  const lastFirst = pieces.toSorted((a, b) => b.lastIndex - a.lastIndex);
   let lowest = Infinity;
-  for await (const [, entries] of prefetch(pieces.toReversed(), (one) => source.entriesOf(one))) {
+  for await (const [, entries] of prefetch(lastFirst, (one) => source.entriesOf(one))) {
     for (const entry of entries.toReversed()) {
       if (entry.index >= lowest) continue;
       lowest = entry.index;

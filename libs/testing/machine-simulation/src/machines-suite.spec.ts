@@ -5,6 +5,8 @@ import { regressionSeeds } from './run/regression-seeds.ts';
 
 /** It only ends a run that hangs. The result of a seed does not depend on the machine's speed. */
 const timeoutMs = 900_000;
+/** Cheap seeds: one shard (317, 129), shards with a forwarder (282), and restores (409). */
+const fixedSeeds = [317, 129, 282, 409];
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 /** @throws Error with the output, unless the script ends with the status 0 */
@@ -28,7 +30,7 @@ describe('whole machines', () => {
   it(
     'keep every promise in the fixed seeds, and in those that once found a bug',
     async () => {
-      const seeds = new Set([1, 2, 4, 5, 7, 8, ...regressionSeeds.map(({ seed }) => seed)]);
+      const seeds = new Set([...fixedSeeds, ...regressionSeeds.map(({ seed }) => seed)]);
       const output = await machines(`--seed=${[...seeds].join()}`, '--workers=1');
       expect(output).toMatch(
         new RegExp(`^seeds=${seeds.size} operations=\\d{3,} violations=0$`, 'm'),
@@ -51,7 +53,7 @@ describe('whole machines', () => {
   it(
     'give the same trace for the same seed, also after another seed in the process',
     async () => {
-      const output = await machines('--seed=3,1,3', '--trace');
+      const output = await machines('--seed=391,192,391', '--trace');
       const [trace = ''] = output.split(/^ +times +seeds/m);
       const [first = '', other, again] = trace.split(/^(?= +0\.0000 plan )/m);
       expect(first).toContain('leader_changed');

@@ -2,4 +2,7 @@
  * Seeds that once found a bug. The test suite runs them. A seed's run changes with the plan and
  * with the code, so each bug also has a spec beside the code.
  */
-export const regressionSeeds: readonly { readonly seed: number; readonly reason: string }[] = [];
+export const regressionSeeds: readonly { readonly seed: number; readonly reason: string }[] = [
+  { seed: 105, reason: 'CLIENT UNBLOCK answered 1 for a forwarded wait that then got an element.' },
+  { seed: 405, reason: '--before missed a command where one piece of the log lay within another.' },
+];

@@ -7,6 +7,7 @@ import { jsonFields } from './data/json-fields.ts';
 import { largeValues } from './data/large-values.ts';
 import { lateReaders } from './data/late-readers.ts';
 import { lists } from './data/lists.ts';
+import { patientWriters } from './data/patient-writers.ts';
 import { pipelines } from './data/pipelines.ts';
 import { registers } from './data/registers.ts';
 import { scripts } from './data/scripts.ts';
@@ -35,6 +36,7 @@ export const allWorkloads: readonly Workload[] = [
   largeValues,
   lateReaders,
   lists,
+  patientWriters,
   pipelines,
   registers,
   restore,

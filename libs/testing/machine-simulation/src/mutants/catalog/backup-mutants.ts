@@ -8,6 +8,7 @@ const batchCommands = 'libs/data/state-machine/src/entry/batch-commands.ts';
 export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-reports-newest-shard',
+    seed: 37,
     mistake: 'A restore of several shards reports a moment that only the newest one has.',
     edits: [
       {
@@ -70,6 +71,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-drops-whole-batch',
+    seed: 409,
     mistake: '--before also undoes the earlier commands of the same batch.',
     edits: [
       {
@@ -81,6 +83,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-ends-one-shard',
+    seed: 409,
     mistake: '--before restores everything of the shards that do not have the command.',
     edits: [
       {
@@ -110,6 +113,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-steps-over-gap',
+    seed: 409,
     mistake: 'A restore replays the log after a gap.',
     edits: [
       {
@@ -121,6 +125,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-forgets-merged-shard',
+    seed: 409,
     mistake: 'A restore into fewer shards leaves out the last one of the backup.',
     edits: [
       {
@@ -132,6 +137,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-leaves-checkpoint-unsynced',
+    seed: 409,
     mistake: 'A power loss after a restore destroys the files that it has fetched.',
     edits: [
       { file: `${backup}/restore/backup-reader.ts`, find: 'await file.sync();', replace: '' },

@@ -10,6 +10,7 @@ const router = 'libs/redis/redis-server/src/shards/routing/session-router.ts';
 export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'retry-outlives-receipt',
+    seed: 379,
     mistake: 'A forwarded write is repeated after its receipt has been dropped.',
     edits: [
       {
@@ -27,6 +28,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'late-write',
+    seed: 100,
     mistake: 'No fence stops a write that was given up, so it can follow a later one.',
     edits: [
       {
@@ -49,6 +51,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'ticket-runs-twice',
+    seed: 105,
     mistake: 'A shard runs the latest write of a sender again when it is repeated.',
     edits: [
       {
@@ -60,6 +63,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'retry-with-new-ticket',
+    seed: 105,
     mistake: 'A repeated write gets a new ticket.',
     edits: [
       {
@@ -104,6 +108,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'own-shard-overtakes-detour',
+    seed: 37,
     mistake: 'A command runs in its own process before earlier ones that were forwarded.',
     edits: [
       {

@@ -34,6 +34,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'batch-applied-twice',
+    seed: 317,
     mistake: 'The other nodes apply a batch again that its node has sent twice.',
     edits: [
       {
@@ -46,6 +47,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'origins-not-restored',
+    seed: 129,
     mistake: 'A node forgets the last batch of each node when it loads a checkpoint.',
     edits: [
       {
@@ -68,6 +70,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'sent-write-refused',
+    seed: 317,
     mistake: 'A write that times out after it was sent is reported as not executed.',
     edits: [
       {
@@ -79,6 +82,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'refused-write-kept',
+    seed: 409,
     mistake: 'A write that times out before it was sent stays in its batch.',
     edits: [
       {
@@ -101,6 +105,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'read-overtakes-write',
+    seed: 468,
     mistake: 'A read does not wait for the earlier writes of its connection.',
     edits: [
       {

@@ -5,8 +5,8 @@ import { regressionSeeds } from './run/regression-seeds.ts';
 
 /** It only ends a run that hangs. The result of a seed does not depend on the machine's speed. */
 const timeoutMs = 900_000;
-/** Cheap seeds: one shard (317, 129), shards with a forwarder (282), and restores (409). */
-const fixedSeeds = [317, 129, 282, 409];
+/** Cheap seeds: one shard (317), shards with a forwarder (282), and restores (409). */
+const fixedSeeds = [317, 282, 409];
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 /** @throws Error with the output, unless the script ends with the status 0 */

@@ -168,6 +168,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'backup-keeps-checkpoint-before-gap',
+    seed: 409,
     mistake: 'A backup copies no new checkpoint after the node has dropped log that it lacks.',
     edits: [
       {

@@ -12,6 +12,7 @@ const reads = 'libs/redis/replica/src/lanes/read-lane.ts';
 export const sessionMutants: readonly Mutant[] = [
   {
     name: 'features-forgotten',
+    seed: 343,
     mistake: 'A restarted node refuses scripts while a member is dead.',
     edits: [
       {

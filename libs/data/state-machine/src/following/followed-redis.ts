@@ -36,7 +36,7 @@ export interface StoredFollowing extends StreamPosition {
   /** Present from a lasting fault until a full copy is complete. */
   readonly loss?: Loss | undefined;
   /** Only a checkpoint has them here; see `FollowedRedis.leftOut`. */
-  readonly leftOut?: readonly LeftOutKey[];
+  readonly leftOut?: readonly LeftOutKey[] | undefined;
 }
 
 /** The Redis has data that the cluster could not take over. Only a full copy can mend that. */

@@ -60,7 +60,7 @@ export const clientUnblock: SessionCommand = {
     }
     const elsewhere = blocked?.router?.unblock(endings[reason]) ?? null;
     if (elsewhere !== null) {
-      // With shards, this command runs only after all earlier ones of its client have their replies.
+      // With shards, this command runs only when all earlier ones of its client are answered.
       session.replyLater(elsewhere.then((isEnded) => (reply) => reply.integer(isEnded ? 1 : 0)));
     } else if (blocked?.isBlocked === true) replica.unblockFor(session, blocked, endings[reason]);
     else session.answer(() => session.reply.integer(blocked?.unblock(reason) === true ? 1 : 0));

@@ -53,6 +53,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-finds-only-first-forwarded-call',
+    seed: 484,
     mistake: '--before finds only the first command of a forwarded transaction.',
     edits: [
       { file: batchCommands, find: 'return calls.map(', replace: 'return calls.slice(0, 1).map(' },

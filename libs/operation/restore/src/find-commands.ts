@@ -2,11 +2,12 @@ import { prefetch } from '@kiwi/backup';
 import type { StoredLogPiece } from '@kiwi/backup';
 import {
   batchContent,
+  fenceGap,
   readBatchHeader,
   retryWindowMs,
   uploadedCommands,
 } from '@kiwi/state-machine';
-import type { BatchCommand } from '@kiwi/state-machine';
+import type { BatchCommand, BatchOrigin } from '@kiwi/state-machine';
 import type { Entry } from '@kiwi/raft-core';
 import type { RestoreSource } from './restore-source.ts';
 import { UploadParts } from './upload-parts.ts';
@@ -17,7 +18,7 @@ export interface FoundCommand extends BatchCommand {
   /** When the leader logged it, in Unix ms. */
   readonly timeMs: number;
   /** The same for all copies of a batch that its node has sent again. */
-  readonly batch: string;
+  readonly batch: BatchOrigin;
 }
 
 /** Whether a command begins with these words. Names are compared without regard to case. */
@@ -73,7 +74,7 @@ export async function lastCommand(
 
 /**
  * Apply skips the later copies of a batch, and of a forwarded write in any batch. So a command is
- * undone only before its first copy.
+ * undone only before its first copy, apart from those that a fence has made void.
  */
 export async function firstCopyOf(
   source: RestoreSource,
@@ -91,10 +92,36 @@ export async function firstCopyOf(
     other.args.join() === args.join();
   let first = command;
   for await (const found of findCommands(source, near, isAlike)) {
-    const isCopy = ticket !== null || found.batch === batch;
-    if (isCopy && newestFirst(found, first) > 0) first = found;
+    const isCopy = ticket !== null || isSameBatch(found.batch, batch);
+    if (isCopy && newestFirst(found, first) > 0 && !(await wasFenced(source, found))) first = found;
   }
   return first;
+}
+
+/**
+ * Whether the log proves that a fence made apply skip a command. After fences, a node continues
+ * at its last applied batch plus a multiple of `fenceGap`, which shows what that batch was.
+ */
+async function wasFenced(source: RestoreSource, { index, batch }: FoundCommand): Promise<boolean> {
+  const endIndex = index + copyDistanceMax;
+  const after = source.catalog.log.filter(
+    ({ firstIndex, lastIndex }) => lastIndex > index && firstIndex <= endIndex,
+  );
+  for await (const later of findCommands(source, after, () => true)) {
+    if (later.index > endIndex || !isSameRun(later.batch, batch)) continue;
+    const distance = later.batch.sequence - batch.sequence;
+    const fences = Math.round(distance / fenceGap);
+    if (fences > 0 && distance <= fences * fenceGap) return true;
+  }
+  return false;
+}
+
+function isSameRun(a: BatchOrigin, b: BatchOrigin): boolean {
+  return a.node === b.node && a.incarnation === b.incarnation;
+}
+
+function isSameBatch(a: BatchOrigin, b: BatchOrigin): boolean {
+  return isSameRun(a, b) && a.sequence === b.sequence;
 }
 
 /** The commands in these pieces that match, from the newest to the oldest. */
@@ -110,7 +137,7 @@ export async function* findCommands(
     const add = (commands: readonly BatchCommand[]): void => {
       for (const command of commands.filter(matches).reverse()) {
         const { node, incarnation, sequence, timestampMs } = readBatchHeader(bufferOf(data));
-        const batch = `${node}/${incarnation}/${sequence}`;
+        const batch = { node, incarnation, sequence };
         found.push({ ...command, index, timeMs: timestampMs, batch });
       }
     };

@@ -46,8 +46,8 @@ export const backupMutants: readonly Mutant[] = [
     edits: [
       {
         file: `${restore}/find-commands.ts`,
-        find: 'ticket !== null || found.batch === batch',
-        replace: 'found.batch === batch',
+        find: 'ticket !== null || isSameBatch(found.batch, batch)',
+        replace: 'isSameBatch(found.batch, batch)',
       },
     ],
   },
@@ -65,7 +65,7 @@ export const backupMutants: readonly Mutant[] = [
     edits: [
       {
         file: `${restore}/find-commands.ts`,
-        find: 'ticket !== null || found.batch === batch',
+        find: 'ticket !== null || isSameBatch(found.batch, batch)',
         replace: 'ticket !== null',
       },
     ],

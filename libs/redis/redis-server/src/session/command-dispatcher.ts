@@ -169,7 +169,10 @@ export class CommandDispatcher {
     if (!context.node.isMember) return notAMember;
     const { executor } = context.replica.stateMachine;
     if (executor.refusalOf !== null && command.data !== null) {
-      const refusal = executor.refusalOf(command.data);
+      // Another member may have confirmed a takeover already, so apply decides about a write.
+      const isForApply =
+        command.write && !session.transactions.isOpen && context.node.members.length > 1;
+      const refusal = isForApply ? null : executor.refusalOf(command.data);
       if (refusal !== null) return refusal;
     }
     if (context.keyspace.revision < newestRevision && command.data !== null) {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep } from '../harness/wait-until.ts';
+import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 
 const rounds = 6;
@@ -22,12 +22,12 @@ describe('a standalone node that is killed with kill -9 while clients write', ()
           writeLoad(node.port, `${round}-${depth}`, depth, ledger, () => false),
         ),
       );
-      await sleep(100 + Math.random() * 400);
+      await waitUntil('an acknowledged write', () => ledger.acknowledged.size > before);
+      await sleep(Math.random() * 400);
       await node.kill();
       await load;
       await node.start();
       expect(await findLosses(node.port, ledger)).toEqual([]);
-      expect(ledger.acknowledged.size).toBeGreaterThan(before);
     }
     expect(ledger.errors).toEqual([]);
   }, 120_000);

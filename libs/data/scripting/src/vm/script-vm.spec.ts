@@ -81,9 +81,11 @@ describe('a script', () => {
     for (const source of ['x = 1', 'string.x = 1', '_G.x = 1', 'rawset(_G, "x", 1)']) {
       expect(run(vm, source).reply).toContain('Attempt to modify a readonly table');
     }
-    for (const name of ['io', 'os', 'debug', 'package', 'dofile', 'print', 'newproxy']) {
+    for (const name of ['io', 'debug', 'package', 'dofile', 'print', 'newproxy']) {
       expect(run(vm, `return ${name}`).reply).toContain('nonexistent global variable');
     }
+    const namesOfOs = 'local names = {} for name in pairs(os) do names[#names + 1] = name end';
+    expect(run(vm, `${namesOfOs} return table.concat(names)`).reply).toBe('$5\r\nclock\r\n');
     const compiled = `return tostring(loadstring(string.dump(function() end)))`;
     expect(run(vm, compiled).reply).toBe('$3\r\nnil\r\n');
   });

@@ -33,7 +33,7 @@ async function follow(records: readonly string[], lines: readonly string[], skip
     () => client.close(),
   );
   const ask = async (line: string) => plainReply(await client.command(...line.split(' ')));
-  await ask(`CONFIG SET skip-unsupported ${skips}`);
+  await ask(`CONFIG SET kiwi-skip-unsupported ${skips}`);
   await ask(`REPLICAOF 127.0.0.1 ${redis.port}`);
   const end = new RegExp(`master_repl_offset:${100 + stream.length}\\r|data_missing`);
   await until(async () => end.test(String(await ask('INFO replication'))));

@@ -85,7 +85,7 @@ itWithRedis(
     const { port, source } = await startSource(newestRedis);
     for (const line of ['ARSET a 0 x', 'VADD v VALUES 1 1 e', 'MSET s 1 t 2']) await source(line);
     const kiwi = await follow(port, /data_missing:1/);
-    await kiwi('CONFIG SET skip-unsupported yes');
+    await kiwi('CONFIG SET kiwi-skip-unsupported yes');
     await kiwi(`REPLICAOF 127.0.0.1 ${port}`);
     const shows = (text: RegExp) =>
       until(async () => text.test(String(await kiwi('INFO replication'))));

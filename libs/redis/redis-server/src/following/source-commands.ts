@@ -74,7 +74,7 @@ export class SourceCommands {
     checkDatabase(db);
     if (!this.#settings.skipUnsupported) {
       throw new PermanentError(
-        `it has ${describeLacking(lacking)}, which Kiwi lacks (see skip-unsupported)`,
+        `it has ${describeLacking(lacking)}, which Kiwi lacks (see kiwi-skip-unsupported)`,
       );
     }
     const shard = this.#shard;

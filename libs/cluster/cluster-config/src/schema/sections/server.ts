@@ -170,7 +170,7 @@ export const serverSettings: readonly Setting[] = [
     key: 'skip_unsupported',
     type: 'boolean',
     default: false,
-    redisName: 'skip-unsupported',
+    redisName: 'kiwi-skip-unsupported',
     doc:
       'Whether the cluster follows a Redis without the keys of types that Kiwi lacks, such as ' +
       'arrays and time series. Otherwise the first such key halts the link. Any node may become ' +

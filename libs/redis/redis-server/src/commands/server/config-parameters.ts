@@ -349,7 +349,7 @@ export const configParameters: readonly ConfigParameter[] = [
     parse: integer('tcpKeepaliveS', 0, 2147483647),
   },
   {
-    name: 'skip-unsupported',
+    name: 'kiwi-skip-unsupported',
     get: (context) => (context.settings.skipUnsupported ? 'yes' : 'no'),
     parse: yesOrNo('skipUnsupported'),
   },

@@ -70,7 +70,17 @@ export class RestoreCheck {
       ),
     );
     const isStored = (ms: number): boolean => startOfRun + ms >= gaplessFromMs;
-    const atMs = this.#prefer(times, isStored, (ms) => this.#isUnambiguous(ms));
+    // The way to a moment after a wrong clock leads through entries with wrong times.
+    const lastErrorMs = Math.max(...this.#clockErrors.map(({ toMs }) => toMs));
+    const afterErrors = Number.isFinite(lastErrorMs)
+      ? [Math.ceil(lastErrorMs) + clockMarginMs + 1]
+      : [];
+    const atMs = this.#prefer(
+      [...times, ...afterErrors],
+      isStored,
+      (ms) => this.#isUnambiguous(ms),
+      (ms) => this.#clockErrors.some(({ toMs }) => toMs < ms),
+    );
     if (atMs === undefined) return;
     const wish: Wish = { point: { type: 'time', timeMs: startOfRun + atMs } };
     const isDue = isStored(atMs) && this.#clockErrors.length === 0;

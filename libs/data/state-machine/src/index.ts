@@ -7,6 +7,7 @@ export {
   clockLeadMaxMs,
   eraseStamp,
   isStamped,
+  isBatchEntry,
   readBatchHeader,
   stampBatch,
   writeBatchHeader,

@@ -3,6 +3,7 @@ import type { StoredLogPiece } from '@kiwi/backup';
 import {
   batchContent,
   fenceGap,
+  isBatchEntry,
   readBatchHeader,
   retryWindowMs,
   uploadedCommands,
@@ -107,9 +108,11 @@ async function wasFenced(source: RestoreSource, { index, batch }: FoundCommand):
   const after = source.catalog.log.filter(
     ({ firstIndex, lastIndex }) => lastIndex > index && firstIndex <= endIndex,
   );
-  for await (const later of findCommands(source, after, () => true)) {
-    if (later.index > endIndex || !isSameRun(later.batch, batch)) continue;
-    const distance = later.batch.sequence - batch.sequence;
+  for await (const entry of entriesBackwards(source, after)) {
+    if (entry.index > endIndex || entry.kind !== 'command' || !isBatchEntry(entry.data)) continue;
+    const later = readBatchHeader(bufferOf(entry.data));
+    if (!isSameRun(later, batch)) continue;
+    const distance = later.sequence - batch.sequence;
     const fences = Math.round(distance / fenceGap);
     if (fences > 0 && distance <= fences * fenceGap) return true;
   }

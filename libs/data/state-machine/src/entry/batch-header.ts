@@ -112,6 +112,11 @@ export function entrySeed(data: Uint8Array): number {
   return (byte(0) | (byte(1) << 8) | (byte(2) << 16) | (byte(3) << 24)) >>> 0;
 }
 
+/** Whether an entry is a batch, which may be empty. */
+export function isBatchEntry(entry: Uint8Array): boolean {
+  return entry.length >= batchHeaderBytes && entry[0] === formatVersion && entry[1] === kindBatch;
+}
+
 /** @throws EntryFormatError for anything that this release did not write. */
 export function readBatchHeader(entry: Buffer): BatchHeader {
   if (entry.length < batchHeaderBytes) {

@@ -20,6 +20,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-accepts-time-after-end',
+    seed: 328,
     mistake: '--at accepts a time after the end of the backup without a word.',
     edits: [
       {
@@ -31,6 +32,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-stops-where-clock-was-ahead',
+    seed: 68,
     mistake: '--at ends at the first later entry, although the clock was set back afterwards.',
     edits: [
       {
@@ -42,6 +44,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-last-copy-of-ticket',
+    seed: 269,
     mistake: '--before keeps the first copy of a forwarded write that was repeated.',
     edits: [
       {
@@ -107,6 +110,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-ignores-missing-log',
+    seed: 143,
     mistake: 'A restore ends at a gap in the stored log without a word.',
     edits: [
       { file: `${restore}/locate.ts`, find: 'last.lastIndex < neededIndex', replace: 'false' },

@@ -31,6 +31,7 @@ export const cachingMutants: readonly Mutant[] = [
   },
   {
     name: 'cache-survives-expiry',
+    seed: 190,
     mistake: 'A key that expires stays in the caches.',
     edits: [
       {

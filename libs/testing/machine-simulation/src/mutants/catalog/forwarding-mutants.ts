@@ -97,6 +97,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'forwarded-watch-ignored',
+    seed: 156,
     mistake: 'A transaction from another machine runs although a watched key has changed.',
     edits: [
       {

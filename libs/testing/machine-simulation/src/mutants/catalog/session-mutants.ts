@@ -61,6 +61,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'watches-not-restored',
+    seed: 26,
     mistake: 'A node forgets the watched keys when it loads a checkpoint.',
     edits: [
       {
@@ -130,6 +131,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'read-without-read-point',
+    seed: 26,
     mistake: 'A read that got no read point is answered from the state of its node.',
     edits: [
       {

@@ -4,6 +4,7 @@ import type { Mutant } from '../mutant.ts';
 export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-resolves-dollar-again',
+    seed: 195,
     mistake: 'XREAD BLOCK with $ skips entries when its node submits the wait again.',
     edits: [
       {
@@ -26,6 +27,7 @@ export const waitingMutants: readonly Mutant[] = [
   },
   {
     name: 'wait-ends-without-the-log',
+    seed: 151,
     mistake: 'A client hears of its time-out before the log has ended the wait.',
     edits: [
       {
@@ -49,6 +51,7 @@ export const waitingMutants: readonly Mutant[] = [
   },
   {
     name: 'wait-missing-in-checkpoint',
+    seed: 145,
     mistake: 'A checkpoint leaves out the waiting commands.',
     edits: [
       {

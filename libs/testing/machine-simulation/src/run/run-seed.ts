@@ -78,7 +78,8 @@ async function perform(
   await runNemesis(forkStage(stage), faults);
   stage.note('run', 'the faults are over');
   await checkLiveness(forkStage(stage), running);
-  const boundMs = stage.plan.longestMs + 5 * recoveryMsOf(stage);
+  // A client whose machine has lost power sits out its command's time-out, and then its own.
+  const boundMs = 2 * stage.plan.longestMs + 5 * recoveryMsOf(stage);
   for (const step of ['stop', 'check'] as const) {
     stage.note('run', `${step}s the workloads`);
     await untilServing(stage);

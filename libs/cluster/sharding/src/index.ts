@@ -1,5 +1,6 @@
 export { isGone, machinesOf, mergeMaps, votersOf, withMachine, withShard } from './cluster-map.ts';
 export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
+export { hotShards } from './hot-shards.ts';
 export { nextHandOver } from './leaders.ts';
 export { machineIdMax, machineOf, memberIdOn, newestPerMachine } from './member-id.ts';
 export { foundingMap, plannedMoves, strandedShards } from './placement.ts';

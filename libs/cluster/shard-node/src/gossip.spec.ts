@@ -66,6 +66,13 @@ it('a new machine asks every second until it is added, and logs a refusal once',
   expect(logger.info.mock.calls).toEqual([['joined', { address: 'm4:7379' }]]);
 });
 
+it('a new machine asks to be added although it has got the map that was meant for a lost one', async () => {
+  machines.hosts.set('m2', (_, address) => ({ nodeId: 4, address }));
+  gossip(machines.start(4, foundedMap, 'm1'), ['m2:7379']);
+  await machines.time.advance(100);
+  expect(machines.calls).toContain('m1 addMachine m2');
+});
+
 it('a malformed map changes nothing', async () => {
   const one = machines.start(1);
   const shards = foundedMap.shards.map(() => ({ term: 9, version: 0 }));

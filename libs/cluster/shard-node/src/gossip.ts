@@ -81,7 +81,9 @@ export class Gossip {
 
   async #join(): Promise<void> {
     const peers = this.#peers;
-    if (peers.map.machines.length > 0 || this.#seeds.length === 0) return;
+    // A machine at the address of a lost one gets the map before it is in it.
+    const isAdded = peers.map.machines.some(({ id }) => id === peers.own.id);
+    if (isAdded || this.#seeds.length === 0) return;
     const { address } = memberOn(peers.own, 0);
     const refusals: string[] = [];
     for (const seed of this.#seeds) {

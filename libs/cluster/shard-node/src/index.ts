@@ -1,5 +1,6 @@
 export { Gossip } from './gossip.ts';
 export { memberConfiguration } from './member-configuration.ts';
+export { pendingMoves, targetsRoute } from './monitoring.ts';
 export type { ProcessMessage, StartMessage, SupervisorMessage } from './process-messages.ts';
 export { ShardNode } from './shard-node.ts';
 export { shardRoutes } from './shard-routes.ts';

@@ -1,3 +1,4 @@
+import type { Condition } from '@kiwi/admin-api';
 import type { Certificates, ClusterSecrets } from '@kiwi/listener';
 import type { PeerWatch } from '@kiwi/membership';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -11,6 +12,7 @@ export interface MemberParts {
   readonly redis: RedisServer;
   readonly peerWatch: PeerWatch;
   readonly secrets: ClusterSecrets;
+  readonly adminView: { ready(): Promise<Condition> };
   /** Null without TLS. */
   readonly certificates: Certificates | null;
   readonly persistence: { readonly loading: object | null };

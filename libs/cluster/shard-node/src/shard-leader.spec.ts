@@ -97,3 +97,19 @@ it.each([
     machines.time.advance(3_000),
   ]);
 });
+
+it.each([
+  [
+    'waits for the clients of a leaving member',
+    3,
+    'machine 3 finishes the commands of its clients',
+  ],
+  ['does not wait for those of another machine at its address', 7, 'removed 3'],
+])('%s', async (_, memberId, outcome) => {
+  const machine = peers.machine(3);
+  machines.hosts.set('m3', () => ({ machine, map: foundedMap, isIdle: false, memberId }));
+  Object.assign(raft, { remove: (id: string) => Promise.reject(new Error(`removed ${id}`)) });
+  const { members: basis } = peers.recordOf(0);
+  const taking = leader.take({ shard: 0, type: 'remove', member: 3, replaced: null, basis });
+  await Promise.all([expect(taking).rejects.toThrow(outcome), machines.time.advance(10)]);
+});

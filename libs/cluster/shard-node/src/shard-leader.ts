@@ -78,7 +78,8 @@ export class ShardLeader {
     if (type === 'add' && !enabled.every((feature) => answer?.logFeatures?.includes(feature))) {
       throw new Error(`machine ${machine} runs an earlier release`);
     }
-    if (type === 'remove' && answer?.isIdle === false) {
+    // Another machine may have taken over the address of a lost one.
+    if (type === 'remove' && answer?.memberId === member && !answer.isIdle) {
       throw new Error(`machine ${machine} finishes the commands of its clients`);
     }
   }

@@ -5,12 +5,13 @@ import type { NodeWorld } from '@kiwi/listener';
 import { adoptUsers, setParameters } from '@kiwi/redis-server';
 import type { ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
-import { isGone, machineOf, memberIdOn } from '@kiwi/sharding';
+import { isGone, machineOf, memberIdOn, votersOf } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
 import { logFeatures } from '@kiwi/state-machine';
 import { handleCall } from './control/shard-calls.ts';
 import type { ShardCalls } from './control/shard-calls.ts';
 import { MachineAdmin } from './machine-admin.ts';
+import { MachineReadiness } from './machine-readiness.ts';
 import type { ProcessMessage, StartMessage } from './process-messages.ts';
 import { ShardLeader } from './shard-leader.ts';
 import type { MemberParts } from './member-parts.ts';
@@ -30,6 +31,8 @@ export class ShardNode implements ShardNetwork {
   readonly peers: ShardPeers;
   readonly users: UsersCopy;
   readonly admin: MachineAdmin;
+  /** Only the process of shard 0 speaks for its machine. */
+  readonly machineReadiness: MachineReadiness | null;
   isServing = false;
   /** Whether the present member is no voter, or has not caught up since it became one. */
   #isCatchingUp = false;
@@ -77,6 +80,7 @@ export class ShardNode implements ShardNetwork {
     this.peers = new ShardPeers(configuration, file.map, this.transport);
     this.users = new UsersCopy(this.peers, clock);
     this.admin = new MachineAdmin(shard, this.peers);
+    this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
     this.peers.onMapChanged(() => this.#countLocalShards());
     this.#countLocalShards();
   }
@@ -179,7 +183,9 @@ export class ShardNode implements ShardNetwork {
     if (leaderless >= 0) return notReady(`shard ${leaderless} has no leader yet`);
     if (!this.users.areKnown)
       return notReady('shard 0, which keeps the users, has not answered yet');
-    return this.isServing ? null : { ok: true, reason: null };
+    // A voter that has not caught up can forward, but its shard cannot spare another voter yet.
+    const isVoter = votersOf(this.peers.recordOf(this.index)).includes(this.machine);
+    return this.isServing || isVoter ? null : { ok: true, reason: null };
   }
 
   readonly #calls: ShardCalls = {
@@ -202,6 +208,10 @@ export class ShardNode implements ShardNetwork {
       return adoptUsers(this.#parts.replica, users, replaces);
     },
     refreshUsers: () => this.users.refresh(),
+    checkReadiness: async () => {
+      const { ok, reason } = await this.#parts.adminView.ready();
+      return ok ? null : (reason ?? '');
+    },
     setParameters: (args) => {
       const refusal = setParameters(this.#parts.redis.context, args);
       if (refusal !== null) throw new Error(refusal);

@@ -101,7 +101,7 @@ const ownRoutes: readonly Route[] = [
     path: '/readyz',
     purpose: 'health',
     summary:
-      '200 when the node answers reads and writes, perhaps with warnings; 503 with the reason while it does not.',
+      '200 when the node answers reads and writes, perhaps with warnings; 503 with the reason while it does not. With shards, the first port answers for the whole machine.',
     handle: async (port, reply) => answer(reply, await port.ready(), 'ready', 'not_ready'),
   },
 ];

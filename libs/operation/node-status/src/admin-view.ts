@@ -151,7 +151,16 @@ export class AdminView implements AdminPort {
     return this.#raft.status.suspended?.message ?? null;
   }
 
+  /** With shards, the first port of a machine also answers for its other processes. */
   async ready(): Promise<Condition> {
+    const [own, obstacle] = await Promise.all([
+      this.#ownReadiness(),
+      this.#shard?.machineReadiness?.obstacle(),
+    ]);
+    return own.ok ? (obstacle ?? own) : own;
+  }
+
+  async #ownReadiness(): Promise<Condition> {
     const { loading } = this.#persistence;
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
     const ofShard = this.#shard?.readiness() ?? null;

@@ -23,10 +23,13 @@ import type {
   MetricsSource,
   PersistenceSample,
   RaftSample,
+  ShardsSample,
 } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { Clocks, ReplicaObserver } from '@kiwi/replica';
+import { pendingMoves } from '@kiwi/shard-node';
+import type { ShardNode } from '@kiwi/shard-node';
 import type { PersistenceReport } from './persistence-report.ts';
 
 /** The parts that provide figures for a scrape. */
@@ -39,6 +42,8 @@ export interface MeasuredParts {
   readonly exposure: Exposure;
   readonly clock: Clock;
   readonly diskSpace: () => DiskSpace | null;
+  /** Null or omitted in a cluster with one shard. */
+  readonly shard?: ShardNode | null;
 }
 
 /**
@@ -206,6 +211,13 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
       blockedClients: sumOf([...sessions], ({ waitsForClient }) => (waitsForClient ? 1 : 0)),
       disk: diskSpace(),
     };
+  }
+
+  /** One process of each machine reports them, because planning takes time in a large cluster. */
+  shards(): ShardsSample | null {
+    const { shard } = this.#attached();
+    if (shard?.index !== 0) return null;
+    return { count: shard.count, pendingMoves: pendingMoves(shard.map) };
   }
 
   #attached(): MeasuredParts {

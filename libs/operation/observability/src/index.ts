@@ -34,4 +34,5 @@ export type {
   PeerSample,
   PersistenceSample,
   RaftSample,
+  ShardsSample,
 } from './metrics/metrics-source.ts';

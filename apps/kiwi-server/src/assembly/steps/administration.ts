@@ -5,7 +5,7 @@ import { release } from '@kiwi/kernel';
 import { Exposure, isMemberProof, UserAccess } from '@kiwi/listener';
 import { AdminView, ConsoleView } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
-import { shardRoutes } from '@kiwi/shard-node';
+import { shardRoutes, targetsRoute } from '@kiwi/shard-node';
 import { logFeatures } from '@kiwi/state-machine';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusParts } from './consensus.ts';
@@ -63,14 +63,22 @@ export async function assembleAdministration(
     logger: logger.child({ component: 'admin' }),
     clock: world.clock,
     port: adminView,
-    routes: [...console.routes, ...(shard === null ? [] : shardRoutes(shard.peers))],
+    routes: [
+      ...console.routes,
+      ...(shard === null
+        ? []
+        : [...shardRoutes(shard.peers), targetsRoute(shard.peers, server.adminPort)]),
+    ],
     access,
     hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
   });
   return { admin, adminView, console };
 }
 
-function attachMetrics({ configuration, world, metrics }: NodeContext, parts: EarlierParts): void {
+function attachMetrics(
+  { configuration, world, shard, metrics }: NodeContext,
+  parts: EarlierParts,
+): void {
   const { raft, replica, redis, peerWatch, persistence, secrets, certificates } = parts;
   metrics.attach({
     raft,
@@ -81,6 +89,7 @@ function attachMetrics({ configuration, world, metrics }: NodeContext, parts: Ea
     exposure: new Exposure(configuration, redis.context, secrets, certificates),
     clock: world.clock,
     diskSpace: () => world.disk.space(configuration.dataDirectory),
+    shard,
   });
 }
 

@@ -22,6 +22,7 @@ export const controlService = {
   adoptUsers: { request: usersOffer, response: errorLine },
   refreshUsers: { request: empty, response: errorLine },
   setParameters: { request: stringList, response: empty },
+  checkReadiness: { request: empty, response: errorLine },
 };
 
 type ValueOf<S> = S extends Shape<infer T> ? T : never;

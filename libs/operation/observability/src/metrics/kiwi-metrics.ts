@@ -84,6 +84,7 @@ export class KiwiMetrics {
       comparison: this.#source.comparison?.() ?? null,
       access: this.#source.access?.() ?? null,
       data: this.#source.data?.() ?? null,
+      shards: this.#source.shards?.() ?? null,
     };
   }
 }

@@ -162,6 +162,13 @@ export interface DataSample {
   readonly disk: { readonly bytes: number; readonly usedBytes: number } | null;
 }
 
+/** A cluster with shards as a whole. */
+export interface ShardsSample {
+  readonly count: number;
+  /** Moves that a rebalancing would make or finish. */
+  readonly pendingMoves: number;
+}
+
 /**
  * The source of the metrics. A scrape calls each method once. Between scrapes, metrics cost only
  * the additions that keep the counters.
@@ -185,4 +192,6 @@ export interface MetricsSource {
   access?(): AccessSample;
   /** Omitted by a source without data. Then there are no such series. */
   data?(): DataSample;
+  /** Null or omitted without shards. Then there are no such series. */
+  shards?(): ShardsSample | null;
 }

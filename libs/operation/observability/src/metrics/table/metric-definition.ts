@@ -11,6 +11,7 @@ import type {
   LogSample,
   PersistenceSample,
   RaftSample,
+  ShardsSample,
 } from '../metrics-source.ts';
 
 /** Everything a scrape reports, taken at one moment so that indexes are consistent. */
@@ -33,6 +34,8 @@ export interface MetricsSample {
   readonly access: AccessSample | null;
   /** Null if the source has no data. */
   readonly data: DataSample | null;
+  /** Null or omitted without shards. */
+  readonly shards?: ShardsSample | null;
 }
 
 /** One time series: the values of the labels in the order of `labels`, and the number. */

@@ -68,8 +68,17 @@ describe('commands with keys', () => {
     expect(replies.map((reply) => reply === value)).toEqual([true, true, true, true]);
   });
 
-  it('must share a slot, and say how', async () => {
-    expect(await client('MGET', own, other)).toEqual(error(/^CROSSSLOT .*\{hash tag\}/));
+  it('are divided among the shards if their keys are independent', async () => {
+    const replies = await client.pipeline(
+      ['MSET', own, '1', other, '2', third, '3'],
+      ['DEL', other, 'none'],
+      ['MGET', third, other, own],
+    );
+    expect(replies).toEqual(['OK', 1, ['3', null, '1']]);
+  });
+
+  it('must otherwise share a slot, and say how', async () => {
+    expect(await client('RENAME', own, other)).toEqual(error(/^CROSSSLOT .*\{hash tag\}/));
     expect(await client('SORT', other, 'BY', 'weight:*')).toEqual(error(/^CROSSSLOT/));
     expect(await client('MSET', other, '1', `{${other}}2`, '2')).toBe('OK');
   });

@@ -63,6 +63,7 @@ export function serverSettings(
     lfuDecayTimeMinutes: server.lfuDecayTimeMinutes,
     tcpKeepaliveS: server.tcpKeepaliveS,
     mode: server.mode,
+    crossSlot: server.crossSlot,
   };
   return { ...settings, ...parseParameters(configuration.parameters, settings).settings };
 }

@@ -44,6 +44,8 @@ export interface ServerConfiguration {
   readonly renamedCommands: readonly (readonly [string, string])[];
   readonly maxclients: number;
   readonly mode: 'proxy' | 'redirect';
+  /** With shards: what happens to MGET, MSET, DEL and their like with keys of several slots. */
+  readonly crossSlot: 'divide' | 'refuse';
   /** All nodes must have the same read mode. */
   readonly readMode: 'read_index' | 'lease';
   /** How long a command waits for a leader and its commit. Then the client gets an error. */

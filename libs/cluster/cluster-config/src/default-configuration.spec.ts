@@ -32,6 +32,7 @@ describe('An empty configuration', () => {
       aclFile: '',
       maxclients: 10_000,
       mode: 'proxy',
+      crossSlot: 'divide',
       readMode: 'read_index',
       requestTimeoutMs: 10_000,
       tcpKeepaliveS: 300,

@@ -202,6 +202,7 @@ function serverOf(merged: MergedSettings): Configuration['server'] {
     renamedCommands: renamedCommandsOf(merged),
     maxclients: merged.integer('server.maxclients'),
     mode: merged.string('server.mode') as Configuration['server']['mode'],
+    crossSlot: merged.string('server.cross_slot') as Configuration['server']['crossSlot'],
     readMode: merged.string('server.read_mode') as Configuration['server']['readMode'],
     requestTimeoutMs: merged.integer('server.request_timeout_ms'),
     tcpKeepaliveS: merged.integer('server.tcp_keepalive_s'),

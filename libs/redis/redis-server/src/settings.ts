@@ -109,6 +109,8 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
    * the leader.
    */
   mode: 'proxy' | 'redirect';
+  /** With shards: what happens to MGET, MSET, DEL and their like with keys of several slots. */
+  crossSlot: 'divide' | 'refuse';
 }
 
 export const defaultSettings: ServerSettings = {
@@ -162,4 +164,5 @@ export const defaultSettings: ServerSettings = {
   sentinelName: 'mymaster',
   enableDebugCommand: 'no',
   mode: 'proxy',
+  crossSlot: 'divide',
 };

@@ -19,6 +19,7 @@ import { RedisServer } from '../redis-server.ts';
 import { defaultSettings } from '../settings.ts';
 import type { ShutdownOptions } from '../server-shutdown.ts';
 import type { ServerSettings } from '../settings.ts';
+import type { ShardNetwork } from '../shards/shard-network.ts';
 import { memberView } from './member-view.ts';
 
 export interface MemoryServerOptions {
@@ -30,6 +31,7 @@ export interface MemoryServerOptions {
   readonly persistence?: PersistenceView;
   readonly onShutdown?: (options: ShutdownOptions) => void;
   readonly userFile?: UserFile;
+  readonly shards?: ShardNetwork;
   readonly memoryCapacity?: MemoryCapacity;
   /** Stands for the time that writing `dump` takes. */
   readonly writeDump?: (isUrgent: () => boolean) => Promise<void>;
@@ -96,6 +98,7 @@ export class MemoryServer {
       node: { ...soleNode(raft), ...options.view },
       logger: silentLogger,
       ...environment,
+      shards: options.shards ?? null,
       ...(options.persistence !== undefined && { persistence: options.persistence }),
       ...(options.dump !== undefined && {
         fullSync: async (isUrgent) => {

@@ -9,6 +9,8 @@ import { guestNotice } from '../shards/guest/guest-protocol.ts';
 
 /** The channel for invalidations in RESP2. */
 const invalidationChannel = '__redis__:invalidate';
+/** When more keys than this wait for a reply, the client is told to drop all of its keys. */
+const heldKeysMax = 10_000;
 
 /** The state of CLIENT TRACKING ON for one connection: which invalidations it gets, and how. */
 export class SessionTracking implements ReadTracker {
@@ -20,6 +22,8 @@ export class SessionTracking implements ReadTracker {
   /** It is null after `stop`. */
   #activeSession: Session | null;
   readonly #table: TrackingTable;
+  /** The invalidations that wait for the latest reply that holds any. Null stands for all keys. */
+  #held: { keys: string[] | null } | null = null;
 
   constructor(session: Session, table: TrackingTable, options: TrackingOptions) {
     this.#activeSession = session;
@@ -54,8 +58,25 @@ export class SessionTracking implements ReadTracker {
     this.isCachingGiven = false;
   }
 
+  /** Keeps the invalidations from now on until the returned function is called. */
+  holdInvalidations(): () => void {
+    const held: { keys: string[] | null } = (this.#held = { keys: [] });
+    return () => {
+      if (this.#held === held) this.#held = null;
+      if (held.keys?.length !== 0) this.#notify(held.keys);
+    };
+  }
+
   /** Notifies the client that these keys have changed. Null means that any key may have changed. */
   invalidate(keys: readonly string[] | null): void {
+    const held = this.#held;
+    if (held === null) this.#notify(keys);
+    else if (keys === null || (held.keys?.length ?? 0) + keys.length > heldKeysMax)
+      held.keys = null;
+    else held.keys?.push(...keys);
+  }
+
+  #notify(keys: readonly string[] | null): void {
     if (!this.isActive) return;
     if (this.#session.guest !== null) {
       return this.#session.push(JSON.stringify(keys), guestNotice.invalidation);

@@ -245,6 +245,18 @@ export const serverSettings: readonly Setting[] = [
   },
   {
     section: 'server',
+    key: 'cross_slot',
+    type: 'choice',
+    default: 'divide',
+    choices: ['divide', 'refuse'],
+    redisName: 'kiwi-cross-slot',
+    doc:
+      'What a cluster with shards does when the keys of MGET, MSET, DEL, UNLINK, EXISTS, TOUCH ' +
+      'or JSON.MGET are in several slots. "divide": each shard runs its part, so the command is ' +
+      'atomic only within a shard. "refuse": the client gets -CROSSSLOT.',
+  },
+  {
+    section: 'server',
     key: 'read_mode',
     type: 'choice',
     default: 'read_index',

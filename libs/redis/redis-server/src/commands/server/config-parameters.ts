@@ -88,7 +88,7 @@ function integer(key: IntegerKey, min: number, max: number): NonNullable<ConfigP
 }
 
 /** A parameter whose value is one of some words. */
-function choice<Key extends 'aclPubsubDefault' | 'sanitizeDumpPayload'>(
+function choice<Key extends 'aclPubsubDefault' | 'crossSlot' | 'sanitizeDumpPayload'>(
   name: string,
   key: Key,
   words: readonly ServerSettings[Key][],
@@ -200,6 +200,7 @@ export const configParameters: readonly ConfigParameter[] = [
         ? { mode: value }
         : 'argument(s) must be one of the following: proxy, redirect',
   },
+  choice('kiwi-cross-slot', 'crossSlot', ['divide', 'refuse']),
   {
     name: 'kiwi-readonly-max-age-ms',
     get: (context) => String(context.settings.readonlyMaxAgeMs),

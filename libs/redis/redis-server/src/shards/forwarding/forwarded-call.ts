@@ -1,4 +1,5 @@
 import type { RawReply } from '@kiwi/resp-protocol';
+import { OrderedCall } from './ordered-call.ts';
 
 /**
  * What happens to a call whose member is lost before it has answered. A `read` is repeated. A
@@ -7,7 +8,7 @@ import type { RawReply } from '@kiwi/resp-protocol';
 export type CallKind = 'read' | 'write' | 'unrepeatable';
 
 /** A command or a transaction on its way to a shard. */
-export class ForwardedCall {
+export class ForwardedCall extends OrderedCall {
   readonly kind: CallKind;
   request: string | Buffer;
   /** Whether the request would mean something else if it ran later, like XREAD with `$`. */
@@ -32,21 +33,18 @@ export class ForwardedCall {
   serialBefore = 0;
   /** Its reply if it is not executed where it is now. Null: it goes to another member. */
   replyIfDropped: string | null = null;
-  /** Whether the client gets its reply. */
-  isOrdered = false;
-  /** Whether the client had sent nothing after it. */
-  endsPipeline = false;
-  /** What the client gets right after its reply. */
-  afterReply: (() => void)[] | null = null;
-  reply: RawReply | null = null;
+  /** What stands for it in `ReplyOrder`: itself, or the call that it is a part of. */
+  place: OrderedCall | null = null;
   onReply: ((reply: RawReply) => void) | null = null;
   onWaiting: (() => void) | null = null;
   /** Hears at its end whether it got `replyIfDropped`. */
   onEnded: ((wasDropped: boolean) => void) | null = null;
 
   constructor(kind: CallKind, request: string | Buffer) {
+    super();
     this.kind = kind;
     this.request = request;
+    this.requestBytes = request.length;
   }
 
   /** It waits in its shard. At another member, `request` would wait for the same. */

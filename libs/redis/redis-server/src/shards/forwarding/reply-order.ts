@@ -1,5 +1,6 @@
 import type { Session } from '../../session/session.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
+import type { OrderedCall } from './ordered-call.ts';
 import { Queue } from './queue.ts';
 
 /** Limits for what one client has on its way to shards. Further input waits. */
@@ -10,7 +11,7 @@ const requestBytesMax = 16 * 1024 * 1024;
 export class ReplyOrder {
   readonly #session: Session;
   /** A function writes something of this process in its turn. */
-  readonly #waiting = new Queue<ForwardedCall | (() => void)>();
+  readonly #waiting = new Queue<OrderedCall | (() => void)>();
   #requestBytes = 0;
 
   constructor(session: Session) {
@@ -26,25 +27,23 @@ export class ReplyOrder {
   }
 
   /** Whether the client gets another reply before the one to this call. */
-  isBehind(call: ForwardedCall): boolean {
-    return call.isOrdered && this.#waiting.at(0) !== call;
+  isBehind({ place }: ForwardedCall): boolean {
+    return place !== null && this.#waiting.at(0) !== place;
   }
 
-  add(next: ForwardedCall | (() => void)): void {
+  add(next: OrderedCall | (() => void)): void {
     this.#waiting.push(next);
     if (typeof next === 'function') return;
-    next.isOrdered = true;
     next.endsPipeline = this.#session.queryBufferBytes === 0;
-    this.#requestBytes += next.request.length;
+    this.#requestBytes += next.requestBytes;
   }
 
   /** Runs an action once every reply that has arrived so far is written. */
   afterReceived(action: () => void): void {
     for (let position = this.length - 1; position >= 0; position--) {
       const call = this.#waiting.at(position);
-      if (typeof call !== 'object' || call.reply === null) continue;
-      (call.afterReply ??= []).push(action);
-      return;
+      if (typeof call !== 'object' || !call.hasReceived) continue;
+      return call.afterReply(action);
     }
     action();
   }
@@ -57,16 +56,16 @@ export class ReplyOrder {
     let hasPipelineEnded = false;
     const { reply: output, pending } = this.#session;
     while (pending === 0 && this.length > 0) {
-      const next = this.#waiting.at(0) as ForwardedCall | (() => void);
+      const next = this.#waiting.at(0) as OrderedCall | (() => void);
       if (typeof next === 'function') next();
       else {
-        const { reply, request } = next;
+        const { reply } = next;
         if (reply === null) break;
         hasPipelineEnded ||= next.endsPipeline;
         if (typeof reply === 'string') output.raw(reply);
         else for (const piece of reply) output.raw(piece);
-        this.#requestBytes -= request.length;
-        next.afterReply?.forEach((action) => action());
+        this.#requestBytes -= next.requestBytes;
+        next.delivered();
       }
       this.#waiting.shift();
     }

@@ -70,8 +70,15 @@ export class SessionChannels implements ChannelOwner {
       call.isCachingGiven = tracking.isCachingGiven;
       tracking.ended();
     }
+    call.place = call;
     this.order.add(call);
-    this.#send(shard, call);
+    this.send(shard, call);
+  }
+
+  /** Sends a call whose reply goes only to its `onReply`. */
+  send(shard: number, call: ForwardedCall): void {
+    if (shard === this.#network.index) this.#noteOwnLostWrites();
+    this.to(shard).send(call);
   }
 
   /** Whether a write that the client has given up elsewhere could overtake one that runs here. */
@@ -95,6 +102,7 @@ export class SessionChannels implements ChannelOwner {
     };
     const channel = this.to(this.#network.index);
     channel.leaveLostWrites();
+    call.place = call;
     this.order.add(call);
     channel.send(call);
     return null;
@@ -104,7 +112,7 @@ export class SessionChannels implements ChannelOwner {
   async ask(shard: number, kind: CallKind, args: readonly string[]): Promise<string> {
     const call = new ForwardedCall(kind, encodeCommand(args));
     const reply = new Promise<RawReply>((resolve) => (call.onReply = resolve));
-    this.#send(shard, call);
+    this.send(shard, call);
     return textOf(await reply);
   }
 
@@ -169,11 +177,6 @@ export class SessionChannels implements ChannelOwner {
 
   guestLost(): void {
     if (this.#session.tracking !== null) this.#invalidate(null);
-  }
-
-  #send(shard: number, call: ForwardedCall): void {
-    if (shard === this.#network.index) this.#noteOwnLostWrites();
-    this.to(shard).send(call);
   }
 
   /** The member in this process keeps sending a write that has timed out, also as a learner. */

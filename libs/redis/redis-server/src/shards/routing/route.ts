@@ -10,7 +10,12 @@ export const here = -1;
 export const later = -2;
 /** It concerns several shards; see `spanningCommandOf`. */
 export const spanning = -3;
+/** Its keys are in several shards, and each gets a part; see `divide`. */
+export const divided = -4;
 
-/** It begins with Redis's text, because clients compare that. */
-export const crossSlot =
-  "CROSSSLOT Keys in request don't hash to the same slot. Send one command per key, or give the keys the same {hash tag}";
+/** The refusals begin with Redis's text, because clients compare that. */
+const notOneSlot = "CROSSSLOT Keys in request don't hash to the same slot.";
+export const crossSlot = `${notOneSlot} They are used together, so give them the same {hash tag}`;
+/** These two are for commands that could be divided. */
+export const crossSlotInTransaction = `${notOneSlot} Send the command outside MULTI, or give the keys the same {hash tag}`;
+export const crossSlotUndivided = `${notOneSlot} Send one command per slot, or give the keys the same {hash tag}`;

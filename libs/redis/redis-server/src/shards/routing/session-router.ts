@@ -6,7 +6,8 @@
  * 1. `place` finds the route: from the slot of the command's keys, or from its name if it has none.
  * 2. A command for the shard of this process runs here, as on a node without shards.
  * 3. `send` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
- *    command for several shards runs alone, and asks each of them (`spanning/`).
+ *    batch of independent keys, such as MGET, becomes one call for each of its shards
+ *    (`division/`). A command for all shards runs alone, and asks each of them (`spanning/`).
  * 4. `ReplyOrder` writes the replies in the order of the commands.
  *
  * Invariants:
@@ -23,6 +24,7 @@
  * in this same process, and so do further ones while replies are outstanding. A single command, a
  * blocking command and a client with tracking take no detour.
  */
+import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand, ReplyEncoder, textOf } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { allShards, shardOfSlot } from '@kiwi/sharding';
@@ -31,12 +33,16 @@ import type { RewindableReply } from '@kiwi/state-machine';
 import type { RegisteredCommand } from '../../commands/command-registry.ts';
 import { ownFrame } from '../../session/command-frame.ts';
 import type { Session } from '../../session/session.ts';
+import { DividedCall } from '../division/divided-call.ts';
+import { divide, isDivisible } from '../division/division.ts';
+import type { Division } from '../division/division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { movedTo } from '../shard-topology.ts';
 import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts';
-import { crossSlot, here, later, spanning } from './route.ts';
+import { crossSlot, crossSlotInTransaction, crossSlotUndivided } from './route.ts';
+import { divided, here, later, spanning } from './route.ts';
 import type { Placement, Route } from './route.ts';
 import { TransactionRouter } from './transaction-router.ts';
 import { SentScripts } from './sent-scripts.ts';
@@ -62,6 +68,8 @@ export class SessionRouter {
   #scripts: SentScripts | null = null;
   /** The route of the command that was placed last. */
   #route = here;
+  /** The parts of that command, until they are sent. */
+  #division: Division | null = null;
   #detoursLeft = 0;
   #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
 
@@ -105,9 +113,28 @@ export class SessionRouter {
     if (command.data === null || command.info.keys.length === 0) {
       return this.#routeWithoutKeys(command, args);
     }
-    const route = this.routeOfSlot(slotOfCall(command.info, args), !command.blocking);
+    const { info } = command;
+    const slot = slotOfCall(info, args);
+    if (slot === severalSlots && isDivisible(info.name)) return this.#routeOfBatch(info.name, args);
+    const route = this.routeOfSlot(slot, !command.blocking);
     // A command that waits for a key must not have earlier ones waiting behind it.
     return command.blocking && route !== here ? this.whenAnswered(route) : route;
+  }
+
+  /** The route of a divisible command with keys of several slots. */
+  #routeOfBatch(name: string, args: readonly string[]): Route {
+    const { context, transactions, isMonitor, pending } = this.#session;
+    if (this.redirects || context.settings.crossSlot === 'refuse') return crossSlotUndivided;
+    if (transactions.isOpen) return crossSlotInTransaction;
+    // A monitor may not use keys, but a guest in this process would not know that it is one.
+    if (isMonitor) return this.whenAnswered(here);
+    const { index, count } = this.network;
+    const division = divide(name, args, count);
+    if (division.parts.length === 1) return this.routeOfSlot(keySlot(args[1] as string), true);
+    if (pending > 0 && division.parts.some(({ shard }) => shard === index)) return later;
+    this.#detoursLeft = detours;
+    this.#division = division;
+    return divided;
   }
 
   /** @param mayDetour whether a guest in this process may run it in the client's place */
@@ -156,7 +183,10 @@ export class SessionRouter {
     const route = this.#route;
     const { data, info } = command;
     if (route === spanning) runSpanning(this.#session, this, command, args);
-    else if (data === null) {
+    else if (route === divided) {
+      new DividedCall(this.#division as Division, command.write).send(this.#session, this, command);
+      this.#division = null;
+    } else if (data === null) {
       if (info.name === 'exec') this.transactions.forward(route);
       else if (info.name === 'watch') this.transactions.watchIn(route, args);
       else {

@@ -24,6 +24,8 @@ export class Link implements StreamCarrier {
   #output = '';
   #isFlushDue = false;
   #lastId = 0;
+  #lastIdSeen = 0;
+  #hasHadSession = false;
 
   constructor(clock: Clock, onStream: (stream: ShardStream, purpose: StreamPurpose) => void) {
     this.#atEndOfTurn = clock.atEndOfTurn;
@@ -39,9 +41,20 @@ export class Link implements StreamCarrier {
 
   /** The stream can be used at once, also before the connection is ready. */
   open(purpose: StreamPurpose): ShardStream {
+    this.#hasHadSession ||= purpose === 'session';
     const kind = purpose === 'call' ? frameKind.openCall : frameKind.openSession;
     this.send(frameHeader(kind, ++this.#lastId, 0));
     return this.#add(this.#lastId);
+  }
+
+  /**
+   * Whether it has had a stream since the last look. A link that has carried a client stays in
+   * use, because its pings tell the next client whether the other side lives.
+   */
+  lookForUse(): boolean {
+    const hasNewStreams = this.#lastId !== this.#lastIdSeen;
+    this.#lastIdSeen = this.#lastId;
+    return hasNewStreams || this.#hasHadSession || this.#streams.size > 0;
   }
 
   connected(write: (frames: string) => void): void {

@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import type { AddressInfo, Server } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { realClock, realRandomness } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import type { LinkIdentity } from './handshake.ts';
-import { ShardTransport } from './shard-transport.ts';
+import { ShardTransport, unusedMs } from './shard-transport.ts';
 import type { LinkAddress } from './shard-transport.ts';
 
 const transports: ShardTransport[] = [];
@@ -13,9 +15,9 @@ let server: Server;
 let address: LinkAddress;
 let onSession: (stream: ShardStream) => void;
 
-function transportOf(identity: Partial<LinkIdentity> = {}): ShardTransport {
+function transportOf(identity: Partial<LinkIdentity> = {}, clock = realClock): ShardTransport {
   const transport = new ShardTransport({
-    clock: realClock,
+    clock,
     random: realRandomness,
     connect: ({ host, port }) => connect(port, host),
     identity: () => ({ clusterId: 'c', shardCount: 2, shard: 0, secrets: ['s'], ...identity }),
@@ -103,4 +105,36 @@ it('a lost connection leaves a stream in doubt, and one that never came about do
     bytes: 0,
     isOrderly: true,
   });
+});
+
+it('a link is closed when it has only carried calls and is unused, which is no failure', async () => {
+  const looks: (() => void)[] = [];
+  const look = () => looks.shift()?.();
+  const clock: Clock = {
+    ...realClock,
+    schedule: (delayMs, callback) => {
+      if (delayMs !== unusedMs) return realClock.schedule(delayMs, callback);
+      looks.push(callback);
+      return () => undefined;
+    },
+  };
+  const sockets: Socket[] = [];
+  server.on('connection', (socket) => sockets.push(socket));
+  const transport = transportOf({}, clock);
+  await echo(transport, 1);
+  look();
+  await echo(transport, 2);
+  expect(sockets).toHaveLength(1);
+
+  // The end of the last call may still be on its way.
+  const closed = once(sockets[0] as Socket, 'close');
+  for (; looks.length > 0; await setImmediate()) look();
+  await closed;
+  expect(transport.hasFailed(address)).toBe(false);
+
+  onSession = (stream) => stream.end();
+  await outcomeOf(transport.open(address));
+  for (let i = 0; i < 3; i++) look();
+  await echo(transport, 3);
+  expect(sockets).toHaveLength(2);
 });

@@ -16,6 +16,8 @@ const silentPingsMax = 6;
 const silentLocalPingsMax = 40;
 /** How long a process counts as unreachable after its link has failed. */
 export const failureMs = 5_000;
+/** A link that only carries calls is closed after one to two of these times without one. */
+export const unusedMs = 10_000;
 
 /** The process of a shard on a machine. */
 export interface LinkAddress {
@@ -134,8 +136,19 @@ export class ShardTransport {
     const { host, port } = address;
     const secureContext = this.#options.secureContext();
     const socket = this.#options.connect({ host, port, tls: secureContext && { secureContext } });
-    const reason = await this.#run(link, socket, address);
     const key = keyOf(address);
+    const closeIfUnused = (): void => {
+      if (link.lookForUse()) stopLooking = this.#options.clock.schedule(unusedMs, closeIfUnused);
+      else {
+        this.#links.delete(key);
+        socket.destroySoon();
+      }
+    };
+    let stopLooking = this.#options.clock.schedule(unusedMs, closeIfUnused);
+    const reason = await this.#run(link, socket, address);
+    stopLooking();
+    // This side has closed it, so nothing has failed.
+    if (this.#links.get(key) !== link) return;
     if (this.#failures.get(key)?.reason !== reason) this.#options.onFailure(address, reason);
     this.#failures.set(key, { reason, atMs: this.#options.clock.now() });
     this.#links.delete(key);

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { repeat, silentLogger } from '@kiwi/kernel';
-import { withShard } from '@kiwi/sharding';
+import { withMachine, withShard } from '@kiwi/sharding';
 import { ShardLeader } from './shard-leader.ts';
 import type { LeaderParts } from './shard-leader.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -28,14 +28,20 @@ let machines: VirtualMachines;
 let raft: LeadingRaft;
 let peers: ShardPeers;
 let leader: ShardLeader;
+let failed: string[];
 
 beforeEach(() => {
   machines = new VirtualMachines();
   raft = new LeadingRaft();
+  failed = [];
   peers = machines.start(1);
   const parts = {
     raft,
-    peerWatch: { monitor: { health: () => ({ state: 'healthy', sinceMs: 0 }) } },
+    peerWatch: {
+      monitor: {
+        health: (id: string) => ({ state: failed.includes(id) ? 'failed' : 'healthy', sinceMs: 0 }),
+      },
+    },
     replica: { stateMachine: { features: { list: () => ['users'] } } },
   };
   leader = new ShardLeader(0, parts as unknown as LeaderParts, peers, silentLogger, machines.clock);
@@ -111,5 +117,22 @@ it.each([
   Object.assign(raft, { remove: (id: string) => Promise.reject(new Error(`removed ${id}`)) });
   const { members: basis } = peers.recordOf(0);
   const taking = leader.take({ shard: 0, type: 'remove', member: 3, replaced: null, basis });
+  await Promise.all([expect(taking).rejects.toThrow(outcome), machines.time.advance(10)]);
+});
+
+it.each([
+  ['removes a lost member first', true, ['3'], 'removed 3'],
+  ['keeps a member that the operator has not removed', false, ['3'], 'run "kiwi remove 3"'],
+  ['keeps a member that still answers', true, [], 'has the address of machine 3'],
+])('for a new machine at its address, %s', async (_, isLeaving, silent, outcome) => {
+  const machine = { ...peers.machine(3), id: 7 };
+  const former = { ...peers.machine(3), isLeaving, version: 1 };
+  peers.merge([machine, former].reduce(withMachine, peers.map));
+  failed = silent;
+  const described = { machine, map: foundedMap, isIdle: true, memberId: 7, logFeatures: ['users'] };
+  machines.hosts.set('m3', () => described);
+  Object.assign(raft, { remove: (id: string) => Promise.reject(new Error(`removed ${id}`)) });
+  const { members: basis } = peers.recordOf(0);
+  const taking = leader.take({ shard: 0, type: 'add', member: 7, replaced: null, basis });
   await Promise.all([expect(taking).rejects.toThrow(outcome), machines.time.advance(10)]);
 });

@@ -4,6 +4,7 @@ import type { Clock, Logger } from '@kiwi/kernel';
 import { machineOf, newestPerMachine, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
 import type { RebalancingStep, ShardMember } from '@kiwi/sharding';
 import type { MemberParts } from './member-parts.ts';
+import { predecessorAdvice, predecessorOf } from './predecessor.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** How long a voter must be healthy to be steady, and how far a member may lag. */
@@ -52,6 +53,7 @@ export class ShardLeader {
     const { members } = this.#peers.recordOf(this.#shard);
     const obstacle = obstacleOf(step, members);
     if (obstacle !== null) throw new Error(obstacle);
+    if (step.type === 'add') await this.#freeAddress(machineOf(step.member));
     const demote = step.replaced === null ? [] : [String(step.replaced)];
     if (demote.includes(raft.status.id) && members.filter(({ isVoter }) => isVoter).length > 1) {
       await raft.transferLeadership();
@@ -63,6 +65,22 @@ export class ShardLeader {
     else await raft.remove(id);
     this.#logger.info('shard_rebalanced', { step: step.type, member: step.member });
     while (raft.role === 'leader' && !this.#publish()) await pause(this.#clock, 10);
+  }
+
+  /**
+   * Raft gives an address to one member only, so a lost one leaves before its successor joins. That
+   * costs no majority, because it does not vote any more.
+   */
+  async #freeAddress(machine: number): Promise<void> {
+    const peers = this.#peers;
+    const lost = predecessorOf(peers.map, this.#shard, peers.machine(machine));
+    if (lost === undefined) return;
+    if (lost.health !== 'down' || !peers.machine(machineOf(lost.id)).isLeaving) {
+      throw new Error(`machine ${machine} ${predecessorAdvice(lost)}`);
+    }
+    await this.#parts.raft.remove(String(lost.id));
+    this.#logger.info('shard_rebalanced', { step: 'remove', member: lost.id });
+    throw new Error('its members have just changed');
   }
 
   /** A new member must be there, and the clients of a leaving one must have moved on. */

@@ -12,6 +12,7 @@ import { handleCall } from './control/shard-calls.ts';
 import type { ShardCalls } from './control/shard-calls.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
+import { predecessorAdvice, predecessorOf } from './predecessor.ts';
 import type { ProcessMessage, StartMessage } from './process-messages.ts';
 import { ShardLeader } from './shard-leader.ts';
 import type { MemberParts } from './member-parts.ts';
@@ -180,6 +181,9 @@ export class ShardNode implements ShardNetwork {
     const notReady = (reason: string) => ({ ok: false, reason });
     if (own === undefined) return notReady('this machine has not been added to a cluster');
     if (isGone(this.map, own)) return notReady('this machine was removed from its cluster');
+    // The shard lacks that voter, so an orchestrator must not stop another machine.
+    const lost = predecessorOf(this.map, this.index, own);
+    if (lost !== undefined) return notReady(`this machine ${predecessorAdvice(lost)}`);
     if (leaderless >= 0) return notReady(`shard ${leaderless} has no leader yet`);
     if (!this.users.areKnown)
       return notReady('shard 0, which keeps the users, has not answered yet');

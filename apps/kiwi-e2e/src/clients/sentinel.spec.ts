@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { createSentinel } from 'redis';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
@@ -17,9 +18,9 @@ afterAll(async () => {
 });
 
 /** A client that knows the nodes as Sentinels. */
-function sentinelClient(failoverDetector: boolean): Redis {
+function sentinelClient(failoverDetector: boolean, role: 'master' | 'slave' = 'master'): Redis {
   const sentinels = cluster.nodes.map(({ port }) => ({ host, port }));
-  const client = new Redis({ sentinels, name: 'cache', failoverDetector });
+  const client = new Redis({ sentinels, name: 'cache', failoverDetector, role });
   client.on('error', () => undefined);
   clients.push(client);
   return client;
@@ -36,11 +37,29 @@ const nextLeader = (last: KiwiProcess): Promise<KiwiProcess> =>
     return leader === last ? null : leader;
   });
 
+it('node-redis reads from replicas, and writes to the leader', async () => {
+  const sentinelRootNodes = cluster.nodes.map(({ port }) => ({ host, port }));
+  const client = createSentinel({ name: 'cache', sentinelRootNodes, replicaPoolSize: 1 });
+  client.on('error', () => undefined);
+  await client.connect();
+  try {
+    await client.set('key', 'first');
+    expect(await client.get('key')).toBe('first');
+    expect(await client.sendCommand(true, ['ROLE'])).toContain('slave');
+  } finally {
+    await client.destroy();
+  }
+});
+
 it('clients that are set up for Sentinel follow the leader', async () => {
   const first = await cluster.leader();
   const detecting = sentinelClient(true);
   await detecting.set('key', 'value');
   await usesLeader(detecting, first);
+  // ioredis uses no server whose role is not the wanted one.
+  const reader = sentinelClient(false, 'slave');
+  expect(await reader.get('key')).toBe('value');
+  await expect(reader.set('key', 'other')).rejects.toThrow(/^READONLY/);
 
   // The old leader still answers, so only the message makes the client move.
   const [witness] = await cluster.followers();
@@ -62,6 +81,8 @@ it('clients that are set up for Sentinel follow the leader', async () => {
   const third = await nextLeader(second);
   await usesLeader(redis, third);
   expect(await redis.get('key')).toBe('value');
+  expect(await reader.keys('*')).toEqual(['key']);
+  reader.disconnect();
 
   await third.kill();
   const last = cluster.nodes.find(({ running }) => running);

@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { Cluster } from 'ioredis';
+import { createCluster } from 'redis';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { runKiwi } from '../harness/run-program.ts';
@@ -254,6 +256,32 @@ describe('all shards are covered by', () => {
       error(/^NOPERM/),
       error(/ACL failure/),
     ]);
+  });
+});
+
+describe('cluster clients beside plain ones', () => {
+  it('ioredis lists each key once', async () => {
+    await fill();
+    const redis = new Cluster([{ host: '127.0.0.1', port: cluster.node(0).port }]);
+    try {
+      expect(await redis.get(other)).toBe('v');
+      const found = await Promise.all(redis.nodes('master').map((node) => node.keys('*')));
+      expect(found.flat().sort()).toEqual(keys.toSorted());
+    } finally {
+      redis.disconnect();
+    }
+  });
+
+  it('node-redis lists each key once', async () => {
+    await fill();
+    const url = `redis://127.0.0.1:${cluster.node(0).port + 1}`;
+    const redis = await createCluster({ rootNodes: [{ url }] }).connect();
+    try {
+      const found = redis.masters.map(async (node) => (await redis.nodeClient(node)).keys('*'));
+      expect((await Promise.all(found)).flat().sort()).toEqual(keys.toSorted());
+    } finally {
+      redis.destroy();
+    }
   });
 });
 

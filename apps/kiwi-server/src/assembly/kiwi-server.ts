@@ -1,6 +1,12 @@
 import type { Condition, NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
-import { Founding, isDamage, openData, reportProtection } from '@kiwi/data-directory';
+import {
+  Founding,
+  isDamage,
+  openData,
+  reportProtection,
+  withExtraPorts,
+} from '@kiwi/data-directory';
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
 import type { Logger, StoppableClock } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
@@ -94,17 +100,21 @@ export class KiwiServer {
   }
 
   static async #startOnce(
-    configuration: Configuration,
+    configured: Configuration,
     logger: Logger,
     outside: World,
     shard: ShardNode | null,
   ): Promise<KiwiServer> {
     const world = { ...outside, clock: stoppableClock(outside.clock) };
-    const data = await openData(configuration, world, logger, () =>
-      assertNoDataLost(configuration, logger, world),
+    const data = await openData(configured, world, logger, () =>
+      assertNoDataLost(configured, logger, world),
     );
     let server: KiwiServer | null = null;
     try {
+      const isNew = data.isNew && !data.isBeginningAnew;
+      // With shards, the supervisor has decided for the whole machine.
+      const configuration =
+        shard === null ? await withExtraPorts(configured, isNew, world.disk) : configured;
       const founding = await Founding.open(configuration.dataDirectory, world);
       const input = { configuration, world, logger, data, founding, shard, predecessor: null };
       const parts = await assemble(input);

@@ -1,4 +1,5 @@
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -159,6 +160,21 @@ describe('startCluster', () => {
     await cluster.close();
     expect(await readdir(options.dataDirectory)).toEqual(['node-1', 'node-2']);
     expect(await ask(await clusterWith(options), 'GET', 'key')).toBe('value');
+  });
+
+  it('takes another replica port if its own is in use, unless that was set', async () => {
+    const [port = 0] = await freePorts('127.0.0.1', 1);
+    const taken = (await kiwiWith()).port;
+    const blocker = createServer();
+    // If something else listens there already, that serves as well.
+    await new Promise((done) =>
+      blocker.on('error', done).listen(port + 20_000, '127.0.0.1', () => done(null)),
+    );
+    cleanUps.push(() => new Promise((done) => blocker.close(() => done())));
+    const cluster = await clusterWith({ ports: [port] });
+    expect(await ask(cluster, 'PING')).toBe('PONG');
+    const settings = { 'server-replica-port': taken };
+    await expect(clusterWith({ nodes: 1, settings })).rejects.toThrow('Set server.replica_port');
   });
 
   it('leaves no node running when one cannot start', async () => {

@@ -1,3 +1,4 @@
+import type { ExtraPort } from './members/extra-ports.ts';
 import type { MemberAddress } from './member-address.ts';
 import type { EffectiveSetting } from './sources/origin.ts';
 
@@ -22,6 +23,10 @@ export interface ServerConfiguration {
   readonly adminPort: number;
   /** The host name or address to listen on for `adminPort`; empty = `binding`. */
   readonly adminBinding: string;
+  /** With shards, cluster clients are sent to this port. */
+  readonly clusterPort: ExtraPort;
+  /** Sentinel clients that ask for a replica are sent to this port. */
+  readonly replicaPort: ExtraPort;
   /** Further names by which HTTP clients reach this node. */
   readonly hostNames: readonly string[];
   /** Whether metrics need no password. */

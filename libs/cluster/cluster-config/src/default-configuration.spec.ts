@@ -6,6 +6,8 @@ describe('An empty configuration', () => {
     const configuration = parseConfig({ env: {}, argv: [] });
     expect(configuration.server).toEqual({
       adminBinding: '',
+      clusterPort: { port: 0, isAutomatic: true },
+      replicaPort: { port: 0, isAutomatic: true },
       extraBindings: [],
       tcp: true,
       users: [],

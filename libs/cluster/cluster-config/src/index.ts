@@ -26,6 +26,8 @@ export { helpText } from './text/help-text.ts';
 export { printConfiguration } from './text/print-configuration.ts';
 export { sampleConfiguration } from './text/sample-configuration.ts';
 export { suggestion } from './validation/nearest-name.ts';
+export { withoutAutomaticPorts } from './members/extra-ports.ts';
+export type { ExtraPort } from './members/extra-ports.ts';
 export {
   foundingMachines,
   localAddress,

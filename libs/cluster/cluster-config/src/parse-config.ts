@@ -21,6 +21,7 @@ import {
 } from './validation/cross-checks.ts';
 import { faultsError, formatFault } from './validation/fault.ts';
 import { checkJoin } from './validation/joining.ts';
+import { checkExtraPorts, extraPortsOf } from './validation/extra-ports.ts';
 import { checkListeners } from './validation/listeners.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { Findings } from './validation/findings.ts';
@@ -71,6 +72,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
   if (own !== null) checkOwnPort(merged, own);
   checkShards(merged, members);
+  checkExtraPorts(merged);
   if (announcesNobody(merged)) {
     const text = 'clients cannot connect to that, so the node announces the address it knows';
     findings.notice(merged.quote('cluster.announce_host'), null, text);
@@ -118,7 +120,7 @@ function configurationOf(
   const dataDir = merged.string('cluster.data_dir');
   const dataDirectory = enabled ? join(dataDir, `node-${nodeId}`) : dataDir;
   return {
-    server: serverOf(merged),
+    server: serverOf(merged, members),
     tls: tlsOf(merged),
     cluster: {
       enabled,
@@ -174,7 +176,10 @@ function configurationOf(
   };
 }
 
-function serverOf(merged: MergedSettings): Configuration['server'] {
+function serverOf(
+  merged: MergedSettings,
+  members: readonly MemberAddress[],
+): Configuration['server'] {
   return {
     port: merged.integer('server.port'),
     binding: merged.string('server.binding'),
@@ -184,6 +189,7 @@ function serverOf(merged: MergedSettings): Configuration['server'] {
     raftBinding: merged.string('server.raft_binding'),
     adminPort: merged.integer('server.admin_port'),
     adminBinding: merged.string('server.admin_binding'),
+    ...extraPortsOf(merged, members),
     hostNames: merged.list('server.host_names'),
     publicMetrics: merged.boolean('server.public_metrics'),
     grpcReflection: merged.boolean('server.grpc_reflection'),

@@ -27,6 +27,8 @@ export function memberConfiguration(
       port: shifted(server.port),
       raftPort: shifted(server.raftPort),
       adminPort: shifted(server.adminPort),
+      clusterPort: { ...server.clusterPort, port: shifted(server.clusterPort.port) },
+      replicaPort: { ...server.replicaPort, port: shifted(server.replicaPort.port) },
       unixSocket: shard === 0 ? server.unixSocket : '',
     },
     cluster: {

@@ -15,6 +15,8 @@ export interface Machine {
   readonly isLeaving: boolean;
   /** Increases with each change. */
   readonly version: number;
+  /** Where cluster clients connect. It is missing without such a port, and 0 while unknown. */
+  readonly clusterPort?: number | undefined;
 }
 
 export interface ShardMember {
@@ -94,6 +96,14 @@ export function votersOf({ members }: ShardRecord): number[] {
 export function isGone({ shards }: ClusterMap, machine: Machine): boolean {
   const isThere = ({ id }: ShardMember) => machineOf(id) === machine.id;
   return machine.isLeaving && !shards.some(({ members }) => members.some(isThere));
+}
+
+/**
+ * Whether cluster clients can be sent to ports of their own. A machine without one may be from a
+ * time when nobody opened those ports in the firewall, so new machines wait for it.
+ */
+export function hasClusterPorts(map: ClusterMap): boolean {
+  return map.machines.every((one) => one.clusterPort !== undefined || isGone(map, one));
 }
 
 /** The machines that belong to the cluster. */

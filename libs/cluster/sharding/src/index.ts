@@ -1,4 +1,12 @@
-export { isGone, machinesOf, mergeMaps, votersOf, withMachine, withShard } from './cluster-map.ts';
+export {
+  hasClusterPorts,
+  isGone,
+  machinesOf,
+  mergeMaps,
+  votersOf,
+  withMachine,
+  withShard,
+} from './cluster-map.ts';
 export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
 export { hotShards } from './hot-shards.ts';
 export { nextHandOver } from './leaders.ts';

@@ -6,6 +6,7 @@ export { memoryDisk } from './disk/memory-disk.ts';
 export { realDisk } from './disk/real-disk.ts';
 export { BacklogFile } from './files/backlog-file.ts';
 export { ClusterIdFile } from './files/cluster-id.ts';
+export { markExtraPorts, withExtraPorts } from './files/extra-ports.ts';
 export { keepFirstMembers } from './files/first-members.ts';
 export { Founding } from './files/founding.ts';
 export { LastAddress } from './files/last-address.ts';

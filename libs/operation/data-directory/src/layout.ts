@@ -13,6 +13,8 @@ export const dataFiles = {
   founded: 'founded',
   /** It exists if protected mode is the default. */
   protected: 'protected',
+  /** It exists if the ports for cluster clients and for replicas are open by default. */
+  extraPorts: 'extra-ports',
   /** It exists while the node is being rebuilt from its peers. */
   rebuilt: 'rebuilt',
   /** The end of the stream to Redis replicas. */

@@ -1,6 +1,7 @@
 import { formatAddress, reachableHost } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { release } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
 
 /**
  * The notices of the configuration, followed by three lines that say what is served and how to
@@ -41,4 +42,18 @@ export function startupLines(configuration: Configuration, port: number): readon
     durability,
     `Connect: ${ways}`,
   ];
+}
+
+/** Says where a machine with shards serves cluster clients. */
+export function reportClusterPorts({ server, cluster }: Configuration, logger: Logger): void {
+  const { port, isAutomatic } = server.clusterPort;
+  if (port !== 0) {
+    logger.info(`Cluster clients are sent to the ports ${port} to ${port + cluster.shards - 1}.`);
+  } else if (isAutomatic && server.mode === 'proxy') {
+    logger.warn(
+      'This machine has no ports for cluster clients, so SCAN, KEYS and DBSIZE show them each key ' +
+        'once per shard. Set server.cluster_port on every machine to a port that they can reach, ' +
+        'or to 0 if you have no cluster clients (docs/clients.md).',
+    );
+  }
 }

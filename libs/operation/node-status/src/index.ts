@@ -1,5 +1,5 @@
 export { AdminView } from './admin-view.ts';
-export { startupLines } from './banner.ts';
+export { reportClusterPorts, startupLines } from './banner.ts';
 export { ConsoleView } from './console-view.ts';
 export { PersistenceReport } from './persistence-report.ts';
 export { auditRecovery, logRaftEvents } from './raft-events.ts';

@@ -85,16 +85,18 @@ export class RedisNodeView implements NodeView {
     const [nowMs, wallMs] = [this.#clock.now(), this.#clock.wallClock()];
     const acked = new Map(this.#raft.status.peers.map((peer) => [peer.id, peer.matchIndex]));
     const links = new Map(this.#transport.status.peers.map((peer) => [peer.id, peer]));
+    const announcements = this.#announcements;
     return this.#view.members.map((member) => {
       const id = String(member.id);
       const isSelf = id === this.nodeId;
-      const { host, port } = isSelf ? this.#announced : (this.#announcements.of(id) ?? member);
+      const { host, port } = isSelf ? this.#announced : (announcements.of(id) ?? member);
       const health = this.#health.health(id);
       const silence = silenceMs(this.#health, id, nowMs);
       return {
         id,
         host,
         port,
+        replicaPort: isSelf ? announcements.replicaPort : announcements.replicaPortOf(id),
         role: member.role,
         reachable: isSelf || health?.state !== 'failed',
         contactMs: silence === null ? null : wallMs - silence,

@@ -1,5 +1,11 @@
 import { join, resolve } from 'node:path';
-import { ClusterIdFile, dataFiles, exists, markProtected } from '@kiwi/data-directory';
+import {
+  ClusterIdFile,
+  dataFiles,
+  exists,
+  markExtraPorts,
+  markProtected,
+} from '@kiwi/data-directory';
 import { KiwiError, operationError, randomUuid, silentLogger } from '@kiwi/kernel';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 import type { RestoreWorld } from './restore-world.ts';
@@ -9,6 +15,7 @@ const unfinished = 'restoring';
 /** The directory is of no use before the last of these is in place. */
 const content = [
   dataFiles.protected,
+  dataFiles.extraPorts,
   dataFiles.clusterId,
   dataFiles.checkpoint,
   dataFiles.log,
@@ -81,6 +88,7 @@ export class NewDataDirectory {
     }
     await (await ClusterIdFile.open(this.unfinished, disk)).note(this.clusterId);
     await markProtected(this.unfinished, disk);
+    await markExtraPorts(this.unfinished, disk);
     await this.moveIntoPlace(content);
   }
 

@@ -1,7 +1,12 @@
 import { join } from 'node:path';
 import { machineAt, memberOn } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
-import { foundingFile, memberDirectory, writeMachineFile } from '@kiwi/data-directory';
+import {
+  foundingFile,
+  markExtraPorts,
+  memberDirectory,
+  writeMachineFile,
+} from '@kiwi/data-directory';
 import { foundingMap, votersOf } from '@kiwi/sharding';
 import { copyDirectory } from './copy-files.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
@@ -34,6 +39,7 @@ export async function restoreMachines(
     for (const { id } of machines) {
       await disk.createDirectory(folderOf(id));
       await disk.makePrivate(folderOf(id));
+      await markExtraPorts(folderOf(id), disk);
     }
     for (const [index, record] of map.shards.entries()) {
       const voters = machines.filter(({ id }) => votersOf(record).includes(id));

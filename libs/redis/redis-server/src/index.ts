@@ -19,6 +19,7 @@ export type { PubSubPeers } from './pubsub/pubsub-peers.ts';
 export { RedisServer } from './redis-server.ts';
 export type { RedisServerOptions } from './redis-server.ts';
 export type { ShutdownOptions } from './server-shutdown.ts';
+export type { Entrance } from './session/entrance.ts';
 export type { ServerContext } from './session/server-context.ts';
 export type { FullSync, FullSyncSource } from './replication/full-sync.ts';
 export type { SavedBacklog } from './replication/saved-backlog.ts';

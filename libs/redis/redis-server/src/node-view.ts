@@ -5,6 +5,8 @@ export interface MemberView {
   /** The address for clients. */
   readonly host: string;
   readonly port: number;
+  /** Where it acts as a replica. It is 0 without such a port, and null or missing while unknown. */
+  readonly replicaPort?: number | null;
   readonly role: 'voter' | 'learner';
   /** It is false after a long time without messages from it. */
   readonly reachable: boolean;

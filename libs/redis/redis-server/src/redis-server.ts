@@ -43,6 +43,7 @@ import { Rates } from './statistics/rates.ts';
 import { ScriptCalls } from './statistics/script-calls.ts';
 import { SlowLog } from './statistics/slow-log.ts';
 import { ServerStatistics } from './server-statistics.ts';
+import type { Entrance } from './session/entrance.ts';
 import type { ServerContext } from './session/server-context.ts';
 import { TrackingTable } from './tracking/tracking-table.ts';
 import { SentinelMaster } from './sentinel/sentinel-master.ts';
@@ -253,6 +254,7 @@ export class RedisServer {
     this.#cancelSweep = repeat(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
       this.context.rates.sample();
+      this.context.sentinelMaster.lookAtMembers();
       this.context.catchUp.begin();
       this.#closeIdle();
       this.context.downstreamReplicas.tick();
@@ -266,16 +268,23 @@ export class RedisServer {
    * Adds a RESP connection, either over TCP or over the Unix socket at this path. The listener must
    * allow half-open sockets, because a client may end its side first.
    */
-  attach(socket: ClientSocket, unixSocket: string | null = null): void {
+  attach(
+    socket: ClientSocket,
+    unixSocket: string | null = null,
+    entrance: Entrance = 'main',
+  ): void {
     const { access, settings, pendingConnections, shards } = this.context;
-    if (shards?.users.areKnown === false) return void this.#attachLater(socket, unixSocket, shards);
+    if (shards?.users.areKnown === false)
+      return void this.#attachLater(socket, shards, () =>
+        this.attach(socket, unixSocket, entrance),
+      );
     const hasPlace = pendingConnections.leave(socket);
     const isAdmitted = unixSocket !== null || access.admits(socket.remoteAddress);
     const refusal = this.#welcome(isAdmitted, hasPlace);
     if (refusal !== null) return pendingConnections.refuse(socket, refusal);
     socket.setNoDelay(true);
     if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
-    new Session(this.context, new SocketConnection(socket, unixSocket), unixSocket);
+    new Session(this.context, new SocketConnection(socket, unixSocket), unixSocket, null, entrance);
   }
 
   /** Adds a client in this process. It has the same users and limits as any other. */
@@ -306,8 +315,8 @@ export class RedisServer {
   /** Nobody can be admitted before this process has learned the users from shard 0. */
   async #attachLater(
     socket: ClientSocket,
-    unixSocket: string | null,
     { users }: ShardNetwork,
+    attach: () => void,
   ): Promise<void> {
     const { clock, pendingConnections } = this.context;
     socket.on('error', () => socket.destroy());
@@ -315,7 +324,7 @@ export class RedisServer {
     for (let ms = 0; ms < usersWaitMs && !users.areKnown; ms += usersLookMs)
       await pause(clock, usersLookMs);
     if (socket.destroyed) return;
-    if (users.areKnown) this.attach(socket, unixSocket);
+    if (users.areKnown) attach();
     else pendingConnections.refuse(socket, usersUnknown);
   }
 

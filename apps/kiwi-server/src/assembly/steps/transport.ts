@@ -69,6 +69,8 @@ export async function assembleTransport(
     announced,
     shard === null ? [] : logFeaturesOfShards,
   );
+  // A successor keeps the ports of its process.
+  announcements.replicaPort = predecessor?.announcements.replicaPort ?? 0;
   return {
     transport,
     certificates,

@@ -1,9 +1,15 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
-import { openMachineFile, writeMachineFile } from '@kiwi/data-directory';
+import {
+  checkShardCount,
+  openMachineFile,
+  readMachineFile,
+  withExtraPorts,
+  writeMachineFile,
+} from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError } from '@kiwi/kernel';
 import type { Logger, Randomness } from '@kiwi/kernel';
-import { startupLines } from '@kiwi/node-status';
+import { reportClusterPorts, startupLines } from '@kiwi/node-status';
 import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
@@ -43,10 +49,13 @@ export class Supervisor {
 
   /** @throws StorageError when the data directory does not fit the configuration */
   static async open(
-    configuration: Configuration,
+    configured: Configuration,
     logger: Logger,
     world = realSupervisorWorld(),
   ): Promise<Supervisor> {
+    await checkShardCount(configured, world.disk);
+    const isNew = (await readMachineFile(configured.dataDirectory, world.disk)) === null;
+    const configuration = await withExtraPorts(configured, isNew, world.disk);
     const file = await openMachineFile(configuration, world.disk);
     return new Supervisor(configuration, file, logger, world);
   }
@@ -87,6 +96,7 @@ export class Supervisor {
     const count = this.#processes.length;
     for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
     this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
+    reportClusterPorts(this.#configuration, this.#logger);
     this.#world.reportReady(this.#logger);
   }
 

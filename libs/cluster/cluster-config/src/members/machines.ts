@@ -12,7 +12,9 @@ export function machineAt(
   zones: Configuration['cluster']['zones'] = [],
 ): Machine {
   const zone = zones.findLast((one) => one.id === id)?.zone ?? '';
-  return { id, host, port, clientHost: host, clientPort: port, zone, isLeaving: false, version: 0 };
+  const place = { id, host, port, clientHost: host, clientPort: port };
+  // With `clusterPort` last, the record of an earlier release, which lacks it, wins a merge.
+  return { ...place, zone, isLeaving: false, version: 0, clusterPort: 0 };
 }
 
 /** This machine according to its configuration. */
@@ -20,10 +22,12 @@ export function ownMachine(configuration: Configuration): Machine {
   const { cluster, server } = configuration;
   const member = ownMember(configuration);
   const place = cluster.enabled ? member : { id: member.id, ...localAddress(configuration) };
+  const { clusterPort: _unknown, ...machine } = machineAt(place, cluster.zones);
   return {
-    ...machineAt(place, cluster.zones),
+    ...machine,
     clientHost: cluster.announceHost || member.host,
     clientPort: cluster.announcePort || server.port,
+    ...(server.clusterPort.port !== 0 && { clusterPort: server.clusterPort.port }),
   };
 }
 

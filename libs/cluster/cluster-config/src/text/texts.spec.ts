@@ -33,7 +33,10 @@ describe('The schema', () => {
       const property = setting.key.replaceAll(/_(\w)/g, (_, letter: string) =>
         letter.toUpperCase(),
       );
-      expect(configuration[setting.section]).toHaveProperty(property, setting.default);
+      // The configuration has worked out the automatic ports. A standalone node needs none.
+      const isAutomatic = ['clusterPort', 'replicaPort'].includes(property);
+      const expected = isAutomatic ? { port: 0, isAutomatic } : setting.default;
+      expect(configuration[setting.section]).toHaveProperty(property, expected);
     }
   });
 });

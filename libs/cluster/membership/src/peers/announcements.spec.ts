@@ -32,9 +32,10 @@ function node(own = { host: 'one', port: 7379 }) {
 
 describe('Announcements', () => {
   it('send each connecting peer the address for clients and the log features', () => {
-    const { connected, sent } = node();
+    const { announcements, connected, sent } = node();
+    announcements.replicaPort = 27_379;
     connected();
-    expect(sent).toEqual([{ host: 'one', port: 7379, logFeatures }]);
+    expect(sent).toEqual([{ host: 'one', port: 7379, logFeatures, replicaPort: 27_379 }]);
   });
 
   it('return the log features that a node announced last', () => {
@@ -46,6 +47,20 @@ describe('Announcements', () => {
     announce({ host: 'two', port: 1 });
     expect(announcements.of('2')).toMatchObject({ host: 'two', port: 1 });
     expect(announcements.logFeaturesOf('2')).toEqual([]);
+  });
+
+  it('tell a node without a replica port from one that has not connected', () => {
+    const { announcements, announce } = node();
+    expect(announcements.replicaPortOf('2')).toBeNull();
+    for (const [replicaPort, known] of [
+      [2, 2],
+      [undefined, 0],
+      [70_000, 0],
+      ['2', 0],
+    ]) {
+      announce({ host: 'two', port: 1, replicaPort });
+      expect(announcements.replicaPortOf('2')).toBe(known);
+    }
   });
 
   it.each([

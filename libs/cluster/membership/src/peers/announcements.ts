@@ -8,9 +8,11 @@ export interface Announced {
   readonly port: number;
 }
 
-/** The announcement of a node to its peers. Earlier releases announce no `logFeatures`. */
+/** The announcement of a node to its peers. Earlier releases announce only the address. */
 interface Announcement extends Announced {
   readonly logFeatures: readonly string[];
+  /** 0 if it has none. */
+  readonly replicaPort: number;
 }
 
 /** The limit of `announce_host`. */
@@ -30,15 +32,22 @@ const featuresMax = 1_000;
  * `@kiwi/replica`).
  */
 export class Announcements {
+  /** The port on which this node acts as a replica, or 0. Set it before the transport starts. */
+  replicaPort = 0;
   readonly #others = new Map<string, Announcement>();
   readonly #assumedFeatures: readonly string[];
 
   /** @param assumedFeatures of a node that has not connected since this node started */
   constructor(transport: PeerMessages, own: Announced, assumedFeatures: readonly string[] = []) {
     this.#assumedFeatures = assumedFeatures;
-    const payload = Buffer.from(JSON.stringify({ ...own, logFeatures }));
     transport.onPeerState((peer, state) => {
-      if (state === 'connected') transport.sendPeer(peer, peerMessageKind.announced, payload);
+      if (state !== 'connected') return;
+      const announcement: Announcement = { ...own, logFeatures, replicaPort: this.replicaPort };
+      transport.sendPeer(
+        peer,
+        peerMessageKind.announced,
+        Buffer.from(JSON.stringify(announcement)),
+      );
     });
     transport.onPeerMessage((from, kind, received) => {
       if (kind !== peerMessageKind.announced) return;
@@ -53,22 +62,35 @@ export class Announcements {
     return this.#others.get(id) ?? null;
   }
 
+  /** The port on which another node acts as a replica. It is 0 without one, and null if unknown. */
+  replicaPortOf(id: string): number | null {
+    return this.#others.get(id)?.replicaPort ?? null;
+  }
+
   /** The log features that a node supports. */
   logFeaturesOf(id: string): readonly string[] {
     return this.#others.get(id)?.logFeatures ?? this.#assumedFeatures;
   }
 }
 
+function isPort(value: unknown): value is number {
+  return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= portMax;
+}
+
 /** Returns null for an invalid message. */
 function parse(payload: Uint8Array): Announcement | null {
   try {
     const parsed = JSON.parse(Buffer.from(payload).toString()) as Record<string, unknown>;
-    const { host, port, logFeatures: features = [] } = parsed;
+    const { host, port, logFeatures: features = [], replicaPort } = parsed;
     if (typeof host !== 'string' || host === '' || host.length > hostCharactersMax) return null;
-    if (typeof port !== 'number' || !Number.isInteger(port) || port < 1 || port > portMax)
-      return null;
+    if (!isPort(port)) return null;
     if (!Array.isArray(features) || features.length > featuresMax) return null;
-    return { host, port, logFeatures: features.filter((name) => typeof name === 'string') };
+    return {
+      host,
+      port,
+      logFeatures: features.filter((name) => typeof name === 'string'),
+      replicaPort: isPort(replicaPort) ? replicaPort : 0,
+    };
   } catch {
     return null;
   }

@@ -53,6 +53,7 @@ const machine = message<Machine>({
   zone: text,
   isLeaving: flag,
   version: integer,
+  clusterPort: orMissing(port),
 });
 
 const shardMember = message<ShardMember>({

@@ -1,6 +1,8 @@
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
+import { isLoopback, mainBindings } from '@kiwi/data-directory';
+import { NetworkError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { spareConnections } from '@kiwi/process-limits';
 import type { GrpcTransport } from '@kiwi/raft-transport';
@@ -8,6 +10,7 @@ import { PortMultiplexer } from '@kiwi/redis-server';
 import type {
   ClientSocket,
   ConnectionHandler,
+  Entrance,
   PortHandlers,
   Protocol,
   RedisServer,
@@ -25,6 +28,8 @@ export interface ServedParts {
   readonly redis: RedisServer;
   readonly transport: GrpcTransport;
   readonly admin: AttachedAdminApi;
+  /** It tells the other members on which port this node acts as a replica. */
+  readonly announcements: { replicaPort: number };
   /** Null without TLS. */
   readonly certificates: Certificates | null;
   /** Null in a cluster with one shard. */
@@ -71,6 +76,8 @@ export class NodePorts {
       http:
         adminPort === 0 ? http : this.#probesOnly('HTTP has a port of its own: server.admin_port.'),
     };
+    // The replica port comes first, because a member may ask for it once the others are open.
+    this.#parts.announcements.replicaPort = await this.#openReplicaPort();
     const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
     this.#parts.redis.context.settings.port = port;
     // With shards, the first process serves it for the whole machine.
@@ -95,6 +102,7 @@ export class NodePorts {
         grpc: refuseGrpc,
         http,
       });
+    if (server.clusterPort.port !== 0) await this.#listenFor('cluster', server.clusterPort.port);
     return port;
   }
 
@@ -120,6 +128,36 @@ export class NodePorts {
     const { server, cluster } = this.#configuration;
     if (server.raftPort === 0) return false;
     return !cluster.enabled || ownMember(this.#configuration).port === server.raftPort;
+  }
+
+  /** Few clients need this port, so the node starts without it unless somebody has asked for it. */
+  async #openReplicaPort(): Promise<number> {
+    const { server } = this.#configuration;
+    const { port, isAutomatic } = server.replicaPort;
+    if (port === 0) return 0;
+    try {
+      return await this.#listenFor('replica', port);
+    } catch (error) {
+      if (!isAutomatic) throw error;
+      // No firewall stands between the programs of one machine, so any port will do.
+      if (mainBindings(server).every(isLoopback)) return this.#listenFor('replica', 0);
+      const { message } = error as Error;
+      this.#logger.warn(`Sentinel clients that check the role find no replica: ${message}.`);
+      return 0;
+    }
+  }
+
+  /** Opens a port that serves one kind of Redis client, and nothing else. */
+  async #listenFor(entrance: Exclude<Entrance, 'main'>, port: number): Promise<number> {
+    const handlers: Handlers = {
+      resp: (socket) => this.#parts.redis.attach(socket, null, entrance),
+      grpc: refuseGrpc,
+      http: refuseHttp(this.#world.clock, 'This port serves Redis clients only.'),
+    };
+    return this.#listen('', port, handlers).catch((cause: Error) => {
+      const text = `${cause.message}. Set server.${entrance}_port to another port, or to 0 for none`;
+      throw new NetworkError('KIWI_LISTEN_FAILED', text, { cause });
+    });
   }
 
   /**

@@ -1,12 +1,15 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
+import type { MemberView } from '../node-view.ts';
 import { noPubSubPeers } from '../pubsub/pubsub-peers.ts';
 import { PubSub } from '../pubsub/pubsub.ts';
+import { memberView } from '../testing/member-view.ts';
 import { SentinelMaster } from './sentinel-master.ts';
 
 describe('The master of Sentinel clients', () => {
   const node = {
     leader: null as string | null,
+    members: [] as MemberView[],
     get leaderAddress() {
       return this.leader === null ? null : { host: 'host', port: 7000 + Number(this.leader) };
     },
@@ -60,6 +63,28 @@ describe('The master of Sentinel clients', () => {
     const late = subscribe('channels', '+switch-master');
     pass();
     expect([early.length, other.length, late.length]).toEqual([1, 0, 0]);
+  });
+
+  it('tells about replicas that come, fail and return, once a Sentinel client has asked', () => {
+    const told = ['+slave', '+sdown', '-sdown'].map((channel) => subscribe('channels', channel));
+    const look = (...reachable: boolean[]): number[] => {
+      const replicas = reachable.map((one, i) =>
+        memberView(`${i + 2}`, { reachable: one, replicaPort: 9000 }),
+      );
+      node.members = [memberView('1'), ...replicas];
+      master.lookAtMembers();
+      return told.map(({ length }) => length);
+    };
+    lead('1');
+    look(false);
+    expect(look(true)).toEqual([0, 0, 0]);
+    master.isCalled('mymaster');
+    expect(look(true)).toEqual([0, 0, 0]);
+    expect(look(true, true)).toEqual([1, 0, 0]);
+    expect(look(false, true)).toEqual([1, 1, 0]);
+    expect(look(false, true)).toEqual([1, 1, 0]);
+    expect(look(true, true)).toEqual([1, 1, 1]);
+    expect(told[1]).toEqual(['slave host2:9000 host2 9000 @ mymaster host 7001']);
   });
 
   it('has every name that clients use', () => {

@@ -1,6 +1,7 @@
-import type { NodeView } from '../node-view.ts';
+import type { MemberView, NodeView } from '../node-view.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { ServerSettings } from '../settings.ts';
+import { asReplica } from './replica-address.ts';
 
 /** Further names are remembered in place of the ones that clients used least recently. */
 const namesMax = 100;
@@ -8,8 +9,11 @@ const namesMax = 100;
 const namePattern = /^[^ ]{1,255}$/;
 const channel = '+switch-master';
 
+const reachability = (members: readonly MemberView[]): ReadonlyMap<string, boolean> =>
+  new Map(members.map(({ id, reachable }) => [id, reachable]));
+
 export interface SentinelMasterOptions {
-  readonly node: Pick<NodeView, 'leader' | 'leaderAddress'>;
+  readonly node: Pick<NodeView, 'leader' | 'leaderAddress' | 'members'>;
   readonly pubsub: Pick<PubSub, 'deliver' | 'subscribersOf'>;
   readonly settings: Pick<ServerSettings, 'sentinelName'>;
   /** Runs a task after seconds, when clients that lost the old leader are connected again. */
@@ -25,6 +29,8 @@ export class SentinelMaster {
   /** The names that clients of this node have used, the most recent last. */
   readonly #names = new Set<string>();
   #leader: { readonly id: string; readonly address: string } | null = null;
+  /** Whether each member was reachable at the last look. It is null before the first. */
+  #wasReachable: ReadonlyMap<string, boolean> | null = null;
 
   constructor(options: SentinelMasterOptions) {
     this.#options = options;
@@ -33,6 +39,7 @@ export class SentinelMaster {
   /** A client asks for a master with this name. Returns whether that can be a name. */
   isCalled(name: string): boolean {
     if (!namePattern.test(name)) return false;
+    if (this.#wasReachable === null) this.#wasReachable = reachability(this.#options.node.members);
     this.#names.delete(name);
     this.#names.add(name);
     const [oldest] = this.#names;
@@ -50,6 +57,34 @@ export class SentinelMaster {
   }
 
   /**
+   * Tells the subscribers of this node about replicas that have come, failed or returned, so that
+   * they ask for the list again. It does nothing until a Sentinel client has been here.
+   */
+  lookAtMembers(): void {
+    const before = this.#wasReachable;
+    if (before === null) return;
+    const { members, leader, leaderAddress } = this.#options.node;
+    // Without a master, clients could not use the news yet.
+    if (leaderAddress === null) return;
+    this.#wasReachable = reachability(members);
+    for (const member of members) {
+      const was = before.get(member.id);
+      if (member.id === leader || was === member.reachable) continue;
+      const event = !member.reachable ? '+sdown' : was === undefined ? '+slave' : '-sdown';
+      const { host, port } = asReplica(member, members);
+      for (const name of this.#allNames) {
+        const master = `${name} ${leaderAddress.host} ${leaderAddress.port}`;
+        const message = `slave ${host}:${port} ${host} ${port} @ ${master}`;
+        this.#options.pubsub.deliver({ isSharded: false, channel: event, message });
+      }
+    }
+  }
+
+  get #allNames(): ReadonlySet<string> {
+    return new Set([this.#options.settings.sentinelName, ...this.#names]);
+  }
+
+  /**
    * Clients ignore masters with other names than theirs, so there is a message for each name.
    *
    * An ioredis client gives up for good if the message arrives while it looks for the new leader.
@@ -57,11 +92,11 @@ export class SentinelMaster {
    * who have been waiting for it.
    */
   #tell(addresses: string): void {
-    const { pubsub, settings, later } = this.#options;
+    const { pubsub, later } = this.#options;
     const waiting = pubsub.subscribersOf(channel);
     if (waiting.size === 0) return;
     later(() => {
-      for (const name of new Set([settings.sentinelName, ...this.#names])) {
+      for (const name of this.#allNames) {
         pubsub.deliver({ isSharded: false, channel, message: `${name} ${addresses}` }, waiting);
       }
     });

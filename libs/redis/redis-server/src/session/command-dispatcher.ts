@@ -15,6 +15,7 @@ import { ownFrame } from './command-frame.ts';
 import { loggedCallOf, runsScript } from './logged-call.ts';
 import type { LoggedCall } from './logged-call.ts';
 import { executeSessionCommand } from './execute-session-command.ts';
+import { readingCall, refusalOfReplica } from './entrance.ts';
 import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
 import { notAMember, outOfMemory } from './session-transactions.ts';
@@ -91,7 +92,9 @@ export class CommandDispatcher {
       return true;
     }
     if (context.pause.isActive && context.pause.holds(session, command)) return false;
-    const evaluation = router?.withScript(command, args) ?? null;
+    const reading = session.entrance === 'replica' ? readingCall(command.info, args) : null;
+    if (reading !== null) command = context.commands.find(reading[0] as string) ?? command;
+    const evaluation = router?.withScript(command, reading ?? args) ?? reading;
     if (evaluation !== null) command = context.commands.find(evaluation[0] as string) ?? command;
     const portable = evaluation ?? command.data?.portableArgs?.(args) ?? null;
     if (portable !== null) {
@@ -132,7 +135,7 @@ export class CommandDispatcher {
     if (subscriptions.isActive && session.inSubscribedMode) {
       if (command.session?.inSubscribedMode !== true) return notWhenSubscribed(command);
     }
-    return null;
+    return session.entrance === 'replica' ? refusalOfReplica(command.info) : null;
   }
 
   /** An error line that says why this node cannot run a command now, or null. */
@@ -162,8 +165,8 @@ export class CommandDispatcher {
     const session = this.#session;
     const { context } = session;
     if (session.isMonitor) return monitorError;
-    if (context.settings.mode === 'redirect' && !session.servedHere(command)) {
-      const moved = movedError(context.node, command.info, args);
+    if (session.mode === 'redirect' && !session.servedHere(command)) {
+      const moved = movedError(context.node, command.info, args, session);
       if (moved !== null) return moved;
     }
     if (!context.node.isMember) return notAMember;

@@ -250,10 +250,10 @@ export class SessionTransactions {
     const { context } = this.#session;
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
     if (!context.node.isMember) return notAMember;
-    if (context.settings.mode === 'redirect') {
+    if (this.#session.mode === 'redirect') {
       for (const { command, args } of queue.commands) {
         if (command.data === null || this.#session.servedHere(command)) continue;
-        const moved = movedError(context.node, command.info, args);
+        const moved = movedError(context.node, command.info, args, this.#session);
         if (moved !== null) return moved;
       }
     }

@@ -4,6 +4,7 @@ import type { RewindableReply } from '@kiwi/state-machine';
 import { SessionAccess } from '../access/session-access.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import type { Connection } from '../connection/connection.ts';
+import type { Entrance } from './entrance.ts';
 import type { Barrier } from './input-gate.ts';
 import { PendingLimit } from './pending-limit.ts';
 import type { ReplyMode } from './reply-mode.ts';
@@ -13,6 +14,7 @@ import { SessionOutput } from './session-output.ts';
 import { SessionReply } from './session-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import type { DownstreamReplica } from '../replication/downstream-replica.ts';
+import type { ServerSettings } from '../settings.ts';
 import type { Caller, SuspendedCall } from '../statistics/caller.ts';
 import type { SessionTracking } from '../tracking/session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
@@ -41,6 +43,7 @@ export class Session implements ReplicaClient, Caller {
   address: string;
   readonly localAddress: string;
   readonly unixSocket: string | null;
+  readonly entrance: Entrance;
   readonly createdMs: number;
   pending = 0;
   pendingInLog = 0;
@@ -97,7 +100,9 @@ export class Session implements ReplicaClient, Caller {
     connection: Connection,
     unixSocket: string | null = null,
     guest: Guest | null = null,
+    entrance: Entrance = 'main',
   ) {
+    this.entrance = entrance;
     this.context = context;
     this.guest = guest;
     if (context.shards !== null && guest === null)
@@ -125,6 +130,12 @@ export class Session implements ReplicaClient, Caller {
       ended: () => this.#input.ended(),
       closed: () => this.#connectionClosed(),
     });
+  }
+
+  /** The mode in which this client is served. */
+  get mode(): ServerSettings['mode'] {
+    if (this.entrance === 'main') return this.context.settings.mode;
+    return this.entrance === 'cluster' ? 'redirect' : 'proxy';
   }
 
   /** Commands without a reply, in this process or in other shards. */

@@ -1,4 +1,4 @@
-import { machineOf, shardOfSlot, slotsOf } from '@kiwi/sharding';
+import { hasClusterPorts, machineOf, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import type { ClusterMap, ShardRecord } from '@kiwi/sharding';
 import { reachableHost } from '../commands/cluster/dialed-address.ts';
 import type { GroupView } from '../commands/cluster/group-view.ts';
@@ -32,18 +32,30 @@ export function viewsOf(
   machine: number,
   reachable: boolean,
 ): MemberView[] {
+  // In mode `redirect`, the main ports serve cluster clients already.
+  const isServed = session.entrance === 'main' && session.mode === 'redirect';
+  const usesClusterPorts = !isServed && hasClusterPorts(map);
   return map.machines
     .filter(({ id }) => id === machine)
-    .map(({ clientHost, clientPort }) => ({
+    .map(({ clientHost, clientPort, clusterPort }) => ({
       id: processId(shard, machine),
       host: reachableHost(session, clientHost),
-      port: clientPort + shard,
+      port: ((usesClusterPorts && clusterPort) || clientPort) + shard,
       role: 'voter',
       reachable,
       contactMs: null,
       ackedIndex: 0,
       unsentBytes: 0,
     }));
+}
+
+/** Raft knows the leader of this process's shard before the map does. Null without shards. */
+export function leaderOfOwnShard(session: Session): MemberView | null {
+  const { node, shards } = session.context;
+  if (shards === null || node.leader === null) return null;
+  return (
+    viewsOf(session, shards.map, shards.index, machineOf(Number(node.leader)), true)[0] ?? null
+  );
 }
 
 /** The error that sends a cluster client to the leader of a slot. */

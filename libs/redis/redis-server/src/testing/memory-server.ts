@@ -16,6 +16,7 @@ import type { ClusterControl, NodeView } from '../node-view.ts';
 import type { PersistenceView } from '../persistence-view.ts';
 import type { FullSync } from '../replication/full-sync.ts';
 import { RedisServer } from '../redis-server.ts';
+import type { Entrance } from '../session/entrance.ts';
 import { defaultSettings } from '../settings.ts';
 import type { ShutdownOptions } from '../server-shutdown.ts';
 import type { ServerSettings } from '../settings.ts';
@@ -28,6 +29,8 @@ export interface MemoryServerOptions {
   readonly settings?: Partial<ServerSettings>;
   /** Overrides for what the server reports about itself and its cluster. */
   readonly view?: Partial<NodeView>;
+  /** The kind of port on which it listens. */
+  readonly entrance?: Entrance;
   readonly persistence?: PersistenceView;
   readonly onShutdown?: (options: ShutdownOptions) => void;
   readonly userFile?: UserFile;
@@ -112,7 +115,9 @@ export class MemoryServer {
       ...(options.onShutdown !== undefined && { onShutdown: options.onShutdown }),
     });
     redis.start();
-    const listener = createServer({ allowHalfOpen: true }, (socket) => redis.attach(socket));
+    const listener = createServer({ allowHalfOpen: true }, (socket) =>
+      redis.attach(socket, null, options.entrance),
+    );
     await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
     return new MemoryServer({ redis, raft, replica, listener }, settings);
   }

@@ -6,6 +6,7 @@ import type { RunningWorkload, Workload } from '../workloads/workload.ts';
 import { choose, named } from './choice.ts';
 import type { Choice } from './choice.ts';
 import { createStage, forkStage } from './create-stage.ts';
+import { checkKeyListing } from './key-listing.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkMembersAgree } from './members-agree.ts';
 import { runNemesis } from './nemesis.ts';
@@ -90,6 +91,7 @@ async function perform(
     );
   }
   await checkMembersAgree(stage);
+  await checkKeyListing(forkStage(stage));
 }
 
 function describeFailure(error: unknown): string {

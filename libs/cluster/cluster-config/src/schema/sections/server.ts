@@ -93,6 +93,32 @@ export const serverSettings: readonly Setting[] = [
   },
   {
     section: 'server',
+    key: 'cluster_port',
+    type: 'integer',
+    default: -1,
+    min: -1,
+    max: 65535,
+    doc:
+      'With shards, cluster clients are sent to this port. It serves one shard, as in mode ' +
+      '"redirect", so that they list each key once. 0 opens none. -1 takes server.port + 10000, ' +
+      'or server.port - 10000 if the sum exceeds 32767. It opens none in mode "redirect", with a ' +
+      'mapped cluster.announce_port, or for data that an earlier release created.',
+  },
+  {
+    section: 'server',
+    key: 'replica_port',
+    type: 'integer',
+    default: -1,
+    min: -1,
+    max: 65535,
+    doc:
+      'Sentinel clients that ask for a replica are sent to this port. It serves all keys, refuses ' +
+      'writes and reports the role of a replica. 0 opens none. -1 takes server.port + 20000, or ' +
+      'server.port - 20000 if there is no such port. It opens none on a standalone node, with a ' +
+      'mapped cluster.announce_port, or for data that an earlier release created.',
+  },
+  {
+    section: 'server',
     key: 'host_names',
     type: 'list',
     default: [],

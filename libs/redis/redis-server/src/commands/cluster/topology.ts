@@ -107,7 +107,7 @@ export function infoText(session: Session): string {
     .filter(({ leader }) => leader === null)
     .reduce((sum, { slots }) => sum + slots.last - slots.first + 1, 0);
   const fields: readonly (readonly [string, string | number])[] = [
-    ['cluster_enabled', redisMode(context) === 'cluster' ? 1 : 0],
+    ['cluster_enabled', redisMode(context, session.mode) === 'cluster' ? 1 : 0],
     ['cluster_state', failed === 0 ? 'ok' : 'fail'],
     ['cluster_slots_assigned', lastSlot + 1],
     ['cluster_slots_ok', lastSlot + 1 - failed],

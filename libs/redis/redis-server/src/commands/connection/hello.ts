@@ -1,6 +1,8 @@
 import { announcementOf } from '../../compatibility.ts';
 import type { Session } from '../../session/session.ts';
 import { writeModules } from '../server/module.ts';
+import { actsAsReplica } from '../server/replicas.ts';
+import { redisMode } from '../server/server-info.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { logIn } from './log-in.ts';
 import { refusalOfClientName } from './client-name.ts';
@@ -83,7 +85,7 @@ function parseHello(args: readonly string[]): HelloRequest | string {
 
 function describe(session: Session): void {
   const { reply, context } = session;
-  const clusterMode = context.settings.mode === 'redirect' && context.node.clustered;
+  const clusterMode = redisMode(context, session.mode) === 'cluster';
   reply.map(7);
   reply.bulk('server');
   reply.bulk('redis');
@@ -96,7 +98,7 @@ function describe(session: Session): void {
   reply.bulk('mode');
   reply.bulk(clusterMode ? 'cluster' : 'standalone');
   reply.bulk('role');
-  reply.bulk(clusterMode && !context.replica.isLeader ? 'replica' : 'master');
+  reply.bulk(actsAsReplica(session) ? 'replica' : 'master');
   reply.bulk('modules');
   writeModules(session);
 }

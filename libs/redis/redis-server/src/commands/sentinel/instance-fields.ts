@@ -1,4 +1,5 @@
 import type { MemberView } from '../../node-view.ts';
+import { asReplica } from '../../sentinel/replica-address.ts';
 import type { Session } from '../../session/session.ts';
 import { reachableBy } from '../cluster/dialed-address.ts';
 import { clusterNodeId } from '../cluster/node-id.ts';
@@ -34,11 +35,12 @@ export function replicaFields(
   member: MemberView,
   leader: MemberView | undefined,
 ): Fields {
-  const { host, port } = reachableBy(session, member);
+  const replica = asReplica(member, session.context.node.members);
+  const { host, port } = reachableBy(session, replica);
   const master = leader && reachableBy(session, leader);
   const isLinked = master !== undefined && member.reachable;
   return [
-    ...instanceFields(session, member, `${host}:${port}`, 'slave'),
+    ...instanceFields(session, replica, `${host}:${port}`, 'slave'),
     ...roleFields(session, member, 'slave'),
     ['master-link-down-time', isLinked ? 0 : sinceChange(session, member)],
     ['master-link-status', isLinked ? 'ok' : 'err'],

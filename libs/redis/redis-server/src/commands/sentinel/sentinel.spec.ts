@@ -73,6 +73,20 @@ describe('SENTINEL', () => {
     expect(await ask('MYID')).toBe(clusterNodeId('1'));
   });
 
+  it.each([
+    ['every member has one', 9003, ['host2:9002', 'host3:9003']],
+    ['one has not connected', null, ['host2:9002', 'host3:7003']],
+    ['one has none', 0, ['host2:7002', 'host3:7003']],
+  ])('chooses between main ports and replica ports when %s', async (_, replicaPort, names) => {
+    const members = [9001, 9002, replicaPort].map((one, i) =>
+      memberView(`${i + 1}`, { replicaPort: one }),
+    );
+    await start({ leader: '1', members });
+    const replicas = await list('REPLICAS', 'mymaster');
+    expect(replicas.map(({ fields }) => `${fields['ip']}:${fields['port']}`)).toEqual(names);
+    expect(await ask('GET-MASTER-ADDR-BY-NAME', 'mymaster')).toEqual(['host1', '7001']);
+  });
+
   it('shows the same offsets as INFO', async () => {
     await start({ leader: '1', members: [memberView('1'), memberView('2', { ackedIndex: 1 })] });
     const offsets = async () => {

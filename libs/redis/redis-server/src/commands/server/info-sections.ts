@@ -1,5 +1,6 @@
 import type { NodeView } from '../../node-view.ts';
 import type { ServerContext } from '../../session/server-context.ts';
+import type { Session } from '../../session/session.ts';
 import { clientFields } from './clients-info.ts';
 import { commandStatistics, errorStatistics, latencyStatistics } from './command-statistics.ts';
 import { memoryFields } from '../memory/memory-info.ts';
@@ -15,7 +16,7 @@ export interface InfoSection {
   readonly name: string;
   readonly title: string;
   readonly byDefault: boolean;
-  fields(context: ServerContext): InfoFields;
+  fields(context: ServerContext, session: Session): InfoFields;
 }
 
 const flag = (value: boolean): number => (value ? 1 : 0);
@@ -71,8 +72,8 @@ function isVoter(node: NodeView, id: string): boolean {
   return node.members.some((member) => member.id === id && member.role === 'voter');
 }
 
-function cluster(context: ServerContext): InfoFields {
-  return [['cluster_enabled', flag(redisMode(context) === 'cluster')]];
+function cluster(context: ServerContext, { mode }: Session): InfoFields {
+  return [['cluster_enabled', flag(redisMode(context, mode) === 'cluster')]];
 }
 
 function keyspace(context: ServerContext): InfoFields {

@@ -22,7 +22,10 @@ export const info: SessionCommand = {
     const defaults = asked.size === 0 || asked.has('default');
     const text = infoSections
       .filter((section) => everything || asked.has(section.name) || (defaults && section.byDefault))
-      .map(({ title, fields }) => `# ${title}\r\n${fields(session.context).map(lineOf).join('')}`)
+      .map(
+        ({ title, fields }) =>
+          `# ${title}\r\n${fields(session.context, session).map(lineOf).join('')}`,
+      )
       .join('\r\n');
     session.reply.verbatim('txt', text);
   },

@@ -1,4 +1,6 @@
 import type { ServerContext } from '../../session/server-context.ts';
+import type { Session } from '../../session/session.ts';
+import { redisMode } from './server-info.ts';
 
 /** Another server that receives the changes of this one. */
 interface ReplicaView {
@@ -22,6 +24,15 @@ export function replicationOffset(
 ): number {
   const { effects } = replica.stateMachine;
   return effects.isActive ? effects.offset - (node.appliedIndex - index) : index;
+}
+
+/**
+ * Whether this node is a replica of the leader to this client. On the replica port even the leader
+ * is one, so that its readers need not move after a failover.
+ */
+export function actsAsReplica({ context, entrance, mode }: Session): boolean {
+  if (entrance === 'replica') return true;
+  return redisMode(context, mode) === 'cluster' && !context.replica.isLeader;
 }
 
 /** On the leader, the other members that are reachable. On every node, its Redis replicas. */

@@ -1,5 +1,5 @@
 import type { SessionCommand } from '../session-command.ts';
-import { replicasOf, replicationOffset } from './replicas.ts';
+import { actsAsReplica, replicasOf, replicationOffset } from './replicas.ts';
 
 /**
  * Consistent with INFO replication: in mode `proxy`, every node serves reads and writes, so each
@@ -15,10 +15,11 @@ export const role: SessionCommand = {
   since: '2.8.12',
   summary: 'Returns the role of this node and the addresses of the others.',
   complexity: 'O(1)',
-  run({ reply, context }) {
-    const { node, settings, replica } = context;
+  run(session) {
+    const { reply, context } = session;
+    const { node, replica } = context;
     const leader = node.members.find(({ id }) => id === node.leader);
-    if (settings.mode === 'redirect' && node.clustered && !replica.isLeader) {
+    if (actsAsReplica(session)) {
       reply.array(5);
       reply.bulk('slave');
       reply.bulk(leader?.host ?? '');

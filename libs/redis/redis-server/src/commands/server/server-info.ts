@@ -1,9 +1,10 @@
 import { announcementOf } from '../../compatibility.ts';
 import type { ServerContext } from '../../session/server-context.ts';
+import type { Session } from '../../session/session.ts';
 import type { InfoFields } from './info-sections.ts';
 
 /** Returns the fields of INFO server. */
-export function serverFields(context: ServerContext): InfoFields {
+export function serverFields(context: ServerContext, { mode }: Session): InfoFields {
   const { settings, node, process } = context;
   const uptimeS = Math.floor((context.wallClock() - context.startedMs) / 1000);
   return [
@@ -11,7 +12,7 @@ export function serverFields(context: ServerContext): InfoFields {
     // Redis shows these values when it was not built from its repository.
     ['redis_git_sha1', '00000000'],
     ['redis_git_dirty', 0],
-    ['redis_mode', redisMode(context)],
+    ['redis_mode', redisMode(context, mode)],
     ['kiwi_version', node.kiwiVersion],
     ['os', process.system],
     ['arch_bits', 64],
@@ -39,9 +40,12 @@ export function moduleFields({ replica }: ServerContext): InfoFields {
 }
 
 /** In mode `proxy`, every node behaves like a standalone server. */
-export function redisMode(context: ServerContext): 'cluster' | 'standalone' {
-  const { settings, node, shards } = context;
-  const isCluster = settings.mode === 'redirect' && (node.clustered || shards !== null);
+export function redisMode(
+  context: ServerContext,
+  mode = context.settings.mode,
+): 'cluster' | 'standalone' {
+  const { node, shards } = context;
+  const isCluster = mode === 'redirect' && (node.clustered || shards !== null);
   return isCluster ? 'cluster' : 'standalone';
 }
 

@@ -82,7 +82,7 @@ export class SessionRouter {
 
   /** Whether the client finds the shards itself, as with Redis Cluster. */
   get redirects(): boolean {
-    return this.#session.context.settings.mode === 'redirect' && !this.forwardsAll;
+    return this.#session.mode === 'redirect' && !this.forwardsAll;
   }
 
   /**
@@ -242,6 +242,8 @@ export class SessionRouter {
     if (name === 'exec') return this.transactions.routeOfExec();
     if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
     if (independent.has(name)) return here;
+    // A guest would not know that its client expects a replica.
+    if (name === 'role' && this.#session.entrance === 'replica') return this.whenAnswered(here);
     if (spanningCommandOf(name, this.redirects) !== undefined) {
       if (!isOpen) return this.whenAnswered(spanning);
       if (name === 'info') return here;

@@ -61,7 +61,8 @@ export const clusterSettings: readonly Setting[] = [
     doc:
       'Into how many shards a new cluster divides its keys, the same on every machine. Each shard ' +
       'has its own process, which listens on every port plus the number of the shard. With more ' +
-      'than one, the keys of a command must share a hash slot. It cannot be changed later.',
+      'than one, keys that are used together atomically must share a hash slot. It cannot be ' +
+      'changed later.',
   },
   {
     section: 'cluster',

@@ -61,9 +61,12 @@ export class SessionTracking implements ReadTracker {
   /** Keeps the invalidations from now on until the returned function is called. */
   holdInvalidations(): () => void {
     const held: { keys: string[] | null } = (this.#held = { keys: [] });
+    const session = this.#session;
     return () => {
       if (this.#held === held) this.#held = null;
-      if (held.keys?.length !== 0) this.#notify(held.keys);
+      // The session has another tracking if its shard has moved away meanwhile.
+      const { tracking } = session;
+      if (tracking !== null && held.keys?.length !== 0) tracking.#notify(held.keys);
     };
   }
 

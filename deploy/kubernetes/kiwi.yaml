@@ -1,7 +1,7 @@
 # A cluster of three nodes. First create its secrets and set the image:
 #   kubectl create secret generic kiwi --from-literal=password=… --from-literal=secret="$(openssl rand -base64 32)"
 #   kubectl apply -f deploy/kubernetes/kiwi.yaml
-# More replicas join by themselves. Before you take some away, remove the members: kiwi remove ID
+# kustomization.yaml adds shards. docs/deployment.md says how to grow, shrink and upgrade.
 apiVersion: v1
 kind: Service
 metadata:
@@ -19,7 +19,8 @@ metadata:
   name: kiwi-members
   labels: { app.kubernetes.io/name: kiwi }
 spec:
-  # Gives each node a name. They must find each other before any of them is ready.
+  # Gives each node a name. They must find each other before any of them is ready. All ports of a
+  # pod answer at its name, also those of further shards, cluster clients and Sentinel clients.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: kiwi }
@@ -79,10 +80,13 @@ spec:
               ordinal=${HOSTNAME##*-}
               if [ ! -e /data/node-id ]; then
                 if [ "$FOUNDING" = true ] && [ "$ordinal" -lt 3 ]; then
-                  echo "$((ordinal + 1))" > /data/node-id
+                  id=$((ordinal + 1))
                 else
-                  od -An -N4 -tu4 /dev/urandom | tr -d ' ' > /data/node-id
+                  id=$(($(od -An -N4 -tu4 /dev/urandom)))
+                  # With shards, ids end at 999.
+                  [ "${KIWI_SHARDS:-1}" = 1 ] || id=$((4 + id % 996))
                 fi
+                echo "$id" > /data/node-id
               fi
               id=$(cat /data/node-id)
               if [ "$id" -le 3 ]; then
@@ -117,6 +121,7 @@ spec:
             initialDelaySeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+          # With shards, /readyz of this port answers for all processes of the pod.
           readinessProbe:
             httpGet: { path: /readyz, port: kiwi }
             periodSeconds: 5

@@ -1,5 +1,7 @@
 # Alert rules for a Kiwi cluster. They expect one scrape job per cluster, with one target per
 # process. Only KiwiMemberDown needs the job's name, "kiwi".
+# With shards, all processes of a machine report its disk, clock and certificate. These rules name
+# the machine as their instance, so that they fire once.
 # alerts.test.yml fires each of them: promtool test rules alerts.test.yml
 groups:
   - name: kiwi
@@ -23,7 +25,7 @@ groups:
         for: 10s
         labels: { severity: critical }
         annotations:
-          summary: The cluster has no leader, so reads and writes wait.
+          summary: '{{ with $labels.shard }}Shard {{ . }}{{ else }}The cluster{{ end }} has no leader, so reads and writes wait.'
           description: An election takes about a second. Start members that are down until a majority runs.
 
       - alert: KiwiMemberDown
@@ -33,6 +35,14 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} does not answer.
           description: The others serve while they are a majority. Start the node, or replace it.
+
+      # The supervisor of the shards restarts a process too soon for KiwiMemberDown.
+      - alert: KiwiProcessRestarts
+        expr: changes(process_start_time_seconds[15m]) > 2 and on (job, instance) kiwi_build_info
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has restarted {{ $value }} times in 15 minutes.'
+          description: The log says why (with shards, shard_process_ended). SIGKILL often means a lack of memory.
 
       # A deleted pod leaves no target that could be down.
       - alert: KiwiMemberMissing
@@ -53,7 +63,7 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: If another member fails, the cluster stops.
+          summary: If another member fails, {{ with $labels.shard }}shard {{ . }}{{ else }}the cluster{{ end }} stops.
           description: Only {{ $value }} voters run, which is the smallest majority or less.
 
       - alert: KiwiDiskRefusesWrites
@@ -64,7 +74,11 @@ groups:
           description: The node continues by itself when a write succeeds. /readyz gives the reason.
 
       - alert: KiwiDiskNearlyFull
-        expr: kiwi_disk_used_bytes / kiwi_disk_bytes > 0.85
+        expr: >-
+          max without (shard) (label_replace(
+            kiwi_disk_used_bytes / kiwi_disk_bytes,
+            "instance", "machine $1", "machine", "(.+)"
+          )) > 0.85
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -98,7 +112,10 @@ groups:
 
       - alert: KiwiSlowDisk
         expr: >-
-          histogram_quantile(0.99, sum by (job, instance, le) (rate(kiwi_log_fsync_seconds_bucket[5m]))) > 0.1
+          max without (shard) (label_replace(
+            histogram_quantile(0.99, rate(kiwi_log_fsync_seconds_bucket[5m])),
+            "instance", "machine $1", "machine", "(.+)"
+          )) > 0.1
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -113,7 +130,11 @@ groups:
           description: Its clients may get wrong answers. "kiwi doctor" names the slot, and docs/recovery.md says how to rebuild the member.
 
       - alert: KiwiClockWrong
-        expr: abs(kiwi_clock_offset_seconds) > 1
+        expr: >-
+          max without (shard) (label_replace(
+            abs(kiwi_clock_offset_seconds),
+            "instance", "machine $1", "machine", "(.+)"
+          )) > 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -151,14 +172,22 @@ groups:
           description: A takeover would lose them. INFO replication gives the reason.
 
       - alert: KiwiCertificateExpires
-        expr: kiwi_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: >-
+          min without (shard) (label_replace(
+            kiwi_certificate_expiry_timestamp_seconds - time(),
+            "instance", "machine $1", "machine", "(.+)"
+          )) < 14 * 86400
         labels: { severity: warning }
         annotations:
           summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           description: Replace its files. The node reads them without a restart.
 
       - alert: KiwiOpenToNetwork
-        expr: kiwi_open_to_clients == 1
+        expr: >-
+          max without (shard) (label_replace(
+            kiwi_open_to_clients,
+            "instance", "machine $1", "machine", "(.+)"
+          )) == 1
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -179,3 +208,53 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses connections.'
           description: The limit maxclients is reached.
+
+  - name: kiwi-shards
+    rules:
+      - alert: KiwiShardNotScraped
+        expr: count by (job) (count by (job, shard) (kiwi_raft_term)) < max by (job) (kiwi_shards)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Only {{ $value }} of the shards report their metrics.
+          description: No alert covers the others. Scrape all processes, as prometheus-shards.yml does.
+
+      # A command counts where it runs, and not in the process that forwards it.
+      - record: shard:commands:rate5m
+        expr: sum by (job, shard) (rate(kiwi_command_seconds_count{shard!="", kind=~"read|write"}[5m]))
+
+      # The right side is three times the mean of the other shards.
+      - alert: KiwiShardHot
+        expr: >-
+          shard:commands:rate5m > 1000
+          and shard:commands:rate5m > 3
+          * (sum by (job) (shard:commands:rate5m) - on (job) group_right shard:commands:rate5m)
+          / on (job) group_left () (count by (job) (shard:commands:rate5m) - 1)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Shard {{ $labels.shard }} runs {{ $value | humanize }} commands per second, far more than the others.
+          description: Look for a busy key, or a hash tag that many keys share. More machines do not help.
+
+      # Machines that are down or only forward cannot lead, so they do not count.
+      - alert: KiwiLeadersUneven
+        expr: >-
+          sum by (job, machine) (kiwi_raft_role{role="leader"})
+          > on (job) group_left 1 + ceil(
+            max by (job) (kiwi_shards) / count by (job) (count by (job, machine) (kiwi_raft_is_voter == 1))
+          )
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Machine {{ $labels.machine }} leads {{ $value }} shards, more than its share.
+          description: Leaders move only to members that keep up. "kiwi doctor" finds those that do not.
+
+      - alert: KiwiRebalanceStuck
+        expr: >-
+          max by (job) (kiwi_rebalance_pending_moves) > 0
+          unless max by (job) (changes(kiwi_rebalance_pending_moves[2m])) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} moves of shards are due, and none has ended for half an hour.'
+          description: Run "kiwi rebalance". It continues, or says what it waits for.

@@ -1,4 +1,5 @@
 # An example: scrapes the nodes of deploy/container/compose.yaml.
+# With shards, use prometheus-shards.yml.
 global:
   scrape_interval: 10s
   evaluation_interval: 10s

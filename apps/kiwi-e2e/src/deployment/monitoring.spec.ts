@@ -1,24 +1,27 @@
-import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { runProgram } from '../harness/run-program.ts';
+import { deployPath, readDeployFile } from './deploy-files.ts';
 
-const folder = fileURLToPath(new URL('../../../../deploy/', import.meta.url));
-const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
+const alertTests = ['prometheus/alerts.test.yml', 'prometheus/alerts-shards.test.yml'];
 const withPromtool = needs(it, 'promtool');
+
+interface Panel {
+  readonly targets?: readonly { readonly expr: string }[];
+  /** The content of a collapsed row. */
+  readonly panels?: readonly Panel[];
+}
 
 /** Every PromQL expression of the dashboard, with values in place of its variables. */
 function dashboardExpressions(): readonly string[] {
-  const { panels } = JSON.parse(read('grafana/kiwi.json')) as {
-    panels: { targets: { expr: string }[] }[];
-  };
+  const { panels } = JSON.parse(readDeployFile('grafana/kiwi.json')) as { panels: Panel[] };
   return panels
-    .flatMap(({ targets }) => targets.map(({ expr }) => expr))
+    .flatMap((panel) => panel.panels ?? [panel])
+    .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
     .map((expr) => expr.replaceAll('$__rate_interval', '1m').replace(/\$\w+/g, 'any'));
 }
 
@@ -38,23 +41,19 @@ describe('the files for Prometheus and Grafana', () => {
     const response = await fetch(`http://127.0.0.1:${node.node(0).port}/metrics`);
     const exposition = await response.text();
     const known = new Set([...exposition.matchAll(/^# TYPE (\S+)/gm)].map(([, name = '']) => name));
-    const used = [...dashboardExpressions(), read('prometheus/alerts.yml')]
+    const used = [...dashboardExpressions(), readDeployFile('prometheus/alerts.yml')]
       .join('\n')
       .matchAll(/\b(?:kiwi|process|nodejs)_[a-z_]+\b/g);
-    const names = new Set([...used].map(([name]) => name.replace(/_bucket$/, '')));
+    const names = new Set([...used].map(([name]) => name.replace(/_(bucket|count)$/, '')));
     expect(names.size).toBeGreaterThan(20);
     expect([...names].filter((name) => !known.has(name))).toEqual([]);
   });
 
   withPromtool('every alert fires in its test, and none on a healthy cluster', async () => {
-    const rules = [...read('prometheus/alerts.yml').matchAll(/- alert: (\w+)/g)];
-    const tests = read('prometheus/alerts.test.yml');
+    const rules = [...readDeployFile('prometheus/alerts.yml').matchAll(/- alert: (\w+)/g)];
+    const tests = alertTests.map(readDeployFile).join();
     expect(rules.filter(([, name]) => !tests.includes(`alertname="${name}"`))).toEqual([]);
-    const run = await runProgram('promtool', [
-      'test',
-      'rules',
-      `${folder}prometheus/alerts.test.yml`,
-    ]);
+    const run = await runProgram('promtool', ['test', 'rules', ...alertTests.map(deployPath)]);
     expect(run).toMatchObject({ code: 0 });
   });
 

@@ -32,6 +32,7 @@ export { reachReadPoint } from './access/catch-up.ts';
 export { setParameters } from './commands/server/config.ts';
 export type { ShardNetwork, SharedUsers } from './shards/shard-network.ts';
 export { SourceConnection } from './following/source-connection.ts';
+export { isDivisible } from './shards/division/division.ts';
 export { serialAgeMsMax } from './shards/forwarding/shard-channel.ts';
 export { lastReplyMs } from './session/session.ts';
 export { silentMsMax } from './listener/pending-connections.ts';

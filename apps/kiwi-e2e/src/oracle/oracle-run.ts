@@ -38,7 +38,7 @@ interface Job {
 export class OracleRun {
   readonly coverage = new OptionCoverage([...dataCommands, ...sessionCommands], newestRelease);
   /** Null with one shard. */
-  readonly crossSlot = testShards > 1 ? new CrossSlotFilter() : null;
+  readonly crossSlot = testShards > 1 ? new CrossSlotFilter(!testsClusterClient) : null;
   readonly #options: OracleOptions;
   readonly #log: (line: string) => void;
   readonly #clusters: KiwiCluster[] = [];

@@ -3,13 +3,12 @@ import { parseCrashOptions } from './crash-options.ts';
 import { CrashTest } from './crash-test.ts';
 
 it('ten rounds of crashes lose no acknowledged write, and leave all nodes with the same data', async () => {
-  const options = parseCrashOptions(['--rounds=10']);
+  const options = parseCrashOptions(['--rounds=10', `--seed=${process.env['TEST_SEED'] ?? 1}`]);
   const story = [`seed=${options.seed}`];
   const test = new CrashTest(options, (line) => story.push(line));
   const totals = await test.run();
-  // Each run uses another seed, so a failure must include the faults in its text.
+  // A failure must include the faults in its text, because their timing differs in each run.
   const good = { rounds: 10, lost: 0, divergent: 0, broken: null, story };
   expect({ ...totals, story }).toEqual(good);
   expect(test.checkpointsSaved).toBeGreaterThan(0);
-  console.log(`crash test: ${story[0]}`);
 }, 600_000);

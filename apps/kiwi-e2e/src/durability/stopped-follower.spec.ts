@@ -1,23 +1,31 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
+import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { waitUntil } from '../harness/wait-until.ts';
 import { WriteLedger, writeLoad } from '../harness/write-load.ts';
 
 /**
- * After four seconds, the leader has compacted its log beyond the stopped follower. The follower's
- * commands time out later.
+ * The leader sends the stopped follower only a few more entries, and soon compacts its log beyond
+ * them. The follower's commands time out later.
  */
 const flags = [
   '--cluster-heartbeat-interval-ms=40',
   '--cluster-election-timeout-min-ms=200',
   '--cluster-election-timeout-max-ms=400',
+  '--raft-entry-bytes-max=16000',
+  '--raft-inflight-bytes-max=16000',
   '--checkpoint-log-bytes=20000',
   '--checkpoint-trailing-bytes=2000',
   '--server-request-timeout-ms=60000',
 ];
 
 const connections = 8;
+
+async function firstIndexOf({ port }: KiwiProcess): Promise<number> {
+  const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+  return Number(/^kiwi_log_first_index\S* (\d+)/m.exec(metrics)?.[1]);
+}
 
 describe('a stopped follower with increments in flight', () => {
   let cluster: KiwiCluster;
@@ -32,16 +40,24 @@ describe('a stopped follower with increments in flight', () => {
     const loads = Array.from({ length: connections }, (_, i) =>
       writeLoad(follower.port, `stopped-${i}`, 10, ledger, () => stopped),
     );
-    await sleep(500);
+    await waitUntil('the load', () => ledger.acknowledged.size > 500);
     follower.signal('SIGSTOP');
     // The others commit the commands that the follower had in flight, and later compact them
     // together with everything after them.
     const elsewhere = new WriteLedger();
-    const since = Date.now();
-    await writeLoad(other.port, 'elsewhere', 10, elsewhere, () => Date.now() - since > 6000);
+    await writeLoad(other.port, 'first', 10, elsewhere, () => elsewhere.acknowledged.size > 500);
+    const { commit_index: neverSent } = await other.status();
+    let isCompacted = false;
+    const more = writeLoad(other.port, 'more', 10, elsewhere, () => isCompacted);
+    isCompacted = await waitUntil('both others have compacted their logs', async () => {
+      const others = cluster.nodes.filter((node) => node !== follower);
+      return Math.min(...(await Promise.all(others.map(firstIndexOf)))) > neverSent;
+    });
+    await more;
     follower.signal('SIGCONT');
     await waitUntil('the checkpoint', () => follower.output.includes('checkpoint_installed'));
-    await sleep(500);
+    const { size } = ledger.acknowledged;
+    await waitUntil('the load goes on', () => ledger.acknowledged.size > size + 500);
     stopped = true;
     await Promise.all(loads);
 

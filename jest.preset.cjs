@@ -9,6 +9,7 @@ const slowSpecs = '(crash|damage|determinism|fuzz|property|random|space|suite)[^
 module.exports = {
   cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
   testEnvironment: require.resolve('./tools/jest/environment.cjs'),
+  runner: require.resolve('./tools/jest/lanes.cjs'),
   runtime: require.resolve('./tools/jest/runtime.cjs'),
   // Fake timers replace the real ones, and Node.js itself needs these.
   fakeTimers: { doNotFake: ['nextTick', 'queueMicrotask'] },

@@ -3,6 +3,7 @@ import { keySlot } from '@kiwi/keyspace';
 import { needs } from '@kiwi/test-needs';
 import { allDrivers } from '../clients/drivers/all-drivers.ts';
 import { expectJsonAndBloom } from '../clients/json-and-bloom.ts';
+import { firstUpdate } from '../console/first-update.ts';
 import { ask } from '../harness/ask.ts';
 import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
 import { runProgram } from '../harness/run-program.ts';
@@ -84,6 +85,21 @@ it('DBSIZE counts one shard, as cluster clients expect, unless the connection fo
     ),
   ).toEqual([1, 'OK', 3, 1, 1, 1]);
 });
+
+it('the console of any port covers all shards', async () => {
+  const port = cluster.node(1).port + 2;
+  const response = await fetch(`http://127.0.0.1:${port}/console/commands`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ commands: [['DBSIZE'], ...keys.map((key) => ['TYPE', key])] }),
+  });
+  expect(await response.json()).toEqual({ replies: [3, 'string', 'string', 'string'] });
+  const processes = [1, 2, 3].map((machine) => ({ machine, contact: 'answers' }));
+  const shards = keys.map((_, index) => ({ index, condition: 'led', processes }));
+  await waitUntil('all processes report', async () =>
+    expect(await firstUpdate(port)).toMatchObject({ shards }),
+  );
+}, 60_000);
 
 itWithCli('redis-cli finds the cluster consistent', async () => {
   const { output } = await runProgram('redis-cli', [

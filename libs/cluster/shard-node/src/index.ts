@@ -1,3 +1,4 @@
+export { isUnknownCall } from './control/shard-calls.ts';
 export { Gossip } from './gossip.ts';
 export { memberConfiguration } from './member-configuration.ts';
 export { pendingMoves, targetsRoute } from './monitoring.ts';

@@ -13,6 +13,7 @@ export interface MemberParts {
   readonly peerWatch: PeerWatch;
   readonly secrets: ClusterSecrets;
   readonly adminView: { ready(): Promise<Condition> };
+  readonly console: { answer(question: unknown): unknown };
   /** Null without TLS. */
   readonly certificates: Certificates | null;
   readonly persistence: { readonly loading: object | null };

@@ -216,6 +216,7 @@ export class ShardNode implements ShardNetwork {
       const { ok, reason } = await this.#parts.adminView.ready();
       return ok ? null : (reason ?? '');
     },
+    observe: (question) => this.#parts.console.answer(question),
     setParameters: (args) => {
       const refusal = setParameters(this.#parts.redis.context, args);
       if (refusal !== null) throw new Error(refusal);

@@ -8,9 +8,12 @@ import type { LocalClient, ServerLine } from './commands/local-connection.ts';
 import { readCommandRequest } from './commands/read-request.ts';
 import { runCommands } from './commands/run-commands.ts';
 import { pageHeaders, pageRoutes } from './page-routes.ts';
+import type { ProcessReport, ShardProcesses } from './shards/shard-processes.ts';
+import { ShardsWatch } from './shards/shards-watch.ts';
 import { ClusterWatch } from './stream/cluster-watch.ts';
 import type { ClusterKnowledge, ConsolePeers } from './stream/cluster-watch.ts';
 import { LiveStreams } from './stream/live-streams.ts';
+import { isQuestion } from './stream/node-report.ts';
 import { OwnRecord } from './stream/own-record.ts';
 import type { ObservedNode } from './stream/own-record.ts';
 
@@ -18,6 +21,8 @@ import type { ObservedNode } from './stream/own-record.ts';
 export interface ConsolePort extends ObservedNode {
   cluster(): ClusterKnowledge;
   readonly peers: ConsolePeers;
+  /** Null without shards. With shards, the console asks these instead of `peers`. */
+  readonly shards: ShardProcesses | null;
   /** Who may use the admin API. The console asks again while a page is open. */
   readonly access: AdminAccess;
   /** Describes the user with this name to the page. */
@@ -43,16 +48,13 @@ export class Console {
     this.#clock = clock;
     this.#port = port;
     this.#own = new OwnRecord(port, wallClock);
-    this.#streams = new LiveStreams(
-      new ClusterWatch({
-        nodeId: port.nodeId,
-        own: this.#own,
-        peers: port.peers,
-        cluster: () => port.cluster(),
-        wallClock,
-      }),
-      clock,
-    );
+    const { nodeId, peers, shards } = port;
+    const cluster = (): ClusterKnowledge => port.cluster();
+    const watch =
+      shards === null
+        ? new ClusterWatch({ nodeId, own: this.#own, peers, cluster, wallClock })
+        : new ShardsWatch(shards, wallClock);
+    this.#streams = new LiveStreams(watch, clock);
     this.#stopMeasuring = repeat(clock, measureEveryMs, () => {
       this.#own.measure();
       this.#streams.tick();
@@ -63,6 +65,13 @@ export class Console {
   /** Shows an audited event on the page, if it concerns the cluster. */
   happened(name: string, fields: Readonly<Record<string, string | number | null>>): void {
     this.#own.happened(name, fields);
+  }
+
+  /** Answers the console of another process of a cluster with shards. */
+  answer(question: unknown): ProcessReport {
+    if (!isQuestion(question)) throw new Error('the question of a console needs two times');
+    const { term, leaderId, members } = this.#port.cluster();
+    return { ...this.#own.report(question), group: { term, leaderId, members } };
   }
 
   /** Ends all streams, so that the HTTP server can close. */

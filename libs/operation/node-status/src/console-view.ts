@@ -9,10 +9,13 @@ import type {
   LocalClient,
   ServerLine,
   NodeState,
+  ShardProcesses,
 } from '@kiwi/console';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { RedisServer } from '@kiwi/redis-server';
 import { peerMessageKind } from '@kiwi/replica';
+import { isUnknownCall } from '@kiwi/shard-node';
+import type { ShardNode } from '@kiwi/shard-node';
 import type { AdminView } from './admin-view.ts';
 import type { ServerMetrics } from './server-metrics.ts';
 
@@ -23,6 +26,8 @@ export interface ConsoleViewOptions {
   readonly redis: RedisServer;
   readonly transport: GrpcTransport;
   readonly access: AdminAccess;
+  /** Null in a cluster with one shard. */
+  readonly shard: ShardNode | null;
 }
 
 /** What the web console shows of this node. */
@@ -30,6 +35,7 @@ export class ConsoleView implements ConsolePort {
   readonly nodeId: number;
   readonly access: AdminAccess;
   readonly peers: ConsolePeers;
+  readonly shards: ShardProcesses | null;
   readonly #options: ConsoleViewOptions;
 
   constructor(options: ConsoleViewOptions) {
@@ -37,6 +43,7 @@ export class ConsoleView implements ConsolePort {
     this.nodeId = options.nodeId;
     this.access = options.access;
     this.peers = consolePeers(options.transport);
+    this.shards = options.shard && shardProcesses(options.shard);
   }
 
   counters(): LoadCounters {
@@ -86,7 +93,7 @@ export class ConsoleView implements ConsolePort {
 
   cluster(): ClusterKnowledge {
     const { admin } = this.#options;
-    const { term, leaderId, mode, shard } = admin.status();
+    const { term, leaderId, mode } = admin.status();
     const members = admin.members().map((member) => ({
       id: member.nodeId,
       address: member.address,
@@ -96,7 +103,7 @@ export class ConsoleView implements ConsolePort {
       isSelf: member.isSelf,
       roundTripMs: member.roundTripMs,
     }));
-    return { term, leaderId, mode, members, ...(shard && { shard: shard.index }) };
+    return { term, leaderId, mode, members };
   }
 
   session(name: string): ConsoleSession {
@@ -110,12 +117,25 @@ export class ConsoleView implements ConsolePort {
       user: name,
       commands: consoleCommands.filter(isAllowed),
       databases: keyspace.databases.length,
+      hasShards: this.shards !== null,
     };
   }
 
   connect(client: LocalClient): ServerLine {
-    return this.#options.redis.connectInProcess(client);
+    return this.#options.redis.connectInProcess({ ...client, coversAllShards: true });
   }
+}
+
+function shardProcesses({ machine, peers }: ShardNode): ShardProcesses {
+  return {
+    machine,
+    map: () => peers.map,
+    ask: (other, shard, question) =>
+      peers.call(peers.addressOf(other, shard), 'observe', question).catch((error: unknown) => {
+        if (isUnknownCall(error)) return null;
+        throw error;
+      }),
+  };
 }
 
 function consolePeers(transport: GrpcTransport): ConsolePeers {

@@ -295,8 +295,10 @@ export class RedisServer {
       shards?.users.areKnown === false
         ? usersUnknown
         : this.#welcome(access.admits(client.remote.host), false);
-    if (refusal === null) new Session(this.context, connection);
-    else {
+    if (refusal === null) {
+      const { router } = new Session(this.context, connection);
+      if (router !== null) router.forwardsAll = client.coversAllShards === true;
+    } else {
       statistics.connectionsRejected++;
       connection.write(`-${refusal}\r\n`);
       connection.end();

@@ -55,6 +55,7 @@ export async function assembleAdministration(
       redis,
       transport,
       access,
+      shard,
     }),
     world.clock,
   );

@@ -28,6 +28,9 @@ export const flag = shape('bool', 'true or false', (value) => typeof value === '
 /** Nobody reads an empty message, so a later release may fill it. */
 export const empty: Shape<unknown> = { type: 'Empty', check: () => undefined };
 
+/** Any JSON. The part that reads it checks it. */
+export const anyValue: Shape<unknown> = { type: 'Value', check: () => undefined };
+
 export function oneOf<const Word extends string>(...words: Word[]): Shape<Word> {
   const fits = (value: unknown): value is Word => words.some((word) => word === value);
   return shape('string', `one of ${words.join(', ')}`, fits);

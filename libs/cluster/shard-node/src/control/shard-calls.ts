@@ -9,7 +9,7 @@ import {
   usersAnswer,
   usersOffer,
 } from './control-messages.ts';
-import { checked, empty } from './json-shape.ts';
+import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
 
 /** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
@@ -21,6 +21,7 @@ export const controlService = {
   readUsers: { request: stringValue, response: usersAnswer },
   adoptUsers: { request: usersOffer, response: errorLine },
   refreshUsers: { request: empty, response: errorLine },
+  observe: { request: anyValue, response: anyValue },
   setParameters: { request: stringList, response: empty },
   checkReadiness: { request: empty, response: errorLine },
 };
@@ -40,9 +41,16 @@ const shapes: {
   readonly [M in Method]: { request: Shape<RequestOf<M>>; response: Shape<ResponseOf<M>> };
 } = controlService;
 
+/** All releases use these words. */
+const unknownCall = 'this release has no call';
+
+/** Whether a call has failed only because the other process is of an earlier release. */
+export const isUnknownCall = (error: unknown): boolean =>
+  error instanceof Error && error.message.startsWith(unknownCall);
+
 /** @throws Error when the method is unknown or the request is malformed. No handler runs then. */
 export function handleCall(calls: ShardCalls, method: string, request: unknown): unknown {
-  if (!isMethod(method)) throw new Error(`this release has no call ${method}`);
+  if (!isMethod(method)) throw new Error(`${unknownCall} ${method}`);
   return handle(calls, method, request);
 }
 

@@ -10,6 +10,16 @@ export const isError = (reply: CommandReply | undefined): reply is CommandError 
   typeof reply === 'object' && reply !== null && 'error' in reply;
 
 /**
+ * An error for one key means that the user may not see it, or that its shard does not serve.
+ *
+ * @throws RefusedError in the second case, because the page must not go on as if nothing lacked
+ */
+export function assertServed(replies: readonly (CommandReply | undefined)[]): void {
+  const failure = replies.filter(isError).find(({ error }) => !error.startsWith('NOPERM'));
+  if (failure !== undefined) throw new RefusedError(inWords(failure.error));
+}
+
+/**
  * Runs commands as the user of the page, in as many requests as they need. An error is a reply like
  * any other.
  */

@@ -73,20 +73,22 @@ export interface ClusterEvent {
   readonly fields: Readonly<Record<string, string | number | null>>;
 }
 
-/** One message of the live stream. */
-export interface ConsoleUpdate {
+/** What every message of the live stream has. */
+export interface StreamUpdate {
   readonly atMs: number;
   /** Whether the page must forget what it has: the first message of a connection. */
   readonly isFirst: boolean;
-  readonly term: number;
-  readonly leaderId: number | null;
-  readonly mode: 'standalone' | 'cluster';
-  /** In a cluster with shards: the one that this page shows. */
-  readonly shard?: number;
-  readonly members: readonly ConsoleMember[];
   /** New points by node id. */
   readonly points: Readonly<Record<string, readonly LoadPoint[]>>;
   readonly events: readonly ClusterEvent[];
+}
+
+/** One message of the live stream of a cluster without shards. */
+export interface ConsoleUpdate extends StreamUpdate {
+  readonly term: number;
+  readonly leaderId: number | null;
+  readonly mode: 'standalone' | 'cluster';
+  readonly members: readonly ConsoleMember[];
 }
 
 /** The user of the page. */
@@ -95,6 +97,8 @@ export interface ConsoleSession {
   /** Those of `consoleCommands` that the user may run, at least on some keys. */
   readonly commands: readonly string[];
   readonly databases: number;
+  /** Whether the live stream sends `ShardsUpdate`. */
+  readonly hasShards: boolean;
 }
 
 /** A reply to a command. Texts are byte strings: one character for each byte. */

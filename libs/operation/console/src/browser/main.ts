@@ -1,24 +1,29 @@
-import type { ConsoleSession, ConsoleUpdate } from './console-data.ts';
+import type { ConsoleSession, StreamUpdate } from './console-data.ts';
 import { KeyBrowser } from './keys/key-browser.ts';
-import { ClusterHistory } from './live/cluster-history.ts';
 import { LiveStream } from './live/live-stream.ts';
-import { verdictOf } from './live/verdict.ts';
 import type { Verdict } from './live/verdict.ts';
 import { Overview } from './overview/overview.ts';
+import { ShardsOverview } from './shards/shards-overview.ts';
 import { button, byId, element, setText } from './view/dom.ts';
-import { duration, time } from './view/format.ts';
+import { duration } from './view/format.ts';
 
 const content = byId('content');
 
+/** The overview that fits the messages of this node's stream. */
+interface LiveView {
+  readonly root: HTMLElement;
+  readonly hasOthers: boolean;
+  show(update: StreamUpdate): Verdict;
+}
+
 /** The page: one live stream, and two views of which the address bar chooses one. */
 class Page {
-  readonly #overview: Overview;
+  readonly #overview: LiveView;
   readonly #keys: KeyBrowser;
-  readonly #history = new ClusterHistory();
-  #last: ConsoleUpdate | null = null;
+  #lastMs: number | null = null;
 
   constructor(session: ConsoleSession) {
-    this.#overview = new Overview(session);
+    this.#overview = session.hasShards ? new ShardsOverview(session) : new Overview(session);
     this.#keys = new KeyBrowser(session);
     const user = byId('user');
     setText(user, session.user);
@@ -45,28 +50,19 @@ class Page {
     }
   }
 
-  #show(update: ConsoleUpdate): void {
-    this.#last = update;
-    this.#history.add(update);
-    this.#overview.show(update, this.#history);
-    const verdict = verdictOf(update);
-    const { leaderId, mode, term } = update;
-    const since = this.#history.events.findLast(
-      ({ name, fields }) => name === 'leader_changed' && fields['leader'] === String(leaderId),
-    );
-    const leads =
-      leaderId === null || mode === 'standalone'
-        ? ''
-        : `Leader: node ${leaderId}${since === undefined ? '' : ` since ${time(since.atMs, update.atMs)}`}, term ${term}. `;
-    tell({ ...verdict, detail: leads + verdict.detail });
+  #show(update: StreamUpdate): void {
+    this.#lastMs = update.atMs;
+    this.#overview.root.classList.remove('stale');
+    tell(this.#overview.show(update));
   }
 
   #lost(): void {
+    this.#overview.root.classList.add('stale');
     const since =
-      this.#last === null ? '' : ` Last update ${duration(Date.now() - this.#last.atMs)} ago.`;
-    const others = this.#last?.members.filter(({ isSelf }) => !isSelf) ?? [];
-    const advice =
-      others.length === 0 ? '' : ' The others may be healthy; their pages are linked below.';
+      this.#lastMs === null ? '' : ` Last update ${duration(Date.now() - this.#lastMs)} ago.`;
+    const advice = this.#overview.hasOthers
+      ? ' The others may be healthy; their pages are linked below.'
+      : '';
     tell({
       level: 'trouble',
       title: 'This node is unreachable',

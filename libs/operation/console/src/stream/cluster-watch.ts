@@ -1,4 +1,5 @@
 import type { ConsoleUpdate, NodeState } from '../browser/console-data.ts';
+import type { Watch } from './live-streams.ts';
 import { MemberRecord } from './member-record.ts';
 import { decodeQuestion, decodeReport, encode } from './node-report.ts';
 import type { OwnRecord } from './own-record.ts';
@@ -8,7 +9,6 @@ export interface ClusterKnowledge {
   readonly term: number;
   readonly leaderId: number | null;
   readonly mode: ConsoleUpdate['mode'];
-  readonly shard?: number;
   readonly members: readonly Omit<ConsoleUpdate['members'][number], 'state'>[];
 }
 
@@ -30,7 +30,8 @@ export interface ClusterWatchOptions {
 }
 
 /** Answers other nodes, and asks them for their state while somebody looks at this one. */
-export class ClusterWatch {
+export class ClusterWatch implements Watch {
+  readonly firstWaitMs = 250;
   readonly #options: ClusterWatchOptions;
   readonly #records = new Map<number, MemberRecord>();
 
@@ -48,7 +49,6 @@ export class ClusterWatch {
     });
   }
 
-  /** Asks all members for what is new. Their reports arrive later. */
   ask(): void {
     const { nodeId, own, peers, cluster, wallClock } = this.#options;
     const ids = cluster().members.map(({ id }) => id);
@@ -71,7 +71,6 @@ export class ClusterWatch {
       );
   }
 
-  /** The latest state, and for each member what is newer than `seen`, which is updated. */
   update(seen: Map<string, number>): ConsoleUpdate {
     const isFirst = seen.size === 0;
     const atMs = this.#options.wallClock();
@@ -79,10 +78,9 @@ export class ClusterWatch {
     const points: Record<string, ConsoleUpdate['points'][string]> = {};
     const events: ConsoleUpdate['events'][number][] = [];
     for (const [id, record] of this.#records) {
-      points[id] = record.points.after(seen.get(`points ${id}`) ?? 0);
-      events.push(...record.events.after(seen.get(`events ${id}`) ?? 0));
-      seen.set(`points ${id}`, record.points.newestMs);
-      seen.set(`events ${id}`, record.events.newestMs);
+      const news = record.newsFor(seen, String(id));
+      points[id] = news.points;
+      events.push(...news.events);
     }
     const stateOf = (id: number): NodeState | null => this.#records.get(id)?.stateAt(atMs) ?? null;
     return {
@@ -95,7 +93,6 @@ export class ClusterWatch {
     };
   }
 
-  /** Nobody looks any more. */
   rest(): void {
     this.#records.clear();
   }

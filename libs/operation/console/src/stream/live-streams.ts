@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { pause } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
-import type { ClusterWatch } from './cluster-watch.ts';
+import type { StreamUpdate } from '../browser/console-data.ts';
 
 /** Enough for every screen of a team. More would only cost. */
 const streamsMax = 32;
@@ -9,9 +9,20 @@ const streamsMax = 32;
 const unreadBytesMax = 4 * 1024 * 1024;
 /** Most members answer within this time. */
 const answerMs = 50;
-/** How long the first message waits for the other members, in steps. */
-const firstWaitMs = 250;
 const firstStepMs = 10;
+
+/** Gathers the state of the cluster. */
+export interface Watch {
+  /** How long the first message to a page waits for all reports. */
+  readonly firstWaitMs: number;
+  readonly hasAllReports: boolean;
+  /** Asks everybody for what is new. Their reports arrive later. */
+  ask(): void;
+  /** The latest state, and the points and events that are newer than `seen`, which is updated. */
+  update(seen: Map<string, number>): StreamUpdate;
+  /** Nobody looks any more. */
+  rest(): void;
+}
 
 interface Viewer {
   readonly stream: Readable;
@@ -23,11 +34,11 @@ interface Viewer {
 
 /** Server-sent events with the state of the cluster, once per second to every open page. */
 export class LiveStreams {
-  readonly #watch: ClusterWatch;
+  readonly #watch: Watch;
   readonly #clock: Timers;
   readonly #viewers = new Set<Viewer>();
 
-  constructor(watch: ClusterWatch, clock: Timers) {
+  constructor(watch: Watch, clock: Timers) {
     this.#clock = clock;
     this.#watch = watch;
   }
@@ -64,6 +75,7 @@ export class LiveStreams {
 
   async #begin(viewer: Viewer): Promise<void> {
     this.#watch.ask();
+    const { firstWaitMs } = this.#watch;
     for (let ms = 0; ms < firstWaitMs && !this.#watch.hasAllReports; ms += firstStepMs) {
       await pause(this.#clock, firstStepMs);
     }

@@ -25,6 +25,15 @@ export class MemberRecord {
     return nowMs - this.#heardMs < silenceMsMax ? this.#state : null;
   }
 
+  /** What is newer than the times that `seen` has under this key. It updates them. */
+  newsFor(seen: Map<string, number>, key: string): Pick<NodeReport, 'points' | 'events'> {
+    const points = this.points.after(seen.get(`points ${key}`) ?? 0);
+    const events = this.events.after(seen.get(`events ${key}`) ?? 0);
+    seen.set(`points ${key}`, this.points.newestMs);
+    seen.set(`events ${key}`, this.events.newestMs);
+    return { points, events };
+  }
+
   heard(report: NodeReport, nowMs: number): void {
     const { state, points, events } = report;
     const aheadMs = nowMs - report.nowMs;

@@ -13,6 +13,8 @@ export interface NodeReport {
 export interface ReportQuestion {
   readonly pointsAfterMs: number;
   readonly eventsAfterMs: number;
+  /** Limits the answer to the newest points. */
+  readonly pointsMax?: number;
 }
 
 export const encode = (message: NodeReport | ReportQuestion): Uint8Array =>
@@ -20,22 +22,31 @@ export const encode = (message: NodeReport | ReportQuestion): Uint8Array =>
 
 /** Null for a message that another release may have meant differently. */
 export function decodeReport(payload: Uint8Array): NodeReport | null {
-  const report = parse(payload) as Partial<NodeReport> | null;
-  const isReport =
+  const report = parse(payload);
+  return isReport(report) ? report : null;
+}
+
+export function decodeQuestion(payload: Uint8Array): ReportQuestion | null {
+  const question = parse(payload);
+  return isQuestion(question) ? question : null;
+}
+
+export function isReport(value: unknown): value is NodeReport {
+  const report = value as Partial<NodeReport> | null | undefined;
+  return (
     typeof report?.nowMs === 'number' &&
     typeof report.state?.uptimeMs === 'number' &&
     Array.isArray(report.state.warnings) &&
     typeof report.state.lagEntries === 'object' &&
+    report.state.lagEntries !== null &&
     hasTimes(report.points) &&
-    hasTimes(report.events);
-  return isReport ? (report as NodeReport) : null;
+    hasTimes(report.events)
+  );
 }
 
-export function decodeQuestion(payload: Uint8Array): ReportQuestion | null {
-  const question = parse(payload) as Partial<ReportQuestion> | null;
-  const { pointsAfterMs, eventsAfterMs } = question ?? {};
-  if (typeof pointsAfterMs !== 'number' || typeof eventsAfterMs !== 'number') return null;
-  return { pointsAfterMs, eventsAfterMs };
+export function isQuestion(value: unknown): value is ReportQuestion {
+  const { pointsAfterMs, eventsAfterMs, pointsMax = 1 } = (value ?? {}) as Partial<ReportQuestion>;
+  return [pointsAfterMs, eventsAfterMs, pointsMax].every((field) => typeof field === 'number');
 }
 
 function hasTimes(items: unknown): boolean {

@@ -58,12 +58,12 @@ export class OwnRecord {
     this.#events.add([{ atMs, node: this.#node.nodeId, name, fields }]);
   }
 
-  report({ pointsAfterMs, eventsAfterMs }: ReportQuestion): NodeReport {
+  report(question: ReportQuestion): NodeReport {
     return {
       nowMs: this.#wallClock(),
       state: this.#node.state(),
-      points: this.#points.after(pointsAfterMs),
-      events: this.#events.after(eventsAfterMs),
+      points: this.#points.after(question.pointsAfterMs).slice(-(question.pointsMax ?? pointsMax)),
+      events: this.#events.after(question.eventsAfterMs),
     };
   }
 }

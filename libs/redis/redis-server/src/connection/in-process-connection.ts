@@ -5,6 +5,8 @@ import type { Connection, ConnectionListener } from './connection.ts';
 export interface InProcessClient {
   /** Where its user is. Protected mode checks the host, and CLIENT LIST shows both. */
   readonly remote: { readonly host: string | undefined; readonly port: number | null };
+  /** Whether it is served as after CLUSTER FORWARD, which its user may not be allowed to send. */
+  readonly coversAllShards?: boolean;
   received(bytes: Buffer): void;
   closed(): void;
 }

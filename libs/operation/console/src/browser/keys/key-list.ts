@@ -78,7 +78,8 @@ export class KeyList {
         seen.size === 0 ? 'No keys.' : `${plural(seen.size, 'key')}${isComplete ? '' : ' so far'}`,
       );
     } catch (error) {
-      if (seen === this.#seen) setText(this.#note, (error as Error).message);
+      const lack = this.#list.childElementCount === 0 ? '' : 'This list is incomplete. ';
+      if (seen === this.#seen) setText(this.#note, lack + (error as Error).message);
     }
   }
 

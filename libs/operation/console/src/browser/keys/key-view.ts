@@ -1,4 +1,4 @@
-import { run, runAll } from '../commands.ts';
+import { assertServed, run, runAll } from '../commands.ts';
 import type { CommandReply, ConsoleCommand } from '../console-data.ts';
 import { shown } from '../view/byte-text.ts';
 import { button, element } from '../view/dom.ts';
@@ -38,6 +38,7 @@ export class KeyView {
         ['PTTL', key],
         ['MEMORY', 'USAGE', key],
       ]);
+      assertServed([type]);
       const head = this.#head(user, [type, ttl, size], reload);
       const parts = [head];
       const collection = collectionTypes[String(type)];

@@ -1,18 +1,23 @@
-import type { ClusterEvent, ConsoleUpdate, LoadPoint } from '../console-data.ts';
+import type { ClusterEvent, LoadPoint, StreamUpdate } from '../console-data.ts';
 
 /** Length of all charts. */
 export const seconds = 300;
-const eventsMax = 200;
 /** Points do not arrive exactly once per second, so a gap of two is none. */
 const gapMax = 2;
 
 /** What the page remembers of the stream. */
-export class ClusterHistory {
+export class ClusterHistory<Event extends ClusterEvent = ClusterEvent> {
+  readonly #eventsMax: number;
   readonly #points = new Map<string, LoadPoint[]>();
-  #events: readonly ClusterEvent[] = [];
+  #events: readonly Event[] = [];
   #nowMs = 0;
 
-  add({ atMs, isFirst, points, events }: ConsoleUpdate): void {
+  constructor(eventsMax = 200) {
+    this.#eventsMax = eventsMax;
+  }
+
+  add(update: Omit<StreamUpdate, 'events'> & { readonly events: readonly Event[] }): void {
+    const { atMs, isFirst, points, events } = update;
     if (isFirst) {
       this.#points.clear();
       this.#events = [];
@@ -23,11 +28,13 @@ export class ClusterHistory {
       const kept = (this.#points.get(id) ?? []).filter((point) => point.atMs > oldestMs);
       this.#points.set(id, [...kept, ...added]);
     }
-    this.#events = [...this.#events, ...events].sort((a, b) => a.atMs - b.atMs).slice(-eventsMax);
+    this.#events = [...this.#events, ...events]
+      .sort((a, b) => a.atMs - b.atMs)
+      .slice(-this.#eventsMax);
   }
 
   /** The oldest first. */
-  get events(): readonly ClusterEvent[] {
+  get events(): readonly Event[] {
     return this.#events;
   }
 
@@ -63,14 +70,22 @@ export class ClusterHistory {
   /** One value per second for the whole cluster. */
   combined(
     valueOf: (point: LoadPoint) => number | null,
-    combine: (a: number, b: number) => number,
+    reduce: (a: number, b: number) => number,
   ): readonly (number | null)[] {
     const all = this.nodeIds.map((id) => this.series(id, valueOf));
-    return Array.from({ length: seconds }, (_, i) => {
-      const present = all.flatMap((series) => series[i] ?? []);
-      return present.length === 0 ? null : present.reduce((a, b) => combine(a, b));
-    });
+    return combine(all, reduce);
   }
+}
+
+/** One value per second from several series. Null where none of them has one. */
+export function combine(
+  all: readonly (readonly (number | null)[])[],
+  reduce: (a: number, b: number) => number,
+): readonly (number | null)[] {
+  return Array.from({ length: seconds }, (_, i) => {
+    const present = all.flatMap((series) => series[i] ?? []);
+    return present.length === 0 ? null : present.reduce((a, b) => reduce(a, b));
+  });
 }
 
 export const sum = (a: number, b: number): number => a + b;

@@ -7,7 +7,7 @@ export interface ToldEvent {
 }
 
 /** Several nodes report the same event, each when it notices. */
-const sameEventMs = 15_000;
+export const sameEventMs = 15_000;
 
 type Fields = ClusterEvent['fields'];
 type Telling = (fields: Fields, node: number) => readonly [ToldEvent['tone'], string];
@@ -37,7 +37,7 @@ const tellings: Readonly<Record<string, Telling>> = {
 };
 
 /** A peer is suspected for a moment whenever it is busy, and unknown when a node starts. */
-const isNews = ({ from, to }: Fields): boolean => from === 'failed' || to === 'failed';
+export const isNews = ({ from, to }: Fields): boolean => from === 'failed' || to === 'failed';
 
 /** Events in words, the newest first. What several nodes report appears once. */
 export function tell(events: readonly ClusterEvent[]): readonly ToldEvent[] {

@@ -1,4 +1,4 @@
-import type { ConsoleUpdate } from '../console-data.ts';
+import type { StreamUpdate } from '../console-data.ts';
 
 const retryMs = 1_000;
 /** The node sends something every second. */
@@ -9,12 +9,12 @@ const silenceMsMax = 4_000;
  * page.
  */
 export class LiveStream {
-  readonly #onUpdate: (update: ConsoleUpdate) => void;
+  readonly #onUpdate: (update: StreamUpdate) => void;
   readonly #onLost: () => void;
   #source: EventSource | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(onUpdate: (update: ConsoleUpdate) => void, onLost: () => void) {
+  constructor(onUpdate: (update: StreamUpdate) => void, onLost: () => void) {
     this.#onUpdate = onUpdate;
     this.#onLost = onLost;
     document.addEventListener('visibilitychange', () => {
@@ -30,7 +30,7 @@ export class LiveStream {
     this.#source = source;
     source.addEventListener('message', ({ data }) => {
       this.#expectMore();
-      this.#onUpdate(JSON.parse(String(data)) as ConsoleUpdate);
+      this.#onUpdate(JSON.parse(String(data)) as StreamUpdate);
     });
     source.addEventListener('error', () => this.#lost());
     this.#expectMore();

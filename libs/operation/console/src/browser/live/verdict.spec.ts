@@ -117,8 +117,3 @@ describe('the first line of the page', () => {
     expect(verdictOf(update)).toEqual({ level, title, detail: expect.stringMatching(detail) });
   });
 });
-
-test('the verdict names its shard, which may be on other machines', () => {
-  expect(verdictOf(cluster(3, [], { shard: 2 })).title).toBe('Shard 2: All 3 members are healthy');
-  expect(verdictOf(cluster(0, [], { shard: 0 })).title).toBe('Shard 0 is not on this machine');
-});

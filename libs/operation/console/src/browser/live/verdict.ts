@@ -1,29 +1,22 @@
-import type { ConsoleMember, ConsoleUpdate } from '../console-data.ts';
-import { percent } from '../view/format.ts';
+import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts';
+import { capital, percent } from '../view/format.ts';
 
 export interface Verdict {
-  readonly level: 'healthy' | 'attention' | 'trouble';
+  readonly level: 'healthy' | 'changing' | 'attention' | 'trouble';
   readonly title: string;
   readonly detail: string;
+}
+
+export interface Problem extends Omit<Verdict, 'level'> {
+  /** Two or three words, for a place that says whom they concern. */
+  readonly brief: string;
 }
 
 /** From this share on, a disk or the memory is nearly full. */
 const nearlyFull = 0.9;
 
 /** Whether the cluster is healthy, in one line, and what follows from it. */
-export function verdictOf(update: ConsoleUpdate): Verdict {
-  const { shard, members } = update;
-  const verdict = verdictOfGroup(update);
-  if (shard === undefined) return verdict;
-  if (members.length > 0) return { ...verdict, title: `Shard ${shard}: ${verdict.title}` };
-  return {
-    level: 'healthy',
-    title: `Shard ${shard} is not on this machine`,
-    detail: 'This port forwards commands. “kiwi members” says where the shard is.',
-  };
-}
-
-function verdictOfGroup({ members, leaderId, mode }: ConsoleUpdate): Verdict {
+export function verdictOf({ members, leaderId, mode }: ConsoleUpdate): Verdict {
   const voters = members.filter(({ role }) => role === 'voter');
   const up = voters.filter(isUp);
   const majority = Math.floor(voters.length / 2) + 1;
@@ -44,7 +37,8 @@ function verdictOfGroup({ members, leaderId, mode }: ConsoleUpdate): Verdict {
     };
   }
   const problem = members.flatMap(problemsOf)[0];
-  if (problem !== undefined) return { level: 'attention', ...problem };
+  if (problem !== undefined)
+    return { level: 'attention', title: problem.title, detail: problem.detail };
   if (mode === 'standalone') {
     return { level: 'healthy', title: 'This node is healthy', detail: 'Standalone, no replicas.' };
   }
@@ -71,32 +65,31 @@ function reserve(spare: number): string {
 }
 
 /** What needs attention on a member that works. */
-export function problemsOf({ id, state }: ConsoleMember): readonly Omit<Verdict, 'level'>[] {
+export const problemsOf = ({ id, state }: ConsoleMember): readonly Problem[] =>
+  problemsAt(`node ${id}`, state);
+
+/** @param name of the member, in lower case */
+export function problemsAt(name: string, state: NodeState | null): readonly Problem[] {
   if (state === null) return [];
   const { suspended, loading, warnings, diskBytes, diskUsedBytes } = state;
   const { memoryBytes, memoryBytesMax } = state;
-  const problems: Omit<Verdict, 'level'>[] = [];
-  if (suspended !== null) {
-    problems.push({ title: `The disk of node ${id} refuses writes`, detail: `${suspended}.` });
-  }
+  const problems: Problem[] = [];
+  const add = (brief: string, title: string, detail: string) =>
+    problems.push({ brief, title, detail });
+  if (suspended !== null) add('disk fails', `The disk of ${name} refuses writes`, `${suspended}.`);
   if (loading) {
-    problems.push({
-      title: `Node ${id} is loading its data`,
-      detail: 'It serves as soon as it is done.',
-    });
+    add('loading', `${capital(name)} is loading its data`, 'It serves as soon as it is done.');
   }
   for (const warning of warnings) {
-    problems.push({ title: `Node ${id} needs attention`, detail: `${capital(warning)}.` });
+    add('needs attention', `${capital(name)} needs attention`, `${capital(warning)}.`);
   }
   if (diskBytes !== null && diskUsedBytes !== null && diskUsedBytes > nearlyFull * diskBytes) {
     const detail = `${percent(diskUsedBytes / diskBytes)} is used. A full disk stops the node.`;
-    problems.push({ title: `The disk of node ${id} is nearly full`, detail });
+    add('disk nearly full', `The disk of ${name} is nearly full`, detail);
   }
   if (memoryBytesMax !== null && memoryBytes > nearlyFull * memoryBytesMax) {
     const detail = `${percent(memoryBytes / memoryBytesMax)} is used. At the limit, it evicts keys or refuses writes.`;
-    problems.push({ title: `The memory of node ${id} is nearly full`, detail });
+    add('memory nearly full', `The memory of ${name} is nearly full`, detail);
   }
   return problems;
 }
-
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,4 +1,4 @@
-import { isError, run, runAll } from '../commands.ts';
+import { assertServed, isError, run, runAll } from '../commands.ts';
 import { keyLink } from '../keys/key-address.ts';
 import { shown } from '../view/byte-text.ts';
 import { button, element, setText } from '../view/dom.ts';
@@ -49,6 +49,7 @@ export class BiggestKeys {
         const page = (await run(0, 'SCAN', cursor, 'COUNT', pageSize)) as [string, string[]];
         const keys = page[1];
         const sizes = await runAll(0, keys.map(usage));
+        assertServed(sizes);
         const found = keys.flatMap((key, i) => {
           const size = sizes[i];
           return typeof size === 'number' ? [{ key, bytes: size }] : [];
@@ -65,7 +66,8 @@ export class BiggestKeys {
         );
       } while (cursor !== '0' && this.root.isConnected);
     } catch (error) {
-      setText(this.#note, (error as Error).message);
+      const lack = this.#list.childElementCount === 0 ? '' : 'This list is incomplete. ';
+      setText(this.#note, lack + (error as Error).message);
     }
     this.#start.disabled = false;
     setText(this.#start, 'Measure again');

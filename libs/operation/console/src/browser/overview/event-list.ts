@@ -1,5 +1,4 @@
-import type { ClusterHistory } from '../live/cluster-history.ts';
-import { tell } from '../live/event-text.ts';
+import type { ToldEvent } from '../live/event-text.ts';
 import { element } from '../view/dom.ts';
 import { time } from '../view/format.ts';
 
@@ -20,8 +19,8 @@ export class EventList {
     );
   }
 
-  show(history: ClusterHistory, nowMs: number): void {
-    const events = tell(history.events).slice(0, shownMax);
+  show(told: readonly ToldEvent[], nowMs: number): void {
+    const events = told.slice(0, shownMax);
     const identity = events.map(({ atMs, text }) => `${atMs} ${text}`).join('\n');
     if (identity === this.#shown) return;
     this.#shown = identity;

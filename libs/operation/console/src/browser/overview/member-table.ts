@@ -1,8 +1,7 @@
 import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts';
 import type { ClusterHistory } from '../live/cluster-history.ts';
-import { seconds } from '../live/cluster-history.ts';
 import { isUp, problemsOf } from '../live/verdict.ts';
-import { element, setAttributes, setText, svg } from '../view/dom.ts';
+import { element, setAttributes, setText } from '../view/dom.ts';
 import {
   bytes,
   count,
@@ -12,8 +11,7 @@ import {
   shortCount,
   unknown,
 } from '../view/format.ts';
-import { linePath } from './chart-paths.ts';
-import type { Series } from './chart-paths.ts';
+import { Sparkline } from './sparkline.ts';
 
 const columns = [
   ['state', 'Status'],
@@ -35,7 +33,7 @@ interface Row {
   readonly address: HTMLElement;
   readonly role: HTMLElement;
   readonly cells: Readonly<Record<Column, HTMLElement>>;
-  readonly line: SVGPathElement;
+  readonly line: Sparkline;
 }
 
 interface KnownMembers {
@@ -82,20 +80,10 @@ export class MemberTable {
     const name = element('span', { class: 'member-name' }, `Node ${id}`);
     const address = element('a', { class: 'member-address' });
     const role = element('span', { class: 'badge' });
-    const line = svg('path', { class: 'writes' });
+    const line = new Sparkline();
     const cells = Object.fromEntries(
       columns.map(([column]) => [column, element('span')]),
     ) as Record<Column, HTMLElement>;
-    const drawing = svg(
-      'svg',
-      {
-        class: 'sparkline',
-        viewBox: `0 0 ${seconds / 2 - 1} 1`,
-        preserveAspectRatio: 'none',
-        'aria-hidden': 'true',
-      },
-      line,
-    );
     const root = element(
       'tr',
       {},
@@ -105,7 +93,7 @@ export class MemberTable {
           'td',
           { class: `column-${column}`, 'data-title': title },
           cells[column],
-          ...(column === 'load' ? [drawing] : []),
+          ...(column === 'load' ? [line.root] : []),
         ),
       ),
     );
@@ -151,7 +139,7 @@ function fill(
   };
   for (const [column] of columns) setText(cells[column], texts[column]);
   const load = history.series(String(id), ({ reads, writes, others }) => reads + writes + others);
-  setAttributes(line, { d: sparkline(load.slice(-seconds / 2)) });
+  line.show(load);
 }
 
 /**
@@ -169,9 +157,3 @@ const clients = ({ clients: all, blockedClients }: NodeState): string =>
 
 const lag = (entries: number): string =>
   entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;
-
-/** The highest value touches the upper edge, except for a margin as wide as the line. */
-function sparkline(values: Series): string {
-  const top = Math.max(1, ...values.map((value) => value ?? 0));
-  return linePath(values, { top, height: (value) => 0.05 + (0.9 * value) / top });
-}

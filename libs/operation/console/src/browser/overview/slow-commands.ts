@@ -1,33 +1,41 @@
 import { run } from '../commands.ts';
-import type { CommandReply, ConsoleUpdate } from '../console-data.ts';
+import type { CommandReply } from '../console-data.ts';
 import { shown } from '../view/byte-text.ts';
-import { element } from '../view/dom.ts';
+import { element, setText } from '../view/dom.ts';
 import { milliseconds, time } from '../view/format.ts';
 
 const shownMax = 10;
 const charactersMax = 200;
 
-/** The slow log of the node that serves the page. It is read again when it has a new entry. */
+/** The slow log. It is read again when it has a new entry. */
 export class SlowCommands {
   readonly root: HTMLElement;
   readonly #content = element('div');
-  #latestId: number | null = null;
+  readonly #scope = element('small');
+  #version: string | null = null;
+  #isReading = false;
 
   constructor() {
-    const title = element('h2', {}, 'Slow commands', element('small', {}, ' on this node'));
+    const title = element('h2', {}, 'Slow commands ', this.#scope);
     this.root = element('section', { class: 'panel' }, title, this.#content);
   }
 
-  async show({ members, atMs }: ConsoleUpdate): Promise<void> {
-    const id = members.find(({ isSelf }) => isSelf)?.state?.slowCallId;
-    if (id === undefined || id === this.#latestId) return;
-    this.#latestId = id;
+  /**
+   * @param version changes whenever the reply may
+   * @param scope says whose commands these are
+   */
+  async show(version: string, atMs: number, scope: string): Promise<void> {
+    setText(this.#scope, scope);
+    if (version === this.#version || this.#isReading) return;
+    this.#version = version;
+    this.#isReading = true;
     try {
       const reply = await run(0, 'SLOWLOG', 'GET', String(shownMax));
       this.#content.replaceChildren(content(Array.isArray(reply) ? reply : [], atMs));
     } catch (error) {
       this.#content.replaceChildren(element('p', { class: 'empty' }, (error as Error).message));
     }
+    this.#isReading = false;
   }
 }
 

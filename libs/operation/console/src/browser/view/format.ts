@@ -67,3 +67,5 @@ function threeDigits(value: number): string {
   if (value >= 99.95) return count(value);
   return value >= 9.995 ? value.toFixed(1) : value.toFixed(2);
 }
+
+export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,0 +1,129 @@
+import type { NodeState } from '../console-data.ts';
+import type { ClusterHistory } from '../live/cluster-history.ts';
+import { processKey } from '../shards-data.ts';
+import type { ConsoleMachine, ShardProcess, ShardsUpdate } from '../shards-data.ts';
+import { element, setAttributes, setText } from '../view/dom.ts';
+import { bytes, count, duration, milliseconds, percent } from '../view/format.ts';
+import { shortCount, unknown } from '../view/format.ts';
+import { sumOf } from './data-totals.ts';
+import { isMember, isReachable, problemsIn, processesOn } from './shard-facts.ts';
+
+const columns = [
+  ['state', 'Status'],
+  ['leads', 'Leads'],
+  ['commands', 'Commands/s'],
+  ['data', 'Memory used'],
+  ['disk', 'Disk used'],
+  ['fsync', 'Fsync p99'],
+  ['connected', 'Clients'],
+  ['uptime', 'Uptime'],
+] as const;
+
+type Column = (typeof columns)[number][0];
+
+interface Row {
+  readonly root: HTMLElement;
+  readonly badge: HTMLElement;
+  readonly address: HTMLElement;
+  readonly cells: readonly HTMLElement[];
+}
+
+/** The machines, each with the sum of its processes. */
+export class MachineTable {
+  readonly root: HTMLElement;
+  readonly #body = element('tbody');
+  #rows: readonly Row[] = [];
+  #machines = '';
+
+  constructor() {
+    const heads = [['machine', 'Machine'], ...columns].map(([name = '', title = '']) =>
+      element('th', { scope: 'col', class: `column-${name}` }, title),
+    );
+    const head = element('thead', {}, element('tr', {}, ...heads));
+    const table = element('table', { class: 'members' }, head, this.#body);
+    this.root = element('section', { class: 'panel wide' }, element('h2', {}, 'Machines'), table);
+  }
+
+  show(update: ShardsUpdate, history: ClusterHistory): void {
+    const ids = update.machines.map(({ id }) => id);
+    if (ids.join() !== this.#machines) {
+      this.#machines = ids.join();
+      this.#rows = ids.map(rowOf);
+      this.#body.replaceChildren(...this.#rows.map(({ root }) => root));
+    }
+    for (const [i, machine] of update.machines.entries()) {
+      const row = this.#rows[i];
+      if (row !== undefined) fill(row, machine, update, history);
+    }
+  }
+}
+
+function rowOf(id: number): Row {
+  const name = element('span', { class: 'member-name' }, `Machine ${id}`);
+  const badge = element('span', { class: 'badge' }, 'Leaving');
+  const address = element('a', { class: 'member-address' });
+  const cells = columns.map(() => element('span'));
+  const root = element(
+    'tr',
+    {},
+    element('th', { scope: 'row' }, name, ' ', badge, address),
+    ...columns.map(([column, title], i) =>
+      element('td', { class: `column-${column}`, 'data-title': title }, cells[i] ?? ''),
+    ),
+  );
+  return { root, badge, address, cells };
+}
+
+function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: ClusterHistory) {
+  const { id, address, zone, isSelf, isLeaving } = machine;
+  const processes = processesOn(update, id);
+  const states = processes.flatMap(({ state }) => state ?? []);
+  const points = processes.flatMap(({ state }, shard) =>
+    state === null ? [] : (history.latest(processKey(id, shard)) ?? []),
+  );
+  const [level, status] = statusOf(processes);
+  row.root.className = level;
+  row.badge.hidden = !isLeaving;
+  const facts = [address, zone && `zone ${zone}`, states[0]?.version, isSelf && 'this machine'];
+  setText(row.address, facts.filter(Boolean).join(' · '));
+  if (!isSelf) setAttributes(row.address, { href: consoleOf(machine, update) });
+  const ifKnown = (text: () => string): string => (states.length === 0 ? unknown : text());
+  const fsyncs = points.flatMap(({ diskMs }) => diskMs ?? []);
+  const disks = states.flatMap(diskShare);
+  const leads = processes.filter(({ role }) => role === 'leader').length;
+  const texts: Readonly<Record<Column, string>> = {
+    state: status,
+    leads: `${leads} of ${processes.filter(isMember).length} shards`,
+    commands: ifKnown(() => shortCount(points.reduce((n, one) => n + one.reads + one.writes, 0))),
+    data: ifKnown(() => bytes(sumOf(states, (state) => state.memoryBytes))),
+    disk: disks.length === 0 ? unknown : percent(Math.max(...disks)),
+    fsync: milliseconds(fsyncs.length === 0 ? null : Math.max(...fsyncs)),
+    connected: ifKnown(() => count(sumOf(states, (state) => state.clients))),
+    uptime: ifKnown(() => duration(Math.max(...states.map(({ uptimeMs }) => uptimeMs)))),
+  };
+  for (const [i, [column]] of columns.entries()) {
+    const cell = row.cells[i];
+    if (cell !== undefined) setText(cell, texts[column]);
+  }
+}
+
+function statusOf(processes: readonly ShardProcess[]): readonly [level: string, text: string] {
+  const away = processes.filter((one) => !isReachable(one)).length;
+  if (away === processes.length) return ['trouble', 'Unreachable'];
+  if (away > 0) return ['trouble', `${away} of ${processes.length} unreachable`];
+  const [problem] = processes.flatMap((one, shard) => problemsIn(shard, one));
+  if (problem !== undefined) return ['attention', problem.title];
+  const isEarlier = processes.some(({ contact }) => contact === 'earlier');
+  return isEarlier ? ['attention', 'Other release'] : ['healthy', 'Healthy'];
+}
+
+const diskShare = ({ diskBytes, diskUsedBytes }: NodeState): readonly number[] =>
+  diskBytes === null || diskUsedBytes === null ? [] : [diskUsedBytes / diskBytes];
+
+/** If HTTP has ports of its own, they are probably the same on all machines. */
+function consoleOf({ address }: ConsoleMachine, { machines, shards }: ShardsUpdate): string {
+  const ownPort = machines.find(({ isSelf }) => isSelf)?.address.replace(/.*:/, '');
+  const offset = Number(location.port) - Number(ownPort ?? location.port);
+  const isShared = offset >= 0 && offset < shards.length;
+  return `${location.protocol}//${isShared ? address : address.replace(/\d+$/, location.port)}/`;
+}

@@ -1,0 +1,70 @@
+import type { LoadPoint } from '../console-data.ts';
+import type { ConsoleMove, ShardProcess } from '../shards-data.ts';
+import { element, setAttributes, setText } from '../view/dom.ts';
+import { shortCount } from '../view/format.ts';
+import { isMember, problemsIn } from './shard-facts.ts';
+
+export interface TileContent {
+  readonly shard: number;
+  readonly term: number;
+  readonly process: ShardProcess;
+  readonly point: LoadPoint | null;
+  /** Those of this shard. */
+  readonly moves: readonly ConsoleMove[];
+}
+
+type Tone = 'plain' | 'planned' | 'moving' | 'attention' | 'trouble';
+
+const roles: Readonly<Record<ShardProcess['role'], string>> = {
+  leader: 'Leader',
+  voter: 'Voter',
+  learner: 'Learner',
+  forwarder: 'Forwards',
+};
+
+/** The process of one shard on one machine. Words say everything that colours say. */
+export class ProcessTile {
+  readonly root: HTMLElement;
+  readonly #role = element('b');
+  readonly #load = element('span');
+  readonly #note = element('small');
+  readonly #tile = element('div', { class: 'tile' }, this.#role, ' ', this.#load, ' ', this.#note);
+
+  constructor(machine: number) {
+    const attributes = { class: 'shard-process', 'data-title': `Machine ${machine}` };
+    this.root = element('td', attributes, this.#tile);
+  }
+
+  show(content: TileContent): void {
+    const { shard, process, point } = content;
+    const [tone, note] = noteOf(content);
+    const problems = problemsIn(shard, process).map(({ title, detail }) => `${title}. ${detail}`);
+    setAttributes(this.#tile, {
+      'data-role': process.role,
+      'data-tone': tone,
+      title: problems.length > 0 && problems.join('\n'),
+    });
+    setText(this.#role, roles[process.role]);
+    const hasLoad = point !== null && isMember(process);
+    setText(this.#load, hasLoad ? `${shortCount(point.reads + point.writes)}/s` : '');
+    setText(this.#note, note);
+  }
+}
+
+function noteOf({ shard, term, process, moves }: TileContent): readonly [Tone, string] {
+  const { machine, role, contact, lagEntries } = process;
+  if (contact === 'silent') return ['trouble', 'unreachable'];
+  if (contact === 'cutOff') return ['trouble', 'cut off from leader'];
+  const [problem] = problemsIn(shard, process);
+  if (problem !== undefined) return ['attention', problem.brief];
+  if (contact === 'earlier') return ['attention', 'other release'];
+  const lag = lagEntries === null ? [] : [`lag ${shortCount(lagEntries)}`];
+  const position = role === 'leader' ? [`term ${term}`] : lag;
+  const move = moves.find(({ from, to }) => from === machine || to === machine);
+  if (move === undefined) return ['plain', position.join()];
+  const arrives = move.to === machine;
+  if (move.stage === 'planned') {
+    return arrives ? ['planned', 'will join'] : ['plain', [...position, 'will leave'].join(' · ')];
+  }
+  return ['moving', [...position, arrives ? 'joining' : 'leaving'].join(' · ')];
+}

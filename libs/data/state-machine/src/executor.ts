@@ -40,6 +40,8 @@ export interface ExecutionObserver {
    * for the clock of the log, or has paused.
    */
   suspend(args: readonly string[], reply: RewindableReply): void;
+  /** The running command has an error that it does not write to the reply of its client. */
+  failed(line: string): void;
 }
 
 /**
@@ -89,6 +91,8 @@ export class Executor {
   /** Whether the running logged command has paused before. */
   #isContinued = false;
   #replyMark = 0;
+  /** The reply of the running command. Null on nodes other than its client's. */
+  #clientReply: RewindableReply | null = null;
   readonly #nullReply = new NullReply();
   #wait: WaitRequest | null = null;
   readonly #blocking = {
@@ -245,6 +249,7 @@ export class Executor {
     }
     this.#random = this.#entryRandom;
     this.isLogged = true;
+    this.#clientReply = null;
     this.#keyspace.lookups.weight = 0;
     const context = this.#context;
     context.db = this.#keyspace.databases[db] as CommandContext['db'];
@@ -281,6 +286,7 @@ export class Executor {
     const context = this.#context;
     context.db = this.#keyspace.databases[db] as CommandContext['db'];
     this.#replyMark = reply.mark();
+    this.#clientReply = reply;
     const refusal = logged
       ? this.#admit(command, args, this.#pausedArgs === args)
       : this.#refusal(command);
@@ -311,7 +317,10 @@ export class Executor {
     else observer.end(command, args, reply);
   }
 
-  /** Runs a command from the handler of a logged one. If it pauses, so does the outer command. */
+  /**
+   * Runs a command from the handler of a logged one. If it pauses, so does the outer command.
+   * The observer sees it as a command of the outer one's client.
+   */
   runWithin(
     command: DataCommand,
     args: readonly string[],
@@ -325,16 +334,27 @@ export class Executor {
     const mark = reply.mark();
     // A script has no effects of its own, and must not begin them again after a pause.
     const effects = command.runsScript === true ? null : this.#effects;
+    const client = this.#clientReply;
+    if (client !== null) this.#observer?.begin(command, args, client);
     effects?.begin(command, args);
     try {
       command.handler(context, args, reply);
       effects?.end(command, args, context.db);
     } catch (error) {
-      if (error === commandPaused) throw error;
+      if (error === commandPaused) {
+        if (client !== null) this.#observer?.suspend(args, client);
+        throw error;
+      }
       effects?.failed();
       reply.rewind(mark);
       reply.error(this.#errorLine(command, error));
     }
+    if (client !== null) this.#observer?.end(command, args, client);
+  }
+
+  /** Tells the observer of an error in the reply that {@link runWithin} was given. */
+  failedWithin(line: string): void {
+    if (this.#clientReply !== null) this.#observer?.failed(line);
   }
 
   /**

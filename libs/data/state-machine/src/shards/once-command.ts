@@ -1,6 +1,7 @@
 import { CommandError } from '@kiwi/commands';
 import type { CommandContext, DataCommand } from '@kiwi/commands';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
+import type { Executor } from '../executor.ts';
 import type { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { readOnce } from './once-frame.ts';
 import type { OnceRequest } from './once-frame.ts';
@@ -8,6 +9,21 @@ import type { OnceRequest } from './once-frame.ts';
 const replyLost = new CommandError(
   'INDETERMINATE The command may have taken effect on a machine that was lost, and its reply is gone',
 );
+
+/** The client's reply gets these errors within a bulk string, so it cannot count them. */
+class InnerReply extends ReplyEncoder {
+  readonly #executor: Executor;
+
+  constructor(executor: Executor) {
+    super();
+    this.#executor = executor;
+  }
+
+  override error(line: string): void {
+    this.#executor.failedWithin(line);
+    super.error(line);
+  }
+}
 
 /**
  * The logged command `ONCE`. Every node keeps the reply of the calls in it, so that any of them can
@@ -39,7 +55,7 @@ export function onceCommand(machine: KiwiStateMachine): DataCommand {
         if (known === undefined) throw replyLost;
         return reply.bulk(known);
       }
-      const inner = new ReplyEncoder();
+      const inner = new InnerReply(machine.executor);
       inner.protocol = request.protocol;
       if (isUnchanged) run(machine, request, context, inner);
       else inner.nullArray();

@@ -72,6 +72,10 @@ export class CommandObserver implements ExecutionObserver {
     caller.suspendedCall = { command, args, ms };
   }
 
+  failed(line: string): void {
+    this.#options.statistics.countError(line);
+  }
+
   /** A command that could wait has its reply, whatever ended the wait. */
   unblocked(command: RegisteredCommand, caller: Caller): void {
     command.calls++;

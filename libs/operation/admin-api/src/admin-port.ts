@@ -18,9 +18,10 @@ export interface AdminPort {
   health(): Condition;
   /**
    * Ok when there is a leader and this node has applied up to a read point, so that a read sent now
-   * would be answered.
+   * would be answered. With shards, the first process of a machine also answers for the others,
+   * unless the scope is `process`.
    */
-  ready(): Condition | Promise<Condition>;
+  ready(scope?: 'machine' | 'process'): Condition | Promise<Condition>;
   /** The metrics in a Prometheus exposition format. */
   metrics(): Promise<{ readonly contentType: string; readonly text: string }>;
 }

@@ -101,8 +101,12 @@ const ownRoutes: readonly Route[] = [
     path: '/readyz',
     purpose: 'health',
     summary:
-      '200 when the node answers reads and writes, perhaps with warnings; 503 with the reason while it does not. With shards, the first port answers for the whole machine.',
-    handle: async (port, reply) => answer(reply, await port.ready(), 'ready', 'not_ready'),
+      '200 when the node answers reads and writes, perhaps with warnings; 503 with the reason while it does not. With shards, the first port answers for the whole machine, and with ?scope=process only for itself.',
+    handle: async (port, reply) => {
+      const { scope } = reply.request.query as { scope?: unknown };
+      const condition = await port.ready(scope === 'process' ? scope : 'machine');
+      return answer(reply, condition, 'ready', 'not_ready');
+    },
   },
 ];
 

@@ -24,6 +24,8 @@ export interface ClusterView {
 
 /** Time for one member, so that a dead one does not delay the answer for long. */
 const memberTimeoutMs = 600;
+/** With shards, a machine gets the questions for many processes at once. */
+export const shardTimeoutMs = 2_000;
 /** Time for a member from which the others hear nothing. */
 const failedMemberTimeoutMs = 300;
 
@@ -33,9 +35,9 @@ export async function viewCluster(target: Target): Promise<ClusterView> {
   const members = await Promise.all(
     asked.members.map(async (member) => {
       // The target's own address may differ from the one that the members use.
-      if (member.node_id === asked.node_id) return viewMember(member, target);
+      if (member.node_id === asked.node_id) return viewMember(member, target, asked);
       const targets = memberTargets(target, asked, member.address);
-      const views = await Promise.all(targets.map((one) => viewMember(member, one)));
+      const views = await Promise.all(targets.map((one) => viewMember(member, one, asked)));
       return views.find(({ status }) => status !== null) ?? (views[0] as MemberView);
     }),
   );
@@ -52,10 +54,12 @@ export async function viewCluster(target: Target): Promise<ClusterView> {
   };
 }
 
-async function viewMember(member: Member, target: Target): Promise<MemberView> {
+async function viewMember(member: Member, target: Target, asked: NodeStatus): Promise<MemberView> {
+  const hasShards = asked.shard !== undefined;
+  const timeoutMs = hasShards ? shardTimeoutMs : memberTimeoutMs;
   const client = new AdminClient(
     target,
-    member.health === 'failed' ? failedMemberTimeoutMs : memberTimeoutMs,
+    member.health === 'failed' ? failedMemberTimeoutMs : timeoutMs,
   );
   const refusals: string[] = [];
   const unlessFailed = <T>(answer: Promise<T>): Promise<T | null> =>
@@ -66,7 +70,7 @@ async function viewMember(member: Member, target: Target): Promise<MemberView> {
     });
   const [status, readiness, metrics] = await Promise.all([
     unlessFailed(client.status()),
-    unlessFailed(client.readiness()),
+    unlessFailed(client.readiness(hasShards)),
     unlessFailed(client.metrics()),
   ]);
   // Another node may use the address by now.

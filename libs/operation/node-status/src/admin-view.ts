@@ -152,7 +152,8 @@ export class AdminView implements AdminPort {
   }
 
   /** With shards, the first port of a machine also answers for its other processes. */
-  async ready(): Promise<Condition> {
+  async ready(scope: 'machine' | 'process' = 'machine'): Promise<Condition> {
+    if (scope === 'process') return this.#ownReadiness();
     const [own, obstacle] = await Promise.all([
       this.#ownReadiness(),
       this.#shard?.machineReadiness?.obstacle(),

@@ -124,7 +124,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   }
 
   clients(): ClientSample {
-    const { statistics, sessions, pendingConnections } = this.#attached().server.context;
+    const { statistics, sessions, pendingConnections, rates } = this.#attached().server.context;
     return {
       connected: sessions.size + pendingConnections.size,
       connectionsAccepted: statistics.connectionsReceived,
@@ -132,6 +132,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
       loginsFailed: statistics.authenticationFailures,
       bytesIn: statistics.bytesIn,
       bytesOut: statistics.bytesOut,
+      commandsPerSecond: rates.commands,
     };
   }
 

@@ -15,6 +15,7 @@ import type { Output } from '../output.ts';
 import { machineTable } from '../shards/machine-table.ts';
 import { findShards } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
+import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
 
 const mebibyte = 1024 * 1024;
@@ -33,15 +34,21 @@ export async function showStatus(target: Target, isJson: boolean, output: Output
 async function showShards(cluster: ShardedCluster, isJson: boolean, output: Output): Promise<void> {
   const { layout } = cluster;
   const views = await viewShards(cluster);
-  const shards = views.map((view) => view && statusJson(view, backupStateOf(view)));
+  const summary = summarize(layout, views);
+  const shards = views.map(({ group }) => group && statusJson(group, backupStateOf(group)));
   const sections = layout.shards.map(({ shard, slots }) => {
     const title = `Shard ${shard}, slots ${slots.first}-${slots.last}`;
-    const view = views[shard];
+    const view = views[shard]?.group;
     if (!view) return `${title}: no voter answers`;
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${table(rowsOf(view))}`;
   });
-  print(output, isJson, { machines: layout.machines, shards }, () =>
-    [machineTable(layout), ...sections].join('\n\n'),
+  print(output, isJson, { machines: layout.machines, ...summaryJson(summary), shards }, () =>
+    [
+      summaryLines(summary).join('\n'),
+      summaryTable(summary),
+      machineTable(layout),
+      ...sections,
+    ].join('\n\n'),
   );
 }
 
@@ -65,7 +72,7 @@ function rowOf(view: ClusterView, one: MemberView): string[] {
     String(member.node_id),
     member.address,
     isLeader(view, one) ? 'leader' : member.role,
-    stateOf(view, one).replace('_', ' '),
+    stateOf(view, one).replaceAll('_', ' '),
     String(lagOf(view, one) ?? '-'),
     memory === undefined ? '-' : `${Math.round(memory / mebibyte)} MiB`,
     disk === null ? '-' : `${Math.round(disk * 100)} %`,

@@ -1,5 +1,8 @@
-import type { ClusterView } from '../cluster-view.ts';
+import { isAlive } from '../cluster-view.ts';
 import type { ShardLayout } from '../shards/shard-layout.ts';
+import { summarize } from '../shards/shard-summary.ts';
+import type { ClusterSummary } from '../shards/shard-summary.ts';
+import type { ShardView } from '../shards/shard-views.ts';
 import { examine } from './examine.ts';
 import type { Finding } from './finding.ts';
 
@@ -11,34 +14,104 @@ const silent: Finding = {
   advice: 'Start the machines that "kiwi members" lists for it.',
 };
 
-const unbalanced: Finding = {
-  code: 'unbalanced',
-  severity: 'warning',
-  what: 'Some shards are not on the machines where they belong.',
-  why: 'They have too few copies, share a zone, or load the machines unevenly.',
-  advice: 'Run "kiwi rebalance". With --dry-run, it shows what would move.',
+/** The advice for a cluster without shards names commands that do not apply here. */
+const adviceByCode: Readonly<Record<string, string>> = {
+  single_voter: 'Use three machines, and cluster.replicas = 3.',
+  no_spare_member: 'Start the missing processes, or replace their machines.',
 };
 
-/** Checks each shard. What several of them have in common is one finding. */
+/** Checks each shard, and the cluster as a whole. */
 export function examineShards(
   layout: ShardLayout,
-  views: readonly (ClusterView | null)[],
+  views: readonly ShardView[],
   nowMs: number,
 ): readonly Finding[] {
+  const summary = summarize(layout, views);
+  const findings = [
+    ...layout.machines.flatMap((machine) => silenceFindings(machine, views)),
+    ...groupFindings(views, nowMs),
+    ...balanceFindings(summary),
+    ...loadFindings(summary),
+  ];
+  return findings.sort((a, b) => a.severity.localeCompare(b.severity));
+}
+
+/** What several shards have in common is one finding. */
+function groupFindings(views: readonly ShardView[], nowMs: number): Finding[] {
   const found = new Map<string, { finding: Finding; shards: number[] }>();
-  for (const [shard, view] of views.entries()) {
-    for (const finding of view === null ? [silent] : examine(view, nowMs)) {
+  for (const [shard, { group }] of views.entries()) {
+    for (const finding of group === null ? [silent] : examine(group, nowMs)) {
+      // `silenceFindings` reports these once for each machine.
+      if (finding.code === 'member_silent') continue;
       const shards = found.get(finding.what)?.shards ?? [];
       found.set(finding.what, { finding, shards: [...shards, shard] });
     }
   }
-  const findings = [...found.values()].map(({ finding, shards }) => {
+  return [...found.values()].map(({ finding, shards }) => {
     const where = shards.length === views.length ? 'All shards' : `Shard ${shards.join(', ')}`;
-    return { ...finding, what: `${where}: ${finding.what}` };
+    const advice = adviceByCode[finding.code] ?? finding.advice;
+    return { ...finding, what: `${where}: ${finding.what}`, advice };
   });
-  const isMoving = layout.shards.some(({ members }) =>
-    members.some(({ role }) => role !== 'voter'),
-  );
-  if (isMoving || layout.moves.length > 0) findings.push(unbalanced);
-  return findings.sort((a, b) => a.severity.localeCompare(b.severity));
+}
+
+/** A process that only forwards counts too, because it has clients. */
+function silenceFindings(
+  { id, address }: ShardLayout['machines'][number],
+  views: readonly ShardView[],
+): Finding[] {
+  const processes = views.map((view) => view.processes.find(({ machine }) => machine === id));
+  const shards = [...processes.keys()].filter((shard) => {
+    const { member = null, hasAnswered = true } = processes[shard] ?? {};
+    return member === null ? !hasAnswered : !isAlive(member);
+  });
+  if (shards.length === 0) return [];
+  const hasMember = shards.some((shard) => processes[shard]?.member !== null);
+  const isWhole = shards.length === views.length;
+  const machine = `Machine ${id} (${address})`;
+  return [
+    {
+      code: hasMember ? 'member_silent' : 'process_silent',
+      severity: 'warning',
+      what: isWhole
+        ? `${machine} does not answer.`
+        : `${machine} does not answer for shard ${shards.join(', ')}.`,
+      why: hasMember ? 'The cluster tolerates fewer failures.' : 'Clients may not reach it either.',
+      advice: isWhole
+        ? `Start it. If it is lost, run "kiwi remove ${id}" and "kiwi rebalance".`
+        : '"kiwi serve" restarts a process that ends, and its log says why. Check the ports too.',
+    },
+  ];
+}
+
+function balanceFindings({ copies, moves }: ClusterSummary): Finding[] {
+  const unbalanced = { code: 'unbalanced', severity: 'warning' } as const;
+  if (copies.length > 0) {
+    return copies.map(({ shard, machine }) => ({
+      ...unbalanced,
+      what: `Shard ${shard} is getting a copy on machine ${machine}.`,
+      why: 'That copy does not vote yet.',
+      advice: 'Run "kiwi rebalance", unless it is running.',
+    }));
+  }
+  if (moves.length === 0) return [];
+  return [
+    {
+      ...unbalanced,
+      what: 'Some shards are not on the machines where they belong.',
+      why: 'They have too few copies, share a zone, or load the machines unevenly.',
+      advice: 'Run "kiwi rebalance". With --dry-run, it shows what would move.',
+    },
+  ];
+}
+
+function loadFindings({ shards }: ClusterSummary): Finding[] {
+  return shards
+    .filter(({ is_hot }) => is_hot)
+    .map(({ shard, commands_per_second }) => ({
+      code: 'hot_shard',
+      severity: 'warning',
+      what: `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.`,
+      why: 'It reaches its limit first, and rebalancing does not move keys.',
+      advice: 'Look for a busy key or a widely used hash tag, with MONITOR, and split it.',
+    }));
 }

@@ -63,9 +63,12 @@ export class AdminClient {
     return acceptedJson<T>(await this.#send(path));
   }
 
-  /** Also resolves when the node is not ready. */
-  async readiness(): Promise<Readiness> {
-    const { text } = await this.#send('/readyz');
+  /**
+   * Also resolves when the node is not ready.
+   * @param hasShards whether the node could answer for other processes too, which it must not
+   */
+  async readiness(hasShards = false): Promise<Readiness> {
+    const { text } = await this.#send(hasShards ? '/readyz?scope=process' : '/readyz');
     return JSON.parse(text) as Readiness;
   }
 

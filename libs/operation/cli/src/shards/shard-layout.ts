@@ -43,23 +43,28 @@ export async function findShards(target: Target): Promise<ShardedCluster | null>
   return { target, asked, layout: await client.get<ShardLayout>('/cluster/shards') };
 }
 
-/** A voter of a shard that answers. @throws UnreachableError when none does */
-export function findVoter(
-  { target, asked, layout }: ShardedCluster,
+/** Where the process of a shard on a machine may answer. */
+export function targetsOf(
+  { target, asked }: ShardedCluster,
+  { id, address }: ShardLayout['machines'][number],
   shard: number,
-): Promise<Target> {
-  const voters = layout.shards[shard]?.members.filter(({ role }) => role === 'voter') ?? [];
+): readonly Target[] {
   const distance = shard - (asked.shard?.index ?? 0);
   // The process of this shard on the machine that was asked.
   const sibling = { ...target, origin: shifted(target.origin, distance) };
+  if (id === asked.shard?.machine) return [sibling];
   const ofSibling = { ...asked, address: shifted(asked.address, distance) };
+  return memberTargets(sibling, ofSibling, shifted(address, shard));
+}
+
+/** A voter of a shard that answers. @throws UnreachableError when none does */
+export function findVoter(cluster: ShardedCluster, shard: number): Promise<Target> {
+  const { target, asked, layout } = cluster;
+  const voters = layout.shards[shard]?.members.filter(({ role }) => role === 'voter') ?? [];
+  const sibling = { ...target, origin: shifted(target.origin, shard - (asked.shard?.index ?? 0)) };
   const [first = sibling, ...others] = layout.machines
     .filter(({ id }) => voters.some(({ machine }) => machine === id))
-    .flatMap(({ id, address }) =>
-      id === asked.shard?.machine
-        ? [sibling]
-        : memberTargets(sibling, ofSibling, shifted(address, shard)),
-    );
+    .flatMap((machine) => targetsOf(cluster, machine, shard));
   return firstToAnswer(
     [first, ...others],
     (status) => status.shard?.index === shard && status.members.length > 0,

@@ -1,15 +1,33 @@
+import { machineOf } from '@kiwi/sharding';
 import { UnreachableError } from '../cli-error.ts';
-import { viewCluster } from '../cluster-view.ts';
-import type { ClusterView } from '../cluster-view.ts';
-import { findVoter } from './shard-layout.ts';
+import { hasAnswered, shardTimeoutMs, viewCluster } from '../cluster-view.ts';
+import type { ClusterView, MemberView, Metrics } from '../cluster-view.ts';
+import { AdminClient } from '../node/admin-client.ts';
+import type { Target } from '../node/target.ts';
+import { findVoter, targetsOf } from './shard-layout.ts';
 import type { ShardedCluster } from './shard-layout.ts';
 
 /** With more at a time, a busy machine would not answer all of them in time. */
 const shardsAtOnce = 8;
 
-/** Each shard as a cluster of its own. Null for a shard of which no voter answers. */
-export async function viewShards(cluster: ShardedCluster): Promise<(ClusterView | null)[]> {
-  const views: (ClusterView | null)[] = [];
+/** The process of a shard on a machine. */
+export interface ProcessView {
+  readonly machine: number;
+  /** Null if it only forwards, or if no voter tells who the members are. */
+  readonly member: MemberView | null;
+  readonly hasAnswered: boolean;
+  readonly metrics: Metrics | null;
+}
+
+export interface ShardView {
+  /** The shard as a cluster of its own. Null if no voter answers. */
+  readonly group: ClusterView | null;
+  /** One for each machine. */
+  readonly processes: readonly ProcessView[];
+}
+
+export async function viewShards(cluster: ShardedCluster): Promise<ShardView[]> {
+  const views: ShardView[] = [];
   const { shards } = cluster.layout;
   while (views.length < shards.length) {
     const next = shards.slice(views.length, views.length + shardsAtOnce);
@@ -18,11 +36,30 @@ export async function viewShards(cluster: ShardedCluster): Promise<(ClusterView 
   return views;
 }
 
-async function viewShard(cluster: ShardedCluster, shard: number): Promise<ClusterView | null> {
-  try {
-    return await viewCluster(await findVoter(cluster, shard));
-  } catch (error) {
-    if (error instanceof UnreachableError) return null;
-    throw error;
-  }
+async function viewShard(cluster: ShardedCluster, shard: number): Promise<ShardView> {
+  const group = await findVoter(cluster, shard)
+    .then(viewCluster)
+    .catch((error: unknown) => {
+      if (error instanceof UnreachableError) return null;
+      throw error;
+    });
+  const processes = cluster.layout.machines.map(async (machine): Promise<ProcessView> => {
+    const member = group?.members.findLast((one) => machineOf(one.member.node_id) === machine.id);
+    if (member !== undefined) {
+      const { metrics } = member;
+      return { machine: machine.id, member, hasAnswered: hasAnswered(member), metrics };
+    }
+    const views = await Promise.all(targetsOf(cluster, machine, shard).map(viewForwarder));
+    const view = views.find((one) => one.hasAnswered) ?? { hasAnswered: false, metrics: null };
+    return { machine: machine.id, member: null, ...view };
+  });
+  return { group, processes: await Promise.all(processes) };
+}
+
+/** A process that refuses to show its metrics has answered too. */
+function viewForwarder(target: Target): Promise<Pick<ProcessView, 'hasAnswered' | 'metrics'>> {
+  return new AdminClient(target, shardTimeoutMs).metrics().then(
+    (metrics) => ({ hasAnswered: true, metrics }),
+    (error: unknown) => ({ hasAnswered: !(error instanceof UnreachableError), metrics: null }),
+  );
 }

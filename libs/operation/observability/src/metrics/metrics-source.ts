@@ -45,6 +45,8 @@ export interface ClientSample {
   readonly loginsFailed: number;
   readonly bytesIn: number;
   readonly bytesOut: number;
+  /** The recent mean. */
+  readonly commandsPerSecond?: number;
 }
 
 /** Commands of clients. */

@@ -171,6 +171,12 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     labels: ['command'],
     read: ({ commands }) => commands.totals.map(({ name, calls }) => [[name], calls]),
   },
+  single(
+    'kiwi_recent_commands_per_second',
+    'gauge',
+    'The mean of the last two seconds, for tools that keep no history.',
+    ({ clients }) => clients.commandsPerSecond ?? null,
+  ),
   {
     name: 'kiwi_command_failures_total',
     type: 'counter',

@@ -1,0 +1,111 @@
+import { describe, expect, it } from '@jest/globals';
+import type { MemberView } from '../cluster-view.ts';
+import type { NodeStatus } from '../node/admin-client.ts';
+import type { ShardLayout } from '../shards/shard-layout.ts';
+import { summarize, summaryLines, summaryTable } from '../shards/shard-summary.ts';
+import type { ShardView } from '../shards/shard-views.ts';
+import { examineShards } from './shard-rules.ts';
+
+interface State {
+  /** Processes as `machine/shard`. */
+  readonly silent?: RegExp;
+  /** Of each member of each shard. */
+  readonly loads?: readonly number[];
+  /** Whether machine 4, which only forwards otherwise, is a learner of shard 2. */
+  readonly isMoving?: boolean;
+}
+
+const machines = [1, 2, 3, 4];
+const shards = [0, 1, 2];
+
+function membersOf(shard: number, { isMoving }: State) {
+  return machines
+    .filter((machine) => machine < 4 || (isMoving === true && shard === 2))
+    .map((machine) => ({ machine, role: machine < 4 ? 'voter' : 'learner' }));
+}
+
+/** Machine 1 leads. Each member has 10 keys and one client. */
+function viewOf(shard: number, state: State): ShardView {
+  const status = { mode: 'cluster', version: '1', leader_id: 1, last_index: 500 } as NodeStatus;
+  const processes = machines.map((machine) => {
+    const role = membersOf(shard, state)[machine - 1]?.role;
+    const hasAnswered = state.silent?.test(`${machine}/${shard}`) !== true;
+    const figures = {
+      ...{ kiwi_keys: role ? 10 : 0, kiwi_keyspace_bytes: 2 ** 20, kiwi_connected_clients: 1 },
+      kiwi_recent_commands_per_second: (role && state.loads?.[shard]) || 0,
+      kiwi_backup_copying: Number(machine === 1),
+    };
+    const metrics = hasAnswered ? new Map(Object.entries(figures)) : null;
+    const member: MemberView = {
+      member: {
+        ...{ node_id: machine, address: `m${machine}:${7379 + shard}`, role: role ?? '' },
+        ...{ health: hasAnswered ? 'healthy' : 'failed', last_contact_ms: 0 },
+        ...{ match_index: role === 'voter' ? 500 : 100, is_leader: machine === 1 },
+      },
+      status: hasAnswered ? status : null,
+      readiness: hasAnswered ? { status: 'ready' } : null,
+      ...{ metrics, refusal: null },
+    };
+    return { machine, hasAnswered, metrics, member: role ? member : null };
+  });
+  return { group: { status, members: processes.flatMap(({ member }) => member ?? []) }, processes };
+}
+
+function look(state: State) {
+  const layout: ShardLayout = {
+    replicas: 3,
+    machines: machines.map((id) => ({ id, address: `m${id}:7379`, zone: '', is_leaving: false })),
+    shards: shards.map((shard) => {
+      return { shard, slots: { first: 0, last: 0 }, leader: 1, members: membersOf(shard, state) };
+    }),
+    moves: [],
+  };
+  const views = shards.map((shard) => viewOf(shard, state));
+  const summary = summarize(layout, views);
+  return {
+    status: [...summaryLines(summary), summaryTable(summary)].join('\n'),
+    findings: examineShards(layout, views, 0).map(({ what }) => what),
+  };
+}
+
+describe('kiwi status and kiwi doctor with shards', () => {
+  it('count the keys of one copy, and the clients and load of all processes', () => {
+    const { status, findings } = look({ loads: [1_000, 1_000, 2_000] });
+    expect(status).toContain('3 shards on 4 machines; 12 of 12 processes answer\n');
+    expect(status).toContain('30 keys in 3.0 MiB, 12 clients, 12000 commands per second\n');
+    expect(findings).toEqual([]);
+  });
+
+  it('name a dead machine once, and say that the totals are incomplete', () => {
+    const { status, findings } = look({ silent: /^3/ });
+    expect(status).toMatch(/9 of 12 processes answer\n30 keys .*incomplete/);
+    expect(status).toMatch(/^2 +degraded +machine 1 +2\/3/m);
+    expect(findings).toEqual([
+      'Machine 3 (m3:7379) does not answer.',
+      'All shards: 2 of 3 voters answer.',
+    ]);
+  });
+
+  it('do not show a dead leader as the leader', () => {
+    expect(look({ silent: /^1\/1/ }).status).toMatch(/^1 +no leader +- +2\/3 +0 +10 /m);
+    expect(look({ silent: /^[12]\/1/ }).status).toMatch(/^1 +no majority/m);
+  });
+
+  it('miss a process that only forwards', () => {
+    expect(look({ silent: /^4\/1/ }).findings).toEqual([
+      'Machine 4 (m4:7379) does not answer for shard 1.',
+    ]);
+  });
+
+  it('mark a hot shard', () => {
+    const { status, findings } = look({ loads: [100, 2_000, 100] });
+    expect(status).toMatch(/^1 +ok, hot .* 6000$/m);
+    expect(findings).toEqual([expect.stringContaining('Shard 1 runs 6000 commands per second')]);
+  });
+
+  it('show a move that is under way', () => {
+    const { status, findings } = look({ isMoving: true });
+    expect(status).toContain('Rebalancing: shard 2 gets a copy on machine 4, with a lag of 400');
+    expect(findings).toEqual(['Shard 2 is getting a copy on machine 4.']);
+  });
+});

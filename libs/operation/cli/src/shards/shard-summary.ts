@@ -1,0 +1,151 @@
+import { hotShards } from '@kiwi/sharding';
+import { isAlive, isLeader, lagOf } from '../cluster-view.ts';
+import { table } from '../output.ts';
+import type { ShardLayout, ShardMove } from './shard-layout.ts';
+import type { ProcessView, ShardView } from './shard-views.ts';
+
+const mebibyte = 1024 * 1024;
+
+/** A shard at a glance, as `kiwi status --json` shows it. Null: nobody has told. */
+export interface ShardFigures {
+  readonly shard: number;
+  readonly state: 'ok' | 'degraded' | 'no_leader' | 'no_majority';
+  /** Its machine. */
+  readonly leader: number | null;
+  readonly voters: number;
+  readonly voters_alive: number;
+  /** Of the voter that is furthest behind. */
+  readonly lag_entries: number | null;
+  readonly keys: number | null;
+  readonly data_bytes: number | null;
+  readonly commands_per_second: number | null;
+  readonly is_hot: boolean;
+}
+
+export interface ClusterSummary {
+  readonly shards: readonly ShardFigures[];
+  readonly machines: number;
+  readonly processes: readonly ProcessView[];
+  /** The members that are no voters yet. */
+  readonly copies: readonly { shard: number; machine: number; lag_entries: number | null }[];
+  readonly moves: readonly ShardMove[];
+}
+
+export function summarize(layout: ShardLayout, views: readonly ShardView[]): ClusterSummary {
+  const loads = views.map(({ processes }) =>
+    sumOf(processes.map(({ member }) => member?.metrics?.get('kiwi_recent_commands_per_second'))),
+  );
+  const hot = hotShards(loads);
+  const shards = layout.shards.map(({ shard, members }): ShardFigures => {
+    const { group, processes } = views[shard] as ShardView;
+    const voters = group?.members.filter(({ member }) => member.role === 'voter') ?? [];
+    const alive = voters.filter(isAlive);
+    const leader = processes.find(
+      ({ member }) => group && member && isLeader(group, member) && isAlive(member),
+    );
+    const lags = voters.flatMap((one) => (group && lagOf(group, one)) ?? []);
+    // Every member has a copy of the data, so only one counts.
+    const copy = leader?.metrics ?? voters.find(({ metrics }) => metrics !== null)?.metrics;
+    return {
+      shard,
+      state: stateOf(voters.length, alive.length, leader !== undefined),
+      leader: leader?.machine ?? null,
+      voters: voters.length || members.filter(({ role }) => role === 'voter').length,
+      voters_alive: alive.length,
+      lag_entries: lags.length === 0 ? null : Math.max(...lags),
+      keys: copy?.get('kiwi_keys') ?? null,
+      data_bytes: copy?.get('kiwi_keyspace_bytes') ?? null,
+      commands_per_second: loads[shard] ?? null,
+      is_hot: hot.includes(shard),
+    };
+  });
+  const copies = layout.shards.flatMap(({ shard, members }) => {
+    const { group, processes } = views[shard] as ShardView;
+    return members
+      .filter(({ role }) => role !== 'voter')
+      .map(({ machine }) => {
+        const member = processes.find((one) => one.machine === machine)?.member;
+        return { shard, machine, lag_entries: group && member ? lagOf(group, member) : null };
+      });
+  });
+  const processes = views.flatMap((view) => view.processes);
+  return { shards, machines: layout.machines.length, processes, copies, moves: layout.moves };
+}
+
+function stateOf(voters: number, alive: number, hasLeader: boolean): ShardFigures['state'] {
+  if (2 * alive <= voters) return 'no_majority';
+  if (!hasLeader) return 'no_leader';
+  return alive < voters ? 'degraded' : 'ok';
+}
+
+function totalsOf({ shards, processes }: ClusterSummary) {
+  const figures = [
+    shards.map(({ keys }) => keys),
+    shards.map(({ data_bytes }) => data_bytes),
+    processes.map(({ metrics }) => metrics?.get('kiwi_connected_clients')),
+    processes.map(({ metrics }) => metrics?.get('kiwi_recent_commands_per_second')),
+  ];
+  const [keys = null, data_bytes = null, clients = null, load = null] = figures.map(sumOf);
+  return {
+    processes: processes.length,
+    processes_answering: processes.filter(({ hasAnswered }) => hasAnswered).length,
+    ...{ keys, data_bytes, clients, commands_per_second: load },
+    is_complete: figures.flat().every((one) => typeof one === 'number'),
+  };
+}
+
+export function summaryJson(summary: ClusterSummary): Readonly<Record<string, unknown>> {
+  const { shards, copies, moves } = summary;
+  return { totals: totalsOf(summary), overview: shards, rebalancing: { copies, moves } };
+}
+
+export function summaryLines(summary: ClusterSummary): string[] {
+  const { shards, machines, copies, moves } = summary;
+  const totals = totalsOf(summary);
+  const answering = `${totals.processes_answering} of ${totals.processes} processes answer`;
+  const amounts = [
+    `${counted(totals.keys, 'key')} in ${sizeOf(totals.data_bytes)}`,
+    counted(totals.clients, 'client'),
+    `${counted(totals.commands_per_second, 'command')} per second`,
+  ];
+  return [
+    `${shards.length} shards on ${counted(machines, 'machine')}; ${answering}`,
+    `${amounts.join(', ')}${totals.is_complete ? '' : ' (incomplete: some processes gave no figures)'}`,
+    ...copies.map(({ shard, machine, lag_entries }) => {
+      const lag = lag_entries === null ? '' : `, with a lag of ${lag_entries}`;
+      return `Rebalancing: shard ${shard} gets a copy on machine ${machine}${lag}`;
+    }),
+    ...(moves.length > 0 ? [`Not balanced: ${counted(moves.length, 'move')} to go`] : []),
+  ];
+}
+
+export function summaryTable({ shards }: ClusterSummary): string {
+  const rows = shards.map((one) => [
+    String(one.shard),
+    `${one.state.replace('_', ' ')}${one.is_hot ? ', hot' : ''}`,
+    one.leader === null ? '-' : `machine ${one.leader}`,
+    `${one.voters_alive}/${one.voters}`,
+    String(one.lag_entries ?? '-'),
+    String(one.keys ?? '-'),
+    sizeOf(one.data_bytes),
+    String(one.commands_per_second ?? '-'),
+  ]);
+  return table([
+    ['SHARD', 'STATE', 'LEADER', 'VOTERS', 'LAG', 'KEYS', 'DATA', 'COMMANDS/S'],
+    ...rows,
+  ]);
+}
+
+/** The sum of what is known, or null if nothing is. */
+function sumOf(values: readonly (number | null | undefined)[]): number | null {
+  const known = values.filter((value) => typeof value === 'number');
+  return known.length === 0 ? null : known.reduce((sum, value) => sum + value);
+}
+
+function sizeOf(bytes: number | null): string {
+  return bytes === null ? '-' : `${(bytes / mebibyte).toFixed(1)} MiB`;
+}
+
+function counted(count: number | null, noun: string): string {
+  return `${count ?? '-'} ${noun}${count === 1 ? '' : 's'}`;
+}

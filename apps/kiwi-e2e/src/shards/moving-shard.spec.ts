@@ -48,16 +48,13 @@ it('connections keep their state while their shard leaves and returns', async ()
   const [client, watcher, subscriber] = [await open(), await open(), await open()];
   const waiters = [await open(0), await open(1)];
   const readers = [await open(0), await open(1)];
-  const askers = [client, await open(1)];
   await subscriber('SUBSCRIBE', 'news');
   const across = async (move: () => Promise<unknown>, count: number) => {
     await watcher('WATCH', counter);
     const popped = waiters.map((waiter) => waiter('BLPOP', queue, '0'));
     const read = readers.map((reader) => reader('XREAD', 'BLOCK', '0', 'STREAMS', stream, '$'));
-    for (const asker of askers) {
-      const bothWait = async () => /blocked_clients:2/.test(String(await asker('INFO', 'clients')));
-      await waitUntil('both clients of a process wait', bothWait);
-    }
+    const allWait = async () => /blocked_clients:4/.test(String(await client('INFO', 'clients')));
+    await waitUntil('the clients of both processes wait', allWait);
     await move();
     await client('XADD', stream, `${count}-0`, 'f', 'v');
     const entries = [[stream, [[`${count}-0`, ['f', 'v']]]]];

@@ -2,10 +2,10 @@ import type { Condition } from '@kiwi/admin-api';
 import { memberOn } from '@kiwi/cluster-config';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
-import { adoptUsers, setParameters } from '@kiwi/redis-server';
-import type { ShardNetwork } from '@kiwi/redis-server';
+import { adoptUsers, answerQuestion, setParameters } from '@kiwi/redis-server';
+import type { Answer, ProcessName, Question, ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
-import { isGone, machineOf, memberIdOn, votersOf } from '@kiwi/sharding';
+import { allShards, isGone, machineOf, machinesOf, memberIdOn, votersOf } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
 import { logFeatures } from '@kiwi/state-machine';
 import { handleCall } from './control/shard-calls.ts';
@@ -163,6 +163,17 @@ export class ShardNode implements ShardNetwork {
     return this.peers.isNear(shard);
   }
 
+  get otherProcesses(): ProcessName[] {
+    const machines = new Set([this.machine, ...machinesOf(this.map).map(({ id }) => id)]);
+    return [...machines]
+      .flatMap((machine) => allShards(this.count).map((shard) => ({ machine, shard })))
+      .filter(({ machine, shard }) => machine !== this.machine || shard !== this.index);
+  }
+
+  async ask({ machine, shard }: ProcessName, question: Question): Promise<Answer> {
+    return this.peers.call(this.peers.addressOf(machine, shard), 'ask', question);
+  }
+
   async spreadParameters(args: readonly string[]): Promise<string | null> {
     const { peers } = this;
     const { processes } = peers;
@@ -217,6 +228,7 @@ export class ShardNode implements ShardNetwork {
       return ok ? null : (reason ?? '');
     },
     observe: (question) => this.#parts.console.answer(question),
+    ask: (question) => answerQuestion(this.#parts.redis.context, question),
     setParameters: (args) => {
       const refusal = setParameters(this.#parts.redis.context, args);
       if (refusal !== null) throw new Error(refusal);

@@ -52,6 +52,8 @@ import { Session } from './session/session.ts';
 import type { ServerSettings } from './settings.ts';
 import type { ShardNetwork } from './shards/shard-network.ts';
 import { ShardSessions } from './shards/shard-sessions.ts';
+import { ClusterFigures } from './shards/totals/cluster-figures.ts';
+import { nameOf } from './shards/totals/process-name.ts';
 
 /** Each part of the environment is the real one by default. */
 export interface RedisServerOptions extends Partial<ServerEnvironment> {
@@ -123,7 +125,8 @@ export class RedisServer {
     const { now, wallClock, atEndOfTurn } = clock;
     const startedMs = predecessor?.startedMs ?? wallClock();
     options.replica.stateMachine.executor.useEncodingLimits(options.settings);
-    const sessions = predecessor?.sessions ?? new SessionRegistry();
+    const sessions =
+      predecessor?.sessions ?? new SessionRegistry(shards && nameOf(shards), startedMs);
     const backlog = new Backlog();
     const persistence = options.persistence ?? withoutCheckpoints(startedMs);
     const { settings } = options;
@@ -133,7 +136,7 @@ export class RedisServer {
       sessionCommands,
     );
     const statistics = predecessor?.statistics ?? new ServerStatistics(process);
-    const slowLog = new SlowLog(wallClock, () => settings.slowLogLengthMax);
+    const slowLog = predecessor?.slowLog ?? new SlowLog(wallClock, () => settings.slowLogLengthMax);
     const latency = new LatencyMonitor(wallClock);
     const { lookups } = options.keyspace;
     const counted = { commands, settings, statistics, slowLog, latency, lookups, now };
@@ -183,6 +186,7 @@ export class RedisServer {
       keyspace: options.keyspace,
       node: options.node,
       shards,
+      clusterFigures: shards && new ClusterFigures(shards, clock),
       persistence,
       shutdown: new ServerShutdown({
         persistence,

@@ -11,6 +11,7 @@ import {
 } from './control-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
+import { answer, question } from './question-messages.ts';
 
 /** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
 export const controlService = {
@@ -22,6 +23,7 @@ export const controlService = {
   adoptUsers: { request: usersOffer, response: errorLine },
   refreshUsers: { request: empty, response: errorLine },
   observe: { request: anyValue, response: anyValue },
+  ask: { request: question, response: answer },
   setParameters: { request: stringList, response: empty },
   checkReadiness: { request: empty, response: errorLine },
 };

@@ -27,6 +27,7 @@ import type { SlowLog } from '../statistics/slow-log.ts';
 import type { TrackingTable } from '../tracking/tracking-table.ts';
 import type { SessionRegistry } from './session-registry.ts';
 import type { ShardNetwork } from '../shards/shard-network.ts';
+import type { ClusterFigures } from '../shards/totals/cluster-figures.ts';
 
 /** What all sessions of a server share. */
 export interface ServerContext extends ServerEnvironment {
@@ -62,6 +63,8 @@ export interface ServerContext extends ServerEnvironment {
   readonly memory: ServerMemory;
   /** It is null in a cluster with one shard. */
   readonly shards: ShardNetwork | null;
+  /** What the other processes add to INFO. It is null in a cluster with one shard. */
+  readonly clusterFigures: ClusterFigures | null;
   readonly node: NodeView;
   readonly persistence: PersistenceView;
   readonly shutdown: ServerShutdown;

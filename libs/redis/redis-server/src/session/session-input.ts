@@ -62,7 +62,8 @@ export class SessionInput {
     const session = this.#session;
     if (session.isEnding) return;
     const { statistics, settings, wallClock, logger } = session.context;
-    statistics.bytesIn += bytes.length;
+    // The bytes of a guest have been counted at its client's connection.
+    if (session.guest === null) statistics.bytesIn += bytes.length;
     session.lastInteractionMs = wallClock();
     this.#output.flushMessages();
     if (!isLent) this.#parser.feed(bytes);

@@ -71,7 +71,7 @@ export class SessionOutput {
     if (replyMode === 'off' || replyMode === 'skipping') reply.discard();
     if (this.#pushes.length > 0) for (const push of this.#pushes.splice(0)) reply.raw(push);
     if (reply.length === 0) return;
-    session.context.statistics.bytesOut += reply.length;
+    if (session.guest === null) session.context.statistics.bytesOut += reply.length;
     this.#pendingLimit.learn(reply.length, session.pending);
     this.#queue.write(reply.take());
     const unsent = this.#queue.bytes;
@@ -83,7 +83,7 @@ export class SessionOutput {
   /** Sends bytes after everything that is complete. They must not change afterwards. */
   sendBytes(bytes: Buffer): void {
     this.flush();
-    this.#session.context.statistics.bytesOut += bytes.length;
+    if (this.#session.guest === null) this.#session.context.statistics.bytesOut += bytes.length;
     this.#queue.writeBytes(bytes);
     if (this.#queue.bytes > 0) this.checkLimit();
   }

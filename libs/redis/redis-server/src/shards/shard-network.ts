@@ -1,5 +1,7 @@
 import type { ClusterMap, Shard, ShardStream } from '@kiwi/sharding';
 import type { ClusterUsers } from '../access/configured-users.ts';
+import type { ProcessName } from './totals/process-name.ts';
+import type { Answer, Question } from './totals/question.ts';
 
 /** The shard of this process, and its way to the others. The application implements it. */
 export interface ShardNetwork extends Shard {
@@ -17,6 +19,10 @@ export interface ShardNetwork extends Shard {
   /** Whether a healthy voter of a shard runs on this machine. */
   isNear(shard: number): boolean;
   readonly users: SharedUsers;
+  /** All processes of all machines, with or without data, except this one. */
+  readonly otherProcesses: readonly ProcessName[];
+  /** Resolves with what `answerQuestion` gives there. Rejects with the reason, in a few seconds. */
+  ask(process: ProcessName, question: Question): Promise<Answer>;
   /** Repeats a successful CONFIG SET in all processes. Resolves with an error line or null. */
   spreadParameters(args: readonly string[]): Promise<string | null>;
 }

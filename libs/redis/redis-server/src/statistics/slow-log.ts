@@ -14,8 +14,8 @@ export interface SlowLogClient {
 /** A slow call. */
 export interface SlowCall {
   readonly id: number;
-  /** Time of its end in Unix seconds. */
-  readonly atS: number;
+  /** Time of its end in Unix ms. */
+  readonly atMs: number;
   readonly microseconds: number;
   /** Long arguments are truncated. */
   readonly args: readonly string[];
@@ -52,7 +52,7 @@ export class SlowLog {
   add(args: readonly string[], microseconds: number, { address, name }: SlowLogClient): void {
     this.#calls.unshift({
       id: ++this.#lastId,
-      atS: Math.floor(this.#wallClock() / 1000),
+      atMs: this.#wallClock(),
       microseconds,
       args: shortened(withoutSecrets(args)),
       address,

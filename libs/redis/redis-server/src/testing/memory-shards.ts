@@ -2,6 +2,9 @@ import { Users } from '@kiwi/access-control';
 import { keySlot } from '@kiwi/keyspace';
 import { allShards, shardOfSlot } from '@kiwi/sharding';
 import type { ShardNetwork, SharedUsers } from '../shards/shard-network.ts';
+import { answerQuestion } from '../shards/totals/answer-question.ts';
+import { isSame } from '../shards/totals/process-name.ts';
+import type { ProcessName } from '../shards/totals/process-name.ts';
 import { MemoryServer } from './memory-server.ts';
 import type { MemoryServerOptions } from './memory-server.ts';
 import { StreamEnd } from './stream-pair.ts';
@@ -15,6 +18,8 @@ export class MemoryShards {
   readonly streams: StreamEnd[] = [];
   /** Whether streams count as leading to another machine, so that writes carry tickets. */
   areRemote = false;
+  /** The processes of the cluster, in the order of `#servers`. */
+  readonly #names: ProcessName[] = [];
   readonly count: number;
 
   private constructor(count: number) {
@@ -24,7 +29,7 @@ export class MemoryShards {
   static async start(count: number, options: MemoryServerOptions = {}): Promise<MemoryShards> {
     const machine = new MemoryShards(count);
     for (const index of allShards(count)) {
-      const shards = machine.#networkOf(index);
+      const shards = machine.#networkOf({ machine: 1, shard: index });
       machine.#servers.push(await MemoryServer.start({ ...options, shards }));
     }
     return machine;
@@ -34,9 +39,9 @@ export class MemoryShards {
     return this.#servers[shard] as MemoryServer;
   }
 
-  /** Adds a process that has no data and only forwards. */
+  /** Adds a process on a machine of its own that has no data and only forwards. */
   async addForwarder(options: MemoryServerOptions = {}): Promise<MemoryServer> {
-    const shards = { ...this.#networkOf(0), isServing: false };
+    const shards = this.#networkOf({ machine: this.#servers.length, shard: 0 });
     const server = await MemoryServer.start({ ...options, shards });
     this.#servers.push(server);
     return server;
@@ -53,14 +58,25 @@ export class MemoryShards {
     await Promise.all(this.#servers.map((server) => server.stop()));
   }
 
-  #networkOf(index: number): ShardNetwork {
+  #networkOf(name: ProcessName): ShardNetwork {
+    const { machine, shard: index } = name;
+    const names = this.#names;
+    names.push(name);
     const done = () => Promise.resolve(null);
     const users: SharedUsers = {
       ...{ copy: new Users(), areKnown: true, adopt: done, refresh: done },
       refreshEverywhere: () => Promise.resolve(),
     };
     return {
-      ...{ index, count: this.count, machine: 1, isServing: true, users },
+      ...{ index, count: this.count, machine, isServing: machine === 1, users },
+      get otherProcesses() {
+        return names.filter((one) => one !== name);
+      },
+      ask: async (process, question) => {
+        if (this.unreachable.has(process.shard)) throw new Error('it is unreachable');
+        const { redis } = this.server(names.findIndex((one) => isSame(one, process)));
+        return answerQuestion(redis.context, question);
+      },
       map: { clusterId: '', replicas: 1, machines: [], shards: [] },
       // Only a shard that is unreachable makes a command wait that long.
       requestTimeoutMs: 30,

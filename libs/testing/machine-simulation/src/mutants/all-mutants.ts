@@ -6,6 +6,7 @@ import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
 import { expiryMutants } from './catalog/expiry-mutants.ts';
+import { totalsMutants } from './catalog/totals-mutants.ts';
 import { userMutants } from './catalog/user-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -22,4 +23,5 @@ export const allMutants: readonly Mutant[] = [
   userMutants,
   clockMutants,
   dataMutants,
+  totalsMutants,
 ].flat();

@@ -4,12 +4,15 @@ import { clientFlags } from './client-line.ts';
 
 type Filter = (candidate: Session) => boolean;
 
+/** The client that sent the command. With shards, it may be connected to another process. */
+export type Asker = Pick<Session, 'id' | 'address' | 'context'>;
+
 /**
  * Makes a filter from the values of an option.
  * @param option its name in upper case, with `NOT-` if the client wrote that
  * @throws CommandError
  */
-type FilterParser = (values: readonly [string, ...string[]], option: string, by: Session) => Filter;
+type FilterParser = (values: readonly [string, ...string[]], option: string, by: Asker) => Filter;
 
 const syntaxError = new CommandError('ERR syntax error');
 const idPattern = /^\d{1,15}$/;
@@ -88,7 +91,7 @@ const parsers = new Map<string, FilterParser>([
     ([value], _, by) => {
       if (!/^(?:yes|no)$/i.test(value)) throw syntaxError;
       const skips = value.toLowerCase() === 'yes';
-      return (candidate) => !skips || candidate !== by;
+      return (candidate) => !skips || candidate.id !== by.id;
     },
   ],
 ]);
@@ -107,12 +110,27 @@ export function isFilterName(word: string): boolean {
 }
 
 /**
- * The clients of this node that match all filters of CLIENT LIST or CLIENT KILL. The last of
- * repeated filters counts.
+ * The clients of this node that match all filters of CLIENT LIST or CLIENT KILL.
  * @throws CommandError
  */
-export function matchingClients(by: Session, words: readonly string[]): Session[] {
+export function matchingClients(by: Asker, words: readonly string[]): Session[] {
   const filters = new Map<string, Filter>();
+  for (const [option, values, parse] of optionsIn(words)) {
+    filters.set(option, parse(values, option, by));
+  }
+  const all = [...filters.values()];
+  return [...by.context.sessions].filter((one) => all.every((matches) => matches(one)));
+}
+
+/** The only ids that these valid filters can match, or undefined if they can match any. */
+export function idsIn(words: readonly string[]): number[] | undefined {
+  return [...optionsIn(words)].findLast(([option]) => option === 'ID')?.[1].map(Number);
+}
+
+/** The last of repeated filters counts. */
+function* optionsIn(
+  words: readonly string[],
+): Generator<[option: string, values: [string, ...string[]], parse: FilterParser]> {
   for (let i = 0; i < words.length;) {
     const option = (words[i++] as string).toUpperCase();
     const parse = parsers.get(option);
@@ -121,10 +139,8 @@ export function matchingClients(by: Session, words: readonly string[]): Session[
     const values: [string, ...string[]] = [first];
     const takesSeveral = option === 'ID' || option === 'NOT-ID';
     while (takesSeveral && idPattern.test(words[i] ?? '')) values.push(words[i++] as string);
-    filters.set(option, parse(values, option, by));
+    yield [option, values, parse];
   }
-  const all = [...filters.values()];
-  return [...by.context.sessions].filter((one) => all.every((matches) => matches(one)));
 }
 
 function negated(parse: FilterParser): FilterParser {

@@ -2,6 +2,7 @@ import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { forAdmins, perConnection } from './client-command.ts';
 import { matchingClients, newerFilters } from './client-filters.ts';
+import type { Asker } from './client-filters.ts';
 
 /**
  * Supports the old form (an address, reply `+OK`) and the new one (filters, reply: number of killed
@@ -29,7 +30,7 @@ export const clientKill: SessionCommand = {
   complexity: perConnection,
   run(session, args) {
     if (args.length === 3) killByAddress(session, args[2] as string);
-    else killByFilters(session, args);
+    else killByFilters(session, args.slice(2), (count) => session.reply.integer(count));
   },
 };
 
@@ -45,15 +46,19 @@ function killByAddress(session: Session, address: string): void {
 }
 
 /** A client does not kill itself unless SKIPME is `no`. */
-function killByFilters(session: Session, args: readonly string[]): void {
-  const victims = matchingClients(session, ['SKIPME', 'yes', ...args.slice(2)]);
-  session.reply.integer(victims.length);
-  for (const victim of victims) kill(victim, session);
+export function killByFilters(
+  by: Asker,
+  words: readonly string[],
+  onCounted: (count: number) => void,
+): void {
+  const victims = matchingClients(by, ['SKIPME', 'yes', ...words]);
+  onCounted(victims.length);
+  for (const victim of victims) kill(victim, by);
 }
 
 /** A client that kills itself still gets its reply. */
-function kill(victim: Session, by: Session): void {
+function kill(victim: Session, by: Asker): void {
   by.context.onClientKilled(victim.address, by.address);
-  if (victim === by) victim.end();
+  if (victim.id === by.id) victim.end();
   else victim.destroy();
 }

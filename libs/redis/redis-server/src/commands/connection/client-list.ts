@@ -3,6 +3,7 @@ import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { forAdmins, perConnection } from './client-command.ts';
 import { isFilterName, matchingClients, newerFilters } from './client-filters.ts';
+import type { Asker } from './client-filters.ts';
 import { clientLine } from './client-line.ts';
 
 export const clientList: SessionCommand = {
@@ -25,17 +26,24 @@ export const clientList: SessionCommand = {
   summary: 'Describes the open connections of this node.',
   complexity: perConnection,
   tips: ['nondeterministic_output'],
-  run(session, args) {
-    const lines = chooseClients(session, args.slice(2)).map((one) => `${clientLine(one)}\n`);
-    session.reply.verbatim('txt', lines.join(''));
-  },
+  run: (session, args) =>
+    session.reply.verbatim('txt', clientLines(session, args.slice(2)).join('')),
 };
 
+/** One line for each client of this node that matches the filters. @throws CommandError */
+export function clientLines(by: Asker, words: readonly string[]): string[] {
+  const clients = hasOnlyIds(words)
+    ? clientsWithIds(by, words.slice(1))
+    : matchingClients(by, words);
+  return clients.map((one) => `${clientLine(one)}\n`);
+}
+
 /** With nothing but ids, Redis keeps their order and has an error of its own. */
-function chooseClients(session: Session, words: readonly string[]): Session[] {
-  const [option = '', ...ids] = words;
-  const isOnlyIds = option.toUpperCase() === 'ID' && ids.length > 0 && !ids.some(isFilterName);
-  if (!isOnlyIds) return matchingClients(session, words);
+export function hasOnlyIds([option = '', ...ids]: readonly string[]): boolean {
+  return option.toUpperCase() === 'ID' && ids.length > 0 && !ids.some(isFilterName);
+}
+
+function clientsWithIds({ context }: Asker, ids: readonly string[]): Session[] {
   if (!ids.every((id) => /^\d{1,15}$/.test(id))) throw new CommandError('ERR Invalid client ID');
-  return ids.flatMap((id) => session.context.sessions.get(Number(id)) ?? []);
+  return ids.flatMap((id) => context.sessions.get(Number(id)) ?? []);
 }

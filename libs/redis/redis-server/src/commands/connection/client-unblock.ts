@@ -1,5 +1,7 @@
 import type { RewindableReply } from '@kiwi/state-machine';
+import { OwnRequest } from '../../access/own-request.ts';
 import type { Session, UnblockReason } from '../../session/session.ts';
+import { distantOwnerOf, unblockIn } from '../../shards/totals/distant-unblock.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { forAdmins } from './client-command.ts';
 
@@ -30,9 +32,28 @@ function targetOf(
 }
 
 /**
+ * Ends a wait for a client of another process. Resolves with whether that came before any other
+ * end, and rejects if the log does not tell.
+ */
+export async function unblockForDistant(blocked: Session, reason: UnblockReason): Promise<boolean> {
+  const elsewhere = blocked.router?.unblock(endings[reason]) ?? null;
+  if (elsewhere !== null) return elsewhere;
+  if (!blocked.isBlocked) return blocked.unblock(reason);
+  let isEnded = false;
+  const failure = await new Promise<string | null>((resolve) => {
+    blocked.context.replica.unblockFor(new OwnRequest(resolve), blocked, (reply) => {
+      isEnded = true;
+      endings[reason](reply);
+    });
+  });
+  if (failure !== null) throw new Error(failure);
+  return isEnded;
+}
+
+/**
  * The start of a wait is in the log, so its end goes through the log too. The reply says whether it
  * came before any other end of the wait. WAIT and WAITAOF are not in the log, so their waits end
- * locally. Ids refer to this node's connections.
+ * locally. Ids refer to this node's connections, or with shards to those of all processes.
  */
 export const clientUnblock: SessionCommand = {
   ...forAdmins,
@@ -52,6 +73,8 @@ export const clientUnblock: SessionCommand = {
     }
     const [blocked, reason] = target;
     const { replica } = session.context;
+    const owner = distantOwnerOf(session, Number(args[2]));
+    if (owner !== null) return unblockIn(owner, session, [args[2] as string, reason]);
     if (session.transactions.isRunning) {
       const isEnding =
         blocked?.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;

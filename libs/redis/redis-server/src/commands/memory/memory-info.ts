@@ -93,10 +93,10 @@ export function humanBytes(bytes: number): string {
   return `${unit === 0 ? value : value.toFixed(2)}${units[unit]}`;
 }
 
-function percent(value: number): string {
+export function percent(value: number): string {
   return `${value.toFixed(2)}%`;
 }
 
-function ratio(a: number, b: number): string {
+export function ratio(a: number, b: number): string {
   return (a / Math.max(1, b)).toFixed(2);
 }

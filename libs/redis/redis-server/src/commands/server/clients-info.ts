@@ -4,15 +4,20 @@ import type { InfoFields } from './info-sections.ts';
 
 /** Returns the fields of INFO clients. */
 export function clientFields(context: ServerContext): InfoFields {
-  const { sessions, pendingConnections, settings, replica, monitors } = context;
+  const { sessions, pendingConnections, settings, replica } = context;
   let longestInput = 0;
   let longestOutput = 0;
   let subscribers = 0;
   let blocked = 0;
+  // The tables of tracking and of monitors also have the guests of other processes' clients.
+  let trackers = 0;
+  let monitors = 0;
   for (const session of sessions) {
     longestInput = Math.max(longestInput, session.queryBufferBytes);
     longestOutput = Math.max(longestOutput, session.outputBufferBytes);
     if (session.subscriptions.isActive) subscribers++;
+    if (session.tracking !== null) trackers++;
+    if (session.isMonitor) monitors++;
     // A client counts together with its keys.
     const isOnItsWay = session.isBlocked && !session.hasWaitBegun;
     if (session.waitsForClient && !isOnItsWay) blocked++;
@@ -25,9 +30,9 @@ export function clientFields(context: ServerContext): InfoFields {
     ['client_recent_max_input_buffer', longestInput],
     ['client_recent_max_output_buffer', longestOutput],
     ['blocked_clients', blocked],
-    ['tracking_clients', context.tracking.clientCount],
+    ['tracking_clients', trackers],
     ['pubsub_clients', subscribers],
-    ['monitor_clients', monitors.size],
+    ['monitor_clients', monitors],
     ['clients_in_timeout_table', replica.waiting.size],
     ['total_blocking_keys', blockingKeys.all],
     ['total_blocking_keys_on_nokey', blockingKeys.onNoKey],

@@ -118,6 +118,13 @@ function logChange({ context, address }: Session, args: readonly string[]): void
   }
 }
 
+export function resetStatistics({ statistics, commands, keyspace }: ServerContext): void {
+  statistics.reset();
+  commands.resetStatistics();
+  keyspace.lookups.reset();
+  keyspace.lazyFreedObjects = 0;
+}
+
 const resetStat: SessionCommand = {
   ...configAdmin,
   name: 'config|resetstat',
@@ -127,10 +134,7 @@ const resetStat: SessionCommand = {
   complexity: 'O(1)',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(session) {
-    session.context.statistics.reset();
-    session.context.commands.resetStatistics();
-    session.context.keyspace.lookups.reset();
-    session.context.keyspace.lazyFreedObjects = 0;
+    resetStatistics(session.context);
     session.reply.ok();
   },
 };

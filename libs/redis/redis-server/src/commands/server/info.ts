@@ -1,7 +1,8 @@
 import { NameSet } from '@kiwi/datatypes';
+import type { Session } from '../../session/session.ts';
 import type { SessionCommand } from '../session-command.ts';
 import { infoSections } from './info-sections.ts';
-import type { InfoFields } from './info-sections.ts';
+import type { InfoFields, InfoSection } from './info-sections.ts';
 
 export const info: SessionCommand = {
   name: 'info',
@@ -17,19 +18,28 @@ export const info: SessionCommand = {
   complexity: 'O(1)',
   tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run(session, args) {
-    const asked = new NameSet(args.slice(1).map((name) => name.toLowerCase()));
-    const everything = asked.has('all') || asked.has('everything');
-    const defaults = asked.size === 0 || asked.has('default');
-    const text = infoSections
-      .filter((section) => everything || asked.has(section.name) || (defaults && section.byDefault))
-      .map(
-        ({ title, fields }) =>
-          `# ${title}\r\n${fields(session.context, session).map(lineOf).join('')}`,
-      )
-      .join('\r\n');
-    session.reply.verbatim('txt', text);
+    session.reply.verbatim('txt', infoText(session, sectionsNamed(args.slice(1))));
   },
 };
+
+export function sectionsNamed(names: readonly string[]): InfoSection[] {
+  const asked = new NameSet(names.map((name) => name.toLowerCase()));
+  const everything = asked.has('all') || asked.has('everything');
+  const defaults = asked.size === 0 || asked.has('default');
+  return infoSections.filter(
+    (section) => everything || asked.has(section.name) || (defaults && section.byDefault),
+  );
+}
+
+export function infoText(session: Session, sections: readonly InfoSection[]): string {
+  return sections
+    .map(({ title, fields }) => sectionText(title, fields(session.context, session)))
+    .join('\r\n');
+}
+
+export function sectionText(title: string, fields: InfoFields): string {
+  return `# ${title}\r\n${fields.map(lineOf).join('')}`;
+}
 
 /** The text of an error may contain line breaks, which would begin another field. */
 function lineOf([name, value]: InfoFields[number]): string {

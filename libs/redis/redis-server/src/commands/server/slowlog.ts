@@ -1,3 +1,5 @@
+import type { ReplySink } from '@kiwi/resp-protocol';
+import type { SlowCall } from '../../statistics/slow-log.ts';
 import { helpCommand } from '../help-command.ts';
 import type { SessionCommand } from '../session-command.ts';
 
@@ -11,6 +13,26 @@ const common = {
 
 const shownDefault = 10;
 
+/** How many calls SLOWLOG GET returns at most. NaN if its argument is wrong. */
+export function slowCallsWanted(text = String(shownDefault)): number {
+  const count = /^-?\d{1,15}$/.test(text) ? Number(text) : NaN;
+  return count === -1 ? Infinity : count >= 0 ? count : NaN;
+}
+
+export function writeSlowCalls(reply: ReplySink, calls: readonly SlowCall[]): void {
+  reply.array(calls.length);
+  for (const call of calls) {
+    reply.array(6);
+    reply.integer(call.id);
+    reply.integer(Math.floor(call.atMs / 1000));
+    reply.integer(call.microseconds);
+    reply.array(call.args.length);
+    for (const arg of call.args) reply.bulk(arg);
+    reply.bulk(call.address);
+    reply.bulk(call.clientName);
+  }
+}
+
 export const slowlogGet: SessionCommand = {
   ...common,
   name: 'slowlog|get',
@@ -21,30 +43,15 @@ export const slowlogGet: SessionCommand = {
   complexity: 'O(N) where N is the number of entries returned',
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   run({ reply, context }, args) {
-    const text = args[2] ?? String(shownDefault);
     if (args.length > 3) {
       reply.error(
         `ERR unknown subcommand or wrong number of arguments for '${args[1]}'. Try SLOWLOG HELP.`,
       );
       return;
     }
-    const count = /^-?\d{1,15}$/.test(text) ? Number(text) : NaN;
-    if (!(count >= -1)) {
-      reply.error('ERR count should be greater than or equal to -1');
-      return;
-    }
-    const calls = context.slowLog.newest(count === -1 ? Infinity : count);
-    reply.array(calls.length);
-    for (const call of calls) {
-      reply.array(6);
-      reply.integer(call.id);
-      reply.integer(call.atS);
-      reply.integer(call.microseconds);
-      reply.array(call.args.length);
-      for (const arg of call.args) reply.bulk(arg);
-      reply.bulk(call.address);
-      reply.bulk(call.clientName);
-    }
+    const count = slowCallsWanted(args[2]);
+    if (Number.isNaN(count)) reply.error('ERR count should be greater than or equal to -1');
+    else writeSlowCalls(reply, context.slowLog.newest(count));
   },
 };
 

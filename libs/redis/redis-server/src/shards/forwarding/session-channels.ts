@@ -175,6 +175,12 @@ export class SessionChannels implements ChannelOwner {
     if (hasPipelineEnded || session.reply.length > gatheredBytesMax) session.settled();
   }
 
+  /** Other errors are counted by the guest that writes them. */
+  gaveUp({ reply, place }: ForwardedCall): void {
+    if (typeof reply !== 'string' || !reply.startsWith('-') || place === null) return;
+    this.#session.context.statistics.countError(reply.slice(1));
+  }
+
   guestLost(): void {
     if (this.#session.tracking !== null) this.#invalidate(null);
   }

@@ -45,7 +45,7 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
         subscriptionsFor: () => [],
         needsGuest: () => false,
       },
-      ...{ notice: ignore, progressed: ignore, guestLost: ignore },
+      ...{ notice: ignore, progressed: ignore, guestLost: ignore, gaveUp: ignore },
     },
     environmentOf(),
   );

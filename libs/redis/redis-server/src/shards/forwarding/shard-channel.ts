@@ -64,6 +64,8 @@ export interface ChannelOwner {
   progressed(channel: ShardChannel): void;
   /** A guest is gone, with everything that it watched and tracked. */
   guestLost(): void;
+  /** The channel has answered a call itself, because no guest has. */
+  gaveUp(call: ForwardedCall): void;
 }
 
 export class ShardChannel {
@@ -249,6 +251,7 @@ export class ShardChannel {
     if (line[0] === '+' || line.startsWith('-ERR')) return this.lostWrites.fenced();
     for (const call of this.#calls.takeAll()) {
       answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : notExecuted(this.#shard));
+      this.#owner.gaveUp(call);
     }
   }
 
@@ -316,7 +319,10 @@ export class ShardChannel {
       if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.#shard);
       const reply = isOvertaken ? notExecuted(this.#shard) : this.#finalReplyTo(call, nowMs);
       if (reply === null) this.#calls.push(call);
-      else answer(call, reply);
+      else {
+        answer(call, reply);
+        this.#owner.gaveUp(call);
+      }
     }
     this.#dropGuest();
     this.#later(() => {

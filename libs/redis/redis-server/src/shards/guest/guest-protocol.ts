@@ -4,7 +4,7 @@ import type { TrackingOptions } from '../../tracking/tracking-options.ts';
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `introduce` and `fence` have a reply.
+ * them. Only `begin`, `confirm`, `info`, `introduce` and `fence` have a reply.
  */
 export const guestRequest = {
   /** `GuestState` as JSON. */
@@ -21,6 +21,8 @@ export const guestRequest = {
   /** An earlier guest watched keys, so the next transaction must fail. */
   watchLost: '@watchLost',
   confirm: '@confirm',
+  /** As INFO with these sections. It is a part of the client's INFO, so it counts as no command. */
+  info: '@info',
   /** Answers with the fields of the guest's `Fence` and with `Receipts.serial`, in one line. */
   introduce: '@introduce',
   /** The fields of a `Fence`. Answers when it is in the log. */

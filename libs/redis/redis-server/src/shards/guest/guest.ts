@@ -3,6 +3,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { fenceArguments, onceArguments, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence, Ticket } from '@kiwi/state-machine';
+import { infoText, sectionsNamed } from '../../commands/server/info.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
 import { Session } from '../../session/session.ts';
@@ -78,6 +79,11 @@ export class Guest {
       case guestRequest.confirm:
         session.answer(() => session.reply.ok());
         return true;
+      case guestRequest.info: {
+        const sections = sectionsNamed([first, ...rest]);
+        session.answer(() => session.reply.bulk(infoText(session, sections)));
+        return true;
+      }
       case guestRequest.introduce:
         this.#introduce();
         return true;

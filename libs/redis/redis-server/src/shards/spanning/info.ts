@@ -1,39 +1,57 @@
-import { contentOf, ReplyEncoder, textOf } from '@kiwi/resp-protocol';
+import { contentOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
+import { sectionsNamed } from '../../commands/server/info.ts';
+import { guestRequest } from '../guest/guest-protocol.ts';
+import { figuresOf, hasTotals, withTotals } from '../totals/info-totals.ts';
+import { encoded } from '../totals/question.ts';
 import { isError, runHere, unlessLate } from './spanning-call.ts';
-import type { SpanningCommand } from './spanning-call.ts';
+import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
 
 const keyspaceSection = /# Keyspace\r\n(?:.+\r\n)*/;
 const replicationSection = /# Replication\r\n(?:.+\r\n)*/;
 const leftOutLines = /^kiwi_left_out_keys:(\d+)\r\nkiwi_left_out:(.*)\r\n/m;
 
 /**
- * INFO describes this process, but the keys of all shards. While the cluster follows a Redis, the
- * replication section is that of the shard that is furthest behind. Clients send INFO to see
- * whether a server is ready, so a missing shard is no error.
+ * INFO describes this process, but has the totals of all processes and the keys of all shards.
+ * While the cluster follows a Redis, the replication section is that of the shard that is furthest
+ * behind. Clients send INFO to see whether a server is ready, so a missing part is no error.
  */
 export const info: SpanningCommand = async (call) => {
-  const { session, router } = call;
-  const own = runHere(call);
-  if (!keyspaceSection.test(own) && !replicationSection.test(own)) return own;
-  const replies = await Promise.all(
-    allShards(router.network.count).map((shard) =>
-      unlessLate(session, router.channels.ask(shard, 'read', ['INFO', 'keyspace', 'replication'])),
-    ),
-  );
-  const texts = replies.filter((reply): reply is string => reply !== null && !isError(reply));
-  const missing = replies.length - texts.length;
-  const text = contentOf(own)
-    .replace(/^txt:/, '')
+  const { session, args } = call;
+  const { context } = session;
+  const sections = sectionsNamed(args.slice(1));
+  const own = sections.some(hasTotals) ? figuresOf(context) : null;
+  let text = contentOf(runHere(call)).replace(/^txt:/, '');
+  const asksShards = keyspaceSection.test(text) || replicationSection.test(text);
+  // Many clients send INFO without a section as soon as they connect.
+  const [others, texts] = await Promise.all([
+    own && (args.length === 1 ? context.clusterFigures?.recent() : context.clusterFigures?.fresh()),
+    asksShards ? sectionsOfShards(call) : [],
+  ]);
+  const missing = call.router.network.count - texts.length;
+  text = text
     .replace(keyspaceSection, () => keyspaceOf(texts, missing))
     .replace(replicationSection, (section) =>
       withAllLeftOut(furthestBehind(texts, missing) ?? section, texts),
     );
-  const reply = new ReplyEncoder();
-  reply.protocol = session.reply.protocol;
-  reply.verbatim('txt', text);
-  return textOf(reply.take());
+  if (own && others) text = withTotals(text, call.router.network.index, own, others);
+  return encoded(session, (reply) => reply.verbatim('txt', text));
 };
+
+/** The client's own guests answer, because they have seen its writes. */
+async function sectionsOfShards({ session, router }: SpanningCall): Promise<string[]> {
+  const askFor = async (shard: number): Promise<string> => {
+    const ask = (name: string) =>
+      router.channels.ask(shard, 'read', [name, 'keyspace', 'replication']);
+    const reply = await ask(guestRequest.info);
+    // An earlier release does not know the request.
+    return reply.startsWith('-ERR unknown command') ? ask('INFO') : reply;
+  };
+  const replies = await Promise.all(
+    allShards(router.network.count).map((shard) => unlessLate(session, askFor(shard))),
+  );
+  return replies.filter((reply): reply is string => reply !== null && !isError(reply));
+}
 
 function keyspaceOf(texts: readonly string[], missing: number): string {
   const databases: { keys: number; expires: number; ttlSum: number }[] = [];

@@ -2,6 +2,13 @@ import type { RegisteredCommand } from '../../commands/command-registry.ts';
 import type { Session } from '../../session/session.ts';
 import { sendMergedStream } from '../replication/merged-stream.ts';
 import type { SessionRouter } from '../routing/session-router.ts';
+import {
+  clientKill,
+  clientList,
+  resetAll,
+  slowCalls,
+  slowCount,
+} from '../totals/process-commands.ts';
 import { changeAll, changeUsers, configSet, kill } from './changes.ts';
 import { info } from './info.ts';
 import { listen, subscribe, unsubscribe } from './listening.ts';
@@ -33,6 +40,12 @@ const always = table({
 const unlessRedirecting = table({
   bgrewriteaof: changeAll,
   bgsave: changeAll,
+  'client|kill': clientKill,
+  'client|list': clientList,
+  'commandlog|get': slowCalls,
+  'commandlog|len': slowCount,
+  'commandlog|reset': resetAll('resetSlowCalls'),
+  'config|resetstat': resetAll('resetStatistics'),
   dbsize: dbSize,
   flushall: changeAll,
   flushdb: changeAll,
@@ -51,6 +64,9 @@ const unlessRedirecting = table({
   'script|flush': changeAll,
   'script|kill': kill,
   'script|load': changeAll,
+  'slowlog|get': slowCalls,
+  'slowlog|len': slowCount,
+  'slowlog|reset': resetAll('resetSlowCalls'),
   sync: sendMergedStream,
   wait: smallest,
   waitaof: smallest,

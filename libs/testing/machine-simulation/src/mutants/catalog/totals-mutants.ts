@@ -1,0 +1,16 @@
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes of the commands that cover all processes. */
+export const totalsMutants: readonly Mutant[] = [
+  {
+    name: 'silent-process-ignored',
+    mistake: 'CLIENT LIST and CLIENT KILL succeed although a process has not answered.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/shards/totals/question.ts',
+        find: 'if (failure === undefined) return { rows, gap: null };',
+        replace: 'if (failure === undefined || rows.length >= 0) return { rows, gap: null };',
+      },
+    ],
+  },
+];

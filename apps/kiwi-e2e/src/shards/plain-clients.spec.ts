@@ -290,8 +290,28 @@ describe('the supervisor', () => {
     const { port, output } = cluster.node(0);
     expect(output).toMatch(/node_started.* shard=2/);
     expect(await (await fetch(`http://127.0.0.1:${port + 1}/metrics`)).text()).toMatch(
-      /^kiwi_connected_clients\{shard="1"\}/m,
+      /^kiwi_connected_clients\{shard="1",machine="1"\}/m,
     );
+  });
+
+  it('tells Prometheus where all processes are', async () => {
+    const { port } = cluster.node(0);
+    const targets = [0, 1, 2].map((shard) => `127.0.0.1:${port + shard}`);
+    const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`);
+    expect(await (await get('/metrics/targets')).json()).toEqual([{ targets }]);
+    expect(await (await get('/metrics')).text()).toMatch(/^kiwi_shards\{.*\} 3$/m);
+  });
+
+  it('is not ready on its first port while the process of another shard hangs', async () => {
+    const { port } = cluster.node(0);
+    const info = String(await ask({ port: port + 2 }, 'INFO', 'server'));
+    const pid = Number(/process_id:(\d+)/.exec(info)?.[1]);
+    const readiness = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
+    process.kill(pid, 'SIGSTOP');
+    await waitUntil('the port names the process', async () =>
+      (await readiness()).includes('the process of shard 2 on this machine does not answer'),
+    ).finally(() => process.kill(pid, 'SIGCONT'));
+    await cluster.node(0).ready();
   });
 
   it('restarts a shard with its data and parameters, and clients of other ports go on', async () => {

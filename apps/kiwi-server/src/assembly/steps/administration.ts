@@ -114,7 +114,7 @@ function createAdminView(
       source: metrics,
       version: release,
       processMetrics: world.process.isOwn,
-      labels: shard === null ? {} : { shard: shard.index },
+      labels: shard === null ? {} : { shard: shard.index, machine: shard.machine },
     }),
     clock: world.clock,
     clocks: replica.clocks,

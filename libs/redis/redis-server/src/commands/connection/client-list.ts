@@ -23,7 +23,7 @@ export const clientList: SessionCommand = {
   ],
   arity: -2,
   since: '2.4.0',
-  summary: 'Describes the open connections of this node.',
+  summary: 'Describes the open connections of this node, or with shards of the cluster.',
   complexity: perConnection,
   tips: ['nondeterministic_output'],
   run: (session, args) =>

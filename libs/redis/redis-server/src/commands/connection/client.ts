@@ -170,7 +170,7 @@ const help = helpCommand(
     '    SKIPME (YES|NO), and with or without NOT-: ID, TYPE, USER, ADDR, LADDR, IP, NAME,',
     '    FLAGS, LIB-NAME, LIB-VER, DB, CAPA.',
     'LIST [<filter> <value> ...]',
-    '    Describe connections of this node. The filters are those of KILL.',
+    '    Describe connections. The filters are those of KILL.',
     'NO-EVICT (ON|OFF)',
     '    Protect this connection from being closed to free memory.',
     'NO-TOUCH (ON|OFF)',

@@ -39,7 +39,7 @@ export const slowlogGet: SessionCommand = {
   syntax: '[count:integer]',
   history: [['4.0.0', 'Shows address and name of the client.']],
   arity: -2,
-  summary: 'Returns recent slow commands of this node, newest first. -1 returns all.',
+  summary: 'Returns recent slow commands, newest first. -1 returns all.',
   complexity: 'O(N) where N is the number of entries returned',
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   run({ reply, context }, args) {

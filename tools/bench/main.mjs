@@ -6,6 +6,7 @@ const benchmarks = {
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   'large-values': ['large-values/main.mjs', 'how long large values delay other clients'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
+  idle: ['idle/main.mjs', 'processor time and memory of processes that have nothing to do'],
   json: ['json/main.mjs', 'one field of a JSON document, beside a hash and Kvrocks'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   restart: ['operation/restart.mjs', 'how long a node takes to serve again'],

@@ -323,11 +323,23 @@ export class KiwiServer {
   async #startParts(): Promise<void> {
     const { redis, raft, backup, persistence, returning } = this.#parts;
     redis.start();
-    if (this.#world.startThread !== null) this.#watchdog.start(this.#world.startThread);
+    this.#startWatchdog();
     await raft.start();
     backup?.start();
     this.loaded = persistence.started();
     if (this.#configuration.cluster.enabled) returning.start();
+  }
+
+  /** A process that only forwards applies nothing, so it saves the memory of the thread. */
+  #startWatchdog(): void {
+    const { startThread } = this.#world;
+    const { raft, shard } = this.#parts;
+    if (startThread === null) return;
+    const start = () => this.#watchdog.start(startThread);
+    if (shard === null) return start();
+    // Entries come from a leader, or from the own log, whose members Raft reports at its start.
+    raft.on('membership', () => raft.status.lastIndex > 0 && start());
+    raft.on('leader', start);
   }
 }
 

@@ -16,7 +16,9 @@ export class ApplyWatchdog {
     this.#logger = logger;
   }
 
+  /** Only the first call counts. */
   start(startThread: (file: URL, options: WorkerOptions) => Worker): void {
+    if (this.#thread !== null) return;
     const url = new URL('./watchdog-thread.js', import.meta.url);
     this.#thread = startThread(url, { workerData: this.#position.memory, execArgv: [], env: {} });
     this.#thread.on('error', (error) => this.#logger.error('watchdog_failed', { error }));

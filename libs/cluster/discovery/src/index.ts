@@ -1,6 +1,6 @@
 export { StaticDiscovery } from './static-discovery.ts';
 export type { DiscoveredMember, Discovery } from './static-discovery.ts';
-export { healthThresholds } from './health-thresholds.ts';
+export { healthThresholds, idleIntervalMs } from './health-thresholds.ts';
 export type { HealthThresholds } from './health-thresholds.ts';
 export { PeerHealthMonitor } from './peer-health-monitor.ts';
 export type { PeerHealthEvents, PeerHealthMonitorOptions } from './peer-health-monitor.ts';

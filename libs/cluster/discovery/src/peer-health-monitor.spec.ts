@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { healthThresholds, PeerHealthMonitor } from './index.ts';
+import { healthThresholds, idleIntervalMs, PeerHealthMonitor } from './index.ts';
 import type { PeerTransition } from './index.ts';
 
 describe('The thresholds', () => {
@@ -9,7 +9,17 @@ describe('The thresholds', () => {
       electionTimeoutMinMs: 1000,
       electionTimeoutMaxMs: 2000,
     };
-    expect(healthThresholds(timing)).toEqual({ suspectedAfterMs: 300, failedAfterMs: 2000 });
+    expect(healthThresholds(timing)).toEqual({ suspectedAfterMs: 400, failedAfterMs: 2000 });
+  });
+
+  it.each([
+    [100, 1000, 200, 400],
+    [100, 999, 100, 300],
+    [200, 5000, 200, 600],
+  ])('with heartbeats of %i ms and a time-out of %i ms, allow for idle ones of %i ms', (...row) => {
+    const [heartbeatIntervalMs, electionTimeoutMinMs, ...expected] = row;
+    const timing = { heartbeatIntervalMs, electionTimeoutMinMs, electionTimeoutMaxMs: 5000 };
+    expect([idleIntervalMs(timing), healthThresholds(timing).suspectedAfterMs]).toEqual(expected);
   });
 
   it('suspect before an election begins, but never between two heartbeats', () => {

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { User, Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
-import { pause } from '@kiwi/kernel';
-import type { Timers } from '@kiwi/kernel';
+import { pause, untilBeatMs } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
 import type { SharedUsers } from '@kiwi/redis-server';
 import type { Replica } from '@kiwi/replica';
@@ -18,12 +18,12 @@ const unreachable = 'CLUSTERDOWN Shard 0, which keeps the users, does not answer
 export class UsersCopy implements SharedUsers {
   readonly copy = new Users();
   readonly #peers: ShardPeers;
-  readonly #clock: Timers;
+  readonly #clock: Clock;
   #index = 0;
   #digest = '';
   #adoptions = 0;
 
-  constructor(peers: ShardPeers, clock: Timers) {
+  constructor(peers: ShardPeers, clock: Clock) {
     this.#peers = peers;
     this.#clock = clock;
     // Nobody may do anything until the real users are known.
@@ -37,7 +37,9 @@ export class UsersCopy implements SharedUsers {
   async keepFresh(): Promise<never> {
     for (;;) {
       await this.refresh();
-      await pause(this.#clock, this.areKnown ? refreshMs : firstRefreshMs);
+      // By the wall clock, all processes ask together, so shard 0 wakes up once for all of them.
+      const waitMs = untilBeatMs(this.#clock.wallClock(), refreshMs);
+      await pause(this.#clock, this.areKnown ? waitMs : firstRefreshMs);
     }
   }
 

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { SecureContext } from 'node:tls';
-import { repeat } from '@kiwi/kernel';
+import { onBeat } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import { answerCall, makeCall } from './calls.ts';
@@ -14,6 +14,8 @@ const pingIntervalMs = 500;
 const silentPingsMax = 6;
 /** No cable can break within a machine. A silent process there is most likely busy. */
 const silentLocalPingsMax = 40;
+/** So a link within a machine needs only one in this many pings. */
+const localPingSpacing = 4;
 /** How long a process counts as unreachable after its link has failed. */
 export const failureMs = 5_000;
 /** A link that only carries calls is closed after one to two of these times without one. */
@@ -162,12 +164,17 @@ export class ShardTransport {
     const closed = new Promise((resolve) => socket.once('close', resolve));
     socket.on('error', () => undefined).on('end', () => socket.destroy());
     socket.setNoDelay(true);
-    const isLocal = dialed?.isLocal ?? socket.remoteAddress === socket.localAddress;
+    const hasOneAddress = () => socket.remoteAddress === socket.localAddress;
+    const isLocal = dialed?.isLocal ?? hasOneAddress();
     const pingsMax = isLocal ? silentLocalPingsMax : silentPingsMax;
     let silentPings = 0;
-    const stopPings = repeat(clock, pingIntervalMs, () => {
+    let beats = 0;
+    const stopPings = onBeat(clock, pingIntervalMs, () => {
+      // The two sides may disagree on whether the link is local. The side that has dialed knows
+      // both opinions, and the other one keeps pace with it.
+      const isPatient = isLocal && (dialed === null ? silentPings > 0 : hasOneAddress());
       if (++silentPings > pingsMax) socket.destroy(new Error('it does not answer'));
-      else link.ping();
+      else if (!isPatient || (dialed !== null && ++beats % localPingSpacing === 0)) link.ping();
     });
     try {
       await shakeHands(socket, identity(), dialed?.shard ?? null, random.bytes(nonceBytes));

@@ -59,6 +59,7 @@ export class GrpcTransport implements Transport {
   readonly #peerStateListeners = new Set<PeerStateListener>();
   readonly #peerMessageListeners = new Set<PeerMessageListener>();
   readonly #contactListeners = new Set<ContactListener>();
+  readonly #heardListeners = new Set<(peer: NodeId) => void>();
   /**
    * Peers whose process is known to be alive. Each is reported closed once, although several of its
    * streams end.
@@ -81,6 +82,7 @@ export class GrpcTransport implements Transport {
         this.#links.get(peer)?.dialSoon();
       },
       closedByPeer: (peer) => this.#closedByPeer(peer),
+      heard: (peer, isPing) => this.#heard(peer, isPing),
       raftMessage: (peer, message) => this.#handler?.message(peer, message),
       left: (peer) => {
         this.#busyPeers.forget(peer);
@@ -218,6 +220,15 @@ export class GrpcTransport implements Transport {
   }
 
   /**
+   * Adds a listener for the control messages that take the place of answered pings. Together with
+   * `onContact`, it hears of a healthy peer about once per `contactIntervalMs`, or more often. Returns a
+   * function that removes it.
+   */
+  onHeard(listener: (peer: NodeId) => void): () => void {
+    return subscribe(this.#heardListeners, listener);
+  }
+
+  /**
    * Sends a farewell to all peers and closes every connection. No events are reported afterwards.
    */
   stop(): Promise<void> {
@@ -236,6 +247,7 @@ export class GrpcTransport implements Transport {
       this.#peerStateListeners,
       this.#peerMessageListeners,
       this.#contactListeners,
+      this.#heardListeners,
     ]) {
       listeners.clear();
     }
@@ -290,6 +302,13 @@ export class GrpcTransport implements Transport {
   #peerMessage(from: NodeId, kind: number, payload: Uint8Array): void {
     if (!this.#settings.accepts(from)) return;
     for (const listener of this.#peerMessageListeners) listener(from, kind, payload);
+  }
+
+  #heard(peer: NodeId, isPing: boolean): void {
+    // If both sides relied on the other's pings, they would fall silent together.
+    if (isPing && peer > this.#settings.id) return;
+    if (this.#links.get(peer)?.peerHeard() !== true) return;
+    for (const listener of this.#heardListeners) listener(peer);
   }
 
   #contact(peer: NodeId, roundTripMs: number): void {

@@ -61,6 +61,11 @@ export interface TransportTiming {
   readonly dialTimeoutMs: number;
   /** Interval of pings on a control stream. */
   readonly pingIntervalMs: number;
+  /**
+   * While its pings are answered in time, a peer needs to be heard only this often. Default:
+   * `pingIntervalMs`.
+   */
+  readonly contactIntervalMs?: number;
   /** A connection without answers to its pings for this long is closed and dialed again. */
   readonly silenceMaxMs: number;
   /** Minimum time between two reports that the same peer is unreachable. */

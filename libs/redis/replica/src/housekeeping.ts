@@ -1,3 +1,4 @@
+import { onBeat } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock } from '@kiwi/raft-core';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
@@ -21,7 +22,8 @@ import type { WaitingCommands } from './waiting/waiting-commands.ts';
 const housekeepingMs = 100;
 
 export interface HousekeepingHost {
-  readonly clock: Clock;
+  /** The clock that the replica shares with the rest of the node, so that they wake up together. */
+  readonly outerClock: Clock;
   readonly keyspace: Keyspace;
   readonly limits: Pick<ReplicaLimits, 'lostNodeMs'>;
   readonly consensus: Consensus;
@@ -52,9 +54,9 @@ export class Housekeeping {
   }
 
   start(): void {
-    this.#cancel = this.#host.clock.schedule(housekeepingMs, () => {
+    this.#cancel = onBeat(this.#host.outerClock, housekeepingMs, () => {
       this.#run();
-      if (!this.#host.consensus.isStopped) this.start();
+      if (this.#host.consensus.isStopped) this.stop();
     });
   }
 

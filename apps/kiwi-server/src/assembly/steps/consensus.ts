@@ -4,7 +4,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { keepFirstMembers } from '@kiwi/data-directory';
 import type { Founding } from '@kiwi/data-directory';
-import { StaticDiscovery } from '@kiwi/discovery';
+import { idleIntervalMs, StaticDiscovery } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import { followMembership } from '@kiwi/membership';
@@ -198,6 +198,7 @@ async function createRaft(
     stateMachine: replica.stateMachine,
     snapshots: snapshotOptions(configuration.checkpoint, checkpoints, data.checkpoints),
     heartbeatIntervalMs: cluster.heartbeatIntervalMs,
+    idleHeartbeatIntervalMs: idleIntervalMs(cluster),
     electionTimeoutMinMs: cluster.electionTimeoutMinMs,
     electionTimeoutMaxMs: cluster.electionTimeoutMaxMs,
     busyTimeoutMs: cluster.busyTimeoutMs,

@@ -1,4 +1,5 @@
 import { ClusterIdFile } from '@kiwi/data-directory';
+import { idleIntervalMs } from '@kiwi/discovery';
 import { Certificates, ClusterSecrets } from '@kiwi/listener';
 import { Announcements, watchPeers } from '@kiwi/membership';
 import type { PeerWatch } from '@kiwi/membership';
@@ -53,7 +54,10 @@ export async function assembleTransport(
     logger: transportLog,
     reflection: server.grpcReflection,
     limits: { messageBytesMax: messageBytesCeiling, requestBytesMax: adminRequestBytesMax },
-    timing: { pingIntervalMs: cluster.heartbeatIntervalMs },
+    timing: {
+      pingIntervalMs: cluster.heartbeatIntervalMs,
+      contactIntervalMs: idleIntervalMs(cluster),
+    },
     busySigns: {
       busyTimeoutMs: cluster.busyTimeoutMs,
       ...(ofMembers !== null && { certificate: () => ofMembers.outgoing }),

@@ -1,7 +1,7 @@
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
-import { pause, repeat } from '@kiwi/kernel';
+import { nextBeat, onBeat, pause } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { assertNoDataLost } from '@kiwi/membership';
 import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
@@ -58,7 +58,7 @@ async function serve(
   const first = await Promise.race([signal, loading.exceeded, starting]);
   if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
   void first.loaded.then(() => loading.stop());
-  repeat(world.clock, tickMs, () => node.tick());
+  onBeat(world.clock, tickMs, () => node.tick());
   void node.users.keepFresh();
   if (shard === 0)
     new Gossip(node.peers, otherAddresses(configuration), logger, world.clock).start();
@@ -86,7 +86,7 @@ async function watchForLostData(
   logger: Logger,
   world: World,
 ): Promise<Error> {
-  for (; ; await pause(world.clock, tickMs)) {
+  for (; ; await nextBeat(world.clock, tickMs)) {
     const { machines } = node.map;
     try {
       const isDue = machines.length > node.askedMachines.length && !node.hasData;
@@ -100,7 +100,7 @@ async function watchForLostData(
 
 /** Resolves when the member is removed, and its clients have moved on or had the time for it. */
 async function removal(node: ShardNode, world: World): Promise<null> {
-  while (!node.isRemoved) await pause(world.clock, tickMs);
+  while (!node.isRemoved) await nextBeat(world.clock, tickMs);
   for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
     await pause(world.clock, tickMs);
   return null;

@@ -1,6 +1,6 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import { PeerHealthMonitor, healthThresholds } from '@kiwi/discovery';
-import { repeat } from '@kiwi/kernel';
+import { onBeat } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -27,6 +27,7 @@ export function watchPeers(options: {
     now: () => clock.now(),
   });
   transport.onContact((peer, nowMs, roundTripMs) => monitor.contact(peer, nowMs, roundTripMs));
+  transport.onHeard((peer) => monitor.contact(peer, clock.now()));
   transport.onPeerState((peer, state) => {
     if (state === 'disconnected') monitor.lost(peer, clock.now());
   });
@@ -36,7 +37,7 @@ export function watchPeers(options: {
   // The check runs after pending I/O, because messages of peers may be waiting there if this
   // process was paused.
   const check = () => clock.atEndOfTurn(() => monitor.check());
-  return { monitor, stop: repeat(clock, cluster.heartbeatIntervalMs, check) };
+  return { monitor, stop: onBeat(clock, cluster.heartbeatIntervalMs, check) };
 }
 
 /**

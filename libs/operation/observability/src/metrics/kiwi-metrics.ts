@@ -1,7 +1,8 @@
-import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { Gauge, Registry } from 'prom-client';
 import { metricTable } from './table/metric-table.ts';
 import type { MetricsSample } from './table/metric-definition.ts';
 import type { MetricsSource } from './metrics-source.ts';
+import { registerProcessMetrics } from './process-metrics.ts';
 import { registerCounter, registerGauge, registerHistogram } from './sourced-metric.ts';
 
 export interface KiwiMetricsOptions {
@@ -50,7 +51,7 @@ export class KiwiMetrics {
       labelNames: ['version'],
       registers: [this.#registry],
     }).set({ version: options.version }, 1);
-    if (options.processMetrics ?? true) collectDefaultMetrics({ register: this.#registry });
+    if (options.processMetrics ?? true) registerProcessMetrics(this.#registry);
   }
 
   /** The content type of the result of `scrape`. */

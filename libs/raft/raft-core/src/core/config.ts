@@ -55,6 +55,12 @@ export interface RaftConfig {
   /** Interval of a leader's heartbeats. Default of `RaftNode`: 100. */
   readonly heartbeatIntervalMs: number;
   /**
+   * Their interval while nothing else happens and every peer answers. It should be a multiple of
+   * `heartbeatIntervalMs`, which is the default, and the same on all nodes. It has no effect with a
+   * priority below 1, or if `electionTimeoutMinMs` is not two heartbeat intervals longer.
+   */
+  readonly idleHeartbeatIntervalMs?: number;
+  /**
    * A follower campaigns after a random time without a message from the leader, between these two
    * limits. The lower one is also how long votes are refused after a message from a leader, and how
    * long a leader continues without a majority.
@@ -107,6 +113,7 @@ export function raftConfig(
   const config: RaftConfig = {
     id: options.id,
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? 100,
+    idleHeartbeatIntervalMs: options.idleHeartbeatIntervalMs ?? options.heartbeatIntervalMs ?? 100,
     electionTimeoutMinMs: options.electionTimeoutMinMs ?? 1000,
     electionTimeoutMaxMs: options.electionTimeoutMaxMs ?? 2000,
     busyTimeoutMs: options.busyTimeoutMs ?? 0,
@@ -121,6 +128,15 @@ export function raftConfig(
   return config;
 }
 
+export function idleIntervalMs(config: RaftConfig): number {
+  return config.idleHeartbeatIntervalMs ?? config.heartbeatIntervalMs;
+}
+
+/** After this much silence, a heartbeat or its answer is missing even in an idle cluster. */
+export function overdueMs(config: RaftConfig): number {
+  return idleIntervalMs(config) + config.heartbeatIntervalMs / 2;
+}
+
 function checkConfig(config: RaftConfig): void {
   const { heartbeatIntervalMs, electionTimeoutMinMs, electionTimeoutMaxMs } = config;
   const refuse = (text: string): never => {
@@ -128,6 +144,9 @@ function checkConfig(config: RaftConfig): void {
   };
   if (config.id === '') refuse('the node id is empty');
   if (!(heartbeatIntervalMs > 0)) refuse('heartbeatIntervalMs must be above 0');
+  if (!(idleIntervalMs(config) >= heartbeatIntervalMs)) {
+    refuse('idleHeartbeatIntervalMs must not be below heartbeatIntervalMs');
+  }
   if (!(electionTimeoutMinMs > heartbeatIntervalMs)) {
     refuse('electionTimeoutMinMs must be above heartbeatIntervalMs');
   }

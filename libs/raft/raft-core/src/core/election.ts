@@ -1,4 +1,5 @@
 import { invariant } from '../errors.ts';
+import { overdueMs } from './config.ts';
 import type { CoreState } from './core-state.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './messages.ts';
 import type { MonotonicMs, NodeId, Term, WriteTicket } from './types.ts';
@@ -36,6 +37,13 @@ export class Election {
     this.#transitions = transitions;
     this.restartTimer();
     if (this.#isSurelyAlone()) this.#deadline = 0;
+  }
+
+  /** Whether the leader's heartbeats arrive on time, or this node never campaigns. */
+  get isAtRest(): boolean {
+    const { role, leader, now, config } = this.#state;
+    if (role === 'learner') return true;
+    return leader !== null && now - this.#leaderHeardAt < overdueMs(config);
   }
 
   tick(): void {

@@ -16,8 +16,12 @@ import type {
 
 /** All events of a core. `step(event)` is synchronous and returns all consequences. */
 export type RaftEvent =
-  /** Time has passed. This is the only source of time, and `now` never goes back. */
-  | { readonly type: 'tick'; readonly now: MonotonicMs }
+  /**
+   * Time has passed. This is the only source of time, and `now` never goes back. A driver that rests
+   * (see `RaftCore.isAtRest`) says in `aheadMs` for how long. A leader then keeps to the idle
+   * interval, and sends the heartbeats that would become due meanwhile.
+   */
+  | { readonly type: 'tick'; readonly now: MonotonicMs; readonly aheadMs?: number }
   /** `now` is used as for `readIndex`, for the reads of followers. */
   | {
       readonly type: 'message';

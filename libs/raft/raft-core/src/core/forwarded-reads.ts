@@ -64,6 +64,10 @@ export class ForwardedReads {
     if (this.#question === null && this.#waiting.length > 0) this.#ask([]);
   }
 
+  get isAtRest(): boolean {
+    return this.#question === null;
+  }
+
   tick(): void {
     const { now, config } = this.#state;
     const question = this.#question;

@@ -1,3 +1,4 @@
+import { idleIntervalMs, overdueMs } from './config.ts';
 import type { CoreState } from './core-state.ts';
 import type { LeaderLease } from './leader-lease.ts';
 import type { HeartbeatResponse } from './messages.ts';
@@ -41,8 +42,28 @@ export class Heartbeats {
     this.#lease = lease;
   }
 
-  tick(): void {
-    if (this.#state.now >= this.#nextAt || this.#isSmallRoundLate()) this.begin();
+  /**
+   * Whether no round awaits its answers, no news is held back, and each peer either answers or has
+   * been silent for so long that nobody waits for it any more.
+   */
+  get isAtRest(): boolean {
+    const { now, config } = this.#state;
+    if (this.#smallRound !== null && !this.isConfirmed(this.#smallRound.round)) return false;
+    for (const { held, lastContact, busyAt } of this.#replication.peers()) {
+      const isOverdue = now - lastContact >= overdueMs(config);
+      const isAway = now - Math.max(lastContact, busyAt) > 2 * config.electionTimeoutMaxMs;
+      if (held || (isOverdue && !isAway)) return false;
+    }
+    return true;
+  }
+
+  /** @param aheadMs above 0 if the driver rests after this tick */
+  tick(aheadMs: number): void {
+    const { now, config } = this.#state;
+    // A leader that wants to hand over must see that its peers answer without pauses.
+    const isIdle = aheadMs > 0 && config.priority === 1;
+    const extraMs = isIdle ? idleIntervalMs(config) - config.heartbeatIntervalMs : 0;
+    if (now + aheadMs >= this.#nextAt + extraMs || this.#isSmallRoundLate()) this.begin();
   }
 
   /** Starts a round to all peers. */

@@ -2,6 +2,7 @@ import { invariant } from '../errors.ts';
 import type { Random } from '../ports/clock.ts';
 import type { SnapshotMeta } from '../ports/snapshot-store.ts';
 import { Compaction } from './compaction.ts';
+import { idleIntervalMs } from './config.ts';
 import type { RaftConfig } from './config.ts';
 import { CoreState } from './core-state.ts';
 import { Election } from './election.ts';
@@ -124,6 +125,19 @@ export class RaftCore {
     return this.#state.log.memoryBytes;
   }
 
+  /**
+   * Whether nothing but heartbeats depends on the time for the next heartbeat interval. Then one
+   * tick per interval is enough, if the driver also sends one before each other event.
+   */
+  get isAtRest(): boolean {
+    const { role, config } = this.#state;
+    // With a shorter time-out, one late heartbeat would bring it within the next interval.
+    if (config.electionTimeoutMinMs < idleIntervalMs(config) + 2 * config.heartbeatIntervalMs)
+      return false;
+    if (role === 'leader') return this.#heartbeats.isAtRest && !this.#transfer.underWay;
+    return this.#election.isAtRest && this.#forwardedReads.isAtRest;
+  }
+
   /** The members in force. */
   get membership(): Membership {
     return this.#state.membership;
@@ -203,7 +217,7 @@ export class RaftCore {
   #handle(event: RaftEvent): void {
     switch (event.type) {
       case 'tick':
-        this.#tick(event.now);
+        this.#tick(event.now, event.aheadMs ?? 0);
         break;
       case 'message':
         this.#receive(event.from, event.message);
@@ -277,7 +291,7 @@ export class RaftCore {
     }
   }
 
-  #tick(now: MonotonicMs): void {
+  #tick(now: MonotonicMs, aheadMs: number): void {
     const state = this.#state;
     if (this.#lastTick === null) {
       state.notifyMembership();
@@ -290,7 +304,7 @@ export class RaftCore {
     this.#lastTick = now;
     state.clockAtTick = now;
     if (state.role === 'leader') {
-      if (this.#heartbeats.hasQuorumContact()) this.#tickLeader();
+      if (this.#heartbeats.hasQuorumContact()) this.#tickLeader(aheadMs);
       else this.#becomeFollower(state.term, null);
     } else {
       this.#forwardedReads.tick();
@@ -298,9 +312,9 @@ export class RaftCore {
     }
   }
 
-  #tickLeader(): void {
+  #tickLeader(aheadMs: number): void {
     this.#replication.tick();
-    this.#heartbeats.tick();
+    this.#heartbeats.tick(aheadMs);
     this.#priorityHandover.tick();
     if (!this.#transfer.underWay) this.#reconfiguration.tick();
   }

@@ -14,6 +14,7 @@ import { MessageGuard } from './message-guard.ts';
 import type { NodeSettings } from './node-settings.ts';
 import { messageOf } from './requests.ts';
 import { NodeSnapshots } from './snapshots/node-snapshots.ts';
+import { Ticker } from './ticker.ts';
 
 const noTime = {};
 
@@ -60,10 +61,10 @@ export class NodeRun {
   readonly #applier: Applier;
   readonly #disk: DiskWriter;
   readonly #held: HeldMessages;
+  readonly #ticker: Ticker;
   #active = false;
   #queue: RaftEffect[] = [];
   #draining = false;
-  #cancelTick: (() => void) | null = null;
 
   /** @throws InvariantViolation when the stored state contradicts itself */
   constructor(settings: NodeSettings, found: FoundState, host: NodeRunHost) {
@@ -79,6 +80,13 @@ export class NodeRun {
     this.#disk = this.#diskWriter();
     this.#applier = this.#newApplier(found);
     this.snapshots = this.#nodeSnapshots(found);
+    this.#ticker = new Ticker(settings.clock, settings.config.heartbeatIntervalMs, {
+      isAtRest: () => this.core.isAtRest,
+      tick: (event) => {
+        this.step(event);
+        this.snapshots?.tick(event.now);
+      },
+    });
     this.requests = new ClientRequests(
       {
         step: (event) => this.step(event),
@@ -112,7 +120,7 @@ export class NodeRun {
   /** Starts to take part. */
   begin(): void {
     this.#active = true;
-    this.#tick();
+    this.#ticker.start();
   }
 
   /**
@@ -123,13 +131,15 @@ export class NodeRun {
     if (!this.#active) return [];
     let effects: readonly RaftEffect[];
     try {
-      effects = this.core.step(event);
-      this.#settings.options.trace?.(event, effects);
+      if (this.#ticker.isResting && event.type !== 'tick') {
+        this.#stepCore({ type: 'tick', now: this.#settings.clock.now() });
+      }
+      effects = this.#stepCore(event);
     } catch (error) {
       this.#host.failed(error, 'an invariant was violated');
       return [];
     }
-    for (const effect of effects) this.#queue.push(effect);
+    this.#ticker.stepped(event);
     if (!this.#draining) this.#drain();
     return effects;
   }
@@ -148,7 +158,7 @@ export class NodeRun {
   /** Stops all activity and fails all pending requests. */
   end(error: RaftError): void {
     this.#active = false;
-    this.#cancelTick?.();
+    this.#ticker.stop();
     this.#applier.stop();
     this.snapshots?.end(error);
     this.requests.abandonAll(error);
@@ -227,14 +237,11 @@ export class NodeRun {
     });
   }
 
-  #tick(): void {
-    if (!this.#active) return;
-    const { clock, config } = this.#settings;
-    const intervalMs = Math.min(50, Math.max(5, config.heartbeatIntervalMs / 10));
-    this.#cancelTick = clock.schedule(intervalMs, () => this.#tick());
-    const now = clock.now();
-    this.step({ type: 'tick', now });
-    this.snapshots?.tick(now);
+  #stepCore(event: RaftEvent): readonly RaftEffect[] {
+    const effects = this.core.step(event);
+    this.#settings.options.trace?.(event, effects);
+    for (const effect of effects) this.#queue.push(effect);
+    return effects;
   }
 
   #drain(): void {

@@ -31,6 +31,8 @@ export interface RaftNodeOptions {
   readonly random?: Random;
   /** Default 100. */
   readonly heartbeatIntervalMs?: number;
+  /** Default: `heartbeatIntervalMs`. See `RaftConfig.idleHeartbeatIntervalMs`. */
+  readonly idleHeartbeatIntervalMs?: number;
   /** Default 1000. */
   readonly electionTimeoutMinMs?: number;
   /** Default 2000. */

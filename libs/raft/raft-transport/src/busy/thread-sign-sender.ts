@@ -1,4 +1,6 @@
 import { Worker } from 'node:worker_threads';
+import { onBeat, realClock } from '@kiwi/kernel';
+import type { Cancel } from '@kiwi/kernel';
 import type { SignSender, SignSenderOptions, SignTarget } from '../network/grpc-network.ts';
 import type { SignThreadData, SignThreadOrder } from './sign-thread.ts';
 
@@ -12,7 +14,7 @@ export class ThreadSignSender implements SignSender {
   /** It counts up while the event loop runs. */
   readonly #beats = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #thread: Worker;
-  readonly #timer: NodeJS.Timeout;
+  readonly #stopBeats: Cancel;
   #order: SignThreadOrder = { targets: [], certificate: null };
 
   constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: SignSenderOptions) {
@@ -23,7 +25,7 @@ export class ThreadSignSender implements SignSender {
     // Without the thread, a long computation looks like a failure, which is safe.
     this.#thread.on('error', (error) => logger.error('busy_signs_failed', { error }));
     this.#thread.unref();
-    this.#timer = setInterval(() => this.#beat(), intervalMs).unref();
+    this.#stopBeats = onBeat(realClock, intervalMs, () => this.#beat());
   }
 
   setTargets(targets: readonly SignTarget[]): void {
@@ -32,7 +34,7 @@ export class ThreadSignSender implements SignSender {
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#stopBeats();
     await this.#thread.terminate();
   }
 

@@ -44,6 +44,54 @@ describe('ControlPings', () => {
     expect(silentAt).toEqual([]);
   });
 
+  describe('with a peer that needs to be heard only every 200 ms', () => {
+    /** Runs for a second. The peer sends a heartbeat every 200 ms if `heard` is given. */
+    async function run(roundTripMs: number | null, heard?: boolean[]): Promise<number[]> {
+      stamps = [];
+      answerMs = roundTripMs;
+      for (let i = 0; i < 5; i++) {
+        await clock.advance(150);
+        heard?.push(pings.heard());
+        await clock.advance(50);
+      }
+      return stamps;
+    }
+    let answerMs: number | null;
+    beforeEach(() => {
+      const timing = { pingIntervalMs: 100, contactIntervalMs: 200, silenceMaxMs: 3000 };
+      answerMs = 1;
+      pings = new ControlPings(clock, timing, {
+        sendPing(stamp) {
+          stamps.push(stamp);
+          if (answerMs !== null) clock.schedule(answerMs, () => pings.pong(stamp));
+        },
+        contact: () => undefined,
+        silent: () => silentAt.push(clock.now()),
+      });
+      pings.start();
+    });
+
+    test('pings that often while nothing else arrives', async () => {
+      expect(await run(1)).toEqual([200, 400, 600, 800, 1000]);
+    });
+
+    test('pings once a second while the peer is heard, and at once when that ends', async () => {
+      expect(await run(1, [])).toEqual([1000]);
+      expect((await run(1))[0]).toBe(1200);
+    });
+
+    test('finds a connection that works in one direction only', async () => {
+      const heard: boolean[] = [];
+      for (let second = 0; second < 4; second++) await run(null, heard);
+      expect([heard.indexOf(false), heard.lastIndexOf(true), silentAt]).toEqual([5, 4, [4000]]);
+    });
+
+    test('leaves out no ping on a slow network', async () => {
+      await run(250, []);
+      expect(await run(250, [])).toHaveLength(10);
+    });
+  });
+
   test('stops', async () => {
     pings.start();
     pings.stop();

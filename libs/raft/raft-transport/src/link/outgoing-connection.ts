@@ -121,6 +121,11 @@ export class OutgoingConnection {
     this.#pings.peerBusy();
   }
 
+  /** See `ControlPings.heard`. */
+  peerHeard(): boolean {
+    return this.isReady && this.#pings.heard();
+  }
+
   sendRaft(message: RaftMessage, bytes: number): boolean {
     if (!this.isReady) return false;
     const stream = isControlMessage(message) ? this.#control : this.#replicate;

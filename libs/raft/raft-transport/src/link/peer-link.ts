@@ -106,6 +106,11 @@ export class PeerLink {
     this.#connection?.peerBusy();
   }
 
+  /** The peer has sent something. Returns whether the link works in both directions. */
+  peerHeard(): boolean {
+    return this.#connection?.peerHeard() ?? false;
+  }
+
   sendRaft(message: RaftMessage): void {
     const bytes = messageBytes(message);
     const isSent = this.#fits(bytes) && (this.#connection?.sendRaft(message, bytes) ?? false);

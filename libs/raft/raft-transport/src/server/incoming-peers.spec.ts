@@ -15,6 +15,7 @@ test('ids that strangers invent are forgotten with their streams', async () => {
   const ignore = (): void => undefined;
   const peers = new IncomingPeers(resolveSettings({ id: 'a', address: 'a:1' }), {
     arrived: ignore,
+    heard: ignore,
     closedByPeer: ignore,
     raftMessage: ignore,
     peerFrame: ignore,

@@ -26,6 +26,8 @@ export interface IncomingPeersEvents {
   arrived(peer: NodeId): void;
   /** The peer's control stream ended without an announcement that it will redial. */
   closedByPeer(peer: NodeId): void;
+  /** A ping or a message of Raft has arrived on the peer's control stream. */
+  heard(peer: NodeId, isPing: boolean): void;
   raftMessage(peer: NodeId, message: RaftMessage): void;
   /** Any frame of the application's stream except those of the handshake. */
   peerFrame(peer: NodeId, frame: PeerFrame): void;
@@ -123,6 +125,7 @@ export class IncomingPeers {
         this.#events.arrived(id);
       },
       frame: (frame) => {
+        if (frame.bye === undefined) this.#events.heard(id, frame.ping !== undefined);
         if (frame.ping !== undefined) {
           stream.writer.offer({ pong: frame.ping }, frameOverheadBytes);
         } else if (frame.bye !== undefined) {

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls';
-import { pause, randomUuid, repeat } from '@kiwi/kernel';
+import { onBeat, pause, randomUuid } from '@kiwi/kernel';
 import type { Cancel, Logger } from '@kiwi/kernel';
 import type { Replica } from '@kiwi/replica';
 import { followingArguments } from '@kiwi/state-machine';
@@ -50,7 +50,7 @@ export class UpstreamLink {
   }
 
   start(): void {
-    this.#stopLooking = repeat(this.#options.clock, lookMs, () => this.#look());
+    this.#stopLooking = onBeat(this.#options.clock, lookMs, () => this.#look());
   }
 
   stop(): void {

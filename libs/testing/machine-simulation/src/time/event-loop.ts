@@ -1,12 +1,18 @@
 import type { Cancel } from '@kiwi/kernel';
 import type { Scheduler } from './scheduler.ts';
 
+/** A process that has had no task for longer than this has gone to sleep. */
+const awakeMs = 0.25;
+
 /**
  * The event loop of one simulated process. Its timers, sockets and disk reach the process only
  * through this. So a paused process does nothing, and a killed one never does anything again.
  */
 export class EventLoop {
   readonly scheduler: Scheduler;
+  /** How often the process has had a task after it had gone to sleep. */
+  wakeUps = 0;
+  #lastTaskMs = -Infinity;
   #state: 'running' | 'paused' | 'ended' = 'running';
   #held: (() => void)[] = [];
   readonly #endListeners = new Set<() => void>();
@@ -24,7 +30,7 @@ export class EventLoop {
     let isCancelled = false;
     const due = (): void => {
       if (isCancelled) return;
-      if (this.#state === 'running') task();
+      if (this.#state === 'running') this.#run(task);
       else if (this.#state === 'paused') this.#held.push(due);
     };
     const cancel = this.scheduler.after(delayMs, due);
@@ -63,5 +69,12 @@ export class EventLoop {
   onEnd(listener: () => void): Cancel {
     this.#endListeners.add(listener);
     return () => void this.#endListeners.delete(listener);
+  }
+
+  #run(task: () => void): void {
+    const { now } = this.scheduler;
+    if (now - this.#lastTaskMs > awakeMs) this.wakeUps++;
+    this.#lastTaskMs = now;
+    task();
   }
 }

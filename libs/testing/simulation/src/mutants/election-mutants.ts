@@ -131,8 +131,8 @@ export const electionMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'raft-core.ts',
-        find: 'if (this.#heartbeats.hasQuorumContact()) this.#tickLeader();\n      else',
-        replace: 'if (this.#state.now >= 0) this.#tickLeader();\n      else',
+        find: 'if (this.#heartbeats.hasQuorumContact()) this.#tickLeader(aheadMs);\n      else',
+        replace: 'if (this.#state.now >= 0) this.#tickLeader(aheadMs);\n      else',
       },
     ],
     spec: 'core/election.spec.ts',

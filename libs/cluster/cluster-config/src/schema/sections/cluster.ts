@@ -139,7 +139,7 @@ export const clusterSettings: readonly Setting[] = [
     min: 10,
     max: 60_000,
     unit: 'ms',
-    doc: 'How often the leader tells the other members that it is alive.',
+    doc: 'How often the leader tells the other members that it is alive. An idle leader leaves out every second heartbeat if this is at most 100ms and at most a tenth of election_timeout_min_ms.',
   },
   {
     section: 'cluster',

@@ -1,0 +1,49 @@
+import { createHistogram } from 'node:perf_hooks';
+import type { Histogram } from 'node:perf_hooks';
+import { collectDefaultMetrics } from 'prom-client';
+import type { Gauge, Registry } from 'prom-client';
+import { untilBeatMs } from '@kiwi/kernel';
+
+const sampleEveryMs = 100;
+const neverMs = 2 ** 31 - 1;
+
+/** By the middle part of the metric's name. The histogram counts microseconds. */
+const lagFigures: Readonly<Record<string, (lags: Histogram) => number>> = {
+  min: (lags) => lags.min,
+  max: (lags) => lags.max,
+  mean: (lags) => lags.mean,
+  stddev: (lags) => lags.stddev,
+  p50: (lags) => lags.percentile(50),
+  p90: (lags) => lags.percentile(90),
+  p99: (lags) => lags.percentile(99),
+};
+
+/**
+ * Registers prom-client's metrics of this process. Its monitor of the event loop would wake the
+ * process a hundred times a second. So the delays come from a timer on the beat, when the process
+ * wakes up anyway.
+ */
+export function registerProcessMetrics(registry: Registry): void {
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: neverMs });
+  const lags = createHistogram();
+  const sample = (): void => {
+    const nowMs = performance.now();
+    const delayMs = untilBeatMs(nowMs, sampleEveryMs);
+    setTimeout(() => {
+      lags.record(Math.max(1, Math.round(1000 * (performance.now() - nowMs - delayMs))));
+      sample();
+    }, delayMs).unref();
+  };
+  sample();
+  const gauge = (name: string) => registry.getSingleMetric(`nodejs_eventloop_${name}`) as Gauge;
+  // prom-client sets all these gauges when a scrape collects the first one.
+  const first: Gauge & { collect?: () => void } = gauge('lag_seconds');
+  const collect = first.collect;
+  first.collect = () => {
+    collect?.();
+    for (const [name, read] of Object.entries(lagFigures)) {
+      gauge(`lag_${name}_seconds`).set(lags.count === 0 ? 0 : read(lags) / 1e6);
+    }
+    lags.reset();
+  };
+}

@@ -1,0 +1,74 @@
+import type { RaftEvent } from '../core/events.ts';
+import type { Clock } from '../ports/clock.ts';
+
+/** A timer may fire this much too early, and must not be set for the same moment again. */
+const earlyMs = 2;
+
+export interface TickerHost {
+  /** See `RaftCore.isAtRest`. */
+  isAtRest(): boolean;
+  tick(event: Extract<RaftEvent, { type: 'tick' }>): void;
+}
+
+/**
+ * Decides when a core gets its ticks: ten times per heartbeat interval while anything happens, and
+ * once while there are only heartbeats. That tick comes at a multiple of the interval, so an
+ * application can do its own periodic work in the same wake-up.
+ */
+export class Ticker {
+  readonly #clock: Clock;
+  readonly #heartbeatMs: number;
+  readonly #shortMs: number;
+  readonly #host: TickerHost;
+  #cancel: (() => void) | null = null;
+  #isResting = false;
+  /** Whether more than heartbeats has happened since the last timer. */
+  #isActive = true;
+
+  constructor(clock: Clock, heartbeatIntervalMs: number, host: TickerHost) {
+    this.#clock = clock;
+    this.#heartbeatMs = heartbeatIntervalMs;
+    this.#shortMs = Math.min(50, Math.max(5, heartbeatIntervalMs / 10));
+    this.#host = host;
+  }
+
+  /** Whether the core's time may be a whole interval old, so that an event needs a tick first. */
+  get isResting(): boolean {
+    return this.#isResting;
+  }
+
+  start(): void {
+    this.#tick();
+  }
+
+  stop(): void {
+    this.#isResting = false;
+    this.#cancel?.();
+  }
+
+  /** Call it after every step of the core. */
+  stepped(event: RaftEvent): void {
+    if (!isRoutine(event)) this.#isActive = true;
+    if (!this.#isResting || (!this.#isActive && this.#host.isAtRest())) return;
+    this.stop();
+    this.#cancel = this.#clock.schedule(this.#shortMs, () => this.#tick());
+  }
+
+  #tick(): void {
+    const now = this.#clock.now();
+    this.#isResting = !this.#isActive && this.#heartbeatMs > this.#shortMs && this.#host.isAtRest();
+    this.#isActive = false;
+    const beat = Math.floor((now + earlyMs) / this.#heartbeatMs) + 1;
+    const delayMs = this.#isResting ? Math.ceil(beat * this.#heartbeatMs - now) : this.#shortMs;
+    this.#cancel = this.#clock.schedule(delayMs, () => this.#tick());
+    const aheadMs = delayMs - this.#shortMs;
+    this.#host.tick(aheadMs > 0 ? { type: 'tick', now, aheadMs } : { type: 'tick', now });
+  }
+}
+
+function isRoutine(event: RaftEvent): boolean {
+  // A member that is down causes these for as long as it stays away.
+  if (event.type === 'tick' || event.type === 'peerUnreachable') return true;
+  if (event.type !== 'message') return false;
+  return event.message.type === 'heartbeat' || event.message.type === 'heartbeatResponse';
+}

@@ -49,6 +49,8 @@ export function lost(reason: string): Outcome {
 }
 
 function boundOf(reason: string): Bound {
+  // The rest of such a reply is about one shard, and the others may promise less.
+  if (reason.includes('in only some shards')) return 'later writes';
   if (reason.includes('The command took effect')) return 'its reply';
   return /shard|machine that was lost/.test(reason) ? 'later commands' : 'later writes';
 }

@@ -4,6 +4,7 @@ import { counters } from './data/counters.ts';
 import { idempotentProducers } from './data/idempotent-producers.ts';
 import { jsonArrays } from './data/json-arrays.ts';
 import { jsonFields } from './data/json-fields.ts';
+import { keyPairs } from './data/key-pairs.ts';
 import { largeValues } from './data/large-values.ts';
 import { lateReaders } from './data/late-readers.ts';
 import { lists } from './data/lists.ts';
@@ -33,6 +34,7 @@ export const allWorkloads: readonly Workload[] = [
   idempotentProducers,
   jsonArrays,
   jsonFields,
+  keyPairs,
   largeValues,
   lateReaders,
   lists,

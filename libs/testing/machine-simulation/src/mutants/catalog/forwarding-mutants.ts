@@ -5,6 +5,7 @@ const receipts = 'libs/data/state-machine/src/shards/receipts.ts';
 const fences = 'libs/redis/replica/src/operations/fences.ts';
 const once = 'libs/data/state-machine/src/shards/once-command.ts';
 const router = 'libs/redis/redis-server/src/shards/routing/session-router.ts';
+const joinedReply = 'libs/redis/redis-server/src/shards/division/joined-reply.ts';
 
 /** Mistakes of commands that one process forwards to another. */
 export const forwardingMutants: readonly Mutant[] = [
@@ -116,6 +117,22 @@ export const forwardingMutants: readonly Mutant[] = [
         file: router,
         find: 'return isNext ? here : later;',
         replace: 'return here;',
+      },
+    ],
+  },
+  {
+    name: 'divided-write-partly-refused',
+    mistake: 'A divided write counts as not executed although one shard has run its part.',
+    edits: [{ file: joinedReply, find: 'replies.every(isError)', replace: 'true' }],
+  },
+  {
+    name: 'divided-write-partly-confirmed',
+    mistake: 'A divided write is confirmed although only its first shard has run its part.',
+    edits: [
+      {
+        file: joinedReply,
+        find: 'const failure = replies.find(isError);',
+        replace: "const failure = replies[0] === '+OK\\r\\n' ? undefined : replies.find(isError);",
       },
     ],
   },

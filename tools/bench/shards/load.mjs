@@ -20,6 +20,18 @@ export function requestsOf(command, keys, depth) {
   return { pipelines, reply: Buffer.from((isSet ? '+OK\r\n' : bulk(value)).repeat(depth)) };
 }
 
+/** As `requestsOf`, but one MGET or MSET takes the place of each pipeline of GETs or SETs. */
+export function batchesOf(command, keys, length) {
+  const isSet = command === 'SET';
+  const pipelines = Array.from({ length: Math.ceil(keys.length / length) }, (_, n) => {
+    const own = Array.from({ length }, (_, i) => keys[(n * length + i) % keys.length]);
+    const args = [`M${command}`, ...(isSet ? own.flatMap((key) => [key, value]) : own)];
+    return Buffer.from(`*${args.length}\r\n${args.map(bulk).join('')}`);
+  });
+  const reply = isSet ? '+OK\r\n' : `*${length}\r\n${bulk(value).repeat(length)}`;
+  return { pipelines, reply: Buffer.from(reply) };
+}
+
 /**
  * Loads all ports at once, and returns the number of answered pipelines. With 0 seconds, it sends
  * each pipeline once. Rejects at the first wrong reply.

@@ -8,15 +8,18 @@ import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
 import { startOneNode } from '../common/servers.mjs';
 import { median } from '../common/statistics.mjs';
-import { requestsOf, runLoad } from './load.mjs';
+import { batchesOf, requestsOf, runLoad } from './load.mjs';
 
-const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [--depths 1,16]
+const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [--depths 1,16] [--batch 100]
 
 Measures the processor time of all server processes per command, on one machine. Each process has
 50 clients. A cluster client sends each command to its shard. A forwarded command goes to any other.
 
 Processes that compete for few cores need more time per command, with shards or without. So one
 shard under load is compared with one node, and all shards under load with as many separate nodes.
+
+A second table compares one MGET or MSET of --batch keys from all shards with a pipeline of as many
+forwarded GETs or SETs. --depths= leaves out the first table.
 `;
 const { values } = parseArgs({
   options: {
@@ -24,12 +27,14 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '2' },
     depths: { type: 'string', default: '1,16' },
+    batch: { type: 'string', default: '100' },
     help: { type: 'boolean' },
   },
 });
 const [shards, rounds, seconds] = [values.shards, values.rounds, values.seconds].map(Number);
-const depths = values.depths.split(',').map(Number);
-if (values.help || ![shards - 1, rounds, seconds, ...depths].every((value) => value > 0)) {
+const depths = values.depths === '' ? [] : values.depths.split(',').map(Number);
+const batch = Number(values.batch);
+if (values.help || ![shards - 1, rounds, seconds, batch, ...depths].every((value) => value > 0)) {
   process.stdout.write(help);
   process.exit(values.help ? 0 : 1);
 }
@@ -65,13 +70,23 @@ try {
   for (const command of ['SET', 'GET']) {
     for (const depth of depths) {
       const row = [`${command}, ${depth}`];
-      for (const ways of [together, alone])
-        row.splice(1, 0, ...(await compare(ways, command, depth)));
+      for (const ways of [together, alone]) {
+        const loads = ways.map((way) => loadsOf(way, command, depth));
+        row.splice(1, 0, ...(await compare(loads, depth)));
+      }
       rows.push(row);
     }
   }
+  const batchRows = [[`${batch} keys`, 'Forwarded in a pipeline', 'One divided command']];
+  for (const command of ['SET', 'GET']) {
+    const batches = batchesOf(command, keys, batch);
+    const divided = allShards(shards).map((shard) => ({ port: first + shard, ...batches }));
+    const costs = await compare([loadsOf(spread(false), command, batch), divided], 1);
+    batchRows.push([`${command}, M${command}`, ...costs]);
+  }
+  const tables = [rows, batchRows].filter(({ length }) => length > 1).map(renderTable);
   process.stdout.write(
-    `Medians of ${rounds} rounds with ${shards} shards, and ratios to nodes without shards.\n\n${renderTable(rows)}\n`,
+    `Medians of ${rounds} rounds with ${shards} shards, and ratios to the column that is compared.\n\n${tables.join('\n\n')}\n`,
   );
 } finally {
   await Promise.all(servers.map((server) => server.stop()));
@@ -82,10 +97,12 @@ function loadsOf(way, command, depth) {
   return way.map(({ port, keys }) => ({ port, ...requestsOf(command, keys, depth) }));
 }
 
-/** The ways take turns. The order alternates. The first rounds only warm them up. */
-async function compare(ways, command, depth) {
-  const loads = ways.map((way) => loadsOf(way, command, depth));
-  const costs = ways.map(() => []);
+/**
+ * The loads take turns. The order alternates. The first rounds only warm them up. The cost of a
+ * pipeline is divided by `depth`.
+ */
+async function compare(loads, depth) {
+  const costs = loads.map(() => []);
   for (let round = -2; round <= rounds; round++) {
     const turns = [...loads.entries()];
     for (const [i, load] of round % 2 === 0 ? turns : turns.reverse()) {

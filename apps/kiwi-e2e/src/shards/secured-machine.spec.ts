@@ -8,6 +8,8 @@ import { CertificateAuthority } from '../security/certificate-authority.ts';
 import { Connections } from './connections.ts';
 import { keyOfShard } from './key-of-shard.ts';
 
+type SlotRange = [first: number, last: number, leader: [host: string, port: number]];
+
 const itWithOpenssl = needs(it, 'openssl');
 
 itWithOpenssl('shards work with a password, and with TLS on a port for members', async () => {
@@ -38,6 +40,10 @@ itWithOpenssl('shards work with a password, and with TLS on a port for members',
     'OK',
     1,
   ]);
+  const [, , [, clusterPort]] = ((await client('CLUSTER', 'SLOTS')) as unknown[])[0] as SlotRange;
+  expect(clusterPort).not.toBe(node.port);
+  const clusterClient = await connections.open(clusterPort);
+  expect(await clusterClient('DBSIZE')).toEqual({ line: 'NOAUTH Authentication required.' });
   const refusal = await runKiwi('rebalance', `--address=127.0.0.1:${node.port}`);
   expect(refusal.output).toContain('This needs a password');
   const address = `--address=redis://:secret@127.0.0.1:${node.port}`;

@@ -141,4 +141,16 @@ export const sessionMutants: readonly Mutant[] = [
       },
     ],
   },
+  {
+    name: 'cluster-port-lists-all',
+    seed: 3,
+    mistake: 'The port for cluster clients shows the keys of all shards.',
+    edits: [
+      {
+        file: 'libs/redis/redis-server/src/session/session.ts',
+        find: "return this.entrance === 'cluster' ? 'redirect' : 'proxy';",
+        replace: "return 'proxy';",
+      },
+    ],
+  },
 ];

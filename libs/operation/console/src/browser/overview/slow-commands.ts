@@ -23,14 +23,16 @@ export class SlowCommands {
   /**
    * @param version changes whenever the reply may
    * @param scope says whose commands these are
+   * @param hasGaps whether processes are known to be missing, which `scope` must say
    */
-  async show(version: string, atMs: number, scope: string): Promise<void> {
+  async show(version: string, atMs: number, scope: string, hasGaps = false): Promise<void> {
     setText(this.#scope, scope);
     if (version === this.#version || this.#isReading) return;
     this.#version = version;
     this.#isReading = true;
+    const options = hasGaps ? ['REACHABLE'] : [];
     try {
-      const reply = await run(0, 'SLOWLOG', 'GET', String(shownMax));
+      const reply = await run(0, 'SLOWLOG', 'GET', ...options, String(shownMax));
       this.#content.replaceChildren(content(Array.isArray(reply) ? reply : [], atMs));
     } catch (error) {
       this.#content.replaceChildren(element('p', { class: 'empty' }, (error as Error).message));

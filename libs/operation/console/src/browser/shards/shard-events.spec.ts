@@ -31,3 +31,15 @@ test('a time without a leader is told, unless it was only a moment', () => {
   expect(texts([lost, election(5_000, 1, 0, 3)])).toHaveLength(2);
   expect(texts([lost, election(20, 1, 0, 3)])).toEqual(['Machine 3 was elected leader of shard 0']);
 });
+
+test('a new member does not make the old ones join again', () => {
+  const joined = (node: number, member: number) => ({
+    ...{ atMs: 100, node, shard: 0 },
+    ...{ name: 'member_joined', fields: { member } },
+  });
+  const events = [election(0, 1, 0, 1), joined(1, 4), election(100, 4, 0, 1), joined(4, 2)];
+  expect(texts(events)).toEqual([
+    'Machine 4 joined shard 0',
+    'Machine 1 was elected leader of shard 0',
+  ]);
+});

@@ -85,12 +85,24 @@ export function tellShards(
   });
 }
 
+/** Only a leader changes members. A new member reports all earlier changes as it reads the log. */
+function reportedByLeaders(events: readonly ShardEvent[]): ReadonlySet<ShardEvent> {
+  const leads = new Map<string, boolean>();
+  const reported = events.filter(({ name, node, shard, fields }) => {
+    if (name === 'leader_changed') leads.set(`${node} ${shard}`, fields['leader'] === node);
+    return leads.get(`${node} ${shard}`) === true;
+  });
+  return new Set(reported);
+}
+
 function newsIn(events: readonly ShardEvent[]): readonly ShardEvent[] {
   const elections = new Set(electionsIn(events));
+  const ofLeaders = reportedByLeaders(events);
   const nextChangeMs = new Map<string, number>();
   const isWorthTelling = (event: ShardEvent): boolean => {
     const { name, node, shard, fields, atMs } = event;
     if (name === 'member_health_changed') return isNews(fields);
+    if (name === 'member_joined' || name === 'member_left') return ofLeaders.has(event);
     if (name !== 'leader_changed') return true;
     const lastedMs = (nextChangeMs.get(`${node} ${shard}`) ?? Infinity) - atMs;
     nextChangeMs.set(`${node} ${shard}`, atMs);

@@ -51,7 +51,7 @@ export class ShardsOverview {
       ...states.map((state) => state?.slowCallId),
       ...shards.map(({ condition }) => condition),
     ].join();
-    void this.#parts.slow?.show(slowCalls, atMs, gap || 'in all shards');
+    void this.#parts.slow?.show(slowCalls, atMs, gap || 'in all shards', silent > 0);
     return shardsVerdictOf(update);
   }
 

@@ -221,8 +221,8 @@ export class GrpcTransport implements Transport {
 
   /**
    * Adds a listener for the control messages that take the place of answered pings. Together with
-   * `onContact`, it hears of a healthy peer about once per `contactIntervalMs`, or more often. Returns a
-   * function that removes it.
+   * `onContact`, it hears of a healthy peer about once per `contactIntervalMs`, or more often.
+   * Returns a function that removes it.
    */
   onHeard(listener: (peer: NodeId) => void): () => void {
     return subscribe(this.#heardListeners, listener);

@@ -17,8 +17,8 @@ import type {
 /** All events of a core. `step(event)` is synchronous and returns all consequences. */
 export type RaftEvent =
   /**
-   * Time has passed. This is the only source of time, and `now` never goes back. A driver that rests
-   * (see `RaftCore.isAtRest`) says in `aheadMs` for how long. A leader then keeps to the idle
+   * Time has passed. This is the only source of time, and `now` never goes back. A driver that
+   * rests (see `RaftCore.isAtRest`) says in `aheadMs` for how long. A leader then keeps to the idle
    * interval, and sends the heartbeats that would become due meanwhile.
    */
   | { readonly type: 'tick'; readonly now: MonotonicMs; readonly aheadMs?: number }

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { RaftNodeOptions } from './raft-node-options.ts';
 import { TestCluster } from './testing/test-cluster.ts';
 
-/** Three nodes that have had nothing to do for a while. Their time-outs are 1000, 1020 and 1040 ms. */
+/** Three nodes that have been idle for a while. Their time-outs are 1000, 1020 and 1040 ms. */
 async function idleCluster(options: Partial<RaftNodeOptions> = {}) {
   const counts = { timers: 0, heartbeats: 0 };
   const cluster = new TestCluster(3, { idleHeartbeatIntervalMs: 200, ...options });

@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 
 /**
  * Below the range that the kernel uses for outgoing connections. Otherwise such a connection could
- * get the port of a node that is being restarted. The cluster ports of a machine with shards lie 10,000 lower.
+ * get the port of a node that is being restarted. Cluster ports lie 10,000 lower.
  */
 const [lowest, highest] = [23_000, 32_000];
 

@@ -17,7 +17,7 @@ const partStart = lowest + (Number(process.env['JEST_WORKER_ID'] ?? 0) % 4) * pa
 /** Ports are given out in turn, so that none is given twice before its node has started. */
 let next = Math.floor(Math.random() * partSize);
 
-/** Ports on 127.0.0.1 that are currently free. Each is the first of `span` free ones, for as many shards. */
+/** Ports on 127.0.0.1 that are currently free, each with those that `span` shards need. */
 export async function freePorts(count: number, span = 1): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {

@@ -111,10 +111,9 @@ export class KiwiServer {
     );
     let server: KiwiServer | null = null;
     try {
-      const isNew = data.isNew && !data.isBeginningAnew;
       // With shards, the supervisor has decided for the whole machine.
       const configuration =
-        shard === null ? await withExtraPorts(configured, isNew, world.disk) : configured;
+        shard === null ? await withExtraPorts(configured, data.isNew, world.disk) : configured;
       const founding = await Founding.open(configuration.dataDirectory, world);
       const input = { configuration, world, logger, data, founding, shard, predecessor: null };
       const parts = await assemble(input);

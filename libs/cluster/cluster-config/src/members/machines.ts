@@ -22,12 +22,12 @@ export function ownMachine(configuration: Configuration): Machine {
   const { cluster, server } = configuration;
   const member = ownMember(configuration);
   const place = cluster.enabled ? member : { id: member.id, ...localAddress(configuration) };
-  const { clusterPort: _unknown, ...machine } = machineAt(place, cluster.zones);
   return {
-    ...machine,
+    ...machineAt(place, cluster.zones),
     clientHost: cluster.announceHost || member.host,
     clientPort: cluster.announcePort || server.port,
-    ...(server.clusterPort.port !== 0 && { clusterPort: server.clusterPort.port }),
+    // JSON leaves the field out if there is no such port.
+    clusterPort: server.clusterPort.port || undefined,
   };
 }
 

@@ -46,7 +46,7 @@ it.each([
 
 it('lets a machine that has lost its disk learn that the others have no cluster ports', () => {
   const assumed = foundingMap(foundingMachines(parse(`${apart} --shards=4`)), 4, 2);
-  const machines = assumed.machines.map(({ clusterPort: _unknown, ...earlier }) => earlier);
+  const machines = assumed.machines.map((one) => ({ ...one, clusterPort: undefined }));
   const stored = { ...assumed, machines };
   const maps = [assumed, mergeMaps(assumed, stored), mergeMaps(stored, assumed)];
   expect(maps.map(hasClusterPorts)).toEqual([true, false, false]);

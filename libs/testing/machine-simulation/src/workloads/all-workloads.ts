@@ -20,6 +20,7 @@ import { locks } from './deadlines/locks.ts';
 import { massExpiry } from './deadlines/mass-expiry.ts';
 import { caching } from './listening/caching.ts';
 import { messages } from './listening/messages.ts';
+import { allClients } from './operators/all-clients.ts';
 import { users } from './users/users.ts';
 import { queues } from './waiting/queues.ts';
 import { streamGroups } from './waiting/stream-groups.ts';
@@ -51,6 +52,7 @@ export const allWorkloads: readonly Workload[] = [
   caching,
   messages,
   users,
+  allClients,
   queues,
   streamGroups,
   streams,

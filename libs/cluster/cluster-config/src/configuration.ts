@@ -50,7 +50,7 @@ export interface ServerConfiguration {
   readonly maxclients: number;
   readonly mode: 'proxy' | 'redirect';
   /** With shards: what happens to MGET, MSET, DEL and their like with keys of several slots. */
-  readonly crossSlot: 'divide' | 'refuse';
+  readonly crossSlot: 'divide' | 'divide-multi' | 'refuse';
   /** All nodes must have the same read mode. */
   readonly readMode: 'read_index' | 'lease';
   /** How long a command waits for a leader and its commit. Then the client gets an error. */

@@ -110,7 +110,7 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
    */
   mode: 'proxy' | 'redirect';
   /** With shards: what happens to MGET, MSET, DEL and their like with keys of several slots. */
-  crossSlot: 'divide' | 'refuse';
+  crossSlot: 'divide' | 'divide-multi' | 'refuse';
 }
 
 export const defaultSettings: ServerSettings = {

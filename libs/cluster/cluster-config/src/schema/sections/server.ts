@@ -274,12 +274,14 @@ export const serverSettings: readonly Setting[] = [
     key: 'cross_slot',
     type: 'choice',
     default: 'divide',
-    choices: ['divide', 'refuse'],
+    choices: ['divide', 'divide-multi', 'refuse'],
     redisName: 'kiwi-cross-slot',
     doc:
       'What a cluster with shards does when the keys of MGET, MSET, DEL, UNLINK, EXISTS, TOUCH ' +
       'or JSON.MGET are in several slots. "divide": each shard runs its part, so the command is ' +
-      'atomic only within a shard. "refuse": the client gets -CROSSSLOT.',
+      'atomic only within a shard. "divide-multi": the same also for a transaction without ' +
+      'WATCH that only sets, only deletes or only tests keys, as Keyv and django-redis send. ' +
+      '"refuse": the client gets -CROSSSLOT.',
   },
   {
     section: 'server',

@@ -200,7 +200,7 @@ export const configParameters: readonly ConfigParameter[] = [
         ? { mode: value }
         : 'argument(s) must be one of the following: proxy, redirect',
   },
-  choice('kiwi-cross-slot', 'crossSlot', ['divide', 'refuse']),
+  choice('kiwi-cross-slot', 'crossSlot', ['divide', 'divide-multi', 'refuse']),
   {
     name: 'kiwi-readonly-max-age-ms',
     get: (context) => String(context.settings.readonlyMaxAgeMs),

@@ -216,8 +216,9 @@ describe('no part runs', () => {
   });
 
   it('in a transaction', async () => {
-    expect(await pipeline(['MULTI'], ['MSET', a, '1', b, '1'], ['EXEC'])).toEqual([
+    expect(await pipeline(['MULTI'], ['SET', a, '1'], ['DEL', b, c], ['EXEC'])).toEqual([
       'OK',
+      'QUEUED',
       refusal('Send the command outside MULTI'),
       error(/^EXECABORT/),
     ]);

@@ -9,51 +9,67 @@ import type { SessionRouter } from '../routing/session-router.ts';
 import type { Division } from './division.ts';
 import { joinedReply } from './joined-reply.ts';
 
+/** What one shard gets: the call, and the commands in it. */
+interface PartCall {
+  readonly shard: number;
+  readonly commands: readonly (readonly string[])[];
+  readonly call: ForwardedCall;
+}
+
 /**
- * A command whose parts are on their way to several shards. Each part is an ordinary forwarded
- * call, also that for the shard of this process. So it runs exactly once and in the client's order,
- * and later commands need not wait for it. Together, the parts take one place among the replies.
+ * A command or transaction whose parts are on their way to several shards. Each part is an ordinary
+ * forwarded call, also that for the shard of this process. So it runs exactly once and in the
+ * client's order, and later commands need not wait for it. Together, the parts take one place among
+ * the replies.
  */
 export class DividedCall extends OrderedCall {
-  readonly #division: Division;
-  readonly #parts: readonly ForwardedCall[];
+  readonly #parts: readonly PartCall[];
   #unanswered: number;
 
-  constructor(division: Division, isWrite: boolean) {
+  /** @param join makes the client's reply from those of the parts, in their order */
+  constructor(parts: readonly PartCall[], join: (replies: readonly RawReply[]) => RawReply) {
     super();
-    this.#division = division;
-    this.#unanswered = division.parts.length;
+    this.#parts = parts;
+    this.#unanswered = parts.length;
     const onReply = () => {
       if (--this.#unanswered > 0) return;
-      const replies = this.#parts.map(({ reply }) => reply as RawReply);
-      this.reply = joinedReply(division, replies, isWrite);
+      this.reply = join(parts.map(({ call }) => call.reply as RawReply));
     };
-    this.#parts = division.parts.map(({ args }) => {
-      const part = new ForwardedCall(isWrite ? 'write' : 'read', encodeCommand(args));
-      part.onReply = onReply;
-      part.place = this;
-      this.requestBytes += part.requestBytes;
-      return part;
-    });
+    for (const { call } of parts) {
+      call.onReply = onReply;
+      call.place = this;
+      this.requestBytes += call.requestBytes;
+    }
+  }
+
+  static ofCommand(division: Division, isWrite: boolean): DividedCall {
+    const parts = division.parts.map(({ shard, args }) => ({
+      shard,
+      commands: [args],
+      call: new ForwardedCall(isWrite ? 'write' : 'read', encodeCommand(args)),
+    }));
+    return new DividedCall(parts, (replies) => joinedReply(division, replies, isWrite));
   }
 
   override get hasReceived(): boolean {
     return this.#unanswered < this.#parts.length;
   }
 
+  /** @param command the first one. If it only reads, the parts contain no other. */
   send(session: Session, { channels, network }: SessionRouter, command: RegisteredCommand): void {
     const { tracking } = session;
     channels.order.add(this);
-    for (const [position, { shard, args }] of this.#division.parts.entries()) {
-      const part = this.#parts[position] as ForwardedCall;
-      part.isCachingGiven = tracking?.isCachingGiven === true;
+    for (const { shard, commands, call } of this.#parts) {
+      call.isCachingGiven = tracking?.isCachingGiven === true;
       // A guest in this process tracks nothing. So the keys are tracked here from before the read,
       // and their invalidations wait until the client has the values that they concern.
       if (tracking !== null && shard === network.index && !command.write) {
-        if (network.isServing) tracking.remember(command.data as DataCommand, args);
+        if (network.isServing) {
+          for (const args of commands) tracking.remember(command.data as DataCommand, args);
+        }
         this.afterReply(tracking.holdInvalidations());
       }
-      channels.send(shard, part);
+      channels.send(shard, call);
     }
     tracking?.ended();
   }

@@ -2,7 +2,7 @@ import { ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import type { Division } from './division.ts';
 
-const isError = (reply: RawReply): boolean => typeOf(reply) === '-';
+export const isError = (reply: RawReply): boolean => typeOf(reply) === '-';
 
 /**
  * The reply to a divided command.
@@ -27,7 +27,10 @@ export function joinedReply(
 }
 
 /** A write has failed only if every shard has refused its part. */
-function failureOfWrite({ parts }: Division, replies: readonly string[]): string {
+export function failureOfWrite(
+  { parts }: { readonly parts: readonly { readonly shard: number }[] },
+  replies: readonly string[],
+): string {
   const find = (code: string) => replies.find((reply) => reply.startsWith(code));
   const unknown = find('-INDETERMINATE');
   // An error that invites a retry must not hide one that will come again.
@@ -38,7 +41,7 @@ function failureOfWrite({ parts }: Division, replies: readonly string[]): string
 }
 
 /** The encoded elements of an array, the last one first. */
-function valuesOf(array: RawReply): RawReply[] {
+export function valuesOf(array: RawReply): RawReply[] {
   const [first = '', ...rest] = typeof array === 'string' ? [array] : array;
   const values: RawReply[] = [];
   const splitter = new ReplySplitter((value) => values.push(value));
@@ -48,7 +51,7 @@ function valuesOf(array: RawReply): RawReply[] {
 }
 
 /** The reply stays in pieces, because together they may exceed the length of a string. */
-function inOrderOfKeys(partOfKey: readonly number[], valuesOfParts: RawReply[][]): RawReply {
+export function inOrderOfKeys(partOfKey: readonly number[], valuesOfParts: RawReply[][]): RawReply {
   const pieces = [`*${partOfKey.length}\r\n`];
   for (const part of partOfKey) {
     const value = valuesOfParts[part]?.pop() as RawReply;

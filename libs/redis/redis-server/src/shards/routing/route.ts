@@ -16,6 +16,7 @@ export const divided = -4;
 /** The refusals begin with Redis's text, because clients compare that. */
 const notOneSlot = "CROSSSLOT Keys in request don't hash to the same slot.";
 export const crossSlot = `${notOneSlot} They are used together, so give them the same {hash tag}`;
+export const crossSlotSeries = `${notOneSlot} Give them the same {hash tag}. If such transactions need not be atomic, as in a cache, set server.cross_slot to divide-multi`;
 /** These two are for commands that could be divided. */
 export const crossSlotInTransaction = `${notOneSlot} Send the command outside MULTI, or give the keys the same {hash tag}`;
 export const crossSlotUndivided = `${notOneSlot} Send one command per slot, or give the keys the same {hash tag}`;

@@ -36,6 +36,7 @@ import type { Session } from '../../session/session.ts';
 import { DividedCall } from '../division/divided-call.ts';
 import { divide, isDivisible } from '../division/division.ts';
 import type { Division } from '../division/division.ts';
+import type { TransactionDivision } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
 import type { ShardNetwork } from '../shard-network.ts';
@@ -123,17 +124,27 @@ export class SessionRouter {
 
   /** The route of a divisible command with keys of several slots. */
   #routeOfBatch(name: string, args: readonly string[]): Route {
-    const { context, transactions, isMonitor, pending } = this.#session;
+    const { context, transactions, isMonitor } = this.#session;
     if (this.redirects || context.settings.crossSlot === 'refuse') return crossSlotUndivided;
-    if (transactions.isOpen) return crossSlotInTransaction;
+    if (transactions.isOpen && !this.transactions.mayQueueDivided(name))
+      return crossSlotInTransaction;
     // A monitor may not use keys, but a guest in this process would not know that it is one.
     if (isMonitor) return this.whenAnswered(here);
-    const { index, count } = this.network;
-    const division = divide(name, args, count);
+    // It is only queued. EXEC decides with the rest of the transaction.
+    if (transactions.isOpen) return divided;
+    const division = divide(name, args, this.network.count);
     if (division.parts.length === 1) return this.routeOfSlot(keySlot(args[1] as string), true);
+    const route = this.routeOfDivision(division);
+    if (route === divided) this.#division = division;
+    return route;
+  }
+
+  /** No part may overtake the commands that run in this process. */
+  routeOfDivision(division: Division | TransactionDivision): Route {
+    const { pending } = this.#session;
+    const { index } = this.network;
     if (pending > 0 && division.parts.some(({ shard }) => shard === index)) return later;
     this.#detoursLeft = detours;
-    this.#division = division;
     return divided;
   }
 
@@ -183,8 +194,12 @@ export class SessionRouter {
     const route = this.#route;
     const { data, info } = command;
     if (route === spanning) runSpanning(this.#session, this, command, args);
-    else if (route === divided) {
-      new DividedCall(this.#division as Division, command.write).send(this.#session, this, command);
+    else if (route === divided && data !== null) {
+      DividedCall.ofCommand(this.#division as Division, command.write).send(
+        this.#session,
+        this,
+        command,
+      );
       this.#division = null;
     } else if (data === null) {
       if (info.name === 'exec') this.transactions.forward(route);

@@ -1,13 +1,16 @@
 import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import { shardOfSlot } from '@kiwi/sharding';
-import { commonSlot, noSlot, slotOfCall } from '@kiwi/state-machine';
+import { commonSlot, noSlot, severalSlots, slotOfCall } from '@kiwi/state-machine';
 import type { Session } from '../../session/session.ts';
 import type { QueuedCommand, TransactionQueue } from '../../session/transaction-queue.ts';
+import { DividedCall } from '../division/divided-call.ts';
+import { TransactionDivision } from '../division/transaction-division.ts';
+import { kindOfTransaction } from '../division/transaction-kind.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
-import { here } from './route.ts';
+import { crossSlot, crossSlotSeries, divided, here } from './route.ts';
 import type { Route } from './route.ts';
 import type { SessionRouter } from './session-router.ts';
 
@@ -18,7 +21,8 @@ const lost = -1;
 
 /**
  * Transactions with shards. Commands are queued in the client's process. EXEC sends them to the
- * shard of their slot, which is also that of the watched keys.
+ * shard of their slot, which is also that of the watched keys. A few without watched keys are
+ * divided among shards instead; see `TransactionKind`.
  */
 export class TransactionRouter {
   readonly #session: Session;
@@ -36,12 +40,19 @@ export class TransactionRouter {
     return this.#router.whenAnswered(this.#routeOf(this.#slotWith(args.slice(1)), false));
   }
 
+  /** Whether the open transaction could be divided with this command, which has several slots. */
+  mayQueueDivided(name: string): boolean {
+    const isFirst = this.#session.transactions.length === 0;
+    return name === 'mset' && isFirst && this.#watchedSlot === noSlot;
+  }
+
   routeOfExec(): Route {
     const queue = this.#session.transactions.queued;
     if (queue === null || queue.failed) return here;
     const slot = queue.commands
       .map(({ command, args }) => (command.data === null ? noSlot : slotOfCall(command.info, args)))
       .reduce(commonSlot, this.#watchedSlot);
+    if (slot === severalSlots) return this.#routeOfSeveralSlots(queue);
     const own = queue.commands.filter(({ command }) => command.data === null);
     if (own.length === 0 && this.#watchedSlot === noSlot) return this.#routeOf(slot, true);
     const route = this.#router.whenAnswered(this.#routeOf(slot, false));
@@ -86,19 +97,20 @@ export class TransactionRouter {
     this.#watchedSlot = noSlot;
   }
 
-  /** Runs EXEC. */
+  /**
+   * Runs EXEC.
+   * @param shard its index, or `divided`
+   */
   forward(shard: number): void {
+    if (shard === divided) return this.#forwardParts();
     const session = this.#session;
     const { channels } = this.#router;
     const queue = session.transactions.queued as TransactionQueue;
     const { commands } = queue;
-    const request = Buffer.concat([
-      encodeCommand([guestRequest.begin]),
-      ...commands.map(({ frame, args }) => (frame.length > 0 ? frame : encodeCommand(args))),
-      encodeCommand(['EXEC']),
-    ]);
-    const call = new ForwardedCall(this.#kindOf(commands), request);
-    call.leadingReplies = 1 + commands.length;
+    const frames = commands.map(({ frame, args }) =>
+      frame.length > 0 ? frame : encodeCommand(args),
+    );
+    const call = transactionCall(this.#kindOf(commands), frames);
     call.watchEpoch = this.#watchEpoch;
     if (queue.hasBarrier) {
       session.barrier = 'shards';
@@ -110,6 +122,38 @@ export class TransactionRouter {
     channels.forward(shard, call);
     // EXEC ends the guest's watch.
     channels.watchingShard = null;
+    session.transactions.reset();
+  }
+
+  #routeOfSeveralSlots(queue: TransactionQueue): Route {
+    const { context, isMonitor } = this.#session;
+    if (this.#router.redirects || isMonitor || this.#watchedSlot !== noSlot) return crossSlot;
+    const setting = context.settings.crossSlot;
+    const kind = kindOfTransaction(queue.commands.map(({ args }) => args));
+    if (setting === 'refuse' || kind === 'atomic') return crossSlot;
+    if (kind === 'series' && setting !== 'divide-multi') return crossSlotSeries;
+    return this.#router.routeOfDivision(this.#divisionOf(queue));
+  }
+
+  #divisionOf({ commands }: TransactionQueue): TransactionDivision {
+    return new TransactionDivision(
+      commands.map(({ args }) => args),
+      this.#router.network.count,
+    );
+  }
+
+  #forwardParts(): void {
+    const session = this.#session;
+    const queue = session.transactions.queued as TransactionQueue;
+    const { command } = queue.commands[0] as QueuedCommand;
+    const kind = this.#kindOf(queue.commands);
+    const division = this.#divisionOf(queue);
+    const parts = division.parts.map((part) => ({
+      ...part,
+      call: transactionCall(kind, part.commands.map(encodeCommand)),
+    }));
+    const call = new DividedCall(parts, (replies) => division.joinedReply(replies, command.write));
+    call.send(session, this.#router, command);
     session.transactions.reset();
   }
 
@@ -130,4 +174,11 @@ export class TransactionRouter {
     if (route !== here || this.#watchEpoch === null) return route;
     return shardOfSlot(slot, this.#router.network.count);
   }
+}
+
+function transactionCall(kind: CallKind, frames: readonly Buffer[]): ForwardedCall {
+  const request = [encodeCommand([guestRequest.begin]), ...frames, encodeCommand(['EXEC'])];
+  const call = new ForwardedCall(kind, Buffer.concat(request));
+  call.leadingReplies = 1 + frames.length;
+  return call;
 }

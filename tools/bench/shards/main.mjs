@@ -48,7 +48,8 @@ process.on('SIGINT', () => process.exit(130));
 const servers = [];
 try {
   const ports = [];
-  for (const [i, count] of [shards, ...allShards(shards).fill(1)].entries()) {
+  const separateNodes = depths.length > 0 ? allShards(shards).fill(1) : [];
+  for (const [i, count] of [shards, ...separateNodes].entries()) {
     const server = await startOneNode(join(directory, `server-${i}`), count);
     servers.push(server);
     await server.ready();
@@ -66,7 +67,9 @@ try {
   const rows = [
     ['Command, pipeline', 'One node', 'One shard', 'All nodes', 'All shards', 'Forwarded'],
   ];
-  for (const way of together) await runLoad(loadsOf(way, 'SET', 100), 0);
+  for (const way of depths.length > 0 ? together : [spread(true)]) {
+    await runLoad(loadsOf(way, 'SET', 100), 0);
+  }
   for (const command of ['SET', 'GET']) {
     for (const depth of depths) {
       const row = [`${command}, ${depth}`];

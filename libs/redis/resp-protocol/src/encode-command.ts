@@ -1,26 +1,46 @@
-/** One text up to this length is faster to encode than its pieces. */
-const textBytesMax = 4096;
+const [star, dollar, zero, carriageReturn, lineFeed] = [0x2a, 0x24, 0x30, 0x0d, 0x0a];
+
+/** Up to this length, a loop copies a text faster than a call into Node.js does. */
+const loopBytesMax = 32;
 
 /**
  * A command as the RESP array of bulk strings that clients send. The arguments are byte strings
  * (latin1); a character above U+00FF loses its upper byte.
  */
 export function encodeCommand(args: readonly string[]): Buffer {
-  const countLine = `*${args.length}\r\n`;
-  let bytes = countLine.length;
-  for (const arg of args) bytes += `$${arg.length}\r\n`.length + arg.length + 2;
-  if (bytes <= textBytesMax) {
-    let text = countLine;
-    for (const arg of args) text += `$${arg.length}\r\n${arg}\r\n`;
-    return Buffer.from(text, 'latin1');
-  }
-  // In pieces, because the complete text could exceed the maximum length of a JavaScript string.
+  let bytes = lineBytesOf(args.length);
+  for (const { length } of args) bytes += lineBytesOf(length) + length + 2;
   const frame = Buffer.allocUnsafe(bytes);
-  let at = frame.write(countLine, 0, 'latin1');
+  let at = writeLine(frame, 0, star, args.length);
   for (const arg of args) {
-    at += frame.write(`$${arg.length}\r\n`, at, 'latin1');
-    at += frame.write(arg, at, 'latin1');
-    at += frame.write('\r\n', at, 'latin1');
+    const { length } = arg;
+    at = writeLine(frame, at, dollar, length);
+    if (length > loopBytesMax) frame.write(arg, at, 'latin1');
+    else for (let i = 0; i < length; i++) frame[at + i] = arg.charCodeAt(i);
+    at = endLine(frame, at + length);
   }
   return frame;
+}
+
+/** The length of a line with a type and this number. */
+function lineBytesOf(count: number): number {
+  let bytes = 4;
+  for (let limit = 10; limit <= count; limit *= 10) bytes++;
+  return bytes;
+}
+
+/** Returns the position after the line. */
+function writeLine(frame: Buffer, start: number, type: number, count: number): number {
+  const end = start + lineBytesOf(count) - 2;
+  frame[start] = type;
+  for (let at = end - 1, rest = count; at > start; at--, rest = Math.trunc(rest / 10)) {
+    frame[at] = zero + (rest % 10);
+  }
+  return endLine(frame, end);
+}
+
+function endLine(frame: Buffer, at: number): number {
+  frame[at] = carriageReturn;
+  frame[at + 1] = lineFeed;
+  return at + 2;
 }

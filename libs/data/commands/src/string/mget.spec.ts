@@ -18,4 +18,14 @@ describe('MGET', () => {
       '1',
     ]);
   });
+
+  it('reads what an MSET of several prefetched groups has written last', () => {
+    const redis = createRunner();
+    const keys = Array.from({ length: 101 }, (_, i) => `k${i % 70}`);
+    redis.run('MSET', ...keys.flatMap((key, i) => [key, `v${i}`]));
+    expect(redis.run('MGET', 'missing', ...keys)).toEqual([
+      null,
+      ...keys.map((key) => `v${keys.lastIndexOf(key)}`),
+    ]);
+  });
 });

@@ -1,5 +1,6 @@
 import type { DataCommand } from '../table/command.ts';
 import { allKeys } from '../table/key-specs.ts';
+import { prefetchKeys } from './prefetch-keys.ts';
 import { isString, textOf } from './string-value.ts';
 
 export const mget: DataCommand = {
@@ -14,10 +15,11 @@ export const mget: DataCommand = {
   summary: 'Returns the strings at several keys; null where there is none.',
   complexity: 'O(N) where N is the number of keys',
   tips: ['request_policy:multi_shard'],
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     reply.array(args.length - 1);
     for (let i = 1; i < args.length; i++) {
-      const value = db.lookup(args[i] as string);
+      prefetchKeys(context, args, i, 1);
+      const value = context.db.lookup(args[i] as string);
       reply.bulkOrNull(value !== undefined && isString(value) ? textOf(value) : null);
     }
   },

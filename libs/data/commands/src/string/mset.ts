@@ -1,8 +1,8 @@
 import { encodeString } from '@kiwi/datatypes';
-import type { Database } from '@kiwi/keyspace';
 import { wrongArgumentCount } from '../table/arguments.ts';
-import type { DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
 import { allKeys } from '../table/key-specs.ts';
+import { prefetchKeys } from './prefetch-keys.ts';
 
 export const mset: DataCommand = {
   name: 'mset',
@@ -16,9 +16,9 @@ export const mset: DataCommand = {
   summary: 'Sets several keys to strings at once.',
   complexity: 'O(N) where N is the number of keys',
   tips: ['request_policy:multi_shard', 'response_policy:all_succeeded'],
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     checkPairs(args, 'mset');
-    setPairs(db, args);
+    setPairs(context, args);
     reply.ok();
   },
 };
@@ -34,15 +34,15 @@ export const msetnx: DataCommand = {
   since: '1.0.1',
   summary: 'Sets several keys to strings at once, or none of them if any exists.',
   complexity: 'O(N) where N is the number of keys',
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     checkPairs(args, 'msetnx');
     for (let i = 1; i < args.length; i += 2) {
-      if (db.has(args[i] as string)) {
+      if (context.db.has(args[i] as string)) {
         reply.integer(0);
         return;
       }
     }
-    setPairs(db, args);
+    setPairs(context, args);
     reply.integer(1);
   },
 };
@@ -51,8 +51,10 @@ function checkPairs(args: readonly string[], commandName: string): void {
   if (args.length % 2 === 0) throw wrongArgumentCount(commandName);
 }
 
-function setPairs(db: Database, args: readonly string[]): void {
+function setPairs(context: CommandContext, args: readonly string[]): void {
+  const { db } = context;
   for (let i = 1; i < args.length; i += 2) {
+    prefetchKeys(context, args, i, 2);
     const key = args[i] as string;
     db.put(key, encodeString(args[i + 1] as string));
     db.notify('$', 'set', key);

@@ -24,7 +24,19 @@ export function slotOfCall(command: CommandInfo, args: readonly string[]): numbe
     const key = args[spec.first];
     return key === undefined ? noSlot : keySlot(key);
   }
+  if (keys.length === 1 && spec.type === 'range' && spec.last < 0) {
+    return slotOfRange(args, spec.first, args.length + spec.last, spec.step);
+  }
   return slotsOfCall(command, args).reduce(commonSlot, noSlot);
+}
+
+/** It stops at the second slot, so a long batch of unrelated keys costs only two hashes. */
+function slotOfRange(args: readonly string[], first: number, last: number, step: number): number {
+  let slot = noSlot;
+  for (let at = first; at <= last && slot !== severalSlots; at += step) {
+    slot = commonSlot(slot, keySlot(args[at] as string));
+  }
+  return slot;
 }
 
 /** The slot of each key of a call. A pattern of SORT may stand for {@link severalSlots}. */

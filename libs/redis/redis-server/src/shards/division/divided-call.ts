@@ -23,19 +23,22 @@ interface PartCall {
  * the replies.
  */
 export class DividedCall extends OrderedCall {
-  readonly #parts: readonly PartCall[];
+  /** They are dropped when they are sent, so that the garbage collector need not copy their keys. */
+  #unsent: readonly PartCall[];
+  readonly #partCount: number;
   #unanswered: number;
 
   /** @param join makes the client's reply from those of the parts, in their order */
   constructor(parts: readonly PartCall[], join: (replies: readonly RawReply[]) => RawReply) {
     super();
-    this.#parts = parts;
-    this.#unanswered = parts.length;
+    this.#unsent = parts;
+    this.#unanswered = this.#partCount = parts.length;
+    const calls = parts.map(({ call }) => call);
     const onReply = () => {
       if (--this.#unanswered > 0) return;
-      this.reply = join(parts.map(({ call }) => call.reply as RawReply));
+      this.reply = join(calls.map((call) => call.reply as RawReply));
     };
-    for (const { call } of parts) {
+    for (const call of calls) {
       call.onReply = onReply;
       call.place = this;
       this.requestBytes += call.requestBytes;
@@ -48,18 +51,19 @@ export class DividedCall extends OrderedCall {
       commands: [args],
       call: new ForwardedCall(isWrite ? 'write' : 'read', encodeCommand(args)),
     }));
-    return new DividedCall(parts, (replies) => joinedReply(division, replies, isWrite));
+    const plan = { ...division, parts: parts.map(({ shard }) => ({ shard })) };
+    return new DividedCall(parts, (replies) => joinedReply(plan, replies, isWrite));
   }
 
   override get hasReceived(): boolean {
-    return this.#unanswered < this.#parts.length;
+    return this.#unanswered < this.#partCount;
   }
 
   /** @param command the first one. If it only reads, the parts contain no other. */
   send(session: Session, { channels, network }: SessionRouter, command: RegisteredCommand): void {
     const { tracking } = session;
     channels.order.add(this);
-    for (const { shard, commands, call } of this.#parts) {
+    for (const { shard, commands, call } of this.#unsent) {
       call.isCachingGiven = tracking?.isCachingGiven === true;
       // A guest in this process tracks nothing. So the keys are tracked here from before the read,
       // and their invalidations wait until the client has the values that they concern.
@@ -71,6 +75,7 @@ export class DividedCall extends OrderedCall {
       }
       channels.send(shard, call);
     }
+    this.#unsent = [];
     tracking?.ended();
   }
 }

@@ -2,6 +2,14 @@ import { ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import type { Division } from './division.ts';
 
+/** A reply up to this length becomes one string, which costs less than its many pieces do. */
+const joinedBytesMax = 256 * 1024;
+
+/** What the reply needs of a `Division`. */
+export interface ReplyPlan extends Pick<Division, 'partOfKey' | 'replyKind'> {
+  readonly parts: readonly { readonly shard: number }[];
+}
+
 export const isError = (reply: RawReply): boolean => typeOf(reply) === '-';
 
 /**
@@ -9,7 +17,7 @@ export const isError = (reply: RawReply): boolean => typeOf(reply) === '-';
  * @param replies those of its parts, in the order of `division.parts`
  */
 export function joinedReply(
-  division: Division,
+  division: ReplyPlan,
   replies: readonly RawReply[],
   isWrite: boolean,
 ): RawReply {
@@ -28,7 +36,7 @@ export function joinedReply(
 
 /** A write has failed only if every shard has refused its part. */
 export function failureOfWrite(
-  { parts }: { readonly parts: readonly { readonly shard: number }[] },
+  { parts }: Pick<ReplyPlan, 'parts'>,
   replies: readonly string[],
 ): string {
   const find = (code: string) => replies.find((reply) => reply.startsWith(code));
@@ -50,7 +58,7 @@ export function valuesOf(array: RawReply): RawReply[] {
   return values.reverse();
 }
 
-/** The reply stays in pieces, because together they may exceed the length of a string. */
+/** A long reply stays in pieces, because together they may exceed the length of a string. */
 export function inOrderOfKeys(partOfKey: readonly number[], valuesOfParts: RawReply[][]): RawReply {
   const pieces = [`*${partOfKey.length}\r\n`];
   for (const part of partOfKey) {
@@ -58,5 +66,6 @@ export function inOrderOfKeys(partOfKey: readonly number[], valuesOfParts: RawRe
     if (typeof value === 'string') pieces.push(value);
     else for (const piece of value) pieces.push(piece);
   }
-  return pieces;
+  const bytes = pieces.reduce((sum, piece) => sum + piece.length, 0);
+  return bytes <= joinedBytesMax ? pieces.join('') : pieces;
 }

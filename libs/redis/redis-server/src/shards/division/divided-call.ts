@@ -23,7 +23,7 @@ interface PartCall {
  * the replies.
  */
 export class DividedCall extends OrderedCall {
-  /** They are dropped when they are sent, so that the garbage collector need not copy their keys. */
+  /** They are dropped once sent, so that the garbage collector need not copy their keys. */
   #unsent: readonly PartCall[];
   readonly #partCount: number;
   #unanswered: number;

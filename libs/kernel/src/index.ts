@@ -5,6 +5,7 @@ export type { LogFields, Logger } from './logger.ts';
 export { operationError } from './operation-error.ts';
 export { release } from './release.ts';
 export { proofOf, provenSecret } from './secret-proof.ts';
+export { watchBeats } from './world/beat-timers.ts';
 export { nextBeat, onBeat, untilBeatMs } from './world/beat.ts';
 export { pause, repeat, withTimeout } from './world/clock.ts';
 export type { Cancel, Clock, Timers } from './world/clock.ts';

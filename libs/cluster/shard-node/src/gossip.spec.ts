@@ -27,6 +27,17 @@ it('changes that come together reach the others at once, in one exchange', async
   expect(machines.calls).toEqual(['m1 gossip m2', 'm1 gossip m3']);
 });
 
+it('a machine with the same map is asked every third second, unless its link has failed', async () => {
+  for (const id of [2, 3]) machines.start(id);
+  gossip(machines.start(1));
+  await machines.time.advance(100);
+  machines.calls.length = 0;
+  machines.failedHosts.add('m3');
+  await machines.time.advance(6_000);
+  const callsTo = (host: string) => machines.calls.filter((call) => call.endsWith(host)).length;
+  expect([callsTo('m2'), callsTo('m3')]).toEqual([2, 6]);
+});
+
 it('a silent machine delays no other, has one call in flight, and catches up', async () => {
   const [one, two] = [machines.start(1), machines.start(2)];
   gossip(one);

@@ -1,25 +1,31 @@
 import { memberOn } from '@kiwi/cluster-config';
-import { repeat } from '@kiwi/kernel';
-import type { Logger, Timers } from '@kiwi/kernel';
+import { onBeat } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import { machinesOf } from '@kiwi/sharding';
+import type { ClusterMap } from '@kiwi/sharding';
 import { firstProcessAt } from './machine-admin.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 const intervalMs = 1_000;
+/** An agreement saves the exchanges of this time, which are two of three. */
+const agreedMs = 2_500;
 /** The changes within this time are sent together. */
 const gatherMs = 10;
 
 /**
  * Exchanges the cluster map with the other machines, at once after a change and every second. It
- * runs in the process of shard 0.
+ * runs in the process of shard 0. A machine that has the same map is asked less often, because it
+ * sends its own changes.
  */
 export class Gossip {
   readonly #peers: ShardPeers;
   readonly #seeds: readonly string[];
   readonly #logger: Logger;
-  readonly #clock: Timers;
+  readonly #clock: Clock;
   /** The machines with an exchange in flight. */
   readonly #asked = new Set<number>();
+  /** The result of the last exchange with each machine. */
+  readonly #agreed = new Map<number, { readonly map: ClusterMap; readonly atMs: number }>();
   #isAskingSeeds = false;
   #isDue = false;
   #lastRefusal = '';
@@ -28,7 +34,7 @@ export class Gossip {
    * @param seeds the other machines according to the configuration. A new machine asks them to add
    *   it. Later they are asked for the map if a machine does not answer, because it may have moved.
    */
-  constructor(peers: ShardPeers, seeds: readonly string[], logger: Logger, clock: Timers) {
+  constructor(peers: ShardPeers, seeds: readonly string[], logger: Logger, clock: Clock) {
     this.#peers = peers;
     this.#seeds = seeds;
     this.#logger = logger;
@@ -41,7 +47,8 @@ export class Gossip {
       if (!this.#isDue) this.#clock.schedule(gatherMs, () => this.#round());
       this.#isDue = true;
     });
-    repeat(this.#clock, intervalMs, () => this.#round());
+    // On the beat, the map leaves together with a link's ping.
+    onBeat(this.#clock, intervalMs, () => this.#round());
     this.#round();
     void this.#join();
   }
@@ -50,7 +57,7 @@ export class Gossip {
     this.#isDue = false;
     const { map, own } = this.#peers;
     for (const { id } of machinesOf(map)) {
-      if (id === own.id || this.#asked.has(id)) continue;
+      if (id === own.id || this.#asked.has(id) || this.#agreesWith(id)) continue;
       this.#asked.add(id);
       // The transport logs why a machine does not answer.
       void this.#exchange(id)
@@ -65,6 +72,15 @@ export class Gossip {
       sent = peers.map;
       peers.merge(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
     }
+    this.#agreed.set(machine, { map: peers.map, atMs: this.#clock.now() });
+  }
+
+  /** A machine whose link has failed may have started again with an older map. */
+  #agreesWith(machine: number): boolean {
+    const peers = this.#peers;
+    const agreed = this.#agreed.get(machine);
+    if (agreed?.map !== peers.map || this.#clock.now() - agreed.atMs >= agreedMs) return false;
+    return !peers.hasFailed(machine, 0);
   }
 
   async #askSeeds(): Promise<void> {

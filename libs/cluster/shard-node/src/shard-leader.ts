@@ -109,14 +109,15 @@ export class ShardLeader {
   #publish(): boolean {
     const { raft, replica } = this.#parts;
     if (raft.role !== 'leader') return false;
-    const { id, term, membership, lastIndex, commitIndex } = raft.status;
+    const { status } = raft;
+    const { id, term, membership, lastIndex, commitIndex } = status;
     const state = JSON.stringify([term, membership]);
     if (state !== this.#seen.state) this.#seen = { state, index: lastIndex };
     if (commitIndex < this.#seen.index || membership.outgoing.length > 0) return false;
     const peers = this.#peers;
     const known = peers.recordOf(this.#shard);
     const removed = newestPerMachine((membership.removed ?? []).map(Number));
-    const record = { ...known, term, leader: Number(id), members: this.#members(), removed };
+    const record = { ...known, term, leader: Number(id), members: this.#members(status), removed };
     if (JSON.stringify(record) !== JSON.stringify(known)) {
       peers.merge(withShard(peers.map, this.#shard, { ...record, version: known.version + 1 }));
     }
@@ -126,8 +127,7 @@ export class ShardLeader {
     return known.term <= term;
   }
 
-  #members(): ShardMember[] {
-    const { status } = this.#parts.raft;
+  #members(status: LeaderParts['raft']['status']): ShardMember[] {
     const nowMs = this.#clock.now();
     if (nowMs - this.#commits.laterMs >= lagMs) {
       const isRecent = nowMs - this.#commits.laterMs < 2 * lagMs;

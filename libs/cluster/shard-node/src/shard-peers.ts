@@ -16,6 +16,7 @@ export class ShardPeers {
   readonly #local: { readonly host: string; readonly port: number };
   readonly #transport: Links;
   readonly #listeners: (() => void)[] = [];
+  readonly #waiting: (() => void)[] = [];
   #map: ClusterMap;
 
   constructor(configuration: Configuration, map: ClusterMap, transport: Links) {
@@ -38,12 +39,18 @@ export class ShardPeers {
   merge(other: ClusterMap): ClusterMap {
     const before = this.#map;
     this.#map = mergeMaps(before, other);
-    if (this.#map !== before) for (const listener of this.#listeners) listener();
+    if (this.#map === before) return before;
+    for (const listener of [...this.#listeners, ...this.#waiting.splice(0)]) listener();
     return this.#map;
   }
 
   onMapChanged(listener: () => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** Resolves as soon as the map is another than `known`. */
+  async mapAfter(known: ClusterMap): Promise<void> {
+    if (known === this.#map) await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
   /** @throws Error when the machine is unknown */
@@ -86,7 +93,12 @@ export class ShardPeers {
   isNear(shard: number): boolean {
     const own = this.recordOf(shard).members.find(({ id }) => machineOf(id) === this.own.id);
     if (own?.isVoter !== true || own.health !== 'steady') return false;
-    return !this.#transport.hasFailed(this.addressOf(this.own.id, shard));
+    return !this.hasFailed(this.own.id, shard);
+  }
+
+  /** Whether the link to a process has failed a short while ago. */
+  hasFailed(machine: number, shard: number): boolean {
+    return this.#transport.hasFailed(this.addressOf(machine, shard));
   }
 
   /** Rejects with the error of the other process, or with the reason why it gave no answer. */

@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import { dataCommands } from '@kiwi/commands';
-import { pause, repeat, stoppableClock } from '@kiwi/kernel';
+import { onBeat, pause, stoppableClock } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Replica } from '@kiwi/replica';
@@ -255,7 +255,7 @@ export class RedisServer {
   start(): void {
     const { replica, logger } = this.context;
     const memoryReport = new MemoryReport(replica.memory, logger);
-    this.#cancelSweep = repeat(this.context.clock, idleSweepMs, () => {
+    this.#cancelSweep = onBeat(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
       this.context.rates.sample();
       this.context.sentinelMaster.lookAtMembers();

@@ -86,8 +86,9 @@ async function watchForLostData(
   logger: Logger,
   world: World,
 ): Promise<Error> {
-  for (; ; await nextBeat(world.clock, tickMs)) {
-    const { machines } = node.map;
+  for (;;) {
+    const { map } = node;
+    const { machines } = map;
     try {
       const isDue = machines.length > node.askedMachines.length && !node.hasData;
       if (isDue) await assertNoDataLost(member(), logger, world);
@@ -95,15 +96,22 @@ async function watchForLostData(
       if (!node.hasData) return error as Error;
     }
     node.askedMachines = machines;
+    await beatAfter(map, node, world);
   }
 }
 
 /** Resolves when the member is removed, and its clients have moved on or had the time for it. */
 async function removal(node: ShardNode, world: World): Promise<null> {
-  while (!node.isRemoved) await nextBeat(world.clock, tickMs);
+  while (!node.isRemoved) await beatAfter(node.map, node, world);
   for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
     await pause(world.clock, tickMs);
   return null;
+}
+
+/** Resolves at the first beat at which the map is another than `known`. */
+async function beatAfter(known: ShardNode['map'], node: ShardNode, world: World): Promise<void> {
+  await node.peers.mapAfter(known);
+  await nextBeat(world.clock, tickMs);
 }
 
 async function deleteFormerMembers(

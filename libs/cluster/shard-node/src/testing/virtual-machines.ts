@@ -29,6 +29,8 @@ export class VirtualMachines {
   };
   /** What answers at each host. A call to any other host fails at its time-out. */
   readonly hosts = new Map<string, Handler>();
+  /** The hosts whose links count as failed. */
+  readonly failedHosts = new Set<string>();
   /** Each call so far, as `m1 gossip m2`. */
   readonly calls: string[] = [];
 
@@ -48,7 +50,7 @@ export class VirtualMachines {
     };
     const peers = new ShardPeers(parseConfig({ env: {}, argv }), map, {
       call,
-      hasFailed: () => false,
+      hasFailed: (to) => this.failedHosts.has(to.host),
     });
     this.hosts.set(host, (_, request) => peers.merge(request as ClusterMap));
     return peers;

@@ -2,9 +2,8 @@ import { createHistogram } from 'node:perf_hooks';
 import type { Histogram } from 'node:perf_hooks';
 import { collectDefaultMetrics } from 'prom-client';
 import type { Gauge, Registry } from 'prom-client';
-import { untilBeatMs } from '@kiwi/kernel';
+import { watchBeats } from '@kiwi/kernel';
 
-const sampleEveryMs = 100;
 const neverMs = 2 ** 31 - 1;
 
 /** By the middle part of the metric's name. The histogram counts microseconds. */
@@ -26,15 +25,7 @@ const lagFigures: Readonly<Record<string, (lags: Histogram) => number>> = {
 export function registerProcessMetrics(registry: Registry): void {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: neverMs });
   const lags = createHistogram();
-  const sample = (): void => {
-    const nowMs = performance.now();
-    const delayMs = untilBeatMs(nowMs, sampleEveryMs);
-    setTimeout(() => {
-      lags.record(Math.max(1, Math.round(1000 * (performance.now() - nowMs - delayMs))));
-      sample();
-    }, delayMs).unref();
-  };
-  sample();
+  watchBeats((lateMs) => lags.record(Math.max(1, Math.round(1000 * lateMs))));
   const gauge = (name: string) => registry.getSingleMetric(`nodejs_eventloop_${name}`) as Gauge;
   // prom-client sets all these gauges when a scrape collects the first one.
   const first: Gauge & { collect?: () => void } = gauge('lag_seconds');

@@ -1,3 +1,4 @@
+import { onBeat } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock, NodeId } from '@kiwi/raft-core';
@@ -75,14 +76,12 @@ export class StateComparison {
   /** The timer ends with the replica's clock. */
   start(): void {
     if (this.#intervalMs === 0) return;
-    this.#host.clock.schedule(this.#intervalMs, () => {
-      this.#ask();
-      this.start();
-    });
+    onBeat(this.#host.clock, this.#intervalMs, () => this.#ask());
   }
 
   /** Call it ten times a second. */
   refresh(): void {
+    if (this.#questions.length + this.#ballots.size + this.differences.length === 0) return;
     this.#answerApplied();
     const oldMs = this.#host.clock.now() - patienceMs;
     if (this.#questions.length > 0) {

@@ -1,0 +1,44 @@
+import { describe, expect, it } from '@jest/globals';
+import { atBeat, beatAt } from './beat-timers.ts';
+import { afterBeat } from './real-clock.ts';
+
+const livingTimers = () =>
+  process.getActiveResourcesInfo().filter((one) => one === 'Timeout').length;
+const beatAfter = (ms: number) => 100 * Math.ceil((performance.now() + ms) / 100);
+
+describe('the timers that are due at one beat', () => {
+  it('are those of its first moments', () => {
+    expect([199.9, 200, 201.2, 202].map(beatAt)).toEqual([null, 200, 200, null]);
+  });
+
+  it('share one timer, which keeps the process alive only for those who ask for it', () => {
+    const atMs = beatAfter(3_600_000);
+    const before = livingTimers();
+    const counts: number[] = [];
+    const count = () => counts.push(livingTimers() - before);
+    const cancels = [false, true, true].map((keepsAlive) => {
+      const cancel = atBeat(atMs, keepsAlive, () => undefined);
+      count();
+      return cancel;
+    });
+    for (const cancel of cancels.reverse()) {
+      cancel();
+      cancel();
+      count();
+    }
+    expect(counts).toEqual([0, 1, 1, 1, 0, 0]);
+  });
+
+  it('run in order, each with its promises, and can still cancel each other', async () => {
+    const atMs = beatAfter(50);
+    const calls: string[] = [];
+    const schedule = (callback: () => void) => afterBeat(atMs, callback);
+    const first = new Promise<void>(schedule).then(() => {
+      calls.push('first');
+      cancelSecond();
+    });
+    const cancelSecond = schedule(() => calls.push('second'));
+    await Promise.all([first, new Promise<void>(schedule).then(() => calls.push('third'))]);
+    expect(calls).toEqual(['first', 'third']);
+  });
+});

@@ -76,10 +76,11 @@ class Accounts {
     const { revocation, creation } = account;
     const connection = await client.connect();
     const mustKnow = revocation !== undefined && (await this.#mustKnow(connection, revocation));
+    const isOutsider = this.#isOutsider(connection);
     const calls = await tryAccess(client, account);
     client.close();
     const denial = calls.find((call) => replyOf(call) instanceof ErrorReply);
-    if (denial !== undefined && !account.isDoomed)
+    if (denial !== undefined && !account.isDoomed && !isOutsider)
       throw violationBy('users', 'a valid user was refused', creation, denial);
     if (mustKnow && isAdmitted(calls))
       throw violationBy('users', 'a revoked access was granted', revocation.call, ...calls);
@@ -94,6 +95,14 @@ class Accounts {
     const calls = account === undefined ? [] : await tryAccess(client, account);
     client.close();
     if (isAdmitted(calls)) throw violationBy('liveness', 'a revoked access stays', ...calls);
+  }
+
+  /** A node without shards that is no member, as before it has joined, cannot ask for the users. */
+  #isOutsider({ address }: Connection): boolean {
+    const { cluster, plan } = this.#stage;
+    const machine = cluster.machines.find(({ addresses }) => addresses.includes(address));
+    const node = machine?.processes[0]?.server?.parts.redis.context.node;
+    return plan.shards === 1 && node?.isMember === false;
   }
 
   /** Whether docs/security.md promises that the process of this connection knows the change. */

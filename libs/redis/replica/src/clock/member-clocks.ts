@@ -75,9 +75,7 @@ export class MemberClocks {
     const { clock, wallClock, consensus, peers } = this.#host;
     const nowMs = clock.now();
     const everyMs = this.#isRight(wallClock() - nowMs) ? askEveryMs : askEveryInDoubtMs;
-    // The questions go out on the beat of the other periodic messages, so peers wake up once.
-    const isAsked = Math.floor(nowMs / everyMs) === Math.floor(this.#askedMs / everyMs);
-    if (!this.#isAskingDue && isAsked) return;
+    if (!this.#isAskingDue && nowMs - this.#askedMs < everyMs) return;
     this.#isAskingDue = false;
     this.#askedMs = nowMs;
     const ids = new Set(consensus.raft.membership.members.map(({ id }) => id));

@@ -41,6 +41,8 @@ export const leaving: Fault = {
         await operator.add();
         await operator.settle();
       }
+      // Kiwi refuses a removal that would leave a shard with fewer copies than it has.
+      if (cluster.machines.length <= fewest) return;
       await operator.remove(machine);
       await operator.untilFree([machine]);
       cluster.retire(machine);

@@ -23,6 +23,8 @@ export const eventDescriptions = {
       'The leader could not hand over leadership. If it stops, the others hold an election.',
     peer_mode: 'The leader has changed how it sends its log to a member.',
     log_truncated: 'Uncommitted entries were replaced by those of a new leader.',
+    message_ignored:
+      'A node that this one does not know as a member sent a message. If it has joined meanwhile, this node listens to it once it has caught up, or its leader has been silent for an election time-out.',
     message_refused: 'A member sent a message that no correct member sends. It was dropped.',
     node_failed: 'Consensus cannot continue. The process ends.',
     batch_refused: 'A member sent commands that this release cannot read. They were not appended.',

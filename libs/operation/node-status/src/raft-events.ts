@@ -25,14 +25,19 @@ export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): 
     audit.record('disk_failed', { error: error.message });
   });
   let refusedMs = Number.NEGATIVE_INFINITY;
-  raft.on('messageRefused', (refused) => {
-    const { from, message, reason } = refused;
+  let ignoredMs = Number.NEGATIVE_INFINITY;
+  raft.on('messageRefused', ({ from, message, reason, isStranger }) => {
     const nowMs = systemClock.now();
     // A removed member still answers until it has noticed its removal.
-    const isFormer = raft.membership.removed?.includes(from) === true;
-    if (isFormer || nowMs - refusedMs < refusalEveryMs) return;
-    refusedMs = nowMs;
-    logger.warn('message_refused', { from, message, reason });
+    if (raft.membership.removed?.includes(from) === true) return;
+    // A node that is behind does not know the members that have joined since.
+    if (isStranger && nowMs - ignoredMs >= refusalEveryMs) {
+      ignoredMs = nowMs;
+      logger.info('message_ignored', { from, message });
+    } else if (!isStranger && nowMs - refusedMs >= refusalEveryMs) {
+      refusedMs = nowMs;
+      logger.warn('message_refused', { from, message, reason });
+    }
   });
   raft.on('resumed', () => audit.record('disk_recovered', {}));
   raft.on('failed', ({ error }) => logger.error('node_failed', { error }));

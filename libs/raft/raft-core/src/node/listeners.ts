@@ -19,7 +19,7 @@ export type NodeNotification =
   /** The storage works again. */
   | { readonly type: 'resumed' }
   /**
-   * A message was dropped, because no correct member sends it: `from` is faulty or not a member.
+   * A message was dropped, because `from` is faulty or not known as a member.
    * May be repeated for every message.
    */
   | {
@@ -27,6 +27,11 @@ export type NodeNotification =
       readonly from: NodeId;
       readonly message: RaftMessage['type'];
       readonly reason: string;
+      /**
+       * The only objection is that this node's membership lacks the sender. That proves no fault,
+       * because this node may be behind.
+       */
+      readonly isStranger: boolean;
     }
   /** The node failed permanently. */
   | { readonly type: 'failed'; readonly error: Error };

@@ -42,6 +42,17 @@ describe('a stranger', () => {
     expect(node.status).toMatchObject({ role: 'leader', term, failed: null });
   });
 
+  it('is told from a faulty member, because it may have joined unnoticed', async () => {
+    cluster = await new TestCluster(3).start();
+    const { node } = await cluster.leader();
+    const member = node.status.id === 'a' ? 'b' : 'a';
+    await cluster.stopNode(member);
+    const strangers: boolean[] = [];
+    node.on('messageRefused', ({ isStranger }) => strangers.push(isStranger));
+    for (const from of ['x', member]) await refusals(node, from, vote(MAX_SAFE_INTEGER));
+    expect(strangers).toEqual([true, false]);
+  });
+
   it('is heard by a node without a leader, because it may be a new member', async () => {
     cluster = new TestCluster(3);
     const { node } = await cluster.startNode('a');

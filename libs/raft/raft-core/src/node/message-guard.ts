@@ -13,6 +13,8 @@ const missedTermsMax = 1_000_000;
 /** The limit for a node without members, which cannot know how old its cluster is. */
 const firstTermMax = 2 ** 50;
 
+export const notAMember = 'its sender is not a member';
+
 export interface MessageGuardOptions {
   readonly core: RaftCore;
   readonly clock: Clock;
@@ -53,7 +55,7 @@ export class MessageGuard {
   /** Why a message must be dropped, or null. */
   objectionTo(from: NodeId, message: RaftMessage): string | null {
     const { term, leader } = this.#core;
-    if (!this.listensTo(from)) return 'its sender is not a member';
+    if (!this.listensTo(from)) return notAMember;
     if (!isCount(message.term) || message.term > this.#termMax) {
       return `its term is ${message.term}, this node's is ${term}`;
     }

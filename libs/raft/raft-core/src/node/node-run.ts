@@ -10,7 +10,7 @@ import { ClientRequests } from './client-requests.ts';
 import { DiskWriter } from './disk-writer.ts';
 import { HeldMessages } from './held-messages.ts';
 import type { NodeNotification } from './listeners.ts';
-import { MessageGuard } from './message-guard.ts';
+import { MessageGuard, notAMember } from './message-guard.ts';
 import type { NodeSettings } from './node-settings.ts';
 import { messageOf } from './requests.ts';
 import { NodeSnapshots } from './snapshots/node-snapshots.ts';
@@ -149,7 +149,14 @@ export class NodeRun {
     if (!this.#active) return;
     const reason = this.guard.objectionTo(from, message);
     if (reason !== null) {
-      this.#host.notify({ type: 'messageRefused', from, message: message.type, reason });
+      const isStranger = reason === notAMember;
+      this.#host.notify({
+        type: 'messageRefused',
+        from,
+        message: message.type,
+        reason,
+        isStranger,
+      });
       return;
     }
     this.step({ type: 'message', from, message, ...this.#now() });

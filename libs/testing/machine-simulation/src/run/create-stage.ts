@@ -1,9 +1,11 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
+import type { KiwiServer } from '@kiwi/kiwi-server/processes';
 import { SimulatedBackupStore } from '../backup/simulated-backup-store.ts';
 import { Cluster } from '../machines/cluster.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import { drawDuration } from './durations.ts';
+import { MessageRoutes } from './message-routes.ts';
 import type { Plan } from './plan.ts';
 import { pathOf, watchDecisions } from './rare-paths.ts';
 import type { Stage } from './stage.ts';
@@ -33,11 +35,14 @@ export function createStage(
     backupStore: new SimulatedBackupStore(scheduler, random.fork()),
     note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
   };
-  const cluster = new Cluster(
-    { ...shared, serving: (server) => watchDecisions(server, reached) },
-    random.fork(),
-  );
+  const routes = new MessageRoutes();
+  const serving = (server: KiwiServer): void => {
+    watchDecisions(server, reached);
+    routes.watch(server);
+  };
+  const cluster = new Cluster({ ...shared, serving }, random.fork());
   cluster.onLog((record) => {
+    routes.logged(record);
     const path = pathOf(record);
     if (path !== null) reached(path);
     if (onLine !== undefined) shared.note(record.process.name, describeRecord(record));
@@ -50,6 +55,7 @@ export function createStage(
     cluster,
     random,
     faults: { underWay: 0 },
+    messageRoutes: routes.byText,
     isTracing: onLine !== undefined,
     reached,
     stir: () => stirred.forEach((listener) => listener()),

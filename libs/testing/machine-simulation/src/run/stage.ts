@@ -14,6 +14,8 @@ export interface Stage {
   readonly backupStore: SimulatedBackupStore;
   /** How many faults are being inflicted now. */
   readonly faults: { underWay: number };
+  /** The route on which each published text has left for the other members. */
+  readonly messageRoutes: ReadonlyMap<string, string>;
   /** A generator of its own, so that a change to one workload does not change the others. */
   readonly random: SeededRandom;
   /** Whether `note` keeps anything. Ask before you build a text that is expensive. */

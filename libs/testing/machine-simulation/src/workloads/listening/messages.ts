@@ -1,5 +1,5 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { checkExactlyOnce } from '../../checks/exactly-once.ts';
+import { checkMessages } from '../../checks/messages.ts';
 import type { Call } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
@@ -15,7 +15,7 @@ const deliveryMs = 200;
 
 /**
  * Publishers and subscribers. A message may be lost in a fault. But it arrives at most once, and in
- * the order of the connection that has published it.
+ * the order of the connection that has published it, unless its route changes.
  */
 export const messages: Workload = {
   name: 'messages',
@@ -46,10 +46,7 @@ export const messages: Workload = {
     for (const turn of [publish, publish, subscribe, subscribe]) group.add(turn, { onPush });
 
     const check = (): Promise<void> => {
-      for (const arrived of heard.values()) {
-        const wanted = new Set(arrived);
-        checkExactlyOnce(new Map([...published].filter(([text]) => wanted.has(text))), arrived);
-      }
+      for (const arrived of heard.values()) checkMessages(published, stage.messageRoutes, arrived);
       return Promise.resolve();
     };
     return running(stage, group, { probe: (client, key) => probe(stage, client, key), check });

@@ -6,4 +6,5 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 34, reason: '--before ended at a copy of a write that a fence had made void.' },
   { seed: 105, reason: 'CLIENT UNBLOCK answered 1 for a forwarded wait that then got an element.' },
   { seed: 405, reason: '--before missed a command where one piece of the log lay within another.' },
+  { seed: 765, reason: 'A checkpoint brought back the addresses from before a move.' },
 ];

@@ -21,13 +21,15 @@ export class MembershipHistory {
   #versions: MembershipVersion[];
   /** Number of versions at the beginning that can never be in force again. */
   #past = 0;
+  readonly #initial: Membership;
 
   constructor(stored: StoredState) {
     const { memberships, membership } = stored;
+    this.#initial = membership;
     this.#versions = [{ index: 0, membership }];
     for (const { index, data } of memberships) {
       // A snapshot may contain the initial members of the cluster.
-      if (index === 0) this.#versions = [{ index, membership: decodeMembership(data) }];
+      if (index === 0) this.#versions = [this.#ofSnapshot(index, data)];
       else this.append(index, decodeMembership(data));
     }
   }
@@ -64,8 +66,22 @@ export class MembershipHistory {
 
   /** A snapshot has replaced the log. */
   reset({ membership: { index, data } }: SnapshotMeta): void {
-    this.#versions = [{ index, membership: decodeMembership(data) }];
+    this.#versions = [this.#ofSnapshot(index, data)];
     this.#past = 0;
+  }
+
+  /**
+   * No entry records the addresses of the initial members, so each node is given them at its start.
+   * Those in a snapshot may be from before a move, and nothing would ever correct them.
+   */
+  #ofSnapshot(index: LogIndex, data: Uint8Array): MembershipVersion {
+    const membership = decodeMembership(data);
+    if (index > 0) return { index, membership };
+    const members = membership.members.map((member) => {
+      const given = this.#initial.members.find(({ id }) => id === member.id);
+      return { ...member, address: given?.address ?? member.address };
+    });
+    return { index, membership: { ...membership, members } };
   }
 
   /** Marks versions that can never be in force again. Returns whether there were any. */

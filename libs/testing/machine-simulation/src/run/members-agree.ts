@@ -41,6 +41,8 @@ function compareMembers({ cluster }: Stage, shard: number): string | null {
 
 function stateOf({ keyspace, replica }: NodeParts): Map<string, string> {
   const { origins, receipts, features } = replica.stateMachine;
+  // The last read has left its own time, which would hide keys that the log has not expired yet.
+  keyspace.clock.nowMs = keyspace.clock.appliedMs;
   const deadlines = keyspace.databases.flatMap((database) =>
     [...database.keys()].flatMap((key) => database.deadline(key) ?? []),
   );

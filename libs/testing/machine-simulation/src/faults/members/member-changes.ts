@@ -67,7 +67,8 @@ export const leaderTransfer: Fault = {
 /** Pauses a machine again and again, each time long enough to be suspected but not to fail. */
 function keepBusy({ plan, random, scheduler, note }: Stage, machine: Machine): Cancel {
   const { suspectedAfterMs } = healthThresholds({ ...plan, heartbeatIntervalMs: plan.heartbeatMs });
-  const pauseMs = suspectedAfterMs * random.between(1.2, 1.6);
+  // The others look once per heartbeat, and must notice every pause.
+  const pauseMs = suspectedAfterMs + plan.heartbeatMs * random.between(1.1, 1.9);
   const runMs = random.between(1_200, 1_900);
   note(machine.name, `pauses for ${Math.round(pauseMs)} ms after each ${Math.round(runMs)} ms`);
   const hiccup = (): void => {

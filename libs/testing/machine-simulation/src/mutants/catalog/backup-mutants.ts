@@ -8,7 +8,7 @@ const batchCommands = 'libs/data/state-machine/src/entry/batch-commands.ts';
 export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-reports-newest-shard',
-    seed: 37,
+    seed: 20,
     mistake: 'A restore of several shards reports a moment that only the newest one has.',
     edits: [
       {
@@ -20,7 +20,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-accepts-time-after-end',
-    seed: 328,
+    seed: 78,
     mistake: '--at accepts a time after the end of the backup without a word.',
     edits: [
       {
@@ -44,7 +44,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-last-copy-of-ticket',
-    seed: 269,
+    seed: 34,
     mistake: '--before keeps the first copy of a forwarded write that was repeated.',
     edits: [
       {
@@ -75,7 +75,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-drops-whole-batch',
-    seed: 409,
+    seed: 7,
     mistake: '--before also undoes the earlier commands of the same batch.',
     edits: [
       {
@@ -142,7 +142,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-leaves-checkpoint-unsynced',
-    seed: 409,
+    seed: 2,
     mistake: 'A power loss after a restore destroys the files that it has fetched.',
     edits: [
       { file: `${backup}/restore/backup-reader.ts`, find: 'await file.sync();', replace: '' },

@@ -31,7 +31,7 @@ export const cachingMutants: readonly Mutant[] = [
   },
   {
     name: 'cache-survives-expiry',
-    seed: 190,
+    seed: 6,
     mistake: 'A key that expires stays in the caches.',
     edits: [
       {

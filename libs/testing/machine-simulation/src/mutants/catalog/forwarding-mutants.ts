@@ -11,7 +11,7 @@ const joinedReply = 'libs/redis/redis-server/src/shards/division/joined-reply.ts
 export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'retry-outlives-receipt',
-    seed: 379,
+    seed: 52,
     mistake: 'A forwarded write is repeated after its receipt has been dropped.',
     edits: [
       {
@@ -52,7 +52,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'ticket-runs-twice',
-    seed: 105,
+    seed: 3,
     mistake: 'A shard runs the latest write of a sender again when it is repeated.',
     edits: [
       {
@@ -64,7 +64,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'retry-with-new-ticket',
-    seed: 105,
+    seed: 3,
     mistake: 'A repeated write gets a new ticket.',
     edits: [
       {

@@ -7,7 +7,7 @@ const gossip = 'libs/cluster/shard-node/src/gossip.ts';
 export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-learner-must-never-pause',
-    seed: 478,
+    seed: 358,
     mistake: 'A rebalance waits without end for a learner whose machine pauses now and then.',
     edits: [
       {

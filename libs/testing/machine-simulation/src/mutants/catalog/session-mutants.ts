@@ -61,7 +61,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'watches-not-restored',
-    seed: 26,
+    seed: 44,
     mistake: 'A node forgets the watched keys when it loads a checkpoint.',
     edits: [
       {

@@ -8,7 +8,7 @@ import { growingLists } from './growing-lists.ts';
 const patienceMs = 60_000;
 
 /**
- * A writer at every port, which waits until Kiwi gives up on a write and then goes on. The write
+ * Two writers at every port, which wait until Kiwi gives up on a write and then go on. The write
  * that was given up must not follow the later ones.
  */
 export const patientWriters: Workload = {
@@ -27,7 +27,9 @@ export const patientWriters: Workload = {
         // Only a write to the same key shows the order.
         if (call?.outcome.kind === 'unknown') await push();
       };
-      for (const address of stage.cluster.addresses) group.add(write, { address, patienceMs });
+      // A writer that has just reconnected has no guest yet, so it cannot lose a write there.
+      const { addresses } = stage.cluster;
+      for (const address of [...addresses, ...addresses]) group.add(write, { address, patienceMs });
       return write;
     },
 

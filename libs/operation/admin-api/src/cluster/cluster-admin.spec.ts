@@ -91,6 +91,12 @@ describe('ClusterAdmin', () => {
     expect(added).toEqual({ nodeId: 4, address: 'h4:1' });
   });
 
+  test('a change that happened although the leader stopped counts as done', async () => {
+    const cluster = new FakeCluster(3);
+    cluster.lateFaults.push(raftError('RAFT_STOPPED', 'the node was stopped'));
+    await expect(cluster.node('2').execute(remove(3))).resolves.toBeNull();
+  });
+
   test('a change that may have happened is not reported as refused by a later attempt', async () => {
     const cluster = new FakeCluster(3);
     const lost = raftError('RAFT_INDETERMINATE', 'leadership was lost');

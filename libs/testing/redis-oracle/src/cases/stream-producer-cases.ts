@@ -47,9 +47,9 @@ export const streamProducerCases: readonly Script[] = [
       XTRIM s MAXLEN 0
       XADD s IDMP p a * f v
       XINFO STREAM s
-      COPY s copy
-      XADD copy IDMP p a * f v
-      XINFO STREAM copy FULL
+      COPY s {s}copy
+      XADD {s}copy IDMP p a * f v
+      XINFO STREAM {s}copy FULL
       XSETID s 18446744073709551615-18446744073709551615
       XADD s IDMP p a * f v
       XADD s IDMP p b * f v

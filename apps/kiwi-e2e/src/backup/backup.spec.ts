@@ -125,6 +125,11 @@ it('a node ends although the directory of its backup hangs', async () => {
   clusters.push(cluster);
   const node = cluster.node(0);
   expect(await ask(node, 'SET', 'key', 'value')).toBe('OK');
+  // The backup of a new cluster begins once the cluster has its id.
+  await waitUntil('the backup has begun', async () => {
+    const metrics = await (await fetch(`http://127.0.0.1:${node.port}/metrics`)).text();
+    return /^kiwi_backup_copying\S* 1$/m.test(metrics);
+  });
   await node.stop();
   expect(node.output).toMatch(/backup_incomplete[^]*node_stopped/);
 }, 60_000);

@@ -150,8 +150,9 @@ const group: Scenario = async (stage) => {
         const claim = ['s', 'g', `consumer:${index}`, '0', '0', 'JUSTID'];
         const claimed = (await connection.call('XAUTOCLAIM', ...claim)) as [string, string[]];
         for (const id of claimed[1]) {
-          await connection.call('XACK', 's', 'g', String(id));
+          // It handles first, because the node may die between an XACK and its reply.
           handled.add(String(id));
+          await connection.call('XACK', 's', 'g', String(id));
         }
       } catch {
         await sleep(20);
@@ -180,10 +181,11 @@ const group: Scenario = async (stage) => {
   // One of them handles the remaining entries.
   const last = consume(nodeRedisDriver(3), 0);
   await waitUntil('all are handled', () => added.every((id) => handled.has(id)), patienceMs);
+  const isAcknowledged = async () =>
+    Number(((await producer.call('XPENDING', 's', 'g')) as [number])[0]) === 0;
+  await waitUntil('all are acknowledged', isAcknowledged, patienceMs);
   isOver = true;
   await last;
-  const [pending] = (await producer.call('XPENDING', 's', 'g')) as [number];
-  expect(Number(pending)).toBe(0);
   await producer.close();
 };
 

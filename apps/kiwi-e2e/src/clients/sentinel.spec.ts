@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
+import { ask } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
@@ -11,6 +12,15 @@ const clients: Redis[] = [];
 
 beforeAll(async () => {
   cluster = await KiwiCluster.start(3);
+  // A node names the main ports of its peers until they have announced their replica ports.
+  const mainPorts = cluster.nodes.map(({ port }) => String(port));
+  for (const node of cluster.nodes) {
+    await waitUntil('it knows the replica ports', async () => {
+      const replicas = (await ask(node, 'SENTINEL', 'REPLICAS', 'cache')) as string[][];
+      const ports = replicas.map((fields) => fields[fields.indexOf('port') + 1] ?? '');
+      return ports.length === 2 && !ports.some((port) => mainPorts.includes(port));
+    });
+  }
 }, 60_000);
 afterAll(async () => {
   for (const client of clients) client.disconnect();

@@ -1,5 +1,6 @@
-import { ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
+import { ReplySplitter, textOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
+import { isError } from '../is-error.ts';
 import type { Division } from './division.ts';
 
 /** A reply up to this length becomes one string, which costs less than its many pieces do. */
@@ -9,8 +10,6 @@ const joinedBytesMax = 256 * 1024;
 export interface ReplyPlan extends Pick<Division, 'partOfKey' | 'replyKind'> {
   readonly parts: readonly { readonly shard: number }[];
 }
-
-export const isError = (reply: RawReply): boolean => typeOf(reply) === '-';
 
 /**
  * The reply to a divided command.

@@ -3,7 +3,8 @@ import type { RawReply } from '@kiwi/resp-protocol';
 import { keySlot } from '@kiwi/keyspace';
 import { shardOfSlot } from '@kiwi/sharding';
 import { divide } from './division.ts';
-import { failureOfWrite, inOrderOfKeys, isError, valuesOf } from './joined-reply.ts';
+import { isError } from '../is-error.ts';
+import { failureOfWrite, inOrderOfKeys, valuesOf } from './joined-reply.ts';
 
 /** The commands of a transaction that one shard runs, as a transaction of their own. */
 export interface TransactionPart {

@@ -1,4 +1,5 @@
-import { askAll, isError, runHere } from './spanning-call.ts';
+import { isError } from '../is-error.ts';
+import { askAll, runHere } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
 /** A shard has what the command asks for already, from another client or an earlier attempt. */

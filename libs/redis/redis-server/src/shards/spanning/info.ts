@@ -4,7 +4,8 @@ import { sectionsNamed } from '../../commands/server/info.ts';
 import { guestRequest } from '../guest/guest-protocol.ts';
 import { figuresOf, hasTotals, withTotals } from '../totals/info-totals.ts';
 import { encoded } from '../totals/question.ts';
-import { isError, runHere, unlessLate } from './spanning-call.ts';
+import { isError } from '../is-error.ts';
+import { runHere, unlessLate } from './spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
 
 const keyspaceSection = /# Keyspace\r\n(?:.+\r\n)*/;

@@ -1,6 +1,7 @@
 import { slotCount } from '@kiwi/keyspace';
 import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
-import { askAll, isError } from './spanning-call.ts';
+import { isError } from '../is-error.ts';
+import { askAll } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
 /** Returns the value of an encoded integer, or the length of an encoded array. */

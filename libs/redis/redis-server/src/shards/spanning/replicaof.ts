@@ -1,5 +1,6 @@
 import { changeAll } from './changes.ts';
-import { askAll, isError } from './spanning-call.ts';
+import { isError } from '../is-error.ts';
+import { askAll } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
 
 /** A shard that lacks data refuses a takeover. It is asked first, so that no other takes over. */

@@ -21,8 +21,6 @@ export interface SpanningCall {
 /** Resolves with the encoded reply. */
 export type SpanningCommand = (call: SpanningCall) => Promise<string>;
 
-export const isError = (reply: string): boolean => reply.startsWith('-');
-
 /** The encoded reply of each shard to the command. */
 export function askAll({ router, args }: SpanningCall, kind: CallKind): Promise<string[]> {
   const shards = allShards(router.network.count);

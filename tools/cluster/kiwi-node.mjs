@@ -1,12 +1,15 @@
 import { spawn, spawnSync } from 'node:child_process';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /** The compiled server. */
-export const serverMain = fileURLToPath(
-  new URL('../../apps/kiwi-server/dist/main.js', import.meta.url),
-);
+export const serverMain = serverMainOf(root);
+
+function serverMainOf(checkout) {
+  return resolve(checkout, 'apps/kiwi-server/dist/main.js');
+}
 
 /**
  * The flags of the target `serve`. Long-lived data is outside the heap, and a small young
@@ -51,8 +54,8 @@ export function memberFlags(id, members, dataDirectory) {
  * must receive only the signal from this tool, not a second one from the terminal.
  */
 export function startNode(flags, options = {}) {
-  const { env = process.env, stdio = ['ignore', 'pipe', 'pipe'] } = options;
-  return spawn(process.execPath, [...engineFlags, serverMain, ...flags], {
+  const { env = process.env, stdio = ['ignore', 'pipe', 'pipe'], checkout = root } = options;
+  return spawn(process.execPath, [...engineFlags, serverMainOf(checkout), ...flags], {
     stdio,
     env: { ...engineEnvironment, ...env },
     detached: true,

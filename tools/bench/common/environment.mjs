@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
 import { cpus, release, totalmem } from 'node:os';
+import { delimiter } from 'node:path';
 
 /** The first line that a program prints, or null when it is not installed. */
 export function versionOf(program, args = ['--version']) {
@@ -12,6 +14,20 @@ export function versionOf(program, args = ['--version']) {
   } catch {
     return null;
   }
+}
+
+/** The program and version of the newest `redis-server` or `redis-server-X.Y` on the PATH. */
+export function newestRedis() {
+  const names = (process.env.PATH ?? '')
+    .split(delimiter)
+    .flatMap((directory) => (existsSync(directory) ? readdirSync(directory) : []))
+    .filter((name) => /^redis-server(-[\d.]+)?$/.test(name));
+  const [newest] = [...new Set(names)]
+    .map((program) => ({ program, version: /v=([\d.]+)/.exec(versionOf(program) ?? '')?.[1] }))
+    .filter(({ version }) => version !== undefined)
+    .sort((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }));
+  if (newest === undefined) throw new Error('There is no redis-server on the PATH.');
+  return newest;
 }
 
 /** Describes the machine and the versions used for the figures. */

@@ -21,11 +21,11 @@ const startTimeoutMs = 30_000;
  */
 
 /** Starts a redis-server that, like Kiwi, has every write on disk before it replies. */
-export async function startRedis(directory) {
+export async function startRedis(directory, program = 'redis-server') {
   const [port] = await freePorts(1);
   const server = spawnLogged(directory, (stdio) =>
     spawn(
-      'redis-server',
+      program,
       [
         ...['--port', port, '--bind', '127.0.0.1', '--dir', directory, '--save', ''],
         ...['--appendonly', 'yes', '--appendfsync', 'always'],
@@ -61,8 +61,8 @@ export async function startKvrocks(directory) {
   };
 }
 
-/** Starts a single Kiwi node. */
-export async function startOneNode(directory, shards = 1) {
+/** Starts a single Kiwi node, of this checkout or of another one that is built. */
+export async function startOneNode(directory, shards = 1, checkout = undefined) {
   const [port] = await freePorts(1, shards);
   const data = join(directory, 'data');
   const flags = [
@@ -72,7 +72,7 @@ export async function startOneNode(directory, shards = 1) {
     '--log-level=warn',
   ];
   const server = spawnLogged(directory, (stdio) =>
-    startNode(flags, { stdio, env: plainEnvironment() }),
+    startNode(flags, { stdio, env: plainEnvironment(), checkout }),
   );
   return {
     name: 'one',

@@ -1,5 +1,6 @@
 import { limitError, supersededError } from './errors.ts';
 import { manifestName, segmentName } from './files/file-names.ts';
+import { Generation } from './generation.ts';
 import { publishManifest } from './manifest/publish-manifest.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
 import { endLife, revive } from './segments/segment.ts';
@@ -7,20 +8,24 @@ import type { PageEntry, Segment } from './segments/segment.ts';
 import { chooseRewriting } from './segments/rewriting.ts';
 import type { StorageCore } from './storage-core.ts';
 
-/**
- * The difference between a new checkpoint and the current one. Its segments are already durable.
- */
-export interface CheckpointChange {
-  /**
-   * The number of the checkpoint that it changes; null if it replaces any checkpoint completely.
-   */
-  readonly base: number | null;
-  /** New pages, and null for dropped ones. */
-  readonly pages: ReadonlyMap<string, PageEntry | null>;
+/** A new checkpoint. Its segments are already durable. */
+export type CheckpointChange = {
   readonly segments: readonly Segment[];
   readonly meta: Uint8Array;
   readonly header: Uint8Array;
-}
+} & (
+  | {
+      /** The number of the checkpoint that it changes. */
+      readonly base: number;
+      /** New pages, and null for dropped ones. */
+      readonly pages: ReadonlyMap<string, PageEntry | null>;
+    }
+  | {
+      /** It replaces any checkpoint completely. */
+      readonly base: null;
+      readonly received: Generation;
+    }
+);
 
 /** Pages to process before other work gets a turn. */
 const pagesPerTurn = 4096;
@@ -28,31 +33,37 @@ const pagesPerTurn = 4096;
 /** The current checkpoint, and the transition to the next one. */
 export class CheckpointState {
   readonly #core: StorageCore;
-  #manifest: Manifest;
-  #directory = new Map<string, PageEntry>();
+  #current: Generation;
+  /** Earlier checkpoints that share the directory with the current one, and may still be held. */
+  #older: readonly Generation[] = [];
   /** Higher than any number that a manifest may have used. */
   #nextNumber: number;
   #commits: Promise<unknown> = Promise.resolve();
 
   constructor(core: StorageCore, manifest: Manifest, nextNumber: number) {
     this.#core = core;
-    this.#manifest = manifest;
     this.#nextNumber = nextNumber;
+    const directory = new Map<string, PageEntry>();
     for (const { pages } of manifest.segments) {
-      for (const entry of pages) this.#directory.set(entry.key, entry);
+      for (const entry of pages) directory.set(entry.key, entry);
     }
+    this.#current = new Generation(core.files, manifest, directory);
+  }
+
+  get current(): Generation {
+    return this.#current;
   }
 
   get manifest(): Manifest {
-    return this.#manifest;
+    return this.#current.manifest;
   }
 
   get pageCount(): number {
-    return this.#directory.size;
+    return this.#current.directory.size;
   }
 
   pagesToRewrite(bytesMax: number): readonly string[] {
-    const { segments, number } = this.#manifest;
+    const { segments, number } = this.manifest;
     return chooseRewriting(segments, this.#core.limits.segmentsMax, number, bytesMax);
   }
 
@@ -79,7 +90,7 @@ export class CheckpointState {
     await this.#check(change);
     const number = this.#nextNumber++;
     const superseded = await this.#supersede(change, number);
-    const before = change.base === null ? [] : this.#manifest.segments;
+    const before = change.base === null ? [] : this.manifest.segments;
     const segments = [...before, ...change.segments].filter(({ livePages }) => livePages > 0);
     const meta = Buffer.from(change.meta);
     const header = Buffer.from(change.header);
@@ -97,8 +108,8 @@ export class CheckpointState {
     const { headBytesMax } = this.#core.limits;
     const headBytes = Math.max(meta.length, header.length);
     const fault =
-      base !== null && base !== this.#manifest.number
-        ? supersededError(base, this.#manifest.number)
+      base !== null && base !== this.manifest.number
+        ? supersededError(base, this.manifest.number)
         : headBytes > headBytesMax
           ? limitError(`a head of ${headBytes} bytes, where ${headBytesMax} are allowed`)
           : null;
@@ -116,7 +127,7 @@ export class CheckpointState {
     let count = 0;
     for (const key of change.pages.keys()) {
       if (++count % pagesPerTurn === 0) await this.#core.nextTurn();
-      const entry = this.#directory.get(key);
+      const entry = this.#current.directory.get(key);
       if (entry === undefined) continue;
       endLife(entry, number);
       superseded.push(entry);
@@ -126,21 +137,41 @@ export class CheckpointState {
 
   async #adopt(change: CheckpointChange, manifest: Manifest): Promise<void> {
     const { files } = this.#core;
-    const directory = change.base === null ? new Map<string, PageEntry>() : this.#directory;
+    const before = this.#current;
+    if (change.base !== null) await this.#changeDirectory(change, manifest.number);
+    else {
+      for (const segment of change.segments) segment.bornAt = manifest.number;
+      change.received.manifest = manifest;
+    }
+    this.#current =
+      change.base === null ? change.received : new Generation(files, manifest, before.directory);
+    const held = [...this.#older, before].filter(({ isHeld }) => isHeld);
+    this.#older = change.base === null ? [] : held;
+    files.condemn(manifestName(before.manifest.number));
+    const kept = new Set(manifest.segments);
+    for (const segment of [...before.manifest.segments, ...change.segments]) {
+      if (kept.has(segment)) continue;
+      for (const generation of held) generation.keepSegment(segment);
+      files.condemn(segment.name);
+    }
+    await files.sweep();
+  }
+
+  /** The current checkpoint stays readable meanwhile, also for a view that opens between turns. */
+  async #changeDirectory(
+    { pages, segments }: CheckpointChange & { readonly base: number },
+    number: number,
+  ): Promise<void> {
+    const { directory } = this.#current;
+    const readable = [...this.#older.filter(({ isHeld }) => isHeld), this.#current];
+    for (const segment of segments) segment.bornAt = number;
     let count = 0;
-    for (const [key, entry] of change.pages) {
+    for (const [key, entry] of pages) {
       if (++count % pagesPerTurn === 0) await this.#core.nextTurn();
+      const replaced = directory.get(key);
+      if (replaced !== undefined) for (const generation of readable) generation.keepPage(replaced);
       if (entry === null) directory.delete(key);
       else directory.set(key, entry);
     }
-    const before = this.#manifest;
-    this.#directory = directory;
-    this.#manifest = manifest;
-    files.condemn(manifestName(before.number));
-    const kept = new Set(manifest.segments);
-    for (const segment of [...before.segments, ...change.segments]) {
-      if (!kept.has(segment)) files.condemn(segmentName(segment.number));
-    }
-    await files.sweep();
   }
 }

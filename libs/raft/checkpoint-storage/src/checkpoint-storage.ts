@@ -9,14 +9,15 @@ import { nodeFileSystem } from './files/node-file-system.ts';
 import type { FileSystem } from './files/file-system.ts';
 import { defaultLimits } from './limits.ts';
 import type { CheckpointLimits } from './limits.ts';
-import { segmentName } from './files/file-names.ts';
 import { HeldFiles } from './held-files.ts';
 import { openDirectory } from './open-directory.ts';
+import { OpenPages } from './open-pages.ts';
 import { damagedPages } from './segments/damaged-pages.ts';
 import type { CheckpointPage } from './segments/page-scanner.ts';
 import type { StorageCore } from './storage-core.ts';
 import { CheckpointReader } from './transfer/checkpoint-reader.ts';
 import { CheckpointReceiver } from './transfer/checkpoint-receiver.ts';
+import type { ReceiveOptions } from './transfer/checkpoint-receiver.ts';
 
 export interface CheckpointStorageOptions {
   /**
@@ -79,9 +80,11 @@ export class CheckpointStorage {
     const { directory, release, fileSystem = nodeFileSystem, logger = silentLogger } = options;
     const { clock = realClock } = options;
     let segmentNumber = 0;
+    const limits = { ...defaultLimits, ...options.limits };
     const core: StorageCore = {
-      files: new DiskFiles(directory, fileSystem, logger),
-      limits: { ...defaultLimits, ...options.limits },
+      files: new DiskFiles(directory, fileSystem, logger, limits.openFilesMax),
+      limits,
+      openPages: new Set(),
       release,
       logger,
       nextTurn: () => new Promise((resolve) => clock.atEndOfTurn(resolve)),
@@ -119,12 +122,21 @@ export class CheckpointStorage {
    */
   async *pages(): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
     this.#checkOpen();
-    const view = new CheckpointView(this.#core, this.#state.manifest);
+    const view = new CheckpointView(this.#core, this.#state.current);
     try {
       yield* view.pages();
     } finally {
       await view.release();
     }
+  }
+
+  /**
+   * Opens the current checkpoint for reads of single pages and of ranges in them. Without a
+   * checkpoint, the view has no pages. It costs the same for any number of pages.
+   */
+  openPages(): OpenPages {
+    this.#checkOpen();
+    return new OpenPages(this.#core, this.#state.current);
   }
 
   /**
@@ -159,9 +171,7 @@ export class CheckpointStorage {
   pagesDamagedBy(error: unknown): readonly string[] {
     const { files } = this.#core;
     const { segments, number } = this.#state.manifest;
-    return damagedPages(error, segments, number, (segment) =>
-      files.path(segmentName(segment.number)),
-    );
+    return damagedPages(error, segments, number, (segment) => files.path(segment.name));
   }
 
   /**
@@ -172,14 +182,14 @@ export class CheckpointStorage {
     this.#checkOpen();
     return this.#state.manifest.number === 0
       ? null
-      : new HeldFiles(this.#core, this.#state.manifest);
+      : new HeldFiles(this.#core, this.#state.current);
   }
 
   /** Opens the current checkpoint for a peer; null if there is none. Any number may be open. */
   read(): CheckpointReader | null {
     this.#checkOpen();
     if (this.#state.manifest.number === 0) return null;
-    const view = new CheckpointView(this.#core, this.#state.manifest);
+    const view = new CheckpointView(this.#core, this.#state.current);
     const reader: CheckpointReader = new CheckpointReader(this.#core, view, () => {
       this.#readers.delete(reader);
     });
@@ -192,10 +202,10 @@ export class CheckpointStorage {
    *
    * @throws StorageError `KIWI_CHECKPOINT_BUSY` while another one is being received
    */
-  async receive(): Promise<CheckpointReceiver> {
+  async receive(options: ReceiveOptions = {}): Promise<CheckpointReceiver> {
     this.#checkOpen();
     if (this.#receiver !== null) throw busyError('A checkpoint is being received already.');
-    this.#receiver = new CheckpointReceiver(this.#core, this.#state, () => {
+    this.#receiver = new CheckpointReceiver(this.#core, this.#state, options, () => {
       this.#receiver = null;
     });
     return this.#receiver;
@@ -214,6 +224,7 @@ export class CheckpointStorage {
     await this.#writer?.abort();
     await this.#receiver?.abort();
     for (const reader of this.#readers) await reader.close();
+    await Promise.all(Array.from(this.#core.openPages, (pages) => pages.release()));
     await this.#state.settled();
     this.#core.files.close();
   }

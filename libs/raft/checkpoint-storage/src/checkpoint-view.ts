@@ -1,4 +1,4 @@
-import { segmentName } from './files/file-names.ts';
+import type { Generation } from './generation.ts';
 import { scanPages } from './segments/page-scanner.ts';
 import type { CheckpointPage } from './segments/page-scanner.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
@@ -11,12 +11,14 @@ import type { StorageCore } from './storage-core.ts';
 export class CheckpointView {
   readonly manifest: Manifest;
   readonly #core: StorageCore;
+  readonly #generation: Generation;
   #released = false;
 
-  constructor(core: StorageCore, manifest: Manifest) {
+  constructor(core: StorageCore, generation: Generation) {
     this.#core = core;
-    this.manifest = manifest;
-    for (const { number } of manifest.segments) core.files.pin(segmentName(number));
+    this.#generation = generation;
+    this.manifest = generation.manifest;
+    generation.hold();
   }
 
   pages(): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
@@ -27,8 +29,6 @@ export class CheckpointView {
   async release(): Promise<void> {
     if (this.#released) return;
     this.#released = true;
-    for (const { number } of this.manifest.segments) {
-      await this.#core.files.unpin(segmentName(number));
-    }
+    await this.#generation.release();
   }
 }

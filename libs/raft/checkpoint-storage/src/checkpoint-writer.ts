@@ -48,6 +48,15 @@ export class CheckpointWriter {
     return this.#pages.room() ?? undefined;
   }
 
+  /**
+   * Puts the pages that follow into a new file, because they will die at another time than those
+   * before. It has no effect while the present file is smaller than `segmentBytesMin`.
+   */
+  separate(): void {
+    this.#checkOpen();
+    this.#pages.separate();
+  }
+
   /** Removes a page from the checkpoint. An unknown page is no error. */
   drop(key: string): void {
     this.#checkOpen();

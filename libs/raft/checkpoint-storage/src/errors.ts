@@ -33,6 +33,54 @@ export function readError(path: string, cause: unknown): StorageError {
   );
 }
 
+/** The read of a page failed: `KIWI_STORAGE_READ_FAILED`, or damage if its file is missing. */
+export function pageReadError(path: string, page: string, cause: unknown): StorageError {
+  const errno = errorCode(cause);
+  if (errno === 'ENOENT') return corruptError(path, `it is missing, with page "${page}"`, { page });
+  return new StorageError(
+    'KIWI_STORAGE_READ_FAILED',
+    `Reading page "${page}" of ${path} failed: ${reasonOf(cause)}. Check the disk and the permissions.`,
+    { cause, details: { path, page, errno } },
+  );
+}
+
+/** A file ends before a page does: `KIWI_CHECKPOINT_CORRUPT`. */
+export function shortPageError(path: string, page: string, offset: number): StorageError {
+  return corruptError(path, `page "${page}" is cut off at offset ${offset}`, { page, offset });
+}
+
+/** The caller asked for a page that the checkpoint lacks: `KIWI_CHECKPOINT_RANGE`. */
+export function missingPageError(directory: string, page: string): StorageError {
+  return new StorageError(
+    'KIWI_CHECKPOINT_RANGE',
+    `The checkpoint in ${directory} has no page "${page}".`,
+    { details: { path: directory, page } },
+  );
+}
+
+/** The caller asked for bytes outside a page: `KIWI_CHECKPOINT_RANGE`. */
+export function rangeError(
+  path: string,
+  { key, dataBytes }: { readonly key: string; readonly dataBytes: number },
+  offset: number,
+  bytes: number,
+): StorageError {
+  return new StorageError(
+    'KIWI_CHECKPOINT_RANGE',
+    `Page "${key}" of ${path} has ${dataBytes} bytes, so ${bytes} bytes cannot be read at offset ${offset}.`,
+    { details: { path, page: key } },
+  );
+}
+
+/** The caller read a page after `release` or `close`: `KIWI_STORAGE_NOT_OPEN`. */
+export function releasedError(directory: string, page: string): StorageError {
+  return new StorageError(
+    'KIWI_STORAGE_NOT_OPEN',
+    `Page "${page}" cannot be read, because its checkpoint in ${directory} was released.`,
+    { details: { path: directory, page } },
+  );
+}
+
 /**
  * The disk refused to write: `KIWI_STORAGE_WRITE_FAILED`. The previous checkpoint remains, and a
  * later one may succeed.

@@ -1,7 +1,7 @@
 import { CheckpointView } from './checkpoint-view.ts';
-import { manifestName, segmentName } from './files/file-names.ts';
+import { manifestName } from './files/file-names.ts';
 import type { ReadableFile } from './files/file-system.ts';
-import type { Manifest } from './manifest/manifest-format.ts';
+import type { Generation } from './generation.ts';
 import type { StorageCore } from './storage-core.ts';
 
 export interface HeldFile {
@@ -22,10 +22,11 @@ export class HeldFiles {
   readonly #manifest: string;
   #isReleased = false;
 
-  constructor(core: StorageCore, manifest: Manifest) {
+  constructor(core: StorageCore, generation: Generation) {
+    const { manifest } = generation;
     const { files } = core;
     this.#core = core;
-    this.#view = new CheckpointView(core, manifest);
+    this.#view = new CheckpointView(core, generation);
     this.#manifest = manifestName(manifest.number);
     files.pin(this.#manifest);
     this.meta = manifest.meta;
@@ -35,7 +36,7 @@ export class HeldFiles {
       return { name, path, bytes, open: () => files.fileSystem.open(path) };
     };
     this.files = [
-      ...manifest.segments.map(({ number, bytes }) => held(segmentName(number), bytes)),
+      ...manifest.segments.map(({ name, bytes }) => held(name, bytes)),
       held(this.#manifest, files.sizeOf(this.#manifest)),
     ];
   }

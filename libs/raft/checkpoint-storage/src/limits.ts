@@ -11,8 +11,12 @@ export interface CheckpointLimits {
    * GiB.
    */
   readonly segmentBytesMax: number;
-  /** With more segments, the smallest are rewritten together. */
+  /** `separate` does not end a segment below this size. One below half of it counts as small. */
+  readonly segmentBytesMin: number;
+  /** With more small segments, the smallest are rewritten together. */
   readonly segmentsMax: number;
+  /** The files that all `OpenPages` of a storage together keep open. */
+  readonly openFilesMax: number;
   /** Bytes per write. */
   readonly blockBytes: number;
   /** Bytes per read. */
@@ -28,8 +32,15 @@ export const defaultLimits: CheckpointLimits = {
   keyBytesMax: 1024,
   headBytesMax: 64 * mebibyte,
   segmentBytesMax: 256 * mebibyte,
+  segmentBytesMin: mebibyte,
   segmentsMax: 128,
+  openFilesMax: 128,
   blockBytes: mebibyte,
   readBytes: mebibyte,
   unsyncedBytesMax: mebibyte,
 };
+
+/** Every segment of a checkpoint but its last has at least this size. */
+export function separableBytes(limits: CheckpointLimits): number {
+  return Math.min(limits.segmentBytesMin, limits.segmentBytesMax);
+}

@@ -9,6 +9,8 @@ export interface StorageCore {
   /** The release of Kiwi, recorded in every file. */
   readonly release: string;
   readonly logger: Logger;
+  /** The views that are not released yet. Closing the storage releases them. */
+  readonly openPages: Set<{ release(): Promise<void> }>;
   /** Lets all other ready work run first. */
   nextTurn(): Promise<void>;
   /** Returns a number higher than all earlier ones. */

@@ -7,7 +7,9 @@ import type {
   CheckpointReceiver,
   CheckpointWriter,
   CurrentCheckpoint,
+  OpenPages,
 } from '../checkpoint-files.ts';
+import { MemoryOpenPages } from './memory-open-pages.ts';
 
 interface Checkpoint {
   readonly meta: Uint8Array;
@@ -24,6 +26,8 @@ export class MemoryCheckpointFiles implements CheckpointFiles {
   rewriting: readonly string[] = [];
   /** Keys of the pages that were put since the last `begin`. */
   written: string[] = [];
+  /** The views that are not released yet. */
+  readonly views = new Set<OpenPages>();
 
   /** @param before the files of the node's last run, with everything that was committed */
   constructor(before?: MemoryCheckpointFiles) {
@@ -51,6 +55,10 @@ export class MemoryCheckpointFiles implements CheckpointFiles {
     return batches(this.#current?.pages ?? new Map());
   }
 
+  openPages(): OpenPages {
+    return this.#open(this.#current?.pages ?? new Map());
+  }
+
   async begin(): Promise<CheckpointWriter> {
     this.written = [];
     this.#failIfDue('begin');
@@ -64,6 +72,7 @@ export class MemoryCheckpointFiles implements CheckpointFiles {
         // Imitates a disk that is sometimes slower than the writer.
         return this.written.length % 3 === 0 ? Promise.resolve() : undefined;
       },
+      separate: () => undefined,
       drop: (key) => void pages.delete(key),
       commit: async (meta, header) => {
         this.#failIfDue('commit');
@@ -110,6 +119,7 @@ export class MemoryCheckpointFiles implements CheckpointFiles {
           meta: received.meta,
           header: received.header,
           pages: () => batches(received.pages),
+          openPages: () => this.#open(received.pages),
           commit: async () => {
             this.#failIfDue('commit');
             this.#current = received;
@@ -120,8 +130,12 @@ export class MemoryCheckpointFiles implements CheckpointFiles {
     };
   }
 
-  close(): Promise<void> {
-    return Promise.resolve();
+  async close(): Promise<void> {
+    for (const view of this.views) await view.release();
+  }
+
+  #open(pages: ReadonlyMap<string, Uint8Array>): OpenPages {
+    return new MemoryOpenPages(pages, this.views, (page) => page === this.#damaged);
   }
 
   #failIfDue(step: 'begin' | 'put' | 'commit'): void {

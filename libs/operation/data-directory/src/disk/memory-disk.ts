@@ -44,6 +44,10 @@ class MemoryDisk implements Disk {
     return this.#file(path);
   }
 
+  openSync(path: string): MemoryFile {
+    return this.#file(path);
+  }
+
   async rename(from: string, to: string): Promise<void> {
     const found = this.#find(from);
     if (found === undefined) throw systemError('ENOENT', from);

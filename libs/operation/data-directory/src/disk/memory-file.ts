@@ -1,7 +1,7 @@
-import type { ReadableFile, WritableFile } from '@kiwi/checkpoint-storage';
+import type { RandomAccessFile, ReadableFile, WritableFile } from '@kiwi/checkpoint-storage';
 
 /** The content of a file in memory. It keeps each write as a piece, so growing copies nothing. */
-export class MemoryFile implements ReadableFile, WritableFile {
+export class MemoryFile implements RandomAccessFile, ReadableFile, WritableFile {
   readonly #pieces: Buffer[] = [];
   /** The position at which each piece ends. */
   readonly #ends: number[] = [];
@@ -23,6 +23,10 @@ export class MemoryFile implements ReadableFile, WritableFile {
   }
 
   async read(target: Uint8Array, position: number): Promise<number> {
+    return this.readSync(target, position);
+  }
+
+  readSync(target: Uint8Array, position: number): number {
     let filled = 0;
     for (let index = this.#pieceAt(position); filled < target.length; index++) {
       const piece = this.#pieces[index];
@@ -38,6 +42,10 @@ export class MemoryFile implements ReadableFile, WritableFile {
 
   close(): Promise<void> {
     return Promise.resolve();
+  }
+
+  closeSync(): void {
+    // A file in memory has no descriptor.
   }
 
   /** Copies the bytes, because a writer may reuse its buffer. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Logger } from '@kiwi/kernel';
+import { DescriptorCache } from './descriptor-cache.ts';
 import { errorCode } from './node-file-system.ts';
 import type { FileSystem, ReadableFile, WritableFile } from './file-system.ts';
 
@@ -10,6 +11,7 @@ import type { FileSystem, ReadableFile, WritableFile } from './file-system.ts';
 export class DiskFiles {
   readonly directory: string;
   readonly fileSystem: FileSystem;
+  readonly descriptors: DescriptorCache;
   readonly #logger: Logger;
   readonly #sizes = new Map<string, number>();
   readonly #pins = new Map<string, number>();
@@ -18,9 +20,10 @@ export class DiskFiles {
   #bytes = 0;
   #closed = false;
 
-  constructor(directory: string, fileSystem: FileSystem, logger: Logger) {
+  constructor(directory: string, fileSystem: FileSystem, logger: Logger, openFilesMax: number) {
     this.directory = directory;
     this.fileSystem = fileSystem;
+    this.descriptors = new DescriptorCache(fileSystem, (name) => this.path(name), openFilesMax);
     this.#logger = logger;
   }
 
@@ -83,6 +86,7 @@ export class DiskFiles {
   /** Stops removing files when readers release them, because the directory may have a new owner. */
   close(): void {
     this.#closed = true;
+    this.descriptors.forgetAll();
   }
 
   /** Marks a file for removal by the next `sweep`. */
@@ -100,6 +104,7 @@ export class DiskFiles {
 
   /** Resolves with false on failure. The next `sweep` tries again. */
   async remove(name: string): Promise<boolean> {
+    this.descriptors.forget(name);
     try {
       await this.fileSystem.remove(this.path(name));
     } catch (error) {
@@ -109,6 +114,8 @@ export class DiskFiles {
         return false;
       }
     }
+    // A reader of an aborted checkpoint may have opened the file again meanwhile.
+    this.descriptors.forget(name);
     this.#condemned.delete(name);
     this.#bytes -= this.#sizes.get(name) ?? 0;
     this.#sizes.delete(name);

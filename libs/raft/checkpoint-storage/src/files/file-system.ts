@@ -14,6 +14,11 @@ export interface FileSystem {
   create(path: string): Promise<WritableFile>;
   /** Fails with `ENOENT` if the file does not exist. */
   open(path: string): Promise<ReadableFile>;
+  /**
+   * As `open`, but it blocks. Without it, `OpenPages.readSync` fails, and each other read of
+   * `OpenPages` opens its file again.
+   */
+  openSync?(path: string): RandomAccessFile;
   /** Atomic; durable only after `syncDirectory`. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
@@ -40,4 +45,14 @@ export interface ReadableFile {
    */
   read(target: Uint8Array, position: number): Promise<number>;
   close(): Promise<void>;
+}
+
+/** A file that can also be read in the middle of synchronous work. */
+export interface RandomAccessFile {
+  /** As in `ReadableFile`. Several reads may be in flight. */
+  read(target: Uint8Array, position: number): Promise<number>;
+  /** As `read`, but it blocks. */
+  readSync(target: Uint8Array, position: number): number;
+  /** The storage calls it once, when no read is in flight. */
+  closeSync(): void;
 }

@@ -1,8 +1,9 @@
+import { closeSync, openSync, read, readSync } from 'node:fs';
 import { mkdir, open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { FileSystem, ReadableFile, WritableFile } from './file-system.ts';
+import type { FileSystem, RandomAccessFile, ReadableFile, WritableFile } from './file-system.ts';
 
 /** The file system of the machine. */
 export const nodeFileSystem: FileSystem = {
@@ -26,6 +27,7 @@ export const nodeFileSystem: FileSystem = {
   },
   create: async (path) => new NodeWritableFile(await open(path, 'wx')),
   open: async (path) => new NodeReadableFile(await open(path, 'r')),
+  openSync: (path) => new NodeRandomAccessFile(openSync(path, 'r')),
   rename: (from, to) => rename(from, to),
   remove: removeInSteps,
   syncDirectory,
@@ -116,5 +118,42 @@ class NodeReadableFile implements ReadableFile {
 
   close(): Promise<void> {
     return this.#handle.close();
+  }
+}
+
+class NodeRandomAccessFile implements RandomAccessFile {
+  readonly #descriptor: number;
+
+  constructor(descriptor: number) {
+    this.#descriptor = descriptor;
+  }
+
+  read(target: Uint8Array, position: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      const readFrom = (filled: number): void => {
+        const rest = target.length - filled;
+        read(this.#descriptor, target, filled, rest, position + filled, (error, bytes) => {
+          if (error !== null) reject(error);
+          else if (bytes === 0 || bytes === rest) resolve(filled + bytes);
+          else readFrom(filled + bytes);
+        });
+      };
+      readFrom(0);
+    });
+  }
+
+  readSync(target: Uint8Array, position: number): number {
+    let filled = 0;
+    while (filled < target.length) {
+      const rest = target.length - filled;
+      const bytes = readSync(this.#descriptor, target, filled, rest, position + filled);
+      if (bytes === 0) break;
+      filled += bytes;
+    }
+    return filled;
+  }
+
+  closeSync(): void {
+    closeSync(this.#descriptor);
   }
 }

@@ -1,5 +1,6 @@
 import { writeError } from '../errors.ts';
 import type { CheckpointLimits } from '../limits.ts';
+import type { BlockPool } from './block-pool.ts';
 import type { DiskFiles } from './disk-files.ts';
 import type { WritableFile } from './file-system.ts';
 import type { WriteQueue } from './write-queue.ts';
@@ -9,12 +10,11 @@ export class SequentialFileWriter {
   readonly name: string;
   readonly #files: DiskFiles;
   readonly #queue: WriteQueue;
+  readonly #blocks: BlockPool;
   readonly #limits: CheckpointLimits;
   readonly #path: string;
   #file: WritableFile | null = null;
-  #block: Buffer;
-  /** A written block that can be filled again, because new memory costs as much as the copying. */
-  #spareBlock: Buffer | null = null;
+  #block: Buffer | null = null;
   #blockBytes = 0;
   #unsyncedBytes = 0;
   #bytes = 0;
@@ -23,14 +23,15 @@ export class SequentialFileWriter {
     readonly name: string;
     readonly files: DiskFiles;
     readonly queue: WriteQueue;
+    readonly blocks: BlockPool;
     readonly limits: CheckpointLimits;
   }) {
     this.name = options.name;
     this.#files = options.files;
     this.#queue = options.queue;
+    this.#blocks = options.blocks;
     this.#limits = options.limits;
     this.#path = options.files.path(options.name);
-    this.#block = Buffer.allocUnsafe(options.limits.blockBytes);
     this.#enqueue(0, async () => {
       this.#file = await this.#files.create(this.name);
     });
@@ -46,6 +47,7 @@ export class SequentialFileWriter {
     this.#bytes += bytes.length;
     let taken = 0;
     while (taken < bytes.length) {
+      this.#block ??= this.#blocks.take();
       const part = bytes.subarray(taken, taken + this.#block.length - this.#blockBytes);
       this.#block.set(part, this.#blockBytes);
       this.#blockBytes += part.length;
@@ -70,17 +72,16 @@ export class SequentialFileWriter {
   }
 
   #flush(): void {
-    if (this.#blockBytes === 0) return;
     const block = this.#block;
+    if (block === null) return;
     const bytes = block.subarray(0, this.#blockBytes);
-    this.#block = this.#spareBlock ?? Buffer.allocUnsafe(this.#limits.blockBytes);
-    this.#spareBlock = null;
+    this.#block = null;
     this.#blockBytes = 0;
     this.#enqueue(bytes.length, async () => {
       // Counted before the write, because part of it takes up space even after a failure.
       this.#files.grow(this.name, bytes.length);
       await this.#file?.write(bytes);
-      this.#spareBlock = block;
+      this.#blocks.giveBack(block);
       this.#unsyncedBytes += bytes.length;
       if (this.#unsyncedBytes < this.#limits.unsyncedBytesMax) return;
       this.#unsyncedBytes = 0;

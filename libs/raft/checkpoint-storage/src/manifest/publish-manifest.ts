@@ -1,4 +1,5 @@
 import { writeError } from '../errors.ts';
+import { BlockPool } from '../files/block-pool.ts';
 import { manifestName, segmentName, unfinishedManifestName } from '../files/file-names.ts';
 import { SequentialFileWriter } from '../files/sequential-file-writer.ts';
 import { WriteQueue } from '../files/write-queue.ts';
@@ -51,7 +52,8 @@ async function writeUnfinished(core: StorageCore, manifest: Manifest): Promise<s
   const { files, limits, release } = core;
   const name = unfinishedManifestName(manifest.number);
   const queue = new WriteQueue(2 * limits.blockBytes);
-  const file = new SequentialFileWriter({ name, files, queue, limits });
+  const blocks = new BlockPool(limits.blockBytes);
+  const file = new SequentialFileWriter({ name, files, queue, blocks, limits });
   try {
     let pieces = 0;
     for (const piece of encodeManifest(manifest, release)) {

@@ -142,22 +142,37 @@ async function readRun(
   if (filled < bytes.length) {
     throw corruptError(path, `it ends after ${start + filled} bytes`, { offset: start + filled });
   }
-  return entries.map((entry) => {
-    const offset = entry.offset - start;
-    const content = bytes.subarray(offset + frameHeadBytes, offset + frameBytes(entry));
-    const head = readFrameHead(bytes, offset);
-    const right =
-      head.crc === entry.crc &&
-      head.keyBytes === entry.keyBytes &&
-      head.dataBytes === entry.dataBytes &&
-      checksum(content) === entry.crc;
-    if (!right) {
-      throw corruptError(
-        path,
-        `page "${entry.key}" at offset ${entry.offset} does not match its checksum`,
-        { offset: entry.offset, page: entry.key },
-      );
-    }
-    return { key: entry.key, data: content.subarray(entry.keyBytes) };
-  });
+  return entries.map((entry) => ({
+    key: entry.key,
+    data: verifiedData(entry, bytes, entry.offset - start, path),
+  }));
+}
+
+/**
+ * The data of the page whose frame is at this offset of `bytes`.
+ *
+ * @throws StorageError `KIWI_CHECKPOINT_CORRUPT`
+ */
+export function verifiedData(
+  entry: PageEntry,
+  bytes: Buffer,
+  offset: number,
+  path: string,
+): Buffer {
+  const content = bytes.subarray(offset + frameHeadBytes, offset + frameBytes(entry));
+  if (!hasHeadOf(entry, bytes, offset) || checksum(content) !== entry.crc) {
+    throw damagedPageError(entry, path);
+  }
+  return content.subarray(entry.keyBytes);
+}
+
+/** Whether the frame at this offset of `bytes` begins as the manifest says. */
+export function hasHeadOf(entry: PageEntry, bytes: Buffer, offset: number): boolean {
+  const { crc, keyBytes, dataBytes } = readFrameHead(bytes, offset);
+  return crc === entry.crc && keyBytes === entry.keyBytes && dataBytes === entry.dataBytes;
+}
+
+export function damagedPageError({ key, offset }: PageEntry, path: string): StorageError {
+  const what = `page "${key}" at offset ${offset} does not match its checksum`;
+  return corruptError(path, what, { offset, page: key });
 }

@@ -7,9 +7,10 @@ import {
   writeFrameHead,
 } from '../format/page-frame.ts';
 import type { FrameHead } from '../format/page-frame.ts';
-import { segmentName } from '../files/file-names.ts';
+import { BlockPool } from '../files/block-pool.ts';
 import { SequentialFileWriter } from '../files/sequential-file-writer.ts';
 import { WriteQueue } from '../files/write-queue.ts';
+import { separableBytes } from '../limits.ts';
 import type { StorageCore } from '../storage-core.ts';
 import { Segment } from './segment.ts';
 import type { PageEntry } from './segment.ts';
@@ -18,12 +19,15 @@ import type { PageEntry } from './segment.ts';
 export class PageWriter {
   readonly #core: StorageCore;
   readonly #queue: WriteQueue;
+  readonly #blocks: BlockPool;
   readonly #written: { readonly segment: Segment; readonly file: SequentialFileWriter }[] = [];
   readonly #head = Buffer.alloc(frameHeadBytes);
+  #separates = false;
 
   constructor(core: StorageCore) {
     this.#core = core;
     this.#queue = new WriteQueue(2 * core.limits.blockBytes);
+    this.#blocks = new BlockPool(core.limits.blockBytes);
   }
 
   /** Bytes of the segments so far. */
@@ -53,6 +57,11 @@ export class PageWriter {
     return entry;
   }
 
+  /** Makes the next page begin a new segment, unless the present one is too small. */
+  separate(): void {
+    this.#separates = true;
+  }
+
   /** null if there is room for the next page. Rejects if a write failed. */
   room(): Promise<void> | null {
     return this.#queue.room();
@@ -74,11 +83,18 @@ export class PageWriter {
   #open(): { readonly segment: Segment; readonly file: SequentialFileWriter } {
     const last = this.#written.at(-1);
     const { limits, files, release } = this.#core;
-    if (last !== undefined && last.file.bytes < limits.segmentBytesMax) return last;
+    const bytesMax = this.#separates ? separableBytes(limits) : limits.segmentBytesMax;
+    this.#separates = false;
+    if (last !== undefined && last.file.bytes < bytesMax) return last;
     last?.file.finish();
     const segment = new Segment(this.#core.takeSegmentNumber());
-    const name = segmentName(segment.number);
-    const file = new SequentialFileWriter({ name, files, queue: this.#queue, limits });
+    const file = new SequentialFileWriter({
+      name: segment.name,
+      files,
+      queue: this.#queue,
+      blocks: this.#blocks,
+      limits,
+    });
     file.append(encodeFileHeader('segment', { release, number: segment.number }));
     const next = { segment, file };
     this.#written.push(next);

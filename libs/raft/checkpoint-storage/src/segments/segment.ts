@@ -1,3 +1,4 @@
+import { segmentName } from '../files/file-names.ts';
 import { frameBytes } from '../format/page-frame.ts';
 import type { FrameHead } from '../format/page-frame.ts';
 
@@ -18,6 +19,10 @@ export interface PageEntry extends FrameHead {
  */
 export class Segment {
   readonly number: number;
+  /** The name of the file. */
+  readonly name: string;
+  /** The number of the first checkpoint with it; 0 before its commit, and if `open` found it. */
+  bornAt = 0;
   /** Ordered by offset, including dead pages. */
   readonly pages: PageEntry[] = [];
   /** The size of the file. */
@@ -28,6 +33,7 @@ export class Segment {
 
   constructor(number: number) {
     this.number = number;
+    this.name = segmentName(number);
   }
 
   add(key: string, offset: number, head: FrameHead): PageEntry {

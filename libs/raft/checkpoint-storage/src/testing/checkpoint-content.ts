@@ -1,5 +1,6 @@
 import type { CheckpointPage } from '../segments/page-scanner.ts';
 import type { CheckpointStorage } from '../checkpoint-storage.ts';
+import type { ReceivedCheckpoint, ReceiveOptions } from '../transfer/checkpoint-receiver.ts';
 
 /** A checkpoint as plain text, for comparison. */
 export interface CheckpointContent {
@@ -51,4 +52,19 @@ export async function writeCheckpoint(
 
 function text(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('latin1');
+}
+
+/** Sends the current checkpoint of one storage to another, and does not commit it there. */
+export async function send(
+  from: CheckpointStorage,
+  to: CheckpointStorage,
+  options?: ReceiveOptions,
+): Promise<ReceivedCheckpoint> {
+  const reader = from.read();
+  const receiver = await to.receive(options);
+  for (let chunk = await reader?.next(777); chunk; chunk = await reader?.next(777)) {
+    await receiver.write(chunk);
+  }
+  await reader?.close();
+  return receiver.finish();
 }

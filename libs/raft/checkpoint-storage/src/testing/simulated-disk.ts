@@ -1,6 +1,11 @@
 import { dirname } from 'node:path';
 import { SeededRandom } from '@kiwi/kernel/testing';
-import type { FileSystem, ReadableFile, WritableFile } from '../files/file-system.ts';
+import type {
+  FileSystem,
+  RandomAccessFile,
+  ReadableFile,
+  WritableFile,
+} from '../files/file-system.ts';
 
 export interface DiskOperation {
   /** Counted from 1 since the start of the process. */
@@ -179,15 +184,20 @@ class ProcessFileSystem implements FileSystem {
     return this.#run('open', path, () => {
       const file = this.#disk.file(path);
       return {
-        read: (target, position) =>
-          this.#run('read', path, () => {
-            const bytes = file.content.subarray(position, position + target.length);
-            target.set(bytes);
-            return bytes.length;
-          }),
+        read: (target, position) => this.#run('read', path, () => copy(file, target, position)),
         close: async () => undefined,
       };
     });
+  }
+
+  openSync(path: string): RandomAccessFile {
+    const file = this.#runNow('open', path, () => this.#disk.file(path));
+    return {
+      read: (target, position) => this.#run('read', path, () => copy(file, target, position)),
+      readSync: (target, position) =>
+        this.#runNow('read', path, () => copy(file, target, position)),
+      closeSync: () => undefined,
+    };
   }
 
   rename(from: string, to: string): Promise<void> {
@@ -242,9 +252,18 @@ class ProcessFileSystem implements FileSystem {
     kind: DiskOperation['kind'],
     path: string,
     work: () => T,
-    failing: () => void = () => undefined,
+    failing?: () => void,
   ): Promise<T> {
     await null;
+    return this.#runNow(kind, path, work, failing);
+  }
+
+  #runNow<T>(
+    kind: DiskOperation['kind'],
+    path: string,
+    work: () => T,
+    failing: () => void = () => undefined,
+  ): T {
     if (this.#dead) throw systemError('KILLED', path);
     const fault = this.#fault({ step: ++this.#step, kind, path });
     if (fault?.kind === 'kill') {
@@ -261,6 +280,12 @@ class ProcessFileSystem implements FileSystem {
     if (fault !== null) throw systemError(fault.code, path);
     return result;
   }
+}
+
+function copy({ content }: SimulatedFile, target: Uint8Array, position: number): number {
+  const bytes = content.subarray(position, position + target.length);
+  target.set(bytes);
+  return bytes.length;
 }
 
 function overwrite(content: Buffer, { offset, bytes }: PendingWrite): Buffer {

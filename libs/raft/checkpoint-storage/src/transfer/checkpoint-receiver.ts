@@ -1,13 +1,23 @@
 import { busyError, streamError } from '../errors.ts';
 import type { CheckpointState } from '../checkpoint-state.ts';
 import { ByteFeeder, UnreadableBytes } from '../format/byte-parser.ts';
+import { Generation } from '../generation.ts';
+import { OpenPages } from '../open-pages.ts';
 import { scanPages } from '../segments/page-scanner.ts';
 import type { CheckpointPage } from '../segments/page-scanner.ts';
 import { PageWriter } from '../segments/page-writer.ts';
-import type { PageEntry, Segment } from '../segments/segment.ts';
+import type { PageEntry } from '../segments/segment.ts';
 import type { StorageCore } from '../storage-core.ts';
 import { parseTransfer } from './transfer-format.ts';
 import type { TransferHead } from './transfer-format.ts';
+
+export interface ReceiveOptions {
+  /**
+   * The stream has the pages in the order of the sender's files, but not where those end. Where
+   * this name changes from one page to the next, the receiver does what `separate` does.
+   */
+  readonly lifetimeOf?: (key: string) => string;
+}
 
 /**
  * Receives a peer's checkpoint in addition to the current one. The first error (damage, another
@@ -20,12 +30,20 @@ export class CheckpointReceiver {
   readonly #writer: PageWriter;
   readonly #feeder: ByteFeeder<TransferHead>;
   readonly #pages = new Map<string, PageEntry>();
+  readonly #lifetimeOf: ReceiveOptions['lifetimeOf'];
+  #lifetime: string | undefined;
   #received: ReceivedCheckpoint | null = null;
   #ended: Promise<void> | null = null;
 
-  constructor(core: StorageCore, state: CheckpointState, onEnd: () => void) {
+  constructor(
+    core: StorageCore,
+    state: CheckpointState,
+    options: ReceiveOptions,
+    onEnd: () => void,
+  ) {
     this.#core = core;
     this.#state = state;
+    this.#lifetimeOf = options.lifetimeOf;
     this.#onEnd = onEnd;
     this.#writer = new PageWriter(core);
     this.#feeder = new ByteFeeder(parseTransfer(core.limits, (page) => this.#take(page)));
@@ -62,11 +80,13 @@ export class CheckpointReceiver {
     }
     try {
       const segments = await this.#writer.finish();
+      const manifest = { number: 0, segments, ...head };
+      const generation = new Generation(this.#core.files, manifest, this.#pages);
       this.#received = new ReceivedCheckpoint({
         core: this.#core,
-        head,
-        segments,
-        commit: () => this.#commit(head, segments),
+        generation,
+        checkPending: () => this.#checkPending(),
+        commit: () => this.#commit(generation),
         abort: () => this.abort(),
       });
       return this.#received;
@@ -83,9 +103,10 @@ export class CheckpointReceiver {
     return this.#ended;
   }
 
-  async #commit(head: TransferHead, segments: readonly Segment[]): Promise<void> {
-    if (this.#ended !== null) throw busyError('The checkpoint is committed or aborted already.');
-    const change = { base: null, pages: this.#pages, segments, ...head };
+  async #commit(received: Generation): Promise<void> {
+    this.#checkPending();
+    const { meta, header, segments } = received.manifest;
+    const change = { base: null, received, meta, header, segments };
     const commit = this.#state.commit(change).finally(this.#onEnd);
     this.#ended = commit.catch(() => undefined);
     await commit;
@@ -93,7 +114,14 @@ export class CheckpointReceiver {
 
   #take({ key, data }: CheckpointPage): void {
     if (this.#pages.has(key)) throw new UnreadableBytes('damaged', `has page "${key}" twice`);
+    const lifetime = this.#lifetimeOf?.(key);
+    if (lifetime !== this.#lifetime) this.#writer.separate();
+    this.#lifetime = lifetime;
     this.#pages.set(key, this.#writer.put(key, data));
+  }
+
+  #checkPending(): void {
+    if (this.#ended !== null) throw busyError('The checkpoint is committed or aborted already.');
   }
 
   #checkOpen(): void {
@@ -108,28 +136,41 @@ export class ReceivedCheckpoint {
   readonly meta: Uint8Array;
   readonly header: Uint8Array;
   readonly #core: StorageCore;
-  readonly #segments: readonly Segment[];
+  readonly #generation: Generation;
+  readonly #checkPending: () => void;
   readonly #commit: () => Promise<void>;
   readonly #abort: () => Promise<void>;
 
   constructor(options: {
     readonly core: StorageCore;
-    readonly head: TransferHead;
-    readonly segments: readonly Segment[];
+    readonly generation: Generation;
+    readonly checkPending: () => void;
     readonly commit: () => Promise<void>;
     readonly abort: () => Promise<void>;
   }) {
-    this.meta = options.head.meta;
-    this.header = options.head.header;
+    this.meta = options.generation.manifest.meta;
+    this.header = options.generation.manifest.header;
     this.#core = options.core;
-    this.#segments = options.segments;
+    this.#generation = options.generation;
+    this.#checkPending = options.checkPending;
     this.#commit = options.commit;
     this.#abort = options.abort;
   }
 
   /** Its pages, readable before `commit`; like `CheckpointStorage.pages`. */
   pages(): AsyncIterable<readonly CheckpointPage[]> {
-    return scanPages(this.#core, this.#segments, 0);
+    return scanPages(this.#core, this.#generation.manifest.segments, 0);
+  }
+
+  /**
+   * Like `CheckpointStorage.openPages`; call it before `commit`. The view stays readable after the
+   * commit. If the commit fails or the checkpoint is aborted, its files are gone and reads fail.
+   *
+   * @throws StorageError `KIWI_CHECKPOINT_BUSY` after `commit` or `abort`
+   */
+  openPages(): OpenPages {
+    this.#checkPending();
+    return new OpenPages(this.#core, this.#generation);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { ReadableFile, WritableFile } from '@kiwi/checkpoint-storage';
+import type { RandomAccessFile, ReadableFile, WritableFile } from '@kiwi/checkpoint-storage';
 import { partsOf } from '@kiwi/data-directory';
 import type {
   Disk,
@@ -56,6 +56,16 @@ export class ProcessDisk implements Disk {
 
   open(path: string): Promise<ReadableFile> {
     return this.#calls.run('read', path, () => this.#calls.handleOf(this.#tree.file(path), path));
+  }
+
+  openSync(path: string): RandomAccessFile {
+    const calls = this.#calls;
+    const file = calls.runNow('read', path, () => this.#tree.file(path));
+    return {
+      read: (target, position) => calls.run('read', path, () => file.read(target, position)),
+      readSync: (target, position) => calls.runNow('read', path, () => file.read(target, position)),
+      closeSync: () => undefined,
+    };
   }
 
   rename(from: string, to: string): Promise<void> {

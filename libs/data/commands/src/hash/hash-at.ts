@@ -51,8 +51,12 @@ export function setFields(
   first: number,
   keepDeadlines = false,
 ): number {
-  const existing = hashForWrite(db, key);
-  const hash = existing ?? new HashValue();
+  const hash = hashForWrite(db, key);
+  if (hash === undefined) {
+    const created = HashValue.of(args, first);
+    db.putKeepingTtl(key, created);
+    return created.size;
+  }
   const hadDeadlines = hash.expiring > 0;
   let added = 0;
   for (let i = first; i + 1 < args.length; i += 2) {
@@ -63,7 +67,6 @@ export function setFields(
     }
     if (hash.set(field, args[i + 1] as string)) added++;
   }
-  if (existing === undefined) db.putKeepingTtl(key, hash);
-  else if (hadDeadlines) db.fieldDeadlinesChanged(key);
+  if (hadDeadlines) db.fieldDeadlinesChanged(key);
   return added;
 }

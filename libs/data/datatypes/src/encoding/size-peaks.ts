@@ -23,19 +23,21 @@ export class SizePeaks {
   }
 }
 
+/** The figures of {@link SizePeaks}. */
+export type SizeFigures = Readonly<Pick<SizePeaks, 'entries' | 'elementBytes'>>;
+
 /**
  * Peaks in compact form: a small integer, or an object if one of them is too large for that. The
  * integer has 15 bits for the number of elements and 16 for their length.
  */
-export type StoredSizePeaks = number | Readonly<SizePeaks>;
+export type StoredSizePeaks = number | SizeFigures;
 
 const entriesBits = 15;
 const entriesMask = 2 ** entriesBits - 1;
 const bytesMask = 2 ** 16 - 1;
 
-export function storedSizePeaks(peaks: Readonly<SizePeaks>): StoredSizePeaks {
-  const { entries, elementBytes } = peaks;
-  if (entries > entriesMask || elementBytes > bytesMask) return peaks;
+export function storedSizePeaks({ entries, elementBytes }: SizeFigures): StoredSizePeaks {
+  if (entries > entriesMask || elementBytes > bytesMask) return { entries, elementBytes };
   return (elementBytes << entriesBits) | entries;
 }
 

@@ -1,4 +1,5 @@
 import { SizePeaks } from '../encoding/size-peaks.ts';
+import type { SizeFigures } from '../encoding/size-peaks.ts';
 import { MapPart } from '../map/map-part.ts';
 import type { EntriesPart } from '../map/map-part.ts';
 import { PackedPart } from '../map/packed-part.ts';
@@ -6,6 +7,8 @@ import { PartitionedMap } from '../map/partitioned-map.ts';
 import type { Part } from '../part/part.ts';
 import { mapBytes, mapEntryBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { usageBytes } from '../memory/usage-bytes.ts';
+import { isWithinLimits, limitsForPacking, unpackedLimits } from '../packing/packing-limits.ts';
+import { joined, packedLength, packElement } from '../string/packed-elements.ts';
 import { unshared } from '../string/unshared.ts';
 import { FieldDeadlines } from './field-deadlines.ts';
 
@@ -15,6 +18,8 @@ export const hashContentHeader = 3;
 /** A hash with more fields, or more bytes in its strings, is not packed into one string. */
 const packedFieldsMax = 16;
 const packedTextBytesMax = 1536;
+/** The memory of a field and its value exceeds their length by at most this. */
+const entryOverheadMax = 2 * (stringBytes(9) - 9);
 
 /** Memory of the hash with its peaks, and of each part without its entries. */
 const hashBytes = objectBytes(9) + objectBytes(2);
@@ -45,15 +50,52 @@ export class HashValue extends PartitionedMap<string> {
   readonly peaks = new SizePeaks();
   countedBytes = 0;
   private deadlines: FieldDeadlines | null = null;
-  /** Memory of the strings if each were a separate object. */
+  /** Memory of the strings if each were a separate object. Not valid while `isUnpackedText`. */
   private textBytes = 0;
   /** The fields of a small hash. */
   private packed: PackedPart | null;
+  /** Whether the hash came from `unpackValue`; see `unpackedLimits`. */
+  private wasUnpacked = false;
 
-  constructor() {
-    const packed = new PackedPart();
+  /** @param packed only for the methods of this class */
+  constructor(packed = new PackedPart()) {
     super(packed);
     this.packed = packed;
+  }
+
+  /**
+   * A hash of the alternating fields and values from `first` on. It equals the result of `set` for
+   * each, but builds the string of a small hash only once.
+   */
+  static of(items: readonly string[], first = 0): HashValue {
+    let text = '';
+    let textBytes = 0;
+    let longest = 0;
+    let at = first;
+    for (; at + 1 < items.length && at - first < 2 * packedFieldsMax; at += 2) {
+      const field = items[at] as string;
+      const value = items[at + 1] as string;
+      const bytes = textBytes + stringBytes(field.length) + stringBytes(value.length);
+      let earlier = first;
+      while (items[earlier] !== field) earlier += 2;
+      if (earlier < at || bytes > packedTextBytesMax) break;
+      text = text + packElement(field) + packElement(value);
+      textBytes = bytes;
+      longest = Math.max(longest, field.length, value.length);
+    }
+    const hash = new HashValue(new PackedPart(joined(text, ''), (at - first) / 2));
+    hash.textBytes = textBytes;
+    hash.peaks.raiseTo(hash.size, longest);
+    for (; at + 1 < items.length; at += 2) hash.set(items[at] as string, items[at + 1] as string);
+    return hash;
+  }
+
+  /** A hash from its {@link packedText}. */
+  static unpacked(text: string, size: number, peaks: SizeFigures): HashValue {
+    const hash = new HashValue(new PackedPart(text, size));
+    hash.peaks.raiseTo(peaks.entries, peaks.elementBytes);
+    hash.wasUnpacked = true;
+    return hash;
   }
 
   get type() {
@@ -73,10 +115,9 @@ export class HashValue extends PartitionedMap<string> {
   get usageBytes(): number {
     const { size } = this;
     // The text of a larger hash includes the headers of its strings.
-    let textBytes = size > usageModel.packedElementsMax ? this.textBytes : 0;
-    if (size <= usageModel.packedElementsMax) {
-      this.forEach((value, field) => (textBytes += field.length + value.length));
-    }
+    let { textBytes } = this;
+    if (size <= usageModel.packedElementsMax) textBytes = this.sumOf(({ length }) => length);
+    else if (this.isUnpackedText) textBytes = this.sumOf(memoryOf);
     return usageBytes(usageModel, size, textBytes) + this.expiring * deadlineBytes;
   }
 
@@ -87,7 +128,7 @@ export class HashValue extends PartitionedMap<string> {
     this.textBytes += stringBytes(value.length);
     this.textBytes += isNew ? stringBytes(field.length) : -stringBytes(before.length);
     if (this.packed === null) this.packIfSmall();
-    else if (!this.isWithin(packedFieldsMax, packedTextBytesMax)) this.unpack();
+    else if (this.hasOutgrown(this.packed)) this.unpack();
     const bytes = field.length > value.length ? field.length : value.length;
     const { peaks } = this;
     if (this.size > peaks.entries || bytes > peaks.elementBytes) {
@@ -191,13 +232,50 @@ export class HashValue extends PartitionedMap<string> {
 
   /** An independent copy with the same iteration order. */
   clone(): HashValue {
+    const copy = this.isUnpackedText
+      ? HashValue.unpacked(this.packedText(), this.size, this.peaks)
+      : this.copyOfFields();
+    copy.deadlines = this.deadlines?.copy() ?? null;
+    return copy;
+  }
+
+  /** The length of {@link packedText}; -1 if the hash should not be packed. */
+  packedTextBytes(): number {
+    const { packed, size } = this;
+    if (this.deadlines !== null) return -1;
+    if (packed !== null) return packed.text.length;
+    const limits = limitsForPacking(this.wasUnpacked);
+    if (!isWithinLimits(limits, size, this.textBytes - size * entryOverheadMax)) return -1;
+    const bytes = this.sumOf(packedLength);
+    return bytes <= limits.bytesMax ? bytes : -1;
+  }
+
+  /** The fields and values as one string. Requires that {@link packedTextBytes} is not -1. */
+  packedText(): string {
+    if (this.packed !== null) return this.packed.text;
+    let text = '';
+    this.forEach((value, field) => (text = text + packElement(field) + packElement(value)));
+    return text;
+  }
+
+  private get isUnpackedText(): boolean {
+    return this.wasUnpacked && this.packed !== null;
+  }
+
+  /** The sum of a figure over all fields and values. */
+  private sumOf(figureOf: (text: string) => number): number {
+    let sum = 0;
+    this.forEach((value, field) => (sum += figureOf(field) + figureOf(value)));
+    return sum;
+  }
+
+  private copyOfFields(): HashValue {
     const copy = new HashValue();
     copy.copyFrom(this);
     copy.packed = null;
     copy.textBytes = this.textBytes;
     copy.packUpTo(packedFieldsMax, packedTextBytesMax);
     copy.peaks.raiseTo(this.peaks.entries, this.peaks.elementBytes);
-    copy.deadlines = this.deadlines?.copy() ?? null;
     return copy;
   }
 
@@ -205,11 +283,15 @@ export class HashValue extends PartitionedMap<string> {
     const { packed } = this;
     if (packed === null) return this.exchange(field, value);
     this.willChange(packed);
-    if (Math.max(field.length, value.length) <= packedTextBytesMax) {
-      return packed.exchange(field, value);
-    }
+    const bytesMax = this.wasUnpacked ? unpackedLimits.bytesMax : packedTextBytesMax;
+    if (Math.max(field.length, value.length) <= bytesMax) return packed.exchange(field, value);
     this.unpack();
     return this.exchange(field, value);
+  }
+
+  private hasOutgrown({ size, text }: PackedPart): boolean {
+    if (this.wasUnpacked) return !isWithinLimits(unpackedLimits, size, text.length);
+    return !this.isWithin(packedFieldsMax, packedTextBytesMax);
   }
 
   private isWithin(fieldsMax: number, textBytesMax: number): boolean {
@@ -238,12 +320,17 @@ export class HashValue extends PartitionedMap<string> {
     this.forEach((value, field) => part.set(unshared(field), unshared(value)));
     this.replaceFirst(part);
     this.packed = null;
+    if (this.wasUnpacked) this.textBytes = this.sumOf(memoryOf);
   }
 
   private forgetDeadline(deadlines: FieldDeadlines, field: string): void {
     deadlines.delete(field);
     if (deadlines.size === 0) this.deadlines = null;
   }
+}
+
+function memoryOf({ length }: string): number {
+  return stringBytes(length);
 }
 
 /** A hash that may be read but not changed. */

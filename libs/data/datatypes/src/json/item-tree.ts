@@ -32,7 +32,7 @@ export type Item = JsonNode | LongString | Chunk;
  * The figures of a tree depend on its nodes alone, never on how they are divided into chunks.
  */
 export abstract class ItemTree {
-  readonly items: readonly Item[];
+  private readonly ownItems: readonly Item[];
   /** The number of nodes. */
   readonly length: number;
   /** The estimated memory of the nodes. */
@@ -41,10 +41,15 @@ export abstract class ItemTree {
   readonly itemDepth: number;
 
   constructor(items: readonly Item[], { length, itemBytes, itemDepth } = figuresOf(items)) {
-    this.items = items;
+    this.ownItems = items;
     this.length = length;
     this.itemBytes = itemBytes;
     this.itemDepth = itemDepth;
+  }
+
+  /** A packed tree decodes them when they are first needed. */
+  get items(): readonly Item[] {
+    return this.ownItems;
   }
 
   /** The estimated memory. */

@@ -8,6 +8,8 @@ import { jsonBytesMax, jsonDepthMax, JsonError, jsonTooLarge } from './json-limi
 import type { JsonNode } from './json-node.ts';
 import { jsonPartKinds, JsonParts } from './json-parts.ts';
 import type { JsonPartContent } from './json-parts.ts';
+import { packedNodeBytesMax } from './packed/packed-json.ts';
+import { packNode, unpackNode } from './packed/packed-nodes.ts';
 import { parseJson } from './parse-json.ts';
 import { restoreItems } from './restore-items.ts';
 import type { RestoredPart } from './restore-items.ts';
@@ -31,6 +33,8 @@ export class JsonValue implements PartedValue, Part {
   private tracker: PartTracker = untracked;
   private item: Item = null;
   private large: JsonParts | null = null;
+  /** The result of `packedText`, until the next change. */
+  private packed: string | null = null;
 
   /** @param root must have passed {@link checkJsonLimits} or come from `parseJson` */
   constructor(root: JsonNode) {
@@ -40,6 +44,11 @@ export class JsonValue implements PartedValue, Part {
   /** Reads JSON from UTF-8 bytes. Throws a `JsonError`. */
   static parse(text: string): JsonValue {
     return new JsonValue(parseJson(text));
+  }
+
+  /** A document from its {@link packedText}. */
+  static unpacked(text: string): JsonValue {
+    return new JsonValue(unpackNode(text));
   }
 
   /** Builds a document from its stored parts. Throws a RangeError unless they fit together. */
@@ -88,6 +97,17 @@ export class JsonValue implements PartedValue, Part {
     large?.release(former);
     if (!isLarge) this.large = null;
     this.item = item;
+    this.packed = null;
+  }
+
+  /** The length of {@link packedText}; -1 for a large document. It follows from the content. */
+  packedTextBytes(): number {
+    return bytesOf(this.item) > packedNodeBytesMax ? -1 : this.packedText().length;
+  }
+
+  /** The nodes as one string. Requires that {@link packedTextBytes} is not -1. */
+  packedText(): string {
+    return (this.packed ??= packNode(this.root));
   }
 
   /** The compact JSON as UTF-8 bytes. */

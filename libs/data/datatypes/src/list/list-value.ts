@@ -1,5 +1,6 @@
 import { objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { usageBytes } from '../memory/usage-bytes.ts';
+import { isWithinLimits, limitsForPacking, unpackedLimits } from '../packing/packing-limits.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/at-once.ts';
 import type { Part } from '../part/part.ts';
@@ -23,6 +24,7 @@ import type { SearchLimits } from './position-search.ts';
 /** A list with more elements or bytes uses a tree, because each change rewrites the whole text. */
 const smallElementsMax = 64;
 const smallBytesMax = 2048;
+const smallLimits = { elementsMax: smallElementsMax, bytesMax: smallBytesMax };
 
 const listBytes = objectBytes(compactValueFields + 1);
 const usageModel = {
@@ -181,7 +183,33 @@ export class ListValue extends CompactValue<ListTree> {
     const copy = new ListValue();
     copy.body = body;
     copy.count = this.count;
+    copy.wasUnpacked = this.wasUnpacked;
     return copy;
+  }
+
+  /** The length of {@link packedText}; -1 if the list should not be packed. */
+  packedTextBytes(): number {
+    const { body } = this;
+    if (typeof body === 'string') return body.length;
+    const limits = limitsForPacking(this.wasUnpacked);
+    const { size, onlyLeaf } = body;
+    if (onlyLeaf === null || !isWithinLimits(limits, size, body.bytes + size)) return -1;
+    const bytes = onlyLeaf.elements().reduce((sum, element) => sum + packedLength(element), 0);
+    return bytes <= limits.bytesMax ? bytes : -1;
+  }
+
+  /** The elements as one string. Requires that {@link packedTextBytes} is not -1. */
+  packedText(): string {
+    return typeof this.body === 'string' ? this.body : packElements(this.elements());
+  }
+
+  /** A list from its {@link packedText}. */
+  static unpacked(text: string, size: number): ListValue {
+    const list = new ListValue();
+    list.body = text;
+    list.count = size;
+    list.wasUnpacked = true;
+    return list;
   }
 
   /** `Leaf.nextNumber`, and the elements. */
@@ -219,7 +247,7 @@ export class ListValue extends CompactValue<ListTree> {
     this.willChange();
     const count = from === to ? this.count + 1 : this.count;
     const bytes = text.length - (to - from) + packedLength(element);
-    if (count <= smallElementsMax && bytes <= smallBytesMax) {
+    if (isWithinLimits(this.wasUnpacked ? unpackedLimits : smallLimits, count, bytes)) {
       this.body = joined(text.slice(0, from) + packElement(element), text.slice(to));
       this.count = count;
       return;

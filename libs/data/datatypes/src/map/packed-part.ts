@@ -17,8 +17,14 @@ export class PackedPart implements EntriesPart<string> {
   epoch = 0;
   captured: readonly string[] | null = null;
   retired = 0;
-  size = 0;
-  private text = '';
+  size: number;
+  /** Only this class may change it. */
+  text: string;
+
+  constructor(text = '', size = 0) {
+    this.size = size;
+    this.text = text;
+  }
 
   get index(): number {
     return 0;

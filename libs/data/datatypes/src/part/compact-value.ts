@@ -21,7 +21,7 @@ class Captured {
   }
 }
 
-/** The number of fields that each such value has: those below. */
+/** The number of fields below that `memoryBytes` counts. Old logs depend on it. */
 export const compactValueFields = 4;
 
 /**
@@ -36,6 +36,8 @@ export abstract class CompactValue<Body extends PartedBody> implements PartedVal
   countedBytes = 0;
   /** A compact value is its own only part, so it has `epoch`, `index` and `captured`. */
   epoch = 0;
+  /** Whether the value came from `unpackValue`; see `unpackedLimits`. */
+  protected wasUnpacked = false;
 
   get index(): number {
     return 0;

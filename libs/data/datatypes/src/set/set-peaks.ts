@@ -1,4 +1,5 @@
 import { parseInt64 } from '../number/int64.ts';
+import { integersMax } from './integer-text.ts';
 
 /** Digits and sign of the longest 64-bit integer. */
 const int64Characters = 20;
@@ -47,19 +48,29 @@ export class SetPeaks {
   }
 }
 
+/** The figures of {@link SetPeaks}. */
+export type SetFigures = Readonly<Pick<SetPeaks, 'integerEntries' | 'entries' | 'elementBytes'>>;
+
+/** Whether a set with these peaks is stored as integers. */
+export function areIntegers({ integerEntries, entries }: SetFigures): boolean {
+  return entries === 0 && integerEntries <= integersMax;
+}
+
 /**
  * Peaks in compact form: a small integer, or an object if one of them is too large for that. The
  * integer has 10 bits for each number of members and 11 for the length.
  */
-export type StoredPeaks = number | Readonly<SetPeaks>;
+export type StoredPeaks = number | SetFigures;
 
 const countBits = 10;
 const countMask = 2 ** countBits - 1;
 const bytesMask = 2 ** 11 - 1;
 
-export function storedPeaksOf(peaks: Readonly<SetPeaks>): StoredPeaks {
+export function storedPeaksOf(peaks: SetFigures): StoredPeaks {
   const { integerEntries, entries, elementBytes } = peaks;
-  if (integerEntries > countMask || entries > countMask || elementBytes > bytesMask) return peaks;
+  if (integerEntries > countMask || entries > countMask || elementBytes > bytesMask) {
+    return { integerEntries, entries, elementBytes };
+  }
   return (((elementBytes << countBits) | entries) << countBits) | integerEntries;
 }
 

@@ -1,5 +1,6 @@
 import { objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { usageBytes } from '../memory/usage-bytes.ts';
+import { isWithinLimits, limitsForPacking, unpackedLimits } from '../packing/packing-limits.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import type { Part } from '../part/part.ts';
 import {
@@ -14,17 +15,10 @@ import {
   withLastAt,
 } from '../string/packed-elements.ts';
 import { unshared } from '../string/unshared.ts';
-import {
-  hasInteger,
-  integerAt,
-  integersMax,
-  integerText,
-  withInteger,
-  withoutInteger,
-} from './integer-text.ts';
+import { hasInteger, integerAt, integerText, withInteger, withoutInteger } from './integer-text.ts';
 import { SetChunk } from './set-chunk.ts';
-import { peaksOf, storedPeaksOf } from './set-peaks.ts';
-import type { SetPeaks, StoredPeaks } from './set-peaks.ts';
+import { areIntegers, peaksOf, storedPeaksOf } from './set-peaks.ts';
+import type { SetFigures, SetPeaks, StoredPeaks } from './set-peaks.ts';
 import { SetTable } from './set-table.ts';
 
 /**
@@ -58,11 +52,6 @@ function isPackable(members: number, packedBytes: number, share = 1): boolean {
   return members <= share * packedMembersMax && packedBytes <= share * packedBytesMax;
 }
 
-/** Whether a set with these peaks is stored as integers. */
-function areIntegers({ integerEntries, entries }: Readonly<SetPeaks>): boolean {
-  return entries === 0 && integerEntries <= integersMax;
-}
-
 /**
  * The value of a Redis set: byte strings without order. Members have positions from 0 to `size`
  * without a gap, so a random one is found in O(1). The positions depend only on the sequence of
@@ -92,6 +81,11 @@ export class SetValue extends CompactValue<SetTable> {
   /** Whether members share memory; see `unshared`. */
   get isPacked(): boolean {
     return typeof this.body === 'string' && this.count > 0;
+  }
+
+  /** Whether the set is one string of integers in order. */
+  get isIntegerText(): boolean {
+    return this.count < 0;
   }
 
   /** Estimated memory in bytes. */
@@ -222,7 +216,31 @@ export class SetValue extends CompactValue<SetTable> {
     copy.body = typeof body === 'string' ? body : body.copyFor(copy);
     copy.count = this.count;
     copy.storedPeaks = this.storedPeaks;
+    copy.wasUnpacked = this.wasUnpacked;
     return copy;
+  }
+
+  /** The length of {@link packedText}; -1 if the set should not be packed. */
+  packedTextBytes(): number {
+    const { body } = this;
+    if (typeof body === 'string') return body.length;
+    const { size, packedBytes } = body;
+    return isWithinLimits(limitsForPacking(this.wasUnpacked), size, packedBytes) ? packedBytes : -1;
+  }
+
+  /** The members as one string. Requires that {@link packedTextBytes} is not -1. */
+  packedText(): string {
+    return typeof this.body === 'string' ? this.body : packElements(this.all());
+  }
+
+  /** A set from its {@link packedText}. */
+  static unpacked(text: string, size: number, isIntegerText: boolean, peaks: SetFigures): SetValue {
+    const set = new SetValue();
+    set.body = text;
+    set.count = isIntegerText ? -size : size;
+    set.storedPeaks = storedPeaksOf(peaks);
+    set.wasUnpacked = true;
+    return set;
   }
 
   /** Restores stored chunks and peaks in steps. Throws a RangeError unless they form a set. */
@@ -260,7 +278,9 @@ export class SetValue extends CompactValue<SetTable> {
   }
 
   private hasRoomFor(text: string, member: string): boolean {
-    return isPackable(this.count + 1, text.length + packedLength(member));
+    const size = this.count + 1;
+    const bytes = text.length + packedLength(member);
+    return this.wasUnpacked ? isWithinLimits(unpackedLimits, size, bytes) : isPackable(size, bytes);
   }
 
   /** Converts the set to a table if the new member does not fit its form. */

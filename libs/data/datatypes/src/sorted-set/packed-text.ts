@@ -1,3 +1,4 @@
+import type { TextLimits } from '../packing/packing-limits.ts';
 import { endsWith, joined } from '../string/packed-elements.ts';
 import { elementsMax, ScoreLeaf } from './score-leaf.ts';
 
@@ -6,6 +7,7 @@ import { elementsMax, ScoreLeaf } from './score-leaf.ts';
  * whole text.
  */
 const textBytesMax = 4096;
+export const textLimits: TextLimits = { elementsMax, bytesMax: textBytesMax };
 /** The length of a member is stored in one byte. */
 const memberBytesMax = 255;
 /** Stored as the size of the score if a double follows. */
@@ -23,15 +25,39 @@ const doubleBytes = new Uint8Array(double.buffer);
  *
  * @param share of the limits that the elements may use
  */
-export function isPackable({ members, scores, bytes }: ScoreLeaf, share = 1): boolean {
-  if (members.length > share * elementsMax || bytes > share * textBytesMax) return false;
+export function isPackable(leaf: ScoreLeaf, share = 1): boolean {
+  return textBytesOf(leaf, share * elementsMax, share * textBytesMax) >= 0;
+}
+
+/** The length of the result of {@link pack}; -1 if the elements exceed a limit. */
+export function textBytesOf(leaf: ScoreLeaf, countMax: number, bytesMax: number): number {
+  const { members, scores, bytes } = leaf;
+  if (members.length > countMax || bytes > bytesMax) return -1;
   let length = 0;
   for (let i = 0; i < members.length; i++) {
     const member = members[i] as string;
-    if (member.length > memberBytesMax) return false;
+    if (member.length > memberBytesMax) return -1;
     length += elementBytes(member, scores[i] as number);
   }
-  return length <= share * textBytesMax;
+  return length <= bytesMax ? length : -1;
+}
+
+/** Whether a text consists of this many elements in order. */
+export function isPackedText(text: string, count: number): boolean {
+  let at = 0;
+  let found = 0;
+  for (let last = -1, lastScore = -Infinity; at < text.length; found++) {
+    if (!(text.charCodeAt(at + 1) <= doubleTag)) return false;
+    const score = scoreAt(text, at);
+    const ascends =
+      score > lastScore ||
+      (score === lastScore && (last < 0 || memberAt(text, at) > memberAt(text, last)));
+    if (!ascends) return false;
+    last = at;
+    lastScore = score;
+    at = endOf(text, at);
+  }
+  return at === text.length && found === count;
 }
 
 /**
@@ -55,13 +81,14 @@ export function withElement(
   former: number,
   member: string,
   score: number,
+  limits: TextLimits,
 ): string | null {
   if (member.length > memberBytesMax) return null;
-  if (former < 0 && count === elementsMax) return null;
+  if (former < 0 && count >= limits.elementsMax) return null;
   const end = former < 0 ? 0 : endOf(text, former);
   const freed = former < 0 ? 0 : end - former;
   const element = elementText(member, score);
-  if (text.length - freed + element.length > textBytesMax) return null;
+  if (text.length - freed + element.length > limits.bytesMax) return null;
   const at = offsetFor(text, member, score);
   if (former < 0) return joined(text.slice(0, at) + element, text.slice(at));
   if (at <= former) {
@@ -85,7 +112,8 @@ export function withoutRange(text: string, position: number, count: number): str
   return joined(text.slice(0, from), text.slice(to));
 }
 
-function elementBytes(member: string, score: number): number {
+/** The length of one element in the text. */
+export function elementBytes(member: string, score: number): number {
   if (!isIntegerForm(score)) return 2 + doubleTag + member.length;
   let bytes = 0;
   for (let rest = integerForm(score); rest > 0; rest = Math.floor(rest / 256)) bytes++;
@@ -168,10 +196,10 @@ export function packedRank(text: string, member: string): number | undefined {
 export function offsetOf(text: string, member: string): number {
   const { length } = member;
   for (let at = 0; at < text.length;) {
-    const memberAt = at + 2 + text.charCodeAt(at + 1);
+    const start = at + 2 + text.charCodeAt(at + 1);
     const memberLength = text.charCodeAt(at);
-    if (memberLength === length && endsWith(text, memberAt + length, member)) return at;
-    at = memberAt + memberLength;
+    if (memberLength === length && endsWith(text, start + length, member)) return at;
+    at = start + memberLength;
   }
   return -1;
 }
@@ -182,11 +210,15 @@ function offsetFor(text: string, member: string, score: number): number {
   while (at < text.length) {
     const other = readScore(text, at + 1);
     if (other > score) return at;
-    const end = endOf(text, at);
-    if (other === score && text.slice(end - text.charCodeAt(at), end) > member) return at;
-    at = end;
+    if (other === score && memberAt(text, at) > member) return at;
+    at = endOf(text, at);
   }
   return at;
+}
+
+function memberAt(text: string, at: number): string {
+  const end = endOf(text, at);
+  return text.slice(end - text.charCodeAt(at), end);
 }
 
 /** The end of the element at offset `at`. */

@@ -1,8 +1,9 @@
 import { sizePeaksOf, storedSizePeaks } from '../encoding/size-peaks.ts';
-import type { SizePeaks, StoredSizePeaks } from '../encoding/size-peaks.ts';
+import type { SizeFigures, SizePeaks, StoredSizePeaks } from '../encoding/size-peaks.ts';
 import type { MapPage } from '../map/partitioned-map.ts';
 import { objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { usageBytes } from '../memory/usage-bytes.ts';
+import { limitsForPacking, unpackedLimits } from '../packing/packing-limits.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/at-once.ts';
 import type { Part } from '../part/part.ts';
@@ -13,6 +14,8 @@ import {
   pack,
   packedRank,
   scoreAt,
+  textBytesOf,
+  textLimits,
   unpack,
   unpackedLeaf,
   withElement,
@@ -196,6 +199,7 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
       copy.body = body;
       copy.count = this.count;
       copy.storedPeaks = this.storedPeaks;
+      copy.wasUnpacked = this.wasUnpacked;
       return copy;
     }
     const leaves = body.partList.all().map((part) => {
@@ -203,6 +207,31 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
       return SortedSetValue.leafOf(index, nextNumber, members.slice(), scores.slice());
     });
     return atOnce(SortedSetValue.of(leaves, this.peaks));
+  }
+
+  /** The length of {@link packedText}; -1 if the set should not be packed. */
+  packedTextBytes(): number {
+    const { body } = this;
+    if (typeof body === 'string') return body.length;
+    const { elementsMax, bytesMax } = limitsForPacking(this.wasUnpacked);
+    return body.onlyLeaf === null ? -1 : textBytesOf(body.onlyLeaf, elementsMax, bytesMax);
+  }
+
+  /** The elements as one string. Requires that {@link packedTextBytes} is not -1. */
+  packedText(): string {
+    if (typeof this.body === 'string') return this.body;
+    const { members, scores } = this.body.onlyLeaf as ScoreLeaf;
+    return pack(members, scores);
+  }
+
+  /** A set from its {@link packedText}. */
+  static unpacked(text: string, size: number, peaks: SizeFigures): SortedSetValue {
+    const set = new SortedSetValue();
+    set.body = text;
+    set.count = size;
+    set.storedPeaks = storedSizePeaks(peaks);
+    set.wasUnpacked = true;
+    return set;
   }
 
   /**
@@ -259,7 +288,8 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     const former = offsetOf(body, member);
     const isNew = former < 0;
     if (!isNew && scoreAt(body, former) === score) return false;
-    const text = withElement(body, this.count, former, member, score);
+    const limits = this.wasUnpacked ? unpackedLimits : textLimits;
+    const text = withElement(body, this.count, former, member, score, limits);
     this.willChange();
     if (text === null) this.makeTree(body).set(member, score);
     else {

@@ -9,6 +9,7 @@ const benchmarks = {
   idle: ['idle/main.mjs', 'processor time and memory of processes that have nothing to do'],
   json: ['json/main.mjs', 'one field of a JSON document, beside a hash and Kvrocks'],
   bullmq: ['bullmq/main.mjs', 'processor time per job of BullMQ, beside redis-server'],
+  datasets: ['datasets/main.mjs', 'memory, writes and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   restart: ['operation/restart.mjs', 'how long a node takes to serve again'],
   join: ['operation/join.mjs', 'how long a new node takes to join a loaded cluster'],

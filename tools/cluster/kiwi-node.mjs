@@ -51,13 +51,16 @@ export function memberFlags(id, members, dataDirectory) {
 
 /**
  * Starts a node in its own process group. Ctrl-C in a terminal signals the whole group, and a node
- * must receive only the signal from this tool, not a second one from the terminal.
+ * must receive only the signal from this tool, not a second one from the terminal. Unless
+ * it is `tuned`, Node.js gets no flags, as when a user types `kiwi serve`.
  */
 export function startNode(flags, options = {}) {
   const { env = process.env, stdio = ['ignore', 'pipe', 'pipe'], checkout = root } = options;
-  return spawn(process.execPath, [...engineFlags, serverMainOf(checkout), ...flags], {
+  const [ownFlags, ownEnvironment] =
+    options.tuned === false ? [[], {}] : [engineFlags, engineEnvironment];
+  return spawn(process.execPath, [...ownFlags, serverMainOf(checkout), ...flags], {
     stdio,
-    env: { ...engineEnvironment, ...env },
+    env: { ...ownEnvironment, ...env },
     detached: true,
   });
 }

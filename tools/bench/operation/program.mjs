@@ -24,12 +24,13 @@ export async function runProgram(definition, measure) {
     })();
     return cleaning;
   };
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-    process.on(signal, async () => {
-      await cleanUp();
-      process.exit(130);
-    });
-  }
+  const interrupt = async () => {
+    await cleanUp();
+    process.exit(130);
+  };
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, interrupt);
+  // The reader of a pipe, such as `head`, may end first.
+  process.stdout.on('error', interrupt);
   try {
     const options = parseOptions(process.argv.slice(2), definition);
     if (options.help !== null) return void process.stdout.write(options.help);
@@ -64,6 +65,10 @@ export function grouped(value) {
 
 export function megabytes(bytes) {
   return `${(bytes / 1e6).toFixed(0)} MB`;
+}
+
+export function seconds(ms) {
+  return `${(ms / 1000).toFixed(2)} s`;
 }
 
 function describeMachine() {

@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { frame } from '../common/commands.mjs';
 
 /** The first line of the reply to one command on a new connection. Null without a reply. */
 export function request(port, command, timeoutMs = 2_000) {
@@ -41,6 +42,5 @@ function exchange(port, command, timeoutMs, complete) {
 
 /** Encodes a command as clients do. */
 export function encode(args) {
-  const parts = args.map((arg) => `$${Buffer.byteLength(String(arg), 'latin1')}\r\n${arg}\r\n`);
-  return Buffer.from(`*${args.length}\r\n${parts.join('')}`, 'latin1');
+  return Buffer.from(frame(...args.map(String)), 'latin1');
 }

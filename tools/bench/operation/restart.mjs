@@ -6,7 +6,7 @@ import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { checkpointsOff } from './checkpoint-flags.mjs';
-import { grouped, megabytes, pause, runProgram, say } from './program.mjs';
+import { grouped, megabytes, pause, runProgram, say, seconds } from './program.mjs';
 import { Server } from './server.mjs';
 import { SetLoad } from './set-load.mjs';
 
@@ -80,8 +80,4 @@ async function overwrite(port, options) {
   }
   await load.stop();
   return load.bytes;
-}
-
-function seconds(ms) {
-  return `${(ms / 1000).toFixed(2)} s`;
 }

@@ -9,6 +9,8 @@ import { request } from './request.mjs';
 const startTimeoutMs = 300_000;
 /** Time limit for a stop, which writes a checkpoint. */
 const stopTimeoutMs = 120_000;
+/** The unit of times in /proc. */
+const ticksPerSecond = 100;
 
 /**
  * A server process that writes its output to a file, because reading pipes would cost time during a
@@ -16,6 +18,7 @@ const stopTimeoutMs = 120_000;
  */
 export class Server {
   port;
+  directory;
   #start;
   #file;
   #child = null;
@@ -23,36 +26,45 @@ export class Server {
   /** @param start starts the process with the given `stdio` */
   constructor(port, directory, start) {
     this.port = port;
+    this.directory = directory;
     this.#start = start;
     mkdirSync(directory, { recursive: true });
     this.#file = join(directory, `output-${port}.log`);
   }
 
   /** Creates a standalone Kiwi node with its data in `directory`/data. */
-  static kiwi(port, directory, flags = []) {
-    return Server.node(port, directory, [
-      `--server-port=${port}`,
-      `--cluster-data-dir=${join(directory, 'data')}`,
-      ...flags,
-    ]);
+  static kiwi(port, directory, flags = [], launch = {}) {
+    return Server.node(
+      port,
+      directory,
+      [`--server-port=${port}`, `--cluster-data-dir=${join(directory, 'data')}`, ...flags],
+      launch,
+    );
   }
 
-  /** Creates a Kiwi node with exactly these flags. */
-  static node(port, directory, flags) {
+  /**
+   * Creates a Kiwi node with exactly these flags.
+   *
+   * @param launch `checkout` and `tuned` of `startNode`, and further `variables` of the environment
+   */
+  static node(port, directory, flags, { variables, ...launch } = {}) {
     // Excludes Kiwi settings that the user may have exported.
     const plain = Object.entries(process.env).filter(([name]) => !name.startsWith('KIWI_'));
-    const env = Object.fromEntries(plain);
+    const env = { ...Object.fromEntries(plain), ...variables };
     return new Server(port, directory, (stdio) =>
-      startNode(['--log-level=warn', ...flags], { stdio, env }),
+      startNode(['--log-level=warn', ...flags], { stdio, env, ...launch }),
     );
   }
 
   /** Creates a redis-server that keeps its data only in memory. */
   static redis(port, directory) {
-    const args = ['--port', port, '--bind', '127.0.0.1', '--dir', directory, '--save', ''];
-    return new Server(port, directory, (stdio) =>
-      spawn('redis-server', [...args, '--appendonly', 'no'].map(String), { stdio, detached: true }),
-    );
+    return Server.program('redis-server', port, directory, ['--save', '', '--appendonly', 'no']);
+  }
+
+  /** Creates a server that takes the flags of redis-server for its address and directory. */
+  static program(name, port, directory, flags) {
+    const args = ['--port', `${port}`, '--bind', '127.0.0.1', '--dir', directory, ...flags];
+    return new Server(port, directory, (stdio) => spawn(name, args, { stdio, detached: true }));
   }
 
   launch() {
@@ -68,19 +80,22 @@ export class Server {
 
   /**
    * Starts the process. Resolves with the milliseconds until it answered `command` without an
-   * error.
+   * error. Rejects if the first line of that answer is not the `expected` one.
    */
-  async start(command = ['SET', 'ready', '1']) {
+  async start(command = ['SET', 'ready', '1'], expected = null) {
     const begin = performance.now();
     this.launch();
-    return this.serving(command, begin);
+    return this.serving(command, begin, expected);
   }
 
-  async serving(command = ['SET', 'ready', '1'], begin = performance.now()) {
+  async serving(command = ['SET', 'ready', '1'], begin = performance.now(), expected = null) {
     while (performance.now() - begin < startTimeoutMs) {
       if (!isRunning(this.#child)) throw new Error(`The server ended:\n${this.lastLines()}`);
       const reply = await request(this.port, command, 5_000);
-      if (reply !== null && !reply.startsWith('-')) return performance.now() - begin;
+      if (reply !== null && !reply.startsWith('-')) {
+        if (expected === null || reply === expected) return performance.now() - begin;
+        throw new Error(`${command.join(' ')} was answered with ${reply} instead of ${expected}.`);
+      }
       await new Promise((resume) => setTimeout(resume, 5));
     }
     throw new Error(`The server does not serve:\n${this.lastLines()}`);
@@ -91,11 +106,11 @@ export class Server {
     if (this.#child !== null) await endProcess(this.#child, stopTimeoutMs);
   }
 
-  /** kill -9. */
+  /** kill -9, also for the processes that the server has forked. */
   async kill() {
     if (this.#child === null || !isRunning(this.#child)) return;
     const gone = new Promise((resolve) => this.#child.once('exit', resolve));
-    this.#child.kill('SIGKILL');
+    process.kill(-this.#child.pid, 'SIGKILL');
     await gone;
   }
 
@@ -104,6 +119,23 @@ export class Server {
     const status = readFileSync(`/proc/${this.#child.pid}/status`, 'utf8');
     const bytes = (name) => Number(new RegExp(`${name}:\\s+(\\d+) kB`).exec(status)?.[1]) * 1024;
     return { now: bytes('VmRSS'), highest: bytes('VmHWM') };
+  }
+
+  /** The processor time of all threads so far, and the bytes that passed the page cache. */
+  usage() {
+    const read = (name) => readFileSync(`/proc/${this.#child.pid}/${name}`, 'utf8');
+    const [user, system] = read('stat').split(') ').at(-1).split(' ').slice(11).map(Number);
+    const io = read('io');
+    const field = (name) => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(io)[1]);
+    return {
+      processorSeconds: (user + system) / ticksPerSecond,
+      readBytes: field('read_bytes'),
+      writtenBytes: field('write_bytes'),
+    };
+  }
+
+  signal(name) {
+    this.#child.kill(name);
   }
 
   lastLines() {

@@ -1,0 +1,113 @@
+import { build } from 'hdr-histogram-js';
+import { connect } from 'node:net';
+
+const fillClients = 4;
+const fillDepth = 500;
+/** A pipeline ends early at this size, so that large commands do not overload the server. */
+const pipelineBytesMax = 256 * 1024;
+const silenceMsMax = 120_000;
+const [newline, minus, dollar] = Buffer.from('\n-$');
+
+/**
+ * Sends commands in a closed loop, until they run out, `count` are sent, or `isOver` says so. It
+ * creates them as it goes, so a run can cover any number of keys. Replies must be single values
+ * without line breaks. An error or nil rejects, because figures of such a run are meaningless.
+ *
+ * @param load `commandsOf(client)` returns an iterator of the frames that one client sends
+ * @returns the number of commands, their rate, and the latencies of whole pipelines
+ */
+export async function runCommands(load) {
+  const { port, commandsOf, clients, depth, count = Infinity, isOver = () => false } = load;
+  const histogram = build({ numberOfSignificantValueDigits: 3 });
+  let sent = 0;
+  const nextPipeline = (commands) => {
+    const pipeline = { text: '', length: 0 };
+    if (isOver()) return pipeline;
+    while (pipeline.length < depth && sent < count && pipeline.text.length < pipelineBytesMax) {
+      const { done, value } = commands.next();
+      if (done) break;
+      pipeline.text += value;
+      pipeline.length++;
+      sent++;
+    }
+    return pipeline;
+  };
+  const beginMs = performance.now();
+  await Promise.all(
+    Array.from({ length: clients }, (_, client) => {
+      const commands = commandsOf(client);
+      return runClient(port, () => nextPipeline(commands), histogram);
+    }),
+  );
+  return {
+    count: sent,
+    rate: (1000 * sent) / (performance.now() - beginMs),
+    p50Ms: histogram.getValueAtPercentile(50) / 1000,
+    p99Ms: histogram.getValueAtPercentile(99) / 1000,
+  };
+}
+
+/** Sends the frames that `framesOf(n)` returns for each n of a range, in deep pipelines. */
+export function fill({ port, from = 0, to, framesOf, clients = fillClients }) {
+  function* commandsOf(client) {
+    for (let n = from + client; n < to; n += clients) yield* framesOf(n);
+  }
+  return runCommands({ port, commandsOf, clients, depth: fillDepth });
+}
+
+/** A `commandsOf` that sends the frames of `draw()` again and again. */
+export function repeating(draw) {
+  return function* () {
+    for (;;) yield* draw();
+  };
+}
+
+/** An `isOver` that ends a load after this time. */
+export function after(seconds) {
+  const endMs = performance.now() + seconds * 1000;
+  return () => performance.now() > endMs;
+}
+
+function runClient(port, nextPipeline, histogram) {
+  return new Promise((resolve, reject) => {
+    let missingLines = 0;
+    let sentAtMs = 0;
+    /** The first byte of the current line, and how many of its bytes have arrived. */
+    let [kind, column] = [0, 0];
+    const fail = (text) => socket.destroy(new Error(`Port ${port} ${text}`));
+    const send = () => {
+      const { text, length } = nextPipeline();
+      if (length === 0) return resolve(void socket.destroy());
+      missingLines = length;
+      sentAtMs = performance.now();
+      socket.write(text, 'latin1');
+    };
+    const callback = (length, bytes) => {
+      for (let i = 0; i < length; i++, column++) {
+        const byte = bytes[i];
+        if (column === 0) kind = byte;
+        if (byte === minus && (column === 0 || (column === 1 && kind === dollar))) {
+          const [line] = bytes.toString('latin1', i, length).split('\r');
+          return void fail(`answered with ${column === 0 ? line : 'nil'}`);
+        }
+        if (byte !== newline) continue;
+        // The line with the length of a string is followed by that with its text.
+        if (kind !== dollar) missingLines--;
+        column = -1;
+      }
+      if (missingLines > 0) return;
+      histogram.recordValue(Math.max(1, Math.round((performance.now() - sentAtMs) * 1000)));
+      send();
+    };
+    const onread = { buffer: Buffer.alloc(64 * 1024), callback };
+    const socket = connect({ host: '127.0.0.1', port, noDelay: true, onread }, send);
+    const watchdog = setInterval(() => {
+      if (performance.now() - sentAtMs > silenceMsMax) fail('does not answer.');
+    }, silenceMsMax);
+    socket.on('error', reject);
+    socket.on('close', () => {
+      clearInterval(watchdog);
+      reject(new Error(`The server on port ${port} closed the connection.`));
+    });
+  });
+}

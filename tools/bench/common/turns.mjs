@@ -1,0 +1,83 @@
+import { pause } from '../operation/program.mjs';
+import { infoField } from '../operation/request.mjs';
+import { after, runCommands } from './command-load.mjs';
+import { processorSeconds } from './processor-time.mjs';
+import { median } from './statistics.mjs';
+
+/** A slow machine needs as many requests as a fast one until V8 has compiled their path. */
+const warmingPipelines = 5_000;
+
+/**
+ * Runs several loads in turns, after a round that warms the servers up. The order alternates, so
+ * that a drift of the machine meets all alike. All loads send the same number of commands, so that
+ * the servers end with the same history. Returns the runs of each load.
+ *
+ * @param loads each with a `server`, and with what `runCommands` needs
+ */
+export async function takeTurns(loads, { rounds, seconds }) {
+  const servers = loads.map(({ server }) => server);
+  const rates = [];
+  for (const load of loads) {
+    await settle(servers);
+    const isLate = after(seconds / 2);
+    let pipelines = 0;
+    const isOver = () => ++pipelines > warmingPipelines && isLate();
+    rates.push((await measure({ ...load, isOver })).rate);
+  }
+  // An average run then takes the wanted time.
+  const count = Math.ceil(
+    (seconds * rates.length) / rates.reduce((sum, rate) => sum + 1 / rate, 0),
+  );
+  const runs = loads.map(() => []);
+  for (let round = 0; round < rounds; round++) {
+    const turns = [...loads.entries()];
+    for (const [i, load] of round % 2 === 0 ? turns : turns.reverse()) {
+      await settle(servers);
+      runs[i].push(await measure({ ...load, count }));
+    }
+  }
+  return runs;
+}
+
+/** Runs a load, and adds to its figures what the server has used per command. */
+export async function measure({ server, ...load }) {
+  const usage = () => ({ ...server.usage(), exactSeconds: processorSeconds([server]) });
+  const before = usage();
+  const run = await runCommands({ port: server.port, ...load });
+  const now = usage();
+  const perCommand = (name) => (now[name] - before[name]) / run.count;
+  return {
+    ...run,
+    microseconds: 1e6 * perCommand('exactSeconds'),
+    readBytes: perCommand('readBytes'),
+  };
+}
+
+/**
+ * Waits until no server writes a checkpoint or rewrites its log, so that no run pays for an earlier
+ * one. Other work, such as a merge, shows only as processor time and gets up to `patienceMs`.
+ */
+export async function settle(servers, patienceMs = 2_000) {
+  const used = () => servers.reduce((sum, server) => sum + server.usage().processorSeconds, 0);
+  const endMs = performance.now() + patienceMs;
+  for (;;) {
+    const before = used();
+    await pause(100);
+    const isBusy = used() - before > 0.025 && performance.now() < endMs;
+    if (!isBusy && !(await Promise.all(servers.map(isSaving))).includes(true)) return;
+  }
+}
+
+async function isSaving({ port }) {
+  const names = ['rdb_bgsave_in_progress', 'aof_rewrite_in_progress'];
+  return (await Promise.all(names.map((name) => infoField(port, name)))).includes('1');
+}
+
+export function medianOf(runs, figure) {
+  return median(runs.map((run) => run[figure]));
+}
+
+/** The median of the ratios within each round, in which the machine was in nearly one state. */
+export function ratioOf(runs, others, figure) {
+  return median(runs.map((run, round) => run[figure] / others[round][figure]));
+}

@@ -8,10 +8,17 @@ import type { RaftNode } from '@kiwi/raft-core';
 const retryMinMs = 500;
 const retryMaxMs = 8_000;
 
-/** Adds this node to a cluster while it is not a member of any. */
+interface Consensus {
+  readonly status: Pick<RaftNode['status'], 'membership' | 'isMembershipPending'>;
+}
+
+/**
+ * Adds this node to a cluster while it is not a member of any. A leader sends the log before the
+ * addition is committed, and the next leader may undo it. So the node asks until it is sure.
+ */
 export class ClusterJoiner {
-  readonly #raft: RaftNode;
-  readonly #remote: GrpcRemoteNodes;
+  readonly #raft: Consensus;
+  readonly #remote: Pick<GrpcRemoteNodes, 'ask'>;
   readonly #self: MemberAddress;
   readonly #logger: Logger;
   readonly #clock: Timers;
@@ -21,8 +28,8 @@ export class ClusterJoiner {
   refusal: string | null = null;
 
   constructor(options: {
-    raft: RaftNode;
-    remote: GrpcRemoteNodes;
+    raft: Consensus;
+    remote: Pick<GrpcRemoteNodes, 'ask'>;
     self: MemberAddress;
     logger: Logger;
     clock: Timers;
@@ -36,14 +43,17 @@ export class ClusterJoiner {
 
   /** Asks repeatedly until this node is a member. Logs each rejection. */
   start(seeds: readonly string[], retryMs = retryMinMs): void {
-    if (this.#stopped || seeds.length === 0 || this.#isMember()) return;
+    if (this.#stopped || seeds.length === 0 || this.#hasJoined()) return;
     this.join(seeds).then(
       () => this.#logger.info('joined', { address: this.#self.address }),
       (error: Error) => {
-        this.refusal = error.message;
-        this.#logger.warn('join_failed', { reason: error.message });
         const next = Math.min(2 * retryMs, retryMaxMs);
         this.#cancelRetry = this.#clock.schedule(retryMs, () => this.start(seeds, next));
+        // A node that has some of the log and is listed already only has to catch up.
+        const isListed = error instanceof ClusterError && error.reason === 'already_member';
+        if (isListed && this.#raft.status.membership.members.length > 0) return;
+        this.refusal = error.message;
+        this.#logger.warn('join_failed', { reason: error.message });
       },
     );
   }
@@ -58,7 +68,7 @@ export class ClusterJoiner {
    * @throws ClusterError of the last one
    */
   async join(addresses: readonly string[]): Promise<void> {
-    if (this.#isMember()) {
+    if (this.#hasJoined()) {
       throw new ClusterError('already_member', `node ${this.#self.id} is in a cluster already`);
     }
     const { id: nodeId, address } = this.#self;
@@ -74,7 +84,12 @@ export class ClusterJoiner {
     throw last;
   }
 
-  #isMember(): boolean {
-    return this.#raft.status.membership.members.length > 0;
+  /** Whether a cluster has taken this node in for good. It may have removed it since. */
+  #hasJoined(): boolean {
+    const { membership, isMembershipPending = false } = this.#raft.status;
+    const id = String(this.#self.id);
+    const own = membership.members.find((member) => member.id === id);
+    if (own === undefined) return membership.removed?.includes(id) === true;
+    return own.role === 'voter' || !isMembershipPending;
   }
 }

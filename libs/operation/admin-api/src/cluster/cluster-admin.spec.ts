@@ -227,6 +227,57 @@ describe('a member at a new address', () => {
   });
 });
 
+describe('a node whose addition was lost with a deposed leader', () => {
+  const first = { nodeId: 1, address: 'h1:1', role: 'voter' };
+  const own = { nodeId: 4, address: 'h4:1', role: 'learner' };
+  const lost: NodeIdentity = {
+    nodeId: 4,
+    members: [first, own],
+    committed: { index: 120, term: 2 },
+    clusterId: 'this-cluster',
+  };
+
+  test.each<[string, Partial<NodeIdentity>]>([
+    ['has heard of its addition', {}],
+    ['has only an earlier part of the log', { members: [first] }],
+    ['has not learned the id of the cluster', { clusterId: '' }],
+  ])('is added again if it %s', async (_, difference) => {
+    const cluster = new FakeCluster(3);
+    cluster.identities.set('h4:1', { ...lost, ...difference });
+    await cluster.node('2').execute(add(4, 'h4:1'));
+    expect(cluster.calls).toEqual(['1: add 4 for promotion']);
+  });
+
+  test.each<[string, Partial<NodeIdentity>]>([
+    ['was removed', { nodeId: 9 }],
+    ['is of another cluster at the same addresses', { clusterId: 'another-cluster' }],
+    ['has another log', { committed: { index: 90, term: 2 } }],
+    ['knows nobody here', { clusterId: '', members: [{ ...first, address: 'x:1' }, own] }],
+    ['is a founder', { clusterId: '', members: [first, { ...own, role: 'voter' }] }],
+  ])('is not mistaken for one that %s', async (_, difference) => {
+    const cluster = new FakeCluster(3);
+    cluster.removed.push('9');
+    cluster.identities.set('h4:1', { ...lost, ...difference });
+    await expect(cluster.node('2').execute(add(null, 'h4:1'))).rejects.toMatchObject({
+      reason: 'wrong_node',
+    });
+    expect(cluster.calls).toEqual([]);
+  });
+});
+
+test.each([add(4, 'h4:1'), remove(3)])(
+  'a repeated $type does not count as done while its change is not committed',
+  async (request) => {
+    const cluster = new FakeCluster(3);
+    cluster.launch(4);
+    cluster.isMembershipPending = true;
+    cluster.lateFaults.push(raftError('RAFT_INDETERMINATE', 'leadership was lost'));
+    await expect(cluster.node('1').execute(request)).rejects.toMatchObject({
+      reason: 'indeterminate',
+    });
+  },
+);
+
 test('does not rebuild the only voter, because no other member has its data', async () => {
   const request: ClusterRequest = { type: 'rebuildMember', nodeId: 1 };
   await expect(new FakeCluster(1).node('1').execute(request)).rejects.toMatchObject({

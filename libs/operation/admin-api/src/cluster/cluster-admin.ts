@@ -14,6 +14,7 @@ import {
   findMember,
 } from './membership-checks.ts';
 import { checkHasMoved } from './moved-member.ts';
+import type { Cluster } from './moved-member.ts';
 import { checkNodeId, checkPeerAddress } from './peer-address.ts';
 
 export interface ClusterAdminOptions {
@@ -47,6 +48,8 @@ const nothing = {
 
 /** Reasons that are usually temporary. */
 const passing: readonly string[] = ['no_leader', 'change_in_progress', 'indeterminate'];
+/** Reasons that tell who is a member. */
+const aboutMembers: readonly string[] = ['already_member', 'unknown_member'];
 
 /**
  * Executes cluster requests on any node. The leader validates and executes them; another node
@@ -114,11 +117,23 @@ export class ClusterAdmin {
       try {
         return await this.#carryOut(request);
       } catch (error) {
-        throw clusterErrorOf(error);
+        throw this.#unlessPending(clusterErrorOf(error));
       }
     });
     this.#turn = result.catch(() => undefined);
     return result;
+  }
+
+  get #cluster(): Cluster {
+    return { consensus: this.#consensus, remote: this.#remote, clusterId: this.#clusterId() };
+  }
+
+  /** Callers take some refusals to mean that their work is done, which only a commit can tell. */
+  #unlessPending(error: unknown): unknown {
+    const isAboutMembers = error instanceof ClusterError && aboutMembers.includes(error.reason);
+    if (!isAboutMembers || this.#consensus.status.isMembershipPending !== true) return error;
+    const text = 'another change of the members is in progress';
+    return new ClusterError('change_in_progress', text, { cause: error });
   }
 
   async #initialize(): Promise<null> {
@@ -192,17 +207,12 @@ export class ClusterAdmin {
     const identity = await this.#identify(address);
     const known = members.find(({ id }) => id === String(request.nodeId ?? identity.nodeId));
     if (known !== undefined) {
-      const parts = {
-        consensus: this.#consensus,
-        remote: this.#remote,
-        clusterId: this.#clusterId(),
-      };
-      await checkHasMoved(known, address, identity, parts);
+      await checkHasMoved(known, address, identity, this.#cluster);
       const readdress = [{ id: known.id, address }];
       await this.#consensus.changeMembership({ ...nothing, readdress });
       return { nodeId: identity.nodeId, address };
     }
-    const nodeId = checkIdentity(identity, request.nodeId, address);
+    const nodeId = checkIdentity(identity, request.nodeId, address, this.#cluster);
     checkIsNew(this.#consensus.status.membership.members, nodeId, address);
     const member = { id: String(nodeId), address };
     await this.#consensus.addLearner(member, { promoteWhenCaughtUp: promote });
@@ -240,7 +250,7 @@ export class ClusterAdmin {
     const added = [...request.addVoters, ...request.addLearners];
     await Promise.all(
       added.map(async ({ nodeId, address }) =>
-        checkIdentity(await this.#identify(address), nodeId, address),
+        checkIdentity(await this.#identify(address), nodeId, address, this.#cluster),
       ),
     );
     await this.#consensus.changeMembership({

@@ -16,7 +16,10 @@ export interface ConsensusNode {
     readonly membership: {
       readonly members: readonly (IdAndAddress & { readonly role: 'voter' | 'learner' })[];
       readonly outgoing: readonly string[];
+      readonly removed?: readonly string[];
     };
+    /** Whether the membership is not known to be committed. */
+    readonly isMembershipPending?: boolean;
     /** How much of the log each other member is known to have. Only set on the leader. */
     readonly peers?: readonly { readonly id: string; readonly matchIndex: number }[];
   };
@@ -47,6 +50,8 @@ export interface NodeIdentity {
   readonly members: readonly {
     readonly nodeId: number;
     readonly address: string;
+    /** It is `voter` or `learner`. */
+    readonly role?: string;
     /**
      * The log index up to which the member is known to have the log. A leader reports it for all
      * members, any other node only for itself.

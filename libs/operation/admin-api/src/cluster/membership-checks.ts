@@ -1,6 +1,8 @@
 import { ClusterError } from './cluster-error.ts';
 import type { ConsensusNode, NodeIdentity } from './cluster-ports.ts';
 import type { ClusterRequest, NewMember } from './cluster-request.ts';
+import { hasLostAddition } from './lost-addition.ts';
+import type { Cluster } from './moved-member.ts';
 import { checkNodeId, checkPeerAddress, isPeerAddress } from './peer-address.ts';
 
 type Members = ConsensusNode['status']['membership']['members'];
@@ -53,8 +55,9 @@ export function checkIdentity(
   identity: NodeIdentity,
   nodeId: number | null,
   address: string,
+  cluster: Cluster,
 ): number {
-  if (identity.members.length > 0) {
+  if (identity.members.length > 0 && !hasLostAddition(identity, cluster)) {
     const others = identity.members.map((one) => `${one.nodeId}:${one.address}`).join(', ');
     const text = `the node at ${address} belongs to a cluster already (${others}); only a new node with an empty data directory can join`;
     throw new ClusterError('wrong_node', text);

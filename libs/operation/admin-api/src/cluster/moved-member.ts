@@ -3,7 +3,7 @@ import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.t
 
 type Member = ConsensusNode['status']['membership']['members'][number];
 
-interface Cluster {
+export interface Cluster {
   readonly consensus: ConsensusNode;
   readonly remote: RemoteNodes;
   /** Empty while it has none. */
@@ -46,7 +46,10 @@ export async function checkHasMoved(
  * Says why the node cannot have the log of this cluster, compared with what is known of the member.
  * Null when there is no contradiction.
  */
-function differenceOf(identity: NodeIdentity, { consensus, clusterId }: Cluster): string | null {
+export function differenceOf(
+  identity: NodeIdentity,
+  { consensus, clusterId }: Cluster,
+): string | null {
   const { nodeId, members, committed } = identity;
   if (!committed) return 'its release does not tell what its log holds';
   const { peers = [], membership } = consensus.status;

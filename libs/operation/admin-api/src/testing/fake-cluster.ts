@@ -12,6 +12,8 @@ interface FakeMember {
 /** Nodes that share one membership, which a request to the leader changes immediately. */
 export class FakeCluster implements RemoteNodes {
   members: FakeMember[];
+  readonly removed: string[] = [];
+  isMembershipPending = false;
   leader: string | null = '1';
   enabledFeatures: readonly string[] = [];
   /** The calls to leaders. */
@@ -76,7 +78,8 @@ export class FakeCluster implements RemoteNodes {
     const status = (): ConsensusNode['status'] => ({
       id,
       leader: this.leader,
-      membership: { members: this.members, outgoing: [] },
+      membership: { members: this.members, outgoing: [], removed: this.removed },
+      isMembershipPending: this.isMembershipPending,
       peers: Array.from(this.matchIndexes, ([peer, matchIndex]) => ({ id: peer, matchIndex })),
     });
     const act = (call: string, change: () => void): Promise<void> => {

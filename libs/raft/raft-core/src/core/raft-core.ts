@@ -166,6 +166,7 @@ export class RaftCore {
       commitIndex: log.commitIndex,
       appliedIndex: log.appliedIndex,
       membership,
+      ...(this.#state.membershipIndex > log.commitIndex && { isMembershipPending: true }),
       writeFailed,
       peers: this.#replication.status(),
       ...(this.#replication.hasPartingPeers && { hasPartingPeers: true }),

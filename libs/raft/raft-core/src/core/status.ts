@@ -33,6 +33,8 @@ export interface RaftStatus {
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
   readonly membership: Membership;
+  /** Whether the membership is not known to be committed, so that a new leader may undo it. */
+  readonly isMembershipPending?: boolean;
   /** A disk write failed. The node neither votes nor acknowledges until it is restarted. */
   readonly writeFailed: boolean;
   /** Empty unless leader. */

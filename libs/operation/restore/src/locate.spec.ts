@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import {
@@ -65,6 +65,37 @@ it.each([
   await expect(locate(sourceOf(catalog), { type: 'time', timeMs })).rejects.toThrow(
     `the entries from 21 on are missing. You can restore everything before them by --at "${formatTime(20)}".`,
   );
+});
+
+describe("with a checkpoint at Raft's own entry 38, after a gap", () => {
+  /** The last write before that entry is from the millisecond 35. */
+  function sourceAfter(...pieces: readonly ReturnType<typeof piece>[]): RestoreSource {
+    const source = sourceOf({
+      checkpoints: [checkpoint(10), { ...checkpoint(38), timeMs: 35 }],
+      log: [piece(11, 20), ...pieces],
+    });
+    const isCommand = ({ index }: Entry) => index <= 35 || index > 38;
+    return { ...source, entriesOf: async (one) => (await source.entriesOf(one)).filter(isCommand) };
+  }
+  const withoutCommands = { ...piece(38, 38), timeMs: 20 };
+
+  describe.each([
+    ['the last write is stored', [piece(31, 35), piece(36, 40)]],
+    ['the log begins again at that entry', [piece(38, 40)]],
+    ['that entry is a piece with a time from before the gap', [withoutCommands, piece(39, 40)]],
+  ])('if %s', (_, pieces) => {
+    it.each([35, 37])('the moment %i comes from the checkpoint', async (timeMs) => {
+      const route = await locate(sourceAfter(...pieces), { type: 'time', timeMs });
+      const entries = [38, 39].map((index) => ({ index }) as Entry);
+      expect([route.checkpoint.index, route.cut(entries).length]).toEqual([38, 1]);
+    });
+
+    it('a moment before the last write is refused', async () => {
+      await expect(locate(sourceAfter(...pieces), { type: 'time', timeMs: 34 })).rejects.toThrow(
+        'the entries from 21 on are missing',
+      );
+    });
+  });
 });
 
 it('--to with a number includes this entry, and refuses one that the backup lacks', async () => {

@@ -60,7 +60,9 @@ async function routeToTime(
   orEarlier: boolean,
 ): Promise<Route> {
   const { found, isUncertain } = await passagesOf(source, timeMs);
-  const { before, after } = found[0] as Passage;
+  const passage = found[0] as Passage;
+  const { after } = passage;
+  const before = checkpointWithin(source, passage, timeMs) ?? passage.before;
   const end = endOf(source);
   // Entries that are missing have no known time. They may be from before the moment.
   const neededIndex = before.timeMs >= timeMs ? before.index : (after ?? end).index;
@@ -80,6 +82,21 @@ async function routeToTime(
     `The backup is known to be complete only up to ${formatTime(completeMs)}, which is before ` +
       `${formatTime(timeMs)}. If the cluster runs, "kiwi backup" completes it. Otherwise add ` +
       '--or-earlier to restore what is there.',
+  );
+}
+
+/**
+ * Raft's own entries have no time, so a checkpoint at one of them can lie within a passage. After a
+ * gap in the log, it is the only way to the time.
+ */
+function checkpointWithin(source: RestoreSource, { before, after }: Passage, timeMs: number) {
+  return source.catalog.checkpoints.findLast(
+    (checkpoint) =>
+      checkpoint.index > before.index &&
+      checkpoint.index < (after?.index ?? Infinity) &&
+      // One from before the first write has the time 0.
+      checkpoint.timeMs > 0 &&
+      checkpoint.timeMs <= timeMs,
   );
 }
 

@@ -85,7 +85,9 @@ async function readingsAround(source: RestoreSource, timeMs: number): Promise<Re
     if (reading.index <= last.index) continue;
     const isPassed = last.timeMs <= timeMs !== reading.timeMs <= timeMs;
     const isNear = Math.abs(reading.timeMs - timeMs) <= clockLeadMaxMs;
-    if (piece === null || !(isPassed || isNear || isSetBack(last.timeMs, reading))) {
+    // A piece without commands may be named with a time from before the gap that it follows.
+    const isStale = (piece?.firstIndex ?? 0) > last.index + 1 && reading.timeMs <= last.timeMs;
+    if (piece === null || !(isPassed || isNear || isStale || isSetBack(last.timeMs, reading))) {
       readings.push(reading);
       continue;
     }
@@ -93,10 +95,9 @@ async function readingsAround(source: RestoreSource, timeMs: number): Promise<Re
     for (const { index, data } of await source.entriesOf(piece)) {
       if (index > last.index) readings.push((newest = { index, timeMs: entryTimeMs(data) }));
     }
-    // Raft's own entries have no time.
-    if (newest.index < reading.index) {
-      const isKnown = newest.index >= piece.firstIndex - 1;
-      readings.push(isKnown ? { index: reading.index, timeMs: newest.timeMs } : reading);
+    // Raft's own entries have the time of the entry before them, which a gap hides.
+    if (newest.index < reading.index && newest.index >= piece.firstIndex - 1) {
+      readings.push({ index: reading.index, timeMs: newest.timeMs });
     }
   }
   return readings;

@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { silentLogger } from '@kiwi/kernel';
 import { BackupReader } from '../restore/backup-reader.ts';
 import { DirectoryTarget } from '../target/directory-target.ts';
 import { TestNode, timeOfIndex } from '../testing/test-node.ts';
@@ -107,6 +108,34 @@ describe('A backup', () => {
     await backupOf(b).stop();
     await expect(first.now()).rejects.toMatchObject({ code: 'KIWI_BACKUP_NOT_LEADER' });
     expect((await restored()).entries).toEqual(['c', 'd']);
+  });
+
+  it('can be restored after a stop that comes before its first copy', async () => {
+    const source = node('a');
+    source.write('a');
+    await backupOf(source).stop();
+    expect((await restored()).files).toEqual(['manifest-1', 'segment-1']);
+  });
+
+  it('warns of a stop that comes before the cluster has an id', async () => {
+    const warn = jest.fn();
+    const [source, target] = [node('a', ''), new DirectoryTarget(place)];
+    const settings = { intervalMs: 10, keepDays: 0, release: '1.0.0', wallClock: () => clockMs };
+    await new Backup({ source, target, ...settings, logger: { ...silentLogger, warn } }).stop();
+    expect(warn).toHaveBeenCalledWith('backup_incomplete', expect.anything());
+  });
+
+  it('does not give a piece without commands a time from before a gap', async () => {
+    const source = node('a');
+    source.write('a');
+    await backupOf(source).now();
+    source.write('b', 'c');
+    source.compact(2);
+    Object.assign(source, { timeOf: () => null });
+    clockMs = timeOfIndex(3);
+    await backupOf(source).stop();
+    const { catalog } = await BackupReader.open(new DirectoryTarget(place));
+    expect(catalog.log.map(({ timeMs }) => timeMs)).toEqual([1, 3].map(timeOfIndex));
   });
 
   it('begins again with a checkpoint when the log that it needs is gone', async () => {

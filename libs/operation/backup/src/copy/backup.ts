@@ -121,7 +121,12 @@ export class Backup {
     this.#isStopped = true;
     this.#wake();
     await this.#running;
-    if (this.#isMine) await this.#copyLog();
+    if (this.#isMine) {
+      await this.#copyLog();
+      await this.#copyFirstCheckpoint();
+    } else if (this.#options.source.isLeader) {
+      this.#logger.warn('backup_incomplete', { reason: 'the cluster has no id yet' });
+    }
     this.#endSession();
   }
 
@@ -196,6 +201,16 @@ export class Backup {
         });
       }
       this.#succeeded(session);
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  /** The log alone restores nothing. */
+  async #copyFirstCheckpoint(): Promise<void> {
+    if (this.#session === null || this.#inventory.checkpoints.length > 0) return;
+    try {
+      await this.#copyCheckpoint(await this.#session, false);
     } catch (error) {
       this.#failed(error);
     }

@@ -36,7 +36,8 @@ export class LogCopier {
     );
     if (last !== null) checkHistory(source, target, last);
     this.#nextIndex = Math.max((last?.lastIndex ?? 0) + 1, source.firstIndex);
-    this.#timeMs = last?.timeMs ?? 0;
+    // The entries in a gap are later than the last piece before it.
+    this.#timeMs = last?.lastIndex === this.#nextIndex - 1 ? last.timeMs : 0;
   }
 
   /** The first entry that is not copied yet. */

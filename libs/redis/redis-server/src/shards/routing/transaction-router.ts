@@ -30,6 +30,8 @@ export class TransactionRouter {
   #watchedSlot = noSlot;
   /** The epoch of the guest that watches the keys. Null: this process watches them, or nobody. */
   #watchEpoch: number | null = null;
+  /** That of the EXEC whose route is `divided`, until it is forwarded. */
+  #division: TransactionDivision | null = null;
 
   constructor(session: Session, router: SessionRouter) {
     this.#session = session;
@@ -129,17 +131,14 @@ export class TransactionRouter {
     const { context, isMonitor } = this.#session;
     if (this.#router.redirects || isMonitor || this.#watchedSlot !== noSlot) return crossSlot;
     const setting = context.settings.crossSlot;
-    const kind = kindOfTransaction(queue.commands.map(({ args }) => args));
+    const commands = queue.commands.map(({ args }) => args);
+    const kind = kindOfTransaction(commands);
     if (setting === 'refuse' || kind === 'atomic') return crossSlot;
     if (kind === 'series' && setting !== 'divide-multi') return crossSlotSeries;
-    return this.#router.routeOfDivision(this.#divisionOf(queue));
-  }
-
-  #divisionOf({ commands }: TransactionQueue): TransactionDivision {
-    return new TransactionDivision(
-      commands.map(({ args }) => args),
-      this.#router.network.count,
-    );
+    const division = new TransactionDivision(commands, this.#router.network.count);
+    const route = this.#router.routeOfDivision(division);
+    if (route === divided) this.#division = division;
+    return route;
   }
 
   #forwardParts(): void {
@@ -147,7 +146,8 @@ export class TransactionRouter {
     const queue = session.transactions.queued as TransactionQueue;
     const { command } = queue.commands[0] as QueuedCommand;
     const kind = this.#kindOf(queue.commands);
-    const division = this.#divisionOf(queue);
+    const division = this.#division as TransactionDivision;
+    this.#division = null;
     const parts = division.parts.map((part) => ({
       ...part,
       call: transactionCall(kind, part.commands.map(encodeCommand)),

@@ -86,7 +86,12 @@ export function drawPlan(random: SeededRandom): Plan {
     longestMs,
     thinkMs: (quietMs + troubleMs + longestMs) / random.pick([15, 30, 60]),
   };
-  return { ...shape, settings: { ...settingsOf(shape), ...drawLimits(random) } };
+  const settings = {
+    ...settingsOf(shape),
+    ...drawLimits(random),
+    'server-cross-slot': random.pick(['divide', 'divide-multi', 'divide-multi']),
+  };
+  return { ...shape, settings };
 }
 
 function settingsOf(shape: Shape): Settings {

@@ -7,4 +7,6 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 105, reason: 'CLIENT UNBLOCK answered 1 for a forwarded wait that then got an element.' },
   { seed: 405, reason: '--before missed a command where one piece of the log lay within another.' },
   { seed: 765, reason: 'A checkpoint brought back the addresses from before a move.' },
+  { seed: 1145, reason: 'A node never joined after its addition was lost with a deposed leader.' },
+  { seed: 1403, reason: '--at missed a checkpoint just after a gap in the backup.' },
 ];

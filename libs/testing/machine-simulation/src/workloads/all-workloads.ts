@@ -1,6 +1,7 @@
 import { bloomFilters } from './data/bloom-filters.ts';
 import { conditionalWrites } from './data/conditional-writes.ts';
 import { counters } from './data/counters.ts';
+import { dividedTransactions } from './data/divided-transactions.ts';
 import { idempotentProducers } from './data/idempotent-producers.ts';
 import { jsonArrays } from './data/json-arrays.ts';
 import { jsonFields } from './data/json-fields.ts';
@@ -32,6 +33,7 @@ export const allWorkloads: readonly Workload[] = [
   bloomFilters,
   conditionalWrites,
   counters,
+  dividedTransactions,
   idempotentProducers,
   jsonArrays,
   jsonFields,

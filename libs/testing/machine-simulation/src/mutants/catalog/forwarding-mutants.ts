@@ -6,6 +6,7 @@ const fences = 'libs/redis/replica/src/operations/fences.ts';
 const once = 'libs/data/state-machine/src/shards/once-command.ts';
 const router = 'libs/redis/redis-server/src/shards/routing/session-router.ts';
 const joinedReply = 'libs/redis/redis-server/src/shards/division/joined-reply.ts';
+const transactionDivision = 'libs/redis/redis-server/src/shards/division/transaction-division.ts';
 
 /** Mistakes of commands that one process forwards to another. */
 export const forwardingMutants: readonly Mutant[] = [
@@ -133,6 +134,28 @@ export const forwardingMutants: readonly Mutant[] = [
         file: joinedReply,
         find: 'const failure = replies.find(isError);',
         replace: "const failure = replies[0] === '+OK\\r\\n' ? undefined : replies.find(isError);",
+      },
+    ],
+  },
+  {
+    name: 'divided-exec-partly-refused',
+    mistake: 'A divided transaction counts as not executed although one shard has run its part.',
+    edits: [
+      {
+        file: transactionDivision,
+        find: 'isWrite ? failureOfWrite',
+        replace: 'false ? failureOfWrite',
+      },
+    ],
+  },
+  {
+    name: 'divided-exec-mixes-replies',
+    mistake: 'The reply to a divided transaction has the order of its shards, not of its commands.',
+    edits: [
+      {
+        file: transactionDivision,
+        find: 'inOrderOfKeys(this.#partOfCommand, values)',
+        replace: 'inOrderOfKeys(this.#partOfCommand.toSorted(), values)',
       },
     ],
   },

@@ -77,7 +77,7 @@ function outcomeForPair({ outcome }: Call, position: number, pairs: number): Out
 }
 
 /** A key in another slot of the same shard. */
-function twinOf(key: string, { plan: { shards } }: Stage): string {
+export function twinOf(key: string, { plan: { shards } }: Stage): string {
   const slot = keySlot(key);
   for (let n = 0; ; n++) {
     const other = keySlot(`${key}+${n}`);

@@ -68,25 +68,33 @@ export class HashValue extends PartitionedMap<string> {
    * each, but builds the string of a small hash only once.
    */
   static of(items: readonly string[], first = 0): HashValue {
-    let text = '';
+    const end = items.length - ((items.length - first) % 2);
     let textBytes = 0;
     let longest = 0;
+    let isSmall = true;
+    // Only the fields before `at` are added at once: up to a repeated one, or the first beyond a
+    // limit.
     let at = first;
-    for (; at + 1 < items.length && at - first < 2 * packedFieldsMax; at += 2) {
+    for (; at < end && isSmall; at += 2) {
       const field = items[at] as string;
       const value = items[at + 1] as string;
-      const bytes = textBytes + stringBytes(field.length) + stringBytes(value.length);
       let earlier = first;
       while (items[earlier] !== field) earlier += 2;
-      if (earlier < at || bytes > packedTextBytesMax) break;
-      text = text + packElement(field) + packElement(value);
-      textBytes = bytes;
+      if (earlier < at) break;
+      textBytes += memoryOf(field) + memoryOf(value);
       longest = Math.max(longest, field.length, value.length);
+      isSmall = at - first < 2 * packedFieldsMax && textBytes <= packedTextBytesMax;
     }
-    const hash = new HashValue(new PackedPart(joined(text, ''), (at - first) / 2));
+    let text = '';
+    if (isSmall) for (let i = first; i < at; i++) text += packElement(items[i] as string);
+    const hash = new HashValue(new PackedPart(joined(text, ''), isSmall ? (at - first) / 2 : 0));
+    if (!isSmall) {
+      hash.unpack();
+      for (let i = first; i < at; i += 2) hash.exchange(items[i] as string, items[i + 1] as string);
+    }
     hash.textBytes = textBytes;
     hash.peaks.raiseTo(hash.size, longest);
-    for (; at + 1 < items.length; at += 2) hash.set(items[at] as string, items[at + 1] as string);
+    for (; at < end; at += 2) hash.set(items[at] as string, items[at + 1] as string);
     return hash;
   }
 

@@ -1,7 +1,10 @@
 import { isJsonContainer } from './item-tree.ts';
 import { JsonObject } from './json-node.ts';
-import type { JsonArray, JsonNode } from './json-node.ts';
+import type { JsonNode } from './json-node.ts';
 import { formatJsonNumber } from './json-number.ts';
+import { containerAt, nodeEnd, scalarAt, tags } from './packed/packed-json.ts';
+import type { JsonScalar } from './packed/packed-json.ts';
+import { packedTextOf } from './packed/packed-nodes.ts';
 import { TextBuilder } from './text-builder.ts';
 
 /** A smaller value needs no `TextBuilder`, and is written faster without one. */
@@ -30,6 +33,8 @@ export function formatJson(node: JsonNode, layout: JsonLayout | null = null): st
 
 function formatSmall(node: JsonNode): string {
   if (!isJsonContainer(node)) return formatScalar(node);
+  const packed = packedTextOf(node);
+  if (packed !== null) return formatPacked(packed, 0);
   const isObject = node instanceof JsonObject;
   const nodes = node.nodes();
   let text = isObject ? '{' : '[';
@@ -40,13 +45,29 @@ function formatSmall(node: JsonNode): string {
   return text + (isObject ? '}' : ']');
 }
 
-function formatScalar(node: Exclude<JsonNode, JsonArray | JsonObject>): string {
+/** Writes the packed node at an offset without building its arrays and objects. */
+function formatPacked(packed: string, at: number): string {
+  const tag = packed.charCodeAt(at);
+  const isObject = tag === tags.object;
+  if (!isObject && tag !== tags.array) return formatScalar(scalarAt(packed, at));
+  const { length, first } = containerAt(packed, at);
+  let text = isObject ? '{' : '[';
+  for (let i = 0, place = first; i < length; i++, place = nodeEnd(packed, place)) {
+    if (i > 0) text += isObject && i % 2 === 1 ? ':' : ',';
+    text += formatPacked(packed, place);
+  }
+  return text + (isObject ? '}' : ']');
+}
+
+function formatScalar(node: JsonScalar): string {
   if (typeof node === 'string') return `"${node}"`;
   return node === null || typeof node === 'boolean' ? String(node) : formatJsonNumber(node);
 }
 
 function write(text: TextBuilder, node: JsonNode, layout: JsonLayout | null, level: number): void {
   if (!isJsonContainer(node)) return text.add(formatScalar(node));
+  const packed = layout === null ? packedTextOf(node) : null;
+  if (packed !== null) return text.add(formatPacked(packed, 0));
   const isObject = node instanceof JsonObject;
   const nodes = node.nodes();
   text.add(isObject ? '{' : '[');

@@ -20,10 +20,16 @@ const noItems: readonly Item[] = [];
 /** The packed form of a node with up to `packedNodeBytesMax`; see `packed-json.ts`. */
 export function packNode(node: JsonNode): string {
   if (!isJsonContainer(node)) return packScalar(node);
-  if (node instanceof PackedObject || node instanceof PackedArray) return node.packed.text;
+  const packed = packedTextOf(node);
+  if (packed !== null) return packed;
   let nodes = '';
   for (const inner of node.nodes()) nodes += packNode(inner);
   return packContainer(node instanceof JsonObject ? tags.object : tags.array, node, nodes);
+}
+
+/** The packed form of an array or object that came from one; null for others. */
+export function packedTextOf(node: JsonArray | JsonObject): string | null {
+  return node instanceof PackedObject || node instanceof PackedArray ? node.packed.text : null;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Latin1Buffer } from '../string/latin1-buffer.ts';
 
-/** The lowest three bits of the first byte. Checkpoints store these numbers, so never change one. */
+/** The lowest three bits of the first byte. Checkpoints store them, so never change one. */
 export const packedKinds = {
   hash: 1,
   list: 2,
@@ -17,7 +17,7 @@ const paddingShift = 4;
 
 const packedValueBytesMin = 4;
 export const packedValueBytesMax = 16 * 1024;
-/** A number has seven bits in each byte, the lowest first. The highest bit says that more follow. */
+/** A number has seven bits per byte, the lowest first. The highest bit says that more follow. */
 const continues = 0x80;
 const numberBytesMax = 5;
 

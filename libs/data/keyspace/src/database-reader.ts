@@ -4,10 +4,16 @@ import type { KeyEventClass, KeyEventListener } from './key-events.ts';
 import { slotCount } from './key-slot.ts';
 import type { KeyspaceClock } from './keyspace-clock.ts';
 import type { LookupCounter } from './lookup-counter.ts';
+import { keyUsage } from './memory/key-usage.ts';
+import { heapKeyBytes, heapValueBytes } from './memory/table-memory.ts';
+import { keysOfSlot } from './order/key-order.ts';
+import { drawKey, sampleExpiringKeys, sampleKeys } from './order/random-key.ts';
+import { scanTable } from './order/scan.ts';
+import { newestRevision } from './revision.ts';
+import type { Revision } from './revision.ts';
+import { alarmFlag } from './slot/entry.ts';
 import type { KeyPrefetcher } from './slot/key-prefetcher.ts';
-import type { Slot } from './slot/slot.ts';
-import { heapBytes } from './memory/table-memory.ts';
-import { Table } from './table.ts';
+import type { Table } from './table.ts';
 import type { ReadonlyValue, Value } from './value.ts';
 
 const randomKeyTries = 100;
@@ -47,40 +53,44 @@ export class DatabaseReader {
 
   /** Number of keys, including expired ones that are not deleted yet (as in Redis's DBSIZE). */
   get size(): number {
-    return this.table.keyCount;
+    return this.table.counts.keys;
   }
 
   /** Number of keys with a deadline, including expired ones that are not deleted yet. */
   get expiring(): number {
-    return this.table.expiries.size;
+    return this.table.counts.expiring;
   }
 
   /** Estimated memory of all keys and values, in bytes. */
   get memoryBytes(): number {
-    return this.table.memoryBytes;
+    return this.table.memory.total;
   }
 
   /** The shares of the key table and of the deadlines in `memoryBytes`. */
   get tableBytes(): number {
-    return this.table.tableBytes;
+    return this.table.memory.tableBytes;
   }
 
   get deadlineBytes(): number {
-    return this.table.deadlineBytes;
+    return this.table.memory.deadlineBytes;
   }
 
-  /** Estimated memory of a visible key with its value, in bytes; undefined if it does not exist. */
-  memoryOf(key: string): number | undefined {
+  /**
+   * Estimated memory of a visible key with its value, in bytes; undefined if it does not exist.
+   *
+   * @param rules the revision whose formula applies
+   */
+  memoryOf(key: string, rules: Revision = newestRevision): number | undefined {
     const value = this.peek(key);
-    const slot = this.table.slots[this.expected.slotOf(key)];
-    if (value === undefined || slot === undefined) return undefined;
-    return this.table.memoryOf(slot, key, value);
+    if (value === undefined) return undefined;
+    return keyUsage(rules, key, value, this.deadline(key) !== null);
   }
 
-  /** The share of {@link memoryOf} on the JavaScript heap; 0 for a small key with a small value. */
+  /** The memory that a key takes on the JavaScript heap; 0 for a small key with a small value. */
   heapMemoryOf(key: string): number {
-    const value = this.peek(key);
-    return value === undefined ? 0 : heapBytes(key, value);
+    if (!this.has(key)) return 0;
+    const { heapValue } = this.table.cursor;
+    return heapKeyBytes(key) + (heapValue === null ? 0 : heapValueBytes(heapValue));
   }
 
   /** The table with the keys. Only the keyspace and its checkpoints use it. */
@@ -130,11 +140,11 @@ export class DatabaseReader {
    * sole key of a hash slot.
    */
   setIdleMs(key: string, idleMs: number): void {
-    const { access, slots, accessedMs } = this.table;
+    const { access, counts, accessedMs } = this.table;
     const { nowMs } = this.clock;
     const slotIndex = this.expected.slotOf(key);
     if (access?.kind === 'recency') access.setIdleMs(key, idleMs, nowMs);
-    else if (slots[slotIndex]?.size === 1) accessedMs[slotIndex] = nowMs - idleMs;
+    else if (counts.inSlot(slotIndex) === 1) accessedMs[slotIndex] = nowMs - idleMs;
   }
 
   /** Sets what {@link frequency} returns. Has no effect without frequency tracking. */
@@ -159,8 +169,7 @@ export class DatabaseReader {
    * @param isExpiring only keys with a deadline
    */
   sample(count: number, random: () => number, isExpiring: boolean, found: string[]): void {
-    if (isExpiring) this.table.sampleExpiring(count, random, found);
-    else if (this.table.keyCount > 0) this.table.sample(count, random, found);
+    (isExpiring ? sampleExpiringKeys : sampleKeys)(this.table, count, random, found);
   }
 
   /**
@@ -194,13 +203,12 @@ export class DatabaseReader {
 
   /** Whether the key exists. Does not count as an access. */
   has(key: string): boolean {
-    return this.peek(key) !== undefined;
+    return this.seekVisible(this.expected.slotOf(key), key);
   }
 
   /** Whether a key has expired but is not deleted yet. */
   isOverdue(key: string): boolean {
-    const slot = this.table.slots[this.expected.slotOf(key)];
-    return slot !== undefined && slot.expiring > 0 && this.isHidden(slot, key);
+    return this.seek(this.expected.slotOf(key), key) && this.isHidden();
   }
 
   /** The fields of a hash that have expired but are not deleted yet. */
@@ -218,11 +226,8 @@ export class DatabaseReader {
 
   /** The deadline of a visible key in Unix milliseconds; null if it has none or does not exist. */
   deadline(key: string): number | null {
-    const slot = this.table.slots[this.expected.slotOf(key)];
-    if (slot === undefined) return null;
-    const id = slot.deadlineId(key);
-    if (id < 0 || this.isHidden(slot, key)) return null;
-    return this.table.expiries.deadline(id);
+    const deadlineMs = this.has(key) ? this.table.cursor.deadlineMs : Infinity;
+    return deadlineMs === Infinity ? null : deadlineMs;
   }
 
   /**
@@ -230,70 +235,60 @@ export class DatabaseReader {
    * are none.
    */
   averageTimeToLive(): number {
-    const deadlineMs = this.table.expiries.averageDeadline();
+    const deadlineMs = this.table.entries.expiries.averageDeadline();
     return deadlineMs === null ? 0 : Math.max(0, Math.round(deadlineMs - this.clock.nowMs));
   }
 
   /** Number of keys in a slot, including expired ones that are not deleted yet. */
   countInSlot(slotIndex: number): number {
-    return this.table.countInSlot(slotIndex);
+    return this.table.counts.inSlot(slotIndex);
   }
 
   /** The visible keys of a slot in its order. The slot must not change during the iteration. */
   *keysOfSlot(slotIndex: number): Generator<string, void, undefined> {
-    const slot = this.table.slots[slotIndex];
-    if (slot === undefined) return;
-    for (const part of slot.parts()) {
-      for (const key of part.keys()) {
-        if (slot.expiring === 0 || !this.isHidden(slot, key)) yield key;
-      }
+    for (const { key, deadlineMs } of keysOfSlot(this.table, slotIndex)) {
+      if (!this.hides(deadlineMs)) yield key;
     }
   }
 
   /** All visible keys, slot by slot. */
   *keys(): Generator<string, void, undefined> {
-    let slotIndex = this.table.nextFilledSlot(0);
-    while (slotIndex < slotCount) {
-      yield* this.keysOfSlot(slotIndex);
-      slotIndex = this.table.nextFilledSlot(slotIndex + 1);
+    const { counts } = this.table;
+    for (let slot = counts.nextFilledSlot(0); slot < slotCount;) {
+      yield* this.keysOfSlot(slot);
+      slot = counts.nextFilledSlot(slot + 1);
     }
   }
 
   /**
-   * Returns the page of a scan that starts at `cursor`, a slot number. It returns whole slots until
-   * they hold at least `count` keys. Every full scan therefore returns each key that exists
-   * throughout, and no state is kept between pages.
+   * Returns the page of a scan that starts at `cursor`, with about `count` keys or more. Every full
+   * scan returns each key that exists throughout, and no state is kept between pages.
    */
   scan(cursor: number, count: number): ScanPage {
     const keys: string[] = [];
-    let seen = 0;
-    let slotIndex = this.table.nextFilledSlot(cursor);
-    while (slotIndex < slotCount && seen < count) {
-      for (const key of this.keysOfSlot(slotIndex)) keys.push(key);
-      seen += this.countInSlot(slotIndex);
-      slotIndex = this.table.nextFilledSlot(slotIndex + 1);
-    }
-    return { next: slotIndex < slotCount ? slotIndex : 0, keys };
+    const next = scanTable(this.table, cursor, count, ({ key, deadlineMs }) => {
+      if (!this.hides(deadlineMs)) keys.push(key);
+    });
+    return { next, keys };
   }
 
   /**
-   * A visible key, uniformly distributed. If a hundred draws find only expired keys, it returns the
-   * first visible key in scan order.
+   * A random visible key. If a hundred draws find only expired keys, it returns the first visible
+   * key in scan order.
    *
    * @param random uniform in [0, 1)
    */
   randomKey(random: () => number): string | undefined {
-    for (let tries = 0; tries < randomKeyTries && this.table.keyCount > 0; tries++) {
-      const key = this.keyAt(Math.floor(random() * this.table.keyCount));
-      if (key !== undefined) return key;
+    for (let tries = 0; tries < randomKeyTries && this.size > 0; tries++) {
+      const drawn = drawKey(this.table, random);
+      if (drawn !== undefined && !this.hides(drawn.deadlineMs)) return drawn.key;
     }
     return this.keys().next().value ?? undefined;
   }
 
   /** The earliest deadline of any key or field in Unix milliseconds; Infinity without one. */
   firstDeadline(): number {
-    const { expiries, fieldExpiries } = this.table;
-    return Math.min(expiries.firstDeadline(), fieldExpiries.firstDeadline());
+    return this.table.entries.expiries.firstAlarm;
   }
 
   /** Reports key events to this listener from now on; null stops it. */
@@ -309,11 +304,23 @@ export class DatabaseReader {
     if (this.listener !== null) this.listener.keyEvent(kind, event, this.index, key);
   }
 
-  /** Whether the key has expired. Requests a clock tick if the log does not know that yet. */
-  protected isHidden(slot: Slot, key: string): boolean {
-    const id = slot.deadlineId(key);
-    if (id < 0) return false;
-    const deadlineMs = this.table.expiries.deadline(id);
+  /** Points the table's cursor at a key, even an expired one. Returns false if there is none. */
+  protected seek(slotIndex: number, key: string): boolean {
+    return this.table.seek(slotIndex, key, this.expected.hashOf(key));
+  }
+
+  protected seekVisible(slotIndex: number, key: string): boolean {
+    return this.seek(slotIndex, key) && !this.isHidden();
+  }
+
+  /** Whether the key at the table's cursor has expired. */
+  protected isHidden(): boolean {
+    const { cursor } = this.table;
+    return cursor.has(alarmFlag) && this.hides(cursor.deadlineMs);
+  }
+
+  /** Whether a deadline has passed. Requests a clock tick if the log does not know that yet. */
+  private hides(deadlineMs: number): boolean {
     if (deadlineMs > this.clock.nowMs || this.clock.keepsExpired) return false;
     if (deadlineMs > this.clock.appliedMs) this.clock.tickWanted = true;
     return true;
@@ -327,12 +334,7 @@ export class DatabaseReader {
 
   /** The value of a visible key. */
   protected find(slotIndex: number, key: string): Value | undefined {
-    const { table } = this;
-    const value = table.directory.get(slotIndex, key, this.expected.hashOf(key));
-    if (value !== undefined) return value;
-    const slot = table.slots[slotIndex];
-    if (slot === undefined || (slot.expiring > 0 && this.isHidden(slot, key))) return undefined;
-    return slot.get(key);
+    return this.seekVisible(slotIndex, key) ? this.table.valueOf(key) : undefined;
   }
 
   /** Records a read or write of an existing key. */
@@ -341,11 +343,5 @@ export class DatabaseReader {
     const { table, clock } = this;
     table.accessedMs[slotIndex] = clock.nowMs;
     if (table.access !== null) table.access.accessed(key, clock.nowMs);
-  }
-
-  /** The `position`th key in scan order if it is visible. */
-  private keyAt(position: number): string | undefined {
-    const found = this.table.keyAt(position);
-    return found === undefined || this.isHidden(found.slot, found.key) ? undefined : found.key;
   }
 }

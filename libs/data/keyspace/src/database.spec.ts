@@ -136,11 +136,11 @@ describe('deadlines', () => {
 });
 
 describe('iteration', () => {
-  it('by slot keeps the order of insertion', () => {
+  it('by slot follows the hashes of the keys', () => {
     const { db } = createDatabase();
     for (const key of ['{t}c', '{t}a', '{t}b']) db.putKeepingTtl(key, 'value');
     db.putKeepingTtl('{t}c', 'again');
-    expect([...db.keysOfSlot(keySlot('{t}'))]).toEqual(['{t}c', '{t}a', '{t}b']);
+    expect([...db.keysOfSlot(keySlot('{t}'))]).toEqual(['{t}b', '{t}c', '{t}a']);
     expect(db.countInSlot(keySlot('{t}'))).toBe(3);
     expect(db.countInSlot(0)).toBe(0);
   });
@@ -153,7 +153,7 @@ describe('iteration', () => {
     const second = db.scan(first.next, 1);
     expect(second.next).toBe(0);
     expect([...first.keys, ...second.keys].sort()).toEqual(['{t}a', '{t}b', '{u}c']);
-    expect(db.scan(slotCount, 10)).toEqual({ next: 0, keys: [] });
+    expect(db.scan(slotCount * 2 ** 32, 10)).toEqual({ next: 0, keys: [] });
   });
 
   it('by scan returns each key that exists throughout exactly once, whatever else changes', () => {

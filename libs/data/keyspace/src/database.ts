@@ -1,7 +1,6 @@
 import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import type { KeyObserver } from './key-observer.ts';
-import type { Slot } from './slot/slot.ts';
 import { Table } from './table.ts';
 import type { Value, ValueType } from './value.ts';
 
@@ -45,8 +44,7 @@ export class Database extends DatabaseReader {
     if (value === undefined) return undefined;
     this.accessed(slotIndex, key);
     if (typeof value === 'object') {
-      this.table.tracker.beforeChange(this.table.slots[slotIndex] as Slot, key, value);
-      this.table.memory.willChange(value);
+      this.table.openValue(slotIndex, key, this.expected.hashOf(key), value);
       if (type === undefined || value.type === type) this.changeCounter.willChange(value);
       if (this.observer !== null) this.observer.keyChanged(this.index, key);
     }
@@ -55,48 +53,33 @@ export class Database extends DatabaseReader {
 
   /** Must be called after the deadlines of a hash's fields changed in place. */
   fieldDeadlinesChanged(key: string): void {
-    const slot = this.table.slots[this.expected.slotOf(key)];
-    const value = slot?.get(key);
-    if (slot !== undefined && value !== undefined) this.table.followFields(slot, key, value);
+    const slotIndex = this.expected.slotOf(key);
+    if (!this.seek(slotIndex, key)) return;
+    this.table.setDeadline(slotIndex, key, this.table.cursor.deadlineMs);
   }
 
   /** Inserts or replaces a value. Keeps a deadline that has not passed. */
   putKeepingTtl(key: string, value: Value): void {
-    const slotIndex = this.expected.slotOf(key);
-    if (this.overwrite(slotIndex, key, value)) return;
-    const slot = this.table.slotForWrite(slotIndex);
-    if (this.listener !== null) this.announce(slot, key);
-    if (slot.expiring > 0 && this.isHidden(slot, key)) this.table.dropDeadline(slot, key);
-    this.store(slotIndex, slot, key, value);
+    this.store(key, value, null);
     if (typeof value === 'object') this.changeCounter.keyMade(value);
   }
 
   /** Inserts or replaces a value and removes any deadline. */
   put(key: string, value: Value): void {
-    const slotIndex = this.expected.slotOf(key);
-    if (this.overwrite(slotIndex, key, value)) return;
-    const slot = this.table.slotForWrite(slotIndex);
-    if (this.listener !== null) this.announce(slot, key);
-    if (slot.expiring > 0) this.table.dropDeadline(slot, key);
-    this.store(slotIndex, slot, key, value);
+    this.store(key, value, Infinity);
   }
 
   /** Inserts or replaces a value with a deadline in Unix milliseconds. */
   putUntil(key: string, value: Value, deadlineMs: number): void {
-    const slotIndex = this.expected.slotOf(key);
-    const slot = this.table.slotForWrite(slotIndex);
-    if (this.listener !== null) this.announce(slot, key);
-    this.store(slotIndex, slot, key, value);
-    this.table.assignDeadline(slot, key, deadlineMs);
+    this.store(key, value, deadlineMs);
   }
 
   /** Removes a key; true only if it was visible. */
   delete(key: string): boolean {
     const slotIndex = this.expected.slotOf(key);
-    const slot = this.table.slots[slotIndex];
-    if (slot === undefined) return false;
-    const hidden = slot.expiring > 0 && this.isHidden(slot, key);
-    if (!this.table.remove(slotIndex, slot, key)) return false;
+    if (!this.seek(slotIndex, key)) return false;
+    const hidden = this.isHidden();
+    this.table.remove(slotIndex, key);
     this.changeCounter.keyDeleted();
     if (hidden) this.expired(key);
     else if (this.observer !== null) this.observer.keyChanged(this.index, key);
@@ -111,7 +94,7 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     const value = this.find(slotIndex, key);
     if (value === undefined) return undefined;
-    this.table.remove(slotIndex, this.table.slots[slotIndex] as Slot, key);
+    this.table.remove(slotIndex, key);
     if (this.observer !== null) this.observer.keyChanged(this.index, key);
     return value;
   }
@@ -120,18 +103,16 @@ export class Database extends DatabaseReader {
    * Sets the deadline (Unix milliseconds) of a visible key. Does nothing if the key does not exist.
    */
   setDeadline(key: string, deadlineMs: number): void {
-    const slot = this.table.slots[this.expected.slotOf(key)];
-    if (slot === undefined || !slot.has(key) || this.isHidden(slot, key)) return;
-    this.table.assignDeadline(slot, key, deadlineMs);
+    const slotIndex = this.expected.slotOf(key);
+    if (!this.seekVisible(slotIndex, key)) return;
+    this.table.setDeadline(slotIndex, key, deadlineMs);
     this.changed(key);
   }
 
   /** Removes the deadline of a visible key; true if it had one. */
   clearDeadline(key: string): boolean {
-    const slot = this.table.slots[this.expected.slotOf(key)];
-    if (slot === undefined || slot.expiring === 0 || this.isHidden(slot, key)) return false;
-    if (!this.table.dropDeadline(slot, key)) return false;
-    this.changed(key);
+    if (this.deadline(key) === null) return false;
+    this.setDeadline(key, Infinity);
     return true;
   }
 
@@ -143,13 +124,14 @@ export class Database extends DatabaseReader {
 
   /** Works like {@link clear}, without notifying observers; `Keyspace.flushAll` does that. */
   empty(): void {
-    const { tracker, keyCount } = this.table;
-    if (keyCount === 0) return;
-    this.changeCounter.add(keyCount);
+    const { tracker } = this.table;
+    if (this.size === 0) return;
+    this.changeCounter.add(this.size);
     const { pages } = this.table;
     // Otherwise neither the last checkpoint nor the current one has pages of this table.
     if (pages.written.size > 0 || tracker.cutEpoch !== 0) tracker.droppedTables.push(pages);
-    const { access } = this.table;
+    const { access, entries } = this.table;
+    tracker.dropped.add(entries.usedBytes);
     this.table = new Table(tracker, tracker.takeTableId());
     if (access !== null) this.table.access = access.fresh(this.clock.nowMs);
   }
@@ -160,30 +142,29 @@ export class Database extends DatabaseReader {
    * true if it deleted a key.
    */
   deleteFirstExpiring(): boolean {
-    const { expiries, fieldExpiries } = this.table;
-    const isKey = expiries.firstDeadline() <= fieldExpiries.firstDeadline();
-    const key = isKey ? expiries.firstKey() : fieldExpiries.firstKey();
+    const { expiries } = this.table.entries;
+    const isKey = expiries.deadlineAt(0) === expiries.firstAlarm;
+    const key = expiries.keyAt(0);
     const slotIndex = this.expected.slotOf(key);
-    const slot = this.table.slots[slotIndex];
-    if (slot === undefined) return isKey;
+    this.seek(slotIndex, key);
     if (isKey) {
-      this.table.remove(slotIndex, slot, key);
+      this.table.remove(slotIndex, key);
       this.expired(key);
-    } else this.deleteFirstField(slotIndex, slot, key);
+    } else this.deleteFirstField(slotIndex, key);
     return isKey;
   }
 
   /** Deletes the field with the earliest deadline, and the key with its last field. */
-  private deleteFirstField(slotIndex: number, slot: Slot, key: string): void {
-    const hash = slot.get(key);
+  private deleteFirstField(slotIndex: number, key: string): void {
+    const { table } = this;
+    const hash = table.valueOf(key);
     if (typeof hash !== 'object' || hash.type !== 'hash') return;
     const field = hash.firstExpiring;
     if (field === undefined) return;
-    this.table.tracker.beforeChange(slot, key, hash);
-    this.table.memory.willChange(hash);
+    table.openValue(slotIndex, key, this.expected.hashOf(key), hash);
     hash.delete(field);
-    if (hash.size === 0) this.table.remove(slotIndex, slot, key);
-    else this.table.followFields(slot, key, hash);
+    if (hash.size === 0) table.remove(slotIndex, key);
+    else table.setDeadline(slotIndex, key, table.cursor.deadlineMs);
     this.changeCounter.add(1);
     if (this.observer !== null) this.observer.keyExpired(this.index, key, field);
     this.notify('h', 'hexpired', key);
@@ -208,10 +189,11 @@ export class Database extends DatabaseReader {
   }
 
   /** Emits `expired` if the write replaces an expired key, and `new` if the key did not exist. */
-  private announce(slot: Slot, key: string): void {
-    const isExpired = slot.expiring > 0 && this.isHidden(slot, key);
+  private announce(slotIndex: number, key: string): void {
+    const exists = this.seek(slotIndex, key);
+    const isExpired = exists && this.isHidden();
     if (isExpired) this.notify('x', 'expired', key);
-    if (isExpired || !slot.has(key)) this.notify('n', 'new', key);
+    if (isExpired || !exists) this.notify('n', 'new', key);
   }
 
   private expired(key: string): void {
@@ -219,27 +201,21 @@ export class Database extends DatabaseReader {
     this.notify('x', 'expired', key);
   }
 
-  /**
-   * Replaces a value in place. Returns false if the key is new, or if its value does not fit the
-   * fast path.
-   */
-  private overwrite(slotIndex: number, key: string, value: Value): boolean {
+  /** @param deadlineMs null keeps a deadline that has not passed */
+  private store(key: string, value: Value, deadlineMs: number | null): void {
     const { table } = this;
+    const slotIndex = this.expected.slotOf(key);
     const hash = this.expected.hashOf(key);
-    if (!table.directory.overwrite(slotIndex, key, hash, value, table.tracker.epoch)) return false;
-    this.accessed(slotIndex, key);
-    this.changed(key);
-    return true;
-  }
-
-  private store(slotIndex: number, slot: Slot, key: string, value: Value): void {
-    if (typeof value === 'object') this.table.tracker.adopt(value);
-    const isNew = this.table.set(slotIndex, slot, key, value);
-    if (isNew) {
-      const { access, accessedMs, keyCount } = this.table;
-      accessedMs[slotIndex] = this.clock.nowMs;
-      if (access !== null) access.added(key, this.clock.nowMs, keyCount);
-    } else this.accessed(slotIndex, key);
+    if (this.listener !== null) this.announce(slotIndex, key);
+    if (table.seek(slotIndex, key, hash)) {
+      const untilMs = deadlineMs ?? (this.isHidden() ? Infinity : table.cursor.deadlineMs);
+      table.replace(slotIndex, key, hash, value, untilMs);
+      this.accessed(slotIndex, key);
+    } else {
+      table.add(slotIndex, key, hash, value, deadlineMs ?? Infinity);
+      table.accessedMs[slotIndex] = this.clock.nowMs;
+      table.access?.added(key, this.clock.nowMs, table.counts.keys);
+    }
     this.changed(key);
   }
 

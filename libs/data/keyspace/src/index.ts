@@ -12,6 +12,7 @@ export { databaseCount, Keyspace } from './keyspace.ts';
 export { KeyspaceClock } from './keyspace-clock.ts';
 export { newestRevision, revision } from './revision.ts';
 export type { Revision } from './revision.ts';
+export { slotOfScanCursor } from './order/scan.ts';
 export { expectedKeysMax } from './slot/key-prefetcher.ts';
 export { elementsOf, typeOf } from './value.ts';
 export type { Collection, ReadonlyValue, Value, ValueType } from './value.ts';

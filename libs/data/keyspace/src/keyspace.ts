@@ -12,7 +12,7 @@ import { KeyObservers } from './key-observer.ts';
 import type { KeyObserver } from './key-observer.ts';
 import { KeyspaceClock } from './keyspace-clock.ts';
 import { LookupCounter } from './lookup-counter.ts';
-import { newestRevision } from './revision.ts';
+import { newestRevision, revision } from './revision.ts';
 import type { Revision } from './revision.ts';
 import { KeyPrefetcher } from './slot/key-prefetcher.ts';
 import { partSeed } from './slot/key-hash.ts';
@@ -30,13 +30,12 @@ export class Keyspace {
    * counts them (INFO's `lazyfreed_objects`). Belongs to the node; not replicated.
    */
   lazyFreedObjects = 0;
-  /** The rules that commands follow. It is replicated state, which the state machine sets. */
-  revision: Revision = newestRevision;
   readonly #expected: KeyPrefetcher;
   readonly databases: readonly Database[];
 
   /** The seed of the hash tables. It affects only their speed. */
   readonly hashSeed: number;
+  #revision = newestRevision;
   #tracker: ChangeTracker;
   #cut: KeyspaceCut | null = null;
   /** Creates the access table for a number of keys; null while accesses are not tracked. */
@@ -57,6 +56,43 @@ export class Keyspace {
       const table = new Table(this.#tracker, this.#tracker.takeTableId());
       return new Database(i, this.clock, this.lookups, this.#expected, table);
     });
+  }
+
+  /** The rules that commands follow. It is replicated state, which the state machine sets. */
+  get revision(): Revision {
+    return this.#revision;
+  }
+
+  set revision(rules: Revision) {
+    this.settle();
+    this.#revision = rules;
+    this.#tracker.isCompact = rules >= revision.third;
+  }
+
+  /**
+   * Packs the small collections that commands have changed. Call it after each log entry. Nobody
+   * may hold a collection for writing across this call.
+   */
+  settle(): void {
+    for (const { contents } of this.databases) {
+      if (!contents.hasSlots) continue;
+      contents.open.close();
+      contents.compaction.keepUp();
+    }
+  }
+
+  /**
+   * Does a few milliseconds of the work that returns unused memory to the system. It changes nothing
+   * that commands see. Call it several times a second, between commands.
+   */
+  tidy(): void {
+    this.settle();
+    for (const { contents } of this.databases) {
+      if (!contents.hasSlots) continue;
+      if (this.#tracker.isCompact) contents.open.packLoose();
+      contents.compaction.step(this.#tracker.dropped);
+    }
+    this.#tracker.dropped.collect();
   }
 
   /**
@@ -84,14 +120,14 @@ export class Keyspace {
   /** The share of `memoryBytes` that is freed when all keys are deleted. */
   get contentBytes(): number {
     let bytes = 0;
-    for (const { contents } of this.databases) bytes += contents.contentBytes;
+    for (const { contents } of this.databases) bytes += contents.memory.contentBytes;
     return bytes;
   }
 
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
     let bytes = 0;
-    for (const { contents } of this.databases) bytes += contents.heapBytes;
+    for (const { contents } of this.databases) bytes += contents.memory.heapBytes;
     return bytes;
   }
 
@@ -125,7 +161,7 @@ export class Keyspace {
 
   #beginAccess(): void {
     for (const { contents } of this.databases) {
-      contents.access = this.#newAccess?.(contents.keyCount) ?? null;
+      contents.access = this.#newAccess?.(contents.counts.keys) ?? null;
     }
   }
 
@@ -218,14 +254,16 @@ export class Keyspace {
    */
   beginCut(): KeyspaceCut {
     if (this.#cut !== null) throw new Error('a cut of the keyspace is in progress');
+    this.settle();
     const tracker = this.#tracker;
     const tables = this.databases.map((database) => database.contents);
     const header = writeHeader({
       appliedMs: this.clock.appliedMs,
-      databases: tables.map(({ pages, keyCount, expiries }) => ({
+      isCompact: tracker.isCompact,
+      databases: tables.map(({ pages, counts: { keys, expiring } }) => ({
         tableId: pages.id,
-        keys: keyCount,
-        expiring: expiries.size,
+        keys,
+        expiring,
       })),
     });
     const slotParts = tables.map((table) => table.takeDirty());
@@ -248,6 +286,9 @@ export class Keyspace {
    */
   replaceWith(loaded: LoadedKeyspace): void {
     this.#cut = null;
+    loaded.tracker.isCompact = this.#tracker.isCompact;
+    for (const { contents } of this.databases)
+      loaded.tracker.dropped.add(contents.entries.usedBytes);
     this.#tracker = loaded.tracker;
     this.clock.appliedMs = this.clock.nowMs = loaded.appliedMs;
     for (const database of this.databases) {

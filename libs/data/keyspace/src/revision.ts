@@ -9,8 +9,13 @@ export const revision = {
   first: 1,
   /** Scripts pay for all their work, and nothing they see depends on how a value is held. */
   second: 2,
+  /**
+   * The order of keys and MEMORY USAGE follow from the content alone. So a node may pack values,
+   * and keep keys on disk.
+   */
+  third: 3,
 } as const;
 
 export type Revision = (typeof revision)[keyof typeof revision];
 
-export const newestRevision: Revision = revision.second;
+export const newestRevision: Revision = revision.third;

@@ -1,68 +1,59 @@
-import { NameMap } from '@kiwi/datatypes';
-import type { ChangeTracker } from './checkpoint/change-tracker.ts';
-import { TablePages } from './checkpoint/written-pages.ts';
+import { packedLengthOf } from '@kiwi/datatypes';
 import type { AccessTable } from './access/access-table.ts';
 import { Arena } from './arena/arena.ts';
-import { ExpiryIndex } from './expiry-index.ts';
+import type { ChangeTracker } from './checkpoint/change-tracker.ts';
+import { TablePages } from './checkpoint/written-pages.ts';
 import { slotCount } from './key-slot.ts';
-import { heapBytes, TableMemory } from './memory/table-memory.ts';
-import { entryHeaderBytes, entryLength } from './slot/entry.ts';
-import { directoryBytes, SlotDirectory } from './slot/slot-directory.ts';
+import { Compaction } from './memory/compaction.ts';
+import { OpenValues } from './memory/open-values.ts';
+import { TableMemory } from './memory/table-memory.ts';
+import { KeyCounts } from './order/key-counts.ts';
+import { Entries } from './slot/entries.ts';
+import {
+  formerInlineTextMax,
+  heapKind,
+  inlineTextMax,
+  isOnHeap,
+  numberBytes,
+  numberKind,
+  openKind,
+  packedKind,
+  referenceBytes,
+  textKind,
+  writeRank,
+} from './slot/entry.ts';
+import { EntryCursor } from './slot/entry-cursor.ts';
+import { SlotDirectory } from './slot/slot-directory.ts';
 import { Slot } from './slot/slot.ts';
 import type { SlotPart } from './slot/slot-part.ts';
-import type { ReadonlyValue, Value } from './value.ts';
-
-/**
- * log2 of the slots per group. Sizes are also counted per group, so that iteration skips empty
- * parts of a sparse database.
- */
-const groupShift = 7;
-const groupSlots = 1 << groupShift;
-const groupCount = slotCount >> groupShift;
-
-/**
- * Memory of the array of slots with their access times and their directory, and of a deadline with
- * its key.
- */
-const slotTableBytes = slotCount * 16 + directoryBytes;
-const deadlineMemoryBytes = 68;
-/** Memory of a key apart from key and value: the entry's header and the bucket. */
-const bucketBytes = 16;
-const keyOverheadBytes = entryHeaderBytes + bucketBytes;
-/** The typical share of unused and deleted bytes in a page. */
-const freeShare = 1 / 6;
+import { firstFieldDeadline } from './value.ts';
+import type { Collection, Value } from './value.ts';
 
 /** Shared slots and access times of tables without keys. Never written to. */
 const noTimes = new Float64Array(slotCount);
 const emptySlots: readonly (Slot | undefined)[] = new Array<undefined>(slotCount).fill(undefined);
 
-/** A key's position in a table. */
-export interface KeyPosition {
-  readonly slot: Slot;
-  readonly key: string;
-}
-
 /**
  * The contents of a database. SWAPDB and FLUSHDB exchange this object in O(1), while the current
  * checkpoint continues with the old one. Expired keys count like all others.
+ *
+ * {@link seek} points the cursor at a key. The methods that read or change an existing key work on
+ * that one. They take its slot and hash only so that nothing is computed twice.
  */
 export class Table {
   readonly tracker: ChangeTracker;
   /** What the last checkpoint holds of this table. It has the id that its pages name. */
   readonly pages: TablePages;
-  readonly expiries = new ExpiryIndex();
-  /**
-   * The earliest field deadline of each hash that has any. Derived from the hashes; not part of
-   * checkpoints.
-   */
-  readonly fieldExpiries = new ExpiryIndex();
-  readonly memory = new TableMemory();
-  /** Memory of small keys and values. */
-  readonly arena = new Arena();
   /** The seed of the key hashes. */
   readonly hashSeed: number;
-  /** The fast path for common lookups. */
-  readonly directory: SlotDirectory;
+  readonly entries = new Entries();
+  readonly hashTables = new Arena();
+  readonly cursor = new EntryCursor(this.entries);
+  readonly directory = new SlotDirectory(this.entries, this.hashTables);
+  readonly counts = new KeyCounts();
+  readonly memory: TableMemory = new TableMemory(this);
+  readonly open: OpenValues = new OpenValues(this);
+  readonly compaction: Compaction = new Compaction(this);
   /**
    * Accesses by key; null while they are not tracked. Belongs to this node; not part of
    * checkpoints.
@@ -76,60 +67,100 @@ export class Table {
    * IDLETIME uses it. Belongs to this node; not replicated.
    */
   accessedMs = noTimes;
-  keyCount = 0;
-  private readonly groupSizes = new Int32Array(groupCount);
+  private lastRank = 0;
+  /** The value that was unpacked last. Most commands look at a key before they change it. */
+  private unpackedKey: string | null = null;
+  private unpacked: Value = 0;
 
   constructor(tracker: ChangeTracker, id: number) {
     this.tracker = tracker;
     this.hashSeed = tracker.hashSeed;
-    this.directory = new SlotDirectory(this.arena);
     this.pages = new TablePages(id);
   }
 
-  /** Estimated memory of the whole table, in bytes. */
-  get memoryBytes(): number {
-    const slots = this.slots === emptySlots ? 0 : slotTableBytes;
-    return (
-      slots + this.storedBytes + this.memory.total + this.deadlineBytes + (this.access?.bytes ?? 0)
-    );
+  /** Whether the table has ever held a key. */
+  get hasSlots(): boolean {
+    return this.slots !== emptySlots;
   }
 
-  /** The share that is neither keys and values nor deadlines. */
-  get tableBytes(): number {
-    const slots = this.slots === emptySlots ? 0 : slotTableBytes;
-    const { arena, access, keyCount } = this;
-    const overhead = keyCount * keyOverheadBytes + arena.entryBytes * freeShare;
-    return slots + this.memory.slotBytes + overhead + (access?.bytes ?? 0);
+  /** Points the cursor at a key. Returns false if it does not exist. */
+  seek(slotIndex: number, key: string, hash: number): boolean {
+    const { directory } = this;
+    if (!directory.isDivided(slotIndex)) return directory.seek(slotIndex, key, hash, this.cursor);
+    return (this.slots[slotIndex] as Slot).partOf(key).seek(key, hash);
   }
 
-  /** The share that is freed when all keys are deleted. */
-  get contentBytes(): number {
-    return this.storedBytes + this.memory.total - this.memory.slotBytes + this.deadlineBytes;
+  /** The value of the key. Changes to a collection count only after {@link openValue}. */
+  valueOf(key: string): Value {
+    const { cursor } = this;
+    if (cursor.kind !== packedKind) return this.entries.valueAt(cursor.slab, cursor.at);
+    if (key !== this.unpackedKey) {
+      this.unpacked = this.entries.valueAt(cursor.slab, cursor.at);
+      this.unpackedKey = key;
+    }
+    return this.unpacked;
   }
 
-  /** The share on the JavaScript heap. */
-  get heapBytes(): number {
-    return this.memory.total + this.deadlineBytes;
+  /** Adds a key that does not exist. A deadline of Infinity means none. */
+  add(slotIndex: number, key: string, hash: number, value: Value, deadlineMs: number): void {
+    const slot = this.slotForWrite(slotIndex);
+    const kind = this.kindOf(value);
+    const room = roomFor(value, kind);
+    slot.add(key, hash, room, deadlineMs, Math.min(deadlineMs, firstFieldDeadline(value)));
+    this.cursor.write(kind, room, value);
+    this.counts.add(slotIndex, 1, deadlineMs);
+    this.memory.keyAdded(key);
+    if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
+    slot.grow();
   }
 
-  /** The share of deadlines. */
-  get deadlineBytes(): number {
-    return (this.expiries.size + this.fieldExpiries.size) * deadlineMemoryBytes;
+  /** Replaces the value and the deadline of the key. */
+  replace(slotIndex: number, key: string, hash: number, value: Value, deadlineMs: number): void {
+    const { cursor } = this;
+    const kind = this.kindOf(value);
+    const room = roomFor(value, kind);
+    this.willChange(slotIndex, key);
+    if (deadlineMs === Infinity && cursor.overwrite(kind, room, value)) return;
+    if (kind !== cursor.kind || room !== cursor.room) this.moveBehind();
+    this.memory.valueRemoved(cursor.heapValue);
+    cursor.write(kind, room, value);
+    this.changeDeadlines(deadlineMs, firstFieldDeadline(value));
+    if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
   }
 
-  /** Estimated memory of an existing key with its value, in bytes. */
-  memoryOf(slot: Slot, key: string, value: ReadonlyValue): number {
-    const deadline = slot.deadlineId(key) < 0 ? 0 : deadlineMemoryBytes;
-    const entry = entryLength(key, value as Value) * (1 + freeShare) + bucketBytes;
-    return Math.round(entry + heapBytes(key, value) + deadline);
+  /** Removes the key with its deadline. */
+  remove(slotIndex: number, key: string): void {
+    const { cursor } = this;
+    this.willChange(slotIndex, key);
+    this.counts.add(slotIndex, -1, cursor.deadlineMs);
+    this.memory.keyRemoved(key, cursor.heapValue);
+    (this.slots[slotIndex] as Slot).remove(key);
   }
 
-  /**
-   * Bytes stored in the arena, not the size of its blocks. Blocks stay allocated after keys are
-   * deleted, so eviction by their size would never stop.
-   */
-  private get storedBytes(): number {
-    return this.arena.entryBytes * (1 + freeShare) + this.keyCount * bucketBytes;
+  /** Sets the deadline of the key. It also takes notice of changed deadlines of its fields. */
+  setDeadline(slotIndex: number, key: string, deadlineMs: number): void {
+    this.willChange(slotIndex, key);
+    this.changeDeadlines(deadlineMs, firstFieldDeadline(this.cursor.heapValue ?? ''));
+  }
+
+  /** Must be called before the collection of the key, as {@link valueOf} gave it, changes. */
+  openValue(slotIndex: number, key: string, hash: number, collection: Collection): void {
+    const { cursor, tracker } = this;
+    const { kind } = cursor;
+    this.willChange(slotIndex, key);
+    if (kind === packedKind) {
+      collection.trackBy(tracker);
+      this.memory.valueAdded(collection);
+      cursor.write(openKind, cursor.room, collection);
+      this.open.add(slotIndex, key, hash);
+    } else if (kind === heapKind) {
+      if (tracker.cutEpoch !== 0) this.freezeIfDue(slotIndex, key, collection);
+      if (tracker.isCompact) {
+        cursor.setKind(openKind);
+        this.open.add(slotIndex, key, hash);
+      }
+    }
+    this.memory.willChange(collection);
   }
 
   /** Returns the parts that changed since the last cut and starts a new list. */
@@ -140,170 +171,76 @@ export class Table {
   }
 
   slotForWrite(slotIndex: number): Slot {
-    const slot = this.slots[slotIndex];
-    return slot === undefined ? this.addSlot(slotIndex) : slot;
+    return this.slots[slotIndex] ?? this.addSlot(slotIndex);
   }
 
-  countInSlot(slotIndex: number): number {
-    return this.slots[slotIndex]?.size ?? 0;
+  /** A rank behind all others. */
+  takeRank(): number {
+    return ++this.lastRank;
   }
 
-  /** Inserts or replaces a value. Returns true if the key is new. */
-  set(slotIndex: number, slot: Slot, key: string, value: Value): boolean {
-    const former = slot.exchange(key, value);
-    if (former === undefined) {
-      this.count(slotIndex, 1);
-      this.memory.keyAdded(key, value);
-    } else {
-      this.memory.valueReplaced(former, value);
+  /** How an entry holds this value at first. */
+  kindOf(value: Value): number {
+    if (typeof value === 'number') return numberKind;
+    const { isCompact } = this.tracker;
+    if (typeof value === 'object') return isCompact ? openKind : heapKind;
+    return value.length <= (isCompact ? inlineTextMax : formerInlineTextMax) ? textKind : heapKind;
+  }
+
+  private willChange(slotIndex: number, key: string): void {
+    this.unpackedKey = null;
+    if (this.directory.permitsChanges(slotIndex, this.tracker.epoch)) return;
+    (this.slots[slotIndex] as Slot).willChange(key);
+  }
+
+  private freezeIfDue(slotIndex: number, key: string, collection: Collection): void {
+    const part = (this.slots[slotIndex] as Slot).partOf(key);
+    if (part.captured !== null) this.tracker.freeze(collection);
+  }
+
+  private changeDeadlines(deadlineMs: number, fieldMs: number): void {
+    const { cursor } = this;
+    const change = Number(deadlineMs !== Infinity) - Number(cursor.deadlineMs !== Infinity);
+    if (change !== 0) {
+      this.counts.expiring += change;
+      this.moveBehind();
     }
-    if (slot.fieldDeadlineIds !== null || typeof value === 'object')
-      this.followFields(slot, key, value);
-    return former === undefined;
+    cursor.setDeadlines(deadlineMs, Math.min(deadlineMs, fieldMs));
   }
 
-  /** Must be called when the earliest field deadline of a hash may have changed. */
-  followFields(slot: Slot, key: string, value: ReadonlyValue): void {
-    const deadlineMs =
-      typeof value === 'object' && value.type === 'hash' ? value.firstDeadline : Infinity;
-    const id = slot.fieldDeadlineIds?.get(key);
-    if (deadlineMs === Infinity) {
-      if (id !== undefined) this.forgetFields(slot, key);
-    } else if (id === undefined) {
-      slot.fieldDeadlineIds ??= new NameMap();
-      slot.fieldDeadlineIds.set(key, this.fieldExpiries.add(key, deadlineMs));
-    } else if (this.fieldExpiries.deadline(id) !== deadlineMs) {
-      this.fieldExpiries.change(id, deadlineMs);
-    }
+  /** In the first revisions, a key moves behind the others when its entry changes its shape. */
+  private moveBehind(): void {
+    if (!this.tracker.isCompact) writeRank(this.cursor.bytes, this.cursor.at, this.takeRank());
   }
 
-  /** Removes a key with its deadline. Returns true if it existed. */
-  remove(slotIndex: number, slot: Slot, key: string): boolean {
-    const deadlineId = slot.deadlineId(key);
-    const former = slot.takeOut(key);
-    if (former === undefined) return false;
-    this.memory.keyRemoved(key, former);
-    if (deadlineId >= 0) this.forgetDeadline(slot, deadlineId);
-    if (slot.fieldDeadlineIds !== null) this.forgetFields(slot, key);
-    this.count(slotIndex, -1);
-    return true;
-  }
-
-  /** Counts keys that were inserted directly into the slot. */
-  count(slotIndex: number, change: number): void {
-    this.keyCount += change;
-    const group = slotIndex >> groupShift;
-    this.groupSizes[group] = (this.groupSizes[group] as number) + change;
-  }
-
-  /** Sets the deadline of an existing key. */
-  assignDeadline(slot: Slot, key: string, deadlineMs: number): void {
-    const id = slot.deadlineId(key);
-    if (id < 0) {
-      slot.setDeadlineId(key, this.expiries.add(key, deadlineMs));
-      slot.expiring++;
-    } else {
-      this.beforeChange(slot, key);
-      this.expiries.change(id, deadlineMs);
-    }
-  }
-
-  /** Removes the deadline of a key. Returns true if it had one. */
-  dropDeadline(slot: Slot, key: string): boolean {
-    const id = slot.deadlineId(key);
-    if (id < 0) return false;
-    slot.setDeadlineId(key, -1);
-    this.forgetDeadline(slot, id);
-    return true;
-  }
-
-  /** The first slot from `slotIndex` on that holds keys, or 16384. */
-  nextFilledSlot(slotIndex: number): number {
-    let i = slotIndex;
-    while (i < slotCount) {
-      if (this.groupSizes[i >> groupShift] === 0) i = ((i >> groupShift) + 1) << groupShift;
-      else if (this.countInSlot(i) > 0) return i;
-      else i++;
-    }
-    return slotCount;
-  }
-
-  /** The `position`th key in scan order. */
-  keyAt(position: number): KeyPosition | undefined {
-    const { slotIndex, rest } = this.placeOf(position);
-    const slot = this.slots[slotIndex];
-    const key = slot?.keysAt([rest])[0];
-    return slot === undefined || key === undefined ? undefined : { slot, key };
-  }
-
-  /**
-   * Adds up to `count` keys to `found`, starting from a random position in scan order.
-   *
-   * @param random uniform in [0, 1)
-   */
-  sample(count: number, random: () => number, found: string[]): void {
-    const end = found.length + Math.min(count, this.keyCount);
-    let place = this.placeOf(Math.floor(random() * this.keyCount));
-    while (found.length < end) {
-      const slot = this.slots[place.slotIndex];
-      const size = Math.min(end - found.length, (slot?.size ?? 0) - place.rest);
-      const positions = Array.from({ length: size }, (_, i) => place.rest + i);
-      found.push(...(slot?.keysAt(positions) ?? []));
-      const next = this.nextFilledSlot(place.slotIndex + 1);
-      place = { slotIndex: next < slotCount ? next : this.nextFilledSlot(0), rest: 0 };
-    }
-  }
-
-  /** Works like {@link sample}, for keys with a deadline. Each is drawn independently. */
-  sampleExpiring(count: number, random: () => number, found: string[]): void {
-    const { expiries } = this;
-    for (let i = 0; i < count && expiries.size > 0; i++) {
-      found.push(expiries.keyAt(Math.floor(random() * expiries.size)));
-    }
-  }
-
-  /** The slot of the `position`th key in scan order, and its position there. */
-  private placeOf(position: number): { readonly slotIndex: number; readonly rest: number } {
-    let rest = position;
-    let group = 0;
-    while (group < groupCount && rest >= (this.groupSizes[group] as number)) {
-      rest -= this.groupSizes[group++] as number;
-    }
-    let slotIndex = group << groupShift;
-    const end = slotIndex + groupSlots;
-    while (slotIndex < end && rest >= this.countInSlot(slotIndex)) {
-      rest -= this.countInSlot(slotIndex++);
-    }
-    return { slotIndex, rest };
+  private putOnHeap(
+    slotIndex: number,
+    key: string,
+    hash: number,
+    value: string | Collection,
+    kind: number,
+  ): void {
+    this.memory.valueAdded(value);
+    if (typeof value === 'object') this.tracker.adopt(value);
+    if (kind === openKind) this.open.add(slotIndex, key, hash);
+    else if (!this.tracker.isCompact) this.open.leftOnHeap();
   }
 
   private addSlot(slotIndex: number): Slot {
     const slot = new Slot(this, slotIndex);
     this.memory.slotAdded();
-    const slots =
-      this.slots === emptySlots ? emptySlots.slice() : (this.slots as (Slot | undefined)[]);
+    const slots = this.hasSlots ? (this.slots as (Slot | undefined)[]) : emptySlots.slice();
     slots[slotIndex] = slot;
     if (this.accessedMs === noTimes) this.accessedMs = new Float64Array(slotCount);
     this.slots = slots;
     return slot;
   }
+}
 
-  private beforeChange(slot: Slot, key: string): void {
-    const part = slot.partOf(key);
-    if (part.epoch !== this.tracker.epoch) this.tracker.touch(slot, part);
-  }
-
-  private forgetDeadline(slot: Slot, id: number): void {
-    this.expiries.remove(id);
-    slot.expiring--;
-  }
-
-  private forgetFields(slot: Slot, key: string): void {
-    const ids = slot.fieldDeadlineIds;
-    const id = ids?.get(key);
-    if (ids === null || id === undefined) return;
-    this.fieldExpiries.remove(id);
-    ids.delete(key);
-    if (ids.size === 0) slot.fieldDeadlineIds = null;
-  }
+/** An open collection gets the room of its packed form, so that its entry need not move. */
+export function roomFor(value: Value, kind: number): number {
+  if (kind === textKind) return (value as string).length;
+  if (kind === numberKind) return numberBytes;
+  if (kind === heapKind) return referenceBytes;
+  return Math.max(referenceBytes, packedLengthOf(value as Collection));
 }

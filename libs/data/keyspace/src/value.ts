@@ -83,6 +83,11 @@ export function typeOf(value: ReadonlyValue): ValueType {
   return typeof value === 'object' ? value.type : 'string';
 }
 
+/** The earliest deadline of a field in Unix milliseconds; Infinity if there is none. */
+export function firstFieldDeadline(value: ReadonlyValue): number {
+  return typeof value === 'object' && value.type === 'hash' ? value.firstDeadline : Infinity;
+}
+
 /** The number of elements. A string, a JSON document or a Bloom filter counts as one. */
 export function elementsOf(value: Exclude<ReadonlyValue, string | number>): number {
   switch (value.type) {

@@ -5,6 +5,7 @@ import type { LogFeature } from './log-features.ts';
 /** The feature that begins each revision after the first, from the oldest to the newest. */
 const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
   ['secondRevision', revision.second],
+  ['thirdRevision', revision.third],
 ];
 
 /**

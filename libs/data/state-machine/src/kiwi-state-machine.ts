@@ -315,6 +315,7 @@ export class KiwiStateMachine implements StateMachine {
     const expired = this.#expireDue(this.#expiredPerEntryMax);
     if (this.waiters.hasReady) this.serveWaiters();
     if (this.waiters.timed.nextMs <= this.#keyspace.clock.appliedMs) this.#serveDueWaiters();
+    this.#keyspace.settle();
     if (expired > 0) this.#onExpired(expired);
     return null;
   }

@@ -12,6 +12,7 @@
  * - `following`: the Redis that the cluster follows (`following/following-frames.ts`).
  * - `secondRevision`: the rules of `revision.second`, and entries that enable features
  *   (`entry/features-entry.ts`).
+ * - `thirdRevision`: the rules of `revision.third`, and checkpoints with packed values or runs.
  */
 export const logFeatures = [
   'clock',
@@ -22,6 +23,7 @@ export const logFeatures = [
   'effects',
   'following',
   'secondRevision',
+  'thirdRevision',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

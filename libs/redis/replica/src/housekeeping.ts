@@ -75,6 +75,7 @@ export class Housekeeping {
     if (!writes.idle) turn.schedule();
     clocks.refresh();
     this.#tickWhenDue();
+    this.#host.keyspace.tidy();
     memory.refresh();
     log.submitLate();
     this.#endWaitsOfTheDead();

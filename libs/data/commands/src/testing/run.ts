@@ -99,6 +99,8 @@ export class CommandRunner {
     } catch (error) {
       if (error instanceof CommandError) return error.message;
       throw error;
+    } finally {
+      this.keyspace.settle();
     }
   }
 }

@@ -1,56 +1,42 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { Arena, blockBytes, blockOffset, sizeClassFor, slabBlocksShift } from './arena.ts';
-
-/** Bytes that equal themselves shifted by one are all alike. */
-const isFilled = (bytes: Buffer, mark: number): boolean =>
-  bytes[0] === mark && bytes.subarray(1).equals(bytes.subarray(0, -1));
+import { Arena } from './arena.ts';
 
 describe('Arena', () => {
-  it('returns blocks that do not overlap, and counts their bytes', () => {
-    const action = fc.record({ sizeClass: fc.nat(15), isRelease: fc.boolean(), which: fc.nat() });
+  it('keeps the bytes of every item until it is released, and then drops its slabs', () => {
+    const step = fc.oneof(fc.integer({ min: 1, max: 40_000 }), fc.integer({ min: -50, max: 0 }));
     fc.assert(
-      fc.property(fc.array(action, { maxLength: 80, size: 'max' }), (actions) => {
+      fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
         const arena = new Arena();
-        const used: { block: number; sizeClass: number; mark: number }[] = [];
-        const stretch = ({ block, sizeClass }: { block: number; sizeClass: number }) =>
-          arena.bytes[block >>> slabBlocksShift]?.subarray(
-            blockOffset(block),
-            blockOffset(block) + blockBytes(sizeClass),
-          ) as Buffer;
-        actions.forEach(({ sizeClass, isRelease, which }, i) => {
-          if (isRelease && used.length > 0) {
-            const [taken] = used.splice(which % used.length, 1);
-            if (taken === undefined) return;
-            expect(isFilled(stretch(taken), taken.mark)).toBe(true);
-            arena.release(taken.block, taken.sizeClass);
-          } else {
-            const taken = { block: arena.allocate(sizeClass), sizeClass, mark: i };
-            expect(stretch(taken)).toHaveLength(blockBytes(sizeClass));
-            stretch(taken).fill(i);
-            used.push(taken);
+        const items: { slab: number; at: number; length: number; mark: number }[] = [];
+        const release = (index: number): void => {
+          for (const { slab, at, length, mark } of items.splice(index, 1)) {
+            const bytes = arena.bytes[slab]?.subarray(at, at + length);
+            expect(bytes?.equals(Buffer.alloc(length, mark))).toBe(true);
+            arena.release(slab, at, length);
           }
-          const bytes = used.reduce((sum, { sizeClass }) => sum + blockBytes(sizeClass), 0);
-          expect(arena.allocatedBytes).toBe(bytes);
+        };
+        steps.forEach((length, mark) => {
+          if (length <= 0) return release(-length % Math.max(1, items.length));
+          const at = arena.allocate(length);
+          arena.bytes[arena.head.number]?.fill(mark, at, at + length);
+          items.push({ slab: arena.head.number, at, length, mark });
         });
+        expect(arena.liveBytes).toBe(items.reduce((sum, { length }) => sum + length, 0));
+        while (items.length > 0) release(0);
+        arena.seal();
+        expect([arena.liveBytes, arena.usedBytes, arena.slabs.size]).toEqual([0, 0, 0]);
       }),
-      { numRuns: 30 },
     );
   });
 
-  it('reuses freed blocks, also for smaller ones', () => {
+  it('leaves no gap when the newest item is released or resized', () => {
     const arena = new Arena();
-    const blocks = Array.from({ length: 1024 }, () => arena.allocate(sizeClassFor(1024)));
-    expect(arena.bytes).toHaveLength(2);
-    for (const block of blocks) arena.release(block, sizeClassFor(1024));
-    const small = Array.from({ length: 16 * 1024 }, () => arena.allocate(0));
-    expect(new Set(small).size).toBe(16 * 1024);
-    expect(arena.bytes).toHaveLength(2);
-  });
-
-  it('rounds sizes up to 64 bytes times a power of two', () => {
-    expect(
-      [1, 64, 65, 128, 1 << 20, (1 << 20) + 1].map((bytes) => blockBytes(sizeClassFor(bytes))),
-    ).toEqual([64, 64, 128, 128, 1 << 20, 1 << 21]);
+    const first = arena.allocate(10);
+    const second = arena.allocate(20);
+    expect(arena.resize(0, first, 10, 11)).toBe(false);
+    expect(arena.resize(0, second, 20, 30)).toBe(true);
+    arena.release(0, second, 30);
+    expect([arena.allocate(5), arena.wastedBytes]).toEqual([second, 0]);
   });
 });

@@ -1,96 +1,150 @@
-import { HeapValues } from './heap-values.ts';
+import { viewOf } from './copy-bytes.ts';
 import type { Latin1Buffer } from './latin1-buffer.ts';
+import { slabMemory } from './slab-memory.ts';
 
-/** log2 of the smallest block. All other blocks are this size times a power of two. */
-const smallestShift = 6;
-/** Bits of an offset in a slab. */
-export const slabShift = 26;
-/** The slab's number is shifted left by this many bits in a block's number. */
-export const slabBlocksShift = slabShift - smallestShift;
+/** Bits of an offset in a slab, and of a slab's number. */
+export const offsetBits = 26;
+const slabBits = 14;
+/** The offset of a slab's first item. It is not 0, so that 0 can mean "none". */
+export const slabStart = 8;
+
+/** A new slab has this share of the live bytes, so that one slab more or less hardly matters. */
+const slabShare = 1 / 16;
+const slabBytesMin = 32 * 1024;
+const slabBytesMax = 32 * 1024 * 1024;
+
+const noBytes = Buffer.alloc(0) as Latin1Buffer;
+const noWords = new Int32Array(0);
+const noView = viewOf(noBytes);
+
+/** What the arena knows about a slab. */
+export class Slab {
+  readonly number: number;
+  /** The end of its items. */
+  end = slabStart;
+  /** Bytes of the items that are not released. */
+  liveBytes = 0;
+
+  constructor(number: number) {
+    this.number = number;
+  }
+
+  get wastedBytes(): number {
+    return this.end - slabStart - this.liveBytes;
+  }
+}
+
 /**
- * Size classes of the first slabs. They start small, so a database with few keys takes little
- * memory. Later slabs are large, because the C library maps large areas directly from the system.
- */
-const firstSlabClass = sizeClassFor(64 * 1024);
-const secondSlabClass = sizeClassFor(1024 * 1024);
-const slabClass = slabBlocksShift;
-const blockMask = (1 << slabBlocksShift) - 1;
-
-/** Bytes of a block of this size class. */
-export function blockBytes(sizeClass: number): number {
-  return 1 << (sizeClass + smallestShift);
-}
-
-/** The smallest size class whose blocks hold `bytes`. */
-export function sizeClassFor(bytes: number): number {
-  return Math.max(0, 32 - Math.clz32(bytes - 1) - smallestShift);
-}
-
-/** The offset of a block in its slab, in bytes. */
-export function blockOffset(block: number): number {
-  return (block & blockMask) << smallestShift;
-}
-
-/**
- * Memory outside the JavaScript heap, which the garbage collector does not scan. Millions of small
- * strings therefore cost it nothing.
+ * Log-structured memory outside the JavaScript heap (Rumble et al., "Log-structured Memory for
+ * DRAM-based Storage", FAST 2014). Items of any length are appended to the newest slab, so none
+ * needs padding. A released item leaves a gap. A `Sweep` moves the remaining items out of a slab,
+ * and a slab without items goes back to the system.
  *
- * Blocks are 64 bytes times a power of two, cut from slabs of up to 64 MiB. A freed block serves
- * the next request of its size, or is halved for smaller ones. A block's number holds its slab and
- * its position there. It stays below 2^31, which is enough for 128 GiB.
+ * Fields are public or `private`, not `#private`: plain fields measure faster.
  */
 export class Arena {
-  /**
-   * Each slab's memory in two views: as bytes, and as 32-bit words. Public because an accessor call
-   * would cost more than the access.
-   */
+  /** The memory of each slab by its number: as bytes, as 32-bit words, and for unaligned access. */
   readonly bytes: Latin1Buffer[] = [];
   readonly words: Int32Array[] = [];
-  /** Values that entries refer to because they must stay on the heap. */
-  readonly heap = new HeapValues();
-  /** Bytes in use by entries. Their owners keep the count. */
-  entryBytes = 0;
-  private allocated = 0;
-  /** Free blocks by size class. */
-  private readonly free: number[][] = Array.from({ length: slabClass + 1 }, () => []);
+  readonly views: DataView[] = [];
+  /** The slabs in use, from the oldest to the newest. */
+  readonly slabs = new Set<Slab>();
+  /** The slab of the last allocation. */
+  head = new Slab(-1);
+  /** Bytes of all items that are not released. */
+  liveBytes = 0;
+  /** The same with the gaps between them. */
+  usedBytes = 0;
+  /** Bytes of released items, and of dropped slabs. Whoever acts on them resets them. */
+  releasedBytes = 0;
+  droppedBytes = 0;
+  private readonly numbered: Slab[] = [];
+  private readonly freeNumbers: number[] = [];
+  private headLength = 0;
+  /** The memory of a dropped slab. Under steady writes, the next slab takes it. */
+  private spare: Latin1Buffer | null = null;
 
-  /** Bytes of all blocks in use. */
-  get allocatedBytes(): number {
-    return this.allocated;
+  get wastedBytes(): number {
+    return this.usedBytes - this.liveBytes;
   }
 
-  /** Returns a block of this size class. Its content is arbitrary. */
-  allocate(sizeClass: number): number {
-    this.allocated += blockBytes(sizeClass);
-    let from = sizeClass;
-    while (from <= slabClass && this.free[from]?.length === 0) from++;
-    if (from > slabClass) from = this.addSlab(sizeClass);
-    const block = this.free[from]?.pop() as number;
-    while (from > sizeClass) {
-      from--;
-      (this.free[from] as number[]).push(block + (1 << from));
-    }
-    return block;
+  /** Makes room for an item with arbitrary content. Returns its offset in {@link head}. */
+  allocate(length: number): number {
+    if (this.head.end + length > this.headLength) this.addSlab(length);
+    const at = this.head.end;
+    this.extendHead(length);
+    return at;
   }
 
-  release(block: number, sizeClass: number): void {
-    this.allocated -= blockBytes(sizeClass);
-    (this.free[sizeClass] as number[]).push(block);
+  /** Changes the length of an item in place if it is the newest one. Returns false otherwise. */
+  resize(slab: number, at: number, length: number, newLength: number): boolean {
+    const { head } = this;
+    if (slab !== head.number || at + length !== head.end) return false;
+    if (at + newLength > this.headLength) return false;
+    this.extendHead(newLength - length);
+    return true;
   }
 
-  /** Adds a slab as one free block and returns its size class, which is at least `sizeClassMin`. */
-  private addSlab(sizeClassMin: number): number {
-    const slab = this.bytes.length;
-    const wanted = [firstSlabClass, secondSlabClass][slab] ?? slabClass;
-    const sizeClass = Math.max(wanted, sizeClassMin);
-    if (sizeClass > slabClass || slab >= 1 << (31 - slabBlocksShift)) {
+  /** The owner must have marked the item as gone, so that a sweep skips it. */
+  release(slab: number, at: number, length: number): void {
+    if (this.resize(slab, at, length, 0)) return;
+    const record = this.numbered[slab] as Slab;
+    record.liveBytes -= length;
+    this.liveBytes -= length;
+    this.releasedBytes += length;
+    if (record.liveBytes === 0 && record !== this.head) this.drop(record);
+  }
+
+  /** Ends the newest slab, so that it can be swept. */
+  seal(): void {
+    const { head } = this;
+    this.head = new Slab(-1);
+    this.headLength = 0;
+    if (head.number >= 0 && head.liveBytes === 0) this.drop(head);
+  }
+
+  dropSpare(): void {
+    this.droppedBytes += this.spare?.length ?? 0;
+    this.spare = null;
+  }
+
+  private extendHead(length: number): void {
+    this.head.end += length;
+    this.head.liveBytes += length;
+    this.liveBytes += length;
+    this.usedBytes += length;
+  }
+
+  private addSlab(itemBytes: number): void {
+    this.seal();
+    const share = Math.min(Math.max(this.liveBytes * slabShare, slabBytesMin), slabBytesMax);
+    const needed = slabStart + itemBytes;
+    const length = Math.ceil(Math.max(share, needed) / 8) * 8;
+    const number = this.freeNumbers.pop() ?? this.numbered.length;
+    if (length > 2 ** offsetBits || number >= 2 ** slabBits) {
       throw new RangeError('the arena is full');
     }
-    const length = blockBytes(sizeClass);
-    const bytes = Buffer.allocUnsafeSlow(length) as Latin1Buffer;
-    this.bytes.push(bytes);
-    this.words.push(new Int32Array(bytes.buffer, bytes.byteOffset, length >> 2));
-    (this.free[sizeClass] as number[]).push(slab << slabBlocksShift);
-    return sizeClass;
+    const spareBytes = this.spare?.length ?? 0;
+    if (spareBytes < Math.max(needed, length / 2) || spareBytes > 2 * length) this.dropSpare();
+    const bytes = this.spare ?? slabMemory(length);
+    this.spare = null;
+    this.bytes[number] = bytes;
+    this.words[number] = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
+    this.views[number] = viewOf(bytes);
+    this.head = this.numbered[number] = new Slab(number);
+    this.headLength = bytes.length;
+    this.slabs.add(this.head);
+  }
+
+  private drop(slab: Slab): void {
+    const { number } = slab;
+    this.dropSpare();
+    this.spare = this.bytes[number] as Latin1Buffer;
+    this.usedBytes -= slab.wastedBytes;
+    this.bytes[number] = noBytes;
+    this.words[number] = noWords;
+    this.views[number] = noView;
+    this.slabs.delete(slab);
+    this.freeNumbers.push(number);
   }
 }

@@ -12,11 +12,13 @@ export class HeapValues {
   /** A free position holds the number of the next free one, or -1 at the end. */
   private readonly chunks: (HeapValue | number)[][] = [];
   private length = 0;
+  private size = 0;
   private firstFree = -1;
 
   /** Returns the number of the new value. */
   add(value: HeapValue): number {
     const reference = this.firstFree;
+    this.size++;
     if (reference === -1) return this.append(value);
     this.firstFree = this.chunkOf(reference)[reference & chunkMask] as number;
     this.set(reference, value);
@@ -27,13 +29,17 @@ export class HeapValues {
     return this.chunkOf(reference)[reference & chunkMask] as HeapValue;
   }
 
-  set(reference: number, value: HeapValue): void {
+  private set(reference: number, value: HeapValue): void {
     this.chunkOf(reference)[reference & chunkMask] = value;
   }
 
   remove(reference: number): void {
     this.chunkOf(reference)[reference & chunkMask] = this.firstFree;
     this.firstFree = reference;
+    // A burst of open collections must not leave its room behind.
+    if (--this.size > 0 || this.chunks.length === 1) return;
+    this.chunks.length = this.length = 0;
+    this.firstFree = -1;
   }
 
   private append(value: HeapValue): number {

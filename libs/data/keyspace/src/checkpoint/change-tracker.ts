@@ -1,8 +1,9 @@
 import type { Part, PartOwner, PartTracker } from '@kiwi/datatypes';
+import { DroppedMemory } from '../arena/slab-memory.ts';
+import { Entries } from '../slot/entries.ts';
 import { Slot } from '../slot/slot.ts';
 import { SlotPart } from '../slot/slot-part.ts';
 import type { Collection } from '../value.ts';
-import { CopySpace } from './copy-space.ts';
 import { piecesPerStep } from './steps.ts';
 import type { Steps } from './steps.ts';
 import { LargePages } from './written-pages.ts';
@@ -27,6 +28,9 @@ import type { TablePages } from './written-pages.ts';
 export class ChangeTracker implements PartTracker {
   /** The seed of the tables' hashes; see `Keyspace`. */
   readonly hashSeed: number;
+  /** Whether the third revision applies: small values are packed, and keys have no ranks. */
+  isCompact = true;
+  readonly dropped = new DroppedMemory();
   epoch = 1;
   /** The epoch that the current cut writes; 0 without a cut. */
   cutEpoch = 0;
@@ -40,8 +44,8 @@ export class ChangeTracker implements PartTracker {
   #nextLargeId = 1;
   #captured: Part[] = [];
   #frozen = new Map<Collection, readonly Part[]>();
-  /** Memory for copies of slot parts that the current cut has yet to write. */
-  readonly copies = new CopySpace();
+  /** The old forms of changed entries that the current cut has yet to write. */
+  copies = new Entries();
 
   constructor(hashSeed: number) {
     this.hashSeed = hashSeed;
@@ -70,13 +74,6 @@ export class ChangeTracker implements PartTracker {
     collection.trackBy(this);
     if (collection.partCount === 1) return;
     for (const part of collection.parts()) part.epoch = this.epoch;
-  }
-
-  /** Must be called before the collection of a key in this slot changes in place. */
-  beforeChange(slot: Slot, key: string, collection: Collection): void {
-    const part = slot.partOf(key);
-    if (part.epoch !== this.epoch) this.touch(slot, part);
-    if (part.captured !== null) this.freeze(collection);
   }
 
   /**
@@ -115,13 +112,15 @@ export class ChangeTracker implements PartTracker {
     const captured = this.#captured;
     this.cutEpoch = 0;
     this.#captured = [];
-    this.copies.clear();
+    const { usedBytes } = this.copies;
+    this.copies = new Entries();
     this.#frozen = new Map();
     let pieces = 0;
     for (const part of captured) {
       if (++pieces % piecesPerStep === 0) yield;
       release(part);
     }
+    this.dropped.add(usedBytes);
   }
 
   takeTableId(): number {

@@ -1,5 +1,6 @@
 import type { Part } from '@kiwi/datatypes';
-import { inlineTextMax, numberBytes, readKey, readValue, valueLength } from '../slot/entry.ts';
+import { entryEnd, readKey, valueStart } from '../slot/entry.ts';
+import { isInline, readInline } from '../slot/inline-value.ts';
 import type { Value } from '../value.ts';
 import { codecWithTag } from './codecs/collection-codecs.ts';
 import type { CollectionCodec } from './codecs/collection-codec.ts';
@@ -15,12 +16,10 @@ import {
   deadlineTag,
   largeFlag,
   largeStringTag,
-  numberTag,
   separateNumberTag,
   separateTextTag,
   tagMask,
-  textTag,
-} from './slot-codec.ts';
+} from './page-tags.ts';
 import { finish } from './steps.ts';
 
 /** A value that has its own pages. */
@@ -150,15 +149,11 @@ function readStoredKey(reader: PageReader, database: number): StoredKey {
     deadlineMs = reader.double();
     tag = reader.byte();
   }
-  if (tag === textTag || tag === numberTag) {
+  if (isInline(tag)) {
     const at = reader.entry();
     const { bytes } = reader;
-    const length = valueLength(bytes, at);
-    if (tag === textTag ? length > inlineTextMax : length !== numberBytes) {
-      throw new MalformedPage('a value has the wrong length');
-    }
-    const key = readKey(bytes, at, null);
-    return { database, key, deadlineMs, value: readValue(bytes, at, null) };
+    const value = readInline(tag, bytes, valueStart(bytes, at), entryEnd(bytes, at));
+    return { database, key: readKey(bytes, at, null), deadlineMs, value };
   }
   const key = reader.string();
   return { database, key, deadlineMs, value: readSeparateValue(reader, tag) };

@@ -168,6 +168,7 @@ class Subject {
   run(steps: readonly Operation[], first = 0): void {
     steps.forEach((step, i) => {
       change(this.keyspace, step, first + i);
+      if (i % 3 !== 0) this.keyspace.settle();
       if (step.name === 'begin' && this.#cut === null) this.begin();
       else if (step.name === 'draw') this.draw();
       else if (step.name === 'end') this.end();

@@ -1,6 +1,5 @@
 import type { Part } from '@kiwi/datatypes';
 import { NameMap } from '@kiwi/datatypes';
-import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
 import type { Slot } from '../slot/slot.ts';
 import type { SlotPart } from '../slot/slot-part.ts';
 import type { Collection } from '../value.ts';
@@ -9,15 +8,13 @@ import { CutChanges } from './cut-changes.ts';
 import { codecOf } from './codecs/collection-codecs.ts';
 import { collectionPage, slotPage, stringPage } from './page-key.ts';
 import { PageWriter } from './page-writer.ts';
+import { PartContent } from './part-content.ts';
 import { writeSlotPart } from './slot-codec.ts';
 import type { LargeValues } from './slot-codec.ts';
 import { LargePages } from './written-pages.ts';
 import type { LargeString, TablePages } from './written-pages.ts';
 import { piecesPerStep } from './steps.ts';
 import type { Steps } from './steps.ts';
-
-/** Nearly every part of a slot fits into this size. */
-const scratchBytesMin = 64 * 1024;
 
 /** A record of a checkpoint. It replaces an earlier record with the same key. */
 export interface Page {
@@ -71,7 +68,9 @@ export class KeyspaceCut {
   readonly #writer = new PageWriter();
   readonly #large: (LargeText | LargeCollection)[] = [];
   readonly #drawnLarge: Part[] = [];
-  #scratchBytes = Buffer.alloc(0);
+  readonly #content = new PartContent();
+  /** The revision may change before all pages are drawn. */
+  readonly #isRanked: boolean;
   #dropped: Generator<string | null, void, undefined> | null = null;
   #list = 0;
   #next = 0;
@@ -88,6 +87,7 @@ export class KeyspaceCut {
   ) {
     this.header = header;
     this.#tracker = tracker;
+    this.#isRanked = !tracker.isCompact;
     this.#slotParts = slotParts;
     this.#droppedTables = droppedTables;
     this.#ended = ended;
@@ -170,14 +170,6 @@ export class KeyspaceCut {
     return page;
   }
 
-  /** Memory for the part that is being drawn. */
-  #scratch(length: number): Latin1Buffer {
-    if (this.#scratchBytes.length < length) {
-      this.#scratchBytes = Buffer.allocUnsafeSlow(Math.max(scratchBytesMin, length));
-    }
-    return this.#scratchBytes.subarray(0, length) as Latin1Buffer;
-  }
-
   /** null when a part needs no page, and at the end. */
   #nextDrawing(): Drawing | null {
     const large = this.#large[this.#large.length - 1];
@@ -201,12 +193,11 @@ export class KeyspaceCut {
   #drawSlotPart(part: SlotPart): Drawing | null {
     const { slot } = part;
     const isRetired = part.retired !== 0 && part.retired <= this.#tracker.cutEpoch;
-    const allocate = (length: number) => this.#scratch(length);
-    const content =
-      part.captured?.[0] ?? part.contentAtCut(allocate) ?? slot.copyOf(part, allocate);
+    const content = this.#content;
+    content.copy(part, this.#isRanked);
     // Parts after the first keep a page even when empty, because the highest number tells how many
     // parts there are.
-    if (isRetired || (content.bytes.length === 0 && part.index === 0)) {
+    if (isRetired || (content.isEmpty && part.index === 0)) {
       this.#tracker.drawn(part);
       this.#changes.slotPartGone(slot, part.index);
       if (slot.largeStrings !== null) slot.largeStrings[part.index] = null;

@@ -1,6 +1,9 @@
 import { PageReader, UnknownFormat } from './page-reader.ts';
 import { pageVersion, PageWriter } from './page-writer.ts';
 
+/** The version of a header from the third revision on. Earlier ones have that of the pages. */
+const compactVersion = 4;
+
 /** The metadata of one database in a checkpoint. */
 export interface DatabaseHeader {
   readonly tableId: number;
@@ -13,6 +16,8 @@ export interface DatabaseHeader {
 export interface KeyspaceHeader {
   /** `KeyspaceClock.appliedMs` at the cut. */
   readonly appliedMs: number;
+  /** Whether the order of keys in the pages no longer matters, and values may be packed. */
+  readonly isCompact: boolean;
   readonly databases: readonly DatabaseHeader[];
 }
 
@@ -26,7 +31,9 @@ export function writeHeader(header: KeyspaceHeader): Uint8Array {
     writer.integer(expiring);
   }
   // A copy, because the writer's buffer is as large as a page.
-  return Uint8Array.from(writer.take(true));
+  const bytes = Uint8Array.from(writer.take(true));
+  if (header.isCompact) bytes[0] = compactVersion;
+  return bytes;
 }
 
 /** @throws UnknownFormat for a page or header of another version */
@@ -38,7 +45,8 @@ export function checkPageVersion(version: number | undefined): void {
 export function readHeader(bytes: Uint8Array): KeyspaceHeader {
   const reader = new PageReader(bytes);
   const version = reader.byte();
-  checkPageVersion(version);
+  const isCompact = version === compactVersion;
+  if (!isCompact) checkPageVersion(version);
   reader.byte();
   const appliedMs = reader.double();
   const databases: DatabaseHeader[] = [];
@@ -50,5 +58,5 @@ export function readHeader(bytes: Uint8Array): KeyspaceHeader {
       expiring: reader.integer(),
     });
   }
-  return { appliedMs, databases };
+  return { appliedMs, isCompact, databases };
 }

@@ -54,7 +54,7 @@ describe('KeyspaceLoader', () => {
     const complaint = `page ${key}: it has version ${pageVersion + 1}, this release reads version ${pageVersion}`;
     expect(() => load(header, [[key, newer]])).toThrow(complaint);
     expect(outcome(() => load(header, [[key, newer]]))).toBe(otherRelease);
-    expect(outcome(() => load(header.with(0, pageVersion + 1), pages))).toBe(otherRelease);
+    expect(outcome(() => load(header.with(0, 99), pages))).toBe(otherRelease);
   });
 
   it('detects missing and repeated pages, and a missing header', () => {

@@ -1,10 +1,22 @@
 import type { Part } from '@kiwi/datatypes';
-import { NameMap } from '@kiwi/datatypes';
-import { inlineTextMax, numberBytes, readKey, valueLength } from '../slot/entry.ts';
+import { NameMap, packedLengthOf } from '@kiwi/datatypes';
+import { viewOf } from '../arena/copy-bytes.ts';
+import {
+  heapKind,
+  isOnHeap,
+  openKind,
+  packedKind,
+  readKey,
+  referenceBytes,
+  valueLength,
+  valueStart,
+} from '../slot/entry.ts';
+import { isInline } from '../slot/inline-value.ts';
 import { keyHash, partSeed } from '../slot/key-hash.ts';
 import type { Slot } from '../slot/slot.ts';
 import { SlotPart } from '../slot/slot-part.ts';
-import { Table } from '../table.ts';
+import { roomFor, Table } from '../table.ts';
+import { firstFieldDeadline } from '../value.ts';
 import type { Collection, Value } from '../value.ts';
 import { ChangeTracker } from './change-tracker.ts';
 import { codecWithTag } from './codecs/collection-codecs.ts';
@@ -21,12 +33,10 @@ import {
   deadlineTag,
   largeFlag,
   largeStringTag,
-  numberTag,
   separateNumberTag,
   separateTextTag,
   tagMask,
-  textTag,
-} from './slot-codec.ts';
+} from './page-tags.ts';
 import { piecesPerStep } from './steps.ts';
 import type { Steps } from './steps.ts';
 import { LargePages, writtenPart } from './written-pages.ts';
@@ -40,11 +50,8 @@ export interface LoadedKeyspace {
   readonly appliedMs: number;
 }
 
-const twice = 'a key comes twice';
-
 /** A key whose value has its own pages. */
 interface Reference {
-  readonly slot: Slot;
   readonly part: SlotPart;
   readonly key: string;
   readonly pages: LargePages;
@@ -73,11 +80,14 @@ export class KeyspaceLoader {
   /** @param hashSeed the seed of the keyspace that will take the result */
   constructor(hashSeed: number = partSeed) {
     this.#tracker = new ChangeTracker(hashSeed);
+    // Until the header says otherwise, the order of keys may matter.
+    this.#tracker.isCompact = false;
   }
 
   addHeader(bytes: Uint8Array): void {
     try {
       this.#header = readHeader(bytes);
+      this.#tracker.isCompact = this.#header.isCompact;
     } catch (error) {
       throw namedPageError('its header', error);
     }
@@ -147,9 +157,10 @@ export class KeyspaceLoader {
 
   #checkedTable({ tableId, keys, expiring }: DatabaseHeader): Table {
     const table = this.#table(tableId);
-    if (table.keyCount !== keys || table.expiries.size !== expiring) {
+    const { counts } = table;
+    if (counts.keys !== keys || counts.expiring !== expiring) {
       throw new MalformedPage(
-        `table ${tableId} has ${table.keyCount} keys and ${table.expiries.size} deadlines ` +
+        `table ${tableId} has ${counts.keys} keys and ${counts.expiring} deadlines ` +
           `where the header says ${keys} and ${expiring}`,
       );
     }
@@ -190,28 +201,24 @@ export class KeyspaceLoader {
     parts[index] = part;
     const firstReference = this.#references.length;
     const reader = new PageReader(bytes);
-    let deadlineMs: number | null = null;
+    const view = viewOf(bytes);
     while (!reader.isAtEnd) {
       if (reader.isPauseDue) yield;
-      const tag = reader.byte();
+      let tag = reader.byte();
+      let deadlineMs = Infinity;
       if (tag === deadlineTag) {
-        if (deadlineMs !== null) throw new MalformedPage('a deadline follows another one');
         deadlineMs = reader.double();
-      } else if (tag === textTag || tag === numberTag) {
-        const key = this.#adoptEntry(reader, part, tag, deadlineMs !== null);
-        if (deadlineMs !== null) restoreDeadline(slot, part, key, deadlineMs);
-        deadlineMs = null;
-      } else {
-        const key = reader.string();
-        if (part.has(key, keyHash(key, table.hashSeed))) throw new MalformedPage(twice);
-        const collection = this.#readEntry(reader, slot, part, key, tag);
-        if (collection !== null) yield* collection;
-        if (deadlineMs !== null) restoreDeadline(slot, part, key, deadlineMs);
-        deadlineMs = null;
+        if (!Number.isFinite(deadlineMs)) throw new MalformedPage('a deadline is no number');
+        tag = reader.byte();
+        if (tag === deadlineTag) throw new MalformedPage('a deadline follows another one');
       }
+      if (isInline(tag)) {
+        const at = reader.entry();
+        const room = valueLength(reader.bytes, at);
+        addKey(part, readKey(reader.bytes, at, null), room, deadlineMs);
+        table.cursor.copy(tag, view, valueStart(reader.bytes, at), room);
+      } else yield* this.#readSeparate(reader, part, tag, deadlineMs);
     }
-    if (deadlineMs !== null) throw new MalformedPage('nothing follows a deadline');
-    table.count(slotIndex, part.size);
     const references = this.#references.slice(firstReference).map(({ pages }) => pages);
     table.pages.written.set(partNumber(slotIndex, index), writtenPart(chunks, references));
     for (const pages of references) {
@@ -219,65 +226,39 @@ export class KeyspaceLoader {
     }
   }
 
-  /** Adopts an entry in the form it has in the page. Returns its key if `isKeyWanted`. */
-  #adoptEntry(reader: PageReader, part: SlotPart, tag: number, isKeyWanted: boolean): string {
-    const at = reader.entry();
-    const { bytes } = reader;
-    const length = valueLength(bytes, at);
-    if (tag === textTag ? length > inlineTextMax : length !== numberBytes) {
-      throw new MalformedPage('a value has the wrong length');
-    }
-    if (!part.adoptNew(bytes, at)) throw new MalformedPage(twice);
-    return isKeyWanted ? readKey(bytes, at, null) : '';
-  }
-
-  /** Returns the remaining work if the entry is a collection, else null. */
-  #readEntry(
-    reader: PageReader,
-    slot: Slot,
-    part: SlotPart,
-    key: string,
-    flags: number,
-  ): Steps | null {
+  /** Reads an entry whose key or value was on the heap. */
+  *#readSeparate(reader: PageReader, part: SlotPart, flags: number, deadlineMs: number): Steps {
+    const key = reader.string();
     const tag = flags & tagMask;
-    if ((flags & largeFlag) !== 0) this.#refer(reader, slot, part, key, tag);
-    else if (tag === largeStringTag) this.#refer(reader, slot, part, key, 0);
-    else if (tag === separateTextTag) restoreKey(slot, part, key, reader.string());
-    else if (tag === separateNumberTag) restoreKey(slot, part, key, reader.double());
-    else return this.#readCollection(reader, slot, part, key, codecWithTag(tag));
-    return null;
+    addKey(part, key, referenceBytes, deadlineMs);
+    if ((flags & largeFlag) !== 0) this.#refer(reader, part, key, tag);
+    else if (tag === largeStringTag) this.#refer(reader, part, key, 0);
+    else if (tag === separateTextTag) restoreValue(part, key, reader.string());
+    else if (tag === separateNumberTag) restoreValue(part, key, reader.double());
+    else {
+      const codec = codecWithTag(tag);
+      restoreValue(part, key, yield* this.#build(codec, [yield* codec.readPart(reader, 0)]));
+    }
   }
 
-  *#readCollection(
-    reader: PageReader,
-    slot: Slot,
-    part: SlotPart,
-    key: string,
-    codec: CollectionCodec,
-  ): Steps {
-    const collection = yield* this.#build(codec, [yield* codec.readPart(reader, 0)]);
-    restoreKey(slot, part, key, collection);
-    slot.table.followFields(slot, key, collection);
-  }
-
-  /** Reserves the position of a key. Its value follows when all pages are there. */
-  #refer(reader: PageReader, slot: Slot, part: SlotPart, key: string, tag: number): void {
+  /** Notes a key whose value follows when all pages are there. */
+  #refer(reader: PageReader, part: SlotPart, key: string, tag: number): void {
     const id = reader.integer();
     if (this.#tracker.largePages.has(id)) throw new MalformedPage(`value ${id} has two keys`);
     const pages = new LargePages(tag === 0 ? 'string' : 'collection', id);
     this.#tracker.largePages.set(id, pages);
     this.#tracker.reserve(0, id);
-    part.reserve(key, keyHash(key, slot.table.hashSeed));
-    this.#references.push({ slot, part, key, pages, tag });
+    this.#references.push({ part, key, pages, tag });
   }
 
-  *#resolve({ slot, part, key, pages, tag }: Reference): Steps {
+  *#resolve({ part, key, pages, tag }: Reference): Steps {
+    const { slot } = part;
     pages.chunks = this.#largeChunks.get(pages.id) ?? [];
     if (tag === 0) {
       const value = this.#strings.get(pages.id);
       if (value === undefined) throw new MalformedPage(`the string ${pages.id} is missing`);
       this.#strings.delete(pages.id);
-      restoreKey(slot, part, key, value);
+      restoreValue(part, key, value);
       slot.largeStrings ??= [];
       const strings = (slot.largeStrings[part.index] ?? new NameMap()) as NameMap<LargeString>;
       slot.largeStrings[part.index] = strings.set(key, { value, pages });
@@ -296,8 +277,7 @@ export class KeyspaceLoader {
     if (parts.length < 2) throw new MalformedPage(`parts of value ${pages.id} are missing`);
     const collection = yield* this.#build(codec, parts);
     this.#tracker.assignPages(collection, pages);
-    restoreKey(slot, part, key, collection);
-    slot.table.followFields(slot, key, collection);
+    restoreValue(part, key, collection);
   }
 
   *#build(codec: CollectionCodec, parts: readonly Part[]): Steps<Collection> {
@@ -312,16 +292,28 @@ export class KeyspaceLoader {
   }
 }
 
-/** Stores the value and counts its memory. */
-function restoreKey(slot: Slot, part: SlotPart, key: string, value: Value): void {
-  part.exchange(key, keyHash(key, slot.table.hashSeed), value);
-  slot.table.memory.keyAdded(key, value);
+/** Adds a key, and points the cursor of its table at it. */
+function addKey(part: SlotPart, key: string, room: number, deadlineMs: number): void {
+  const { table, index } = part.slot;
+  const hash = keyHash(key, table.hashSeed);
+  if (part.find(key, hash) >= 0) throw new MalformedPage('a key comes twice');
+  part.add(key, hash, room, deadlineMs, deadlineMs);
+  table.counts.add(index, 1, deadlineMs);
+  table.memory.keyAdded(key);
 }
 
-function restoreDeadline(slot: Slot, part: SlotPart, key: string, deadlineMs: number): void {
-  const id = slot.table.expiries.add(key, deadlineMs);
-  part.setDeadlineId(key, keyHash(key, slot.table.hashSeed), id);
-  slot.expiring++;
+/** Gives a key its value, in the most compact form that the revision allows. */
+function restoreValue(part: SlotPart, key: string, value: Value): void {
+  const { table } = part.slot;
+  const { cursor } = table;
+  part.seek(key, keyHash(key, table.hashSeed));
+  let kind = table.kindOf(value);
+  if (kind === openKind) kind = packedLengthOf(value as Collection) < 0 ? heapKind : packedKind;
+  cursor.write(kind, roomFor(value, kind), value);
+  if (!isOnHeap(kind)) return;
+  cursor.setDeadlines(cursor.deadlineMs, Math.min(cursor.deadlineMs, firstFieldDeadline(value)));
+  table.memory.valueAdded(value as string | Collection);
+  if (!table.tracker.isCompact) table.open.leftOnHeap();
 }
 
 /** An empty first part has no page. */

@@ -1,5 +1,6 @@
 import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
-import { entryEnd, entryHeaderBytes, longKey } from '../slot/entry.ts';
+import { entryEnd, entryHeaderBytes, kindAt, longKey, valueStart } from '../slot/entry.ts';
+import { isValidInline } from '../slot/inline-value.ts';
 
 /** Thrown while a page is read. The loader catches it and adds the page's name. */
 export class MalformedPage extends Error {}
@@ -68,7 +69,9 @@ export class PageReader {
     const length = entryEnd(this.#buffer, start) - this.#at;
     if (this.#buffer[start + 1] === longKey) throw new MalformedPage('a key is too long');
     this.#take(length);
-    return start;
+    const from = valueStart(this.#buffer, start);
+    if (isValidInline(kindAt(this.#buffer, start), this.#buffer, from, this.#at)) return start;
+    throw new MalformedPage('a value has the wrong form');
   }
 
   string(): string {

@@ -1,37 +1,8 @@
-import {
-  deadlineFlag,
-  entryEnd,
-  entryHeaderBytes,
-  heapKind,
-  keyStart,
-  kindMask,
-  longKey,
-  numberKind,
-  readKey,
-  readValue,
-  textKind,
-} from '../slot/entry.ts';
-import type { PartContent } from '../slot/part-content.ts';
 import type { Collection, Value } from '../value.ts';
 import { codecOf } from './codecs/collection-codecs.ts';
+import { largeFlag, largeStringTag, separateNumberTag, separateTextTag } from './page-tags.ts';
 import type { PageWriter } from './page-writer.ts';
-
-/**
- * The first byte of each item in a page. An entry stored as a whole in the arena is copied
- * unchanged, and its kind is the first byte.
- */
-export const textTag = textKind;
-export const numberTag = numberKind;
-/** The item is the deadline of the next entry. */
-export const deadlineTag = 2;
-/** Tags of other entries: key, then value. Collections use the tags of their codecs. */
-export const separateTextTag = 3;
-export const separateNumberTag = 4;
-export const largeStringTag = 5;
-
-/** Added to a collection's tag when it has its own pages. */
-export const largeFlag = 0x40;
-export const tagMask = 0x3f;
+import type { PartContent } from './part-content.ts';
 
 /** Longer strings have their own pages. */
 export const largeStringBytes = 16 * 1024;
@@ -58,40 +29,26 @@ export function* writeSlotPart(
   content: PartContent,
   large: LargeValues,
 ): Generator<void, void, undefined> {
-  const { bytes, heap, deadlines } = content;
-  let deadline = 0;
-  // Entries from here to `at` are copied unchanged, all at once.
-  let runStart = 0;
-  for (let at = 0; at < bytes.length;) {
-    const end = entryEnd(bytes, at);
-    const flags = bytes[at] as number;
-    const hasDeadline = (flags & deadlineFlag) !== 0;
-    const isWhole = (flags & kindMask) !== heapKind && bytes[at + 1] !== longKey;
-    if (hasDeadline || !isWhole || end - runStart > runBytesMax) {
-      if (writer.isFull) yield;
-      writer.raw(bytes, runStart, at);
-      runStart = at;
-    }
-    if (hasDeadline) {
-      writer.byte(deadlineTag);
-      writer.double(deadlines[deadline++] as number);
-      if (isWhole) {
-        // Writes the entry without the flag.
-        writer.byte(flags & kindMask);
-        writer.raw(bytes, at + 1, at + entryHeaderBytes);
-        writer.raw(bytes, keyStart(bytes, at), end);
-        runStart = end;
-      }
-    }
-    if (!isWhole) {
-      if (writer.isFull) yield;
-      yield* writeSeparately(writer, readKey(bytes, at, heap), readValue(bytes, at, heap), large);
-      runStart = end;
-    }
-    at = end;
+  let written = 0;
+  for (const { at, key, value } of content.separate) {
+    yield* writeRun(writer, content.bytes, written, at);
+    written = at;
+    if (writer.isFull) yield;
+    yield* writeSeparately(writer, key, value, large);
   }
-  if (writer.isFull) yield;
-  writer.raw(bytes, runStart, bytes.length);
+  yield* writeRun(writer, content.bytes, written, content.length);
+}
+
+function* writeRun(
+  writer: PageWriter,
+  bytes: Buffer,
+  from: number,
+  to: number,
+): Generator<void, void, undefined> {
+  for (let at = from; at < to; at += runBytesMax) {
+    if (writer.isFull) yield;
+    writer.raw(bytes, at, Math.min(to, at + runBytesMax));
+  }
 }
 
 function* writeSeparately(

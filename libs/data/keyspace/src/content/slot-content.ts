@@ -1,7 +1,8 @@
-import { cursorEnd, cursorOf, partAtCursor, rangeEnd } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
 import { slotCount } from '../key-slot.ts';
 import type { Keyspace } from '../keyspace.ts';
+import { keysByPlace } from '../order/key-order.ts';
+import { keyHash } from '../slot/key-hash.ts';
 import type { ReadonlyValue } from '../value.ts';
 
 /** A key as the log has left it, even if its deadline has passed. */
@@ -16,8 +17,8 @@ export interface HeldKey {
 /** The first slot from `slot` on that has keys in any database, or 16384. */
 export function nextFilledSlot({ databases }: Keyspace, slot: number): number {
   let first = slotCount;
-  for (const { contents } of databases) {
-    if (contents.keyCount > 0) first = Math.min(first, contents.nextFilledSlot(slot));
+  for (const { contents, size } of databases) {
+    if (size > 0) first = Math.min(first, contents.counts.nextFilledSlot(slot));
   }
   return first;
 }
@@ -32,22 +33,10 @@ export function* heldKeys(
   slotIndex: number,
   from: number,
 ): Generator<HeldKey, void, undefined> {
-  const slot = contents.slots[slotIndex];
-  if (slot === undefined) return;
-  const parts = slot.parts();
-  for (let start = from; start < cursorEnd;) {
-    const index = partAtCursor(start, parts.length);
-    const keys = (parts[index]?.keys() ?? [])
-      .map((key) => ({ key, place: cursorOf(key) }))
-      .filter(({ place }) => place >= from)
-      .sort((a, b) => a.place - b.place || (a.key < b.key ? -1 : 1));
-    for (const { key, place } of keys) {
-      const value = slot.get(key);
-      // A key that is listed and cannot be found is a difference like any other missing key.
-      if (value === undefined) continue;
-      const id = slot.deadlineId(key);
-      yield { key, place, value, deadlineMs: id < 0 ? null : contents.expiries.deadline(id) };
-    }
-    start = rangeEnd(index, parts.length);
+  for (const { key, place, deadlineMs } of keysByPlace(contents, slotIndex, from)) {
+    // A key that is listed and cannot be found is a difference like any other missing key.
+    if (!contents.seek(slotIndex, key, keyHash(key, contents.hashSeed))) continue;
+    const value = contents.valueOf(key);
+    yield { key, place, value, deadlineMs: deadlineMs === Infinity ? null : deadlineMs };
   }
 }

@@ -10,7 +10,6 @@ import {
 import fc from 'fast-check';
 import { Keyspace } from '../keyspace.ts';
 import { MemoryCheckpoint } from '../testing/memory-checkpoint.ts';
-import { heapBytes } from './table-memory.ts';
 import { typeOf } from '../value.ts';
 import type { Collection, Value } from '../value.ts';
 
@@ -67,16 +66,15 @@ describe('the memory of a database', () => {
         const copy = reloaded(keyspace);
         for (const one of [...keyspace.databases, ...copy.databases]) {
           let bytes = 0;
-          for (const name of one.keys()) bytes += heapBytes(name, one.peek(name) as Value);
+          for (const name of one.keys()) bytes += one.heapMemoryOf(name);
           expect(countedIn(one)).toBe(bytes);
         }
         for (const one of [db, other]) {
           for (const name of one.keys()) {
-            const value = one.peek(name) as Value;
-            const own = heapBytes(name, value);
-            const copied = heapBytes(name, copy.databases[one.index]?.peek(name) as Value);
+            const own = one.heapMemoryOf(name);
+            const copied = copy.databases[one.index]?.heapMemoryOf(name);
             // A loaded list has no open leaf.
-            if (typeOf(value) === 'list') expect(copied).toBeLessThanOrEqual(own);
+            if (typeOf(one.peek(name) as Value) === 'list') expect(copied).toBeLessThanOrEqual(own);
             else expect(copied).toBe(own);
           }
         }
@@ -91,10 +89,8 @@ describe('the memory of many small keys', () => {
       const [db] = databases();
       for (let i = 0; i < 100_000; i++)
         db.putKeepingTtl(`{${i % 2000}}key:${i}`, 'v'.repeat(valueBytes));
-      const { arena, memory } = db.contents;
-      const fixed = 16384 * 32 + memory.total;
-      const roomOfSlots = 2000 * 128;
-      const ratio = (db.memoryBytes - fixed + roomOfSlots) / arena.allocatedBytes;
+      const { entries, hashTables, memory } = db.contents;
+      const ratio = memory.contentBytes / (entries.usedBytes + hashTables.liveBytes);
       expect(ratio).toBeGreaterThan(0.8);
       expect(ratio).toBeLessThan(1.2);
       let before = db.memoryBytes;
@@ -138,13 +134,13 @@ function reloaded(keyspace: Keyspace): Keyspace {
 function countedIn(db: DatabaseOf): number {
   const { memory, slots } = db.contents;
   const filled = slots.filter((slot) => slot !== undefined).length;
-  return memory.total - filled * slotBytes;
+  return memory.heapBytes - filled * slotBytes;
 }
 
 const slotBytes = (() => {
   const [db] = databases();
   db.putKeepingTtl('a', 1);
-  return db.contents.memory.total;
+  return db.contents.memory.heapBytes;
 })();
 
 function perform(

@@ -1,112 +1,133 @@
 import { objectBytes, stringBytes } from '@kiwi/datatypes';
-import { inlineKeyMax, inlineTextMax } from '../slot/entry.ts';
-import { notOnHeap } from '../slot/slot-part.ts';
-import type { PreviousValue } from '../slot/slot-part.ts';
-import type { Collection, ReadonlyValue, Value } from '../value.ts';
+import type { HeapValue } from '../arena/heap-values.ts';
+import { slotCount } from '../key-slot.ts';
+import { alarmBytes, entryHeaderBytes, inlineKeyMax } from '../slot/entry.ts';
+import { directoryBytes } from '../slot/slot-directory.ts';
+import type { Table } from '../table.ts';
+import type { Collection, ReadonlyValue } from '../value.ts';
 
-/** A slot with its first part, the record of its pages, and unused room in the arena. */
-const slotBytes = objectBytes(9) + objectBytes(20) + 64;
+/** The array of slots with their access times, their counts and their directory. */
+const slotTableBytes = slotCount * 20 + directoryBytes;
+/** A slot with its first part and the record of its pages. */
+const slotBytes = objectBytes(6) + objectBytes(11) + 64;
+/** A key's share of a hash table that is half full. */
+export const bucketBytes = 16;
+/** A position in the expiry index. */
+export const expiryIndexBytes = 14;
 /** The position in `HeapValues`. */
 const heapPlaceBytes = 8;
+/** The typical share of gaps between entries. */
+const gapShare = 1 / 32;
 /**
  * Number of changed collections that triggers a recount. A command rarely changes more than two.
  */
 const changedMax = 64;
 
-/** Estimated heap memory of a value in bytes; 0 if it is stored in the arena. */
-export function heapValueBytes(value: ReadonlyValue): number {
-  if (typeof value === 'object') return value.memoryBytes + heapPlaceBytes;
-  return typeof value === 'string' ? heapStringBytes(value, inlineTextMax) : 0;
+/** Estimated memory of a key or value on the heap, in bytes. */
+export function heapValueBytes(value: Exclude<ReadonlyValue, number>): number {
+  const bytes = typeof value === 'object' ? value.memoryBytes : stringBytes(value.length);
+  return bytes + heapPlaceBytes;
 }
 
-/** Estimated heap memory of a key with its value. */
-export function heapBytes(key: string, value: ReadonlyValue): number {
-  return heapKeyBytes(key) + heapValueBytes(value);
-}
-
-function heapKeyBytes(key: string): number {
-  return heapStringBytes(key, inlineKeyMax);
-}
-
-/** Heap memory of a string that is longer than an entry may hold. */
-function heapStringBytes({ length }: string, inlineMax: number): number {
-  return length > inlineMax ? stringBytes(length) + heapPlaceBytes : 0;
+export function heapKeyBytes(key: string): number {
+  return key.length > inlineKeyMax ? heapValueBytes(key) : 0;
 }
 
 /**
- * Estimated heap memory of a table, updated as keys and values come and go. A collection knows its
- * own size, and `countedBytes` is the share that is already in the sum. Changed collections are
- * added up when the total is read.
+ * Estimated memory of a table, in bytes, updated as keys and values come and go. A collection on the
+ * heap knows its own size, and `countedBytes` is the share that is already in the sum. Changed
+ * collections are added up when the total is read.
  */
 export class TableMemory {
-  private bytes = 0;
+  private readonly table: Table;
+  private valueBytes = 0;
   private slots = 0;
   private readonly changed: Collection[] = [];
 
-  /** The estimated memory in bytes. */
-  get total(): number {
-    this.settle();
-    return this.bytes;
+  constructor(table: Table) {
+    this.table = table;
   }
 
-  /** The share of slots without their keys. */
-  get slotBytes(): number {
-    return this.slots * slotBytes;
+  get total(): number {
+    return this.contentBytes + this.fixedBytes;
+  }
+
+  /**
+   * The share that is freed when all keys are deleted. It counts entries and not slabs, because
+   * eviction must see at once what it has freed.
+   */
+  get contentBytes(): number {
+    const { entries, counts } = this.table;
+    this.recount();
+    const inArena = entries.liveBytes * (1 + gapShare) + counts.keys * bucketBytes;
+    return inArena + entries.expiries.size * expiryIndexBytes + this.valueBytes;
+  }
+
+  /** The share on the JavaScript heap. */
+  get heapBytes(): number {
+    this.recount();
+    return this.valueBytes + this.slots * slotBytes;
+  }
+
+  /** The share that is neither keys and values nor deadlines. */
+  get tableBytes(): number {
+    const { entries, counts } = this.table;
+    const perKey = counts.keys * (entryHeaderBytes + bucketBytes);
+    return this.fixedBytes + perKey + entries.liveBytes * gapShare;
+  }
+
+  /** The share of deadlines. */
+  get deadlineBytes(): number {
+    return this.table.entries.expiries.size * (alarmBytes + expiryIndexBytes);
   }
 
   slotAdded(): void {
     this.slots++;
-    this.bytes += slotBytes;
   }
 
-  keyAdded(key: string, value: Value): void {
-    this.bytes += heapKeyBytes(key) + this.count(value);
+  keyAdded(key: string): void {
+    this.valueBytes += heapKeyBytes(key);
   }
 
-  valueReplaced(former: PreviousValue, value: Value): void {
-    this.forget(former);
-    this.bytes += this.count(value);
+  /** @param value null if it was in the arena */
+  keyRemoved(key: string, value: HeapValue | null): void {
+    this.valueBytes -= heapKeyBytes(key);
+    this.valueRemoved(value);
   }
 
-  keyRemoved(key: string, former: PreviousValue): void {
-    this.bytes -= heapKeyBytes(key);
-    this.forget(former);
+  valueAdded(value: HeapValue): void {
+    const bytes = heapValueBytes(value);
+    if (typeof value === 'object') value.countedBytes = bytes;
+    this.valueBytes += bytes;
+  }
+
+  /** @param value null if it was in the arena */
+  valueRemoved(value: HeapValue | null): void {
+    if (value === null) return;
+    this.recount();
+    this.valueBytes -= typeof value === 'string' ? heapValueBytes(value) : value.countedBytes;
   }
 
   /** Must be called before a counted collection changes in place. */
   willChange(collection: Collection): void {
     const { changed } = this;
     if (changed.length > 0 && changed[changed.length - 1] === collection) return;
-    if (changed.length >= changedMax) this.settle();
+    if (changed.length >= changedMax) this.recount();
     changed.push(collection);
   }
 
-  private count(value: Value): number {
-    const bytes = heapValueBytes(value);
-    if (typeof value === 'object') value.countedBytes = bytes;
-    return bytes;
-  }
-
-  private forget(former: PreviousValue): void {
-    if (former === notOnHeap || former === undefined) return;
-    if (typeof former === 'string') {
-      this.bytes -= heapValueBytes(former);
-      return;
-    }
-    this.bytes -= former.countedBytes;
-    const { changed } = this;
-    for (let at = changed.lastIndexOf(former); at >= 0; at = changed.lastIndexOf(former)) {
-      changed.splice(at, 1);
-    }
-  }
-
-  private settle(): void {
+  /** Adds up the collections that have changed. */
+  recount(): void {
     if (this.changed.length === 0) return;
     for (const collection of this.changed) {
-      const bytes = heapValueBytes(collection);
-      this.bytes += bytes - collection.countedBytes;
-      collection.countedBytes = bytes;
+      this.valueBytes -= collection.countedBytes;
+      this.valueAdded(collection);
     }
     this.changed.length = 0;
+  }
+
+  private get fixedBytes(): number {
+    const { hasSlots, access } = this.table;
+    return (hasSlots ? slotTableBytes : 0) + this.slots * slotBytes + (access?.bytes ?? 0);
   }
 }

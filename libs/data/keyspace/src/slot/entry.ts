@@ -1,16 +1,16 @@
+import { packedValueBytesMax } from '@kiwi/datatypes';
 import type { HeapValues } from '../arena/heap-values.ts';
 import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
-import type { Value } from '../value.ts';
 
 /**
- * The layout of an entry in memory. Checkpoint pages use the same layout if the whole entry is in
- * the arena:
+ * The layout of an entry in memory. Checkpoint pages use it too, without flags:
  *
  *     kind and flags (1 byte), key length (1), value length (2, little-endian),
- *     id of the deadline if there is one (4), key, value
+ *     deadline (8) and position in the expiry index (4) if the entry has an alarm,
+ *     rank (6) if it has one, key, value
  *
- * Longer keys, longer values and collections stay on the heap. The entry then holds a number of
- * four bytes that `HeapValues` resolves.
+ * Longer keys and values stay on the heap. The entry then holds a number of four bytes that
+ * `HeapValues` resolves.
  */
 export const entryHeaderBytes = 4;
 
@@ -20,21 +20,53 @@ export const textKind = 0;
 export const numberKind = 1;
 /** The value is on the heap. */
 export const heapKind = 2;
-export const kindMask = 0x0f;
-/** Flag: the entry has a deadline. */
-export const deadlineFlag = 0x80;
-/** Tombstone: the entry was deleted. Compaction reclaims its bytes. */
+/** The value is a collection that commands are changing on the heap. It may be packed afterwards. */
+export const openKind = 3;
+/** The value is on disk, and the entry says where. */
+export const storedKind = 4;
+/** The value is a small collection in its packed form. */
+export const packedKind = 6;
+export const kindMask = 0x07;
+
+/** The key was used since the cache last considered dropping it. */
+export const usedFlag = 0x08;
+/** The entry is newer than the cut that has yet to write its part. */
+export const changedFlag = 0x10;
+/** The entry has a rank: its position in the order of writing, which the first revisions show. */
+export const rankFlag = 0x20;
+/** The entry was deleted or moved. A sweep reclaims its bytes. */
 export const tombstoneFlag = 0x40;
+/** The key or one of its fields has a deadline. The earliest of them is the entry's alarm. */
+export const alarmFlag = 0x80;
 
 /** Keys up to this length are stored in the entry. */
 export const inlineKeyMax = 254;
 /** Stored as the key length if the key is longer. */
 export const longKey = 255;
 /** Strings up to this length are stored in the entry. */
-export const inlineTextMax = 1024;
+export const inlineTextMax = packedValueBytesMax;
+/** The same before the third revision. */
+export const formerInlineTextMax = 1024;
 /** The size of a number that refers to the heap. */
 export const referenceBytes = 4;
 export const numberBytes = 8;
+export const alarmBytes = 12;
+export const rankBytes = 6;
+/** Offsets in an entry with an alarm. The deadline is Infinity if only fields have one. */
+export const deadlineOffset = entryHeaderBytes;
+export const positionOffset = deadlineOffset + 8;
+
+export function kindAt(bytes: Latin1Buffer, at: number): number {
+  return (bytes[at] as number) & kindMask;
+}
+
+export function hasFlag(bytes: Latin1Buffer, at: number, flag: number): boolean {
+  return ((bytes[at] as number) & flag) !== 0;
+}
+
+export function isOnHeap(kind: number): boolean {
+  return kind === heapKind || kind === openKind;
+}
 
 export function valueLength(bytes: Latin1Buffer, at: number): number {
   return (bytes[at + 2] as number) | ((bytes[at + 3] as number) << 8);
@@ -46,15 +78,41 @@ export function keyRoom(bytes: Latin1Buffer, at: number): number {
   return length === longKey ? referenceBytes : length;
 }
 
+/** The bytes that a key would take in its entry. */
+export function keyRoomFor(key: string): number {
+  return key.length > inlineKeyMax ? referenceBytes : key.length;
+}
+
+/** The bytes before the key in an entry with these flags. */
+export function prefixBytes(flags: number): number {
+  return entryHeaderBytes + (flags >> 7) * alarmBytes + ((flags >> 5) & 1) * rankBytes;
+}
+
 /** The offset of the key. */
 export function keyStart(bytes: Latin1Buffer, at: number): number {
-  // After the deadline's id, which has four bytes.
-  return at + entryHeaderBytes + (((bytes[at] as number) & deadlineFlag) >> 5);
+  return at + prefixBytes(bytes[at] as number);
 }
 
 /** The offset of the value. */
 export function valueStart(bytes: Latin1Buffer, at: number): number {
   return keyStart(bytes, at) + keyRoom(bytes, at);
+}
+
+/** The end of the entry. */
+export function entryEnd(bytes: Latin1Buffer, at: number): number {
+  return valueStart(bytes, at) + valueLength(bytes, at);
+}
+
+/** The rank of an entry; 0 if it has none. */
+export function rankAt(bytes: Latin1Buffer, at: number): number {
+  if (!hasFlag(bytes, at, rankFlag)) return 0;
+  return bytes.readUIntLE(keyStart(bytes, at) - rankBytes, rankBytes);
+}
+
+/** Does nothing if the entry has no room for a rank. */
+export function writeRank(bytes: Latin1Buffer, at: number, rank: number): void {
+  if (!hasFlag(bytes, at, rankFlag)) return;
+  bytes.writeUIntLE(rank, keyStart(bytes, at) - rankBytes, rankBytes);
 }
 
 /** Whether the entry has this key. */
@@ -69,15 +127,11 @@ export function holdsKey(bytes: Latin1Buffer, at: number, key: string, heap: Hea
   return true;
 }
 
-/** The id of the deadline; -1 if there is none. */
-export function deadlineIdAt(bytes: Latin1Buffer, at: number): number {
-  const hasDeadline = ((bytes[at] as number) & deadlineFlag) !== 0;
-  return hasDeadline ? readReference(bytes, at + entryHeaderBytes) : -1;
-}
-
-/** The end of the entry. */
-export function entryEnd(bytes: Latin1Buffer, at: number): number {
-  return valueStart(bytes, at) + valueLength(bytes, at);
+export function readKey(bytes: Latin1Buffer, at: number, heap: HeapValues | null): string {
+  const from = keyStart(bytes, at);
+  const length = bytes[at + 1] as number;
+  if (length !== longKey) return bytes.latin1Slice(from, from + length);
+  return (heap as HeapValues).get(readReference(bytes, from)) as string;
 }
 
 export function readReference(bytes: Latin1Buffer, at: number): number {
@@ -94,47 +148,4 @@ export function writeReference(bytes: Latin1Buffer, at: number, reference: numbe
   bytes[at + 1] = reference >> 8;
   bytes[at + 2] = reference >> 16;
   bytes[at + 3] = reference >> 24;
-}
-
-/** The kind of entry for a value. */
-export function kindOf(value: Value): number {
-  if (typeof value === 'number') return numberKind;
-  return typeof value === 'string' && value.length <= inlineTextMax ? textKind : heapKind;
-}
-
-/** The bytes of a value of this kind in its entry. */
-export function lengthOf(value: Value, kind: number): number {
-  if (kind === textKind) return (value as string).length;
-  return kind === numberKind ? numberBytes : referenceBytes;
-}
-
-/** The total length of an entry. */
-export function entryLength(key: string, value: Value): number {
-  return entryHeaderBytes + keyLengthOf(key) + lengthOf(value, kindOf(value));
-}
-
-/** The bytes of a key in its entry. */
-export function keyLengthOf(key: string): number {
-  return key.length > inlineKeyMax ? referenceBytes : key.length;
-}
-
-/** The number of references to the heap: 0, 1 or 2. */
-export function referenceCount(bytes: Latin1Buffer, at: number): number {
-  const ofKey = bytes[at + 1] === longKey ? 1 : 0;
-  return ((bytes[at] as number) & kindMask) === heapKind ? ofKey + 1 : ofKey;
-}
-
-export function readKey(bytes: Latin1Buffer, at: number, heap: HeapValues | null): string {
-  const from = keyStart(bytes, at);
-  const length = bytes[at + 1] as number;
-  if (length !== longKey) return bytes.latin1Slice(from, from + length);
-  return (heap as HeapValues).get(readReference(bytes, from)) as string;
-}
-
-export function readValue(bytes: Latin1Buffer, at: number, heap: HeapValues | null): Value {
-  const from = valueStart(bytes, at);
-  const kind = (bytes[at] as number) & kindMask;
-  if (kind === textKind) return bytes.latin1Slice(from, from + valueLength(bytes, at));
-  if (kind === numberKind) return bytes.readDoubleLE(from);
-  return (heap as HeapValues).get(readReference(bytes, from));
 }

@@ -1,5 +1,3 @@
-import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
-
 // Module-level constants: in a VM context, access through the global object costs more than the
 // call.
 const { imul } = Math;
@@ -13,18 +11,6 @@ export const partSeed = 0x811c9dc5 | 0;
 export function keyHash(key: string, seed: number): number {
   let hash = seed;
   for (let i = 0; i < key.length; i++) hash = imul(hash ^ key.charCodeAt(i), 0x01000193);
-  return mixed(hash);
-}
-
-/** The hash of a key stored in `bytes` from `from` up to but not including `to`. */
-export function keyHashOfBytes(
-  bytes: Latin1Buffer,
-  from: number,
-  to: number,
-  seed: number,
-): number {
-  let hash = seed;
-  for (let i = from; i < to; i++) hash = imul(hash ^ (bytes[i] as number), 0x01000193);
   return mixed(hash);
 }
 

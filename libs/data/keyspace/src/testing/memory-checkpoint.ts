@@ -1,7 +1,7 @@
 import { slotCount } from '../key-slot.ts';
-import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
-import type { Slot } from '../slot/slot.ts';
-import type { SlotPart } from '../slot/slot-part.ts';
+import { keysOfSlot } from '../order/key-order.ts';
+import { keyHash } from '../slot/key-hash.ts';
+import type { Table } from '../table.ts';
 import type { Keyspace } from '../keyspace.ts';
 import type { KeyspaceCut } from '../checkpoint/keyspace-cut.ts';
 import { finish } from '../checkpoint/steps.ts';
@@ -35,8 +35,8 @@ export class MemoryCheckpoint {
   /** Loads all pages, last page first. */
   loadInto(keyspace: Keyspace): void {
     const loader = new KeyspaceLoader(keyspace.hashSeed);
-    for (const [key, data] of [...this.pages].reverse()) finish(loader.addPage(key, data));
     loader.addHeader(this.#header);
+    for (const [key, data] of [...this.pages].reverse()) finish(loader.addPage(key, data));
     keyspace.replaceWith(finish(loader.finish()));
   }
 
@@ -78,26 +78,22 @@ export function snapshotOf(keyspace: Keyspace): string {
   const databases = keyspace.databases.map(({ contents, size, expiring }) => {
     const slots = [];
     // Most slots are empty, and specs compare often.
-    let index = contents.nextFilledSlot(0);
+    let index = contents.counts.nextFilledSlot(0);
     while (index < slotCount) {
-      const slot = contents.slots[index] as Slot;
-      slots.push({ index, parts: slot.parts().map((part) => partContent(slot, part)) });
-      index = contents.nextFilledSlot(index + 1);
+      const parts = contents.tracker.isCompact ? 0 : contents.slots[index]?.partCount;
+      slots.push({ index, parts, keys: slotContent(contents, index) });
+      index = contents.counts.nextFilledSlot(index + 1);
     }
     return { size, expiring, slots };
   });
   return JSON.stringify({ databases, appliedMs: keyspace.clock.appliedMs });
 }
 
-function partContent(slot: Slot, part: SlotPart): unknown {
-  const entries: unknown[] = [];
-  const copy = slot.copyOf(part, (length) => Buffer.alloc(length) as Latin1Buffer);
-  copy.forEach((key, value, deadlineMs) => {
-    const content =
-      typeof value === 'object'
-        ? { type: value.type, parts: value.parts().map((own) => value.contentOf(own)) }
-        : value;
-    entries.push(key, deadlineMs, content);
+function slotContent(table: Table, slotIndex: number): unknown {
+  return [...keysOfSlot(table, slotIndex)].map(({ key, deadlineMs }) => {
+    table.seek(slotIndex, key, keyHash(key, table.hashSeed));
+    const value = table.valueOf(key);
+    if (typeof value !== 'object') return [key, deadlineMs, value];
+    return [key, deadlineMs, value.type, value.parts().map((part) => value.contentOf(part))];
   });
-  return entries;
 }

@@ -5,6 +5,7 @@ import type { Revision } from '@kiwi/keyspace';
 import { FunctionLibraryError, imageBytes, ScriptSyntaxError } from '@kiwi/scripting';
 import type { FunctionInfo, FunctionLibrary, ScriptVm } from '@kiwi/scripting';
 import { parseLibraryHeader } from './library-header.ts';
+import { luaRevision } from './lua-revision.ts';
 
 /**
  * Limit for all libraries together. A short library can fill a large memory image, and only its
@@ -130,7 +131,7 @@ export class FunctionStore {
     let library: FunctionLibrary;
     try {
       if (isStrict) this.#vm().checkLibrary(code);
-      library = this.#vm().loadLibrary(code, rules);
+      library = this.#vm().loadLibrary(code, luaRevision(rules ?? revision.second));
     } catch (error) {
       if (error instanceof ScriptSyntaxError) {
         throw new CommandError(`ERR Error compiling function: ${error.message}`);

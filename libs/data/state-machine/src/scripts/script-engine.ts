@@ -14,6 +14,7 @@ import { CallableCommands } from './callable-commands.ts';
 import { CompiledScripts } from './compiled-scripts.ts';
 import { functionCommands } from './function-commands.ts';
 import { FunctionStore } from './function-store.ts';
+import { luaRevision } from './lua-revision.ts';
 import { onlyReads } from './only-reads.ts';
 import { outOfMemory, ScriptCommandsHost } from './script-commands-host.ts';
 import type { ScriptCallObserver } from './script-commands-host.ts';
@@ -258,7 +259,7 @@ export class ScriptEngine {
       pauseAfter,
       seed,
       name,
-      revision: rules,
+      revision: luaRevision(rules),
     };
   }
 

@@ -1,6 +1,6 @@
 import { checkArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
-import { newestRevision } from '@kiwi/keyspace';
+import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
@@ -178,7 +178,7 @@ export class CommandDispatcher {
       const refusal = isForApply ? null : executor.refusalOf(command.data);
       if (refusal !== null) return refusal;
     }
-    if (context.keyspace.revision < newestRevision && command.data !== null) {
+    if (context.keyspace.revision < revision.second && command.data !== null) {
       const isEarly = revisionOfCall(command.data, args) > context.keyspace.revision;
       if (isEarly && !context.replica.logFeatures.isSupported('secondRevision')) {
         return notEveryMember;

@@ -145,7 +145,8 @@ describe('a memory limit', () => {
 });
 
 describe('the capacity of a node', () => {
-  const large = 'x'.repeat(10_000);
+  /** It is too long for the arena, so it takes heap. */
+  const large = 'x'.repeat(17_000);
 
   function bound(node: MemoryNode, capacity: Partial<MemoryCapacity>, policy = unlimited): void {
     node.replica.memory.limit(policy, () => 0, { ...unlimitedCapacity, ...capacity });
@@ -180,7 +181,7 @@ describe('the capacity of a node', () => {
     await cluster.until(() => leader.keyspace.heapBytes <= 500_000);
     const left = keysOf(leader);
     expect(left.filter((key) => key.includes('key:'))).toHaveLength(100);
-    expect(left.length).toBeGreaterThan(130);
+    expect(left.length).toBeGreaterThan(115);
   });
 
   it('is limited by the smallest member', async () => {

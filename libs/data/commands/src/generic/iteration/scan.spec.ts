@@ -69,9 +69,9 @@ describe('SCAN', () => {
     expect(scanAll([]).flat()).toEqual(['b']);
   });
 
-  it('ends at once for a cursor beyond the last slot', () => {
+  it('ends at once for a cursor beyond the last key', () => {
     run('SET', 'a', 'v');
-    expect(run('SCAN', '16384')).toEqual(['0', []]);
+    expect(run('SCAN', `${2 ** 46}`)).toEqual(['0', []]);
     expect(run('SCAN', '18446744073709551615')).toEqual(['0', []]);
   });
 

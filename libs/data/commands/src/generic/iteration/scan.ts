@@ -3,8 +3,8 @@ import type { DataCommand } from '../../table/command.ts';
 import { scanCursor, scanOptions } from './scan-arguments.ts';
 
 /**
- * The cursor is a slot number (see `Database.scan`), so it stays valid when a client continues on
- * another node.
+ * The cursor is a position in the order of keys (see `Database.scan`), so it stays valid when a
+ * client continues on another node.
  */
 export const scan: DataCommand = {
   name: 'scan',

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { MemoryCheckpoint } from '@kiwi/keyspace/testing';
 import { dataCommands } from '../../data-commands.ts';
 import { containerOf } from '../../table/container.ts';
@@ -9,7 +10,13 @@ import { memoryUsage } from './memory-usage.ts';
 const memory = containerOf({ name: 'memory', group: 'server', since: '', summary: '' }, [
   memoryUsage,
 ]);
-const start = () => new CommandRunner([...dataCommands, memory]);
+
+function start(rules: Revision): CommandRunner {
+  const runner = new CommandRunner([...dataCommands, memory]);
+  runner.keyspace.revision = rules;
+  return runner;
+}
+
 const usageOf = (runner: CommandRunner) => Number(runner.raw(2, 'MEMORY', 'USAGE', 'k').slice(1));
 const names = (count: number) => Array.from({ length: count }, (_, i) => `element ${i}`);
 
@@ -22,40 +29,38 @@ const types: [add: string, remove: string, prefix: (name: string) => string[]][]
 ];
 
 describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
-  function filled(count: number): CommandRunner {
-    const runner = start();
+  function filled(count: number, rules: Revision): CommandRunner {
+    const runner = start(rules);
     runner.run(add, 'k', ...names(count).flatMap((name) => [...prefix(name), name]));
     return runner;
   }
 
   function restarted({ keyspace }: CommandRunner): CommandRunner {
-    const [checkpoint, runner] = [new MemoryCheckpoint(), start()];
+    const [checkpoint, runner] = [new MemoryCheckpoint(), start(keyspace.revision)];
     checkpoint.write(keyspace.beginCut());
     checkpoint.loadInto(runner.keyspace);
     return runner;
   }
 
-  it.each([12, 50, 100, 700])('is the same for %i elements, whatever came before', (count) => {
-    const shrunk = filled(3_000);
-    shrunk.run(
-      remove,
-      'k',
-      ...(add === 'RPUSH' ? [`${3_000 - count}`] : names(3_000).slice(count)),
-    );
-    const expected = usageOf(filled(count));
-    expect([usageOf(shrunk), usageOf(restarted(shrunk))]).toEqual([expected, expected]);
-  });
+  describe.each([revision.second, revision.third])('at revision %d', (rules) => {
+    it.each([12, 50, 100, 700])('is the same for %i elements, whatever came before', (count) => {
+      const shrunk = filled(3_000, rules);
+      const removed = add === 'RPUSH' ? [`${3_000 - count}`] : names(3_000).slice(count);
+      shrunk.run(remove, 'k', ...removed);
+      const expected = usageOf(filled(count, rules));
+      expect([usageOf(shrunk), usageOf(restarted(shrunk))]).toEqual([expected, expected]);
+    });
 
-  it.each([3, 5_000])('is near the memory that %i elements take', (count) => {
-    const runner = restarted(filled(count));
-    const ratio = usageOf(runner) / (runner.db.memoryOf('k') as number);
-    expect(Math.abs(ratio - 1)).toBeLessThan(0.15);
+    it.each([3, 5_000])('is near the memory that %i elements take', (count) => {
+      const runner = restarted(filled(count, rules));
+      const ratio = usageOf(runner) / runner.keyspace.contentBytes;
+      expect(Math.abs(ratio - 1)).toBeLessThan(0.15);
+    });
   });
 
   it('is the memory on this node in a log of the first revision', () => {
-    const runner = filled(200);
-    runner.keyspace.revision = revision.first;
-    expect(usageOf(runner)).toBe(runner.db.memoryOf('k'));
-    expect(usageOf(runner)).not.toBe(usageOf(filled(200)));
+    const runner = filled(200, revision.first);
+    expect(Math.abs(usageOf(runner) - runner.keyspace.contentBytes)).toBeLessThan(10);
+    expect(usageOf(runner)).not.toBe(usageOf(filled(200, revision.second)));
   });
 });

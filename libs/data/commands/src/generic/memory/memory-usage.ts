@@ -1,5 +1,3 @@
-import { revision } from '@kiwi/keyspace';
-import type { ReadonlyValue } from '@kiwi/keyspace';
 import { integerArgument } from '../../table/arguments.ts';
 import { syntaxError } from '../../table/command-error.ts';
 import type { DataCommand } from '../../table/command.ts';
@@ -21,22 +19,11 @@ export const memoryUsage: DataCommand = {
   complexity: 'O(N) where N is the number of samples.',
   handler: ({ db, keyspace }, args, reply) => {
     checkSamples(args);
-    const key = args[2] as string;
-    const bytes = db.memoryOf(key);
-    if (bytes === undefined) return reply.null();
-    const ownShare = keyspace.revision >= revision.second ? historyBytes(db.peek(key)) : 0;
-    reply.integer(Math.round(bytes - ownShare));
+    const bytes = db.memoryOf(args[2] as string, keyspace.revision);
+    if (bytes === undefined) reply.null();
+    else reply.integer(bytes);
   },
 };
-
-/**
- * The share of a value's memory that depends on how this node holds it. A script must not see it.
- * Streams and long strings have none, because checkpoints keep their parts as they are.
- */
-function historyBytes(value: ReadonlyValue | undefined): number {
-  const hasForms = typeof value === 'object' && 'usageBytes' in value;
-  return hasForms ? value.memoryBytes - value.usageBytes : 0;
-}
 
 function checkSamples(args: readonly string[]): void {
   for (let i = 3; i < args.length; i += 2) {

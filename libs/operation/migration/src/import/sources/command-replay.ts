@@ -73,6 +73,7 @@ export class CommandReplay {
 
   /** Reads a piece of a file. A file can begin with an RDB file. */
   feed(piece: Buffer, file: string): void {
+    this.keyspace.settle();
     if (this.#commands === null && this.#rdb === null) {
       if (piece[0] === 0x52 || piece[0] === 0x56) this.#rdb = new RdbParser();
       else this.#commands = new RequestParser(replayRequestLimits);

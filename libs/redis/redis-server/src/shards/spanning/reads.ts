@@ -1,4 +1,4 @@
-import { slotCount } from '@kiwi/keyspace';
+import { slotOfScanCursor } from '@kiwi/keyspace';
 import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import { isError } from '../is-error.ts';
 import { askAll } from './spanning-call.ts';
@@ -45,15 +45,15 @@ export const randomKey: SpanningCommand = async ({ session, router, args }) => {
   }
 };
 
-/** The cursor is a slot, so it also names the shard. A short page goes on in the next shard. */
+/** The cursor names a slot, and with it the shard. A short page goes on in the next shard. */
 export const scan: SpanningCommand = async ({ router, args }) => {
   const { count } = router.network;
   const countAt = args.findLastIndex((arg, i) => i % 2 === 0 && /^count$/i.test(arg));
   const wanted = countAt < 0 ? 10 : Number(args[countAt + 1]);
   let cursor = args[1] as string;
   // The last shard explains what is wrong with any other cursor.
-  const isSlot = Number.isInteger(+cursor) && +cursor >= 0 && +cursor < slotCount;
-  let index = isSlot ? shardOfSlot(+cursor, count) : count - 1;
+  const slot = Number.isInteger(+cursor) && +cursor >= 0 ? slotOfScanCursor(+cursor) : null;
+  let index = slot === null ? count - 1 : shardOfSlot(slot, count);
   const pages: string[] = [];
   do {
     const reply = await router.channels.ask(index, 'read', args.with(1, cursor));

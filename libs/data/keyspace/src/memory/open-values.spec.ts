@@ -1,0 +1,50 @@
+import { describe, expect, it } from '@jest/globals';
+import { HashValue } from '@kiwi/datatypes';
+import type { ReadonlyHashValue } from '@kiwi/datatypes';
+import type { Database } from '../database.ts';
+import { Keyspace } from '../keyspace.ts';
+import { revision } from '../revision.ts';
+
+function hashOf(fields: number): HashValue {
+  const hash = new HashValue();
+  for (let i = 0; i < fields; i++) hash.set(`f${i}`, 'value');
+  return hash;
+}
+
+describe('small values', () => {
+  it('leave the heap when their entry ends, and return there only while they are large', () => {
+    const keyspace = new Keyspace();
+    const db = keyspace.databases[0] as Database;
+    db.put('hash', hashOf(10));
+    keyspace.settle();
+    expect(db.heapMemoryOf('hash')).toBe(0);
+
+    const hash = db.lookupForWrite('hash') as HashValue;
+    expect(db.lookup('hash')).toBe(hash);
+    for (let i = 0; i < 1000; i++) hash.set(`more${i}`, 'value');
+    keyspace.settle();
+    expect(db.heapMemoryOf('hash')).toBeGreaterThan(10_000);
+
+    const large = db.lookupForWrite('hash') as HashValue;
+    for (let i = 0; i < 1000; i++) large.delete(`more${i}`);
+    keyspace.settle();
+    expect(db.heapMemoryOf('hash')).toBe(0);
+    expect((db.lookup('hash') as ReadonlyHashValue).size).toBe(10);
+  });
+
+  it('that an earlier revision has left on the heap are packed in the background', () => {
+    const keyspace = new Keyspace();
+    const db = keyspace.databases[0] as Database;
+    keyspace.revision = revision.second;
+    const keys = Array.from({ length: 3000 }, (_, i) => `{${i % 3}}${i}`);
+    keys.forEach((key, i) => db.put(key, i % 2 === 0 ? hashOf(3) : 'v'.repeat(2000)));
+    const onHeap = () => keys.filter((key) => db.heapMemoryOf(key) > 0).length;
+    keyspace.tidy();
+    expect(onHeap()).toBe(3000);
+    keyspace.revision = revision.third;
+    keyspace.tidy();
+    expect(onHeap()).toBeGreaterThan(1000);
+    for (let step = 0; step < 3; step++) keyspace.tidy();
+    expect(onHeap()).toBe(0);
+  });
+});

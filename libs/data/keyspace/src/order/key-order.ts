@@ -1,0 +1,58 @@
+import { cursorEnd, cursorOf, partAtCursor, rangeEnd } from '@kiwi/datatypes';
+import type { SlotPart } from '../slot/slot-part.ts';
+import type { Table } from '../table.ts';
+
+/** A key as a listing finds it, even if its deadline has passed. */
+export interface ListedKey {
+  readonly key: string;
+  /** Its position in the order of hashes, below 2^32. Several keys may share one. */
+  readonly place: number;
+  /** Infinity if it has none. */
+  readonly deadlineMs: number;
+}
+
+/**
+ * The keys of a slot from a place on, in an order that depends on their names alone: by place, then
+ * by name. It reads a few hundred keys at a time. The table must not change meanwhile.
+ */
+export function* keysByPlace(
+  table: Table,
+  slotIndex: number,
+  from: number,
+): Generator<ListedKey, void, undefined> {
+  const slot = table.slots[slotIndex];
+  if (slot === undefined) return;
+  const { entries } = table;
+  for (let start = from; start < cursorEnd;) {
+    const index = partAtCursor(start, slot.partCount);
+    const keys: ListedKey[] = [];
+    slot.partAt(index)?.forEachEntry((slab, at) => {
+      const key = entries.keyAt(slab, at);
+      const place = cursorOf(key);
+      if (place >= from) keys.push({ key, place, deadlineMs: entries.deadlineAt(slab, at) });
+    });
+    yield* keys.sort((a, b) => a.place - b.place || (a.key < b.key ? -1 : 1));
+    start = rangeEnd(index, slot.partCount);
+  }
+}
+
+/**
+ * The keys of a slot in the order that commands show. Before the third revision, it follows the
+ * history of writes: part by part, and by rank within each.
+ */
+export function* keysOfSlot(
+  table: Table,
+  slotIndex: number,
+): Generator<ListedKey, void, undefined> {
+  if (table.tracker.isCompact) yield* keysByPlace(table, slotIndex, 0);
+  else for (const part of table.slots[slotIndex]?.parts() ?? []) yield* keysByRank(part);
+}
+
+/** The keys of a part in the order of the first revisions. Their places are 0. */
+export function keysByRank(part: SlotPart): ListedKey[] {
+  const keys: ListedKey[] = [];
+  part.forEachRanked((entries, slab, at) => {
+    keys.push({ key: entries.keyAt(slab, at), place: 0, deadlineMs: entries.deadlineAt(slab, at) });
+  });
+  return keys;
+}

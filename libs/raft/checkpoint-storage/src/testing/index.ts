@@ -1,2 +1,2 @@
 export { SimulatedDisk } from './simulated-disk.ts';
-export type { DiskFault, DiskOperation, PowerLoss } from './simulated-disk.ts';
+export type { DiskFault, DiskOperation, FlippedBit, PowerLoss } from './simulated-disk.ts';

@@ -1,5 +1,6 @@
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { parseFileName } from '../files/file-names.ts';
 import type {
   FileSystem,
   RandomAccessFile,
@@ -39,6 +40,12 @@ export type DiskFault =
  */
 export type PowerLoss = 'nothing' | 'everything' | { readonly seed: number };
 
+/** The place of a bit that `flipBit` has changed. */
+export interface FlippedBit {
+  readonly path: string;
+  readonly offset: number;
+}
+
 interface PendingWrite {
   readonly offset: number;
   readonly bytes: Buffer;
@@ -59,6 +66,7 @@ export class SimulatedDisk {
   #names: Map<string, SimulatedFile>;
   #durableNames: Map<string, SimulatedFile>;
   #pendingNames: NameChange[] = [];
+  readonly #readFaults = new Set<{ readonly affects: (path: string) => boolean }>();
 
   constructor(files: ReadonlyMap<string, Uint8Array> = new Map()) {
     this.#names = new Map(
@@ -114,6 +122,32 @@ export class SimulatedDisk {
     file.content = Buffer.from(content);
     file.durable = file.content;
     file.pending = [];
+  }
+
+  /** Makes the reads of these files fail with `EIO` in all processes, until the result is called. */
+  failReads(affects: (path: string) => boolean = () => true): () => void {
+    const fault = { affects };
+    this.#readFaults.add(fault);
+    return () => void this.#readFaults.delete(fault);
+  }
+
+  /** Changes one stored bit, chosen by the seed, in a file of this kind. Null if there is none. */
+  flipBit(kind: 'segment' | 'manifest', seed: number): FlippedBit | null {
+    const random = new SeededRandom(seed);
+    const candidates = [...this.#names].filter(
+      ([path, { content }]) => parseFileName(basename(path))?.kind === kind && content.length > 0,
+    );
+    if (candidates.length === 0) return null;
+    const [path, file] = random.pick(candidates);
+    const content = Buffer.from(file.content);
+    const offset = random.below(content.length);
+    content.writeUInt8(content.readUInt8(offset) ^ (1 << random.below(8)), offset);
+    this.damage(path, content);
+    return { path, offset };
+  }
+
+  refusesRead(path: string): boolean {
+    return [...this.#readFaults].some(({ affects }) => affects(path));
   }
 
   file(path: string): SimulatedFile {
@@ -276,6 +310,7 @@ class ProcessFileSystem implements FileSystem {
       failing();
       throw systemError(fault.code, path);
     }
+    if (kind === 'read' && this.#disk.refusesRead(path)) throw systemError('EIO', path);
     const result = work();
     if (fault !== null) throw systemError(fault.code, path);
     return result;

@@ -54,6 +54,21 @@ export class CachedFile {
     if (bytes.length > 0) this.#size = Math.max(this.#size, position + bytes.length);
   }
 
+  /**
+   * Changes one bit, in the cache and on the device, and returns its offset. It leaves out pages of
+   * zeros, which are mostly preallocated space. It returns null if the file has nothing else.
+   */
+  flipBit(random: SeededRandom): number | null {
+    if (this.#cached.size === 0) return null;
+    const number = random.pick([...this.#cached.keys()]);
+    const offset = random.below(Math.min(pageBytes, this.#size - number * pageBytes));
+    const mask = 1 << random.below(8);
+    for (const page of new Set([this.#cached.get(number), this.#durable.get(number)])) {
+      page?.writeUInt8(page.readUInt8(offset) ^ mask, offset);
+    }
+    return number * pageBytes + offset;
+  }
+
   /** Returns the function that completes the sync. It need not cover writes that come later. */
   beginSync(): () => void {
     const [writes, size] = [this.#writes, this.#size];

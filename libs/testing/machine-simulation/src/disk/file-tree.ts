@@ -1,4 +1,4 @@
-import { basename, dirname, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import { CachedFile } from './cached-file.ts';
 import { systemError } from './system-error.ts';
@@ -38,6 +38,13 @@ export class FileTree {
     const found = this.find(path);
     if (found instanceof Folder) return found;
     throw systemError(found === undefined ? 'ENOENT' : 'ENOTDIR', path);
+  }
+
+  /** The paths of all files in a folder and below. */
+  pathsIn(path: string): string[] {
+    return [...this.folder(path).entries].flatMap(([name, entry]) =>
+      entry instanceof Folder ? this.pathsIn(join(path, name)) : [join(path, name)],
+    );
   }
 
   bytesIn(path: string): number {

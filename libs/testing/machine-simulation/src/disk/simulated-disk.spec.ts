@@ -113,3 +113,43 @@ describe('a simulated disk', () => {
     expect(stored.hardState).toEqual(hardState);
   });
 });
+
+describe('the read faults of a simulated disk', () => {
+  const segment = '/data/checkpoint/segment-000000000001.seg';
+  const manifest = '/data/checkpoint/manifest-000000000001';
+  const content = Buffer.alloc(5000, 'a');
+
+  async function createFiles(disk: Disk): Promise<void> {
+    await disk.createDirectory('/data/checkpoint');
+    for (const path of [segment, manifest]) await disk.replaceFile(path, content);
+  }
+
+  it('fail both kinds of reads of one kind of file until they end', async () => {
+    await afterCrash(1, 'kill', createFiles, async (disk, device) => {
+      const file = disk.openSync?.(segment);
+      const target = Buffer.alloc(3);
+      const end = device.failReads('checkpoint-segment');
+      expect(() => file?.readSync(target, 0)).toThrow('EIO');
+      await expect(file?.read(target, 0)).rejects.toThrow('EIO');
+      expect(await disk.readFile(manifest)).toEqual(content);
+      end();
+      expect(file?.readSync(target, 4998)).toBe(2);
+    });
+  });
+
+  it('flip one bit of one kind of file, which stays flipped after a power loss', async () => {
+    for (let seed = 1; seed <= 10; seed++) {
+      let seen: Buffer = content;
+      const flip: Work<void> = async (disk, device) => {
+        await createFiles(disk);
+        expect(device.flipBit('log')).toBeNull();
+        const flipped = device.flipBit('checkpoint-segment');
+        seen = await disk.readFile(segment);
+        const changed = [...seen.keys()].filter((offset) => seen[offset] !== content[offset]);
+        expect(changed.map((offset) => ({ path: segment, offset }))).toEqual([flipped]);
+      };
+      const found = await afterCrash(seed, 'power loss', flip, (disk) => disk.readFile(segment));
+      expect(found.equals(seen)).toBe(true);
+    }
+  });
+});

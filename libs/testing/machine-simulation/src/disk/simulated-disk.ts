@@ -8,6 +8,20 @@ import type { DiskOperation } from './device.ts';
 import { ProcessDisk } from './process-disk.ts';
 import { SystemCalls } from './system-calls.ts';
 
+const fileNames = {
+  'checkpoint-segment': /\/checkpoint\/segment-\d+\.seg$/,
+  'checkpoint-manifest': /\/checkpoint\/manifest-\d+$/,
+  log: /\/log\/segments\/[^/]+$/,
+};
+
+export type FileKind = keyof typeof fileNames;
+
+/** The place of a bit that `flipBit` has changed. */
+export interface FlippedBit {
+  readonly path: string;
+  readonly offset: number;
+}
+
 /** The disk of one machine. What a process has written survives its end, but not a power loss. */
 export class SimulatedDisk {
   readonly #scheduler: Scheduler;
@@ -53,6 +67,29 @@ export class SimulatedDisk {
   fill(freeBytes: number): Cancel {
     this.#device.bytesMax = this.#device.tree.bytesIn('/') + freeBytes;
     return () => void (this.#device.bytesMax = Infinity);
+  }
+
+  /** Makes this share of the attempts to open, measure or read such files fail with `EIO`. */
+  failReads(fileKind: FileKind, share = 1): Cancel {
+    return this.intercept(
+      ({ kind, path }) =>
+        kind === 'read' && fileNames[fileKind].test(path) && this.#random.chance(share),
+    );
+  }
+
+  /**
+   * Changes one bit of such a file for good, also for a process that has it open. The bit may lie
+   * in data that nobody needs any more. It returns null if there is no such file with content.
+   */
+  flipBit(fileKind: FileKind): FlippedBit | null {
+    const { tree } = this.#device;
+    const paths = tree.pathsIn('/').filter((path) => fileNames[fileKind].test(path));
+    while (paths.length > 0) {
+      const [path = ''] = paths.splice(this.#random.below(paths.length), 1);
+      const offset = tree.file(path).flipBit(this.#random);
+      if (offset !== null) return { path, offset };
+    }
+    return null;
   }
 
   /** Calls the observer when an operation begins. If it returns true, that fails with `EIO`. */

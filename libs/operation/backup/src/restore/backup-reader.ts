@@ -115,21 +115,28 @@ export class BackupReader {
   ): Promise<void> {
     const bytes = await this.#read(checkpointPath(checkpoint));
     await this.#world.disk.createDirectory(directory);
-    for (const file of decodeCheckpointRecord(this.clusterId, checkpoint, bytes).files) {
-      await this.#fetchFile(file, join(directory, file.name), onBytes);
-    }
+    const { files } = decodeCheckpointRecord(this.clusterId, checkpoint, bytes);
+    // Reads run ahead across files, because a checkpoint may have thousands with one piece each.
+    const fetched = prefetch(
+      files.flatMap(({ pieces }) => pieces),
+      (piece) => this.#read(dataPath(piece)),
+    );
+    for (const file of files)
+      await this.#fetchFile(file, fetched, join(directory, file.name), onBytes);
   }
 
   async #fetchFile(
     { name, bytes, pieces }: RecordedFile,
+    fetched: AsyncIterator<readonly [string, Buffer], void>,
     path: string,
     onBytes: (bytes: number) => void,
   ): Promise<void> {
     const file = await this.#world.disk.create(path);
     try {
       let written = 0;
-      for await (const [piece, data] of prefetch(pieces, (one) => this.#read(dataPath(one)))) {
-        if ((await sha256(data, this.#world.clock)) !== piece) {
+      for (const piece of pieces) {
+        const data = (await fetched.next()).value?.[1];
+        if (data === undefined || (await sha256(data, this.#world.clock)) !== piece) {
           throw damagedError(dataPath(piece), 'does not match its checksum');
         }
         await file.write(data);

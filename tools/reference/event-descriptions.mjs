@@ -107,6 +107,8 @@ export const eventDescriptions = {
     checkpoint_damaged: 'A page was damaged on disk. It is written again from memory.',
     checkpoint_leftover_removed: 'An unfinished file of an earlier process was removed.',
     checkpoint_file_not_removed: 'An unused file stays until the next start.',
+    checkpoint_file_not_verified:
+      'The background scan could not read a file. Its next pass tries again.',
   },
   'Disks and recovery': {
     disk_failed:

@@ -64,7 +64,7 @@ export class CheckpointState {
 
   pagesToRewrite(bytesMax: number): readonly string[] {
     const { segments, number } = this.manifest;
-    return chooseRewriting(segments, this.#core.limits.segmentsMax, number, bytesMax);
+    return chooseRewriting(segments, this.#core.limits, number, bytesMax);
   }
 
   /**

@@ -13,11 +13,13 @@ import { HeldFiles } from './held-files.ts';
 import { openDirectory } from './open-directory.ts';
 import { OpenPages } from './open-pages.ts';
 import { damagedPages } from './segments/damaged-pages.ts';
-import type { CheckpointPage } from './segments/page-scanner.ts';
+import type { CheckpointPage, PagesOptions } from './segments/page-scanner.ts';
 import type { StorageCore } from './storage-core.ts';
 import { CheckpointReader } from './transfer/checkpoint-reader.ts';
 import { CheckpointReceiver } from './transfer/checkpoint-receiver.ts';
 import type { ReceiveOptions } from './transfer/checkpoint-receiver.ts';
+import { CheckpointVerifier } from './verification/checkpoint-verifier.ts';
+import type { VerifyOptions } from './verification/checkpoint-verifier.ts';
 
 export interface CheckpointStorageOptions {
   /**
@@ -61,6 +63,7 @@ export class CheckpointStorage {
   readonly #core: StorageCore;
   readonly #state: CheckpointState;
   readonly #readers = new Set<CheckpointReader>();
+  readonly #verifiers = new Set<CheckpointVerifier>();
   #writer: CheckpointWriter | null = null;
   #receiver: CheckpointReceiver | null = null;
   #closed: Promise<void> | null = null;
@@ -120,11 +123,11 @@ export class CheckpointStorage {
    * @throws StorageError `KIWI_CHECKPOINT_CORRUPT`, `KIWI_STORAGE_FORMAT`,
    *   `KIWI_STORAGE_READ_FAILED`
    */
-  async *pages(): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
+  async *pages(options?: PagesOptions): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
     this.#checkOpen();
     const view = new CheckpointView(this.#core, this.#state.current);
     try {
-      yield* view.pages();
+      yield* view.pages(options);
     } finally {
       await view.release();
     }
@@ -164,7 +167,7 @@ export class CheckpointStorage {
   }
 
   /**
-   * Keys of pages of the current checkpoint that this error of `pages` or of a reader makes
+   * Keys of pages of the current checkpoint that this error of a read or of the scan makes
    * unreliable; none if it does not concern the files. A caller that has their content should put
    * them again with its next checkpoint, which removes the damaged file.
    */
@@ -172,6 +175,25 @@ export class CheckpointStorage {
     const { files } = this.#core;
     const { segments, number } = this.#state.manifest;
     return damagedPages(error, segments, number, (segment) => files.path(segment.name));
+  }
+
+  /**
+   * Starts a slow scan in the background that checks all pages again and again, until `close`.
+   *
+   * @throws RangeError for an invalid option
+   */
+  verify(options: VerifyOptions): CheckpointVerifier {
+    this.#checkOpen();
+    const verifier: CheckpointVerifier = new CheckpointVerifier(
+      this.#core,
+      this.#state,
+      options,
+      () => {
+        this.#verifiers.delete(verifier);
+      },
+    );
+    this.#verifiers.add(verifier);
+    return verifier;
   }
 
   /**
@@ -223,6 +245,7 @@ export class CheckpointStorage {
   async #close(): Promise<void> {
     await this.#writer?.abort();
     await this.#receiver?.abort();
+    for (const verifier of this.#verifiers) await verifier.stop();
     for (const reader of this.#readers) await reader.close();
     await Promise.all(Array.from(this.#core.openPages, (pages) => pages.release()));
     await this.#state.settled();

@@ -1,6 +1,6 @@
 import type { Generation } from './generation.ts';
 import { scanPages } from './segments/page-scanner.ts';
-import type { CheckpointPage } from './segments/page-scanner.ts';
+import type { CheckpointPage, PagesOptions } from './segments/page-scanner.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
 import type { StorageCore } from './storage-core.ts';
 
@@ -21,8 +21,8 @@ export class CheckpointView {
     generation.hold();
   }
 
-  pages(): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
-    return scanPages(this.#core, this.manifest.segments, this.manifest.number);
+  pages(options?: PagesOptions): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
+    return scanPages(this.#core, this.manifest.segments, this.manifest.number, options);
   }
 
   /** A second call has no effect. */

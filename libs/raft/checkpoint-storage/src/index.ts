@@ -9,7 +9,12 @@ export type {
   ReceivedCheckpoint,
   ReceiveOptions,
 } from './transfer/checkpoint-receiver.ts';
-export type { CheckpointPage } from './segments/page-scanner.ts';
+export type { CheckpointPage, PagesOptions } from './segments/page-scanner.ts';
+export type {
+  CheckpointVerifier,
+  VerifyOptions,
+  VerifyProgress,
+} from './verification/checkpoint-verifier.ts';
 export { defaultLimits } from './limits.ts';
 export type { CheckpointLimits } from './limits.ts';
 export { nodeFileSystem } from './files/node-file-system.ts';

@@ -1,5 +1,5 @@
 import { corruptError, openError, writeError } from './errors.ts';
-import { manifestName, parseFileName, segmentName } from './files/file-names.ts';
+import { manifestName, parseFileName } from './files/file-names.ts';
 import type { FileName } from './files/file-names.ts';
 import { publishManifest } from './manifest/publish-manifest.ts';
 import { readManifest } from './manifest/read-manifest.ts';
@@ -76,32 +76,34 @@ async function beginDirectory(core: StorageCore, found: readonly FoundFile[]): P
   return manifest;
 }
 
+/** Registers the segments, if each has its size. */
 async function checkSegments(core: StorageCore, manifest: Manifest): Promise<void> {
   const { files } = core;
-  for (const { number, bytes } of manifest.segments) {
-    const path = files.path(segmentName(number));
-    const size = await sizeOf(core, segmentName(number));
+  for (const { name, bytes } of manifest.segments) {
+    const path = files.path(name);
+    const size = await sizeOf(core, name);
     if (size === null) throw corruptError(path, 'it is missing');
     if (size !== bytes) {
       throw corruptError(path, `it has ${size} bytes instead of ${bytes}`, { offset: size });
     }
+    files.grow(name, size);
   }
 }
 
-/** Registers the files in use and removes what a crash left behind. */
+/** Registers the manifest and removes what a crash left behind. */
 async function removeLeftovers(
   core: StorageCore,
   found: readonly FoundFile[],
   manifest: Manifest,
 ): Promise<void> {
   const { files, logger } = core;
-  const needed = new Set(manifest.segments.map(({ number }) => segmentName(number)));
-  needed.add(manifestName(manifest.number));
+  const segments = new Set(manifest.segments.map(({ name }) => name));
   for (const { name } of found) {
+    if (segments.has(name)) continue;
     const size = await sizeOf(core, name);
     if (size === null) continue;
     files.grow(name, size);
-    if (needed.has(name)) continue;
+    if (name === manifestName(manifest.number)) continue;
     logger.info('checkpoint_leftover_removed', { file: files.path(name), bytes: size });
     await files.remove(name);
   }

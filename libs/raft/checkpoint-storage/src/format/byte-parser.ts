@@ -1,3 +1,5 @@
+import { ScratchBuffer } from './scratch-buffer.ts';
+
 /**
  * Reads a format piece by piece: it yields how many bytes it needs next and receives exactly these.
  * The same code therefore reads a file in blocks and a peer's stream in chunks of any size. The
@@ -23,6 +25,7 @@ const nothing = Buffer.alloc(0);
 /** Feeds a parser. Holds at most one piece, whose size the parser limits. */
 export class ByteFeeder<T> {
   readonly #parser: ByteParser<T>;
+  readonly #scratch = new ScratchBuffer();
   #wanted = 0;
   /** The piece being filled. Used if it did not arrive in one chunk. */
   #piece: Buffer = nothing;
@@ -67,7 +70,7 @@ export class ByteFeeder<T> {
       this.#advance(bytes.subarray(0, size));
       return size;
     }
-    if (this.#filled === 0) this.#piece = Buffer.allocUnsafe(this.#wanted);
+    if (this.#filled === 0) this.#piece = this.#scratch.take(this.#wanted);
     const copied = bytes.copy(this.#piece, this.#filled, 0, this.#wanted - this.#filled);
     this.#filled += copied;
     if (this.#filled === this.#wanted) {

@@ -8,8 +8,8 @@ import type { StorageCore } from '../storage-core.ts';
 import { encodeManifest } from './manifest-format.ts';
 import type { Manifest } from './manifest-format.ts';
 
-/** Pieces to encode before other work gets a turn. */
-const piecesPerTurn = 16;
+/** Bytes to encode before other work gets a turn. */
+const bytesPerTurn = 64 * 1024;
 
 /**
  * Makes a checkpoint the newest one, durably and atomically. Its segments are already durable, but
@@ -55,10 +55,12 @@ async function writeUnfinished(core: StorageCore, manifest: Manifest): Promise<s
   const blocks = new BlockPool(limits.blockBytes);
   const file = new SequentialFileWriter({ name, files, queue, blocks, limits });
   try {
-    let pieces = 0;
+    let turnEnd = bytesPerTurn;
     for (const piece of encodeManifest(manifest, release)) {
       file.append(piece);
-      await (queue.room() ?? (++pieces % piecesPerTurn === 0 ? core.nextTurn() : null));
+      if (file.bytes < turnEnd) continue;
+      turnEnd = file.bytes + bytesPerTurn;
+      await (queue.room() ?? core.nextTurn());
     }
     file.finish();
     await queue.drained();

@@ -13,13 +13,14 @@ export function damagedPages(
   checkpoint: number,
   pathOf: (segment: Segment) => string,
 ): readonly string[] {
-  if (!(error instanceof StorageError) || !isAboutTheFile(error)) return [];
+  if (!(error instanceof StorageError) || !isDamage(error)) return [];
   const damaged = segments.find((segment) => pathOf(segment) === error.details.path);
   if (damaged === undefined) return [];
   return damaged.pages.filter((entry) => livesAt(entry, checkpoint)).map(({ key }) => key);
 }
 
-function isAboutTheFile({ code, details }: StorageError): boolean {
+/** Whether the error concerns the content of a file. */
+export function isDamage({ code, details }: StorageError): boolean {
   if (code === 'KIWI_CHECKPOINT_CORRUPT' || code === 'KIWI_STORAGE_FORMAT') return true;
   // A bad sector.
   return code === 'KIWI_STORAGE_READ_FAILED' && details.errno === 'EIO';

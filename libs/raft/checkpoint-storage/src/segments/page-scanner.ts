@@ -4,7 +4,7 @@ import { corruptError, formatError, readError } from '../errors.ts';
 import { ByteFeeder, UnreadableBytes } from '../format/byte-parser.ts';
 import { fileHeaderBytesMax, parseFileHeader } from '../format/file-header.ts';
 import { frameBytes, frameHeadBytes, readFrameHead } from '../format/page-frame.ts';
-import { segmentName } from '../files/file-names.ts';
+import { ScratchBuffer } from '../format/scratch-buffer.ts';
 import { errorCode } from '../files/node-file-system.ts';
 import type { ReadableFile } from '../files/file-system.ts';
 import type { StorageCore } from '../storage-core.ts';
@@ -19,8 +19,18 @@ export interface CheckpointPage {
 
 /** Live pages read with one call. */
 interface Run {
-  readonly segment: Segment;
   readonly entries: readonly PageEntry[];
+  /** The offsets at which the first page begins and the last one ends. */
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface PagesOptions {
+  /**
+   * The data of a batch is valid only until the next batch is requested. Reading then needs two
+   * buffers, whatever the size of the checkpoint and the pace of the garbage collector.
+   */
+  readonly reusesMemory?: boolean;
 }
 
 /** A gap of this size between live pages starts a new read. */
@@ -29,7 +39,7 @@ const gapBytesMax = 64 * 1024;
 /**
  * Reads and verifies the live pages of these segments as of a checkpoint, in the order on disk. It
  * uses large reads, and the next one runs while a batch is processed. The pages of a batch share
- * one buffer that is not reused.
+ * one buffer.
  *
  * @throws StorageError `KIWI_CHECKPOINT_CORRUPT`, `KIWI_STORAGE_FORMAT`, `KIWI_STORAGE_READ_FAILED`
  */
@@ -37,14 +47,21 @@ export async function* scanPages(
   core: StorageCore,
   segments: readonly Segment[],
   checkpoint: number,
+  { reusesMemory = false }: PagesOptions = {},
 ): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
+  let [scratch, spare] = [new ScratchBuffer(), new ScratchBuffer()];
+  const allocate = (bytes: number): Buffer => {
+    if (!reusesMemory) return Buffer.allocUnsafeSlow(bytes);
+    [scratch, spare] = [spare, scratch];
+    return scratch.take(bytes);
+  };
   for (const segment of segments) {
-    const path = core.files.path(segmentName(segment.number));
+    const path = core.files.path(segment.name);
     const file = await openSegment(core, segment, path);
     let ahead: Promise<readonly CheckpointPage[]> | null = null;
     try {
       for (const run of runs(segment, checkpoint, core.limits.readBytes)) {
-        const next = readRun(file, path, run);
+        const next = readRun(file, path, run, allocate(run.end - run.start));
         next.catch(() => undefined); // reported when it is awaited, if ever
         if (ahead !== null) {
           const batch: readonly CheckpointPage[] = await ahead;
@@ -60,12 +77,13 @@ export async function* scanPages(
   }
 }
 
-async function openSegment(
+/** Opens the file and checks its header. */
+export async function openSegment(
   core: StorageCore,
   segment: Segment,
   path: string,
 ): Promise<ReadableFile> {
-  const file = await core.files.open(segmentName(segment.number)).catch((error: unknown) => {
+  const file = await core.files.open(segment.name).catch((error: unknown) => {
     throw errorCode(error) === 'ENOENT'
       ? corruptError(path, 'it is missing')
       : readError(path, error);
@@ -107,7 +125,8 @@ export function unreadable(path: string, error: UnreadableBytes): StorageError {
     : corruptError(path, `it ${error.message}`);
 }
 
-function* runs(segment: Segment, checkpoint: number, bytesMax: number): Generator<Run> {
+/** A run is longer than `bytesMax` only if it is a single page. */
+export function* runs(segment: Segment, checkpoint: number, bytesMax: number): Generator<Run> {
   let entries: PageEntry[] = [];
   let start = 0;
   let end = 0;
@@ -116,32 +135,38 @@ function* runs(segment: Segment, checkpoint: number, bytesMax: number): Generato
     const entryEnd = entry.offset + frameBytes(entry);
     const fits = entryEnd - start <= bytesMax && entry.offset - end <= gapBytesMax;
     if (entries.length > 0 && !fits) {
-      yield { segment, entries };
+      yield { entries, start, end };
       entries = [];
     }
     if (entries.length === 0) start = entry.offset;
     entries.push(entry);
     end = entryEnd;
   }
-  if (entries.length > 0) yield { segment, entries };
+  if (entries.length > 0) yield { entries, start, end };
+}
+
+/** @throws StorageError `KIWI_CHECKPOINT_CORRUPT`, `KIWI_STORAGE_READ_FAILED` */
+export async function readRange(
+  file: ReadableFile,
+  path: string,
+  target: Buffer,
+  start: number,
+): Promise<void> {
+  const filled = await file.read(target, start).catch((error: unknown) => {
+    throw readError(path, error);
+  });
+  if (filled < target.length) {
+    throw corruptError(path, `it ends after ${start + filled} bytes`, { offset: start + filled });
+  }
 }
 
 async function readRun(
   file: ReadableFile,
   path: string,
-  { entries }: Run,
+  { entries, start }: Run,
+  bytes: Buffer,
 ): Promise<readonly CheckpointPage[]> {
-  const first = entries[0];
-  const last = entries.at(-1);
-  if (first === undefined || last === undefined) return [];
-  const start = first.offset;
-  const bytes = Buffer.allocUnsafeSlow(last.offset + frameBytes(last) - start);
-  const filled = await file.read(bytes, start).catch((error: unknown) => {
-    throw readError(path, error);
-  });
-  if (filled < bytes.length) {
-    throw corruptError(path, `it ends after ${start + filled} bytes`, { offset: start + filled });
-  }
+  await readRange(file, path, bytes, start);
   return entries.map((entry) => ({
     key: entry.key,
     data: verifiedData(entry, bytes, entry.offset - start, path),

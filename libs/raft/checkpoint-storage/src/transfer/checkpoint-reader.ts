@@ -32,7 +32,7 @@ export class CheckpointReader {
     this.number = view.manifest.number;
     this.meta = view.manifest.meta;
     this.header = view.manifest.header;
-    this.#encoded = encodeTransfer(view.manifest, core.release, view.pages());
+    this.#encoded = encodeTransfer(view.manifest, core.release, view.pages({ reusesMemory: true }));
   }
 
   /**

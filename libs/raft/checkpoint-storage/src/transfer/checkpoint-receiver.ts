@@ -4,7 +4,7 @@ import { ByteFeeder, UnreadableBytes } from '../format/byte-parser.ts';
 import { Generation } from '../generation.ts';
 import { OpenPages } from '../open-pages.ts';
 import { scanPages } from '../segments/page-scanner.ts';
-import type { CheckpointPage } from '../segments/page-scanner.ts';
+import type { CheckpointPage, PagesOptions } from '../segments/page-scanner.ts';
 import { PageWriter } from '../segments/page-writer.ts';
 import type { PageEntry } from '../segments/segment.ts';
 import type { StorageCore } from '../storage-core.ts';
@@ -158,8 +158,8 @@ export class ReceivedCheckpoint {
   }
 
   /** Its pages, readable before `commit`; like `CheckpointStorage.pages`. */
-  pages(): AsyncIterable<readonly CheckpointPage[]> {
-    return scanPages(this.#core, this.#generation.manifest.segments, 0);
+  pages(options?: PagesOptions): AsyncIterable<readonly CheckpointPage[]> {
+    return scanPages(this.#core, this.#generation.manifest.segments, 0, options);
   }
 
   /**

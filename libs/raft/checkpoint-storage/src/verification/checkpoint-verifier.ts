@@ -1,0 +1,184 @@
+import { pause, realClock, StorageError } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
+import type { CheckpointState } from '../checkpoint-state.ts';
+import { frameHeadBytes } from '../format/page-frame.ts';
+import { ScratchBuffer } from '../format/scratch-buffer.ts';
+import { isDamage } from '../segments/damaged-pages.ts';
+import { openSegment, readRange } from '../segments/page-scanner.ts';
+import type { PageEntry, Segment } from '../segments/segment.ts';
+import type { StorageCore } from '../storage-core.ts';
+import { checkSegment } from './segment-check.ts';
+
+export interface VerifyOptions {
+  /** The most that the scan reads. */
+  readonly bytesPerSecond: number;
+  /** The pause between two passes. Default: one hour. */
+  readonly restMs?: number;
+  /** Default: the clock of the process. */
+  readonly clock?: Pick<Clock, 'schedule' | 'wallClock'>;
+  /**
+   * Gets an error for `pagesDamagedBy`, once for each damaged file in each pass. The scan continues
+   * with the next file. It must not throw.
+   */
+  readonly onDamage: (error: StorageError) => void;
+}
+
+export interface VerifyProgress {
+  /** The bytes of all pages that were found intact, over all passes. */
+  readonly bytesVerified: number;
+  /** The part of the present pass that is done, from 0 to 1. It advances file by file. */
+  readonly passShare: number;
+  /** The number of complete passes, with or without damage. */
+  readonly passes: number;
+  /** When the last complete pass ended, in Unix ms; null before the first. */
+  readonly lastPassAtMs: number | null;
+  /** How often `onDamage` was called. */
+  readonly damageReports: number;
+}
+
+const restMsDefault = 3_600_000;
+/** The checksum of this many bytes blocks the event loop for a fraction of a millisecond. */
+const readBytesMax = 256 * 1024;
+/** A smaller read costs the disk as much as one of this size. */
+const readCostMin = 4096;
+/** Timers cannot wait longer. */
+const delayMsMax = 2 ** 31 - 1;
+
+/**
+ * Reads the pages of the current checkpoint slowly and forever, to find damage before somebody needs
+ * them. A pass covers the pages that exist when it begins and still do when it reaches them. It
+ * holds a file only during a read.
+ */
+export class CheckpointVerifier {
+  readonly #core: StorageCore;
+  readonly #state: CheckpointState;
+  readonly #options: Required<VerifyOptions>;
+  readonly #scratch = new ScratchBuffer();
+  readonly #stopping = new AbortController();
+  readonly #ended: Promise<void>;
+  readonly #progress = {
+    bytesVerified: 0,
+    passShare: 0,
+    passes: 0,
+    lastPassAtMs: null as number | null,
+    damageReports: 0,
+  };
+
+  constructor(
+    core: StorageCore,
+    state: CheckpointState,
+    options: VerifyOptions,
+    onEnd: () => void,
+  ) {
+    const { bytesPerSecond, restMs = restMsDefault, clock = realClock, onDamage } = options;
+    if (!(bytesPerSecond >= 1)) {
+      throw new RangeError(`bytesPerSecond must be at least 1, but is ${bytesPerSecond}.`);
+    }
+    if (!(restMs >= 0 && restMs <= delayMsMax)) {
+      throw new RangeError(`restMs must be from 0 to ${delayMsMax}, but is ${restMs}.`);
+    }
+    this.#core = core;
+    this.#state = state;
+    this.#options = { bytesPerSecond, restMs, clock, onDamage };
+    this.#ended = this.#run().finally(onEnd);
+  }
+
+  get progress(): VerifyProgress {
+    return { ...this.#progress };
+  }
+
+  /** Waits for a read in flight. Idempotent. Closing the storage also stops the scan. */
+  stop(): Promise<void> {
+    this.#stopping.abort();
+    return this.#ended;
+  }
+
+  get #isStopped(): boolean {
+    return this.#stopping.signal.aborted;
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isStopped) {
+      // A pass without pages reads nothing, and must not spin.
+      const restMsMin = this.#costMs(0);
+      if (await this.#pass()) await this.#pause(Math.max(this.#options.restMs, restMsMin));
+    }
+  }
+
+  /** Resolves with false if the scan was stopped, or a received checkpoint replaced all pages. */
+  async #pass(): Promise<boolean> {
+    const { manifest, directory } = this.#state.current;
+    const bytes = manifest.segments.reduce((sum, segment) => sum + segment.bytes, 0);
+    let bytesDone = 0;
+    let isComplete = true;
+    this.#progress.passShare = 0;
+    for (const segment of manifest.segments) {
+      if (!(await this.#check(segment, manifest.number))) isComplete = false;
+      if (this.#isStopped || this.#state.current.directory !== directory) return false;
+      bytesDone += segment.bytes;
+      this.#progress.passShare = bytesDone / bytes;
+    }
+    this.#progress.passShare = 1;
+    if (isComplete) {
+      this.#progress.passes++;
+      this.#progress.lastPassAtMs = this.#options.clock.wallClock();
+    }
+    return true;
+  }
+
+  /** Resolves with false if the state of the file stays unknown, as when descriptors run out. */
+  async #check(segment: Segment, checkpoint: number): Promise<boolean> {
+    const { files, limits, logger } = this.#core;
+    const path = files.path(segment.name);
+    try {
+      await checkSegment(segment, checkpoint, {
+        path,
+        readBytes: Math.max(frameHeadBytes, Math.min(limits.readBytes, readBytesMax)),
+        isLive: (entry) => this.#isWanted(entry),
+        read: (entry, position, bytes) => this.#read(entry, path, position, bytes),
+        onVerified: (bytes) => (this.#progress.bytesVerified += bytes),
+      });
+    } catch (error) {
+      if (!(error instanceof StorageError) || !isDamage(error)) {
+        logger.warn('checkpoint_file_not_verified', { file: path, error });
+        return false;
+      }
+      this.#progress.damageReports++;
+      this.#options.onDamage(error);
+    }
+    return true;
+  }
+
+  async #read(
+    entry: PageEntry,
+    path: string,
+    position: number,
+    bytes: number,
+  ): Promise<Buffer | null> {
+    await this.#pause(this.#costMs(bytes));
+    if (!this.#isWanted(entry)) return null;
+    const generation = this.#state.current;
+    generation.hold();
+    try {
+      // Opening the file each time also finds one that is gone, or has a damaged header.
+      const file = await openSegment(this.#core, entry.segment, path);
+      const target = this.#scratch.take(bytes);
+      await readRange(file, path, target, position).finally(() => file.close());
+      return target;
+    } finally {
+      await generation.release();
+    }
+  }
+
+  #isWanted(entry: PageEntry): boolean {
+    return !this.#isStopped && this.#state.current.find(entry.key) === entry;
+  }
+
+  #costMs(bytes: number): number {
+    return (1000 * Math.max(bytes, readCostMin)) / this.#options.bytesPerSecond;
+  }
+
+  #pause(delayMs: number): Promise<void> {
+    return pause(this.#options.clock, delayMs, this.#stopping.signal);
+  }
+}

@@ -124,7 +124,7 @@ export class SimulatedDisk {
     file.pending = [];
   }
 
-  /** Makes the reads of these files fail with `EIO` in all processes, until the result is called. */
+  /** Makes reads of these files fail with `EIO` in all processes, until the result is called. */
   failReads(affects: (path: string) => boolean = () => true): () => void {
     const fault = { affects };
     this.#readFaults.add(fault);

@@ -14,7 +14,7 @@ const tenPages = Object.fromEntries(Array.from({ length: 10 }, (_, i) => [`p${i}
 
 async function scanning(pages: Record<string, string>, readBytes = 5000) {
   const disk = new SimulatedDisk();
-  const faults = { of: (_: DiskOperation): DiskFault | null => null };
+  const faults: { of: (operation: DiskOperation) => DiskFault | null } = { of: () => null };
   const storage = await CheckpointStorage.open({
     directory: '/c',
     release: '1',

@@ -45,7 +45,7 @@ const readCostMin = 4096;
 const delayMsMax = 2 ** 31 - 1;
 
 /**
- * Reads the pages of the current checkpoint slowly and forever, to find damage before somebody needs
+ * Reads the pages of the current checkpoint slowly and forever, to find damage before a read needs
  * them. A pass covers the pages that exist when it begins and still do when it reaches them. It
  * holds a file only during a read.
  */

@@ -130,6 +130,7 @@ export default [
       'libs/data/datatypes/src/**/*.ts',
       'libs/data/keyspace/src/**/*.ts',
       'libs/data/rdb/src/**/*.ts',
+      'libs/data/runs/src/**/*.ts',
       'libs/cluster/sharding/src/**/*.ts',
       'libs/data/commands/src/**/*.ts',
       'libs/data/scripting/src/**/*.ts',
@@ -142,6 +143,8 @@ export default [
       'libs/**/src/testing/**',
       'libs/raft/raft-core/src/system/**',
       'libs/data/scripting/src/node/**',
+      // It takes the CRC from node:zlib.
+      'libs/data/runs/src/format/checksum.ts',
     ],
     rules: {
       'no-restricted-properties': ['error', ...clockAndRandomness],

@@ -1,0 +1,12 @@
+export { isRunPage } from './format/page.ts';
+export type { RunLimits } from './limits.ts';
+export type { Pace, PageSink, PageSource } from './ports.ts';
+export { PageMiss } from './reading/page-miss.ts';
+export type { Latin1Buffer } from './records/bytes.ts';
+export type { Room, StoredRecord } from './records/record-view.ts';
+export type { RunStatistics } from './statistics.ts';
+export { RecordStore } from './store/record-store.ts';
+export type { StoreOptions } from './store/record-store.ts';
+export { RunBuilder } from './store/run-builder.ts';
+export type { Section } from './store/section.ts';
+export type { StoreCut } from './store/store-cut.ts';

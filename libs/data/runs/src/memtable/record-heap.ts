@@ -1,0 +1,143 @@
+import {
+  allocate,
+  compareBytes,
+  copyBytes,
+  noBytes,
+  readInt32,
+  writeInt32,
+} from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
+import type { Position, RecordView } from '../records/record-view.ts';
+
+const chunkBytes = 512 * 1024;
+const firstChunkBytes = 512;
+/** A larger record gets a chunk of its own. */
+const sharedBytesMax = chunkBytes / 8;
+const spareChunksMax = 8;
+/** A record begins with the length of its key, the length of its value, and the room for that. */
+const headBytes = 12;
+
+/** The length of a deleted record's value. */
+export const tombstone = -1;
+
+/** Counts the memory of a store's memtables, and keeps a few chunks for the next ones. */
+export class MemtableMemory {
+  readonly #counters: { dirtyBytes: number };
+  readonly #spare: Latin1Buffer[] = [];
+
+  constructor(counters: { dirtyBytes: number }) {
+    this.#counters = counters;
+  }
+
+  count(bytes: number): void {
+    this.#counters.dirtyBytes += bytes;
+  }
+
+  take(bytes: number): Latin1Buffer {
+    this.count(bytes);
+    return (bytes === chunkBytes ? this.#spare.pop() : undefined) ?? allocate(bytes);
+  }
+
+  give(chunk: Latin1Buffer): void {
+    this.count(-chunk.length);
+    if (chunk.length === chunkBytes && this.#spare.length < spareChunksMax) this.#spare.push(chunk);
+  }
+}
+
+/** The keys and values of a memtable. An address names a chunk and an offset in it. */
+export class RecordHeap {
+  readonly #memory: MemtableMemory;
+  #chunks: Latin1Buffer[] = [];
+  /** The chunk that is being filled. */
+  #open = -1;
+  #openBytes = 0;
+  #usedBytes = 0;
+
+  constructor(memory: MemtableMemory) {
+    this.#memory = memory;
+  }
+
+  /** Stores a key with room for a value, and returns its address. */
+  add(key: Position, length: number, room = Math.max(length, 0)): number {
+    const { keyLength } = key;
+    const address = this.#reserve(headBytes + keyLength + room);
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer;
+    const at = offsetOf(address);
+    writeInt32(chunk, at, keyLength);
+    writeInt32(chunk, at + 4, length);
+    writeInt32(chunk, at + 8, room);
+    copyBytes(key.bytes, key.keyFrom, key.from, chunk, at + headBytes);
+    return address;
+  }
+
+  /** Gives a record a value of another length, and returns its address from now on. */
+  resize(address: number, key: Position, length: number): number {
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer;
+    const at = offsetOf(address);
+    const room = readInt32(chunk, at + 8);
+    const isAlone = headBytes + key.keyLength + room > sharedBytesMax;
+    if (length <= room && !(isAlone && room > 2 * length + sharedBytesMax / 2)) {
+      writeInt32(chunk, at + 4, length);
+      return address;
+    }
+    if (isAlone) {
+      this.#memory.give(chunk);
+      this.#chunks[chunkOf(address)] = noBytes;
+    }
+    // A value that has grown tends to grow again, and each move leaves its old room unused.
+    const spare = length > room && room > 0 ? Math.min(length >> 2, sharedBytesMax) : 0;
+    return this.add(key, length, Math.max(length, 0) + spare);
+  }
+
+  /** Points a view at a record. The index knows its place. */
+  show(address: number, view: RecordView): void {
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer;
+    const at = offsetOf(address);
+    const length = readInt32(chunk, at + 4);
+    view.bytes = chunk;
+    view.keyFrom = at + headBytes;
+    view.from = view.keyFrom + readInt32(chunk, at);
+    view.to = view.from + Math.max(length, 0);
+    view.isTombstone = length === tombstone;
+  }
+
+  compareKey(address: number, other: Position): number {
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer;
+    const at = offsetOf(address);
+    const from = at + headBytes;
+    return compareBytes(
+      chunk,
+      from,
+      from + readInt32(chunk, at),
+      other.bytes,
+      other.keyFrom,
+      other.from,
+    );
+  }
+
+  release(): void {
+    for (const chunk of this.#chunks) this.#memory.give(chunk);
+    this.#chunks = [];
+    this.#openBytes = this.#usedBytes = 0;
+  }
+
+  #reserve(bytes: number): number {
+    if (bytes > sharedBytesMax)
+      return (this.#chunks.push(this.#memory.take(bytes)) - 1) * chunkBytes;
+    if (this.#usedBytes + bytes > this.#openBytes) {
+      this.#openBytes = Math.min(Math.max(firstChunkBytes, 2 * this.#openBytes, bytes), chunkBytes);
+      this.#open = this.#chunks.push(this.#memory.take(this.#openBytes)) - 1;
+      this.#usedBytes = 0;
+    }
+    this.#usedBytes += bytes;
+    return this.#open * chunkBytes + this.#usedBytes - bytes;
+  }
+}
+
+function chunkOf(address: number): number {
+  return (address / chunkBytes) | 0;
+}
+
+function offsetOf(address: number): number {
+  return address & (chunkBytes - 1);
+}

@@ -1,0 +1,21 @@
+/** The pages of a checkpoint. A read fills `target` completely, or fails with a `StorageError`. */
+export interface PageSource {
+  readSync(page: string, offset: number, target: Uint8Array): void;
+  read(page: string, offset: number, target: Uint8Array): Promise<void>;
+}
+
+/** The checkpoint that is being written. */
+export interface PageSink {
+  /** Adds or replaces a page. The store reuses `data` as soon as the call has completed. */
+  put(page: string, data: Uint8Array): Promise<void> | void;
+  drop(page: string): void;
+  /** A hint that the pages that follow will die at another time than those before. */
+  separate?(): Promise<void> | void;
+}
+
+/** Divides long work into slices, so that other work runs in between. */
+export interface Pace {
+  /** Whether it is time to `rest`. */
+  readonly over: boolean;
+  rest(): Promise<void>;
+}

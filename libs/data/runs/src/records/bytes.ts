@@ -1,0 +1,60 @@
+/** A buffer with the methods behind `toString` and `write`, which skip the choice of encoding. */
+export type Latin1Buffer = Buffer & {
+  latin1Slice(start: number, end: number): string;
+  latin1Write(text: string, offset: number, length?: number): number;
+};
+
+/** Up to this length, a loop is faster than a call into Node.js. */
+const loopBytes = 32;
+
+/** Returns memory with any content. It is not part of Node's pool, so it holds nothing else alive. */
+export function allocate(bytes: number): Latin1Buffer {
+  return Buffer.allocUnsafeSlow(bytes) as Latin1Buffer;
+}
+
+export const noBytes = allocate(0);
+
+export function writeText(bytes: Latin1Buffer, at: number, text: string): void {
+  const { length } = text;
+  if (length > loopBytes) bytes.latin1Write(text, at, length);
+  else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i);
+}
+
+export function copyBytes(source: Buffer, from: number, to: number, target: Buffer, at: number) {
+  if (to - from > loopBytes) source.copy(target, at, from, to);
+  else for (let i = from; i < to; i++) target[at++] = source[i] as number;
+}
+
+/** Compares two ranges bytewise, and returns a number with the sign of `a - b`. */
+export function compareBytes(
+  a: Buffer,
+  aFrom: number,
+  aTo: number,
+  b: Buffer,
+  bFrom: number,
+  bTo: number,
+): number {
+  const length = Math.min(aTo - aFrom, bTo - bFrom);
+  if (length > 4 * loopBytes) return a.compare(b, bFrom, bTo, aFrom, aTo);
+  for (let i = 0; i < length; i++) {
+    const difference = (a[aFrom + i] as number) - (b[bFrom + i] as number);
+    if (difference !== 0) return difference;
+  }
+  return aTo - aFrom - (bTo - bFrom);
+}
+
+export function readInt32(bytes: Buffer, at: number): number {
+  return (
+    (bytes[at] as number) |
+    ((bytes[at + 1] as number) << 8) |
+    ((bytes[at + 2] as number) << 16) |
+    ((bytes[at + 3] as number) << 24)
+  );
+}
+
+export function writeInt32(bytes: Buffer, at: number, value: number): void {
+  bytes[at] = value;
+  bytes[at + 1] = value >> 8;
+  bytes[at + 2] = value >> 16;
+  bytes[at + 3] = value >> 24;
+}

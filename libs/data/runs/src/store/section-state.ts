@@ -1,0 +1,110 @@
+import { indexOf } from '../format/fence.ts';
+import { noStacks, rangeOf } from '../format/stack.ts';
+import type { Stack } from '../format/stack.ts';
+import { Memtable } from '../memtable/memtable.ts';
+import type { ReadMode } from '../reading/page-reader.ts';
+import { RunCursor } from '../reading/run-cursor.ts';
+import type { Outcome } from '../reading/run-lookup.ts';
+import { ScanFeed } from '../reading/scan-feed.ts';
+import { Merger } from '../records/merger.ts';
+import { positionOf } from '../records/record-view.ts';
+import type { Position, RecordView, Room, StoredRecord } from '../records/record-view.ts';
+import { Gaps } from './gaps.ts';
+import type { StoreCore } from './store-core.ts';
+
+/** Fewer tombstones cost less to pass than to remember. */
+const gapTombstonesMin = 16;
+
+/** The content of a section, from the newest layer to the oldest. */
+export class SectionState {
+  active: Memtable;
+  /** The changes before the open cut. It is empty between cuts. */
+  frozen: Memtable;
+  stacks = noStacks;
+  isDropped = false;
+  readonly #core: StoreCore;
+  readonly #gaps = new Gaps();
+
+  constructor(core: StoreCore) {
+    this.#core = core;
+    this.active = new Memtable(core.memory);
+    this.frozen = new Memtable(core.memory);
+  }
+
+  put(memtable: Memtable, place: number, key: string, length: number): Room {
+    const { probe, view, counters } = this.#core;
+    const target = probe.at(place, key);
+    memtable.put(target, length, view);
+    this.#gaps.fill(target);
+    counters.bytesChanged += key.length + length;
+    return view;
+  }
+
+  delete(memtable: Memtable, place: number, key: string): void {
+    memtable.delete(this.#core.probe.at(place, key));
+    this.#core.counters.bytesChanged += key.length;
+  }
+
+  find(target: Position, view: RecordView, mode: ReadMode): Outcome {
+    if (this.active.find(target, view) || this.frozen.find(target, view)) return 'found';
+    return this.#core.lookup.find(this.stacks, target, view, mode);
+  }
+
+  /** Returns false if the scan has stalled. `from` must stay as it is. */
+  scan(from: Position, mode: ReadMode, visit: (record: StoredRecord) => boolean): boolean {
+    const { stacks } = this;
+    const start = this.#gaps.skip(from);
+    // The tombstones before the first live record, or -1 behind it.
+    let passed = 0;
+    let passedPlace = 0;
+    let passedKey = '';
+    const noteGap = (min: number) => {
+      if (passed >= min) this.#gaps.add(from, positionOf(passedPlace, `${passedKey}\0`));
+      passed = -1;
+    };
+    for (let index = indexOf(stacks, start), isFirst = true; index < stacks.length; index++) {
+      const [fence, to] = rangeOf(stacks, index);
+      const records = this.#merger(stacks[index] as Stack, isFirst ? start : fence, to, mode);
+      isFirst = false;
+      for (let step = records.next(); step !== 'end'; step = records.next()) {
+        if (step === 'stalled') {
+          // The retry must get further than this attempt, however small the cache is.
+          noteGap(1);
+          return false;
+        }
+        const { record } = records;
+        if (!record.isTombstone) {
+          if (passed >= 0) noteGap(gapTombstonesMin);
+          if (!visit(record)) return true;
+        } else if (passed >= 0 && record.keyLength < 2 ** 20) {
+          passed++;
+          passedPlace = record.place;
+          passedKey = record.key;
+        }
+      }
+    }
+    noteGap(gapTombstonesMin);
+    return true;
+  }
+
+  freeze(): void {
+    [this.active, this.frozen] = [this.frozen, this.active];
+  }
+
+  /** Undoes `freeze`. It costs as much as the writes since then. */
+  thaw(): void {
+    if (this.frozen.isEmpty) return;
+    this.frozen.absorb(this.active);
+    this.active.release();
+    this.freeze();
+  }
+
+  #merger(stack: Stack, from: Position, to: Position | null, mode: ReadMode): Merger {
+    const { reader } = this.#core;
+    const memtables = [this.active, this.frozen].filter(({ isEmpty }) => !isEmpty);
+    return new Merger([
+      ...memtables.map((memtable) => memtable.cursor(from, to)),
+      ...stack.runs.map((run) => new RunCursor(run, from, new ScanFeed(reader, mode))),
+    ]);
+  }
+}

@@ -1,0 +1,2 @@
+export { MemoryPages } from './memory-pages.ts';
+export { commitCut, tinyLimits, unpaced } from './stand-ins.ts';

@@ -1,0 +1,184 @@
+import type { Page } from '../format/page.ts';
+import { bytesOf, firstPlaceOf, lastPlaceOf, rangeOf, runOf } from '../format/stack.ts';
+import type { Extent, Stack } from '../format/stack.ts';
+import { Summary } from '../format/summary.ts';
+import type { RunLimits } from '../limits.ts';
+import type { Memtable } from '../memtable/memtable.ts';
+import type { Pace, PageSink } from '../ports.ts';
+import { RunCursor } from '../reading/run-cursor.ts';
+import { allocate } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
+import { Merger } from '../records/merger.ts';
+import type { Cursor } from '../records/merger.ts';
+import type { Position } from '../records/record-view.ts';
+import type { Counters } from '../statistics.ts';
+import { MergeFeed } from './merge-feed.ts';
+import type { ReadPage } from './merge-feed.ts';
+import { chooseDepths } from './merge-policy.ts';
+import type { Demand } from './merge-policy.ts';
+import { RunOutput } from './run-output.ts';
+import { splitRun, tidy } from './stack-layout.ts';
+
+/** About what a record takes in a page beside its key and value. */
+const recordOverheadBytes = 9;
+
+/** A section at the moment of a cut. */
+export interface FrozenSection {
+  readonly stacks: readonly Stack[];
+  readonly frozen: Memtable;
+}
+
+export interface CutWriterOptions {
+  readonly limits: RunLimits;
+  readonly counters: Counters;
+  readonly numbers: { nextPage: number };
+  readonly read: ReadPage;
+  readonly sink: PageSink;
+  readonly pace: Pace;
+  readonly onPage: (summary: Summary) => void;
+  /** Throws if the cut has ended, after which its memtables may change. */
+  readonly check: () => void;
+}
+
+/** The work on one stack. */
+interface Job extends Demand, Stack {
+  readonly memtable: Memtable;
+  readonly range: [Position, Position | null];
+  /** How many runs are merged with the flushed records. */
+  depth: number;
+  result: readonly Stack[];
+}
+
+/** Writes the pages of one cut. It changes nothing that the store reads. */
+export class CutWriter {
+  readonly #options: CutWriterOptions;
+  readonly #output: RunOutput;
+  readonly #feeds: MergeFeed[] = [];
+  /** The bytes since the last `separate`. */
+  #fileBytes = 0;
+
+  constructor(options: CutWriterOptions) {
+    this.#options = options;
+    this.#output = new RunOutput(options);
+  }
+
+  /** Flushes and merges, and returns the new stacks of each section. */
+  async write(
+    sections: ReadonlyMap<string, FrozenSection>,
+  ): Promise<Map<string, readonly Stack[]>> {
+    const { limits } = this.#options;
+    const plans = new Map<string, Job[]>();
+    for (const [name, section] of sections) plans.set(name, await this.#plan(section));
+    const jobs = [...plans.values()].flat();
+    chooseDepths(jobs, limits).forEach((depth, index) => ((jobs[index] as Job).depth = depth));
+
+    const busy = jobs
+      .filter(({ depth, flushed }) => depth > 0 || flushed.records > 0)
+      .sort((a, b) => lifetimeOf(a) - lifetimeOf(b));
+    let leftBytes = busy.reduce((sum, job) => sum + inputBytesOf(job), 0);
+    let lifetime = 0;
+    for (const job of busy) {
+      // Each lowest run dies on its own, while the upper runs of one cut die at about one time.
+      if (isWhole(job) || lifetimeOf(job) !== lifetime) await this.#separate(leftBytes);
+      lifetime = lifetimeOf(job);
+      leftBytes -= inputBytesOf(job);
+      job.result = await this.#merge(job);
+    }
+    const stacksOf = (plan: Job[]) =>
+      tidy(
+        plan.flatMap(({ result }) => result),
+        limits,
+      );
+    return new Map([...plans].map(([name, plan]) => [name, stacksOf(plan)]));
+  }
+
+  /** Writes pages again as they are. It verifies them, because the sink gives them a new checksum. */
+  async rewrite(pages: readonly Page[]): Promise<void> {
+    const { read, pace } = this.#options;
+    await this.#separate(bytesOf(pages));
+    let buffer = allocate(0);
+    for (const page of pages) {
+      if (buffer.length < page.bytes) buffer = allocate(page.bytes);
+      const bytes = buffer.subarray(0, page.bytes);
+      await read(page, 0, bytes);
+      const summary = new Summary(page, bytes.subarray(page.summaryAt) as Latin1Buffer);
+      for (let block = 0, at = 0; block < page.blocks; block++) {
+        at = summary.verify(block, bytes, at);
+        if (block % 32 === 31 && pace.over) await pace.rest();
+      }
+      await this.#output.put(page, bytes);
+    }
+  }
+
+  async #plan({ stacks, frozen: memtable }: FrozenSection): Promise<Job[]> {
+    const { pace, check } = this.#options;
+    const jobs: Job[] = [];
+    for (const [index, stack] of stacks.entries()) {
+      check();
+      const range = rangeOf(stacks, index);
+      const cursor = memtable.cursor(...range);
+      const flushed = { bytes: 0, records: 0, tombstones: 0 };
+      while (measure(cursor, flushed)) {
+        if (pace.over) await pace.rest();
+        check();
+      }
+      jobs.push({ ...stack, memtable, range, flushed, depth: 0, result: [stack] });
+      if (pace.over) await pace.rest();
+    }
+    return jobs;
+  }
+
+  async #merge({ fence, runs, depth, memtable, range }: Job): Promise<Stack[]> {
+    const { limits, counters, read, check } = this.#options;
+    check();
+    const merged = runs.slice(0, depth);
+    const older = runs.slice(depth);
+    const cursors = merged.map((run, index) => {
+      const feed = (this.#feeds[index] ??= new MergeFeed(read));
+      // A run that shares its pages must not read much beyond its own part of them.
+      feed.readBytes = Math.min(Math.ceil(limits.mergeBufferBytes / Math.max(depth, 4)), run.bytes);
+      return new RunCursor(run, range[0], feed);
+    });
+    const pages = await this.#output.write({
+      records: new Merger([memtable.cursor(...range), ...cursors]),
+      load: async () => void (await Promise.all(this.#feeds.map((feed) => feed.load()))),
+      older: [Math.min(...older.map(firstPlaceOf)), Math.max(...older.map(lastPlaceOf))],
+    });
+    if (depth > 0) counters.merges++;
+    this.#fileBytes += bytesOf(pages);
+    if (older.length === 0) return splitRun(fence, pages, limits);
+    return [{ fence, runs: pages.length === 0 ? older : [runOf(pages), ...older] }];
+  }
+
+  async #separate(followingBytes: number): Promise<void> {
+    const { limits, sink } = this.#options;
+    if (Math.min(this.#fileBytes, followingBytes) < Math.max(limits.fileBytesMin, 1)) return;
+    this.#fileBytes = 0;
+    await sink.separate?.();
+  }
+}
+
+/** Adds some records to an extent, and tells whether more may follow. */
+function measure(cursor: Cursor, extent: { -readonly [Field in keyof Extent]: number }): boolean {
+  const { record } = cursor;
+  for (let count = 0; count < 1024; count++) {
+    if (cursor.next() === 'end') return false;
+    extent.bytes += recordOverheadBytes + record.to - record.keyFrom;
+    extent.records++;
+    if (record.isTombstone) extent.tombstones++;
+  }
+  return true;
+}
+
+function isWhole({ depth, runs }: Job): boolean {
+  return depth === runs.length;
+}
+
+/** A flush is merged soon, a merge of upper runs later, and a lowest run last. */
+function lifetimeOf(job: Job): number {
+  return isWhole(job) ? 2 : Math.min(job.depth, 1);
+}
+
+function inputBytesOf({ flushed, runs, depth }: Job): number {
+  return flushed.bytes + bytesOf(runs.slice(0, depth));
+}

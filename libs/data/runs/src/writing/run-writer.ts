@@ -1,0 +1,127 @@
+import { recordHeadBytesMax, writeRecord } from '../format/block.ts';
+import { checksumBytes, seal, seedOf } from '../format/checksum.ts';
+import { fenceKeyLength } from '../format/fence.ts';
+import { Page } from '../format/page.ts';
+import {
+  fingerprintOf,
+  pageRecordsMax,
+  Summary,
+  summaryBytesOf,
+  writeSummary,
+} from '../format/summary.ts';
+import type { BlockStart } from '../format/summary.ts';
+import type { RunLimits } from '../limits.ts';
+import { allocate, noBytes } from '../records/bytes.ts';
+import { beforeAll, lastingPosition, RecordView } from '../records/record-view.ts';
+import type { Position } from '../records/record-view.ts';
+
+/** A finished page. Its bytes are valid until the next record is added. */
+export interface PageImage {
+  readonly summary: Summary;
+  readonly bytes: Uint8Array;
+}
+
+/** Encodes ascending records as the pages of one run after another, in one reused buffer. */
+export class RunWriter {
+  readonly #limits: RunLimits;
+  readonly #numbers: { nextPage: number };
+  readonly #fingerprints = new Uint16Array(pageRecordsMax);
+  /** Place and key of the last record. */
+  readonly #last = new RecordView();
+  #bytes = noBytes;
+  #at = 0;
+  #blocks: BlockStart[] = [];
+  /** Where the open block begins, or -1. */
+  #blockAt = -1;
+  #records = 0;
+  #tombstones = 0;
+
+  /** @param numbers the counter of page numbers, which only one writer may use at a time */
+  constructor(limits: RunLimits, numbers: { nextPage: number }) {
+    this.#limits = limits;
+    this.#numbers = numbers;
+  }
+
+  get isEmpty(): boolean {
+    return this.#records === 0;
+  }
+
+  /** Whether `endPage` must come before the next record. */
+  get isFull(): boolean {
+    return this.#at >= this.#limits.pageBytes || this.#records === pageRecordsMax;
+  }
+
+  /** Begins a run, or continues one behind its last record. */
+  begin(last: Position = beforeAll): void {
+    Object.assign(this.#last, last);
+  }
+
+  add(record: Position): void {
+    const last = this.#last;
+    const bytesMax = recordHeadBytesMax + record.to - record.keyFrom + checksumBytes;
+    if (this.#at + bytesMax - this.#blockAt > this.#limits.blockBytes) this.#endBlock();
+    this.#reserve(bytesMax);
+    const isFirst = this.#blockAt < 0;
+    if (isFirst) this.#beginBlock(record);
+    this.#at = writeRecord(this.#bytes, this.#at, record, isFirst ? 0 : last.place);
+    this.#fingerprints[this.#records++] = fingerprintOf(record);
+    if (record.isTombstone) this.#tombstones++;
+    last.place = record.place;
+    last.bytes = this.#bytes;
+    last.from = this.#at - (record.to - record.from);
+    last.keyFrom = last.from - record.keyLength;
+  }
+
+  endPage(): PageImage {
+    this.#endBlock();
+    const blocks = this.#blocks;
+    const first = blocks[0] as BlockStart;
+    const summary = allocate(summaryBytesOf(blocks, this.#records));
+    const page = new Page({
+      number: this.#numbers.nextPage,
+      bytes: this.#at + summary.length,
+      pieceBytes: Math.ceil(2 * this.#limits.pageBytes),
+      summaryAt: this.#at,
+      blocks: blocks.length,
+      records: this.#records,
+      tombstones: this.#tombstones,
+      lastPlace: this.#last.place,
+      fence: lastingPosition(first.place, first.fenceKey),
+    });
+    this.#numbers.nextPage += page.names().length;
+    writeSummary(summary, page, blocks, this.#fingerprints);
+    this.#reserve(summary.length);
+    this.#bytes.set(summary, this.#at);
+    const bytes = this.#bytes.subarray(0, page.bytes);
+    // The next page takes its fence from the last key before it overwrites the buffer.
+    if (page.bytes > page.pieceBytes) this.#bytes = noBytes;
+    this.#blocks = [];
+    this.#at = this.#records = this.#tombstones = 0;
+    return { summary: new Summary(page, summary), bytes };
+  }
+
+  #beginBlock(record: Position): void {
+    const { place, bytes, keyFrom } = record;
+    const length = fenceKeyLength(this.#last, record);
+    const fenceKey = length === 0 ? '' : bytes.latin1Slice(keyFrom, keyFrom + length);
+    this.#blocks.push({ place, fenceKey, offset: this.#at, firstRecord: this.#records });
+    this.#blockAt = this.#at;
+  }
+
+  #endBlock(): void {
+    if (this.#blockAt < 0) return;
+    const seed = seedOf(this.#numbers.nextPage, this.#blocks.length - 1);
+    this.#at = seal(this.#bytes, this.#blockAt, this.#at, seed);
+    this.#blockAt = -1;
+  }
+
+  #reserve(bytes: number): void {
+    const needed = this.#at + bytes;
+    if (needed <= this.#bytes.length) return;
+    // The headroom is for the summary, so that a huge record is not copied a second time.
+    const headroom = Math.min(3 * needed, Math.ceil(this.#limits.pageBytes / 2));
+    const larger = allocate(needed + headroom);
+    this.#bytes.copy(larger, 0, 0, this.#at);
+    this.#bytes = larger;
+  }
+}

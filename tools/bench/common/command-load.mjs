@@ -1,17 +1,17 @@
 import { build } from 'hdr-histogram-js';
 import { connect } from 'node:net';
+import { ReplyCounter } from './reply-counter.mjs';
 
 const fillClients = 4;
 const fillDepth = 500;
 /** A pipeline ends early at this size, so that large commands do not overload the server. */
 const pipelineBytesMax = 256 * 1024;
 const silenceMsMax = 120_000;
-const [newline, minus, dollar] = Buffer.from('\n-$');
 
 /**
  * Sends commands in a closed loop, until they run out, `count` are sent, or `isOver` says so. It
- * creates them as it goes, so a run can cover any number of keys. Replies must be single values
- * without line breaks. An error or nil rejects, because figures of such a run are meaningless.
+ * creates them as it goes, so a run can cover any number of keys. It rejects at an error, a nil
+ * or an empty array, because the figures of such a run are meaningless.
  *
  * @param load `commandsOf(client)` returns an iterator of the frames that one client sends
  * @returns the number of commands, their rate, and the latencies of whole pipelines
@@ -70,32 +70,20 @@ export function after(seconds) {
 
 function runClient(port, nextPipeline, histogram) {
   return new Promise((resolve, reject) => {
-    let missingLines = 0;
+    const replies = new ReplyCounter();
     let sentAtMs = 0;
-    /** The first byte of the current line, and how many of its bytes have arrived. */
-    let [kind, column] = [0, 0];
     const fail = (text) => socket.destroy(new Error(`Port ${port} ${text}`));
     const send = () => {
       const { text, length } = nextPipeline();
       if (length === 0) return resolve(void socket.destroy());
-      missingLines = length;
+      replies.missing = length;
       sentAtMs = performance.now();
       socket.write(text, 'latin1');
     };
     const callback = (length, bytes) => {
-      for (let i = 0; i < length; i++, column++) {
-        const byte = bytes[i];
-        if (column === 0) kind = byte;
-        if (byte === minus && (column === 0 || (column === 1 && kind === dollar))) {
-          const [line] = bytes.toString('latin1', i, length).split('\r');
-          return void fail(`answered with ${column === 0 ? line : 'nil'}`);
-        }
-        if (byte !== newline) continue;
-        // The line with the length of a string is followed by that with its text.
-        if (kind !== dollar) missingLines--;
-        column = -1;
-      }
-      if (missingLines > 0) return;
+      const problem = replies.read(bytes, length);
+      if (problem !== null) return void fail(`answered with ${problem}`);
+      if (replies.missing > 0) return;
       histogram.recordValue(Math.max(1, Math.round((performance.now() - sentAtMs) * 1000)));
       send();
     };

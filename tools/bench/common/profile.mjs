@@ -15,9 +15,9 @@ export function profilingVariables(directory) {
 /** Records the main thread of a node during an action, in a file of bench-results. */
 export async function recordProfile(server, name, action) {
   const recorded = profilingVariables(server.directory).BENCH_PROFILE;
-  server.signal('SIGUSR2');
+  process.kill(server.pid, 'SIGUSR2');
   await action();
-  server.signal('SIGUSR2');
+  process.kill(server.pid, 'SIGUSR2');
   for (let waits = 0; waits < 600 && !existsSync(recorded); waits++) await pause(100);
   const file = resolve('bench-results', `${name}.cpuprofile`);
   renameSync(recorded, file);

@@ -9,6 +9,8 @@ import { findLeader } from '../../cluster/leader-watch.mjs';
 
 const startTimeoutMs = 30_000;
 
+export const kvrocksSyncFlags = ['--rocksdb.write_options.sync', 'yes'];
+
 /**
  * A server under test, with its processes and the ports of its targets.
  *
@@ -48,7 +50,7 @@ export async function startKvrocks(directory) {
   const [port] = await freePorts(1);
   const flags = [
     ...['--port', port, '--bind', '127.0.0.1', '--dir', directory],
-    ...['--rocksdb.write_options.sync', 'yes'],
+    ...kvrocksSyncFlags,
   ];
   const server = spawnLogged(directory, (stdio) =>
     spawn('kvrocks', flags.map(String), { stdio, detached: true }),

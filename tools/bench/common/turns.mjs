@@ -39,11 +39,18 @@ export async function takeTurns(loads, { rounds, seconds }) {
   return runs;
 }
 
-/** Runs a load, and adds to its figures what the server has used per command. */
-export async function measure({ server, ...load }) {
+/**
+ * Runs a load, and adds to its figures what the server has used per command. The load `beside` runs
+ * meanwhile.
+ */
+export async function measure({ server, beside = null, ...load }) {
   const usage = () => ({ ...server.usage(), exactSeconds: processorSeconds([server]) });
   const before = usage();
-  const run = await runCommands({ port: server.port, ...load });
+  let isOver = false;
+  const [run] = await Promise.all([
+    runCommands({ port: server.port, ...load }).finally(() => (isOver = true)),
+    beside && runCommands({ port: server.port, ...beside, isOver: () => isOver }),
+  ]);
   const now = usage();
   const perCommand = (name) => (now[name] - before[name]) / run.count;
   return {

@@ -37,20 +37,25 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   const card = new Comparison(contestants);
   say(`Rates, p99 and processor times are medians of ${options.rounds} rounds.`);
   say("In parentheses: Kiwi's figure divided by this one. Targets refer to Redis.");
+  const startAll = async (name) => {
+    const ports = await freePorts(contestants.length);
+    const servers = contestants.map(({ create }, i) =>
+      create(ports[i], join(directory, name, `${i}`)),
+    );
+    for (const server of servers) cleanup(() => server.kill());
+    for (const server of servers) await server.start();
+    return servers;
+  };
+  // These stay empty. A node's size right after its start includes garbage that V8 returns later.
+  const empty = await startAll('empty');
   for (const name of options.rows) {
     const [what, full] = rows[name];
     const dataset = full.scaled(options.scale);
-    const ports = await freePorts(contestants.length);
-    const servers = contestants.map(({ create }, i) => create(ports[i], join(directory, `${i}`)));
-    const remove = async () => {
-      await Promise.all(servers.map((server) => server.kill()));
-      for (const server of servers) rmSync(server.directory, { recursive: true, force: true });
-    };
-    cleanup(remove);
-    for (const server of servers) await server.start();
+    const servers = await startAll(name);
     card.section(`${grouped(dataset.keys)} ${what} (${name})`);
-    await measureRow({ name, dataset, servers, card, options });
-    await remove();
+    await measureRow({ name, dataset, servers, empty, card, options });
+    for (const server of servers) await server.kill();
+    rmSync(join(directory, name), { recursive: true });
   }
   card.summarize();
 });

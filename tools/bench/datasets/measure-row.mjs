@@ -16,14 +16,14 @@ export const measurements = ['memory', 'writes', 'pipelines', 'growth', 'restart
 /**
  * Fills empty servers with one data set, and takes the chosen measurements.
  *
- * @param row name, dataset, servers (this Kiwi first), card (a `Comparison`) and options
+ * @param row name, dataset, servers (this Kiwi first), an `empty` server of each kind, card (a
+ *   `Comparison`) and options
  */
 export async function measureRow(row) {
-  const { dataset, servers, card, options } = row;
+  const { dataset, servers, empty, card, options } = row;
   const wants = (...names) => names.some((name) => options.only.includes(name));
-  await settle(servers);
-  const empty = servers.map((server) => server.memory().now);
-  const beyondEmpty = (which) => servers.map((server, i) => server.memory()[which] - empty[i]);
+  const beyondEmpty = (which) =>
+    servers.map((server, i) => server.memory()[which] - empty[i].memory().now);
 
   const tenth = wants('growth') ? dataset.scaled(0.1) : null;
   if (tenth !== null) await Promise.all(servers.map(({ port }) => tenth.fill(port)));
@@ -111,5 +111,5 @@ async function compareDeletion({ dataset, servers, card }, filled, memory) {
     ],
     atMost(left[0], shareAfterDeleting, percent),
   );
-  for (const { port } of servers) await dataset.verify(port, 10);
+  for (const { port } of servers) await dataset.verify(port, { step: 10 });
 }

@@ -5,8 +5,9 @@ import { preload } from '../common/preload.mjs';
 import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
 import { localMembers, memberFlags } from '../../cluster/kiwi-node.mjs';
-import { clusterStatus, findLeader } from '../../cluster/leader-watch.mjs';
+import { findLeader } from '../../cluster/leader-watch.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
+import { caughtUp, joinFlags, leave } from './membership.mjs';
 import { grouped, pause, runProgram, say } from './program.mjs';
 import { Server } from './server.mjs';
 import { SetLoad } from './set-load.mjs';
@@ -15,7 +16,6 @@ const valueBytes = 100;
 const beforeMs = 5_000;
 /** Enough commands in flight that their latency does not limit the rate. */
 const connections = 32;
-const joinTimeoutMs = 600_000;
 
 const definition = {
   command: 'bench -- join',
@@ -85,8 +85,7 @@ async function joinOnce(id, { ports, leader, load, directory, options }) {
   const [port] = await freePorts(1);
   const leaderPort = ports[leader.node_id - 1];
   const server = Server.node(port, directory, [
-    ...[`--port=${port}`, '--cluster-enabled=true', `--cluster-node-id=${id}`],
-    ...[`--cluster-data-dir=${directory}`, `--cluster-join=127.0.0.1:${leaderPort}`],
+    ...joinFlags(id, port, leaderPort, directory),
     ...options.nodeFlags,
   ]);
   const [done, begin] = [load.done, performance.now()];
@@ -103,29 +102,6 @@ async function joinOnce(id, { ports, leader, load, directory, options }) {
   }
 }
 
-async function caughtUp(id, port, leaderPort, begin) {
-  let target = null;
-  while (performance.now() - begin < joinTimeoutMs) {
-    await pause(50);
-    if (target === null) {
-      const members = await json(leaderPort, '/cluster/members');
-      if (members?.find((member) => member.node_id === id)?.role !== 'voter') continue;
-      target = (await clusterStatus(leaderPort))?.commit_index ?? null;
-    }
-    const status = await clusterStatus(port);
-    if (target !== null && status !== null && status.last_applied >= target) return;
-  }
-  throw new Error(`Node ${id} has not caught up within ${joinTimeoutMs / 1000} s.`);
-}
-
-async function leave(id, leaderPort) {
-  const body = JSON.stringify({ node_id: id });
-  const headers = { 'content-type': 'application/json' };
-  const url = `http://127.0.0.1:${leaderPort}/cluster/leave`;
-  const response = await fetch(url, { method: 'POST', headers, body });
-  if (!response.ok) throw new Error(`Node ${id} could not leave: ${await response.text()}`);
-}
-
 async function leaderOf(ports) {
   for (let attempt = 0; attempt < 100; attempt++) {
     const leader = await findLeader(ports);
@@ -133,13 +109,4 @@ async function leaderOf(ports) {
     await pause(100);
   }
   throw new Error('The cluster has no leader.');
-}
-
-async function json(port, path) {
-  try {
-    const response = await fetch(`http://127.0.0.1:${port}${path}`);
-    return response.ok ? await response.json() : null;
-  } catch {
-    return null;
-  }
 }

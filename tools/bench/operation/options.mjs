@@ -47,7 +47,7 @@ function helpText({ command, summary, numbers, paths = {}, texts = {}, lists = {
     ...Object.entries(lists).map(([name, [all, what, initial]]) => [
       `${name} LIST`,
       `${what}: ${all.join()}`,
-      initial?.join() ?? 'all',
+      initial === undefined ? 'all' : initial.join() || 'none',
     ]),
     ...Object.entries(others),
   ].map(([name, what, initial = null]) => {

@@ -3,6 +3,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endProcess, isRunning } from '../../cluster/end-process.mjs';
 import { startNode } from '../../cluster/kiwi-node.mjs';
+import { residentMemory } from './process-memory.mjs';
 import { request } from './request.mjs';
 
 /** A restart may replay hundreds of megabytes. */
@@ -67,6 +68,10 @@ export class Server {
     return new Server(port, directory, (stdio) => spawn(name, args, { stdio, detached: true }));
   }
 
+  get pid() {
+    return this.#child.pid;
+  }
+
   launch() {
     const descriptor = openSync(this.#file, 'a');
     const child = this.#start(['ignore', descriptor, descriptor]);
@@ -116,9 +121,8 @@ export class Server {
 
   /** Current and highest resident memory in bytes. */
   memory() {
-    const status = readFileSync(`/proc/${this.#child.pid}/status`, 'utf8');
-    const bytes = (name) => Number(new RegExp(`${name}:\\s+(\\d+) kB`).exec(status)?.[1]) * 1024;
-    return { now: bytes('VmRSS'), highest: bytes('VmHWM') };
+    if (!isRunning(this.#child)) throw new Error(`The server ended:\n${this.lastLines()}`);
+    return residentMemory(this.pid);
   }
 
   /** The processor time of all threads so far, and the bytes that passed the page cache. */
@@ -132,10 +136,6 @@ export class Server {
       readBytes: field('read_bytes'),
       writtenBytes: field('write_bytes'),
     };
-  }
-
-  signal(name) {
-    this.#child.kill(name);
   }
 
   lastLines() {

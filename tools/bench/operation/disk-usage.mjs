@@ -1,6 +1,6 @@
-// Measures the disk usage of a node whose data is overwritten continuously: npm run bench -- disk.
-import { readdirSync, statSync } from 'node:fs';
+// Measures the files of a node whose data is overwritten all the time: npm run bench -- disk-usage.
 import { join } from 'node:path';
+import { bytesIn } from '../common/directory-size.mjs';
 import { preload } from '../common/preload.mjs';
 import { renderTable } from '../common/report.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
@@ -14,7 +14,7 @@ const valueBytes = 100;
 const sampleMs = 500;
 
 const definition = {
-  command: 'bench -- disk',
+  command: 'bench -- disk-usage',
   summary:
     'Overwrites random keys of 100 bytes at full speed and compares the bytes of all files of the node with those of the data.',
   numbers: {
@@ -54,16 +54,3 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   ];
   say(`\n${renderTable(rows)}`);
 });
-
-/**
- * The total size of all files in a directory and below. Files that disappear in the meantime count
- * as 0.
- */
-function bytesIn(directory) {
-  let sum = 0;
-  for (const entry of readdirSync(directory, { recursive: true })) {
-    const status = statSync(join(directory, entry), { throwIfNoEntry: false });
-    if (status?.isFile()) sum += status.size;
-  }
-  return sum;
-}

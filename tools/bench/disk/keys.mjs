@@ -1,0 +1,54 @@
+import { repeating } from '../common/command-load.mjs';
+import { frame, keyOf, laterValueOf, randomBelow } from '../common/commands.mjs';
+import { Dataset } from '../common/dataset.mjs';
+import { strings } from '../common/kinds.mjs';
+
+export const valueBytes = 100;
+export const recordBytes = keyOf(0).length + valueBytes;
+const hotShare = 0.03;
+/** The keys that were written last may still be in memory. */
+const recentShare = 0.2;
+
+export const commands = {
+  GET: (n) => [frame('GET', keyOf(n))],
+  SET: (n) => [frame('SET', keyOf(n), laterValueOf(n, valueBytes))],
+};
+
+/** The keys of the benchmark. The first ones are hot. */
+export class Keys {
+  all;
+  hot;
+  #coldCount;
+  #step;
+  #position = 0;
+
+  constructor(count) {
+    this.all = new Dataset([strings(valueBytes), count]);
+    this.hot = this.all.scaled(hotShare);
+    this.#coldCount = Math.floor(count * (1 - recentShare)) - this.hot.keys;
+    // Steps of the golden ratio stay far from all earlier positions.
+    this.#step = Math.floor(this.#coldCount * 0.618034);
+    while (commonDivisor(this.#step, this.#coldCount) !== 1) this.#step++;
+  }
+
+  get dataBytes() {
+    return this.all.keys * recordBytes;
+  }
+
+  /** A `commandsOf` for random keys among the first `count` hot ones. */
+  onHot(name, count = this.hot.keys) {
+    return repeating(() => commands[name](randomBelow(count)));
+  }
+
+  /** A `commandsOf` that uses no cold key again before it has used all, since that warms a key. */
+  onCold(name) {
+    return repeating(() => {
+      this.#position = (this.#position + this.#step) % this.#coldCount;
+      return commands[name](this.hot.keys + this.#position);
+    });
+  }
+}
+
+function commonDivisor(a, b) {
+  return b === 0 ? a : commonDivisor(b, a % b);
+}

@@ -1,0 +1,105 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePorts } from '../../cluster/free-ports.mjs';
+import { versionOf } from '../common/environment.mjs';
+import { Scorecard, atLeast, atMost, ratio } from '../common/scorecard.mjs';
+import { kvrocksSyncFlags } from '../common/servers.mjs';
+import { medianOf, ratioOf } from '../common/turns.mjs';
+import { grouped, megabytes, say } from '../operation/program.mjs';
+import { Server } from '../operation/server.mjs';
+import { Keys } from './keys.mjs';
+
+const mebibyte = 1024 ** 2;
+const usualBudget = 512 * mebibyte;
+/** What a process may need beyond its budget: 670 MB in all with the usual one. */
+const allowanceBytes = 670e6 - usualBudget;
+
+/** What the steps of the benchmark share: the servers, the keys and the table of results. */
+export class Trial {
+  card = new Scorecard({ figure: 46, Kiwi: 11, 'compared with': 42 });
+  /** The node with the budget and all keys. */
+  node;
+  /** A node without a budget that holds only the hot keys. */
+  inMemory;
+  /** Null when it is left out. */
+  kvrocks = null;
+
+  constructor({ options, directory, cleanup }) {
+    const isBounded = options.memory !== 'none';
+    this.options = options;
+    this.directory = directory;
+    this.cleanup = cleanup;
+    this.keys = new Keys(Math.max(1_000, Math.round(options.keys * options.scale)));
+    this.budget = Math.round(options.scale * (isBounded ? bytesOf(options.memory) : usualBudget));
+    /** As variables, the budget also reaches commands such as `kiwi restore`. */
+    this.variables = isBounded ? { KIWI_STORAGE_MEMORY_BYTES: `${this.budget}` } : {};
+    this.flags = [
+      ...(isBounded ? [`--storage-memory-bytes=${this.budget}`] : []),
+      ...options.nodeFlags,
+    ];
+  }
+
+  /** The servers that hold all keys, Kiwi first. */
+  get stores() {
+    return this.kvrocks === null ? [this.node] : [this.node, this.kvrocks];
+  }
+
+  /** Creates a server that ends with the benchmark. */
+  async add(name, create) {
+    const [port] = await freePorts(1);
+    const server = create(port, join(this.directory, name));
+    this.cleanup(() => server.kill());
+    return server;
+  }
+
+  async startKiwi(name, flags, checkout = undefined) {
+    const launch = { tuned: this.options.tuned, checkout };
+    const server = await this.add(name, (port, path) => Server.kiwi(port, path, flags, launch));
+    await server.start();
+    return server;
+  }
+
+  /** Kvrocks gets the budget as its block cache, which would otherwise hold most of the data. */
+  async startKvrocks() {
+    if (this.options['without-kvrocks']) return;
+    const version = versionOf('kvrocks');
+    say(version ?? 'Kvrocks is not on the PATH, so the comparisons with it are left out.');
+    if (version === null) return;
+    const cache = ['--rocksdb.block_cache_size', `${Math.ceil(this.budget / mebibyte)}`];
+    this.kvrocks = await this.add('kvrocks', (port, path) =>
+      Server.program('kvrocks', port, path, [...kvrocksSyncFlags, ...cache]),
+    );
+    await this.kvrocks.start();
+  }
+
+  async remove(server) {
+    await server.kill();
+    rmSync(server.directory, { recursive: true, force: true });
+  }
+
+  reportMemory(name, bytes, remark = '') {
+    const target = atMost(bytes, this.budget + allowanceBytes, megabytes);
+    this.card.add([name, megabytes(bytes), remark], target);
+  }
+
+  /** Reports the rates of two results of `takeTurns`. `least` is the target for their ratio. */
+  reportRates(name, runs, otherName, others, least = null) {
+    const share = ratioOf(runs, others, 'rate');
+    const beside = `${grouped(medianOf(others, 'rate'))} ${otherName} (${ratio(share)})`;
+    const target = least === null ? null : atLeast(share, least);
+    this.card.add([name, grouped(medianOf(runs, 'rate')), beside], target);
+  }
+
+  /** The cell for a figure that each of `stores` has. */
+  ofKvrocks(values, format) {
+    return values.length < 2 ? '' : `${format(values[1])} in Kvrocks`;
+  }
+}
+
+function bytesOf(text) {
+  const [, number, unit] = /^(\d+)(kb|mb|gb)$/i.exec(text) ?? [];
+  if (unit === undefined) {
+    throw new Error(`--memory must be a size such as 512mb, or none, but not "${text}".`);
+  }
+  return Number(number) * 1024 ** (1 + ['kb', 'mb', 'gb'].indexOf(unit.toLowerCase()));
+}

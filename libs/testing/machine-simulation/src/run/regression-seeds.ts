@@ -9,4 +9,5 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 765, reason: 'A checkpoint brought back the addresses from before a move.' },
   { seed: 1145, reason: 'A node never joined after its addition was lost with a deposed leader.' },
   { seed: 1403, reason: '--at missed a checkpoint just after a gap in the backup.' },
+  { seed: 1808, reason: 'CLIENT UNBLOCK timed out a pop that had never reached its shard.' },
 ];

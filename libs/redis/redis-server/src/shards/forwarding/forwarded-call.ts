@@ -13,6 +13,8 @@ export class ForwardedCall extends OrderedCall {
   request: string | Buffer;
   /** Whether the request would mean something else if it ran later, like XREAD with `$`. */
   dependsOnStart = false;
+  /** Whether it has found nothing in its shard. Only then is the reply of a time-out true. */
+  hasWaited = false;
   /** How many members were lost while they ran it, without a word about it. */
   silences = 0;
   /** How many replies come before the one that counts. */
@@ -50,6 +52,7 @@ export class ForwardedCall extends OrderedCall {
   /** It waits in its shard. At another member, `request` would wait for the same. */
   waitBegan(request: string): void {
     this.request = request;
+    this.hasWaited = true;
     this.dependsOnStart = false;
     this.silences = 0;
     this.onWaiting?.();

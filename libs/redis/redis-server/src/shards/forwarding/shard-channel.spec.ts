@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { StreamListener } from '@kiwi/sharding';
 import { environmentOf } from '../../environment/server-environment.ts';
+import { encodeNotice, guestNotice } from '../guest/guest-protocol.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { ShardChannel } from './shard-channel.ts';
@@ -9,6 +10,7 @@ beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
 const ignore = () => undefined;
+const waiting = (request: string) => encodeNotice(guestNotice.waiting, request);
 
 /**
  * A channel, and the member that it has opened a stream to last. Member n introduces itself at once
@@ -101,6 +103,7 @@ it('a wait counts as withdrawn only if its shard has not served it first', async
   const first = shard.channel.withdraw(served, '*-1\r\n');
   shard.answer('+element\r\n');
   shard.channel.send(dropped);
+  shard.answer(waiting('B'));
   const second = shard.channel.withdraw(dropped, '*-1\r\n');
   const again = shard.channel.withdraw(dropped, '-UNBLOCKED\r\n');
   shard.close(true);
@@ -111,10 +114,41 @@ it('a wait counts as withdrawn only if its shard has not served it first', async
 it('a wait that no guest has received is withdrawn at once', async () => {
   const shard = channelTo(true);
   const call = new ForwardedCall('unrepeatable', 'A');
+  call.waitBegan('A');
   shard.channel.send(call);
   expect(await shard.channel.withdraw(call, '*-1\r\n')).toBe(true);
   shard.answer('');
   expect(shard.received()).toBe('');
+});
+
+it('a call that no guest has received is no wait yet, because its key may have elements', async () => {
+  const shard = channelTo(true);
+  const call = new ForwardedCall('unrepeatable', 'A');
+  shard.channel.send(call);
+  expect(await shard.channel.withdraw(call, '*-1\r\n')).toBe(false);
+  shard.answer('');
+  expect(shard.received()).toBe('A');
+});
+
+it.each([
+  ['leaves', 'unrepeatable', true],
+  ['is lost', 'read', false],
+] as const)('a call goes on if its guest %s before the wait begins', async (_, kind, isOrderly) => {
+  const shard = channelTo(true);
+  const call = shard.send(kind, 'A');
+  shard.answer(encodeNotice(guestNotice.welcome));
+  const withdrawn = shard.channel.withdraw(call, '*-1\r\n');
+  shard.close(isOrderly);
+  expect([await withdrawn, shard.received()]).toEqual([false, 'A']);
+});
+
+it('a wait is withdrawn from a guest that may be too old to report it', async () => {
+  const shard = channelTo(true);
+  const call = shard.send('read', 'A');
+  shard.answer(encodeNotice(guestNotice.welcome));
+  const withdrawn = shard.channel.withdraw(call, '*-1\r\n');
+  shard.close(true);
+  expect([await withdrawn, call.reply]).toEqual([true, '*-1\r\n']);
 });
 
 it('a withdrawal ends when the waiting client is gone', async () => {

@@ -155,10 +155,11 @@ export class ShardChannel {
 
   /**
    * Ends a waiting call with this reply, unless its shard serves it first or is lost. It resolves
-   * with whether the call got the reply.
+   * with whether the call got the reply. A call that has not begun to wait goes on.
    */
   withdraw(call: ForwardedCall, reply: string): Promise<boolean> {
-    if (call.onEnded !== null) return Promise.resolve(false);
+    const isUnsent = this.#sent < this.#calls.length;
+    if (call.onEnded !== null || (isUnsent && !call.hasWaited)) return Promise.resolve(false);
     call.replyIfDropped = reply;
     const ended = new Promise<boolean>((resolve) => (call.onEnded = resolve));
     if (this.#sent > 0 || this.awaited !== call) this.replaceGuest();
@@ -316,6 +317,9 @@ export class ShardChannel {
       const mayHaveBegun = this.#isWelcome && position < this.#sent;
       if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
       const isOvertaken = call.kind === 'read' && position < lastChange;
+      // A guest without an introduction may be of an earlier release, which reports no waits.
+      const hasWaitedSilently = mayHaveBegun && isOrderly && this.lostWrites.guest === null;
+      if (!call.hasWaited && !hasWaitedSilently) cancelWithdrawal(call);
       if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.#shard);
       const reply = isOvertaken ? notExecuted(this.#shard) : this.#finalReplyTo(call, nowMs);
       if (reply === null) this.#calls.push(call);
@@ -366,6 +370,11 @@ function answer(call: ForwardedCall, reply: RawReply): void {
   call.reply = reply;
   call.onReply?.(reply);
   call.onEnded?.(reply === call.replyIfDropped);
+}
+
+function cancelWithdrawal(call: ForwardedCall): void {
+  call.onEnded?.(false);
+  call.onEnded = call.replyIfDropped = null;
 }
 
 function notExecuted(shard: number): string {

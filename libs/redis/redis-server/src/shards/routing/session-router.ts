@@ -236,11 +236,12 @@ export class SessionRouter {
     if (blocked === null || this.#blocked !== null) return;
     context.replica.unblock(session, (reply) => {
       // The client may be gone, or may have been answered meanwhile.
-      if (reply === session.reply) this.#block(this.network.index, blocked, access.blockedArgs);
+      if (reply !== session.reply) return;
+      this.#block(this.network.index, blocked, access.blockedArgs).hasWaited = true;
     });
   }
 
-  #block(shard: number, command: RegisteredCommand, args: readonly string[]): void {
+  #block(shard: number, command: RegisteredCommand, args: readonly string[]): ForwardedCall {
     const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
     call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
     call.onWaiting = () => (this.#session.hasWaitBegun = true);
@@ -248,6 +249,7 @@ export class SessionRouter {
     this.#blocked = { shard, call };
     this.#session.block(command, args);
     this.channels.forward(shard, call);
+    return call;
   }
 
   #routeWithoutKeys(command: RegisteredCommand, args: readonly string[]): Route {

@@ -41,17 +41,22 @@ export function compileLua(file: Uint8Array): WasmModule {
         'install wasmoon-lua5.1 in the version that package-lock.json names.',
     );
   }
-  const bytes = Uint8Array.from(file);
+  const bytes = new Uint8Array(file);
   bytes[onlyPositionOf(sampledHash, bytes) + shiftOffset] = fullHashShift;
   const insertions = [...metering, ...readOnlyChecks, ...corrections, ...jumpTables];
   return new webAssembly.Module(insertCode(bytes, importedFunctions, insertions));
 }
 
+/** It runs once, in V8's interpreter, while the first script waits. So it takes a step per byte. */
 function crc32(bytes: Uint8Array): number {
-  let crc = -1;
-  for (const byte of bytes) {
-    crc ^= byte;
+  const table = Int32Array.from({ length: 256 }, (_, byte) => {
+    let crc = byte;
     for (let i = 0; i < 8; i++) crc = (crc >>> 1) ^ ((crc & 1) === 0 ? 0 : 0xedb88320);
+    return crc;
+  });
+  let crc = -1;
+  for (let i = 0, { length } = bytes; i < length; i++) {
+    crc = (crc >>> 8) ^ (table[(crc ^ (bytes[i] as number)) & 255] as number);
   }
   return ~crc >>> 0;
 }

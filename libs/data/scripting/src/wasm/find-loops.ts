@@ -5,26 +5,28 @@ const branchTable = 0x0e;
 const [singleConstant, doubleConstant] = [0x43, 0x44];
 const lastOpcode = 0xc4;
 
-/** The positions at which the bodies of a function's loops begin. Its code begins at `start`. */
+const integerCounts = Uint8Array.from({ length: lastOpcode + 1 }, (_, code) => integersAfter(code));
+
+/**
+ * The positions at which the bodies of a function's loops begin. Its code begins at `start`. This
+ * runs in V8's interpreter while the first script waits, so most instructions cost no call.
+ */
 export function findLoops(body: Uint8Array, start: number): number[] {
   const found: number[] = [];
-  for (let at = start; at < body.length;) {
-    const isLoop = body[at] === loop[0];
-    at = endOfInstruction(body, at);
-    if (isLoop) found.push(at);
+  const [loopOpcode] = loop;
+  const { length } = body;
+  for (let at = start; at < length;) {
+    const opcode = body[at++] as number;
+    if (opcode > lastOpcode) throw new Error(`the module has the unknown instruction ${opcode}`);
+    let integers = integerCounts[opcode] as number;
+    if (opcode === singleConstant) at += 4;
+    else if (opcode === doubleConstant) at += 8;
+    else if (opcode === branchTable) integers = readUnsigned(body, at).value + 2;
+    // The last byte of an integer is the one without the highest bit.
+    while (integers > 0 && at < length) if ((body[at++] as number) < 0x80) integers--;
+    if (opcode === loopOpcode) found.push(at);
   }
   return found;
-}
-
-function endOfInstruction(body: Uint8Array, start: number): number {
-  const opcode = body[start] as number;
-  if (opcode > lastOpcode) throw new Error(`the module has the unknown instruction ${opcode}`);
-  if (opcode === singleConstant) return start + 5;
-  if (opcode === doubleConstant) return start + 9;
-  let at = start + 1;
-  const count = opcode === branchTable ? readUnsigned(body, at).value + 2 : integersAfter(opcode);
-  for (let i = 0; i < count; i++) at = readUnsigned(body, at).next;
-  return at;
 }
 
 /** The number of integers that belong to an instruction (Core Specification, chapter 5.4). */

@@ -48,11 +48,14 @@ function changeBodies(
 ): Uint8Array {
   const count = readUnsigned(section, 0);
   const parts = [section.subarray(0, count.next)];
+  const byFunction = new Map<number, Insertion[]>();
+  for (const one of insertions)
+    byFunction.set(one.into, [...(byFunction.get(one.into) ?? []), one]);
   let at = count.next;
   for (let i = 0; i < count.value; i++) {
     const size = readUnsigned(section, at);
     const end = size.next + size.value;
-    const own = insertions.filter(({ into }) => into === importedFunctions + i);
+    const own = byFunction.get(importedFunctions + i) ?? [];
     const body = changeBody(section.subarray(size.next, end), own);
     parts.push(Uint8Array.from(unsigned(body.length)), body);
     at = end;

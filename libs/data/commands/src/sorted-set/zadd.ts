@@ -17,6 +17,8 @@ const notANumber = new CommandError('ERR resulting score is not a number (NaN)')
 const optionNames = ['nx', 'xx', 'gt', 'lt', 'ch', 'incr'] as const;
 export type AdditionOption = (typeof optionNames)[number];
 type Options = ReadonlySet<AdditionOption>;
+const noOptions: Options = new Set();
+const onlyIncrement: Options = new Set(['incr']);
 
 /** Elements to add, with the options. */
 export interface Addition {
@@ -24,30 +26,37 @@ export interface Addition {
   readonly elements: readonly { readonly member: string; readonly score: number }[];
 }
 
-function optionOf(text: string | undefined): AdditionOption | undefined {
-  return optionNames.find((name) => name === text?.toLowerCase());
+function optionOf(text = ''): AdditionOption | undefined {
+  // Most scores begin with a digit or a sign, and those come before the letters.
+  if (text < 'A') return undefined;
+  const word = text.toLowerCase();
+  return optionNames.find((name) => name === word);
 }
 
 /** Reads the options and the pairs after the key. */
 function additionOf(args: readonly string[], isIncrement: boolean): Addition {
-  const options = new Set<AdditionOption>(isIncrement ? ['incr'] : []);
+  let options = isIncrement ? onlyIncrement : noOptions;
   let first = 2;
   for (;;) {
     const option = optionOf(args[first]);
     if (option === undefined) break;
-    options.add(option);
+    if (!options.has(option)) options = new Set(options).add(option);
     first++;
   }
   if (first === args.length || (args.length - first) % 2 !== 0) throw syntaxError;
+  if (options !== noOptions) checkOptions(options, (args.length - first) / 2);
+  const elements = [];
+  for (let i = first; i < args.length; i += 2) {
+    elements.push({ member: args[i + 1] as string, score: doubleArgument(args[i] as string) });
+  }
+  return { options, elements };
+}
+
+function checkOptions(options: Options, elementCount: number): void {
   if (options.has('nx') && options.has('xx')) throw nxWithXx;
   const comparisons = (['nx', 'gt', 'lt'] as const).filter((name) => options.has(name));
   if (comparisons.length > 1) throw conflictingComparisons;
-  if (options.has('incr') && args.length - first > 2) throw oneIncrement;
-  const elements = Array.from({ length: (args.length - first) / 2 }, (_, i) => ({
-    member: args[first + 2 * i + 1] as string,
-    score: doubleArgument(args[first + 2 * i] as string),
-  }));
-  return { options, elements };
+  if (options.has('incr') && elementCount > 1) throw oneIncrement;
 }
 
 /**

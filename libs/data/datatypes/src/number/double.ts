@@ -1,3 +1,5 @@
+import { parseInt64 } from './int64.ts';
+
 // No digit may fit two parts of a pattern, or a long argument would take quadratic time.
 
 /** What `strtod` accepts, except hexadecimal numbers and names. No surrounding spaces. */
@@ -13,6 +15,9 @@ const zeroPattern = /^[+-]?(?:0+(?:\.0*)?|\.0+)(?:e[+-]?\d+)?$/i;
  * values that overflow or underflow to zero.
  */
 export function parseDouble(text: string): number | null {
+  // Many scores are counts or times, which need no pattern.
+  const integer = parseInt64(text);
+  if (integer !== null) return Number(integer);
   if (decimalPattern.test(text)) {
     const value = Number(text);
     if (!Number.isFinite(value)) return null;

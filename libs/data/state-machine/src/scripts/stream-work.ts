@@ -20,7 +20,11 @@ const perStream =
   };
 
 function names(args: readonly string[], option: string): boolean {
-  return args.slice(2, optionsMax).some((arg) => arg.toLowerCase() === option);
+  for (let i = 2; i < Math.min(args.length, optionsMax); i++) {
+    const arg = args[i] as string;
+    if (arg.length === option.length && arg.toLowerCase() === option) return true;
+  }
+  return false;
 }
 
 function pendingOf({ groups }: ReadonlyStreamValue): number {
@@ -28,10 +32,14 @@ function pendingOf({ groups }: ReadonlyStreamValue): number {
 }
 
 /** XADD has paid for the entries that go. ACKED may pass over every pending one, in each call. */
-const trimming = perStream((stream, args) => {
+const passingGroups = perStream((stream, args) => {
   if (names(args, 'acked')) return unitsPerLookup * (stream.groups.length + pendingOf(stream));
   return names(args, 'delref') ? unitsPerLookup * stream.groups.length : 0;
 });
+
+/** Most calls name no policy, and need not look their stream up. */
+const trimming: Work = (context, args, command) =>
+  names(args, 'acked') || names(args, 'delref') ? passingGroups(context, args, command) : 0;
 
 const deleting = perStream(({ groups }, args) => unitsPerLookup * groups.length * args.length);
 

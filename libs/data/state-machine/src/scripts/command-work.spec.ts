@@ -64,6 +64,16 @@ describe('the work of a command in a script', () => {
     expect(unitsOf(call)).toBeGreaterThan(10_000);
   });
 
+  it('of trimming includes the groups of a stream only if a policy concerns them', () => {
+    keyspace.revision = revision.second;
+    for (const name of members) run('XGROUP', 'CREATE', 'events', name, '$', 'MKSTREAM');
+    const trim = `'xtrim', 'events', 'maxlen', 5`;
+    expect(unitsOf(trim)).toBeLessThan(1000);
+    expect(unitsOf(`${trim}, 'keepref'`)).toBeLessThan(1000);
+    expect(unitsOf(`${trim}, 'Acked'`)).toBeGreaterThan(10_000);
+    expect(unitsOf(`'xadd', 'events', 'DELREF', 'maxlen', 5, '*', 'a', 1`)).toBeGreaterThan(10_000);
+  });
+
   it('is refused before it begins when the script may not do it', () => {
     const source = `redis.call('setrange', 'huge', 500000000, 'x')`;
     keyspace.revision = revision.first;

@@ -6,7 +6,7 @@ import { checksumBytes, isSealed, seal, seedOf, summaryIndex } from './checksum.
 import { isAmbiguous } from './fence.ts';
 import type { Page } from './page.ts';
 
-/** A row has a block's offset (4 bytes), its first record (2), and the offset of its fence key (4). */
+/** A row locates a block (4 bytes), its first fingerprint (2) and its fence key (4). */
 const rowBytes = 10;
 export const pageRecordsMax = 0xffff;
 /** A fingerprint covers only so many bytes at the end of a key. */

@@ -8,6 +8,8 @@ const leafBytes = 8 * leafNumbers + 8 + 4 + 1;
 /** Leaves are allocated in slabs, so that growth never copies more than one of them. */
 const slabShift = 7;
 const slabLeaves = 1 << slabShift;
+/** The entries in one cache line. */
+const stride = 4;
 
 /**
  * The addresses of a memtable's records in their order: a sorted directory of sorted leaves. An
@@ -57,6 +59,12 @@ export class OrderedIndex {
     const start = this.#startOf(rank);
     let low = 0;
     let high = this.countOf(rank);
+    // The leaf is seldom in the processor's cache. It fetches the lines of a linear walk in
+    // parallel, and those of a binary search one after the other.
+    while (low + stride <= high && (slab[start + 2 * (low + stride - 1)] as number) < place)
+      low += stride;
+    if (low + stride < high && (slab[start + 2 * (low + stride - 1)] as number) > place)
+      high = low + stride - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       const other = slab[start + 2 * middle] as number;

@@ -79,7 +79,7 @@ export class PageCache {
     this.#trim();
   }
 
-  /** What blocks may take even when summaries need the room. A summary saves more reads per byte. */
+  /** What blocks may take even when summaries need the room. Summaries save more reads. */
   get blockBytesMin(): number {
     return Math.min(this.#bytesMax / 8, this.#blockBytesMax);
   }

@@ -7,7 +7,7 @@ export type Latin1Buffer = Buffer & {
 /** Up to this length, a loop is faster than a call into Node.js. */
 const loopBytes = 32;
 
-/** Returns memory with any content. It is not part of Node's pool, so it holds nothing else alive. */
+/** Returns memory with any content. It is outside the pool, so it keeps nothing else alive. */
 export function allocate(bytes: number): Latin1Buffer {
   return Buffer.allocUnsafeSlow(bytes) as Latin1Buffer;
 }

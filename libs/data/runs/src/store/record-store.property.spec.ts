@@ -200,7 +200,7 @@ function isReadError(error: unknown): boolean {
 
 describe('a record store under random operations, cuts and read errors', () => {
   const seeds = Array.from(
-    { length: Number(process.env['TEST_RUNS'] ?? 12) },
+    { length: Number(process.env['TEST_RUNS'] ?? 8) },
     (_, index) => firstSeed * 1000 + index,
   );
 

@@ -52,7 +52,7 @@ export class RecordStore {
     this.#core.reader.cache.bytesMax = bytes;
   }
 
-  /** While it is false, an operation that needs the disk starts the read and throws a `PageMiss`. */
+  /** If false, an operation that needs the disk starts the read and throws a `PageMiss`. */
   get isBlocking(): boolean {
     return this.#core.isBlocking;
   }

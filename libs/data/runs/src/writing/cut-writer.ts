@@ -92,7 +92,7 @@ export class CutWriter {
     return new Map([...plans].map(([name, plan]) => [name, stacksOf(plan)]));
   }
 
-  /** Writes pages again as they are. It verifies them, because the sink gives them a new checksum. */
+  /** Copies pages. It verifies them, because the sink gives them a new checksum. */
   async rewrite(pages: readonly Page[]): Promise<void> {
     const { read, pace } = this.#options;
     await this.#separate(bytesOf(pages));

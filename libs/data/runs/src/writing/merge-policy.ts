@@ -8,7 +8,7 @@ export interface Demand {
   readonly flushed: Extent;
 }
 
-/** A merge of the flushed records with the newest `depth` runs. At an urgency of 1 it is just due. */
+/** A merge of the flushed records with the newest `depth` runs. It is due from urgency 1 on. */
 interface Merge {
   readonly depth: number;
   readonly urgency: number;

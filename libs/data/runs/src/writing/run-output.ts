@@ -14,7 +14,7 @@ export interface RunInput {
   readonly records: Merger;
   /** Loads what the records have stalled on. */
   readonly load?: () => Promise<void>;
-  /** The places that older runs cover. A tombstone outside of them hides nothing and is left out. */
+  /** The places that older runs cover. A tombstone elsewhere hides nothing and is left out. */
   readonly older?: readonly [first: number, last: number];
   /** The last record of the run that this input continues. */
   readonly after?: Position;

@@ -229,7 +229,7 @@ export class Replication {
     if (index <= log.commitIndex || log.termAt(index) !== term) return;
     this.#state.commitTo(index);
     for (const progress of this.#peers.values()) {
-      if (!this.#trailing.holdsBack(progress)) this.#sendCommitIndex(progress);
+      if (!this.#trailing.holdsBackCommit(progress)) this.#sendCommitIndex(progress);
     }
   }
 
@@ -244,7 +244,8 @@ export class Replication {
       this.#trailing.acknowledged(progress);
       this.advanceCommit();
     }
-    if (!this.#trailing.holdsBack(progress)) this.#sendNews(progress);
+    if (!this.#trailing.holdsBack(progress)) this.#send(progress);
+    if (!this.#trailing.holdsBackCommit(progress)) this.#sendCommitIndex(progress);
   }
 
   #refused(progress: Progress, response: AppendResponse): void {

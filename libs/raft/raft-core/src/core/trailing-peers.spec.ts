@@ -78,7 +78,7 @@ describe('peers beyond the majority', () => {
     const test = busyLeader();
     for (let i = 0; i < 5; i++) {
       const effects = write(test);
-      expect(appends(effects, 'b')).toHaveLength(2);
+      expect(appends(effects, 'b')).toEqual(everything(3 + i, 2 + i));
       expect(appends(effects, 'c')).toEqual([]);
     }
     expect(appends(tick(test), 'c')).toEqual([{ entries: [3, 4, 5, 6, 7], commitIndex: 7 }]);
@@ -166,6 +166,26 @@ describe('peers beyond the majority', () => {
 });
 
 describe('the eager peers', () => {
+  it('learn of a commit under high load with the next entry or the next tick', () => {
+    const test = busyLeader();
+    expect(appends(write(test), 'b')).toEqual(everything(3, 2));
+    expect(appends(write(test), 'b')).toEqual(everything(4, 3));
+    expect(test.core.commitIndex).toBe(4);
+    expect(appends(tick(test), 'b')).toEqual([{ entries: [], commitIndex: 4 }]);
+  });
+
+  it('learn of a commit at once under low load', () => {
+    expect(appends(write(leader()), 'b').at(-1)).toEqual({ entries: [], commitIndex: 2 });
+  });
+
+  it('learn of a commit at once if they wait for it', () => {
+    const test = busyLeader();
+    write(test);
+    const told = test.step({ type: 'peerAwaits', peer: 'b' });
+    expect(appends(told, 'b')).toEqual([{ entries: [], commitIndex: 3 }]);
+    expect(appends(write(test), 'b').at(-1)).toEqual({ entries: [], commitIndex: 4 });
+  });
+
   it('are all peers until the fastest are known', () => {
     const test = TestCore.leader({ config: { trailingPeers: true } });
     for (const peer of ['b', 'c']) test.acknowledge(peer, 1);

@@ -25,7 +25,8 @@ const racesToLose = 3;
  * The peers that form a majority with the leader are enough to commit. These are eager, and the
  * others trail. Each message costs its receiver a sync, an answer and two wake-ups. So under high
  * load, trailing peers receive everything together, once per tick. Under low load, they receive it
- * immediately as well.
+ * immediately as well. Under high load, an eager peer learns the commit index with the next entries
+ * or the next tick, so that it is not busy with a message when these entries arrive.
  *
  * The quickest peers are eager. At a tick, the leader marks the end of its log, which it sends to
  * trailing peers at the same time. The race ends when a majority has the log up to the mark. When
@@ -80,7 +81,12 @@ export class TrailingPeers {
 
   /** Whether news for the peer must wait. */
   holdsBack(progress: Progress): boolean {
-    if (!this.#known || progress.eager || progress.mode !== 'replicate') return false;
+    return !progress.eager && this.holdsBackCommit(progress);
+  }
+
+  /** Whether a message with only the commit index must wait. No commit depends on that one. */
+  holdsBackCommit(progress: Progress): boolean {
+    if (!this.#known || progress.mode !== 'replicate') return false;
     const { log, now, config } = this.#state;
     const { nextIndex, sentCommitIndex } = progress;
     if (nextIndex > log.lastIndex && sentCommitIndex >= log.commitIndex) return false;

@@ -17,8 +17,8 @@ async function start(options: { readonly trailingPeers: boolean }) {
 }
 
 /**
- * Writes several entries without any time passing. Returns for each of the others whether it has
- * applied all of them.
+ * Writes several entries without any time passing. Returns for each of the others whether its log
+ * has all of them.
  */
 async function hurry(
   leader: TestMember,
@@ -32,7 +32,7 @@ async function hurry(
     expect(await outcome).toMatchObject({ type: 'committed' });
   }
   await cluster?.clock.advance(0);
-  return others.map(({ applied }) => applied.length === texts.length);
+  return others.map(({ node }) => node.status.lastIndex === leader.node.status.lastIndex);
 }
 
 afterEach(async () => {
@@ -52,13 +52,17 @@ describe('with trailingPeers', () => {
     const { leader, others } = await start({ trailingPeers: true });
     for (const { node } of others) leader.node.peerAwaits(node.status.id);
     expect(await hurry(leader, others)).toEqual([true, true]);
+    for (const { applied } of others) expect(applied).toEqual(texts);
   });
 
-  it('a read on the third node does not wait for the tick', async () => {
+  it.each([
+    ['the second', true],
+    ['the third', false],
+  ])('a read on %s node does not wait for the tick', async (_, hasEntries) => {
     const { leader, others } = await start({ trailingPeers: true });
     const upToDate = await hurry(leader, others);
-    const trailing = others[upToDate.indexOf(false)];
-    const read = trailing?.node.read(() => [...trailing.applied]);
+    const follower = others[upToDate.indexOf(hasEntries)];
+    const read = follower?.node.read(() => [...follower.applied]);
     await cluster?.clock.advance(0);
     expect(await read).toEqual(texts);
   });
@@ -68,5 +72,6 @@ describe('without trailingPeers', () => {
   it('all nodes have everything at once', async () => {
     const { leader, others } = await start({ trailingPeers: false });
     expect(await hurry(leader, others)).toEqual([true, true]);
+    for (const { applied } of others) expect(applied).toEqual(texts);
   });
 });

@@ -4,12 +4,13 @@ import { BusySigns } from './busy/busy-signs.ts';
 import { PeerLink } from './link/peer-link.ts';
 import { GrpcServer } from './server/grpc-server.ts';
 import { IncomingPeers } from './server/incoming-peers.ts';
+import type { IncomingCall } from './server/incoming-stream.ts';
 import { PeerRelay } from './relay/peer-relay.ts';
 import { grpcSlackBytes, resolveSettings } from './transport-options.ts';
 import type { GrpcTransportOptions, TransportSettings } from './transport-options.ts';
 import { frameOverheadBytes } from './wire/raft-frame-codec.ts';
 import { loadNodeServices } from './wire/services.ts';
-import type { NodeServices } from './wire/services.ts';
+import type { NodeServices, StreamMethod } from './wire/services.ts';
 
 export type PeerState = 'connected' | 'disconnected';
 
@@ -115,11 +116,7 @@ export class GrpcTransport implements Transport {
       grpc: this.#settings.grpc,
       reflection: options.reflection ?? true,
     });
-    this.server.addService(this.#services.raft, this.#incoming.raftService);
-    this.server.addService(this.#services.peer, {
-      ...this.#incoming.peerService,
-      Busy: this.#busyPeers.receive,
-    });
+    this.#addServices();
   }
 
   get status(): TransportStatus {
@@ -256,6 +253,28 @@ export class GrpcTransport implements Transport {
     await Promise.all([...this.#links.values()].map((link) => link.close('stopping')));
     this.#links.clear();
     await Promise.all([this.server.stop(), this.#busySigns?.stop()]);
+  }
+
+  #addServices(): void {
+    const { raft, peer, control, replicate, exchange } = this.#services;
+    const incoming = this.#incoming;
+    const alsoDirect = <F>(
+      { path, codec }: StreamMethod<F>,
+      serve: (call: IncomingCall<F>) => void,
+    ) => {
+      // A direct stream copies each message at once, so all streams can share the encoder's buffer.
+      const encode = codec.encoderOfStream();
+      this.server.addDirectMethod(path, { encode, decode: codec.decode, serve });
+      return serve;
+    };
+    this.server.addService(raft, {
+      Control: alsoDirect(control, (call) => incoming.acceptControl(call)),
+      Replicate: alsoDirect(replicate, (call) => incoming.acceptReplicate(call)),
+    });
+    this.server.addService(peer, {
+      Exchange: alsoDirect(exchange, (call) => incoming.acceptExchange(call)),
+      Busy: this.#busyPeers.receive,
+    });
   }
 
   #addLink(peer: { readonly id: NodeId; readonly address: string }): void {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect as connectHttp2 } from 'node:http2';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, expect, it } from '@jest/globals';
 import { adminProtoFile, adminServiceName, GrpcRemoteNodes } from '@kiwi/admin-api';
@@ -62,8 +62,8 @@ it('an isolated node has no peers and keeps its clients, until it is reconnected
   const removal = b.remote.ask(a.address, { type: 'removeMember', nodeId: 3 });
   await expect(removal).rejects.toMatchObject({ reason: 'no_leader' });
   await b.remote.identify(c.address);
-  const client = connect(a.port, host);
-  await once(client, 'data');
+  const client = connectHttp2(`http://${a.address}`);
+  await once(client, 'remoteSettings');
   client.destroy();
   // The nodes redial several times meanwhile.
   await pause(400);

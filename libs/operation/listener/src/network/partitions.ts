@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events';
+import type { Duplex } from 'node:stream';
 import { formatAddress } from '@kiwi/cluster-config';
 import type { GrpcChannel } from '@kiwi/raft-transport';
 import type { Network } from './network.ts';
@@ -35,13 +36,17 @@ export class Partitions {
       listen,
       connect: (target) => {
         const socket = connect(target);
-        const route = { from, to: formatAddress(target.host, target.port) };
-        this.#watch(route, socket, 'close', () => socket.destroy(new Error('a node is isolated')));
+        this.#watchSocket({ from, to: formatAddress(target.host, target.port) }, socket);
         return socket;
       },
       grpc: {
         openChannel: (to, credentials, options) =>
           this.#cuttable({ from, to }, grpc.openChannel(to, credentials, options)),
+        connect: (to) => {
+          const socket = grpc.connect?.(to) ?? null;
+          if (socket !== null) this.#watchSocket({ from, to }, socket);
+          return socket;
+        },
         createEndpoint: (options) => grpc.createEndpoint(options),
         // A long command blocks all nodes of the process, so nobody could receive a sign.
         startSignSender: null,
@@ -69,6 +74,10 @@ export class Partitions {
     const connection = { ...route, cut };
     this.#connections.add(connection);
     stream.once(lastEvent, () => this.#connections.delete(connection));
+  }
+
+  #watchSocket(route: Route, socket: Duplex): void {
+    this.#watch(route, socket, 'close', () => socket.destroy(new Error('a node is isolated')));
   }
 
   #cuttable(route: Route, channel: GrpcChannel): GrpcChannel {

@@ -2,7 +2,6 @@ import type { StatusObject } from '@grpc/grpc-js';
 import type { NodeId, RaftMessage } from '@kiwi/raft-core';
 import { isControlMessage } from '@kiwi/raft-core';
 import { DialingHandshake } from '../handshake/handshake.ts';
-import type { GrpcChannel } from '../network/grpc-network.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import { byeReason } from '../wire/frames.ts';
 import type { ByeReason, PeerFrame, RaftFrame } from '../wire/frames.ts';
@@ -10,6 +9,7 @@ import { frameOfMessage, frameOverheadBytes, messageOfFrame } from '../wire/raft
 import type { NodeServices } from '../wire/services.ts';
 import { ControlPings } from './control-pings.ts';
 import { openChannel } from './grpc-channel.ts';
+import type { StreamChannel } from './grpc-channel.ts';
 import { isRefusal, OutgoingStream } from './outgoing-stream.ts';
 import type { OutgoingStreamEvents } from './outgoing-stream.ts';
 
@@ -47,7 +47,7 @@ const controlEndsWithinMs = 50;
 export class OutgoingConnection {
   readonly #events: OutgoingConnectionEvents;
   readonly #settings: TransportSettings;
-  readonly #channels: readonly GrpcChannel[];
+  readonly #channels: readonly StreamChannel[];
   readonly #control: OutgoingStream<RaftFrame>;
   readonly #replicate: OutgoingStream<RaftFrame>;
   readonly #exchange: OutgoingStream<PeerFrame>;
@@ -106,6 +106,11 @@ export class OutgoingConnection {
 
   get isReady(): boolean {
     return this.#awaitedHandshakes === 0 && !this.#isOver;
+  }
+
+  /** Whether no stream had to use gRPC. */
+  get isDirect(): boolean {
+    return this.#control.isDirect && this.#replicate.isDirect && this.#exchange.isDirect;
   }
 
   /** Size of the data queued for the peer on all streams. */

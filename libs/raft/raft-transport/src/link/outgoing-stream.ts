@@ -1,10 +1,12 @@
 import { status as grpcStatus } from '@grpc/grpc-js';
 import type { StatusObject } from '@grpc/grpc-js';
+import { NegotiatedStream } from '../direct/negotiated-stream.ts';
 import type { DialingHandshake } from '../handshake/handshake.ts';
-import type { GrpcChannel, GrpcStream } from '../network/grpc-network.ts';
+import type { GrpcStream } from '../network/grpc-network.ts';
 import type { FrameBatch, HandshakeFrame } from '../wire/frames.ts';
 import type { StreamMethod } from '../wire/services.ts';
 import { FrameWriter } from './frame-writer.ts';
+import type { StreamChannel } from './grpc-channel.ts';
 
 export interface OutgoingStreamEvents<F> {
   /** The handshake has succeeded. */
@@ -27,7 +29,7 @@ export class OutgoingStream<F extends HandshakeFrame> {
   #isReady = false;
 
   constructor(
-    channel: GrpcChannel,
+    channel: StreamChannel,
     method: StreamMethod<F>,
     handshake: DialingHandshake,
     queueBytesMax: number,
@@ -46,6 +48,10 @@ export class OutgoingStream<F extends HandshakeFrame> {
       events.ended(status);
     });
     this.writer.offer({ hello: handshake.hello } as F, handshakeFrameBytes);
+  }
+
+  get isDirect(): boolean {
+    return this.#call instanceof NegotiatedStream && this.#call.isDirect;
   }
 
   /** Cancels the stream. `ended` follows. */

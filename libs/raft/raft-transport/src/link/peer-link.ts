@@ -150,7 +150,7 @@ export class PeerLink {
   #ready(): void {
     this.#backoff.reset();
     this.#lastProblem = '';
-    this.#logger.info('peer_connected');
+    this.#logger.info('peer_connected', { direct: this.#connection?.isDirect === true });
     this.#events.connected(this.peer);
   }
 

@@ -23,6 +23,11 @@ export interface GrpcNetwork {
     credentials: ChannelCredentials,
     options?: ChannelOptions,
   ): GrpcChannel;
+  /**
+   * Dials `host:port` for a direct stream, which is cheaper than one of gRPC. The connection emits
+   * `connect`. Without this method, or if it returns null, the stream uses gRPC.
+   */
+  connect?(address: string): Duplex | null;
   createEndpoint(options: ServerOptions): GrpcEndpoint;
   /** Null when nothing can give signs while the event loop is blocked. */
   readonly startSignSender: ((options: SignSenderOptions) => SignSender) | null;

@@ -1,4 +1,6 @@
-import { Client, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
+import { connect as connectSocket } from 'node:net';
+import type { Socket } from 'node:net';
+import { Client, experimental, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServerOptions } from '@grpc/grpc-js';
 import { ThreadSignSender } from '../busy/thread-sign-sender.ts';
 import type { GrpcChannel, GrpcEndpoint, GrpcNetwork } from './grpc-network.ts';
@@ -6,6 +8,7 @@ import type { GrpcChannel, GrpcEndpoint, GrpcNetwork } from './grpc-network.ts';
 /** gRPC over the sockets of this machine. Its streams are those of grpc-js, without a wrapper. */
 export const systemGrpc: GrpcNetwork = {
   openChannel,
+  connect,
   createEndpoint,
   startSignSender: (options) => new ThreadSignSender(options),
 };
@@ -44,6 +47,13 @@ function openChannel(
       }),
     close: () => client.close(),
   };
+}
+
+/** An address without a valid port is left to gRPC, which has a default and reports errors. */
+function connect(address: string): Socket | null {
+  const { host, port = 0 } = experimental.splitHostPort(address) ?? {};
+  if (!host || port < 1 || port > 65_535) return null;
+  return connectSocket({ host, port, noDelay: true });
 }
 
 function createEndpoint(options: ServerOptions): GrpcEndpoint {

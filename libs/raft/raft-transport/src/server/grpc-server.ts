@@ -7,6 +7,9 @@ import type { Logger } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/raft-core';
 import { service as healthService } from 'grpc-health-check';
 import { unrefClock } from '@kiwi/raft-core';
+import { AcceptedStream } from '../direct/accepted-stream.ts';
+import type { DirectMethod } from '../direct/accepted-stream.ts';
+import { detectDirect } from '../direct/detect-direct.ts';
 import type { GrpcEndpoint, GrpcNetwork } from '../network/grpc-network.ts';
 import { systemGrpc } from '../network/system-grpc.ts';
 import { serviceNameOf } from './file-descriptors.ts';
@@ -25,7 +28,7 @@ export interface GrpcServerOptions {
   readonly logger?: Logger;
   /** Whether clients can ask for the services and their messages. Default: true. */
   readonly reflection?: boolean;
-  /** Schedules the readiness checks for watching clients. Default: the clock of the process. */
+  /** Schedules time-outs and readiness checks. Default: the clock of the process. */
   readonly clock?: Clock;
   /** Default: `systemGrpc`. */
   readonly grpc?: GrpcNetwork;
@@ -41,9 +44,12 @@ const streamsMax = 100;
 export class GrpcServer {
   readonly #endpoint: GrpcEndpoint;
   readonly #logger: Logger;
+  readonly #clock: Clock;
   readonly #status: ServingStatus;
   readonly #hasReflection: boolean;
   readonly #services: ServiceDefinition[] = [];
+  /** The key is the path. */
+  readonly #directMethods = new Map<string, DirectMethod<unknown>>();
   readonly #sockets = new Set<Duplex>();
   #listener: NetServer | null = null;
   #listenerClosed: Promise<unknown> = Promise.resolve();
@@ -52,7 +58,8 @@ export class GrpcServer {
   constructor(options: GrpcServerOptions) {
     this.#logger = options.logger ?? silentLogger;
     this.#hasReflection = options.reflection ?? true;
-    this.#status = new ServingStatus(options.clock ?? unrefClock);
+    this.#clock = options.clock ?? unrefClock;
+    this.#status = new ServingStatus(this.#clock);
     this.#endpoint = (options.grpc ?? systemGrpc).createEndpoint({
       'grpc.max_send_message_length': options.grpcBytesMax,
       'grpc.max_receive_message_length': options.requestBytesMax ?? options.grpcBytesMax,
@@ -71,6 +78,11 @@ export class GrpcServer {
   addService(service: ServiceDefinition, implementation: UntypedServiceImplementation): void {
     this.#endpoint.addService(service, implementation);
     this.#services.push(service);
+  }
+
+  /** Also serves the method at this path as a direct stream, without HTTP/2. */
+  addDirectMethod<Message>(path: string, method: DirectMethod<Message>): void {
+    this.#directMethods.set(path, method as DirectMethod<unknown>);
   }
 
   /**
@@ -123,7 +135,15 @@ export class GrpcServer {
     // session.
     socket.on('error', () => undefined);
     socket.setNoDelay(true);
-    this.#endpoint.attach(socket);
+    const cancelTimer = this.#clock.schedule(idleMsMax, () => socket.destroy());
+    socket.once('close', cancelTimer);
+    detectDirect(socket, (isDirect) => {
+      cancelTimer();
+      if (socket.destroyed) return;
+      if (isDirect)
+        new AcceptedStream(socket, this.#clock, (path) => this.#directMethods.get(path));
+      else this.#endpoint.attach(socket);
+    });
   }
 
   /**

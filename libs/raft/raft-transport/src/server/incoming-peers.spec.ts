@@ -3,9 +3,11 @@ import { helloTo } from '../handshake/greeting.ts';
 import { until } from '../testing/local-transports.ts';
 import { Stranger } from '../testing/stranger.ts';
 import { resolveSettings } from '../transport-options.ts';
+import type { RaftFrame } from '../wire/frames.ts';
 import { loadNodeServices } from '../wire/services.ts';
 import { GrpcServer } from './grpc-server.ts';
 import { IncomingPeers } from './incoming-peers.ts';
+import type { IncomingCall } from './incoming-stream.ts';
 
 const server = new GrpcServer({ grpcBytesMax: 1024 * 1024 });
 afterEach(() => server.stop());
@@ -21,7 +23,9 @@ test('ids that strangers invent are forgotten with their streams', async () => {
     peerFrame: ignore,
     left: (peer) => left.push(peer),
   });
-  server.addService(loadNodeServices().raft, peers.raftService);
+  server.addService(loadNodeServices().raft, {
+    Control: (call: IncomingCall<RaftFrame>) => peers.acceptControl(call),
+  });
   await server.start({ host: '127.0.0.1', port: 0 });
   const ids = Array.from({ length: 20 }, (_, i) => `invented ${i}`);
   for (const id of ids) {

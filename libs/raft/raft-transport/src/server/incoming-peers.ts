@@ -1,15 +1,10 @@
-import type {
-  ServerDuplexStream,
-  UntypedHandleCall,
-  UntypedServiceImplementation,
-} from '@grpc/grpc-js';
 import type { NodeId, RaftMessage } from '@kiwi/raft-core';
 import { isControlMessage } from '@kiwi/raft-core';
 import { AcceptingHandshake } from '../handshake/handshake.ts';
 import { grpcSlackBytes } from '../transport-options.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import { byeReason } from '../wire/frames.ts';
-import type { FrameBatch, HandshakeFrame, PeerFrame, RaftFrame } from '../wire/frames.ts';
+import type { HandshakeFrame, PeerFrame, RaftFrame } from '../wire/frames.ts';
 import {
   frameOfMessage,
   frameOverheadBytes,
@@ -17,7 +12,11 @@ import {
   messageOfFrame,
 } from '../wire/raft-frame-codec.ts';
 import { IncomingStream } from './incoming-stream.ts';
-import type { IncomingStreamEvents, IncomingStreamLimits } from './incoming-stream.ts';
+import type {
+  IncomingCall,
+  IncomingStreamEvents,
+  IncomingStreamLimits,
+} from './incoming-stream.ts';
 import { PendingHandshakes } from './pending-handshakes.ts';
 import { RefusalLog } from './refusal-log.ts';
 
@@ -67,22 +66,6 @@ export class IncomingPeers {
     this.#refusals = new RefusalLog(settings.logger, settings.clock);
   }
 
-  get raftService(): UntypedServiceImplementation {
-    return {
-      Control: ((call: ServerDuplexStream<FrameBatch<RaftFrame>, FrameBatch<RaftFrame>>) =>
-        this.#acceptControl(call)) as UntypedHandleCall,
-      Replicate: ((call: ServerDuplexStream<FrameBatch<RaftFrame>, FrameBatch<RaftFrame>>) =>
-        this.#acceptReplicate(call)) as UntypedHandleCall,
-    };
-  }
-
-  get peerService(): UntypedServiceImplementation {
-    return {
-      Exchange: ((call: ServerDuplexStream<FrameBatch<PeerFrame>, FrameBatch<PeerFrame>>) =>
-        this.#acceptExchange(call)) as UntypedHandleCall,
-    };
-  }
-
   addressOf(id: NodeId): string | null {
     return this.#peers.get(id)?.address || null;
   }
@@ -112,7 +95,7 @@ export class IncomingPeers {
     }
   }
 
-  #acceptControl(call: ServerDuplexStream<FrameBatch<RaftFrame>, FrameBatch<RaftFrame>>): void {
+  acceptControl(call: IncomingCall<RaftFrame>): void {
     let goodbye: number | null = null;
     let id: NodeId = '';
     const stream = this.#newStream<RaftFrame>(call, true, {
@@ -144,7 +127,7 @@ export class IncomingPeers {
     });
   }
 
-  #acceptReplicate(call: ServerDuplexStream<FrameBatch<RaftFrame>, FrameBatch<RaftFrame>>): void {
+  acceptReplicate(call: IncomingCall<RaftFrame>): void {
     let id: NodeId = '';
     const stream = this.#newStream<RaftFrame>(call, false, {
       accepted: (hello) => {
@@ -162,7 +145,7 @@ export class IncomingPeers {
     });
   }
 
-  #acceptExchange(call: ServerDuplexStream<FrameBatch<PeerFrame>, FrameBatch<PeerFrame>>): void {
+  acceptExchange(call: IncomingCall<PeerFrame>): void {
     let id: NodeId = '';
     const stream = this.#newStream<PeerFrame>(call, false, {
       accepted: (hello) => {
@@ -183,7 +166,7 @@ export class IncomingPeers {
   }
 
   #newStream<F extends HandshakeFrame>(
-    call: ServerDuplexStream<FrameBatch<F>, FrameBatch<F>>,
+    call: IncomingCall<F>,
     isControl: boolean,
     events: Omit<IncomingStreamEvents<F>, 'refused'>,
   ): IncomingStream<F> {

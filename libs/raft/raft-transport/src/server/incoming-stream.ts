@@ -1,11 +1,16 @@
+import type { EventEmitter } from 'node:events';
 import { status as grpcStatus } from '@grpc/grpc-js';
-import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { AcceptedStream } from '../direct/accepted-stream.ts';
 import type { AcceptingHandshake } from '../handshake/handshake.ts';
 import { FrameWriter } from '../link/frame-writer.ts';
+import type { BatchStream } from '../link/frame-writer.ts';
 import type { FrameBatch, HandshakeFrame, HelloFrame } from '../wire/frames.ts';
 import { limitMessages } from './message-limit.ts';
 import type { PendingHandshakes } from './pending-handshakes.ts';
 import { widenReceiveWindow } from './receive-window.ts';
+
+/** A call of gRPC's server, or a direct stream. */
+export type IncomingCall<F> = EventEmitter & BatchStream<F>;
 
 export interface IncomingStreamEvents<F> {
   /** The handshake with the node that sent this greeting has succeeded. */
@@ -31,7 +36,7 @@ const handshakeFrameBytes = 256;
 /** A stream opened by another node. After the handshake, it carries frames in both directions. */
 export class IncomingStream<F extends HandshakeFrame> {
   readonly writer: FrameWriter<F>;
-  readonly #call: ServerDuplexStream<FrameBatch<F>, FrameBatch<F>>;
+  readonly #call: IncomingCall<F>;
   readonly #grpcBytesMax: number;
   readonly #handshake: AcceptingHandshake;
   readonly #pending: PendingHandshakes;
@@ -40,7 +45,7 @@ export class IncomingStream<F extends HandshakeFrame> {
   #state: 'new' | 'accepted' | 'ended' = 'new';
 
   constructor(
-    call: ServerDuplexStream<FrameBatch<F>, FrameBatch<F>>,
+    call: IncomingCall<F>,
     limits: IncomingStreamLimits,
     handshake: AcceptingHandshake,
     pending: PendingHandshakes,
@@ -52,7 +57,7 @@ export class IncomingStream<F extends HandshakeFrame> {
     this.#pending = pending;
     this.#events = events;
     this.writer = new FrameWriter<F>(call, limits.queueBytesMax);
-    limitMessages(call, handshakeBytesMax);
+    this.#limitMessages(handshakeBytesMax);
     widenReceiveWindow(call, limits.receiveWindowBytes);
     pending.add(this);
     call.on('data', (batch: FrameBatch<F>) => this.#receive(batch));
@@ -95,9 +100,14 @@ export class IncomingStream<F extends HandshakeFrame> {
 
   #accept(): void {
     this.#pending.remove(this);
-    limitMessages(this.#call, this.#grpcBytesMax);
+    this.#limitMessages(this.#grpcBytesMax);
     this.#state = 'accepted';
     this.#events.accepted(this.#hello as HelloFrame);
+  }
+
+  #limitMessages(bytesMax: number): void {
+    if (this.#call instanceof AcceptedStream) this.#call.limitMessages(bytesMax);
+    else limitMessages(this.#call, bytesMax);
   }
 
   #end(): void {

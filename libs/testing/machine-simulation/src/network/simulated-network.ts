@@ -16,6 +16,8 @@ interface Listener {
 
 /** Linux repeats the first packet of a connection after 1, 2, 4 and up to 64 seconds. */
 const synPauseMaxMs = 64_000;
+/** The share of the streams between members that use gRPC, as with an older release. */
+const grpcShare = 0.25;
 const firstEphemeralPort = 32_768;
 const ownHosts = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 
@@ -47,9 +49,7 @@ export class SimulatedNetwork {
       listen: async (place, accept) => this.#listen(host, loop, place, accept),
       connect: (target) => {
         if (target.tls !== null) throw new Error('The simulated network has no TLS.');
-        const end = this.#dial(host, loop, target, () => socket.connected());
-        const socket = new SimulatedSocket(end, this.#medium.random, 'dialing');
-        return socket;
+        return this.#connect(host, loop, target);
       },
       grpc: {
         openChannel: (address, _credentials, options = {}) => {
@@ -57,6 +57,10 @@ export class SimulatedNetwork {
           const dial = (connected: () => void) => this.#dial(host, loop, target, connected);
           return new SimulatedChannel(loop, dial, options);
         },
+        connect: (address) =>
+          this.#medium.random.chance(grpcShare)
+            ? null
+            : this.#connect(host, loop, placeOf(address)),
         createEndpoint: (options) => new SimulatedEndpoint(options),
         // A computation takes no virtual time, so no process is ever busy.
         startSignSender: null,
@@ -105,6 +109,12 @@ export class SimulatedNetwork {
         await Promise.all([...sockets].map(closed));
       },
     };
+  }
+
+  #connect(host: string, loop: EventLoop, target: Place): SimulatedSocket {
+    const end = this.#dial(host, loop, target, () => socket.connected());
+    const socket = new SimulatedSocket(end, this.#medium.random, 'dialing');
+    return socket;
   }
 
   #dial(host: string, loop: EventLoop, target: Place, connected: () => void): TcpEnd {

@@ -19,8 +19,8 @@ export type Frame =
   | { readonly type: 'end' | 'cancel'; readonly id: number }
   | { readonly type: 'status'; readonly id: number; readonly status: Status };
 
-/** The port of a node recognizes gRPC by these bytes. */
-export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+/** A node recognizes gRPC by these bytes: the preface, and the first byte of a frame. */
+export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0');
 
 export const defaultMessageBytesMax = 4 * 2 ** 20;
 

@@ -4,6 +4,7 @@
 const benchmarks = {
   throughput: ['throughput/main.mjs', 'requests per second, beside redis-server (default)'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
+  'one-client': ['one-client/main.mjs', 'latency of one client on three nodes'],
   'large-values': ['large-values/main.mjs', 'how long large values delay other clients'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
   idle: ['idle/main.mjs', 'processor time and memory of processes that have nothing to do'],

@@ -50,7 +50,8 @@ export const eventDescriptions = {
     cluster_id_not_saved: 'The id of the cluster could not be written to the data directory.',
   },
   'Connections between members': {
-    peer_connected: 'The connection to another member is open.',
+    peer_connected:
+      'The connection to another member is open. If `direct` is false, it uses gRPC, which is slower.',
     peer_not_connected:
       'The connection to another member could not be opened. The node tries again.',
     peer_found: 'A member that could not be reached answers at another address.',

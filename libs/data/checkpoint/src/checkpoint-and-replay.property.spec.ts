@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { snapshotOf } from '@kiwi/keyspace/testing';
+import { inMemory } from '@kiwi/keyspace';
+import { onDisk, snapshotOf } from '@kiwi/keyspace/testing';
 import type { Entry, SnapshotMeta } from '@kiwi/raft-core';
-import { BatchBuilder, stampBatch } from '@kiwi/state-machine';
+import { BatchBuilder, encodeFeaturesEntry, logFeatures, stampBatch } from '@kiwi/state-machine';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
 import { CheckpointedNode } from './testing/checkpointed-node.ts';
 import { MemoryCheckpointFiles } from './testing/memory-checkpoint-files.ts';
@@ -29,7 +30,8 @@ interface Batch {
 
 type Step =
   | { readonly kind: 'apply'; readonly batch: Batch }
-  | { readonly kind: 'save' | 'turn' | 'finish' | 'crash' | 'send' }
+  | { readonly kind: 'save' | 'turn' | 'finish' | 'crash' | 'send' | 'upgrade' }
+  | { readonly kind: 'budget'; readonly isOfPeer: boolean; readonly bytes: number | null }
   | { readonly kind: 'fail'; readonly at: 'begin' | 'put' | 'commit'; readonly puts: number }
   | { readonly kind: 'rewrite'; readonly from: number };
 
@@ -58,6 +60,15 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     }),
   },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('rewrite' as const), from: fc.nat(50) }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('upgrade' as const) }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      kind: fc.constant('budget' as const),
+      isOfPeer: fc.boolean(),
+      bytes: fc.constantFrom(0, 0, 700_000, null),
+    }),
+  },
 );
 
 function metaAt(index: number): SnapshotMeta {
@@ -80,6 +91,8 @@ class History {
   #nowMs = 1000;
   /** How often a state was loaded instead of replayed. */
   loaded = 0;
+  /** How often such a state had its keys on disk. */
+  loadedOnDisk = 0;
   /** The maximum number of waiting commands when states were compared. */
   waited = 0;
   /** The maximum size of incomplete uploads at that time. */
@@ -105,6 +118,13 @@ class History {
         return this.#crash();
       case 'send':
         return this.#send();
+      case 'upgrade':
+        return this.#append(encodeFeaturesEntry(logFeatures, this.#nowMs));
+      case 'budget': {
+        const { keyspace } = step.isOfPeer ? this.#peer : this.#node;
+        keyspace.diskSettings = step.bytes === null ? inMemory : onDisk(step.bytes);
+        return;
+      }
       case 'fail':
         return this.#files.failNext(step.at, step.puts);
       case 'rewrite':
@@ -123,6 +143,10 @@ class History {
     const data = builder.build({ node: origin, incarnation, sequence }, 0);
     this.#nowMs += elapsedMs;
     stampBatch(data, this.#nowMs, this.#log.length);
+    this.#append(data);
+  }
+
+  #append(data: Uint8Array): void {
     const entry: Entry = { index: this.#log.length + 1, term: 1, kind: 'command', data };
     this.#log.push(entry);
     for (const node of [this.#reference, this.#node]) node.stateMachine.apply([entry]);
@@ -145,7 +169,9 @@ class History {
   async #crash(): Promise<void> {
     this.#saving = null;
     this.#files = new MemoryCheckpointFiles(this.#files);
+    const { diskSettings } = this.#node.keyspace;
     this.#node = new CheckpointedNode(this.#files);
+    this.#node.keyspace.diskSettings = diskSettings;
     const opened = await this.#node.finish(this.#node.store.open());
     if (opened !== null) this.loaded++;
     this.#replay(this.#node, opened?.index ?? 0);
@@ -168,6 +194,7 @@ class History {
 
   #replay(node: CheckpointedNode, index: number): void {
     expect(node.stateMachine.appliedIndex).toBe(index);
+    if (node.keyspace.disk !== null) this.loadedOnDisk++;
     node.stateMachine.apply(this.#log.slice(index));
     const { keyspace, stateMachine } = this.#reference;
     expect(snapshotOf(node.keyspace) === snapshotOf(keyspace)).toBe(true);
@@ -193,19 +220,21 @@ function replicatedSessions({ origins, watches, waiters, uploads }: KiwiStateMac
 
 describe('A checkpoint and the entries after it', () => {
   it('give the same state as all entries', async () => {
-    let [loaded, waited, uploadedBytes] = [0, 0, 0];
+    let [loaded, loadedOnDisk, waited, uploadedBytes] = [0, 0, 0, 0];
     const steps = fc.array(step, { maxLength: 60, size: 'max' });
     await fc.assert(
       fc.asyncProperty(steps, async (steps) => {
         const history = new History();
         await history.run(steps);
         loaded += history.loaded;
+        loadedOnDisk += history.loadedOnDisk;
         waited = Math.max(waited, history.waited);
         uploadedBytes = Math.max(uploadedBytes, history.uploadedBytes);
       }),
       { numRuns: Number(process.env['RUNS'] ?? 30) },
     );
     expect(loaded).toBeGreaterThan(30);
+    expect(loadedOnDisk).toBeGreaterThan(2);
     expect(waited).toBeGreaterThan(1);
     expect(uploadedBytes).toBeGreaterThan(262_144);
   }, 3_600_000);

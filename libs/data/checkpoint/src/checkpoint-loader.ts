@@ -1,27 +1,35 @@
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { KeyspaceLoader } from '@kiwi/keyspace';
-import type { LoadedKeyspace } from '@kiwi/keyspace';
+import { isRunsHeader, KeyspaceLoader, openRuns } from '@kiwi/keyspace';
+import type { Keyspace, LoadedKeyspace } from '@kiwi/keyspace';
 import type { StoredUpload } from '@kiwi/state-machine';
-import type { CheckpointPage } from './checkpoint-files.ts';
+import type { CheckpointPage, OpenPages } from './checkpoint-files.ts';
 import { runAnother } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointStatus } from './checkpoint-status.ts';
 import type { Slices } from './slices.ts';
-import { UploadLoader } from './upload-pages.ts';
+import { isUploadPage, UploadLoader } from './upload-pages.ts';
 
 /** Interval between progress messages during a load. */
 const progressMs = 1_000;
 
 export interface CheckpointLoaderOptions {
-  readonly hashSeed: number;
+  /** The keyspace that will take the state. */
+  readonly keyspace: Pick<Keyspace, 'hashSeed' | 'diskSettings'>;
   /** Returns monotonic milliseconds. */
   readonly now: () => number;
   readonly status: CheckpointStatus;
   readonly logger: Logger;
 }
 
-/** The content of a checkpoint, in memory. */
+/** A checkpoint on disk. */
+export interface CheckpointSource {
+  readonly header: Uint8Array;
+  pages(): AsyncIterable<readonly CheckpointPage[]>;
+  openPages(): OpenPages;
+}
+
+/** The content of a checkpoint, ready for use. */
 export interface LoadedState {
   readonly keyspace: LoadedKeyspace;
   readonly uploads: readonly StoredUpload[];
@@ -38,14 +46,14 @@ export class CheckpointLoader {
 
   async load(
     { release, uploads }: CheckpointMeta,
-    header: Uint8Array,
-    batches: AsyncIterable<readonly CheckpointPage[]>,
+    source: CheckpointSource,
     slices: Slices,
   ): Promise<LoadedState> {
     this.#toldMs = this.#options.now();
     const uploadLoader = new UploadLoader(uploads);
     try {
-      const keyspace = await this.#loadPages(header, batches, uploadLoader, slices);
+      if (isRunsHeader(source.header)) return await this.#openRuns(source, uploadLoader);
+      const keyspace = await this.#loadPages(source.header, source.pages(), uploadLoader, slices);
       return { keyspace, uploads: uploadLoader.finish() };
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== 'KIWI_STORAGE_FORMAT') throw error;
@@ -55,13 +63,28 @@ export class CheckpointLoader {
     }
   }
 
+  /** Keys stay on disk, so only the pages of uploads are read. */
+  async #openRuns(source: CheckpointSource, loader: UploadLoader): Promise<LoadedState> {
+    const pages = source.openPages();
+    try {
+      for (const name of [...pages.names()].filter(isUploadPage)) {
+        loader.addPage(name, await pages.readPage(name));
+      }
+      const uploads = loader.finish();
+      return { keyspace: openRuns(source.header, pages, this.#options.keyspace), uploads };
+    } catch (error) {
+      await pages.release();
+      throw error;
+    }
+  }
+
   async #loadPages(
     header: Uint8Array,
     batches: AsyncIterable<readonly CheckpointPage[]>,
     uploads: UploadLoader,
     slices: Slices,
   ): Promise<LoadedKeyspace> {
-    const loader = new KeyspaceLoader(this.#options.hashSeed);
+    const loader = new KeyspaceLoader(this.#options.keyspace.hashSeed);
     loader.addHeader(header);
     for await (const pages of batches) {
       for (const { key, data } of pages) {

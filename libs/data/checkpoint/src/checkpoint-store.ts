@@ -1,6 +1,7 @@
 import { silentLogger, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import type { Keyspace, KeyspaceCut } from '@kiwi/keyspace';
+import { isRunsHeader } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
 import type {
   SnapshotMeta,
   SnapshotReader,
@@ -8,17 +9,14 @@ import type {
   SnapshotStore,
 } from '@kiwi/raft-core';
 import type { KiwiStateMachine, StoredUpload } from '@kiwi/state-machine';
-import type {
-  CheckpointFiles,
-  CheckpointPage,
-  CheckpointWriter,
-  ReceivedCheckpoint,
-} from './checkpoint-files.ts';
+import type { CheckpointFiles, CheckpointWriter, ReceivedCheckpoint } from './checkpoint-files.ts';
 import { CheckpointLoader } from './checkpoint-loader.ts';
-import type { LoadedState } from './checkpoint-loader.ts';
+import type { CheckpointSource, LoadedState } from './checkpoint-loader.ts';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 import { CheckpointStatus } from './checkpoint-status.ts';
+import { beginSave, counting, lifetimeOf } from './keyspace-save.ts';
+import type { KeyspaceSave } from './keyspace-save.ts';
 import { Slices, whileServing, whileStarting } from './slices.ts';
 import type { SliceLimits } from './slices.ts';
 import { headOf, UploadPages } from './upload-pages.ts';
@@ -106,7 +104,7 @@ export class CheckpointStore implements SnapshotStore {
     this.status = new CheckpointStatus(options.now, options.wallClock);
     const { keyspace, now } = options;
     this.#loader = new CheckpointLoader({
-      hashSeed: keyspace.hashSeed,
+      keyspace,
       now,
       status: this.status,
       logger: this.#logger,
@@ -127,12 +125,12 @@ export class CheckpointStore implements SnapshotStore {
     this.#logger.info('checkpoint_loading', { index: snapshot.index, bytes: current.bytes });
     // Clients may connect while the data is loaded.
     this.#options.stateMachine.users?.replaceWith(meta.users);
-    const loaded = await this.#loader.load(
-      meta,
-      current.header,
-      this.#files.pages(),
-      this.#slices(whileStarting),
-    );
+    const source = {
+      header: current.header,
+      pages: () => this.#files.pages(),
+      openPages: () => this.#files.openPages(),
+    };
+    const loaded = await this.#loader.load(meta, source, this.#slices(whileStarting));
     this.#replaceWith(meta, loaded);
     const durationMs = this.status.loaded();
     this.#logger.info('checkpoint_loaded', { index: snapshot.index, durationMs });
@@ -141,7 +139,7 @@ export class CheckpointStore implements SnapshotStore {
 
   save(snapshot: SnapshotMeta): Promise<void> {
     const { release, keyspace, stateMachine } = this.#options;
-    const cut = keyspace.beginCut();
+    const cut = beginSave(keyspace, this.#files);
     const uploads = stateMachine.uploads.list();
     const meta = encodeCheckpointMeta({
       release,
@@ -171,7 +169,7 @@ export class CheckpointStore implements SnapshotStore {
   }
 
   async #write(
-    cut: KeyspaceCut,
+    cut: KeyspaceSave,
     uploads: readonly StoredUpload[],
     meta: Uint8Array,
     index: number,
@@ -181,32 +179,24 @@ export class CheckpointStore implements SnapshotStore {
     let pages = 0;
     try {
       writer = await this.#files.begin();
-      while (!cut.isDrawn) {
-        const page = cut.nextPage();
-        if (page !== null) {
-          await writer.put(page.key, page.data);
-          pages++;
-        }
-        if (slices.over) await slices.rest();
-      }
+      const header = await cut.write(
+        counting(writer, () => pages++),
+        slices,
+      );
       for (const { key, data } of this.#uploadPages.changed(uploads)) {
         await writer.put(key, data);
         if (slices.over) await slices.rest();
       }
       for (const key of this.#uploadPages.dropped(uploads)) writer.drop(key);
-      for (const key of cut.droppedPages()) {
-        if (key !== null) writer.drop(key);
-        if (slices.over) await slices.rest();
-      }
-      await writer.commit(meta, cut.header);
+      await writer.commit(meta, header);
     } catch (error) {
-      await slices.run(cut.abandoned());
+      await cut.abandoned(slices);
       this.status.saveFailed(error);
       await writer?.abort();
       throw error;
     }
     this.#uploadPages.committed(uploads);
-    await slices.run(cut.committed());
+    await cut.committed(slices);
     const durationMs = this.status.saved();
     const bytes = this.#files.current?.bytes ?? 0;
     this.#logger.info('checkpoint_saved', { index, pages, bytes, durationMs });
@@ -257,7 +247,7 @@ export class CheckpointStore implements SnapshotStore {
   }
 
   async receive(announced: SnapshotMeta): Promise<SnapshotReceiver> {
-    const receiver = await this.#files.receive();
+    const receiver = await this.#files.receive({ lifetimeOf });
     let bytes = 0;
     return {
       write: (chunk) => {
@@ -276,8 +266,8 @@ export class CheckpointStore implements SnapshotStore {
           );
         }
         const { memory } = this.#options;
-        await (memory === undefined || memory.hasRoomFor(bytes)
-          ? this.#install(meta, received, received.pages(), whileServing)
+        await (memory === undefined || isRunsHeader(received.header) || memory.hasRoomFor(bytes)
+          ? this.#install(meta, received, received, whileServing)
           : this.#installAlone(meta, received, bytes, memory));
         this.#options.onReplaced();
         this.status.installed();
@@ -292,11 +282,16 @@ export class CheckpointStore implements SnapshotStore {
   async #install(
     meta: CheckpointMeta,
     received: ReceivedCheckpoint,
-    pages: AsyncIterable<readonly CheckpointPage[]>,
+    source: CheckpointSource,
     limits: SliceLimits,
   ): Promise<void> {
-    const loaded = await this.#loader.load(meta, received.header, pages, this.#slices(limits));
-    await received.commit();
+    const loaded = await this.#loader.load(meta, source, this.#slices(limits));
+    try {
+      await received.commit();
+    } catch (error) {
+      loaded.keyspace.disk?.close();
+      throw error;
+    }
     this.#replaceWith(meta, loaded);
   }
 
@@ -318,7 +313,12 @@ export class CheckpointStore implements SnapshotStore {
       isDropped = true;
     };
     try {
-      await this.#install(meta, received, afterFirst(received.pages(), drop), whileStarting);
+      const source = {
+        header: received.header,
+        pages: () => afterFirst(received.pages(), drop),
+        openPages: () => received.openPages(),
+      };
+      await this.#install(meta, received, source, whileStarting);
       this.status.loaded();
     } catch (error) {
       if (!isDropped) throw error;

@@ -9,6 +9,10 @@ export type UploadHead = Omit<StoredUpload, 'bytes'> & { readonly totalBytes: nu
 
 const pageBytes = 256 * 1024;
 
+export function isUploadPage(key: string): boolean {
+  return key.startsWith('u');
+}
+
 export function headOf({ bytes, ...upload }: StoredUpload): UploadHead {
   return { ...upload, totalBytes: bytes.length };
 }

@@ -103,6 +103,21 @@ export class DatabaseReader {
     this.expected.add(this.table.directory, key);
   }
 
+  /** Whether an existing key is in memory at present. It differs between nodes. */
+  isInMemory(key: string): boolean {
+    return this.table.seekInMemory(this.expected.slotOf(key), key, this.expected.hashOf(key));
+  }
+
+  /**
+   * Starts reading from disk what a lookup of this key will need. Returns null if that is nothing.
+   * The promise never rejects.
+   */
+  prefetch(key: string): Promise<void> | null {
+    const { stored } = this.table;
+    if (stored === null || this.isInMemory(key)) return null;
+    return stored.prefetch(this.expected.slotOf(key), key);
+  }
+
   /**
    * The value of a key, for reading. Use `Database.lookupForWrite` to change a collection in place.
    */
@@ -144,7 +159,8 @@ export class DatabaseReader {
     const { nowMs } = this.clock;
     const slotIndex = this.expected.slotOf(key);
     if (access?.kind === 'recency') access.setIdleMs(key, idleMs, nowMs);
-    else if (counts.inSlot(slotIndex) === 1) accessedMs[slotIndex] = nowMs - idleMs;
+    else if (counts.inSlot(slotIndex) === 1 && this.table.hasSlots)
+      accessedMs[slotIndex] = nowMs - idleMs;
   }
 
   /** Sets what {@link frequency} returns. Has no effect without frequency tracking. */
@@ -286,9 +302,15 @@ export class DatabaseReader {
     return this.keys().next().value ?? undefined;
   }
 
-  /** The earliest deadline of any key or field in Unix milliseconds; Infinity without one. */
+  /**
+   * The earliest deadline of any key or field in Unix milliseconds; Infinity without one. With keys
+   * on disk, it is exact if it is due by the log's clock, and otherwise possibly too early.
+   */
   firstDeadline(): number {
-    return this.table.entries.expiries.firstAlarm;
+    const { stored, entries } = this.table;
+    if (stored === null) return entries.expiries.firstAlarm;
+    stored.alarms.loadDue(this.clock.appliedMs);
+    return Math.min(entries.expiries.firstAlarm, stored.alarms.nextMs);
   }
 
   /** Reports key events to this listener from now on; null stops it. */

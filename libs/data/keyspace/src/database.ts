@@ -55,7 +55,7 @@ export class Database extends DatabaseReader {
   fieldDeadlinesChanged(key: string): void {
     const slotIndex = this.expected.slotOf(key);
     if (!this.seek(slotIndex, key)) return;
-    this.table.setDeadline(slotIndex, key, this.table.cursor.deadlineMs);
+    this.table.setDeadline(slotIndex, key, this.expected.hashOf(key), this.table.cursor.deadlineMs);
   }
 
   /** Inserts or replaces a value. Keeps a deadline that has not passed. */
@@ -79,7 +79,7 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     if (!this.seek(slotIndex, key)) return false;
     const hidden = this.isHidden();
-    this.table.remove(slotIndex, key);
+    this.table.remove(slotIndex, key, this.expected.hashOf(key));
     this.changeCounter.keyDeleted();
     if (hidden) this.expired(key);
     else if (this.observer !== null) this.observer.keyChanged(this.index, key);
@@ -94,7 +94,7 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     const value = this.find(slotIndex, key);
     if (value === undefined) return undefined;
-    this.table.remove(slotIndex, key);
+    this.table.remove(slotIndex, key, this.expected.hashOf(key));
     if (this.observer !== null) this.observer.keyChanged(this.index, key);
     return value;
   }
@@ -105,7 +105,7 @@ export class Database extends DatabaseReader {
   setDeadline(key: string, deadlineMs: number): void {
     const slotIndex = this.expected.slotOf(key);
     if (!this.seekVisible(slotIndex, key)) return;
-    this.table.setDeadline(slotIndex, key, deadlineMs);
+    this.table.setDeadline(slotIndex, key, this.expected.hashOf(key), deadlineMs);
     this.changed(key);
   }
 
@@ -129,10 +129,12 @@ export class Database extends DatabaseReader {
     this.changeCounter.add(this.size);
     const { pages } = this.table;
     // Otherwise neither the last checkpoint nor the current one has pages of this table.
-    if (pages.written.size > 0 || tracker.cutEpoch !== 0) tracker.droppedTables.push(pages);
-    const { access, entries } = this.table;
+    const hasPages = pages.written.size > 0 || tracker.cutEpoch !== 0;
+    if (hasPages && this.table.stored === null) tracker.droppedTables.push(pages);
+    const { access, entries, stored } = this.table;
     tracker.dropped.add(entries.usedBytes);
     this.table = new Table(tracker, tracker.takeTableId());
+    stored?.disk.replace(stored, this.table);
     if (access !== null) this.table.access = access.fresh(this.clock.nowMs);
   }
 
@@ -148,7 +150,7 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     this.seek(slotIndex, key);
     if (isKey) {
-      this.table.remove(slotIndex, key);
+      this.table.remove(slotIndex, key, this.expected.hashOf(key));
       this.expired(key);
     } else this.deleteFirstField(slotIndex, key);
     return isKey;
@@ -163,8 +165,8 @@ export class Database extends DatabaseReader {
     if (field === undefined) return;
     table.openValue(slotIndex, key, this.expected.hashOf(key), hash);
     hash.delete(field);
-    if (hash.size === 0) table.remove(slotIndex, key);
-    else table.setDeadline(slotIndex, key, table.cursor.deadlineMs);
+    if (hash.size === 0) table.remove(slotIndex, key, this.expected.hashOf(key));
+    else table.setDeadline(slotIndex, key, this.expected.hashOf(key), table.cursor.deadlineMs);
     this.changeCounter.add(1);
     if (this.observer !== null) this.observer.keyExpired(this.index, key, field);
     this.notify('h', 'hexpired', key);
@@ -214,7 +216,7 @@ export class Database extends DatabaseReader {
     } else {
       table.add(slotIndex, key, hash, value, deadlineMs ?? Infinity);
       table.accessedMs[slotIndex] = this.clock.nowMs;
-      table.access?.added(key, this.clock.nowMs, table.counts.keys);
+      table.access?.added(key, this.clock.nowMs, table.memory.keys);
     }
     this.changed(key);
   }

@@ -7,6 +7,13 @@ import { KeyspaceCut } from './checkpoint/keyspace-cut.ts';
 import type { LoadedKeyspace } from './checkpoint/keyspace-loader.ts';
 import { parsePageKey } from './checkpoint/page-key.ts';
 import { Database } from './database.ts';
+import { inMemory } from './disk/disk-settings.ts';
+import type { DiskSettings } from './disk/disk-settings.ts';
+import type { DiskStore } from './disk/disk-store.ts';
+import { writeRunsHead } from './disk/format/runs-header.ts';
+import { moveToDisk } from './disk/move-to-disk.ts';
+import { RunsCut } from './disk/runs-cut.ts';
+import type { StoredTable } from './disk/stored-table.ts';
 import type { KeyEventListener } from './key-events.ts';
 import { KeyObservers } from './key-observer.ts';
 import type { KeyObserver } from './key-observer.ts';
@@ -37,7 +44,9 @@ export class Keyspace {
   readonly hashSeed: number;
   #revision = newestRevision;
   #tracker: ChangeTracker;
-  #cut: KeyspaceCut | null = null;
+  #diskSettings = inMemory;
+  #disk: DiskStore | null = null;
+  #cut: KeyspaceCut | RunsCut | null = null;
   /** Creates the access table for a number of keys; null while accesses are not tracked. */
   #newAccess: ((keys: number) => AccessTable) | null = null;
   readonly #observers: KeyObserver[] = [];
@@ -64,14 +73,29 @@ export class Keyspace {
   }
 
   set revision(rules: Revision) {
-    this.settle();
+    for (const { open } of this.#tables) open.close();
     this.#revision = rules;
     this.#tracker.isCompact = rules >= revision.third;
   }
 
+  /** The records on disk. It is null while all keys are in memory. */
+  get disk(): DiskStore | null {
+    return this.#disk;
+  }
+
+  get diskSettings(): DiskSettings {
+    return this.#diskSettings;
+  }
+
+  /** A budget moves the data to disk, as soon as the third revision applies. They stay there. */
+  set diskSettings(settings: DiskSettings) {
+    this.#diskSettings = settings;
+    this.#disk?.configure(settings);
+  }
+
   /**
-   * Packs the small collections that commands have changed. Call it after each log entry. Nobody
-   * may hold a collection for writing across this call.
+   * Completes the changes of commands: it packs small collections, and brings records up to date.
+   * Call it after each log entry. Nobody may hold a collection for writing across this call.
    */
   settle(): void {
     for (const { contents } of this.databases) {
@@ -79,6 +103,20 @@ export class Keyspace {
       contents.open.close();
       contents.compaction.keepUp();
     }
+    if (this.#disk === null && this.#diskSettings.memoryBytes !== null) this.#moveToDisk();
+    this.#disk?.writeChanges();
+    this.#disk?.trim();
+  }
+
+  #moveToDisk(): void {
+    if (!this.#tracker.isCompact || this.#cut !== null) return;
+    this.#disk = moveToDisk(this.#tracker, this.#tables, this.#diskSettings);
+    this.#disk.configure(this.#diskSettings);
+    this.#beginAccess();
+  }
+
+  get #tables(): Table[] {
+    return this.databases.map((database) => database.contents);
   }
 
   /**
@@ -110,17 +148,19 @@ export class Keyspace {
     return changes;
   }
 
-  /** Estimated memory of all databases, in bytes. */
+  /** Estimated memory of all databases, in bytes. Keys that are only on disk take none. */
   get memoryBytes(): number {
-    let bytes = 0;
+    let bytes = this.#disk?.recordBytes ?? 0;
     for (const database of this.databases) bytes += database.memoryBytes;
     return bytes;
   }
 
-  /** The share of `memoryBytes` that is freed when all keys are deleted. */
+  /** The memory of all keys and values, as if those on disk were loaded. */
   get contentBytes(): number {
     let bytes = 0;
-    for (const { contents } of this.databases) bytes += contents.memory.contentBytes;
+    for (const { contents } of this.databases) {
+      bytes += contents.stored?.changes.logicalBytes ?? contents.memory.contentBytes;
+    }
     return bytes;
   }
 
@@ -161,7 +201,7 @@ export class Keyspace {
 
   #beginAccess(): void {
     for (const { contents } of this.databases) {
-      contents.access = this.#newAccess?.(contents.counts.keys) ?? null;
+      contents.access = this.#newAccess?.(contents.memory.keys) ?? null;
     }
   }
 
@@ -253,10 +293,10 @@ export class Keyspace {
    * nor abandoned.
    */
   beginCut(): KeyspaceCut {
-    if (this.#cut !== null) throw new Error('a cut of the keyspace is in progress');
-    this.settle();
+    this.#prepareCut();
+    if (this.#disk !== null) throw new Error('the data are on disk, so a cut consists of runs');
     const tracker = this.#tracker;
-    const tables = this.databases.map((database) => database.contents);
+    const tables = this.#tables;
     const header = writeHeader({
       appliedMs: this.clock.appliedMs,
       isCompact: tracker.isCompact,
@@ -270,8 +310,29 @@ export class Keyspace {
     const droppedTables = tracker.droppedTables;
     tracker.droppedTables = [];
     tracker.beginCut();
+    return this.#open((ended) => new KeyspaceCut(header, tracker, slotParts, droppedTables, ended));
+  }
+
+  /** Works like {@link beginCut} if the data are on disk. Returns null if they are not. */
+  beginRunsCut(): RunsCut | null {
+    this.#prepareCut();
+    const disk = this.#disk;
+    if (disk === null) return null;
+    const summaries = this.#tables.map(({ stored }) => (stored as StoredTable).summary);
+    const head = writeRunsHead(this.clock.appliedMs, summaries);
+    return this.#open((ended) => new RunsCut(disk, head, ended));
+  }
+
+  #prepareCut(): void {
+    if (this.#cut !== null) throw new Error('a cut of the keyspace is in progress');
+    this.settle();
+  }
+
+  #open<Cut extends KeyspaceCut | RunsCut>(
+    begin: (ended: (isCommitted: boolean) => void) => Cut,
+  ): Cut {
     const { changes } = this;
-    const cut = new KeyspaceCut(header, tracker, slotParts, droppedTables, (isCommitted) => {
+    const cut = begin((isCommitted) => {
       if (this.#cut !== cut) return;
       this.#cut = null;
       if (isCommitted) this.#changesAtCut = changes;
@@ -290,6 +351,10 @@ export class Keyspace {
     for (const { contents } of this.databases)
       loaded.tracker.dropped.add(contents.entries.usedBytes);
     this.#tracker = loaded.tracker;
+    this.#disk?.close();
+    if (this.#disk !== null && loaded.disk !== null) loaded.disk.statistics = this.#disk.statistics;
+    this.#disk = loaded.disk;
+    this.#disk?.configure(this.#diskSettings);
     this.clock.appliedMs = this.clock.nowMs = loaded.appliedMs;
     for (const database of this.databases) {
       database.replaceContents(loaded.tables[database.index] as Table);
@@ -304,6 +369,7 @@ export class Keyspace {
    * longer part of the checkpoint.
    */
   markDirty(pageKey: string): void {
+    if (this.#disk !== null) return this.#disk.records.rewrite(pageKey);
     const key = parsePageKey(pageKey)?.key;
     if (key === undefined) return;
     if (key.kind === 'k') {

@@ -3,6 +3,7 @@ import type { AccessTable } from './access/access-table.ts';
 import { Arena } from './arena/arena.ts';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
 import { TablePages } from './checkpoint/written-pages.ts';
+import type { StoredTable } from './disk/stored-table.ts';
 import { slotCount } from './key-slot.ts';
 import { Compaction } from './memory/compaction.ts';
 import { OpenValues } from './memory/open-values.ts';
@@ -19,6 +20,7 @@ import {
   openKind,
   packedKind,
   referenceBytes,
+  storedKind,
   textKind,
   writeRank,
 } from './slot/entry.ts';
@@ -50,7 +52,8 @@ export class Table {
   readonly hashTables = new Arena();
   readonly cursor = new EntryCursor(this.entries);
   readonly directory = new SlotDirectory(this.entries, this.hashTables);
-  readonly counts = new KeyCounts();
+  /** All keys, also those that are only on disk. */
+  readonly counts: KeyCounts;
   readonly memory: TableMemory = new TableMemory(this);
   readonly open: OpenValues = new OpenValues(this);
   readonly compaction: Compaction = new Compaction(this);
@@ -59,6 +62,8 @@ export class Table {
    * checkpoints.
    */
   access: AccessTable | null = null;
+  /** The records on disk, of which the entries are a cache; null if all keys are in memory. */
+  stored: StoredTable | null = null;
   /** Parts that the next cut must write. */
   dirty: SlotPart[] = [];
   slots = emptySlots;
@@ -72,19 +77,28 @@ export class Table {
   private unpackedKey: string | null = null;
   private unpacked: Value = 0;
 
-  constructor(tracker: ChangeTracker, id: number) {
+  constructor(tracker: ChangeTracker, id: number, counts = new KeyCounts()) {
     this.tracker = tracker;
+    this.counts = counts;
     this.hashSeed = tracker.hashSeed;
     this.pages = new TablePages(id);
   }
 
-  /** Whether the table has ever held a key. */
+  /** Whether the table has ever held a key in memory. */
   get hasSlots(): boolean {
     return this.slots !== emptySlots;
   }
 
-  /** Points the cursor at a key. Returns false if it does not exist. */
+  /** Points the cursor at a key, which it loads if necessary. Returns false if it does not exist. */
   seek(slotIndex: number, key: string, hash: number): boolean {
+    const { stored } = this;
+    if (!this.seekInMemory(slotIndex, key, hash))
+      return stored?.load(slotIndex, key, hash) === true;
+    stored?.hit();
+    return true;
+  }
+
+  seekInMemory(slotIndex: number, key: string, hash: number): boolean {
     const { directory } = this;
     if (!directory.isDivided(slotIndex)) return directory.seek(slotIndex, key, hash, this.cursor);
     return (this.slots[slotIndex] as Slot).partOf(key).seek(key, hash);
@@ -93,7 +107,9 @@ export class Table {
   /** The value of the key. Changes to a collection count only after {@link openValue}. */
   valueOf(key: string): Value {
     const { cursor } = this;
-    if (cursor.kind !== packedKind) return this.entries.valueAt(cursor.slab, cursor.at);
+    const { kind } = cursor;
+    if (kind === storedKind) return (this.stored as StoredTable).loadValue(key);
+    if (kind !== packedKind) return this.entries.valueAt(cursor.slab, cursor.at);
     if (key !== this.unpackedKey) {
       this.unpacked = this.entries.valueAt(cursor.slab, cursor.at);
       this.unpackedKey = key;
@@ -111,6 +127,7 @@ export class Table {
     this.counts.add(slotIndex, 1, deadlineMs);
     this.memory.keyAdded(key);
     if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
+    this.stored?.added(slotIndex, key, hash);
     slot.grow();
   }
 
@@ -119,7 +136,7 @@ export class Table {
     const { cursor } = this;
     const kind = this.kindOf(value);
     const room = roomFor(value, kind);
-    this.willChange(slotIndex, key);
+    this.willChange(slotIndex, key, hash);
     if (deadlineMs === Infinity && cursor.overwrite(kind, room, value)) return;
     if (kind !== cursor.kind || room !== cursor.room) this.moveBehind();
     this.memory.valueRemoved(cursor.heapValue);
@@ -129,25 +146,27 @@ export class Table {
   }
 
   /** Removes the key with its deadline. */
-  remove(slotIndex: number, key: string): void {
+  remove(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this;
-    this.willChange(slotIndex, key);
+    this.willChange(slotIndex, key, hash);
     this.counts.add(slotIndex, -1, cursor.deadlineMs);
     this.memory.keyRemoved(key, cursor.heapValue);
     (this.slots[slotIndex] as Slot).remove(key);
+    this.stored?.changes.removed(slotIndex, key);
   }
 
   /** Sets the deadline of the key. It also takes notice of changed deadlines of its fields. */
-  setDeadline(slotIndex: number, key: string, deadlineMs: number): void {
-    this.willChange(slotIndex, key);
-    this.changeDeadlines(deadlineMs, firstFieldDeadline(this.cursor.heapValue ?? ''));
+  setDeadline(slotIndex: number, key: string, hash: number, deadlineMs: number): void {
+    this.willChange(slotIndex, key, hash);
+    const storedMs = this.stored?.unloadedValue?.fieldMs;
+    this.changeDeadlines(deadlineMs, storedMs ?? firstFieldDeadline(this.cursor.heapValue ?? ''));
   }
 
   /** Must be called before the collection of the key, as {@link valueOf} gave it, changes. */
   openValue(slotIndex: number, key: string, hash: number, collection: Collection): void {
     const { cursor, tracker } = this;
     const { kind } = cursor;
-    this.willChange(slotIndex, key);
+    this.willChange(slotIndex, key, hash);
     if (kind === packedKind) {
       collection.trackBy(tracker);
       this.memory.valueAdded(collection);
@@ -187,8 +206,9 @@ export class Table {
     return value.length <= (isCompact ? inlineTextMax : formerInlineTextMax) ? textKind : heapKind;
   }
 
-  private willChange(slotIndex: number, key: string): void {
+  private willChange(slotIndex: number, key: string, hash: number): void {
     this.unpackedKey = null;
+    if (this.stored !== null) return this.stored.changes.willChange(slotIndex, key, hash);
     if (this.directory.permitsChanges(slotIndex, this.tracker.epoch)) return;
     (this.slots[slotIndex] as Slot).willChange(key);
   }

@@ -1,9 +1,7 @@
-import type { Part } from '@kiwi/datatypes';
 import { entryEnd, readKey, valueStart } from '../slot/entry.ts';
 import { isInline, readInline } from '../slot/inline-value.ts';
 import type { Value } from '../value.ts';
-import { codecWithTag } from './codecs/collection-codecs.ts';
-import type { CollectionCodec } from './codecs/collection-codec.ts';
+import { buildCollection, codecWithTag } from './codecs/collection-codecs.ts';
 import type { Page } from './keyspace-cut.ts';
 import { checkPageVersion, readHeader } from './keyspace-header.ts';
 import type { KeyspaceHeader } from './keyspace-header.ts';
@@ -113,10 +111,8 @@ export class KeyReader {
         throw new MalformedPage('pages are missing');
       }
       const codec = codecWithTag(tag);
-      return build(
-        codec,
-        parts.map((bytes, i) => finish(codec.readPart(new PageReader(bytes), i))),
-      );
+      const read = parts.map((bytes, i) => finish(codec.readPart(new PageReader(bytes), i)));
+      return finish(buildCollection(codec, read));
     } catch (error) {
       throw namedPageError(`value ${id}`, error);
     }
@@ -166,14 +162,5 @@ function readSeparateValue(reader: PageReader, flags: number): Value | LargeValu
   if (tag === separateTextTag) return reader.string();
   if (tag === separateNumberTag) return reader.double();
   const codec = codecWithTag(tag);
-  return build(codec, [finish(codec.readPart(reader, 0))]);
-}
-
-function build(codec: CollectionCodec, parts: readonly Part[]): Value {
-  try {
-    const built = codec.build(parts);
-    return 'type' in built ? built : finish(built);
-  } catch (error) {
-    throw error instanceof RangeError ? new MalformedPage(error.message) : error;
-  }
+  return finish(buildCollection(codec, [finish(codec.readPart(reader, 0))]));
 }

@@ -3,6 +3,8 @@ import { pageVersion, PageWriter } from './page-writer.ts';
 
 /** The version of a header from the third revision on. Earlier ones have that of the pages. */
 const compactVersion = 4;
+/** The version of a header that goes on with a description of runs. */
+export const runsVersion = 5;
 
 /** The metadata of one database in a checkpoint. */
 export interface DatabaseHeader {
@@ -42,10 +44,9 @@ export function checkPageVersion(version: number | undefined): void {
   throw new UnknownFormat(`it has version ${version}, this release reads version ${pageVersion}`);
 }
 
-export function readHeader(bytes: Uint8Array): KeyspaceHeader {
-  const reader = new PageReader(bytes);
+export function readHeader(bytes: Uint8Array, reader = new PageReader(bytes)): KeyspaceHeader {
   const version = reader.byte();
-  const isCompact = version === compactVersion;
+  const isCompact = version === compactVersion || version === runsVersion;
   if (!isCompact) checkPageVersion(version);
   reader.byte();
   const appliedMs = reader.double();

@@ -1,6 +1,7 @@
 import type { Part } from '@kiwi/datatypes';
 import { NameMap, packedLengthOf } from '@kiwi/datatypes';
 import { viewOf } from '../arena/copy-bytes.ts';
+import type { DiskStore } from '../disk/disk-store.ts';
 import {
   heapKind,
   isOnHeap,
@@ -19,7 +20,7 @@ import { roomFor, Table } from '../table.ts';
 import { firstFieldDeadline } from '../value.ts';
 import type { Collection, Value } from '../value.ts';
 import { ChangeTracker } from './change-tracker.ts';
-import { codecWithTag } from './codecs/collection-codecs.ts';
+import { buildCollection, codecWithTag } from './codecs/collection-codecs.ts';
 import type { CollectionCodec } from './codecs/collection-codec.ts';
 import { checkPageVersion, readHeader } from './keyspace-header.ts';
 import type { DatabaseHeader, KeyspaceHeader } from './keyspace-header.ts';
@@ -48,6 +49,8 @@ export interface LoadedKeyspace {
   /** One table per database. */
   readonly tables: readonly Table[];
   readonly appliedMs: number;
+  /** Null if all keys are in memory. */
+  readonly disk: DiskStore | null;
 }
 
 /** A key whose value has its own pages. */
@@ -152,7 +155,7 @@ export class KeyspaceLoader {
     if (this.#tables.size > new Set(tables).size) {
       throw new MalformedPage('there are pages of a table that the header does not name');
     }
-    return { tracker: this.#tracker, tables, appliedMs: header.appliedMs };
+    return { tracker: this.#tracker, tables, appliedMs: header.appliedMs, disk: null };
   }
 
   #checkedTable({ tableId, keys, expiring }: DatabaseHeader): Table {
@@ -281,14 +284,9 @@ export class KeyspaceLoader {
   }
 
   *#build(codec: CollectionCodec, parts: readonly Part[]): Steps<Collection> {
-    try {
-      const built = codec.build(parts);
-      const collection = 'type' in built ? built : yield* built;
-      collection.trackBy(this.#tracker);
-      return collection;
-    } catch (error) {
-      throw error instanceof RangeError ? new MalformedPage(error.message) : error;
-    }
+    const collection = yield* buildCollection(codec, parts);
+    collection.trackBy(this.#tracker);
+    return collection;
   }
 }
 

@@ -65,3 +65,8 @@ export function slotOfPartNumber(number: number): number {
 export function partOfPartNumber(number: number): number {
   return Math.floor(number / slotCount);
 }
+
+/** Whether a page holds keys or values of a checkpoint without runs. */
+export function isPartPage(name: string): boolean {
+  return parsePageKey(name) !== null;
+}

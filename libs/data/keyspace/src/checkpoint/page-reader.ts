@@ -74,6 +74,11 @@ export class PageReader {
     throw new MalformedPage('a value has the wrong form');
   }
 
+  /** The bytes that were not read yet. */
+  rest(): Uint8Array {
+    return this.#buffer.subarray(this.#take(this.#buffer.length - this.#at));
+  }
+
   string(): string {
     const length = this.integer();
     const at = this.#take(length);

@@ -91,15 +91,10 @@ export class EvictionCandidates {
   }
 
   private scoreOf(db: Database, key: string): number {
-    switch (this.policy) {
-      case 'volatile-ttl':
-        return -(db.deadline(key) ?? 0);
-      case 'allkeys-lfu':
-      case 'volatile-lfu':
-        return -(db.frequency(key) ?? 0);
-      default:
-        return db.idleMs(key);
-    }
+    if (this.policy === 'volatile-ttl') return -(db.deadline(key) ?? 0);
+    // Nobody has used a key for long if it has left memory.
+    if (!db.isInMemory(key)) return Infinity;
+    return this.policy.endsWith('-lfu') ? -(db.frequency(key) ?? 0) : db.idleMs(key);
   }
 
   private mayGo({ db, key }: EvictionCandidate): boolean {

@@ -24,10 +24,12 @@ const stepWorkBytes = 2 * 1024 * 1024;
 
 /** Closes the gaps in the arenas of a table, so that their memory goes back to the system. */
 export class Compaction {
+  readonly #table: Table;
   readonly #arenas: readonly (readonly [Arena, Sweep])[];
 
   constructor(table: Table) {
     const { entries, hashTables } = table;
+    this.#table = table;
     const move = (): void => table.cursor.relocate();
     this.#arenas = [
       [entries, new Sweep(entries, sweptEntries(table, move))],
@@ -48,8 +50,10 @@ export class Compaction {
 
   /** Does a small, fixed amount of work. */
   step(dropped: DroppedMemory): void {
+    // In a full cache, the hand of its clock empties one slab after the other anyway.
+    const choice = this.#table.stored?.isUnloading === true ? whileBusy : whileResting;
     for (const [arena, sweep] of this.#arenas) {
-      if (!sweep.run(stepWorkBytes, whileResting)) arena.dropSpare();
+      if (!sweep.run(stepWorkBytes, choice)) arena.dropSpare();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;
     }
@@ -68,7 +72,7 @@ export function sweptEntries(
       if (hasFlag(entries.bytes[slab] as Latin1Buffer, at, tombstoneFlag)) return;
       const key = entries.keyAt(slab, at);
       const slotIndex = keySlot(key);
-      if (!table.seek(slotIndex, key, keyHash(key, table.hashSeed))) {
+      if (!table.seekInMemory(slotIndex, key, keyHash(key, table.hashSeed))) {
         throw new Error('an entry is missing from its hash table');
       }
       evacuate(slotIndex, key);

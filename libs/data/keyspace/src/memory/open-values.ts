@@ -49,7 +49,11 @@ export class OpenValues {
     table.memory.recount();
     for (let i = 0; i < count; i++) {
       const slotIndex = numbers[2 * i] as number;
-      const isThere = table.seek(slotIndex, keys[i] as string, numbers[2 * i + 1] as number);
+      const isThere = table.seekInMemory(
+        slotIndex,
+        keys[i] as string,
+        numbers[2 * i + 1] as number,
+      );
       if (isThere && table.cursor.kind === openKind) this.closeAtCursor();
       keys[i] = '';
     }
@@ -60,6 +64,10 @@ export class OpenValues {
   /** Records that a value stays on the heap because of the revision. */
   leftOnHeap(): void {
     this.looseSlot = this.loosePart = 0;
+  }
+
+  packAll(): void {
+    while (this.looseSlot < slotCount) this.packLoose();
   }
 
   /** Moves a few of these values into the arena. */
@@ -86,7 +94,7 @@ export class OpenValues {
   private pack(slotIndex: number, key: string): void {
     const { table } = this;
     const hash = keyHash(key, table.hashSeed);
-    table.seek(slotIndex, key, hash);
+    table.seekInMemory(slotIndex, key, hash);
     const value = table.valueOf(key);
     if (typeof value === 'object') {
       if (packedLengthOf(value) >= 0) table.openValue(slotIndex, key, hash, value);

@@ -39,8 +39,10 @@ export function heapKeyBytes(key: string): number {
  * collections are added up when the total is read.
  */
 export class TableMemory {
+  /** The keys that are in memory. */
+  keys = 0;
   private readonly table: Table;
-  private valueBytes = 0;
+  private countedBytes = 0;
   private slots = 0;
   private readonly changed: Collection[] = [];
 
@@ -52,27 +54,38 @@ export class TableMemory {
     return this.contentBytes + this.fixedBytes;
   }
 
+  /** What the keys take at present, with the gaps between them. */
+  get allocatedBytes(): number {
+    const { entries, hashTables } = this.table;
+    const inArenas = entries.usedBytes + hashTables.usedBytes;
+    return inArenas + entries.expiries.size * expiryIndexBytes + this.valueBytes;
+  }
+
+  /** The keys and values on the JavaScript heap. */
+  get valueBytes(): number {
+    this.recount();
+    return this.countedBytes;
+  }
+
   /**
    * The share that is freed when all keys are deleted. It counts entries and not slabs, because
    * eviction must see at once what it has freed.
    */
   get contentBytes(): number {
-    const { entries, counts } = this.table;
-    this.recount();
-    const inArena = entries.liveBytes * (1 + gapShare) + counts.keys * bucketBytes;
+    const { entries } = this.table;
+    const inArena = entries.liveBytes * (1 + gapShare) + this.keys * bucketBytes;
     return inArena + entries.expiries.size * expiryIndexBytes + this.valueBytes;
   }
 
   /** The share on the JavaScript heap. */
   get heapBytes(): number {
-    this.recount();
     return this.valueBytes + this.slots * slotBytes;
   }
 
   /** The share that is neither keys and values nor deadlines. */
   get tableBytes(): number {
-    const { entries, counts } = this.table;
-    const perKey = counts.keys * (entryHeaderBytes + bucketBytes);
+    const { entries } = this.table;
+    const perKey = this.keys * (entryHeaderBytes + bucketBytes);
     return this.fixedBytes + perKey + entries.liveBytes * gapShare;
   }
 
@@ -86,26 +99,28 @@ export class TableMemory {
   }
 
   keyAdded(key: string): void {
-    this.valueBytes += heapKeyBytes(key);
+    this.keys++;
+    this.countedBytes += heapKeyBytes(key);
   }
 
   /** @param value null if it was in the arena */
   keyRemoved(key: string, value: HeapValue | null): void {
-    this.valueBytes -= heapKeyBytes(key);
+    this.keys--;
+    this.countedBytes -= heapKeyBytes(key);
     this.valueRemoved(value);
   }
 
   valueAdded(value: HeapValue): void {
     const bytes = heapValueBytes(value);
     if (typeof value === 'object') value.countedBytes = bytes;
-    this.valueBytes += bytes;
+    this.countedBytes += bytes;
   }
 
   /** @param value null if it was in the arena */
   valueRemoved(value: HeapValue | null): void {
     if (value === null) return;
     this.recount();
-    this.valueBytes -= typeof value === 'string' ? heapValueBytes(value) : value.countedBytes;
+    this.countedBytes -= typeof value === 'string' ? heapValueBytes(value) : value.countedBytes;
   }
 
   /** Must be called before a counted collection changes in place. */
@@ -120,7 +135,7 @@ export class TableMemory {
   recount(): void {
     if (this.changed.length === 0) return;
     for (const collection of this.changed) {
-      this.valueBytes -= collection.countedBytes;
+      this.countedBytes -= collection.countedBytes;
       this.valueAdded(collection);
     }
     this.changed.length = 0;

@@ -20,6 +20,8 @@ export function* keysByPlace(
   slotIndex: number,
   from: number,
 ): Generator<ListedKey, void, undefined> {
+  if (table.counts.inSlot(slotIndex) === 0) return;
+  if (table.stored !== null) return yield* table.stored.keysByPlace(slotIndex, from);
   const slot = table.slots[slotIndex];
   if (slot === undefined) return;
   const { entries } = table;

@@ -53,6 +53,7 @@ export function sampleKeys(
   found: string[],
 ): void {
   const { counts } = table;
+  if (table.stored !== null) return sampleStored(table, count, random, () => true, found);
   const end = found.length + Math.min(count, counts.keys);
   let { slot, number } = counts.locate(Math.floor(random() * counts.keys));
   while (found.length < end) {
@@ -67,14 +68,42 @@ export function sampleKeys(
 
 /** Works like {@link sampleKeys}, for keys with a deadline. Each is drawn independently. */
 export function sampleExpiringKeys(
-  { counts, entries: { expiries } }: Table,
+  table: Table,
   count: number,
   random: () => number,
   found: string[],
 ): void {
-  const end = found.length + (counts.expiring === 0 ? 0 : count);
-  for (let draws = 0; found.length < end && draws < count * expiringDraws; draws++) {
+  const { counts, entries, stored } = table;
+  const { expiries } = entries;
+  if (counts.expiring === 0) return;
+  const end = found.length + count;
+  if (stored !== null) {
+    sampleStored(table, count, random, ({ deadlineMs }) => deadlineMs !== Infinity, found);
+    if (found.length < end) stored.alarms.sample(end - found.length, found);
+  }
+  const drawsMax = expiries.size === 0 ? 0 : count * expiringDraws;
+  for (let draws = 0; found.length < end && draws < drawsMax; draws++) {
     const position = Math.floor(random() * expiries.size);
     if (expiries.deadlineAt(position) !== Infinity) found.push(expiries.keyAt(position));
+  }
+}
+
+/** Takes wanted keys from the neighbours of a random place, which are mostly in one block. */
+function sampleStored(
+  table: Table,
+  count: number,
+  random: () => number,
+  isWanted: (listed: ListedKey) => boolean,
+  found: string[],
+): void {
+  const { counts } = table;
+  if (counts.keys === 0) return;
+  const { slot } = counts.locate(Math.floor(random() * counts.keys));
+  const from = counts.inSlot(slot) > count ? Math.floor(random() * cursorEnd) : 0;
+  const end = found.length + count;
+  let seen = 0;
+  for (const listed of keysByPlace(table, slot, from)) {
+    if (isWanted(listed)) found.push(listed.key);
+    if (found.length === end || ++seen === neighbours) return;
   }
 }

@@ -126,8 +126,9 @@ export class Slot implements PartOwner {
   }
 
   private touch(part: SlotPart): void {
-    const { tracker } = this.table;
-    if (part.epoch !== tracker.epoch) tracker.touch(this, part);
+    const { tracker, stored } = this.table;
+    // The checkpoints of a table on disk consist of its records.
+    if (part.epoch !== tracker.epoch && stored === null) tracker.touch(this, part);
   }
 
   private split(): void {

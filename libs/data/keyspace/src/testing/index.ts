@@ -1,1 +1,2 @@
 export { drawPage, drawRest, MemoryCheckpoint, snapshotOf } from './memory-checkpoint.ts';
+export { MemoryRuns, onDisk } from './memory-runs.ts';

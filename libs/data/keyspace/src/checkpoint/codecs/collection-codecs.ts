@@ -1,5 +1,7 @@
+import type { Part } from '@kiwi/datatypes';
 import type { Collection } from '../../value.ts';
-import { UnknownFormat } from '../page-reader.ts';
+import { MalformedPage, UnknownFormat } from '../page-reader.ts';
+import type { Steps } from '../steps.ts';
 import { bloomCodec } from './bloom-codec.ts';
 import type { CollectionCodec } from './collection-codec.ts';
 import { hashCodec } from './hash-codec.ts';
@@ -35,4 +37,17 @@ export function codecWithTag(tag: number): CollectionCodec {
     throw new UnknownFormat(`it holds a value of type ${tag}, which this release does not know`);
   }
   return codec;
+}
+
+/** @throws MalformedPage if the parts do not fit together */
+export function* buildCollection(
+  codec: CollectionCodec,
+  parts: readonly Part[],
+): Steps<Collection> {
+  try {
+    const built = codec.build(parts);
+    return 'type' in built ? built : yield* built;
+  } catch (error) {
+    throw error instanceof RangeError ? new MalformedPage(error.message) : error;
+  }
 }

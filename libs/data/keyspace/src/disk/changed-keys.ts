@@ -1,0 +1,110 @@
+import type { Section } from '@kiwi/runs';
+import { changedFlag, isOnHeap } from '../slot/entry.ts';
+import type { Table } from '../table.ts';
+import { KeyRecord } from './format/key-record.ts';
+import { keyPlace } from './format/sections.ts';
+import type { LargeValues } from './large/large-values.ts';
+import type { StoredAlarms } from './stored-alarms.ts';
+
+/** A key that changed, with the alarm and the deadline that it has on disk. */
+interface Change {
+  readonly slotIndex: number;
+  readonly key: string;
+  readonly hash: number;
+  readonly alarmMs: number;
+  readonly deadlineMs: number;
+}
+
+/**
+ * Carries the changes of a table to its records. A changed entry has `changedFlag`, and stays in
+ * memory until {@link write}. So a key is written once, however often one log entry changes it.
+ */
+export class ChangedKeys {
+  /** The sum of `KeyRecord.logicalBytes` over all keys, without those that are marked. */
+  logicalBytes: number;
+  readonly #table: Table;
+  readonly #keys: Section;
+  readonly #alarms: StoredAlarms;
+  readonly #large: LargeValues;
+  readonly #record = new KeyRecord();
+  #changes: Change[] = [];
+
+  constructor(
+    table: Table,
+    keys: Section,
+    alarms: StoredAlarms,
+    large: LargeValues,
+    logicalBytes: number,
+  ) {
+    this.#table = table;
+    this.#keys = keys;
+    this.#alarms = alarms;
+    this.#large = large;
+    this.logicalBytes = logicalBytes;
+  }
+
+  /** The key at the table's cursor has no record yet. */
+  added(slotIndex: number, key: string, hash: number): void {
+    this.#table.cursor.setFlag(changedFlag, true);
+    this.#changes.push({ slotIndex, key, hash, alarmMs: Infinity, deadlineMs: Infinity });
+  }
+
+  /** Must be called before the key at the table's cursor changes. */
+  willChange(slotIndex: number, key: string, hash: number): void {
+    const { cursor } = this.#table;
+    if (cursor.has(changedFlag)) return;
+    cursor.setFlag(changedFlag, true);
+    const record = this.#recordAtCursor();
+    const { large, deadlineMs } = record;
+    if (large !== null) this.#large.releaseUnloaded(large);
+    else if (isOnHeap(record.kind)) record.setLarge(deadlineMs, this.#large.release(key));
+    this.logicalBytes -= record.logicalBytes(key);
+    this.#changes.push({ slotIndex, key, hash, alarmMs: record.alarmMs, deadlineMs });
+  }
+
+  /** This cannot wait, because the next lookup would load the key again. */
+  removed(slotIndex: number, key: string): void {
+    this.#keys.delete(keyPlace(slotIndex, key), key);
+  }
+
+  /** Writes all changes. No collection may be open. Returns the bytes of their values. */
+  write(): number {
+    const changes = this.#changes;
+    if (changes.length === 0) return 0;
+    this.#changes = [];
+    const before = this.logicalBytes;
+    for (const change of changes) this.#write(change);
+    return this.logicalBytes - before;
+  }
+
+  #write({ slotIndex, key, hash, alarmMs, deadlineMs }: Change): void {
+    const table = this.#table;
+    // A key that was removed and added again is listed twice. The first change writes it.
+    const isDue = table.seekInMemory(slotIndex, key, hash) && table.cursor.has(changedFlag);
+    const record = isDue ? this.#writeAtCursor(slotIndex, key) : null;
+    const newMs = record?.alarmMs ?? Infinity;
+    const newDeadlineMs = record?.deadlineMs ?? Infinity;
+    if (newMs === alarmMs && (newMs === newDeadlineMs) === (alarmMs === deadlineMs)) return;
+    if (alarmMs !== Infinity) this.#alarms.delete(key, alarmMs, deadlineMs);
+    if (newMs !== Infinity) this.#alarms.put(key, newMs, newDeadlineMs);
+  }
+
+  #writeAtCursor(slotIndex: number, key: string): KeyRecord {
+    const { cursor } = this.#table;
+    cursor.setFlag(changedFlag, false);
+    const record = this.#recordAtCursor();
+    const { large } = record;
+    const { heapValue } = cursor;
+    if (large !== null) this.#large.claimUnloaded(large);
+    else if (heapValue !== null)
+      record.setLarge(record.deadlineMs, this.#large.claim(key, heapValue));
+    record.write(this.#keys, slotIndex, key);
+    this.logicalBytes += record.logicalBytes(key);
+    return record;
+  }
+
+  #recordAtCursor(): KeyRecord {
+    const { kind, deadlineMs, bytes, valueStart, room } = this.#table.cursor;
+    return this.#record.set(kind, deadlineMs, bytes, valueStart, valueStart + room);
+  }
+}

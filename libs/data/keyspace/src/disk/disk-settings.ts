@@ -1,0 +1,19 @@
+import type { RunLimits } from '@kiwi/runs';
+
+/** How much of its data a node keeps in memory. Members need not agree on it. */
+export interface DiskSettings {
+  /** The budget. With null, data that are in memory stay there. */
+  readonly memoryBytes: number | null;
+  /** The budget without that setting, for data that came from a checkpoint with runs. */
+  readonly defaultBytes: number;
+  /** The most that values on the JavaScript heap may take of the budget. */
+  readonly heapBytes: number;
+  /** Specs make runs small with them. */
+  readonly limits?: Partial<RunLimits>;
+}
+
+export const inMemory: DiskSettings = {
+  memoryBytes: null,
+  defaultBytes: 256 * 1024 * 1024,
+  heapBytes: Infinity,
+};

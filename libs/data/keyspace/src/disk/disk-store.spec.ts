@@ -1,0 +1,84 @@
+import { describe, expect, it } from '@jest/globals';
+import { HashValue } from '@kiwi/datatypes';
+import type { ReadonlyHashValue } from '@kiwi/datatypes';
+import type { Database } from '../database.ts';
+import { Keyspace } from '../keyspace.ts';
+import { revision } from '../revision.ts';
+import { MemoryRuns } from '../testing/memory-runs.ts';
+import { inMemory } from './disk-settings.ts';
+import type { DiskStore } from './disk-store.ts';
+
+const value = 'v'.repeat(200);
+
+function start(memoryBytes: number) {
+  const keyspace = new Keyspace();
+  keyspace.diskSettings = { ...inMemory, memoryBytes };
+  keyspace.settle();
+  const db = keyspace.databases[0] as Database;
+  return { keyspace, db, disk: keyspace.disk as DiskStore, runs: new MemoryRuns() };
+}
+
+describe('a keyspace on disk', () => {
+  it('stays within its budget, and keeps the keys that are in use', async () => {
+    const { keyspace, db, disk, runs } = start(2_000_000);
+    const hot = Array.from({ length: 500 }, (_, i) => `{${i % 50}}${i}`);
+    for (let i = 0; i < 40_000; i++) {
+      db.put(`{${i % 50}}${i}`, value);
+      db.lookup(hot[i % hot.length] as string);
+      if (i % 100 === 0) keyspace.settle();
+      if (disk.backlog > 1) await runs.save(keyspace);
+    }
+    expect(db.contents.memory.allocatedBytes + disk.recordBytes).toBeLessThan(2_100_000);
+    expect(keyspace.contentBytes).toBeGreaterThan(8_000_000);
+    expect(hot.filter((key) => !db.isInMemory(key))).toEqual([]);
+    expect([db.size, db.isInMemory('{0}5000'), db.lookup('{0}5000')]).toEqual([
+      40_000,
+      false,
+      value,
+    ]);
+  });
+
+  it('renames, expires and deletes a large value without copying it', async () => {
+    const { keyspace, db, disk, runs } = start(0);
+    const hash = new HashValue();
+    for (let i = 0; i < 5000; i++) hash.set(`field ${i}`, value);
+    db.put('large', hash);
+    await runs.save(keyspace);
+    const { bytesRead, bytesChanged } = disk.records.statistics;
+    db.setDeadline('large', 1000);
+    keyspace.settle();
+    expect([db.has('large'), db.deadline('large')]).toEqual([true, 1000]);
+    expect(disk.records.statistics.bytesRead - bytesRead).toBeLessThan(20_000);
+    db.put('renamed', db.take('large') ?? '');
+    keyspace.settle();
+    expect((db.lookup('renamed') as ReadonlyHashValue).size).toBe(5000);
+    db.delete('renamed');
+    keyspace.settle();
+    expect(disk.records.statistics.bytesChanged - bytesChanged).toBeLessThan(20_000);
+  });
+
+  it('throws instead of answering while its disk fails, and answers afterwards', async () => {
+    const { keyspace, db, runs } = start(0);
+    db.put('key', value);
+    await runs.save(keyspace);
+    runs.loadInto(keyspace);
+    runs.pages.fails = () => true;
+    expect(() => db.lookup('key')).toThrow('failed');
+    expect(() => db.put('key', 'other')).toThrow('failed');
+    runs.pages.fails = () => false;
+    expect([db.lookup('key'), db.size]).toEqual([value, 1]);
+  });
+
+  it('waits for the third revision, whose orders do not depend on memory', () => {
+    const keyspace = new Keyspace();
+    keyspace.revision = revision.second;
+    keyspace.diskSettings = { ...inMemory, memoryBytes: 0 };
+    keyspace.databases[0]?.put('key', value);
+    keyspace.settle();
+    expect(keyspace.disk).toBeNull();
+    keyspace.revision = revision.third;
+    keyspace.settle();
+    expect(keyspace.databases[0]?.isInMemory('key')).toBe(false);
+    expect(keyspace.databases[0]?.lookup('key')).toBe(value);
+  });
+});

@@ -1,0 +1,183 @@
+import type { PageSource, RecordStore } from '@kiwi/runs';
+import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import type { Table } from '../table.ts';
+import { inMemory } from './disk-settings.ts';
+import type { DiskSettings } from './disk-settings.ts';
+import { sectionsOf } from './format/sections.ts';
+import { ChangedParts } from './large/changed-parts.ts';
+import { StoredTable } from './stored-table.ts';
+
+/** The pages of the checkpoint that holds the runs. The store releases them when it is done. */
+export interface RunPages extends PageSource {
+  release(): Promise<void>;
+}
+
+const mebibyte = 1024 * 1024;
+
+/**
+ * Changed records ask for a checkpoint at this share of the budget, within these limits. As many
+ * again may arrive while it is written.
+ */
+const changedShare = 1 / 8;
+const changedBytesMin = mebibyte / 4;
+const changedBytesMax = 128 * mebibyte;
+/** The summaries and blocks of runs may take this share of the budget, and at least this much. */
+const runCacheShare = 0.4;
+const runCacheBytesMin = mebibyte / 4;
+
+/** Between two log entries, keys leave memory whenever this much has come in. */
+const admittedBytesMax = mebibyte / 4;
+/** The hand passes this much for each admitted byte at most, and this much in any case. */
+const workPerAdmittedByte = 16;
+const trimWorkBytesMin = mebibyte;
+const handStepBytes = 4096;
+
+/** What the cache of keys has done since the process began. */
+export class CacheStatistics {
+  /** Lookups that found their key in memory. */
+  hits = 0;
+  /** Keys that came from their records. */
+  loadedKeys = 0;
+}
+
+/** The data of a keyspace as records on disk, and the budget for what stays in memory. */
+export class DiskStore {
+  readonly records: RecordStore;
+  readonly changedParts: ChangedParts;
+  statistics = new CacheStatistics();
+  #settings = inMemory;
+  #tables: StoredTable[] = [];
+  #pages: RunPages | null;
+  #isClosed = false;
+  #admittedBytes = 0;
+
+  /** @param pages null while no checkpoint has the records */
+  constructor(tracker: ChangeTracker, records: RecordStore, pages: RunPages | null) {
+    this.records = records;
+    this.changedParts = new ChangedParts(tracker);
+    this.#pages = pages;
+  }
+
+  /** The bytes that the data may take in memory. */
+  get budgetBytes(): number {
+    return this.#settings.memoryBytes ?? this.#settings.defaultBytes;
+  }
+
+  /** The memory of changed records, and of what the store has cached of its runs. */
+  get recordBytes(): number {
+    const { dirtyBytes, cacheBytes } = this.records.statistics;
+    return dirtyBytes + cacheBytes;
+  }
+
+  /**
+   * The changed records in memory, as a multiple of the amount that needs a checkpoint. Above 2,
+   * they exceed their share of the budget.
+   */
+  get backlog(): number {
+    return this.records.statistics.dirtyBytes / this.#changedBytesDue;
+  }
+
+  /** Whether a checkpoint has the records of this store. */
+  get hasPages(): boolean {
+    return this.#pages !== null;
+  }
+
+  configure(settings: DiskSettings): void {
+    this.#settings = settings;
+    this.records.cacheBytesMax = Math.max(runCacheBytesMin, this.budgetBytes * runCacheShare);
+  }
+
+  /** Makes a table the cache of its records. */
+  add(table: Table, logicalBytes = 0, lastLargeId = 0): StoredTable {
+    table.stored = new StoredTable(this, table, logicalBytes, lastLargeId);
+    this.#tables.push(table.stored);
+    return table.stored;
+  }
+
+  /** Deletes all records of a table, and puts an empty one in its place. */
+  replace({ table }: StoredTable, empty: Table): void {
+    // A value may have moved from here to another table.
+    this.writeChanges();
+    const { keys, alarms, parts } = sectionsOf(table.pages.id);
+    for (const name of [keys, alarms, parts]) this.records.dropSection(name);
+    this.changedParts.forgetSection(parts);
+    this.#tables = this.#tables.filter((stored) => stored.table !== table);
+    this.add(empty);
+  }
+
+  /** Brings the records up to date. Nobody may hold a collection for writing across this call. */
+  writeChanges(): void {
+    for (const { table, changes } of this.#tables) {
+      table.open.close();
+      this.#admittedBytes += changes.write();
+    }
+    for (const { large } of this.#tables) large.dropReleased();
+  }
+
+  /** Counts bytes that came into the cache. */
+  admitted(bytes: number): void {
+    this.#admittedBytes += bytes;
+  }
+
+  /** Trims the cache if much has come in since the last time. */
+  makeRoom(): void {
+    if (this.#admittedBytes > admittedBytesMax) this.trim();
+  }
+
+  /** Drops keys from memory while the budget is exceeded. Its work follows what came in. */
+  trim(): void {
+    const workBytes = trimWorkBytesMin + this.#admittedBytes * workPerAdmittedByte;
+    this.#admittedBytes = 0;
+    for (let work = 0; work < workBytes; work += handStepBytes) {
+      if (this.#tableToTrim()?.unloadSome(handStepBytes) !== true) return;
+    }
+  }
+
+  /** The records have become durable in these pages. */
+  usePages(pages: RunPages): void {
+    void this.#pages?.release();
+    this.#pages = pages;
+    if (this.#isClosed) void pages.release();
+  }
+
+  /** Ends all reading. */
+  close(): void {
+    this.#isClosed = true;
+    void this.#pages?.release();
+  }
+
+  get #changedBytesDue(): number {
+    return Math.min(Math.max(this.budgetBytes * changedShare, changedBytesMin), changedBytesMax);
+  }
+
+  /** The table with the most of the memory that is short; null if none is. */
+  #tableToTrim(): StoredTable | null {
+    const { dirtyBytes, cacheBytes } = this.records.statistics;
+    const room = this.budgetBytes - Math.max(dirtyBytes, 2 * this.#changedBytesDue) - cacheBytes;
+    return (
+      largestAbove(this.#tables, room, cachedBytesOf) ??
+      largestAbove(this.#tables, this.#settings.heapBytes, heapBytesOf)
+    );
+  }
+}
+
+const cachedBytesOf = (stored: StoredTable): number => stored.cachedBytes;
+const heapBytesOf = (stored: StoredTable): number => stored.table.memory.valueBytes;
+
+/** The largest table with keys in memory, if all together exceed the limit. */
+function largestAbove(
+  tables: readonly StoredTable[],
+  limit: number,
+  bytesOf: (stored: StoredTable) => number,
+): StoredTable | null {
+  let largest: StoredTable | null = null;
+  let largestBytes = 0;
+  let total = 0;
+  for (const stored of tables) {
+    if (stored.table.memory.keys === 0) continue;
+    const bytes = bytesOf(stored);
+    total += bytes;
+    if (bytes > largestBytes) [largest, largestBytes] = [stored, bytes];
+  }
+  return total > limit ? largest : null;
+}

@@ -1,0 +1,124 @@
+import type { Section, StoredRecord } from '@kiwi/runs';
+import type { Latin1Buffer } from '../../arena/latin1-buffer.ts';
+import { MalformedPage } from '../../checkpoint/page-reader.ts';
+import { bucketBytes, expiryIndexBytes } from '../../memory/table-memory.ts';
+import { alarmBytes, entryHeaderBytes, kindMask, storedKind } from '../../slot/entry.ts';
+import { isInline, isValidInline } from '../../slot/inline-value.ts';
+import { keyPlace } from './sections.ts';
+
+/**
+ * The record of a key holds the same bytes as its entry in memory:
+ *
+ *     kind and flag (1 byte), the deadline if the flag is set (8), the value
+ *
+ * With `storedKind`, the value is a {@link LargeReference}.
+ */
+const deadlineFlag = 0x80;
+const deadlineBytes = 8;
+
+/** What the record of a key says about a value that has records of its own. */
+export interface LargeReference {
+  /** The tag of the collection's codec; 0 for a string. */
+  readonly tag: number;
+  /** It is unique within the table. */
+  readonly id: number;
+  readonly parts: number;
+  /** The memory that the value takes when all of it is loaded. */
+  readonly bytes: number;
+  /** The earliest deadline of a field; Infinity if there is none. */
+  readonly fieldMs: number;
+}
+
+/** Layout: tag (1), id (6), parts (4), bytes (8), deadline of a field (8). */
+export const largeReferenceBytes = 27;
+
+export function readLargeReference(bytes: Latin1Buffer, at: number): LargeReference {
+  return {
+    tag: bytes[at] as number,
+    id: bytes.readUIntLE(at + 1, 6),
+    parts: bytes.readUInt32LE(at + 7),
+    bytes: bytes.readDoubleLE(at + 11),
+    fieldMs: bytes.readDoubleLE(at + 19),
+  };
+}
+
+export function encodeLargeReference(reference: LargeReference): Latin1Buffer {
+  const bytes = Buffer.allocUnsafe(largeReferenceBytes) as Latin1Buffer;
+  bytes[0] = reference.tag;
+  bytes.writeUIntLE(reference.id, 1, 6);
+  bytes.writeUInt32LE(reference.parts, 7);
+  bytes.writeDoubleLE(reference.bytes, 11);
+  bytes.writeDoubleLE(reference.fieldMs, 19);
+  return bytes;
+}
+
+/** The record of a key, taken apart. One object serves many records in turn. */
+export class KeyRecord {
+  kind = 0;
+  /** Infinity if the key has none. */
+  deadlineMs = Infinity;
+  /** The value is in these bytes, which belong to somebody else. */
+  bytes = Buffer.alloc(0) as Latin1Buffer;
+  from = 0;
+  to = 0;
+
+  /** Null unless the kind is `storedKind`. */
+  get large(): LargeReference | null {
+    return this.kind === storedKind ? readLargeReference(this.bytes, this.from) : null;
+  }
+
+  /** The earliest deadline of the key or a field; Infinity if there is none. */
+  get alarmMs(): number {
+    return Math.min(this.deadlineMs, this.large?.fieldMs ?? Infinity);
+  }
+
+  /** What the key counts for `maxmemory`: about the memory that it takes when it is loaded. */
+  logicalBytes(key: string): number {
+    const alarm = this.alarmMs === Infinity ? 0 : alarmBytes + expiryIndexBytes;
+    const value = this.large?.bytes ?? this.to - this.from;
+    return entryHeaderBytes + bucketBytes + alarm + key.length + value;
+  }
+
+  set(kind: number, deadlineMs: number, bytes: Latin1Buffer, from: number, to: number): this {
+    this.kind = kind;
+    this.deadlineMs = deadlineMs;
+    this.bytes = bytes;
+    this.from = from;
+    this.to = to;
+    return this;
+  }
+
+  setLarge(deadlineMs: number, reference: LargeReference): this {
+    const bytes = encodeLargeReference(reference);
+    return this.set(storedKind, deadlineMs, bytes, 0, largeReferenceBytes);
+  }
+
+  /** @throws MalformedPage */
+  read(record: StoredRecord): this {
+    const { bytes, to } = record;
+    const kind = (bytes[record.from] as number) & kindMask;
+    const deadlineMs = deadlineOfRecord(record);
+    const from = record.from + (deadlineMs === Infinity ? 1 : 1 + deadlineBytes);
+    const isValid = isInline(kind)
+      ? from <= to && isValidInline(kind, bytes, from, to)
+      : kind === storedKind && to - from === largeReferenceBytes;
+    if (!isValid) throw new MalformedPage('its value has the wrong form');
+    return this.set(kind, deadlineMs, bytes, from, to);
+  }
+
+  write(keys: Pick<Section, 'put'>, slotIndex: number, key: string): void {
+    const hasDeadline = this.deadlineMs !== Infinity;
+    const headBytes = hasDeadline ? 1 + deadlineBytes : 1;
+    const length = headBytes + this.to - this.from;
+    const { bytes, from } = keys.put(keyPlace(slotIndex, key), key, length);
+    bytes[from] = hasDeadline ? this.kind | deadlineFlag : this.kind;
+    if (hasDeadline) bytes.writeDoubleLE(this.deadlineMs, from + 1);
+    this.bytes.copy(bytes, from + headBytes, this.from, this.to);
+  }
+}
+
+/** The deadline in the record of a key; Infinity if there is none. */
+export function deadlineOfRecord({ bytes, from, to }: StoredRecord): number {
+  const hasDeadline = ((bytes[from] as number) & deadlineFlag) !== 0;
+  return hasDeadline && to - from > deadlineBytes ? bytes.readDoubleLE(from + 1) : Infinity;
+}

@@ -1,0 +1,47 @@
+import type { Pace, PageSink, StoreCut } from '@kiwi/runs';
+import type { Steps } from '../checkpoint/steps.ts';
+import type { DiskStore, RunPages } from './disk-store.ts';
+
+/**
+ * The changes of a keyspace on disk since the last checkpoint, as of the cut, while writes continue.
+ * Write it, and then report whether the checkpoint succeeded.
+ */
+export class RunsCut {
+  /** Whether the last checkpoint has no runs, so that its pages of keys and values must go. */
+  readonly isFirst: boolean;
+  readonly #disk: DiskStore;
+  readonly #head: Uint8Array;
+  readonly #records: StoreCut;
+  readonly #ended: (isCommitted: boolean) => void;
+
+  /** @param head the header up to the catalog */
+  constructor(disk: DiskStore, head: Uint8Array, ended: (isCommitted: boolean) => void) {
+    this.isFirst = !disk.hasPages;
+    this.#disk = disk;
+    this.#head = head;
+    this.#ended = ended;
+    this.#records = disk.records.beginCut();
+    disk.changedParts.beginCut(this.#records);
+  }
+
+  /** Writes new runs and drops those that they replace. Resolves with the checkpoint's header. */
+  async write(sink: PageSink, pace: Pace): Promise<Uint8Array> {
+    const steps = this.#disk.changedParts.draw();
+    while (steps.next().done !== true) if (pace.over) await pace.rest();
+    return Buffer.concat([this.#head, await this.#records.write(sink, pace)]);
+  }
+
+  /** Call it when the checkpoint is durable. Reads go to these pages from now on. */
+  committed(pages: RunPages): void {
+    this.#records.committed(pages);
+    this.#disk.usePages(pages);
+    this.#ended(true);
+  }
+
+  /** Call it when the checkpoint failed. No other cut may begin before the last step. */
+  *abandoned(): Steps {
+    yield* this.#disk.changedParts.draw();
+    this.#records.abandoned();
+    this.#ended(false);
+  }
+}

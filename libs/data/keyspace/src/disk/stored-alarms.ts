@@ -1,0 +1,75 @@
+import type { Section } from '@kiwi/runs';
+import type { ExpiryIndex } from '../expiry/expiry-index.ts';
+import { alarmKey, keyOfAlarm } from './format/sections.ts';
+
+/** The most keys that one scan of the alarms loads. */
+const batchKeys = 64;
+
+/**
+ * The alarms of a table on disk. Expiry works on the index in memory, so a key is loaded just before
+ * its turn. Every key whose alarm lies before the position of this cursor is in memory.
+ */
+export class StoredAlarms {
+  /** No key outside memory has an earlier alarm. */
+  nextMs = -Infinity;
+  #nextName = '';
+  readonly #section: Section;
+  readonly #index: ExpiryIndex;
+  readonly #load: (key: string) => void;
+
+  /** @param load brings a key into memory if it exists, and drops no other */
+  constructor(section: Section, index: ExpiryIndex, load: (key: string) => void) {
+    this.#section = section;
+    this.#index = index;
+    this.#load = load;
+  }
+
+  /** Loads keys until the index begins with the first alarm of all, if that is due by this time. */
+  loadDue(timeMs: number): void {
+    while (this.nextMs <= timeMs && !this.#isIndexFirst) {
+      const keys: string[] = [];
+      let next: readonly [number, string] = [Infinity, ''];
+      this.#section.scan(this.nextMs, this.#nextName, ({ place, key }) => {
+        if (place <= timeMs && keys.length < batchKeys) return keys.push(keyOfAlarm(key)) > 0;
+        next = [place, key];
+        return false;
+      });
+      for (const key of keys) this.#load(key);
+      [this.nextMs, this.#nextName] = next;
+    }
+  }
+
+  /** Must be called when a key with an alarm leaves memory. */
+  unloaded(key: string, alarmMs: number, deadlineMs: number): void {
+    const name = alarmKey(key, alarmMs, deadlineMs);
+    if (this.#isBeforeNext(alarmMs, name)) [this.nextMs, this.#nextName] = [alarmMs, name];
+  }
+
+  put(key: string, alarmMs: number, deadlineMs: number): void {
+    this.#section.put(alarmMs, alarmKey(key, alarmMs, deadlineMs), 0);
+  }
+
+  delete(key: string, alarmMs: number, deadlineMs: number): void {
+    this.#section.delete(alarmMs, alarmKey(key, alarmMs, deadlineMs));
+  }
+
+  /** Adds up to `count` keys with a deadline to `found`, beginning with the earliest on disk. */
+  sample(count: number, found: string[]): void {
+    const end = found.length + count;
+    this.#section.scan(this.nextMs, this.#nextName, ({ key }) => found.push(keyOfAlarm(key)) < end);
+  }
+
+  get #isIndexFirst(): boolean {
+    const index = this.#index;
+    const { firstAlarm } = index;
+    if (firstAlarm !== this.nextMs) return firstAlarm < this.nextMs;
+    return this.#isBeforeNext(
+      firstAlarm,
+      alarmKey(index.keyAt(0), firstAlarm, index.deadlineAt(0)),
+    );
+  }
+
+  #isBeforeNext(alarmMs: number, name: string): boolean {
+    return alarmMs < this.nextMs || (alarmMs === this.nextMs && name < this.#nextName);
+  }
+}

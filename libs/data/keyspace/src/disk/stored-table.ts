@@ -1,0 +1,192 @@
+import { cursorEnd } from '@kiwi/datatypes';
+import type { Section } from '@kiwi/runs';
+import { viewOf } from '../arena/copy-bytes.ts';
+import type { HeapValue } from '../arena/heap-values.ts';
+import { oldestSlab, Sweep } from '../arena/sweep.ts';
+import { namedPageError } from '../checkpoint/named-page-error.ts';
+import { keySlot } from '../key-slot.ts';
+import { sweptEntries } from '../memory/compaction.ts';
+import type { ListedKey } from '../order/key-order.ts';
+import { changedFlag, heapKind, referenceBytes, storedKind, usedFlag } from '../slot/entry.ts';
+import { keyHash } from '../slot/key-hash.ts';
+import type { Slot } from '../slot/slot.ts';
+import type { Table } from '../table.ts';
+import { ChangedKeys } from './changed-keys.ts';
+import type { DiskStore } from './disk-store.ts';
+import { deadlineOfRecord, KeyRecord, readLargeReference } from './format/key-record.ts';
+import type { LargeReference } from './format/key-record.ts';
+import type { TableSummary } from './format/runs-header.ts';
+import { keyPlace, sectionsOf, slotPlace } from './format/sections.ts';
+import { LargeValues } from './large/large-values.ts';
+import { StoredAlarms } from './stored-alarms.ts';
+
+/** A listing reads few keys at first, because most callers stop early. */
+const firstListedKeys = 32;
+const listedKeysMax = 1024;
+
+/**
+ * The records of a table. They hold all of its keys, and the table in memory is a cache of them.
+ * Loading and unloading a key changes nothing that commands see.
+ */
+export class StoredTable {
+  readonly disk: DiskStore;
+  readonly table: Table;
+  readonly alarms: StoredAlarms;
+  readonly large: LargeValues;
+  readonly changes: ChangedKeys;
+  readonly #keys: Section;
+  readonly #record = new KeyRecord();
+  /** The hand of the clock that chooses which keys leave memory. */
+  readonly #hand: Sweep;
+  /** The last key that was not found. A command often asks before it adds one. */
+  #absentKey: string | null = null;
+
+  constructor(disk: DiskStore, table: Table, logicalBytes = 0, lastLargeId = 0) {
+    const { records, changedParts } = disk;
+    const names = sectionsOf(table.pages.id);
+    this.table = table;
+    this.disk = disk;
+    this.#keys = records.section(names.keys);
+    this.alarms = new StoredAlarms(records.section(names.alarms), table.entries.expiries, (key) => {
+      const [slotIndex, hash] = [keySlot(key), keyHash(key, table.hashSeed)];
+      if (!table.seekInMemory(slotIndex, key, hash)) this.#read(slotIndex, key, hash);
+    });
+    const parts = records.section(names.parts);
+    this.large = new LargeValues(names.parts, parts, changedParts, lastLargeId);
+    this.changes = new ChangedKeys(table, this.#keys, this.alarms, this.large, logicalBytes);
+    const passHand = (slotIndex: number, key: string): void => this.#passHand(slotIndex, key);
+    this.#hand = new Sweep(table.entries, sweptEntries(table, passHand));
+  }
+
+  get summary(): TableSummary {
+    const { pages, counts } = this.table;
+    const { logicalBytes } = this.changes;
+    return { tableId: pages.id, counts, logicalBytes, lastLargeId: this.large.lastId };
+  }
+
+  /** The memory that the cached keys take, with the gaps between them. */
+  get cachedBytes(): number {
+    return this.table.memory.allocatedBytes - this.#hand.passedBytes;
+  }
+
+  /** Whether keys have left memory, and the hand has not finished their slab. */
+  get isUnloading(): boolean {
+    return this.#hand.passedBytes > 0;
+  }
+
+  /** A lookup has found the key at the cursor in memory. */
+  hit(): void {
+    this.table.cursor.setFlag(usedFlag, true);
+    this.disk.statistics.hits++;
+  }
+
+  /** Loads a key that is not in memory, and points the cursor at it. Other keys may leave memory. */
+  load(slotIndex: number, key: string, hash: number): boolean {
+    if (key === this.#absentKey || this.table.counts.inSlot(slotIndex) === 0) return false;
+    this.disk.makeRoom();
+    return this.#read(slotIndex, key, hash);
+  }
+
+  /** Reads what {@link load} will need. Returns null if that is nothing. It never rejects. */
+  prefetch(slotIndex: number, key: string): Promise<void> | null {
+    if (this.table.counts.inSlot(slotIndex) === 0) return null;
+    return this.#keys.prefetch(keyPlace(slotIndex, key), key);
+  }
+
+  /** Where the value of the key at the cursor is, if it is large and not loaded. Otherwise null. */
+  get unloadedValue(): LargeReference | null {
+    const { cursor } = this.table;
+    return cursor.kind === storedKind ? readLargeReference(cursor.bytes, cursor.valueStart) : null;
+  }
+
+  /** Loads that value. */
+  loadValue(key: string): HeapValue {
+    const reference = this.unloadedValue as LargeReference;
+    const { cursor, memory, tracker } = this.table;
+    try {
+      const value = this.large.load(key, reference);
+      if (typeof value === 'object') value.trackBy(tracker);
+      cursor.write(heapKind, referenceBytes, value);
+      memory.valueAdded(value);
+      this.disk.admitted(reference.bytes);
+      return value;
+    } catch (error) {
+      throw namedPageError(`value ${reference.id}`, error);
+    }
+  }
+
+  /** The key at the cursor is new. */
+  added(slotIndex: number, key: string, hash: number): void {
+    this.#absentKey = null;
+    this.changes.added(slotIndex, key, hash);
+  }
+
+  /** Works like `keysByPlace`. It loads no key. */
+  *keysByPlace(slotIndex: number, from: number): Generator<ListedKey, void, undefined> {
+    this.disk.writeChanges();
+    const start = slotPlace(slotIndex);
+    let [nextPlace, nextKey] = [from, ''];
+    for (let wanted = firstListedKeys; ; wanted = Math.min(2 * wanted, listedKeysMax)) {
+      const keys: ListedKey[] = [];
+      this.#keys.scan(start + nextPlace, nextKey, (record) => {
+        const place = record.place - start;
+        if (place >= cursorEnd) return false;
+        return keys.push({ key: record.key, place, deadlineMs: deadlineOfRecord(record) }) < wanted;
+      });
+      yield* keys;
+      const last = keys[wanted - 1];
+      if (last === undefined) return;
+      [nextPlace, nextKey] = [last.place, `${last.key}\0`];
+    }
+  }
+
+  /** Moves the hand over about this many bytes. Returns false if no key is in memory. */
+  unloadSome(workBytes: number): boolean {
+    return this.#hand.run(workBytes, oldestSlab);
+  }
+
+  /** Drops the unchanged key at the cursor from memory. */
+  unload(slotIndex: number, key: string): void {
+    const { cursor, memory, slots } = this.table;
+    const { heapValue, alarmMs } = cursor;
+    if (heapValue !== null) this.large.unload(key);
+    if (alarmMs !== Infinity) this.alarms.unloaded(key, alarmMs, cursor.deadlineMs);
+    memory.keyRemoved(key, heapValue);
+    (slots[slotIndex] as Slot).remove(key);
+  }
+
+  /** A key that was used gets another round. */
+  #passHand(slotIndex: number, key: string): void {
+    const { cursor } = this.table;
+    if (!cursor.has(usedFlag | changedFlag)) return this.unload(slotIndex, key);
+    cursor.setFlag(usedFlag, false);
+    cursor.relocate();
+  }
+
+  #read(slotIndex: number, key: string, hash: number): boolean {
+    const record = this.#recordOf(slotIndex, key);
+    if (record === null) {
+      this.#absentKey = key;
+      return false;
+    }
+    const { table } = this;
+    const slot = table.slotForWrite(slotIndex);
+    const room = record.to - record.from;
+    slot.add(key, hash, room, record.deadlineMs, record.alarmMs);
+    table.cursor.copy(record.kind, viewOf(record.bytes), record.from, room);
+    table.memory.keyAdded(key);
+    slot.grow();
+    this.disk.admitted(key.length + room);
+    this.disk.statistics.loadedKeys++;
+    return table.seekInMemory(slotIndex, key, hash);
+  }
+
+  #recordOf(slotIndex: number, key: string): KeyRecord | null {
+    const found = this.#keys.get(keyPlace(slotIndex, key), key);
+    try {
+      return found === null ? null : this.#record.read(found);
+    } catch (error) {
+      throw namedPageError(`a key of slot ${slotIndex}`, error);
+    }
+  }
+}

@@ -172,6 +172,12 @@ export interface RaftConfiguration {
   readonly trailingPeers: boolean;
 }
 
+/** How much of the data stays in memory. */
+export interface StorageConfiguration {
+  /** The budget for all shards of the machine. With null, there is none. */
+  readonly memoryBytes: number | null;
+}
+
 /** When the node makes checkpoints, and how it sends them to other members. */
 export interface CheckpointConfiguration {
   /** Bytes of log before the next checkpoint; more if the last one was large. */
@@ -209,6 +215,7 @@ export interface Configuration {
   readonly tls: TlsConfiguration;
   readonly cluster: ClusterConfiguration;
   readonly raft: RaftConfiguration;
+  readonly storage: StorageConfiguration;
   readonly checkpoint: CheckpointConfiguration;
   readonly backup: BackupConfiguration;
   readonly log: LogConfiguration;

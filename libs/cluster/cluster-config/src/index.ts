@@ -6,6 +6,7 @@ export type {
   LogConfiguration,
   RaftConfiguration,
   ServerConfiguration,
+  StorageConfiguration,
   TlsConfiguration,
 } from './configuration.ts';
 export { formatAddress, parseMember } from './member-address.ts';

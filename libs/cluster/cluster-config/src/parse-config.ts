@@ -152,6 +152,7 @@ function configurationOf(
       uncommittedBytesMax: merged.integer('raft.uncommitted_bytes_max'),
       trailingPeers: merged.boolean('raft.trailing_peers'),
     },
+    storage: { memoryBytes: merged.limit('storage.memory_bytes') },
     checkpoint: {
       logBytes: merged.integer('checkpoint.log_bytes'),
       trailingBytes: merged.integer('checkpoint.trailing_bytes'),

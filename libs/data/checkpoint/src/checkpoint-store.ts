@@ -14,19 +14,13 @@ import { CheckpointLoader } from './checkpoint-loader.ts';
 import type { CheckpointSource, LoadedState } from './checkpoint-loader.ts';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
+import { CheckpointSchedule } from './checkpoint-schedule.ts';
 import { CheckpointStatus } from './checkpoint-status.ts';
 import { beginSave, counting, lifetimeOf } from './keyspace-save.ts';
 import type { KeyspaceSave } from './keyspace-save.ts';
 import { Slices, whileServing, whileStarting } from './slices.ts';
 import type { SliceLimits } from './slices.ts';
 import { headOf, UploadPages } from './upload-pages.ts';
-
-/**
- * Each checkpoint rewrites pages in nearly empty files, up to the larger of this size and a share
- * of the whole.
- */
-const rewriteBytesMin = 8 << 20;
-const rewriteShare = 1 / 8;
 
 export interface StateMemory {
   /**
@@ -88,6 +82,7 @@ export interface CheckpointStoreOptions {
  */
 export class CheckpointStore implements SnapshotStore {
   readonly status: CheckpointStatus;
+  readonly schedule: CheckpointSchedule;
   readonly #options: CheckpointStoreOptions;
   readonly #files: CheckpointFiles;
   readonly #logger: Logger;
@@ -103,6 +98,7 @@ export class CheckpointStore implements SnapshotStore {
     this.#logger = options.logger ?? silentLogger;
     this.status = new CheckpointStatus(options.now, options.wallClock);
     const { keyspace, now } = options;
+    this.schedule = new CheckpointSchedule(keyspace, options.files, now);
     this.#loader = new CheckpointLoader({
       keyspace,
       now,
@@ -176,13 +172,10 @@ export class CheckpointStore implements SnapshotStore {
   ): Promise<void> {
     const slices = this.#slices();
     let writer: CheckpointWriter | null = null;
-    let pages = 0;
+    const written = { pages: 0, bytes: 0 };
     try {
       writer = await this.#files.begin();
-      const header = await cut.write(
-        counting(writer, () => pages++),
-        slices,
-      );
+      const header = await cut.write(counting(writer, written), slices);
       for (const { key, data } of this.#uploadPages.changed(uploads)) {
         await writer.put(key, data);
         if (slices.over) await slices.rest();
@@ -199,14 +192,13 @@ export class CheckpointStore implements SnapshotStore {
     await cut.committed(slices);
     const durationMs = this.status.saved();
     const bytes = this.#files.current?.bytes ?? 0;
-    this.#logger.info('checkpoint_saved', { index, pages, bytes, durationMs });
-    await this.#markForRewriting(slices);
+    this.#logger.info('checkpoint_saved', { index, pages: written.pages, bytes, durationMs });
+    await this.#markForRewriting(written.bytes, slices);
   }
 
   /** Makes the next checkpoint rewrite pages that keep nearly empty files alive. */
-  async #markForRewriting(slices: Slices): Promise<void> {
-    const share = (this.#files.current?.bytes ?? 0) * rewriteShare;
-    for (const key of this.#files.pagesToRewrite(Math.max(rewriteBytesMin, share))) {
+  async #markForRewriting(writtenBytes: number, slices: Slices): Promise<void> {
+    for (const key of this.schedule.saved(writtenBytes)) {
       this.#markDirty(key);
       if (slices.over) await slices.rest();
     }

@@ -60,11 +60,12 @@ async function dropParts(files: CheckpointFiles, writer: PageOutput): Promise<vo
   await pages.release();
 }
 
-/** The same output, which calls back for each page. */
-export function counting(output: PageOutput, onPage: () => void): PageOutput {
+/** The same output, which adds each page to the totals. */
+export function counting(output: PageOutput, totals: { pages: number; bytes: number }): PageOutput {
   return {
     put(key, data) {
-      onPage();
+      totals.pages++;
+      totals.bytes += data.byteLength;
       return output.put(key, data);
     },
     drop: (key) => output.drop(key),

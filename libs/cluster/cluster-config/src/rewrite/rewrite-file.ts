@@ -45,7 +45,8 @@ function tomlChanges(text: string, changes: readonly ParameterChange[]): readonl
       return { section: 'parameters', key: name, value };
     }
     const { section, key, type } = setting;
-    return { section, key, value: type === 'integer' ? Number(value) : value };
+    const isNumber = type === 'integer' && value !== 'unlimited';
+    return { section, key, value: isNumber ? Number(value) : value };
   });
 }
 

@@ -2,7 +2,15 @@ import type { SettingValue } from '../sources/origin.ts';
 import { formatQuantity } from './quantity.ts';
 import type { Unit } from './quantity.ts';
 
-export type Section = 'server' | 'tls' | 'cluster' | 'raft' | 'checkpoint' | 'backup' | 'log';
+export type Section =
+  | 'server'
+  | 'tls'
+  | 'cluster'
+  | 'raft'
+  | 'storage'
+  | 'checkpoint'
+  | 'backup'
+  | 'log';
 
 interface SettingBase {
   readonly section: Section;
@@ -27,7 +35,8 @@ interface SettingBase {
 
 export interface IntegerSetting extends SettingBase {
   readonly type: 'integer';
-  readonly default: number;
+  /** A setting whose default is `unlimited` accepts that word beside numbers. */
+  readonly default: number | 'unlimited';
   readonly min: number;
   readonly max: number;
   /** A setting with a unit accepts values with a suffix: `2gb`, `5s`. */
@@ -77,7 +86,7 @@ export function pathOf(setting: Setting): string {
 export function allowedText(setting: Setting): string {
   switch (setting.type) {
     case 'integer':
-      return rangeText(setting);
+      return rangeText(setting) + (setting.default === 'unlimited' ? ', or "unlimited"' : '');
     case 'string':
       return setting.patternText ?? 'any text';
     case 'choice':
@@ -99,6 +108,7 @@ function rangeText({ min, max, unit }: IntegerSetting): string {
 /** The default in the form that people write in a TOML file: `"1gb"` rather than 1073741824. */
 export function defaultLiteral(setting: Setting): string {
   if (setting.type !== 'integer' || setting.unit === undefined) return tomlLiteral(setting.default);
+  if (setting.default === 'unlimited') return tomlLiteral(setting.default);
   const text = formatQuantity(setting.default, setting.unit);
   return /^\d+$/.test(text) ? text : tomlLiteral(text);
 }

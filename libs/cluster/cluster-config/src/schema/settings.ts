@@ -4,6 +4,7 @@ import { clusterSettings } from './sections/cluster.ts';
 import { logSettings } from './sections/log.ts';
 import { raftSettings } from './sections/raft.ts';
 import { serverSettings } from './sections/server.ts';
+import { storageSettings } from './sections/storage.ts';
 import { tlsSettings } from './sections/tls.ts';
 import type { Section, Setting } from './setting.ts';
 
@@ -13,6 +14,7 @@ export const sections: Readonly<Record<Section, string>> = {
   cluster: 'The members, and how fast they notice a failure.',
   tls: 'Encrypted connections, on the same ports as plain ones.',
   raft: 'Limits of the replicated log.',
+  storage: 'How much of the data stays in memory.',
   checkpoint: 'When the node writes its state as a checkpoint, and how much log it keeps.',
   backup: 'A continuous copy of the data outside the cluster, for any moment of the last days.',
   log: 'What the node writes to its standard output.',
@@ -24,6 +26,7 @@ export const settings: readonly Setting[] = [
   ...clusterSettings,
   ...tlsSettings,
   ...raftSettings,
+  ...storageSettings,
   ...checkpointSettings,
   ...backupSettings,
   ...logSettings,

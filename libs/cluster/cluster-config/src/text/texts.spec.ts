@@ -35,7 +35,8 @@ describe('The schema', () => {
       );
       // The configuration has worked out the automatic ports. A standalone node needs none.
       const isAutomatic = ['clusterPort', 'replicaPort'].includes(property);
-      const expected = isAutomatic ? { port: 0, isAutomatic } : setting.default;
+      const value = setting.default === 'unlimited' ? null : setting.default;
+      const expected = isAutomatic ? { port: 0, isAutomatic } : value;
       expect(configuration[setting.section]).toHaveProperty(property, expected);
     }
   });

@@ -49,6 +49,11 @@ export class MergedSettings {
     return Number(this.#find(path).value);
   }
 
+  /** Returns null for `unlimited`. */
+  limit(path: string): number | null {
+    return this.string(path) === 'unlimited' ? null : this.integer(path);
+  }
+
   string(path: string): string {
     return String(this.#find(path).value);
   }

@@ -92,6 +92,7 @@ function valueOf(setting: Exclude<Setting, { type: 'list' }>, text: string): Set
   const plain = unwrapped(text);
   switch (setting.type) {
     case 'integer': {
+      if (plain.toLowerCase() === setting.default) return setting.default;
       const value = parseQuantity(plain, setting.unit);
       return value !== null && value >= setting.min && value <= setting.max ? value : null;
     }

@@ -12,8 +12,9 @@ export const checkpointSettings: readonly Setting[] = [
     unit: 'bytes',
     doc:
       'The amount of log after which the node makes a checkpoint. If 1.25 times the size of the ' +
-      'last checkpoint is more, that counts. With a lower value, a restart replays less. With a ' +
-      'higher value, the node writes its state less often.',
+      'last checkpoint is more, that counts, unless the data are on disk (storage.memory_bytes). ' +
+      'With a lower value, a restart replays less. With a higher value, the node writes its ' +
+      'state less often.',
   },
   {
     section: 'checkpoint',

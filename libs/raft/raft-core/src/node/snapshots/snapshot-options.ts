@@ -22,6 +22,11 @@ export interface SnapshotOptions {
    * only by size.
    */
   readonly intervalMs?: number | null;
+  /**
+   * Whether the store needs a snapshot for a reason of its own, even if nothing was applied since
+   * the last one. It is asked after each apply and tick. Default: never.
+   */
+  readonly isDue?: () => boolean;
   /** Approximate size of a chunk sent to a peer. Default 512 KiB. */
   readonly chunkBytesMax?: number;
   /** Maximum rate at which a snapshot is sent to a peer. Default 64 MiB per second. */
@@ -40,6 +45,7 @@ export function completeSnapshotOptions(options: SnapshotOptions): CompleteSnaps
     logBytes: typeof logBytes === 'number' ? () => logBytes : logBytes,
     trailingBytes: options.trailingBytes ?? 16 * mebibyte,
     intervalMs: options.intervalMs ?? null,
+    isDue: options.isDue ?? (() => false),
     chunkBytesMax: options.chunkBytesMax ?? mebibyte / 2,
     sendBytesPerSecondMax: options.sendBytesPerSecondMax ?? 64 * mebibyte,
   };

@@ -58,6 +58,7 @@ export class SnapshotSaver {
   applied(entries: readonly Entry[]): void {
     this.#bytes.applied(entries);
     if (this.#bytes.sinceSnapshot >= this.#options.options.logBytes()) this.#saveIfAllowed();
+    this.#saveIfStoreAsks();
   }
 
   tick(now: MonotonicMs): void {
@@ -67,6 +68,7 @@ export class SnapshotSaver {
     const { sinceSnapshot } = this.#bytes;
     const byTime = intervalMs !== null && now - this.#doneAt >= intervalMs && sinceSnapshot > 0;
     if (byTime || sinceSnapshot >= logBytes()) this.#saveIfAllowed();
+    this.#saveIfStoreAsks();
   }
 
   /**
@@ -127,11 +129,16 @@ export class SnapshotSaver {
     return this.#newest?.index ?? 0;
   }
 
-  #saveIfAllowed(): void {
+  #saveIfStoreAsks(): void {
+    if (this.#options.options.isDue()) this.#saveIfAllowed(this.#newest !== null);
+  }
+
+  #saveIfAllowed(evenIfCurrent = false): void {
     if (this.#current !== null || this.#held || this.#ended !== null) return;
     if (this.#now < this.#retryAt || this.#options.isPaused()) return;
     const meta = this.#options.meta();
-    if (meta === null || meta.index <= this.#newestIndex) return;
+    if (meta === null || meta.index < this.#newestIndex) return;
+    if (meta.index === this.#newestIndex && !evenIfCurrent) return;
     this.#begin(meta).catch(() => undefined);
   }
 

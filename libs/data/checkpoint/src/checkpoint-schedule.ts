@@ -1,0 +1,78 @@
+import type { Keyspace } from '@kiwi/keyspace';
+import type { CheckpointFiles } from './checkpoint-files.ts';
+
+/**
+ * Size of the log between two checkpoints of data in memory, relative to the last checkpoint. Under
+ * maximum write load, creating a checkpoint takes about a third of the node's work. A longer log
+ * takes more disk space; with this value, log and checkpoints together stay below four times the
+ * size of the data.
+ */
+const logPerCheckpoint = 1.25;
+
+/** The pause before a checkpoint that only merges runs or frees files. */
+const upkeepPauseMs = 2_000;
+
+/** Each checkpoint may rewrite this much, to free files that are mostly dead. */
+const rewriteBytesMin = 8 << 20;
+/** Checkpoints of data in memory are rare, so each may rewrite this share of the whole. */
+const rewriteShareOfWhole = 1 / 8;
+/**
+ * On disk, it is this share of what the last one wrote. That includes its own rewriting, so the
+ * amount approaches that of all other writes, which keeps the files below twice the pages.
+ */
+const rewriteShareOfWritten = 1 / 2;
+
+/** Decides when checkpoints are due, and how much each one does to keep the files small. */
+export class CheckpointSchedule {
+  readonly #keyspace: Pick<Keyspace, 'disk'>;
+  readonly #files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>;
+  readonly #now: () => number;
+  #savedMs: number;
+  #hasPagesToRewrite = false;
+
+  /** @param now returns monotonic milliseconds */
+  constructor(
+    keyspace: Pick<Keyspace, 'disk'>,
+    files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>,
+    now: () => number,
+  ) {
+    this.#keyspace = keyspace;
+    this.#files = files;
+    this.#now = now;
+    this.#savedMs = now();
+  }
+
+  /**
+   * The amount of log that makes a checkpoint due. In memory it grows with the data, so that the
+   * share of checkpoints in the work stays small. On disk it does not, so that restarts stay short.
+   */
+  logBytes(configuredBytes: number): number {
+    if (this.#keyspace.disk !== null) return configuredBytes;
+    return Math.max(configuredBytes, this.#checkpointBytes * logPerCheckpoint);
+  }
+
+  /** Whether data on disk need a checkpoint, however short the log is. */
+  get isDue(): boolean {
+    const { disk } = this.#keyspace;
+    if (disk === null) return false;
+    if (disk.backlog >= 1 || !disk.hasPages) return true;
+    const needsUpkeep = this.#hasPagesToRewrite || disk.records.statistics.mergeBacklogBytes > 0;
+    return needsUpkeep && this.#now() - this.#savedMs >= upkeepPauseMs;
+  }
+
+  /** Notes a checkpoint that wrote so many bytes. Returns the pages that the next one should copy. */
+  saved(writtenBytes: number): readonly string[] {
+    const bytes =
+      this.#keyspace.disk === null
+        ? this.#checkpointBytes * rewriteShareOfWhole
+        : writtenBytes * rewriteShareOfWritten;
+    const pages = this.#files.pagesToRewrite(Math.max(rewriteBytesMin, bytes));
+    this.#savedMs = this.#now();
+    this.#hasPagesToRewrite = pages.length > 0;
+    return pages;
+  }
+
+  get #checkpointBytes(): number {
+    return this.#files.current?.bytes ?? 0;
+  }
+}

@@ -91,6 +91,8 @@ export const eventDescriptions = {
     log_mark_failed: '`log.mark` was not written. Kiwi retries.',
   },
   Checkpoints: {
+    checkpoint_converting:
+      'The node writes a checkpoint again in the form for data on disk, because it is too large for `storage.memory_bytes`.',
     checkpoint_loading: 'The node is loading a checkpoint. `percent` gives the progress.',
     checkpoint_loaded: 'The node has loaded its checkpoint.',
     checkpoint_committed: 'The files of a new checkpoint are in force.',

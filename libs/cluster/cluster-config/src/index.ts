@@ -37,3 +37,4 @@ export {
   ownMachine,
 } from './members/machines.ts';
 export { otherAddresses, ownMember, reachableHost } from './members/members.ts';
+export { parseQuantity } from './schema/quantity.ts';

@@ -3,7 +3,14 @@ import type { Logger } from '@kiwi/kernel';
 import { isRunsHeader, KeyspaceLoader, openRuns } from '@kiwi/keyspace';
 import type { Keyspace, LoadedKeyspace } from '@kiwi/keyspace';
 import type { StoredUpload } from '@kiwi/state-machine';
-import type { CheckpointPage, OpenPages } from './checkpoint-files.ts';
+import { convertCheckpoint } from './checkpoint-conversion.ts';
+import type { Conversion } from './checkpoint-conversion.ts';
+import type {
+  CheckpointFiles,
+  CheckpointPage,
+  CurrentCheckpoint,
+  OpenPages,
+} from './checkpoint-files.ts';
 import { runAnother } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointStatus } from './checkpoint-status.ts';
@@ -27,6 +34,12 @@ export interface CheckpointSource {
   readonly header: Uint8Array;
   pages(): AsyncIterable<readonly CheckpointPage[]>;
   openPages(): OpenPages;
+}
+
+/** The current checkpoint of these files, which must exist. */
+export function currentOf(files: CheckpointFiles): CheckpointSource & Conversion['source'] {
+  const { meta, header } = files.current as CurrentCheckpoint;
+  return { meta, header, pages: () => files.pages(), openPages: () => files.openPages() };
 }
 
 /** The content of a checkpoint, ready for use. */
@@ -56,10 +69,29 @@ export class CheckpointLoader {
       const keyspace = await this.#loadPages(source.header, source.pages(), uploadLoader, slices);
       return { keyspace, uploads: uploadLoader.finish() };
     } catch (error) {
-      if (!(error instanceof StorageError) || error.code !== 'KIWI_STORAGE_FORMAT') throw error;
-      const { code, message, details } = error;
-      const cause = { cause: error, details };
-      throw new StorageError(code, `${message} ${runAnother(release)}`, cause);
+      throw namingRelease(error, release);
+    }
+  }
+
+  /** Makes a checkpoint of parts of about this size the current one, as runs. */
+  async convert(
+    { release, snapshot }: CheckpointMeta,
+    conversion: Pick<Conversion, 'source' | 'files' | 'slices'>,
+    totalBytes: number,
+  ): Promise<void> {
+    const { keyspace, status, logger, now } = this.#options;
+    logger.info('checkpoint_converting', { index: snapshot.index, bytes: totalBytes });
+    this.#toldMs = now();
+    const progress = { totalBytes, loadedBytes: 0 };
+    const onRead = (bytes: number): void => {
+      progress.loadedBytes += bytes;
+      status.pageLoaded(bytes);
+      this.#tellProgress(progress);
+    };
+    try {
+      await convertCheckpoint({ ...conversion, settings: keyspace.diskSettings, onRead });
+    } catch (error) {
+      throw namingRelease(error, release);
     }
   }
 
@@ -91,17 +123,23 @@ export class CheckpointLoader {
         if (!uploads.addPage(key, data)) await slices.run(loader.addPage(key, data));
         this.#options.status.pageLoaded(data.byteLength);
       }
-      this.#tellProgress();
+      this.#tellProgress(this.#options.status.loading);
     }
     return slices.run(loader.finish());
   }
 
-  #tellProgress(): void {
-    const { loading } = this.#options.status;
+  #tellProgress(loading: { totalBytes: number; loadedBytes: number } | null): void {
     const now = this.#options.now();
     if (loading === null || now - this.#toldMs < progressMs) return;
     this.#toldMs = now;
     const percent = Math.floor((100 * loading.loadedBytes) / Math.max(1, loading.totalBytes));
     this.#options.logger.info('checkpoint_loading', { percent });
   }
+}
+
+/** Adds to an error about an unknown format which release can read it. */
+function namingRelease(error: unknown, release: string): unknown {
+  if (!(error instanceof StorageError) || error.code !== 'KIWI_STORAGE_FORMAT') return error;
+  const { code, message, details } = error;
+  return new StorageError(code, `${message} ${runAnother(release)}`, { cause: error, details });
 }

@@ -1,6 +1,6 @@
 import { silentLogger, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { isRunsHeader } from '@kiwi/keyspace';
+import { isRunsHeader, needsConversion } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type {
   SnapshotMeta,
@@ -10,7 +10,7 @@ import type {
 } from '@kiwi/raft-core';
 import type { KiwiStateMachine, StoredUpload } from '@kiwi/state-machine';
 import type { CheckpointFiles, CheckpointWriter, ReceivedCheckpoint } from './checkpoint-files.ts';
-import { CheckpointLoader } from './checkpoint-loader.ts';
+import { CheckpointLoader, currentOf } from './checkpoint-loader.ts';
 import type { CheckpointSource, LoadedState } from './checkpoint-loader.ts';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
@@ -121,12 +121,12 @@ export class CheckpointStore implements SnapshotStore {
     this.#logger.info('checkpoint_loading', { index: snapshot.index, bytes: current.bytes });
     // Clients may connect while the data is loaded.
     this.#options.stateMachine.users?.replaceWith(meta.users);
-    const source = {
-      header: current.header,
-      pages: () => this.#files.pages(),
-      openPages: () => this.#files.openPages(),
-    };
-    const loaded = await this.#loader.load(meta, source, this.#slices(whileStarting));
+    const files = this.#files;
+    const slices = this.#slices(whileStarting);
+    if (needsConversion(current.header, current.bytes, this.#options.keyspace.diskSettings)) {
+      await this.#loader.convert(meta, { source: currentOf(files), files, slices }, current.bytes);
+    }
+    const loaded = await this.#loader.load(meta, currentOf(files), slices);
     this.#replaceWith(meta, loaded);
     const durationMs = this.status.loaded();
     this.#logger.info('checkpoint_loaded', { index: snapshot.index, durationMs });
@@ -257,10 +257,15 @@ export class CheckpointStore implements SnapshotStore {
             `A peer announced its checkpoint at index ${announced.index} and sent the one at ${snapshot.index}. It was discarded.`,
           );
         }
-        const { memory } = this.#options;
-        await (memory === undefined || isRunsHeader(received.header) || memory.hasRoomFor(bytes)
-          ? this.#install(meta, received, received, whileServing)
-          : this.#installAlone(meta, received, bytes, memory));
+        const { memory, keyspace } = this.#options;
+        const { header } = received;
+        if (needsConversion(header, bytes, keyspace.diskSettings)) {
+          await this.#installConverted(meta, received, bytes);
+          // Only its files are removed, and the next start does that if this fails.
+          await receiver.abort().catch(() => undefined);
+        } else if (memory === undefined || isRunsHeader(header) || memory.hasRoomFor(bytes)) {
+          await this.#install(meta, received, received, whileServing);
+        } else await this.#installAlone(meta, received, bytes, memory);
         this.#options.onReplaced();
         this.status.installed();
       },
@@ -285,6 +290,25 @@ export class CheckpointStore implements SnapshotStore {
       throw error;
     }
     this.#replaceWith(meta, loaded);
+  }
+
+  /** Writes the received checkpoint again as runs, while the current state still serves reads. */
+  async #installConverted(
+    meta: CheckpointMeta,
+    source: ReceivedCheckpoint,
+    bytes: number,
+  ): Promise<void> {
+    const files = this.#files;
+    const slices = this.#slices();
+    await this.#loader.convert(meta, { source, files, slices }, bytes);
+    try {
+      this.#replaceWith(meta, await this.#loader.load(meta, currentOf(files), slices));
+    } catch (error) {
+      // The disk is ahead of the state in memory, so Raft must not continue.
+      if (this.#options.memory === undefined) throw error;
+      this.#options.memory.stateLost(error);
+      await new Promise(() => undefined);
+    }
   }
 
   /**

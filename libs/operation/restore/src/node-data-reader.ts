@@ -5,7 +5,7 @@ import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { dataFiles } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import { release, silentLogger } from '@kiwi/kernel';
-import { KeyReader } from '@kiwi/keyspace';
+import { describeCheckpoint } from '@kiwi/keyspace';
 import type { Entry, LogIndex, LogStorage } from '@kiwi/raft-core';
 import { entryTimeMs } from '@kiwi/state-machine';
 import { copyFile } from './copy-files.ts';
@@ -62,7 +62,7 @@ export class NodeDataReader implements RestoreSource {
       });
       const { current } = checkpoints;
       const meta = current === null ? null : decodeCheckpointMeta(current.meta);
-      const timeMs = current === null ? 0 : new KeyReader(current.header).appliedMs;
+      const timeMs = current === null ? 0 : describeCheckpoint(current.header).appliedMs;
       const { index = 0, term = 0 } = meta?.snapshot ?? {};
       return new NodeDataReader(disk, checkpoints, log, meta?.clusterId || '(unknown)', {
         checkpoints: [{ index, term, timeMs }],

@@ -22,6 +22,11 @@ export interface RestoreOptions extends BackupMoment {
   readonly shards?: number | undefined;
   /** On how many members each of several shards is. The default is 3. */
   readonly replicas?: number | undefined;
+  /**
+   * How much of the data the restore keeps in memory. With a number, the new cluster has its data on
+   * disk. The default is all of them, or 128 MiB if the backup has them on disk.
+   */
+  readonly memoryBytes?: number | undefined;
   /** The restore calls it often, with a text for people. */
   readonly onProgress?: (text: string) => void;
 }
@@ -41,6 +46,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   const { directory, members: machines = [singleMember], replicas = 3 } = options;
   checkCount('shards', options.shards ?? 1, shardsMax);
   checkCount('replicas', replicas, replicasMax);
+  if (!((options.memoryBytes ?? 0) >= 0)) throw operationError('The memory must not be negative.');
   if (machines.length === 0) throw operationError('The new cluster needs a member.');
   return withMoment(options, async (located) => {
     const {
@@ -48,7 +54,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
       onProgress = () => undefined,
       world = realRestoreWorld,
     } = options;
-    const job = { shards: located, onProgress, world };
+    const job = { shards: located, onProgress, world, memoryBytes: options.memoryBytes ?? null };
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
     const restored = await (shards === 1

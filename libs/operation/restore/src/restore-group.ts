@@ -25,6 +25,8 @@ export interface Restored {
 export interface RestoreJob {
   readonly shards: readonly LocatedShard[];
   readonly world: RestoreWorld;
+  /** See `RestoreOptions`. */
+  readonly memoryBytes: number | null;
   onProgress(text: string): void;
 }
 
@@ -38,18 +40,27 @@ export async function restoreGroup(
   const count = job.shards.length;
   const slots = slotsOf(target);
   const first = shardOfSlot(slots.first, count);
+  const last = shardOfSlot(slots.last, count);
+  // Two states are open while slots are copied.
+  const memoryBytes = job.memoryBytes === null ? null : job.memoryBytes / (first === last ? 1 : 2);
   const directory = await NewDataDirectory.create(path, job.world);
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
-    const { state, files } = await load(job, first, directory.checkpointDirectory);
+    const { state, files } = await load(
+      { ...job, memoryBytes },
+      first,
+      directory.checkpointDirectory,
+    );
     let { timeMs, loss } = state;
-    state.keepSlots(slots);
-    for (let shard = first + 1; shard <= shardOfSlot(slots.last, count); shard++) {
-      const other = await load(job, shard, join(directory.unfinished, `shard-${shard}`));
-      state.copySlots(other.state, slots);
+    await state.keepSlots(slots);
+    for (let shard = first + 1; shard <= last; shard++) {
+      const folder = join(directory.unfinished, `shard-${shard}`);
+      const other = await load({ ...job, memoryBytes }, shard, folder);
+      await state.copySlots(other.state, slots);
       timeMs = Math.max(timeMs, other.state.timeMs);
       loss ??= other.state.loss;
       await other.files.close();
+      await job.world.disk.removeAll(folder);
     }
     const { clusterId } = directory;
     const snapshot = await state.saveFor(clusterId, members);
@@ -73,7 +84,8 @@ async function load(job: RestoreJob, index: number, directory: string) {
   });
   const { disk, clock } = job.world;
   const files = await CheckpointStorage.open({ directory, fileSystem: disk, clock, release });
-  const state = new RestoredState(files, count === 1 ? null : { index, count }, job.world);
+  const shard = count === 1 ? null : { index, count };
+  const state = new RestoredState(files, shard, job.world, job.memoryBytes);
   await state.replay(source, route, () =>
     job.onProgress(`${prefix}log: up to ${formatTime(state.timeMs)}`),
   );

@@ -2,7 +2,7 @@ import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
 import { release, operationError } from '@kiwi/kernel';
-import { Keyspace, slotCount } from '@kiwi/keyspace';
+import { inMemory, Keyspace, slotCount } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
@@ -15,7 +15,15 @@ import { readAhead } from './read-ahead.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { realRestoreWorld } from './restore-world.ts';
 
-/** The state of a backup in memory: a checkpoint, and the entries after it. */
+/** The budget for data that a backup has on disk, unless the user names one. */
+const defaultBytes = 128 * 1024 * 1024;
+/** Checkpoints on the way are never opened, but each must name a member. */
+const nobody = [{ id: '1', address: '' }];
+
+/**
+ * The state of a backup: a checkpoint, and the entries after it. While its data are on disk, it
+ * makes a checkpoint whenever the changes fill their share of the budget.
+ */
 export class RestoredState {
   readonly keyspace: Keyspace;
   readonly #stateMachine: KiwiStateMachine;
@@ -23,13 +31,18 @@ export class RestoredState {
   #index = 0;
   #term = 0;
 
-  /** @param shard that the backup is of; null if its cluster had only one */
+  /**
+   * @param shard that the backup is of; null if its cluster had only one
+   * @param memoryBytes the budget; with null, only data that the backup has on disk stay there
+   */
   constructor(
     files: CheckpointStorage,
     shard: Shard | null = null,
     { clock, random } = realRestoreWorld,
+    memoryBytes: number | null = null,
   ) {
     const keyspace = new Keyspace(random.bytes(4).readUInt32LE());
+    keyspace.diskSettings = { ...inMemory, memoryBytes, defaultBytes };
     this.keyspace = keyspace;
     const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, shard, commands: () => all });
     const logged = [...dataCommands, ...scripts.commands];
@@ -84,11 +97,14 @@ export class RestoredState {
     const stored = source.entries(log, this.#index);
     for await (const entries of readAhead(stored, (read) => skips.readAhead(read))) {
       const wanted = cut(entries);
-      this.#apply(wanted);
+      for (const entry of wanted) {
+        this.#apply(entry);
+        if (this.#isSaveDue) await this.#saveChanges();
+      }
       onProgress();
       if (wanted.length < entries.length) break;
     }
-    this.#finishScript();
+    await this.#finishScript();
     if (this.#stateMachine.followed.state?.data === 'partial') {
       throw operationError(
         'At this moment, the cluster was receiving all data from the Redis that it followed, and ' +
@@ -98,19 +114,30 @@ export class RestoredState {
   }
 
   /** Deletes the keys of all other slots. */
-  keepSlots({ first, last }: SlotRange): void {
+  async keepSlots({ first, last }: SlotRange): Promise<void> {
     for (const database of this.keyspace.databases) {
       for (let slot = 0; slot < slotCount; slot++) {
         if (slot >= first && slot <= last) continue;
-        for (const key of [...database.keysOfSlot(slot)]) database.delete(key);
+        // A listing from disk continues by position, so it survives the deletions.
+        const keys = database.keysOfSlot(slot);
+        for (const key of this.keyspace.disk === null ? [...keys] : keys) {
+          database.delete(key);
+          this.keyspace.settle();
+          if (this.#isSaveDue) await this.#saveChanges();
+        }
       }
     }
   }
 
   /** Adds the keys that another state has in these slots. */
-  copySlots(other: RestoredState, { first, last }: SlotRange): void {
+  async copySlots(other: RestoredState, { first, last }: SlotRange): Promise<void> {
+    const { keyspace } = this;
+    // Data that were on disk may not fit into memory.
+    if (other.keyspace.disk !== null && keyspace.diskSettings.memoryBytes === null) {
+      keyspace.diskSettings = { ...keyspace.diskSettings, memoryBytes: defaultBytes };
+    }
     for (const from of other.keyspace.databases) {
-      const to = this.keyspace.databases[from.index] as Database;
+      const to = keyspace.databases[from.index] as Database;
       for (let slot = first; slot <= last; slot++) {
         for (const key of from.keysOfSlot(slot)) {
           // A large value knows its pages in the other checkpoint. A copy does not.
@@ -118,24 +145,34 @@ export class RestoredState {
           const deadlineMs = from.deadline(key);
           if (deadlineMs === null) to.put(key, value);
           else to.putUntil(key, value, deadlineMs);
+          keyspace.settle();
+          if (this.#isSaveDue) await this.#saveChanges();
         }
       }
     }
   }
 
   /** Lets a script end that had paused at this moment, because half of it must never be seen. */
-  #finishScript(): void {
+  async #finishScript(): Promise<void> {
     while (this.#stateMachine.isPaused) {
       const data = encodeScriptEntry('continue', this.timeMs);
-      this.#apply([{ index: this.#index, term: this.#term, kind: 'command', data }]);
+      this.#apply({ index: this.#index, term: this.#term, kind: 'command', data });
+      if (this.#isSaveDue) await this.#saveChanges();
     }
   }
 
-  #apply(entries: readonly Entry[]): void {
-    const last = entries.at(-1);
-    if (last === undefined) return;
-    this.#stateMachine.apply(entries);
-    [this.#index, this.#term] = [last.index, last.term];
+  #apply(entry: Entry): void {
+    this.#stateMachine.apply([entry]);
+    [this.#index, this.#term] = [entry.index, entry.term];
+  }
+
+  get #isSaveDue(): boolean {
+    return (this.keyspace.disk?.backlog ?? 0) >= 2;
+  }
+
+  async #saveChanges(): Promise<void> {
+    await this.#store.save(foundingSnapshot(this.#index, Math.max(1, this.#term), nobody));
+    this.keyspace.tidy();
   }
 
   /**

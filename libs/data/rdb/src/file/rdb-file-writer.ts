@@ -1,8 +1,15 @@
-import type { ReadonlyValue } from '@kiwi/keyspace';
+import type { ReadonlyValue, WalkedValue } from '@kiwi/keyspace';
 import { Crc64 } from '../primitives/crc64.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
+import { writeListHead, writeListNode } from '../values/list-serializer.ts';
 import { baseVersion } from '../values/rdb-types.ts';
-import { isLaterStream } from '../values/stream-serializer.ts';
+import { packedNodeOf } from '../values/stream-node-codec.ts';
+import {
+  isLaterStream,
+  writeStreamHead,
+  writeStreamNode,
+  writeStreamTail,
+} from '../values/stream-serializer.ts';
 import { writeValue } from '../values/write-value.ts';
 import { opcodes } from './opcodes.ts';
 
@@ -60,6 +67,41 @@ export class RdbFileWriter {
 
   /** Adds a key. `deadlineMs` is null if it does not expire. */
   key(database: number, key: string, value: ReadonlyValue, deadlineMs: number | null): void {
+    this.#beginKey(database, key, deadlineMs);
+    writeValue(this.#writer, value);
+    this.#endKey(key, value);
+  }
+
+  /**
+   * Adds a key whose value may be larger than the memory.
+   *
+   * @param onLeaf is awaited after each piece of the value, and may call `take`
+   */
+  async walkedKey(
+    { database, key, deadlineMs }: { database: number; key: string; deadlineMs: number | null },
+    value: WalkedValue,
+    onLeaf: () => Promise<void>,
+  ): Promise<void> {
+    this.#beginKey(database, key, deadlineMs);
+    if (value.type === 'list') {
+      writeListHead(this.#writer, value.leaves.count);
+      for await (const leaf of value.leaves) {
+        writeListNode(this.#writer, leaf.elements());
+        await onLeaf();
+      }
+      return;
+    }
+    writeStreamHead(this.#writer, value.rest, value.leaves.count);
+    for await (const node of value.leaves) {
+      writeStreamNode(this.#writer, packedNodeOf(node));
+      await onLeaf();
+    }
+    this.#writer.isForRedis7 = !this.#hasWholeStreams;
+    writeStreamTail(this.#writer, value.rest, value);
+    this.#endKey(key, value.rest);
+  }
+
+  #beginKey(database: number, key: string, deadlineMs: number | null): void {
     this.#select(database);
     if (deadlineMs !== null) {
       this.#writer.byte(opcodes.deadlineMs);
@@ -67,7 +109,9 @@ export class RdbFileWriter {
     }
     this.#writer.key = key;
     this.#writer.isForRedis7 = !this.#hasWholeStreams;
-    writeValue(this.#writer, value);
+  }
+
+  #endKey(key: string, value: ReadonlyValue): void {
     if (this.#hasWholeStreams || !isLaterStream(value)) return;
     this.aux(incompleteStreamAux, key);
     this.incompleteStreams.push(key);

@@ -18,7 +18,7 @@ const elementOverhead = 11;
 
 /** Writes the type and the list. */
 export function writeList(writer: RdbWriter, list: ReadonlyListValue): void {
-  const nodes: (string | readonly string[])[] = [];
+  const nodes: (readonly string[])[] = [];
   let open: string[] = [];
   let bytes = 0;
   list.forRange(0, list.size, (element) => {
@@ -28,19 +28,28 @@ export function writeList(writer: RdbWriter, list: ReadonlyListValue): void {
       open = [];
       bytes = 0;
     }
-    if (needed > nodeBytesMax) nodes.push(element);
+    if (needed > nodeBytesMax) nodes.push([element]);
     else {
       open.push(element);
       bytes += needed;
     }
   });
   if (open.length > 0) nodes.push(open);
+  writeListHead(writer, nodes.length);
+  for (const node of nodes) writeListNode(writer, node);
+}
+
+/** Writes the type. This many nodes must follow. */
+export function writeListHead(writer: RdbWriter, nodes: number): void {
   writer.type(rdbTypes.listQuicklist);
-  writer.size(nodes.length);
-  for (const node of nodes) {
-    writer.size(typeof node === 'string' ? plainNode : packedNode);
-    writer.string(typeof node === 'string' ? node : writeListpack(node));
-  }
+  writer.size(nodes);
+}
+
+export function writeListNode(writer: RdbWriter, elements: readonly string[]): void {
+  const [first = ''] = elements;
+  const isPlain = elements.length === 1 && first.length + elementOverhead > nodeBytesMax;
+  writer.size(isPlain ? plainNode : packedNode);
+  writer.string(isPlain ? first : writeListpack(elements));
 }
 
 export function readList(reader: RdbReader): ListValue {

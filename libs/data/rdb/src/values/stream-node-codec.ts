@@ -1,5 +1,5 @@
 import { fitUint64, streamIdMax, streamIdMin } from '@kiwi/datatypes';
-import type { ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
+import type { ReadonlyStreamValue, StreamId, StreamNode, Uint64 } from '@kiwi/datatypes';
 import { readListpack, writeListpack } from '../packed/listpack.ts';
 import { MalformedPayload } from '../primitives/malformed-payload.ts';
 
@@ -16,15 +16,18 @@ interface StreamEntry {
   readonly fields: readonly string[];
 }
 
+export interface PackedNode {
+  readonly firstId: StreamId;
+  readonly listpack: string;
+}
+
 /**
  * The entries of a stream in listpacks, in Redis's format. A listpack begins with the number of
  * entries, the number of deleted ones, the field names of the first entry, and a zero. Each entry
  * has its flags, the distance of its id from the first id, its fields unless the names are the
  * same, and its number of elements, for reading backwards.
  */
-export function* streamNodes(
-  stream: ReadonlyStreamValue,
-): Generator<{ readonly firstId: StreamId; readonly listpack: string }, void, undefined> {
+export function* streamNodes(stream: ReadonlyStreamValue): Generator<PackedNode, void, undefined> {
   const cursor = stream.entries(streamIdMin, streamIdMax);
   let node: StreamEntry[] = [];
   let bytes = 0;
@@ -40,7 +43,14 @@ export function* streamNodes(
   if (node.length > 0) yield packed(node);
 }
 
-function packed(entries: readonly StreamEntry[]): { firstId: StreamId; listpack: string } {
+/** The entries of one of Kiwi's nodes, which must have some, as one listpack. */
+export function packedNodeOf(node: StreamNode): PackedNode {
+  const { ms, seq, bodies } = node.entryIndex();
+  const idAt = (i: number) => ({ ms: ms[i] as Uint64, seq: seq[i] as Uint64 });
+  return packed(bodies.map((body, i) => ({ id: idAt(i), fields: node.fieldsAt(body) })));
+}
+
+function packed(entries: readonly StreamEntry[]): PackedNode {
   const [first] = entries as readonly [StreamEntry];
   const names = first.fields.filter((_, i) => i % 2 === 0);
   const elements = [String(entries.length), '0', String(names.length), ...names, '0'];

@@ -9,6 +9,7 @@ import { readStreamGroups } from './stream-group-reader.ts';
 import { writeStreamGroup } from './stream-group-writer.ts';
 import { readId, readIdKey, writeId, writeIdKey } from './stream-id-codec.ts';
 import { readStreamNode, streamNodes } from './stream-node-codec.ts';
+import type { PackedNode } from './stream-node-codec.ts';
 import { readProducers, skipProducers, writeProducers } from './stream-producers-codec.ts';
 
 /** Whether a value is a stream with state that Redis 7 cannot hold. */
@@ -22,18 +23,41 @@ export function isLaterStream(value: ReadonlyValue): boolean {
  * 8.8, unless the writer is for Redis 7.
  */
 export function writeStream(writer: RdbWriter, stream: ReadonlyStreamValue): void {
-  const isLater = stream.hasLaterState && !writer.isForRedis7;
-  writer.type(isLater ? rdbTypes.streamListpacks5 : rdbTypes.streamListpacks2);
   const nodes = [...streamNodes(stream)];
-  writer.size(nodes.length);
-  for (const { firstId, listpack } of nodes) {
-    writer.size(16);
-    writeIdKey(writer, firstId);
-    writer.string(listpack);
-  }
-  writer.size(stream.length);
+  writeStreamHead(writer, stream, nodes.length);
+  for (const node of nodes) writeStreamNode(writer, node);
+  writeStreamTail(writer, stream, stream);
+}
+
+const hasLaterType = (writer: RdbWriter, stream: ReadonlyStreamValue): boolean =>
+  stream.hasLaterState && !writer.isForRedis7;
+
+/** Writes the type. This many nodes must follow, and then the tail. */
+export function writeStreamHead(
+  writer: RdbWriter,
+  stream: ReadonlyStreamValue,
+  nodes: number,
+): void {
+  writer.type(hasLaterType(writer, stream) ? rdbTypes.streamListpacks5 : rdbTypes.streamListpacks2);
+  writer.size(nodes);
+}
+
+export function writeStreamNode(writer: RdbWriter, { firstId, listpack }: PackedNode): void {
+  writer.size(16);
+  writeIdKey(writer, firstId);
+  writer.string(listpack);
+}
+
+/** Writes all that follows the entries. `stream` need not have them. */
+export function writeStreamTail(
+  writer: RdbWriter,
+  stream: ReadonlyStreamValue,
+  entries: Pick<ReadonlyStreamValue, 'length' | 'firstId'>,
+): void {
+  const isLater = hasLaterType(writer, stream);
+  writer.size(entries.length);
   writeId(writer, stream.lastId);
-  writeId(writer, stream.firstId);
+  writeId(writer, entries.firstId);
   writeId(writer, stream.maxDeletedId);
   writer.size(stream.entriesAdded);
   writer.size(stream.groups.length);

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { parseMember } from '@kiwi/cluster-config';
+import { parseMember, parseQuantity } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import { formatTime, planRestore, restoreBackup, restorePointOf } from '@kiwi/restore';
 import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
@@ -18,6 +18,7 @@ export interface RestoreFlags {
   readonly members?: string;
   readonly shards?: string;
   readonly replicas: string;
+  readonly storageMemoryBytes?: string;
   readonly dryRun?: boolean;
   readonly endpoint?: string;
   readonly region?: string;
@@ -39,6 +40,7 @@ export async function runRestore(
     members: flags.members?.split(',').map(memberOf),
     shards: flags.shards === undefined ? undefined : countOf('--shards', flags.shards, shardsMax),
     replicas: countOf('--replicas', flags.replicas, 9),
+    memoryBytes: budgetOf(flags.storageMemoryBytes ?? environment.env['KIWI_STORAGE_MEMORY_BYTES']),
   };
   if (flags.dryRun === true) {
     const plans = await planRestore(options);
@@ -103,6 +105,13 @@ function memberOf(entry: string): MemberAddress {
   const member = parseMember(entry.trim());
   if (typeof member !== 'string') return member;
   throw new CliError(`--members ${entry}: use id:host:port, such as 1:10.0.0.1:7379.`);
+}
+
+function budgetOf(text = ''): number | undefined {
+  if (text === '' || text === 'unlimited') return undefined;
+  const bytes = parseQuantity(text, 'bytes');
+  if (bytes !== null && bytes >= 0) return bytes;
+  throw new CliError(`--storage-memory-bytes ${text}: use a size such as 512mb, or unlimited.`);
 }
 
 function countOf(flag: string, text: string, max: number): number {

@@ -128,6 +128,11 @@ function restoreOptions(command: Command): Command {
         'member needs only its own folder of the directory',
     )
     .option('--replicas <number>', 'on how many members each of several shards is', '3')
+    .option(
+      '--storage-memory-bytes <size>',
+      'how much of the data to keep in memory, such as 512mb; the new cluster then has its data ' +
+        'on disk. Default: KIWI_STORAGE_MEMORY_BYTES, or 128mb for data that were on disk',
+    )
     .option('--dry-run', 'write nothing; show what would be restored, and large deletions to undo')
     .option('--endpoint <url>', 'where the S3-compatible store is; default: AWS_ENDPOINT_URL')
     .option('--region <name>', 'the region of the store; default: AWS_REGION')

@@ -2,15 +2,16 @@ import { open, rename, rm } from 'node:fs/promises';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { operationError } from '@kiwi/kernel';
-import { KeyReader, LargeValue, largeValueOfPage, typeOf } from '@kiwi/keyspace';
+import { LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
 import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
 import { ModuleKeys } from './module-keys.ts';
 import { Pace } from './pace.ts';
-import { PageSpool } from './page-spool.ts';
 
 /** Bytes to collect before they are written. */
 const pieceBytes = 1024 * 1024;
+/** A list or stream with more parts is not loaded. It is read twice instead. */
+const loadedPartsMax = 64;
 
 export interface WrittenFile {
   readonly keys: number;
@@ -23,8 +24,8 @@ export interface WrittenFile {
 }
 
 /**
- * Writes a checkpoint as an RDB file. Keeps one page or one large value in memory. The file gets
- * its name when it is complete and durable.
+ * Writes a checkpoint as an RDB file. Keeps a few pages in memory, and one large value unless that
+ * is a list or stream. The file gets its name when it is complete and durable.
  */
 export async function writeRdbFile(
   checkpoint: CheckpointStorage,
@@ -37,7 +38,7 @@ export async function writeRdbFile(
   if (current === null) throw operationError('The node has no checkpoint yet.');
   const unfinished = `${path}.${process.pid}.tmp`;
   const file = await open(unfinished, 'w');
-  const spool = await PageSpool.create(`${unfinished}.pages`);
+  const pages = checkpoint.openPages();
   try {
     const { snapshot, scripts, following } = decodeCheckpointMeta(current.meta);
     if (following?.data === 'partial') {
@@ -52,14 +53,8 @@ export async function writeRdbFile(
       await file.appendFile(writer.take());
       await pace.rest();
     };
-    const { keys, moduleKeys } = await writeKeys(
-      checkpoint,
-      new KeyReader(current.header),
-      spool,
-      writer,
-      writePiece,
-      onKeys,
-    );
+    const batches = readKeys(current.header, pages);
+    const { keys, moduleKeys } = await writeKeys(batches, writer, writePiece, onKeys);
     await file.appendFile(writer.end());
     await file.sync();
     const { size } = await file.stat();
@@ -77,19 +72,16 @@ export async function writeRdbFile(
     await rm(unfinished, { force: true });
     throw error;
   } finally {
-    await spool.remove();
+    await pages.release();
   }
 }
 
 async function writeKeys(
-  checkpoint: CheckpointStorage,
-  reader: KeyReader,
-  spool: PageSpool,
+  batches: AsyncIterable<readonly StoredKey[]>,
   writer: RdbFileWriter,
   writePiece: () => Promise<void>,
   onKeys: (keys: number) => void,
 ): Promise<Pick<WrittenFile, 'keys' | 'moduleKeys'>> {
-  const large: (StoredKey & { readonly value: LargeValue })[] = [];
   let keys = 0;
   const moduleKeys = new ModuleKeys();
   const write = ({ database, key, deadlineMs }: StoredKey, value: ReadonlyValue) => {
@@ -102,23 +94,21 @@ async function writeKeys(
     onKeys(keys);
     if (writer.length >= pieceBytes) await writePiece();
   };
-  for await (const pages of checkpoint.pages()) {
-    await spool.add(pages);
-    for (const page of pages) {
-      // Pages of other kinds hold commands that are still arriving.
-      if (!page.key.startsWith('k') || largeValueOfPage(page.key) !== null) continue;
-      for (const stored of reader.keysOf(page)) {
-        const { value } = stored;
-        if (value instanceof LargeValue) large.push({ ...stored, value });
-        else write(stored, value);
-      }
-      await flush();
+  const writeLarge = async (stored: StoredKey, value: LargeValue) => {
+    const walked = value.partCount > loadedPartsMax ? await walkValue(value) : null;
+    if (walked === null) write(stored, await value.load());
+    else {
+      await writer.walkedKey(stored, walked, flush);
+      keys++;
     }
-  }
-  reader.end();
-  for (const stored of large) {
-    const { value } = stored;
-    write(stored, reader.readLargeValue(value, await spool.pagesOf(value.id)));
+    await flush();
+  };
+  for await (const batch of batches) {
+    for (const stored of batch) {
+      const { value } = stored;
+      if (value instanceof LargeValue) await writeLarge(stored, value);
+      else write(stored, value);
+    }
     await flush();
   }
   onKeys(keys);

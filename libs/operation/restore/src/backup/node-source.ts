@@ -3,7 +3,7 @@ import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { realClock } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
-import { KeyReader } from '@kiwi/keyspace';
+import { describeCheckpoint } from '@kiwi/keyspace';
 import type { Entry, LogStorage, RaftNode } from '@kiwi/raft-core';
 import { entryTimeMs } from '@kiwi/state-machine';
 import type { ClusterIdentity } from '@kiwi/state-machine';
@@ -78,7 +78,7 @@ export class NodeSource implements BackupSource {
     const held = this.#checkpoints.hold();
     if (held === null) return null;
     const { index, term } = decodeCheckpointMeta(held.meta).snapshot;
-    const timeMs = new KeyReader(held.header).appliedMs;
+    const timeMs = describeCheckpoint(held.header).appliedMs;
     return { index, term, timeMs, files: held.files, release: () => held.release() };
   }
 

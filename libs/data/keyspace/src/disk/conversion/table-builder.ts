@@ -1,0 +1,66 @@
+import { packedLengthOf, packValue } from '@kiwi/datatypes';
+import type { RunBuilder, Section } from '@kiwi/runs';
+import type { HeapValue } from '../../arena/heap-values.ts';
+import type { Latin1Buffer } from '../../arena/latin1-buffer.ts';
+import { KeyCounts } from '../../order/key-counts.ts';
+import { inlineTextMax, numberBytes, numberKind, packedKind, textKind } from '../../slot/entry.ts';
+import type { Value } from '../../value.ts';
+import { KeyRecord } from '../format/key-record.ts';
+import type { TableSummary } from '../format/runs-header.ts';
+import { alarmKey, sectionsOf } from '../format/sections.ts';
+import { referenceTo } from '../large/large-values.ts';
+import { PartWriter } from '../large/part-records.ts';
+
+type Sink = Pick<Section, 'put'>;
+
+/** Turns keys into the records that a table on disk would write for them. */
+export class TableBuilder implements TableSummary {
+  readonly tableId: number;
+  readonly counts = new KeyCounts();
+  logicalBytes = 0;
+  lastLargeId = 0;
+  readonly #keys: Sink;
+  readonly #alarms: Sink;
+  readonly #parts: Sink;
+  readonly #record = new KeyRecord();
+  readonly #inline = Buffer.alloc(inlineTextMax) as Latin1Buffer;
+  #partWriter: PartWriter | null = null;
+
+  constructor(runs: RunBuilder, tableId: number) {
+    const names = sectionsOf(tableId);
+    this.tableId = tableId;
+    this.#keys = runs.section(names.keys);
+    this.#alarms = runs.section(names.alarms);
+    this.#parts = runs.section(names.parts);
+  }
+
+  /** A deadline of Infinity means none. */
+  add(slotIndex: number, key: string, value: Value, deadlineMs: number): void {
+    const record = this.#recordOf(value, deadlineMs);
+    record.write(this.#keys, slotIndex, key);
+    const { alarmMs } = record;
+    if (alarmMs !== Infinity) this.#alarms.put(alarmMs, alarmKey(key, alarmMs, deadlineMs), 0);
+    this.counts.add(slotIndex, 1, deadlineMs);
+    this.logicalBytes += record.logicalBytes(key);
+  }
+
+  #recordOf(value: Value, deadlineMs: number): KeyRecord {
+    const bytes = this.#inline;
+    if (typeof value === 'number') {
+      bytes.writeDoubleLE(value, 0);
+      return this.#record.set(numberKind, deadlineMs, bytes, 0, numberBytes);
+    }
+    const isText = typeof value === 'string';
+    const length = isText ? value.length : packedLengthOf(value);
+    if (length < 0 || length > inlineTextMax) return this.#largeRecordOf(value, deadlineMs);
+    if (isText) bytes.latin1Write(value, 0);
+    else packValue(value, bytes, 0);
+    return this.#record.set(isText ? textKind : packedKind, deadlineMs, bytes, 0, length);
+  }
+
+  #largeRecordOf(value: HeapValue, deadlineMs: number): KeyRecord {
+    const id = ++this.lastLargeId;
+    (this.#partWriter ??= new PartWriter()).writeValue(this.#parts, id, value);
+    return this.#record.setLarge(deadlineMs, referenceTo(id, value));
+  }
+}

@@ -101,6 +101,8 @@ export { packedValueBytesMax } from './packing/packed-header.ts';
 export { packedUsageBytes } from './packing/packed-usage.ts';
 export { packedLengthOf, packedTypeOf, packValue, unpackValue } from './packing/packed-value.ts';
 export type { PackableValue } from './packing/packed-value.ts';
+export type { PageableValue, Pager } from './part/pager.ts';
+export { PagedLeaf } from './tree/paged-leaf.ts';
 export { PartList } from './part/part-list.ts';
 export type { NumberedPart } from './part/part-list.ts';
 export { untracked } from './part/part.ts';

@@ -124,6 +124,7 @@ export class Keyspace {
    * that commands see. Call it several times a second, between commands.
    */
   tidy(): void {
+    this.#disk?.busy.tick();
     this.settle();
     for (const { contents } of this.databases) {
       if (!contents.hasSlots) continue;
@@ -166,7 +167,7 @@ export class Keyspace {
 
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
-    let bytes = 0;
+    let bytes = this.#disk?.paging.leaves.bytes ?? 0;
     for (const { contents } of this.databases) bytes += contents.memory.heapBytes;
     return bytes;
   }

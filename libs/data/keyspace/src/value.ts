@@ -4,6 +4,7 @@ import type {
   HashValue,
   JsonValue,
   ListValue,
+  PageableValue,
   PartedValue,
   ReadonlyBloomFilter,
   ReadonlyChunkedString,
@@ -43,6 +44,13 @@ export type Collection =
   | SetValue
   | SortedSetValue
   | StreamValue;
+
+/** The collections that may be larger than memory. */
+export type PageableCollection = PageableValue & (ListValue | StreamValue);
+
+export function isPageable(value: ReadonlyValue): value is PageableCollection {
+  return typeof value === 'object' && (value.type === 'list' || value.type === 'stream');
+}
 
 /**
  * The value of a key. A Redis string is a byte string (one character per byte), or a `number` if it

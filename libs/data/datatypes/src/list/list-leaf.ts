@@ -1,5 +1,5 @@
 import { arrayBytes } from '../memory/heap-bytes.ts';
-import { Leaf } from '../tree/leaf.ts';
+import { PagedLeaf } from '../tree/paged-leaf.ts';
 import {
   elementAt,
   endAt,
@@ -28,7 +28,7 @@ const openElementBytes = 19;
  * (one string for all elements) otherwise. Changes at the start of an array move everything after
  * it, so an open leaf that changes at its start stores its elements in reverse.
  */
-export class ListLeaf extends Leaf {
+export class ListLeaf extends PagedLeaf {
   /** null while the leaf is packed. */
   private items: string[] | null = [];
   /** Whether the last item is the first element. */
@@ -50,6 +50,15 @@ export class ListLeaf extends Leaf {
     leaf.items = elements;
     leaf.bytes = bytesOf(elements);
     leaf.pack();
+    return leaf;
+  }
+
+  /** A leaf without its content. */
+  static outlined(size: number, bytes: number): ListLeaf {
+    const leaf = new ListLeaf();
+    leaf.items = null;
+    leaf.count = size;
+    leaf.bytes = bytes;
     return leaf;
   }
 
@@ -78,6 +87,23 @@ export class ListLeaf extends Leaf {
     return this.items === null ? 0 : arrayBytes(this.size) + this.size * openElementBytes;
   }
 
+  get contentBytes(): number {
+    return this.bytes + this.size + this.openBytes;
+  }
+
+  unload(): void {
+    this.count = this.size;
+    this.items = null;
+    this.text = '';
+  }
+
+  fill({ size, bytes, items, text }: ListLeaf): void {
+    if (size !== this.size || bytes !== this.bytes) throw new RangeError('a leaf has a wrong size');
+    this.items = items;
+    this.text = text;
+    this.isReversed = false;
+  }
+
   /** Packs the elements into one string, unless they are too long. */
   pack(): void {
     const { items } = this;
@@ -94,6 +120,7 @@ export class ListLeaf extends Leaf {
    *   several elements keeps its direction.
    */
   open(isReversed = this.isReversed): string[] {
+    this.loadForChange();
     let { items } = this;
     if (items === null) {
       items = this.elements() as string[];
@@ -106,6 +133,7 @@ export class ListLeaf extends Leaf {
   }
 
   at(offset: number): string | undefined {
+    this.load();
     const { items } = this;
     if (items !== null) return items[this.isReversed ? items.length - 1 - offset : offset];
     return offset < this.count ? elementAt(this.text, placeOf(this.text, offset)) : undefined;
@@ -113,6 +141,7 @@ export class ListLeaf extends Leaf {
 
   /** Calls back for the elements of an existing range of offsets. */
   visit(from: number, to: number, visit: (element: string) => void): void {
+    this.load();
     const { items } = this;
     if (items === null) visitElements(this.text, from, to, visit);
     else for (let i = from; i < to; i++) visit(this.at(i) as string);
@@ -120,6 +149,7 @@ export class ListLeaf extends Leaf {
 
   /** Returns all elements. The caller must not change the array. */
   elements(): readonly string[] {
+    this.load();
     if (this.items !== null) return this.inOrder(this.items);
     const elements: string[] = [];
     visitElements(this.text, 0, this.count, (element) => elements.push(element));
@@ -128,6 +158,7 @@ export class ListLeaf extends Leaf {
 
   /** The offsets of elements equal to this one, ascending. */
   offsetsOf(element: string): number[] {
+    this.load();
     const { items } = this;
     if (items === null) return numbersOf(this.text, element);
     const found: number[] = [];
@@ -137,6 +168,7 @@ export class ListLeaf extends Leaf {
 
   /** A packed copy. */
   copy(): ListLeaf {
+    this.load();
     if (this.items !== null) return ListLeaf.of(this.inOrder(this.items).slice());
     const copy = new ListLeaf();
     copy.items = null;
@@ -147,6 +179,7 @@ export class ListLeaf extends Leaf {
   }
 
   insert(offset: number, element: string): void {
+    this.loadForChange();
     const { items } = this;
     if (items === null && element.length <= bytesMax) {
       const at = placeOf(this.text, offset);
@@ -164,6 +197,7 @@ export class ListLeaf extends Leaf {
   }
 
   set(offset: number, element: string): void {
+    this.loadForChange();
     const before = this.at(offset) as string;
     if (this.items === null && element.length <= bytesMax) {
       const at = placeOf(this.text, offset);
@@ -177,6 +211,7 @@ export class ListLeaf extends Leaf {
   }
 
   remove(offset: number, count: number): void {
+    this.loadForChange();
     const { items } = this;
     if (items !== null) {
       const from = this.isReversed ? items.length - offset - count : offset;
@@ -190,6 +225,7 @@ export class ListLeaf extends Leaf {
   }
 
   removeFirst(): string {
+    this.loadForChange();
     const { items, text } = this;
     const element = items === null ? elementAt(text, 0) : taken(items, this.isReversed);
     if (items === null) {
@@ -201,6 +237,7 @@ export class ListLeaf extends Leaf {
   }
 
   removeLast(): string {
+    this.loadForChange();
     const { items, text } = this;
     const at = items === null ? placeOf(text, this.count - 1) : 0;
     const element = items === null ? elementAt(text, at) : taken(items, !this.isReversed);
@@ -213,6 +250,7 @@ export class ListLeaf extends Leaf {
   }
 
   split(): ListLeaf {
+    this.loadForChange();
     const wasPacked = this.items === null;
     const items = this.inOrder(this.open());
     const upper = ListLeaf.of(items.splice(this.placeToSplit(items.length)));
@@ -228,8 +266,10 @@ export class ListLeaf extends Leaf {
   }
 
   absorb(next: ListLeaf): void {
+    const added = next.elements();
+    this.loadForChange();
     const wasPacked = this.items === null;
-    this.items = [...this.inOrder(this.open()), ...next.elements()];
+    this.items = [...this.inOrder(this.open()), ...added];
     this.isReversed = false;
     this.bytes += next.bytes;
     if (wasPacked) this.pack();

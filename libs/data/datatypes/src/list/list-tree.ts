@@ -166,6 +166,7 @@ export class ListTree {
       const position = isBackwards ? size - passed - leaf.size : passed;
       if (!search.take(position, leaf.offsetsOf(element))) return;
       passed += leaf.size;
+      if (passed >= search.lookedAtMax) return;
       leaf = isBackwards ? tree.previous(leaf) : tree.next(leaf);
     }
   }

@@ -3,6 +3,7 @@ import { usageBytes } from '../memory/usage-bytes.ts';
 import { isWithinLimits, limitsForPacking, unpackedLimits } from '../packing/packing-limits.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/at-once.ts';
+import type { PageableValue, Pager } from '../part/pager.ts';
 import type { Part } from '../part/part.ts';
 import {
   elementAt,
@@ -43,7 +44,7 @@ const usageModel = {
  * A few short elements are packed into one string; larger lists use a tree. Returned strings may
  * share the memory of others. Copy a string (`unshared`) before you keep it.
  */
-export class ListValue extends CompactValue<ListTree> {
+export class ListValue extends CompactValue<ListTree> implements PageableValue {
   /** Number of elements while they are packed. */
   private count = 0;
 
@@ -216,6 +217,28 @@ export class ListValue extends CompactValue<ListTree> {
   contentOf(part: Part): readonly unknown[] {
     if (part instanceof ListLeaf) return [part.nextNumber, ...part.elements()];
     return [0, ...this.elements()];
+  }
+
+  get pager(): Pager | null {
+    return typeof this.body === 'string' ? null : this.body.partList.pager;
+  }
+
+  get pagedBytes(): number {
+    return this.pager === null ? 0 : this.bytes + this.size;
+  }
+
+  pageBy(pager: Pager): void {
+    if (typeof this.body !== 'string') this.body.partList.pageBy(pager);
+  }
+
+  outlineOf(part: Part): readonly number[] {
+    const { nextNumber, size, bytes } = part as ListLeaf;
+    return [nextNumber, size, bytes];
+  }
+
+  /** Restores a part from its {@link outlineOf}, without its content. */
+  static outlinedLeaf(index: number, nextNumber: number, size: number, bytes: number): ListLeaf {
+    return ListLeaf.outlined(size, bytes).placed(index, nextNumber);
   }
 
   /** Restores a stored part. */

@@ -29,6 +29,10 @@ export class PositionSearch {
     this.limits = { skip, limit, lookedAtMax };
   }
 
+  get lookedAtMax(): number {
+    return this.limits.lookedAtMax;
+  }
+
   /**
    * Takes the matches of the next run as ascending offsets from the run's position. Returns false
    * when the search is complete.

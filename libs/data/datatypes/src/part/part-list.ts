@@ -1,3 +1,4 @@
+import type { Pager } from './pager.ts';
 import { untracked } from './part.ts';
 import type { Part, PartOwner, PartTracker } from './part.ts';
 
@@ -17,6 +18,8 @@ export interface NumberedPart extends Part {
 export class PartList {
   /** Memory of the parts' contents in bytes. Whoever changes them updates it. */
   contentBytes = 0;
+  /** Null while all parts are in memory. */
+  pager: Pager | null = null;
   private readonly owner: PartOwner;
   private readonly namedBy: (part: NumberedPart) => Part | null;
   private list: NumberedPart[] = [];
@@ -36,7 +39,11 @@ export class PartList {
   }
 
   trackBy(tracker: PartTracker): void {
-    this.tracker = tracker;
+    this.tracker = this.pager ?? tracker;
+  }
+
+  pageBy(pager: Pager): void {
+    this.tracker = this.pager = pager;
   }
 
   /** A new array with the current parts by number. */
@@ -64,6 +71,7 @@ export class PartList {
       if (part.index === 1) this.willChange(first);
       this.list.push(part);
     }
+    this.pager?.added(part);
     this.willChange(part);
   }
 
@@ -76,6 +84,7 @@ export class PartList {
       const naming = this.namedBy(last);
       if (naming !== null) this.willChange(naming);
     }
+    this.pager?.removed(part);
     this.list.pop();
     if (last === part) return;
     last.index = part.index;

@@ -32,6 +32,8 @@ export interface TrimFilter {
 export class EntryLog {
   private readonly parts: PartList;
   private readonly tree: CountedTree<StreamNode>;
+  /** The length of the texts of all nodes. */
+  textBytes = 0;
   private total = 0;
   private first: StreamId = streamIdMin;
 
@@ -96,12 +98,12 @@ export class EntryLog {
       const node = new StreamNode(last);
       node.append(id, args, from);
       tree.append(node);
-      this.parts.contentBytes += node.textBytes;
+      this.grew(node.textBytes);
     } else {
       const before = last.textBytes;
       last.append(id, args, from);
       tree.resized(last, 1);
-      this.parts.contentBytes += last.textBytes - before;
+      this.grew(last.textBytes - before);
     }
     if (this.total++ === 0) this.first = id;
   }
@@ -129,7 +131,7 @@ export class EntryLog {
       tree.willChange(node);
       const before = node.textBytes;
       node.remove(index, position);
-      this.parts.contentBytes += node.textBytes - before;
+      this.grew(node.textBytes - before);
     }
     if (compareStreamIds(id, this.first) === 0) this.findFirst();
     return true;
@@ -170,9 +172,9 @@ export class EntryLog {
       if (i > 0 && compareStreamIds(former, node.masterId) >= 0) {
         throw new RangeError('nodes do not ascend');
       }
-      former = node.lastLiveId ?? node.masterId;
+      former = node.lastKnownId ?? node.masterId;
       this.total += node.live;
-      this.parts.contentBytes += node.textBytes;
+      this.grew(node.textBytes);
     }
     yield* this.tree.restore(nodes);
     this.findFirst();
@@ -201,7 +203,7 @@ export class EntryLog {
         tree.willChange(node);
         const before = node.textBytes;
         node.removeFirst(node.entryIndex(), count);
-        this.parts.contentBytes += node.textBytes - before;
+        this.grew(node.textBytes - before);
         this.total -= count;
         removed += count;
       }
@@ -242,12 +244,12 @@ export class EntryLog {
     this.tree.willChange(node);
     const before = node.textBytes;
     node.removeEach(index, positions);
-    this.parts.contentBytes += node.textBytes - before;
+    this.grew(node.textBytes - before);
   }
 
   private removeNode(node: StreamNode): void {
     const { tree } = this;
-    this.parts.contentBytes -= node.textBytes;
+    this.grew(-node.textBytes);
     if (node.parent !== null) {
       tree.removeLeaf(node);
       return;
@@ -256,6 +258,11 @@ export class EntryLog {
     const { slots } = node;
     node.clear();
     tree.resized(node, -slots);
+  }
+
+  private grew(bytes: number): void {
+    this.textBytes += bytes;
+    this.parts.contentBytes += bytes;
   }
 
   private findFirst(): void {

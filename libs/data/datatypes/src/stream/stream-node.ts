@@ -1,6 +1,7 @@
+import { stringBytes } from '../memory/heap-bytes.ts';
 import { differenceOfUint64, fitUint64 } from '../number/uint64.ts';
 import type { Uint64 } from '../number/uint64.ts';
-import { Leaf } from '../tree/leaf.ts';
+import { PagedLeaf } from '../tree/paged-leaf.ts';
 import { integerText, stringText, TextReader } from './entry-text.ts';
 import {
   emptyListpackBytes,
@@ -43,6 +44,17 @@ export interface NodeContent {
   readonly text: string;
 }
 
+/** What a node knows without its content. */
+export interface NodeOutline {
+  readonly masterId: StreamId;
+  readonly lastId: StreamId;
+  readonly live: number;
+  readonly slots: number;
+  readonly textBytes: number;
+}
+
+const noFields: readonly string[] = [];
+
 /**
  * A run of a stream's entries with the same boundaries as a node in Redis.
  *
@@ -51,7 +63,7 @@ export interface NodeContent {
  * entry's, the sequence number, the fields unless they equal the first entry's, and the values. A
  * deleted entry keeps its slot: a node accepts at most a hundred entries in its life.
  */
-export class StreamNode extends Leaf implements StreamPart {
+export class StreamNode extends PagedLeaf implements StreamPart {
   header: StreamHeader | null = null;
   /** The id of the node's first entry ever. */
   masterId: StreamId = streamIdMin;
@@ -65,6 +77,8 @@ export class StreamNode extends Leaf implements StreamPart {
   slots = 0;
   private listpackBytes = 0;
   private text = '';
+  /** The length of the text while it is not loaded. */
+  private unloadedBytes = 0;
 
   /**
    * Creates an empty node. It shares the field names with its neighbour, because most entries of a
@@ -98,12 +112,52 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** The length of the text with all entries. */
   get textBytes(): number {
-    return this.text.length;
+    return this.text.length + this.unloadedBytes;
+  }
+
+  get contentBytes(): number {
+    let bytes = this.textBytes;
+    for (const name of this.masterFields) bytes += stringBytes(name.length);
+    return bytes;
+  }
+
+  /** A node without its content. */
+  static outlined(outline: NodeOutline): StreamNode {
+    const node = new StreamNode();
+    node.masterId = outline.masterId;
+    node.lastId = outline.lastId;
+    node.live = outline.live;
+    node.slots = outline.slots;
+    node.unloadedBytes = outline.textBytes;
+    node.unload();
+    return node;
+  }
+
+  writeOutline(outline: number[]): void {
+    outline.push(this.nextNumber, this.live, this.slots, this.textBytes);
+    writeStreamId(this.masterId, outline);
+    writeStreamId(this.lastId, outline);
+  }
+
+  unload(): void {
+    this.unloadedBytes = this.textBytes;
+    this.text = '';
+    this.masterFields = noFields;
+  }
+
+  fill({ text, live, lastId, masterFields, listpackBytes }: StreamNode): void {
+    const isSame = live === this.live && compareStreamIds(lastId, this.lastId) === 0;
+    if (!isSame || text.length !== this.textBytes) throw new RangeError('a node has a wrong size');
+    this.text = text;
+    this.unloadedBytes = 0;
+    this.masterFields = masterFields;
+    this.listpackBytes = listpackBytes;
   }
 
   /** Whether an entry with `length` characters in fields and values belongs in the next node. */
   isFullFor(length: number): boolean {
     if (this.slots === 0) return false;
+    this.load();
     return this.listpackBytes + length >= nodeBytesMax || this.slots >= nodeEntriesMax;
   }
 
@@ -112,6 +166,7 @@ export class StreamNode extends Leaf implements StreamPart {
    * starting at `from`.
    */
   append(id: StreamId, args: readonly string[], from: number): void {
+    this.loadForChange();
     if (this.slots === 0) this.begin(id, args, from);
     const { masterId, masterFields } = this;
     const count = (args.length - from) / 2;
@@ -132,6 +187,7 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** Removes the entry at a position of {@link entryIndex}. */
   remove({ starts }: NodeIndex, position: number): void {
+    this.loadForChange();
     const { text } = this;
     const [start, end] = [starts[position] as number, starts[position + 1] as number];
     this.text = flat(text.slice(0, start) + text.slice(end));
@@ -140,12 +196,14 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** Removes the first `count` entries. */
   removeFirst({ starts }: NodeIndex, count: number): void {
+    this.loadForChange();
     this.text = flat(this.text.slice(starts[count] as number));
     this.live -= count;
   }
 
   /** Removes the entries at ascending positions of {@link entryIndex}. */
   removeEach({ starts }: NodeIndex, positions: readonly number[]): void {
+    this.loadForChange();
     let kept = '';
     let from = 0;
     for (const position of positions) {
@@ -158,6 +216,7 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** Removes all entries, including the slots of deleted ones. */
   clear(): void {
+    this.loadForChange();
     this.masterId = this.lastId = streamIdMin;
     this.masterFields = [];
     this.live = this.slots = this.listpackBytes = 0;
@@ -171,6 +230,7 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** The ids and positions of all entries. Takes one step per entry. */
   entryIndex(): NodeIndex {
+    this.load();
     const { masterId, text } = this;
     const reader = new TextReader(text);
     const ms: Uint64[] = [];
@@ -193,6 +253,7 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** The alternating fields and values of an entry. `body` comes from {@link NodeIndex}. */
   fieldsAt(body: number): string[] {
+    this.load();
     const reader = new TextReader(this.text);
     reader.at = body;
     const own = reader.size();
@@ -205,6 +266,7 @@ export class StreamNode extends Leaf implements StreamPart {
   /** The id of the first existing entry; null if there is none. */
   get firstLiveId(): StreamId | null {
     if (this.live === 0) return null;
+    this.load();
     const reader = new TextReader(this.text);
     reader.size();
     return { ms: sumOf(this.masterId.ms, reader.uint64()), seq: reader.uint64() };
@@ -217,7 +279,13 @@ export class StreamNode extends Leaf implements StreamPart {
     return last < 0 ? null : { ms: ms[last] as Uint64, seq: seq[last] as Uint64 };
   }
 
+  /** The same, as far as it is known without a read: it may be too low. */
+  get lastKnownId(): StreamId | null {
+    return this.pager === null ? this.lastLiveId : null;
+  }
+
   writeContent(content: (number | string)[]): void {
+    this.load();
     content.push(nodeKind, this.nextNumber, this.slots, this.listpackBytes);
     writeStreamId(this.masterId, content);
     writeStreamId(this.lastId, content);
@@ -243,6 +311,7 @@ export class StreamNode extends Leaf implements StreamPart {
 
   /** A separate node with the same content and number, to be restored. */
   copy(): StreamNode {
+    this.load();
     const node = new StreamNode(this);
     node.index = this.index;
     node.storedNext = this.nextNumber;

@@ -5,7 +5,8 @@ import { arrayBytes, heapNumberBytes, mapBytes, objectBytes } from '../memory/he
 import { atOnce } from '../part/at-once.ts';
 import { PartList } from '../part/part-list.ts';
 import type { NumberedPart } from '../part/part-list.ts';
-import type { Part, PartedValue, PartTracker } from '../part/part.ts';
+import type { PageableValue, Pager } from '../part/pager.ts';
+import type { Part, PartTracker } from '../part/part.ts';
 import { Leaf, leavesInOrder, leavesPerStep } from '../tree/leaf.ts';
 import { ConsumerLeaf } from './consumer.ts';
 import type { Consumer } from './consumer.ts';
@@ -42,7 +43,7 @@ const partBytes = objectBytes(17) + 16 + 2 * idBytes;
  * entries are found by id in O(log n), groups and consumers by name in O(1). Unlike other
  * collections, an empty stream remains in the database.
  */
-export class StreamValue implements PartedValue {
+export class StreamValue implements PageableValue {
   readonly type = 'stream' as const;
   private readonly list = new PartList(this, precedingLeaf);
   private readonly log = new EntryLog(this.list);
@@ -252,9 +253,30 @@ export class StreamValue implements PartedValue {
     return this.list.at(index);
   }
 
-  contentOf(part: Part): readonly unknown[] {
+  get pager(): Pager | null {
+    return this.list.pager;
+  }
+
+  get pagedBytes(): number {
+    return this.pager === null ? 0 : this.log.textBytes;
+  }
+
+  pageBy(pager: Pager): void {
+    this.list.pageBy(pager);
+  }
+
+  /** The header for part 0; then 1 and the outline of a node, or 0 for any other part. */
+  outlineOf(part: Part): readonly number[] {
+    const outline: number[] = [];
+    if (part.index === 0) writeStreamHeader(this.header, outline);
+    outline.push(Number(part instanceof StreamNode));
+    if (part instanceof StreamNode) part.writeOutline(outline);
+    return outline;
+  }
+
+  contentOf(part: Part, number = part.index): readonly unknown[] {
     const content: (number | string)[] = [];
-    if (part.index === 0) writeStreamHeader(this.header, content);
+    if (number === 0) writeStreamHeader(this.header, content);
     (part as StreamPart).writeContent(content);
     return content;
   }
@@ -273,7 +295,7 @@ export class StreamValue implements PartedValue {
     const { nodes, groups, consumers, pending, producers, records } = yield* sorted(parts);
     const inOrder = yield* leavesInOrder(nodes);
     yield* this.log.restore(inOrder);
-    if (compareStreamIds(inOrder[inOrder.length - 1]?.lastLiveId ?? streamIdMin, this.last) > 0) {
+    if (compareStreamIds(inOrder[inOrder.length - 1]?.lastKnownId ?? streamIdMin, this.last) > 0) {
       throw new RangeError('the last id is too small');
     }
     for (const part of groups) {

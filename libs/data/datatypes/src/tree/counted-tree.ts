@@ -271,6 +271,9 @@ export class CountedTree<L extends Leaf> {
   }
 
   private mergeInto(target: Leaf, leaf: Leaf): void {
+    // A removed leaf cannot be loaded.
+    target.load();
+    leaf.load();
     this.parts.willChange(target);
     this.parts.remove(leaf);
     const { size } = leaf;

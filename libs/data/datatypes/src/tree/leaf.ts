@@ -27,6 +27,11 @@ export abstract class Leaf implements NumberedPart {
     return this.next === null ? 0 : this.next.index + 1;
   }
 
+  /** Brings the elements into memory. Only a `PagedLeaf` can be without them. */
+  load(): void {
+    return undefined;
+  }
+
   /** Number of elements. Only the single leaf of an empty tree has none. */
   abstract readonly size: number;
   /** Whether the leaf must be split. Never true with fewer than two elements. */

@@ -96,8 +96,11 @@ export class ChangedKeys {
     const { large } = record;
     const { heapValue } = cursor;
     if (large !== null) this.#large.claimUnloaded(large);
-    else if (heapValue !== null)
+    else if (heapValue !== null) {
       record.setLarge(record.deadlineMs, this.#large.claim(key, heapValue));
+      // Its leaves may have moved to the cache of leaves.
+      if (typeof heapValue === 'object') this.#table.memory.willChange(heapValue);
+    }
     record.write(this.#keys, slotIndex, key);
     this.logicalBytes += record.logicalBytes(key);
     return record;

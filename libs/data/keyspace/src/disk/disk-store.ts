@@ -4,7 +4,9 @@ import type { Table } from '../table.ts';
 import { inMemory } from './disk-settings.ts';
 import type { DiskSettings } from './disk-settings.ts';
 import { sectionsOf } from './format/sections.ts';
+import { BusyValues } from './large/busy-values.ts';
 import { ChangedParts } from './large/changed-parts.ts';
+import { Paging } from './large/paged-value.ts';
 import { StoredTable } from './stored-table.ts';
 
 /** The pages of the checkpoint that holds the runs. The store releases them when it is done. */
@@ -24,6 +26,10 @@ const changedBytesMax = 128 * mebibyte;
 /** The summaries and blocks of runs may take this share of the budget, and at least this much. */
 const runCacheShare = 0.4;
 const runCacheBytesMin = mebibyte / 4;
+/** The leaves of lists and streams may take this share of the budget, and of the heap's. */
+const leafShare = 1 / 4;
+/** The keys of busy values need this much, so that the hand comes to rest. */
+const busyKeysBytes = mebibyte / 4;
 
 /** Between two log entries, keys leave memory whenever this much has come in. */
 const admittedBytesMax = mebibyte / 4;
@@ -44,6 +50,8 @@ export class CacheStatistics {
 export class DiskStore {
   readonly records: RecordStore;
   readonly changedParts: ChangedParts;
+  readonly paging = new Paging();
+  readonly busy = new BusyValues();
   statistics = new CacheStatistics();
   #settings = inMemory;
   #tables: StoredTable[] = [];
@@ -63,10 +71,10 @@ export class DiskStore {
     return this.#settings.memoryBytes ?? this.#settings.defaultBytes;
   }
 
-  /** The memory of changed records, and of what the store has cached of its runs. */
+  /** The memory of changed records, of what the store has cached of its runs, and of leaves. */
   get recordBytes(): number {
     const { dirtyBytes, cacheBytes } = this.records.statistics;
-    return dirtyBytes + cacheBytes;
+    return dirtyBytes + cacheBytes + this.paging.leaves.bytes;
   }
 
   /**
@@ -84,6 +92,8 @@ export class DiskStore {
 
   configure(settings: DiskSettings): void {
     this.#settings = settings;
+    this.paging.leaves.bytesMax = Math.min(this.budgetBytes, settings.heapBytes) * leafShare;
+    this.busy.budgetBytes = this.budgetBytes;
     this.records.cacheBytesMax = Math.max(runCacheBytesMin, this.budgetBytes * runCacheShare);
   }
 
@@ -95,12 +105,12 @@ export class DiskStore {
   }
 
   /** Deletes all records of a table, and puts an empty one in its place. */
-  replace({ table }: StoredTable, empty: Table): void {
+  replace({ table, large }: StoredTable, empty: Table): void {
     // A value may have moved from here to another table.
     this.writeChanges();
     const { keys, alarms, parts } = sectionsOf(table.pages.id);
     for (const name of [keys, alarms, parts]) this.records.dropSection(name);
-    this.changedParts.forgetSection(parts);
+    large.forgetAll();
     this.#tables = this.#tables.filter((stored) => stored.table !== table);
     this.add(empty);
   }
@@ -128,6 +138,7 @@ export class DiskStore {
   trim(): void {
     const workBytes = trimWorkBytesMin + this.#admittedBytes * workPerAdmittedByte;
     this.#admittedBytes = 0;
+    this.paging.leaves.trim();
     for (let work = 0; work < workBytes; work += handStepBytes) {
       if (this.#tableToTrim()?.unloadSome(handStepBytes) !== true) return;
     }
@@ -153,11 +164,18 @@ export class DiskStore {
   /** The table with the most of the memory that is short; null if none is. */
   #tableToTrim(): StoredTable | null {
     const { dirtyBytes, cacheBytes } = this.records.statistics;
-    const room = this.budgetBytes - Math.max(dirtyBytes, 2 * this.#changedBytesDue) - cacheBytes;
+    const leafBytes = this.paging.leaves.bytes;
+    const recordBytes = Math.max(dirtyBytes, 2 * this.#changedBytesDue) + cacheBytes + leafBytes;
     return (
-      largestAbove(this.#tables, room, cachedBytesOf) ??
-      largestAbove(this.#tables, this.#settings.heapBytes, heapBytesOf)
+      largestAbove(this.#tables, this.#withBusy(this.budgetBytes - recordBytes), cachedBytesOf) ??
+      largestAbove(this.#tables, this.#withBusy(this.#settings.heapBytes - leafBytes), heapBytesOf)
     );
+  }
+
+  /** Busy values leave half of the room to the other keys, and exceed it by what else they need. */
+  #withBusy(room: number): number {
+    const { bytes } = this.busy;
+    return bytes === 0 ? room : Math.max(room, bytes + Math.max(room / 2, busyKeysBytes));
   }
 }
 

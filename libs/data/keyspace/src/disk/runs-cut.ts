@@ -20,6 +20,7 @@ export class RunsCut {
     this.#disk = disk;
     this.#head = head;
     this.#ended = ended;
+    disk.paging.writeChanges();
     this.#records = disk.records.beginCut();
     disk.changedParts.beginCut(this.#records);
   }

@@ -6,6 +6,7 @@ import { oldestSlab, Sweep } from '../arena/sweep.ts';
 import { namedPageError } from '../checkpoint/named-page-error.ts';
 import { keySlot } from '../key-slot.ts';
 import { sweptEntries } from '../memory/compaction.ts';
+import { residentValueBytes } from '../memory/table-memory.ts';
 import type { ListedKey } from '../order/key-order.ts';
 import { changedFlag, heapKind, referenceBytes, storedKind, usedFlag } from '../slot/entry.ts';
 import { keyHash } from '../slot/key-hash.ts';
@@ -42,7 +43,7 @@ export class StoredTable {
   #absentKey: string | null = null;
 
   constructor(disk: DiskStore, table: Table, logicalBytes = 0, lastLargeId = 0) {
-    const { records, changedParts } = disk;
+    const { records } = disk;
     const names = sectionsOf(table.pages.id);
     this.table = table;
     this.disk = disk;
@@ -52,7 +53,7 @@ export class StoredTable {
       if (!table.seekInMemory(slotIndex, key, hash)) this.#read(slotIndex, key, hash);
     });
     const parts = records.section(names.parts);
-    this.large = new LargeValues(names.parts, parts, changedParts, lastLargeId);
+    this.large = new LargeValues(names.parts, parts, disk, lastLargeId);
     this.changes = new ChangedKeys(table, this.#keys, this.alarms, this.large, logicalBytes);
     const passHand = (slotIndex: number, key: string): void => this.#passHand(slotIndex, key);
     this.#hand = new Sweep(table.entries, sweptEntries(table, passHand));
@@ -108,7 +109,7 @@ export class StoredTable {
       if (typeof value === 'object') value.trackBy(tracker);
       cursor.write(heapKind, referenceBytes, value);
       memory.valueAdded(value);
-      this.disk.admitted(reference.bytes);
+      this.disk.admitted(residentValueBytes(value));
       return value;
     } catch (error) {
       throw namedPageError(`value ${reference.id}`, error);
@@ -158,7 +159,11 @@ export class StoredTable {
   /** A key that was used gets another round. */
   #passHand(slotIndex: number, key: string): void {
     const { cursor } = this.table;
-    if (!cursor.has(usedFlag | changedFlag)) return this.unload(slotIndex, key);
+    const { busy } = this.disk;
+    const { heapValue } = cursor;
+    if (cursor.has(usedFlag | changedFlag)) {
+      if (heapValue !== null) busy.used(heapValue);
+    } else if (heapValue === null || !busy.has(heapValue)) return this.unload(slotIndex, key);
     cursor.setFlag(usedFlag, false);
     cursor.relocate();
   }

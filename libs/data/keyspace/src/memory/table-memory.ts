@@ -4,6 +4,7 @@ import { slotCount } from '../key-slot.ts';
 import { alarmBytes, entryHeaderBytes, inlineKeyMax } from '../slot/entry.ts';
 import { directoryBytes } from '../slot/slot-directory.ts';
 import type { Table } from '../table.ts';
+import { isPageable } from '../value.ts';
 import type { Collection, ReadonlyValue } from '../value.ts';
 
 /** The array of slots with their access times, their counts and their directory. */
@@ -27,6 +28,11 @@ const changedMax = 64;
 export function heapValueBytes(value: Exclude<ReadonlyValue, number>): number {
   const bytes = typeof value === 'object' ? value.memoryBytes : stringBytes(value.length);
   return bytes + heapPlaceBytes;
+}
+
+/** The same without the leaves that load one by one. The `LeafCache` counts those. */
+export function residentValueBytes(value: HeapValue): number {
+  return heapValueBytes(value) - (isPageable(value) ? value.pagedBytes : 0);
 }
 
 export function heapKeyBytes(key: string): number {
@@ -111,7 +117,7 @@ export class TableMemory {
   }
 
   valueAdded(value: HeapValue): void {
-    const bytes = heapValueBytes(value);
+    const bytes = residentValueBytes(value);
     if (typeof value === 'object') value.countedBytes = bytes;
     this.countedBytes += bytes;
   }

@@ -1,14 +1,12 @@
 import { RecordStore } from '@kiwi/runs';
 import type { Section } from '@kiwi/runs';
 import { namedPageError } from '../checkpoint/named-page-error.ts';
-import { MalformedPage } from '../checkpoint/page-reader.ts';
 import { KeyRecord } from '../disk/format/key-record.ts';
-import type { LargeReference } from '../disk/format/key-record.ts';
 import type { RunsHeader } from '../disk/format/runs-header.ts';
-import { partKey, partPlace, sectionsOf } from '../disk/format/sections.ts';
+import { sectionsOf } from '../disk/format/sections.ts';
 import { readInline } from '../slot/inline-value.ts';
-import { LargeValue } from './large-value.ts';
 import type { KeyBatches, NamedPages, StoredKey } from './stored-key.ts';
+import { StoredParts } from './stored-parts.ts';
 
 /** Enough for the summaries of the pages that one scan has open. */
 const cacheBytes = 4 * 1024 * 1024;
@@ -23,14 +21,14 @@ export async function* keysOfRuns({ tables, catalog }: RunsHeader, pages: NamedP
   for (const [database, { tableId }] of tables.entries()) {
     const { keys, parts } = sectionsOf(tableId);
     try {
-      yield* keysOfTable(database, store.section(keys), store.section(parts));
+      yield* keysOfTable(database, store.section(keys), new StoredParts(store.section(parts)));
     } catch (error) {
       throw namedPageError(`a key of database ${database}`, error);
     }
   }
 }
 
-function* keysOfTable(database: number, keys: Section, parts: Section): Generator<StoredKey[]> {
+function* keysOfTable(database: number, keys: Section, parts: StoredParts): Generator<StoredKey[]> {
   const record = new KeyRecord();
   let [nextPlace, nextKey] = [0, ''];
   for (;;) {
@@ -39,7 +37,7 @@ function* keysOfTable(database: number, keys: Section, parts: Section): Generato
     keys.scan(nextPlace, nextKey, (found) => {
       const { kind, deadlineMs, bytes, from, to, large } = record.read(found);
       const { key } = found;
-      const value = large === null ? readInline(kind, bytes, from, to) : largeValue(large, parts);
+      const value = large === null ? readInline(kind, bytes, from, to) : parts.valueOf(large);
       batch.push({ database, key, deadlineMs: deadlineMs === Infinity ? null : deadlineMs, value });
       nextPlace = found.place;
       room -= keyBytes + key.length + to - from;
@@ -50,12 +48,4 @@ function* keysOfTable(database: number, keys: Section, parts: Section): Generato
     nextKey = `${last.key}\0`;
     yield batch;
   }
-}
-
-function largeValue({ id, tag, parts }: LargeReference, section: Section): LargeValue {
-  return new LargeValue(id, tag, parts, (number) => {
-    const record = section.get(partPlace(id, number), partKey(id, number));
-    if (record === null) throw new MalformedPage(`part ${number} is missing`);
-    return record.bytes.subarray(record.from, record.to);
-  });
 }

@@ -12,17 +12,22 @@ export type PartBytes = (number: number) => Uint8Array | Promise<Uint8Array>;
 
 /** A value of a checkpoint that is stored in parts of its own. It reads them only on request. */
 export class LargeValue {
-  readonly partCount: number;
+  readonly #partCount: number | (() => number);
   readonly #id: number;
   readonly #tag: number;
   readonly #bytesOf: PartBytes;
 
   /** @param tag that of the collection's codec; 0 for a string */
-  constructor(id: number, tag: number, partCount: number, bytesOf: PartBytes) {
+  constructor(id: number, tag: number, partCount: number | (() => number), bytesOf: PartBytes) {
     this.#id = id;
     this.#tag = tag;
-    this.partCount = partCount;
+    this.#partCount = partCount;
     this.#bytesOf = bytesOf;
+  }
+
+  /** It may read. */
+  get partCount(): number {
+    return typeof this.#partCount === 'number' ? this.#partCount : this.#partCount();
   }
 
   get type(): ValueType {

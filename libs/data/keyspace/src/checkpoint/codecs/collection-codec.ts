@@ -17,6 +17,11 @@ export interface CollectionCodec {
   /** Throws a `MalformedPage`. */
   readPart(reader: PageReader, index: number): Steps<Part>;
   /**
+   * Only for types that may be larger than memory. Reads what `outlineOf` gave, and returns a leaf
+   * without its content, or a part that `readWhole` has read. Throws a `MalformedPage`.
+   */
+  readOutline?(reader: PageReader, index: number, readWhole: () => Part): Part;
+  /**
    * Builds a collection from these parts, which are numbered from 0 without a gap. Runs in steps if
    * it takes long. Throws a `MalformedPage` or a RangeError if the parts do not fit together.
    */

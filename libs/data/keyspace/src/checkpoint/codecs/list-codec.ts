@@ -29,6 +29,10 @@ export const listCodec: CollectionCodec = {
     return ListValue.leafOf(index, next, elements);
   },
 
+  readOutline(reader, index) {
+    return ListValue.outlinedLeaf(index, reader.integer(), reader.integer(), reader.integer());
+  },
+
   build(parts) {
     return ListValue.of(parts as readonly ListLeaf[]);
   },

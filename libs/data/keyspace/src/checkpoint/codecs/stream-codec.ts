@@ -53,6 +53,14 @@ export const streamCodec: CollectionCodec = {
     }
   },
 
+  readOutline(reader, index, readWhole) {
+    const header = index === 0 ? readHeader(reader) : null;
+    const part = reader.integer() === 1 ? readNodeOutline(reader) : (readWhole() as StreamPart);
+    part.index = index;
+    part.header = header;
+    return part;
+  },
+
   *build(parts) {
     const stream = new StreamValue();
     yield* stream.restore(parts as readonly StreamPart[]);
@@ -94,6 +102,17 @@ function readNode(reader: PageReader): StreamNode {
   const masterFields: string[] = [];
   for (let i = 0; i < fieldCount; i++) masterFields.push(reader.string());
   node.restore({ slots, listpackBytes, masterId, lastId, masterFields, text: reader.string() });
+  return node;
+}
+
+function readNodeOutline(reader: PageReader): StreamNode {
+  const next = reader.integer();
+  const live = reader.integer();
+  const slots = reader.integer();
+  const textBytes = reader.integer();
+  const masterId = readId(reader);
+  const node = StreamNode.outlined({ live, slots, textBytes, masterId, lastId: readId(reader) });
+  node.storedNext = next;
   return node;
 }
 

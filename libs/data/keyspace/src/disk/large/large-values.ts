@@ -2,10 +2,14 @@ import { NameMap } from '@kiwi/datatypes';
 import type { Section } from '@kiwi/runs';
 import type { HeapValue } from '../../arena/heap-values.ts';
 import { heapValueBytes } from '../../memory/table-memory.ts';
-import { firstFieldDeadline } from '../../value.ts';
+import { firstFieldDeadline, isPageable } from '../../value.ts';
+import type { PageableCollection } from '../../value.ts';
+import type { DiskStore } from '../disk-store.ts';
 import type { LargeReference } from '../format/key-record.ts';
 import { partKey, partPlace } from '../format/sections.ts';
-import type { ChangedParts, PartsHome } from './changed-parts.ts';
+import type { PartsHome } from './changed-parts.ts';
+import { chunkCountFor, chunkPosition } from './directory.ts';
+import { isPaged, PagedValue, shouldBePaged } from './paged-value.ts';
 import { partCountOf, readLargeValue, tagOf } from './part-records.ts';
 
 /** A value that has records of its own. */
@@ -14,6 +18,8 @@ interface LargeValue extends PartsHome {
   reference: LargeReference;
   /** Null while it is not loaded. */
   value: HeapValue | null;
+  /** Null unless it is loaded, and its leaves load one by one. */
+  paged: PagedValue | null;
 }
 
 /**
@@ -25,36 +31,39 @@ export class LargeValues {
   lastId: number;
   readonly #name: string;
   readonly #section: Section;
-  readonly #changedParts: ChangedParts;
+  readonly #disk: DiskStore;
   /** The loaded values of unchanged keys. */
   readonly #held = new NameMap<LargeValue>();
   readonly #released = new Map<number, LargeValue>();
   readonly #releasedByValue = new Map<HeapValue, LargeValue>();
 
-  constructor(name: string, section: Section, changedParts: ChangedParts, lastId: number) {
+  constructor(name: string, section: Section, disk: DiskStore, lastId: number) {
     this.#name = name;
     this.#section = section;
-    this.#changedParts = changedParts;
+    this.#disk = disk;
     this.lastId = lastId;
   }
 
   /** Reads the value of a key. */
   load(key: string, reference: LargeReference): HeapValue {
-    const value = readLargeValue(this.#section, reference);
+    const paged = isPaged(reference) ? this.#pagerFor(reference) : null;
+    const value = paged?.read() ?? readLargeValue(this.#section, reference);
     const released = this.#released.get(reference.id);
-    if (released === undefined) this.#held.set(key, this.#valueOf(reference, value));
-    else {
-      released.value = value;
-      this.#releasedByValue.set(value, released);
-    }
+    const large = released ?? this.#valueOf(reference, value);
+    large.value = value;
+    large.paged = paged;
+    if (released === undefined) this.#held.set(key, large);
+    else this.#releasedByValue.set(value, released);
+    this.#disk.busy.used(value);
     return value;
   }
 
   /** Must be called before the loaded value of an unchanged key leaves memory. */
   unload(key: string): void {
-    const { value } = this.#take(key);
-    if (value !== null && typeof value === 'object') {
-      this.#changedParts.writeBack(this.#section, value);
+    const { value, paged } = this.#take(key);
+    if (paged !== null) paged.unload();
+    else if (value !== null && typeof value === 'object') {
+      this.#disk.changedParts.writeBack(this.#section, value);
     }
   }
 
@@ -73,21 +82,13 @@ export class LargeValues {
 
   /** A changed key holds this value. Returns what its record must say. */
   claim(key: string, value: HeapValue): LargeReference {
-    const known = this.#releasedByValue.get(value);
-    const reference = referenceTo(known?.id ?? ++this.lastId, value);
-    const large = known ?? this.#valueOf(reference, value);
+    const large = this.#reclaim(value) ?? this.#write(value);
     this.#held.set(key, large);
-    if (known === undefined) {
-      if (typeof value === 'object') this.#changedParts.writeAll(this.#section, large.id, value);
-      else this.#changedParts.writer.writeValue(this.#section, large.id, value);
-      return reference;
+    if (large.paged === null && shouldBePaged(value)) this.#page(large, value);
+    if (large.paged !== null) {
+      large.reference = { ...referenceTo(large.id, value), parts: large.paged.partsBound };
     }
-    this.#releasedByValue.delete(value);
-    this.#released.delete(large.id);
-    this.#deleteParts(large, reference.parts);
-    large.reference = reference;
-    if (typeof value === 'object') this.#changedParts.add(value, large);
-    return reference;
+    return large.reference;
   }
 
   /** The same for a key whose value is not loaded. */
@@ -99,12 +100,62 @@ export class LargeValues {
   dropReleased(): void {
     if (this.#released.size === 0) return;
     for (const large of this.#released.values()) {
-      const { value } = large;
-      if (value !== null && typeof value === 'object') this.#changedParts.forget(value, large);
-      this.#deleteParts(large, 0);
+      const { value, paged, reference } = large;
+      if (value !== null) this.#disk.busy.forget(value);
+      if (value !== null && typeof value === 'object') this.#disk.changedParts.forget(value, large);
+      if (paged !== null) paged.delete();
+      else this.#deleteParts(large, 0);
+      if (paged !== null || !isPaged(reference)) continue;
+      for (let chunk = 0; chunk < chunkCountFor(reference.parts); chunk++) {
+        this.#section.delete(...chunkPosition(large.id, chunk));
+      }
     }
     this.#released.clear();
     this.#releasedByValue.clear();
+  }
+
+  /** Must be called when the section is dropped. */
+  forgetAll(): void {
+    this.#disk.changedParts.forgetSection(this.#name);
+    for (const { value, paged } of this.#held.values()) {
+      if (value !== null) this.#disk.busy.forget(value);
+      paged?.forget();
+    }
+  }
+
+  /** The records that a value had before its key changed; null if it needs new ones. */
+  #reclaim(value: HeapValue): LargeValue | null {
+    const large = this.#releasedByValue.get(value);
+    // A list that has shrunk to one string has left its pager.
+    if (large === undefined || (isPageable(value) && value.pager !== large.paged)) return null;
+    this.#releasedByValue.delete(value);
+    this.#released.delete(large.id);
+    if (large.paged !== null) return large;
+    const reference = referenceTo(large.id, value);
+    this.#deleteParts(large, reference.parts);
+    large.reference = reference;
+    if (typeof value === 'object') this.#disk.changedParts.add(value, large);
+    return large;
+  }
+
+  #write(value: HeapValue): LargeValue {
+    const { changedParts } = this.#disk;
+    const large = this.#valueOf(referenceTo(++this.lastId, value), value);
+    if (typeof value === 'object') changedParts.writeAll(this.#section, large.id, value);
+    else changedParts.writer.writeValue(this.#section, large.id, value);
+    // It may have moved here from another table, whose pager will delete its records.
+    if (isPageable(value) && value.pager !== null) this.#page(large, value);
+    return large;
+  }
+
+  #page(large: LargeValue, value: PageableCollection): void {
+    this.#disk.changedParts.writeBack(this.#section, value);
+    large.paged = this.#pagerFor(large.reference);
+    large.paged.adopt(value);
+  }
+
+  #pagerFor(reference: LargeReference): PagedValue {
+    return new PagedValue(this.#disk.paging, this.#section, reference);
   }
 
   #deleteParts({ id, reference }: LargeValue, from: number): void {
@@ -120,7 +171,7 @@ export class LargeValues {
   }
 
   #valueOf(reference: LargeReference, value: HeapValue | null): LargeValue {
-    return { section: this.#name, id: reference.id, reference, value };
+    return { section: this.#name, id: reference.id, reference, value, paged: null };
   }
 }
 

@@ -53,10 +53,7 @@ export class PartWriter {
     collection: Collection,
     content: readonly unknown[],
   ): void {
-    const steps = codecOf(collection).writePart(this.#writer, content);
-    const chunks: Uint8Array[] = [];
-    while (steps.next().done !== true) chunks.push(Buffer.from(this.#take()));
-    chunks.push(this.#take());
+    const chunks = this.encode(collection, content);
     const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
     const { bytes, from } = sink.put(partPlace(id, number), partKey(id, number), length);
     let at = from;
@@ -64,6 +61,23 @@ export class PartWriter {
       bytes.set(chunk, at);
       at += chunk.length;
     }
+  }
+
+  /** The bytes of a part in pieces. They are valid until the next call. */
+  encode(collection: Collection, content: readonly unknown[]): Uint8Array[] {
+    const steps = codecOf(collection).writePart(this.#writer, content);
+    const chunks: Uint8Array[] = [];
+    while (steps.next().done !== true) chunks.push(Buffer.from(this.#take()));
+    chunks.push(this.#take());
+    return chunks;
+  }
+
+  /** Writes a record of a few thousand varints. */
+  writeIntegers(sink: PartSink, place: number, key: string, integers: readonly number[]): void {
+    for (const integer of integers) this.#writer.integer(integer);
+    const content = this.#take();
+    const { bytes, from } = sink.put(place, key, content.length);
+    bytes.set(content, from);
   }
 
   #take(): Uint8Array {

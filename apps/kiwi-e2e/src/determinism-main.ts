@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { compareMembers } from './determinism/compare-members.ts';
+import { compareMembers, membersOnDisk } from './determinism/compare-members.ts';
 
 /**
  * The determinism test: `nx run kiwi-e2e:determinism -- [--calls=N] [--seed=N] [--node=VERSION]`.
@@ -26,6 +26,7 @@ const difference = await compareMembers({
     { name: `Node.js ${process.versions.node}`, node: [process.execPath], isRestored: false },
     { name: 'restored midway', node: [process.execPath], isRestored: true },
     { name: `Node.js ${values.node}`, node: ['npx', ...other], isRestored: false },
+    ...membersOnDisk,
   ],
   log: (line) => console.log(line),
 });

@@ -6,7 +6,7 @@ import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { CheckpointCount } from './checkpoint-count.ts';
 import { crashRound } from './crash-round.ts';
 import type { RoundResult } from './crash-round.ts';
-import { crashServerFlags } from './server-flags.ts';
+import { crashMemberFlags, crashServerFlags } from './server-flags.ts';
 import { QueueLedger } from './queue/queue-ledger.ts';
 import type { Expectations } from './workload/expectations.ts';
 import { GroupPool } from './workload/group-pool.ts';
@@ -124,7 +124,7 @@ export class CrashTest {
     await known?.cluster.destroy();
     this.#worlds.delete(size);
     const flags = [...crashServerFlags, ...this.#options.serverFlags];
-    const cluster = await KiwiCluster.prepared(size, flags);
+    const cluster = await KiwiCluster.prepared(size, flags, crashMemberFlags);
     this.#checkpoints.watch(cluster);
     const pool = new GroupPool(groupCount, cluster.node(0).ports.length > 1);
     const queues = Array.from({ length: queueCount }, (_, i) => new QueueLedger(`queue:${i + 1}`));

@@ -13,3 +13,6 @@ export const crashServerFlags: readonly string[] = [
   '--checkpoint-trailing-bytes=16384',
   '--checkpoint-send-bytes-per-second=4194304',
 ];
+
+/** The second member keeps its data on disk and nothing in memory, so clusters have both kinds. */
+export const crashMemberFlags = { 2: ['--storage-memory-bytes=0'] };

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { compareMembers } from './compare-members.ts';
+import { compareMembers, membersOnDisk } from './compare-members.ts';
 
 const { execPath } = process;
 
@@ -12,6 +12,7 @@ it('state machines agree after the same script calls, in state and in work', asy
       { name: 'one that was restored', node: [execPath], isRestored: true },
       // V8 compiles differently, as another Node.js version would.
       { name: 'one without optimizations', node: [execPath, '--liftoff-only'], isRestored: false },
+      ...membersOnDisk,
     ],
     log: () => undefined,
   });

@@ -11,7 +11,17 @@ export interface MemberRun {
   readonly node: readonly [string, ...string[]];
   /** Whether it starts from a checkpoint in the middle. */
   readonly isRestored: boolean;
+  /** The budget of a member whose data are on disk. Such a member is not restored. */
+  readonly memoryBytes?: number;
 }
+
+/** A member that keeps no key in memory, and one that keeps some. */
+export const membersOnDisk: readonly MemberRun[] = [0, 1024 * 1024].map((memoryBytes) => ({
+  name: `on disk, with a budget of ${memoryBytes} bytes`,
+  node: [process.execPath],
+  isRestored: false,
+  memoryBytes,
+}));
 
 export interface Comparison {
   readonly seed: number;
@@ -39,10 +49,11 @@ export async function compareMembers(comparison: Comparison): Promise<string | n
 }
 
 async function reportsOf(
-  { name, node: [command, ...flags], isRestored }: MemberRun,
+  { name, node: [command, ...flags], isRestored, memoryBytes }: MemberRun,
   { seed, calls }: Comparison,
 ): Promise<readonly string[]> {
-  const args = [program, String(seed), String(calls), ...(isRestored ? ['restored'] : [])];
+  const mode = memoryBytes ?? (isRestored ? 'restored' : []);
+  const args = [program, seed, calls, mode].flat().map(String);
   const child = spawn(command, [...flags, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
   const reports: string[] = [];

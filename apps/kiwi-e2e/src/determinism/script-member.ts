@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { Keyspace } from '@kiwi/keyspace';
-import { MemoryCheckpoint, snapshotOf } from '@kiwi/keyspace/testing';
+import { MemoryCheckpoint, MemoryRuns, onDisk, snapshotOf } from '@kiwi/keyspace/testing';
 import type { Entry } from '@kiwi/raft-core';
 import { loadLua } from '@kiwi/scripting/node';
 import {
@@ -26,10 +26,13 @@ export class ScriptMember {
       throw new Error(`${name} failed`, { cause: error });
     },
   });
+  readonly #runs = new MemoryRuns();
   /** The work that the member counted before it was restored. */
   #workBefore = 0;
 
-  constructor() {
+  /** @param memoryBytes its budget; with null, its data stay in memory */
+  constructor(memoryBytes: number | null = null) {
+    if (memoryBytes !== null) this.#keyspace.diskSettings = onDisk(memoryBytes);
     this.#machine.features.enable(logFeatures);
   }
 
@@ -40,7 +43,12 @@ export class ScriptMember {
     while (this.#machine.isPaused) this.#machine.apply([{ ...entry, data }]);
   }
 
-  /** A new member that starts from a checkpoint of this one. */
+  /** Writes the changes of data on disk, so that later reads come from runs. */
+  async flush(): Promise<void> {
+    if (this.#keyspace.disk !== null) await this.#runs.save(this.#keyspace);
+  }
+
+  /** A new member that starts from a checkpoint of this one, whose data must be in memory. */
   restored(): ScriptMember {
     const checkpoint = new MemoryCheckpoint();
     checkpoint.write(this.#keyspace.beginCut());

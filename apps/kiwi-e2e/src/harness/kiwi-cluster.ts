@@ -12,6 +12,10 @@ const launchTimeoutMs = 60_000;
 export const testShards = Number(process.env['TEST_SHARDS'] ?? 1);
 /** The oracle and the crash test then go to the leader of each slot, in mode `redirect`. */
 export const testsClusterClient = process.env['TEST_CLIENT'] === 'cluster';
+/** Runs the suites with their data on disk, and this budget. */
+const testMemoryBytes = process.env['TEST_MEMORY_BYTES'];
+/** One checkpoint follows the other, so that reads come from runs and not from changed records. */
+const diskFlags = [`--storage-memory-bytes=${testMemoryBytes}`, '--checkpoint-log-bytes=1024'];
 export const secretFlag = '--cluster-secret=the-secret-of-the-tests';
 
 /** A cluster whose nodes run in their own processes, with data in a temporary directory. */
@@ -37,11 +41,20 @@ export class KiwiCluster {
     }
   }
 
-  /** A cluster whose processes are not started yet. */
-  static async prepared(count: number, given: readonly string[] = []): Promise<KiwiCluster> {
+  /**
+   * A cluster whose processes are not started yet.
+   *
+   * @param givenById further flags for single members
+   */
+  static async prepared(
+    count: number,
+    given: readonly string[] = [],
+    givenById: Readonly<Record<number, readonly string[]>> = {},
+  ): Promise<KiwiCluster> {
     const flags = [
       ...(testShards > 1 ? [`--shards=${testShards}`, secretFlag] : []),
       ...(testsClusterClient ? ['--server-mode=redirect'] : []),
+      ...(testMemoryBytes === undefined ? [] : diskFlags),
       ...given,
     ];
     const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));
@@ -62,6 +75,7 @@ export class KiwiCluster {
         `--cluster-data-dir=${directory}`,
         ...own,
         ...flags,
+        ...(givenById[i + 1] ?? []),
       ]);
     });
     return new KiwiCluster(nodes, directory);

@@ -1,6 +1,8 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
+import { MemoryRuns, onDisk } from '@kiwi/keyspace/testing';
 import { Recording, referenceOf } from '@kiwi/redis-recording';
+import type { Subject } from '@kiwi/redis-recording';
 import { arityScripts, oracleCases } from './cases.ts';
 import { recordScript, runAgainstRecording } from './recording/recorded-script.ts';
 import { describeMismatch } from './run-script.ts';
@@ -8,6 +10,19 @@ import { HandlerSubject } from './handler-subject.ts';
 
 const groups = { ...oracleCases, arity: arityScripts(dataCommands) };
 const recordings = new URL('../recordings/', import.meta.url);
+
+/** The same handlers with a budget of zero, so that each command reads its keys from runs. */
+function withDataOnDisk(handlers: HandlerSubject): Subject {
+  const runs = new MemoryRuns();
+  handlers.keyspace.diskSettings = onDisk(0);
+  const run = async (args: readonly string[]): Promise<string> => {
+    if (handlers.keyspace.disk?.backlog !== 0) await runs.save(handlers.keyspace);
+    return handlers.raw(args);
+  };
+  // The commands of a pipeline wait for each other.
+  let last = Promise.resolve('');
+  return { raw: (args) => (last = last.then(() => run(args))) };
+}
 
 // differential.spec.ts runs the same cases beside a real server, and so checks the recordings.
 describe.each(Object.entries(groups))(
@@ -30,6 +45,10 @@ describe.each(Object.entries(groups))(
       const handlers = new HandlerSubject(dataCommands, protocol, () => recorded.beganMs);
       const mismatches = await runAgainstRecording(script, recorded, handlers);
       expect(mismatches.map(describeMismatch)).toEqual([]);
+      if (protocol === 2) return;
+      const cold = withDataOnDisk(new HandlerSubject(dataCommands, 3, () => recorded.beganMs));
+      const onDiskMismatches = await runAgainstRecording(script, recorded, cold);
+      expect({ onDisk: onDiskMismatches.map(describeMismatch) }).toEqual({ onDisk: [] });
     });
   },
 );

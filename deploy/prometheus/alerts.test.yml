@@ -37,6 +37,12 @@ tests:
         }
       - { series: 'kiwi_clock_offset_seconds{job="kiwi",instance="a"}', values: '-0.1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '3x200' }
+      - { series: 'kiwi_loading{job="kiwi",instance="a"}', values: '0x200' }
+      - { series: 'kiwi_storage_on_disk{job="kiwi",instance="a"}', values: '0x20 1x180' }
+      - { series: 'kiwi_storage_reads_total{job="kiwi",instance="a"}', values: '0+20000x200' }
+      - { series: 'kiwi_storage_misses_total{job="kiwi",instance="a"}', values: '0+20000x200' }
+      - { series: 'kiwi_storage_hits_total{job="kiwi",instance="a"}', values: '0+90000x200' }
+      - { series: 'kiwi_storage_runs_per_stack{job="kiwi",instance="a"}', values: '3x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '0x50 1x10 0x140' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '4x200' }
       - {
@@ -88,6 +94,12 @@ tests:
       - { series: 'kiwi_member_differs{job="kiwi",instance="a",member="2"}', values: '1x200' }
       - { series: 'kiwi_member_differs{job="kiwi",instance="b",member="2"}', values: '1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
+      - { series: 'kiwi_loading{job="kiwi",instance="a"}', values: '0x200' }
+      - { series: 'kiwi_storage_on_disk{job="kiwi",instance="a"}', values: '0x200' }
+      - { series: 'kiwi_storage_reads_total{job="kiwi",instance="a"}', values: '0+20000x200' }
+      - { series: 'kiwi_storage_misses_total{job="kiwi",instance="a"}', values: '0+20000x200' }
+      - { series: 'kiwi_storage_hits_total{job="kiwi",instance="a"}', values: '0+900x200' }
+      - { series: 'kiwi_storage_runs_per_stack{job="kiwi",instance="a"}', values: '11x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '900x200' }
       - { series: 'kiwi_backup_lost_files{job="kiwi",instance="a"}', values: '3x200' }
@@ -115,6 +127,9 @@ tests:
           - { labels: '{alertname="KiwiMemberDiffers"}', value: 1 }
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }
+          - { labels: '{alertname="KiwiBudgetWaits"}', value: 1 }
+          - { labels: '{alertname="KiwiHitRateLow"}', value: 1 }
+          - { labels: '{alertname="KiwiMergesLag"}', value: 1 }
           - { labels: '{alertname="KiwiBackupFails"}', value: 1 }
           - { labels: '{alertname="KiwiBackupLostFiles"}', value: 1 }
           - { labels: '{alertname="KiwiFollowingLacksData"}', value: 1 }

@@ -148,6 +148,32 @@ groups:
           summary: '{{ $labels.instance }} cannot write checkpoints.'
           description: Nothing is lost, but the log grows. The node's log says why (checkpoint_failed).
 
+      - alert: KiwiBudgetWaits
+        expr: kiwi_storage_on_disk == 0 and kiwi_loading == 0
+        for: 20m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} keeps all data in memory, although it has a budget.'
+          description: storage.memory_bytes waits until all members run this release.
+
+      - alert: KiwiHitRateLow
+        expr: >-
+          rate(kiwi_storage_reads_total[5m]) > 1000
+          and rate(kiwi_storage_misses_total[5m]) > rate(kiwi_storage_hits_total[5m])
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} reads most keys from disk.'
+          description: Raise storage.memory_bytes until the keys in use fit.
+
+      - alert: KiwiMergesLag
+        expr: kiwi_storage_runs_per_stack >= 8
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot merge its data as fast as they change.'
+          description: Its files grow, and it gets slower. Raise storage.memory_bytes, or use a faster disk.
+
       - alert: KiwiBackupFails
         expr: kiwi_backup_failing == 1 or kiwi_backup_lag_seconds > 300
         for: 5m

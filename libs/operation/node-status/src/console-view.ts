@@ -68,6 +68,7 @@ export class ConsoleView implements ConsolePort {
     const { peers } = metrics.raft();
     const persistence = metrics.persistence();
     const data = metrics.data();
+    const storage = metrics.storage();
     const known = peers.flatMap(({ id, lagEntries }) =>
       lagEntries === null ? [] : [[id, lagEntries] as const],
     );
@@ -83,6 +84,7 @@ export class ConsoleView implements ConsolePort {
       memoryBytesMax: data.memoryBytesMax,
       diskBytes: data.disk?.bytes ?? null,
       diskUsedBytes: data.disk?.usedBytes ?? null,
+      ...(storage !== null && { storage }),
       hits: data.hits,
       misses: data.misses,
       evicted: data.evicted,

@@ -24,8 +24,10 @@ import type {
   PersistenceSample,
   RaftSample,
   ShardsSample,
+  StorageSample,
 } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
+import { storageFigures } from '@kiwi/redis-server';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { Clocks, ReplicaObserver } from '@kiwi/replica';
 import { pendingMoves } from '@kiwi/shard-node';
@@ -212,6 +214,10 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
       blockedClients: sumOf([...sessions], ({ waitsForClient }) => (waitsForClient ? 1 : 0)),
       disk: diskSpace(),
     };
+  }
+
+  storage(): StorageSample | null {
+    return storageFigures(this.#attached().server.context.keyspace);
   }
 
   /** One process of each machine reports them, because planning takes time in a large cluster. */

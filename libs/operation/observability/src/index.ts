@@ -35,4 +35,5 @@ export type {
   PersistenceSample,
   RaftSample,
   ShardsSample,
+  StorageSample,
 } from './metrics/metrics-source.ts';

@@ -16,6 +16,7 @@ export type { ConnectionHandler, PortHandlers, Protocol } from './listener/port-
 export type { ClusterControl, MemberView, NodeView } from './node-view.ts';
 export type { LoadingProgress, PersistenceView } from './persistence-view.ts';
 export type { PubSubPeers } from './pubsub/pubsub-peers.ts';
+export { storageFigures } from './memory/storage-figures.ts';
 export { RedisServer } from './redis-server.ts';
 export type { RedisServerOptions } from './redis-server.ts';
 export type { ShutdownOptions } from './server-shutdown.ts';

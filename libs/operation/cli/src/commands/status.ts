@@ -17,6 +17,7 @@ import { findShards } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
 import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
+import { storageStateOf, storageTable } from '../storage-state.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -27,7 +28,7 @@ export async function showStatus(target: Target, isJson: boolean, output: Output
   const view = await viewCluster(target);
   const backup = backupStateOf(view);
   print(output, isJson, statusJson(view, backup), () =>
-    [headline(view), '', table(rowsOf(view)), '', `Backup: ${backupText(backup)}`].join('\n'),
+    [headline(view), '', memberTables(view), '', `Backup: ${backupText(backup)}`].join('\n'),
   );
 }
 
@@ -40,7 +41,7 @@ async function showShards(cluster: ShardedCluster, isJson: boolean, output: Outp
     const title = `Shard ${shard}, slots ${slots.first}-${slots.last}`;
     const view = views[shard]?.group;
     if (!view) return `${title}: no voter answers`;
-    return `${title}; backup: ${backupText(backupStateOf(view))}\n${table(rowsOf(view))}`;
+    return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;
   });
   print(output, isJson, { machines: layout.machines, ...summaryJson(summary), shards }, () =>
     [
@@ -57,6 +58,10 @@ function headline({ status, members }: ClusterView): string {
   const answering = members.filter(hasAnswered).length;
   const leader = status.leader_id === null ? 'no leader' : `leader ${status.leader_id}`;
   return `A cluster of ${members.length} members, ${answering} answering; ${leader}, term ${status.term}`;
+}
+
+function memberTables(view: ClusterView): string {
+  return [table(rowsOf(view)), storageTable(view) ?? []].flat().join('\n\n');
 }
 
 function rowsOf(view: ClusterView): string[][] {
@@ -128,6 +133,7 @@ function statusJson(view: ClusterView, backup: BackupState): unknown {
       disk_bytes: one.metrics?.get('kiwi_disk_bytes') ?? null,
       clients: one.metrics?.get('kiwi_connected_clients') ?? null,
       release: one.status?.version ?? null,
+      storage: storageStateOf(one) ?? undefined,
     })),
     backup: {
       state: backup.state,

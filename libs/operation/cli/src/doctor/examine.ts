@@ -6,6 +6,7 @@ import { differenceFindings } from './difference-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
 import { memberFindings } from './member-rules.ts';
+import { storageFindings } from './storage-rules.ts';
 
 /** Checks a cluster at a moment in Unix milliseconds. The most serious findings come first. */
 export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
@@ -13,6 +14,7 @@ export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
     ...consensusFindings(view),
     ...differenceFindings(view),
     ...view.members.flatMap((member) => memberFindings(view, member)),
+    ...view.members.flatMap(storageFindings),
     ...followingFindings(view),
     ...backupFindings(view),
     ...accessFindings(view, nowMs),

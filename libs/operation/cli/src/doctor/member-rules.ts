@@ -78,7 +78,8 @@ const resources = [
     share: 0.9,
     what: (percent: number) => `uses ${percent} % of the memory for data.`,
     why: 'When it is full, the cluster refuses writes or evicts keys.',
-    advice: 'Delete keys, set a maxmemory_policy, or give all members more memory.',
+    advice:
+      'Delete keys, set a maxmemory_policy, give all members more memory, or set storage.memory_bytes.',
   },
   {
     code: 'descriptors_nearly_used',

@@ -54,7 +54,7 @@ export function summarize(layout: ShardLayout, views: readonly ShardView[]): Clu
       voters_alive: alive.length,
       lag_entries: lags.length === 0 ? null : Math.max(...lags),
       keys: copy?.get('kiwi_keys') ?? null,
-      data_bytes: copy?.get('kiwi_keyspace_bytes') ?? null,
+      data_bytes: copy?.get('kiwi_storage_data_bytes') ?? copy?.get('kiwi_keyspace_bytes') ?? null,
       commands_per_second: loads[shard] ?? null,
       is_hot: hot.includes(shard),
     };

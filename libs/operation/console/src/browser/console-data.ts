@@ -41,6 +41,8 @@ export interface NodeState {
   readonly memoryBytesMax: number | null;
   readonly diskUsedBytes: number | null;
   readonly diskBytes: number | null;
+  /** It is missing if the node keeps all data in memory. */
+  readonly storage?: StorageState;
   readonly hits: number;
   readonly misses: number;
   readonly evicted: number;
@@ -48,6 +50,19 @@ export interface NodeState {
   readonly slowCallId: number;
   /** Entries that each other member lacks. Only a leader knows. */
   readonly lagEntries: Readonly<Record<string, number>>;
+}
+
+/** A node's data on disk. Counts are since its start. */
+export interface StorageState {
+  /** It is false while the budget waits for older members. */
+  readonly isOnDisk: boolean;
+  readonly budgetBytes: number;
+  readonly dataBytes: number;
+  readonly storedBytes: number;
+  readonly mergeBacklogBytes: number;
+  readonly hits: number;
+  readonly misses: number;
+  readonly reads: number;
 }
 
 export interface ConsoleMember {

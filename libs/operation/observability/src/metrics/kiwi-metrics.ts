@@ -85,6 +85,7 @@ export class KiwiMetrics {
       comparison: this.#source.comparison?.() ?? null,
       access: this.#source.access?.() ?? null,
       data: this.#source.data?.() ?? null,
+      storage: this.#source.storage?.() ?? null,
       shards: this.#source.shards?.() ?? null,
     };
   }

@@ -164,6 +164,24 @@ export interface DataSample {
   readonly disk: { readonly bytes: number; readonly usedBytes: number } | null;
 }
 
+/** The data of a node that keeps only a part of them in memory. */
+export interface StorageSample {
+  /** It is false while the budget waits for older members. */
+  readonly isOnDisk: boolean;
+  readonly budgetBytes: number;
+  readonly dataBytes: number;
+  readonly storedBytes: number;
+  readonly changedBytes: number;
+  readonly mergeBacklogBytes: number;
+  readonly runsPerStack: number;
+  readonly hits: number;
+  readonly misses: number;
+  readonly reads: number;
+  readonly blockingReads: number;
+  readonly readBytes: number;
+  readonly writtenBytes: number;
+}
+
 /** A cluster with shards as a whole. */
 export interface ShardsSample {
   readonly count: number;
@@ -194,6 +212,8 @@ export interface MetricsSource {
   access?(): AccessSample;
   /** Omitted by a source without data. Then there are no such series. */
   data?(): DataSample;
+  /** Null or omitted if all data stay in memory. Then there are no such series. */
+  storage?(): StorageSample | null;
   /** Null or omitted without shards. Then there are no such series. */
   shards?(): ShardsSample | null;
 }

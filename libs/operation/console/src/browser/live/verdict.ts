@@ -83,6 +83,10 @@ export function problemsAt(name: string, state: NodeState | null): readonly Prob
   for (const warning of warnings) {
     add('needs attention', `${capital(name)} needs attention`, `${capital(warning)}.`);
   }
+  if (!loading && state.storage?.isOnDisk === false) {
+    const detail = 'Its budget waits until all members run this release.';
+    add('budget waits', `${capital(name)} still keeps all data in memory`, detail);
+  }
   if (diskBytes !== null && diskUsedBytes !== null && diskUsedBytes > nearlyFull * diskBytes) {
     const detail = `${percent(diskUsedBytes / diskBytes)} is used. A full disk stops the node.`;
     add('disk nearly full', `The disk of ${name} is nearly full`, detail);

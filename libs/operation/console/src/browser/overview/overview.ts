@@ -7,6 +7,7 @@ import { bytes, count, time, unknown } from '../view/format.ts';
 import { latestOf } from './chart-paths.ts';
 import { MemberTable } from './member-table.ts';
 import { hitNote, limitNote, OverviewParts } from './overview-parts.ts';
+import { StorageTable } from './storage-table.ts';
 
 /** A cluster without shards at a glance. */
 export class Overview {
@@ -15,10 +16,11 @@ export class Overview {
   hasOthers = false;
   readonly #history = new ClusterHistory();
   readonly #members = new MemberTable();
+  readonly #storage = new StorageTable();
   readonly #parts: OverviewParts;
 
   constructor(session: ConsoleSession) {
-    this.#parts = new OverviewParts(session, [this.#members]);
+    this.#parts = new OverviewParts(session, [this.#members, this.#storage]);
     this.root = this.#parts.root;
   }
 
@@ -34,6 +36,7 @@ export class Overview {
     this.#parts.showLoad(history, marksMs, traffic(history));
     this.#showData(update);
     this.#members.show(update, history);
+    this.#storage.show(members.map(({ id, state }) => [`Node ${id}`, state]));
     this.#parts.events.show(tell(history.events), atMs);
     const slowCallId = members.find(({ isSelf }) => isSelf)?.state?.slowCallId;
     if (slowCallId !== undefined) {

@@ -2,6 +2,7 @@ import type { ConsoleSession } from '../console-data.ts';
 import { ClusterHistory } from '../live/cluster-history.ts';
 import type { Verdict } from '../live/verdict.ts';
 import { hitNote, limitNote, OverviewParts } from '../overview/overview-parts.ts';
+import { StorageTable } from '../overview/storage-table.ts';
 import { shardEventsMax } from '../shards-data.ts';
 import type { ShardEvent, ShardsUpdate } from '../shards-data.ts';
 import { bytes, count, plural, unknown } from '../view/format.ts';
@@ -24,10 +25,16 @@ export class ShardsOverview {
   readonly #moves = new MoveList();
   readonly #grid = new ShardGrid();
   readonly #machines = new MachineTable();
+  readonly #storage = new StorageTable();
   readonly #parts: OverviewParts;
 
   constructor(session: ConsoleSession) {
-    this.#parts = new OverviewParts(session, [this.#moves, this.#grid, this.#machines]);
+    this.#parts = new OverviewParts(session, [
+      this.#moves,
+      this.#grid,
+      this.#machines,
+      this.#storage,
+    ]);
     this.root = this.#parts.root;
   }
 
@@ -46,6 +53,13 @@ export class ShardsOverview {
     this.#moves.show(update);
     this.#grid.show(update, history);
     this.#machines.show(update, history);
+    this.#storage.show(
+      shards.flatMap(({ index, processes }) =>
+        processes
+          .filter(({ role }) => role !== 'forwarder')
+          .map(({ machine, state }) => [`Shard ${index} on machine ${machine}`, state] as const),
+      ),
+    );
     this.#parts.events.show(tellShards(history.events, shards.length), atMs);
     const slowCalls = [
       ...states.map((state) => state?.slowCallId),

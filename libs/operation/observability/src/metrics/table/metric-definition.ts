@@ -12,6 +12,7 @@ import type {
   PersistenceSample,
   RaftSample,
   ShardsSample,
+  StorageSample,
 } from '../metrics-source.ts';
 
 /** Everything a scrape reports, taken at one moment so that indexes are consistent. */
@@ -34,6 +35,8 @@ export interface MetricsSample {
   readonly access: AccessSample | null;
   /** Null if the source has no data. */
   readonly data: DataSample | null;
+  /** Null or omitted if all data stay in memory. */
+  readonly storage?: StorageSample | null;
   /** Null or omitted without shards. */
   readonly shards?: ShardsSample | null;
 }

@@ -1,5 +1,6 @@
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from '../server/info-sections.ts';
+import { storageFields } from './storage-info.ts';
 
 /**
  * Returns the fields of INFO memory. `allocator_*` describes V8's heap: the part in use, including
@@ -73,6 +74,7 @@ export function memoryFields(context: ServerContext): InfoFields {
     ['kiwi_keyspace_heap_bytes_max', capacityField(capacity.heapBytes)],
     ['kiwi_client_state_bytes', memory.clientState.bytes],
     ['kiwi_heap_limit', heapLimit],
+    ...storageFields(keyspace),
   ];
 }
 

@@ -1,0 +1,47 @@
+import type { MemberView } from '../cluster-view.ts';
+import { storageStateOf } from '../storage-state.ts';
+import type { Finding } from './finding.ts';
+import { nameOf } from './names.ts';
+
+/** A low hit rate matters only if the disk has much to do. */
+const hitRateMin = 0.5;
+const readsPerSecondMax = 1000;
+/** Merges that keep up leave about four runs in a stack. At twelve, they delay checkpoints. */
+const runsPerStackMax = 8;
+
+/** Whether a member with data on disk has enough memory, and a disk that keeps up. */
+export function storageFindings(one: MemberView): readonly Finding[] {
+  const storage = storageStateOf(one);
+  if (storage === null) return [];
+  const findings: Finding[] = [];
+  const warn = (code: string, what: string, why: string, advice: string): void => {
+    findings.push({ code, severity: 'warning', what: `${nameOf(one)} ${what}`, why, advice });
+  };
+  if (storage.state === 'waiting_for_upgrade') {
+    warn(
+      'storage_budget_waits',
+      'keeps all data in memory, although storage.memory_bytes is set.',
+      'The budget waits until all members run this release and are connected.',
+      'Upgrade or start the other members. See docs/upgrades.md.',
+    );
+  }
+  const hitRate = storage.hit_rate ?? 1;
+  const readsPerSecond = (storage.reads * 1000) / (one.status?.uptime_ms ?? Infinity);
+  if (hitRate < hitRateMin && readsPerSecond > readsPerSecondMax) {
+    warn(
+      'storage_hit_rate_low',
+      `has found ${Math.round(hitRate * 100)} % of the keys in memory since its start, with ${Math.round(readsPerSecond)} disk reads per second.`,
+      'Most commands wait for the disk.',
+      'Raise storage.memory_bytes until the keys in use fit. See docs/storage.md.',
+    );
+  }
+  if (storage.runs_per_stack >= runsPerStackMax) {
+    warn(
+      'storage_merges_lag',
+      `has ${Math.round(storage.runs_per_stack)} runs per stack that wait for merges.`,
+      'Its files grow, and reads and writes get slower.',
+      'Raise storage.memory_bytes, which makes merges more efficient, or use a faster disk.',
+    );
+  }
+  return findings;
+}

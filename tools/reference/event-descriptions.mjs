@@ -144,6 +144,8 @@ export const eventDescriptions = {
     memory_limits: 'The memory limits of this node, at startup.',
     memory_full: 'A memory limit was reached. `limit` says which.',
     memory_available: 'There is room for writes again.',
+    memory_budget_lowered:
+      '`storage.memory_bytes` is more than this node has room for, so it keeps less in memory.',
     maxmemory_out_of_reach: '`maxmemory` is higher than what this node can hold.',
     maxclients_lowered: 'The process may not open enough files for `maxclients`.',
     query_buffer_limit: 'A client sent too much unfinished input. Its connection was closed.',

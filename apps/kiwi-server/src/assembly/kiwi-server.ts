@@ -12,7 +12,7 @@ import type { Logger, StoppableClock } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
 import { assertNoDataLost, rebuildFromPeers, withAdvice } from '@kiwi/membership';
 import { startupLines } from '@kiwi/node-status';
-import { reportLimits } from '@kiwi/process-limits';
+import { budgetShare, reportLimits } from '@kiwi/process-limits';
 import type { ShardNode } from '@kiwi/shard-node';
 import { ApplyWatchdog } from '../watchdog/apply-watchdog.ts';
 import { assemble } from './assemble.ts';
@@ -303,9 +303,12 @@ export class KiwiServer {
   async #start(isBeginningAnew: boolean): Promise<void> {
     const { redis, replica, joiner, audit, shard } = this.#parts;
     const { server, cluster } = this.#configuration;
-    const { maxclients } = redis.context.settings;
+    const { maxclients, storageMemoryBytes } = redis.context.settings;
     const memory = replica.memory.capacity;
-    reportLimits(this.#logger, this.#configuration, { maxclients, memory }, this.#world.process);
+    const bytes = redis.context.keyspace.diskSettings.memoryBytes;
+    const wantedBytes = budgetShare(storageMemoryBytes ?? 0, shard);
+    const limits = { maxclients, memory, budget: bytes === null ? null : { wantedBytes, bytes } };
+    reportLimits(this.#logger, this.#configuration, limits, this.#world.process);
     const port = await this.#ports.open();
     this.#port = port;
     await this.#startParts();

@@ -56,6 +56,7 @@ export function serverSettings(
       ...defaultSettings.outputLimits,
       normal: { hardBytes: server.outputBufferBytesMax, softBytes: 0, softS: 0 },
     },
+    storageMemoryBytes: configuration.storage.memoryBytes,
     maxmemoryBytes: server.maxmemoryBytes,
     maxmemoryPolicy: server.maxmemoryPolicy as ServerSettings['maxmemoryPolicy'],
     maxmemorySamples: server.maxmemorySamples,

@@ -86,6 +86,13 @@ export class DatabaseReader {
     return keyUsage(rules, key, value, this.deadline(key) !== null);
   }
 
+  /** About what a key adds to `Keyspace.contentBytes`, or 0. It loads no large value. */
+  contentBytesOf(key: string): number {
+    if (!this.has(key)) return 0;
+    const unloaded = this.table.stored?.unloadedValue ?? null;
+    return unloaded === null ? (this.memoryOf(key) ?? 0) : key.length + unloaded.bytes;
+  }
+
   /** The memory that a key takes on the JavaScript heap; 0 for a small key with a small value. */
   heapMemoryOf(key: string): number {
     if (!this.has(key)) return 0;

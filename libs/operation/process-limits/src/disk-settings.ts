@@ -6,23 +6,37 @@ import type { MemoryCapacity } from '@kiwi/replica';
  * bursts of writes, and for the system's cache of files.
  */
 const defaultShare = 1 / 2;
+/** No budget exceeds this share of the free capacity, so a full cache never refuses writes. */
+const budgetShareMax = 0.85;
 /** The share of the heap's capacity that cached values fill. The rest is for values in use. */
 const heapShare = 1 / 2;
+
+/** The number of shards with a member on this machine. It is null without shards. */
+type LocalShards = { readonly localShards: number } | null;
+
+/** One process's part of the machine's budget. */
+export function budgetShare(machineBytes: number, shard: LocalShards): number {
+  return Math.floor(machineBytes / (shard?.localShards ?? 1));
+}
 
 /**
  * How much of its data a process keeps in memory.
  *
  * @param machineBytes the budget for all shards of the machine, or null
+ * @param otherBytes the memory that the process uses for everything but data
  */
 export function diskSettings(
   machineBytes: number | null,
   capacity: MemoryCapacity,
-  shard: { readonly localShards: number } | null,
+  shard: LocalShards,
+  otherBytes = 0,
 ): DiskSettings {
+  const freeBytes = Math.max(0, capacity.totalBytes - otherBytes);
+  const shareBytes = budgetShare(machineBytes ?? 0, shard);
   return {
     memoryBytes:
-      machineBytes === null ? null : Math.floor(machineBytes / (shard?.localShards ?? 1)),
-    defaultBytes: Math.floor(capacity.totalBytes * defaultShare),
+      machineBytes === null ? null : Math.floor(Math.min(shareBytes, freeBytes * budgetShareMax)),
+    defaultBytes: Math.floor(freeBytes * defaultShare),
     heapBytes: capacity.heapBytes * heapShare,
   };
 }

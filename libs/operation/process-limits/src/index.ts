@@ -1,5 +1,5 @@
 export { availableMemoryBytes } from './available-memory.ts';
-export { diskSettings } from './disk-settings.ts';
+export { budgetShare, diskSettings } from './disk-settings.ts';
 export { engineEnvironment, engineFlags, replaceEngineFlags } from './engine-flags.ts';
 export { configuredHeapBytes } from './heap-limit.ts';
 export { LoadingWatch } from './loading-watch.ts';

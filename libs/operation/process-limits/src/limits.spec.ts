@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { diskSettings } from './disk-settings.ts';
 import { engineFlags } from './engine-flags.ts';
 import { configuredHeapBytes } from './heap-limit.ts';
 import { memoryCapacity } from './memory-capacity.ts';
@@ -6,6 +7,29 @@ import { clientsAllowedBy, openFilesLimit } from './open-files.ts';
 
 const mebibyte = 1024 * 1024;
 const gibibyte = 1024 * mebibyte;
+
+describe('the budget for data in memory', () => {
+  const capacity = { totalBytes: 1000, heapBytes: 400 };
+
+  it('is divided among the shards with a member on the machine', () => {
+    expect(diskSettings(600, capacity, null).memoryBytes).toBe(600);
+    expect(diskSettings(600, capacity, { localShards: 3 }).memoryBytes).toBe(200);
+  });
+
+  it('may be zero, which is not the same as none', () => {
+    expect(diskSettings(0, capacity, null).memoryBytes).toBe(0);
+    expect(diskSettings(null, capacity, null)).toMatchObject({
+      memoryBytes: null,
+      defaultBytes: 500,
+    });
+  });
+
+  it('stays below the capacity that clients and the log leave', () => {
+    expect(diskSettings(5000, capacity, null).memoryBytes).toBe(850);
+    expect(diskSettings(5000, capacity, null, 800).memoryBytes).toBe(170);
+    expect(diskSettings(5000, capacity, null, 2000).memoryBytes).toBe(0);
+  });
+});
 
 describe('the size of the heap', () => {
   it('is read from the flags of Node.js; the last one and those of the command line win', () => {

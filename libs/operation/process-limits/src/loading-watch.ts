@@ -72,7 +72,8 @@ function memoryTooSmall(usedBytes: number, limitBytes: number): ConfigError {
   return new ConfigError(
     'KIWI_MEMORY_EXCEEDED',
     `the data do not fit into memory: the process takes ${inMebibytes(usedBytes)} of the ${inMebibytes(limitBytes)} that this machine ` +
-      'or container has, and not all is loaded. Nothing is lost. Start the node where it has more memory.',
+      'or container has, and not all is loaded. Nothing is lost. Start the node where it has more memory, or keep ' +
+      'its data on disk with storage.memory_bytes.',
     { details: { usedBytes, limitBytes } },
   );
 }

@@ -12,6 +12,8 @@ const smallHeapShare = 0.8;
 export interface NodeLimits {
   readonly maxclients: number;
   readonly memory: MemoryCapacity;
+  /** This process's share of `storage.memory_bytes`, and what it has room for. Null without one. */
+  readonly budget?: { readonly wantedBytes: number; readonly bytes: number } | null;
 }
 
 /**
@@ -21,7 +23,7 @@ export interface NodeLimits {
 export function reportLimits(
   logger: Logger,
   { server }: Configuration,
-  { maxclients, memory }: NodeLimits,
+  { maxclients, memory, budget = null }: NodeLimits,
   facts: ProcessFacts,
 ): void {
   if (maxclients < server.maxclients) {
@@ -32,9 +34,17 @@ export function reportLimits(
   logger.info('memory_limits', {
     dataMiB: Math.round(memory.totalBytes / mebibyte),
     onHeapMiB: Math.round(memory.heapBytes / mebibyte),
+    ...(budget !== null && { budgetMiB: Math.round(budget.bytes / mebibyte) }),
     ...(advice !== null && { advice }),
   });
-  if (server.maxmemoryBytes > memory.totalBytes) {
+  if (budget !== null && budget.bytes < budget.wantedBytes) {
+    logger.warn('memory_budget_lowered', {
+      wantedMiB: Math.round(budget.wantedBytes / mebibyte),
+      budgetMiB: Math.round(budget.bytes / mebibyte),
+      advice: 'this machine or container has too little memory for storage.memory_bytes',
+    });
+  }
+  if (budget === null && server.maxmemoryBytes > memory.totalBytes) {
     logger.warn('maxmemory_out_of_reach', {
       maxmemoryMiB: Math.round(server.maxmemoryBytes / mebibyte),
       advice: 'this node cannot hold that much: it evicts keys or refuses writes before',

@@ -26,6 +26,7 @@ import type { SavedBacklog } from './replication/saved-backlog.ts';
 import { MemoryReport } from './memory/memory-report.ts';
 import { UpstreamLink } from './following/upstream-link.ts';
 import { ServerMemory } from './memory/server-memory.ts';
+import type { DiskSettingsOf } from './memory/server-memory.ts';
 import { Monitors } from './monitors.ts';
 import { KeyspaceNotifications } from './notifications/keyspace-notifications.ts';
 import { limitReached, PendingConnections } from './listener/pending-connections.ts';
@@ -76,6 +77,8 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly settings: ServerSettings;
   /** How much data this node can hold. Default: only `maxmemory` is a limit. */
   readonly memoryCapacity?: MemoryCapacity;
+  /** Default: the keyspace keeps the settings that it has. */
+  readonly diskSettingsOf?: DiskSettingsOf;
   readonly logger: Logger;
   /** CONFIG REWRITE writes to it, and is rejected without it. */
   readonly configFile?: ConfigFile;
@@ -152,7 +155,16 @@ export class RedisServer {
     const { keyspace, replica } = options;
     const held = predecessor?.memory.clientState.held ?? { transactions: 0, watches: 0 };
     const clientState = new ClientStateMemory({ keyspace, replica, pubsub, tracking, held });
-    const memory = new ServerMemory(keyspace, replica, sessions, backlog, clientState, process);
+    const memory = new ServerMemory(
+      keyspace,
+      replica,
+      sessions,
+      backlog,
+      clientState,
+      process,
+      options.diskSettingsOf,
+    );
+    memory.refreshBudget();
     replica.memory.limit(
       settings,
       () => memory.otherBytes,
@@ -257,6 +269,7 @@ export class RedisServer {
     const memoryReport = new MemoryReport(replica.memory, logger);
     this.#cancelSweep = onBeat(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
+      this.context.memory.refreshBudget();
       this.context.rates.sample();
       this.context.sentinelMaster.lookAtMembers();
       this.context.catchUp.begin();

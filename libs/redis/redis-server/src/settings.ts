@@ -100,6 +100,8 @@ export interface ServerSettings extends EncodingLimits, ChangeableMemorySettings
    * state.
    */
   readonlyMaxAgeMs: number;
+  /** How much of its data the machine keeps in memory. With null, it keeps all. */
+  storageMemoryBytes: number | null;
   /** The name of the master in SENTINEL MASTERS. */
   readonly sentinelName: string;
   /** Who may use DEBUG. */
@@ -161,6 +163,7 @@ export const defaultSettings: ServerSettings = {
   notifyKeyspaceEvents: '',
   trackingTableKeysMax: 1_000_000,
   readonlyMaxAgeMs: 0,
+  storageMemoryBytes: null,
   sentinelName: 'mymaster',
   enableDebugCommand: 'no',
   mode: 'proxy',

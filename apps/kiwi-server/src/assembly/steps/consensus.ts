@@ -9,7 +9,7 @@ import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import { followMembership } from '@kiwi/membership';
 import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
-import { diskSettings, stateMemory } from '@kiwi/process-limits';
+import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
 import type { Member } from '@kiwi/raft-core';
 import { Replica } from '@kiwi/replica';
@@ -59,7 +59,6 @@ export async function assembleConsensus(
 ): Promise<ConsensusParts> {
   const { configuration, world, logger, data, shard, audit, metrics } = node;
   const keyspace = new Keyspace(world.random.bytes(4).readUInt32LE());
-  keyspace.diskSettings = diskSettings(configuration.storage.memoryBytes, node.memory, shard);
   const isLoading = (): boolean => persistence.loading !== null;
   const replica = createReplica(node, peers, keyspace, redis, isLoading);
   const checkpoints = createCheckpoints(node, keyspace, replica, () => raft);

@@ -4,6 +4,7 @@ import { AclFile, algorithmsOf, FailedLogins, redisDial } from '@kiwi/listener';
 import { clusterControl } from '@kiwi/membership';
 import { FullSyncFiles } from '@kiwi/migration';
 import { raftParameters, RedisNodeView } from '@kiwi/node-status';
+import { diskSettings } from '@kiwi/process-limits';
 import { RedisServer } from '@kiwi/redis-server';
 import type { ServerSettings } from '@kiwi/redis-server';
 import type { NodeContext } from '../node-context.ts';
@@ -52,6 +53,8 @@ export async function assembleRedis(
     keyspace,
     settings,
     memoryCapacity: memory,
+    diskSettingsOf: (otherBytes) =>
+      diskSettings(settings.storageMemoryBytes, memory, shard, otherBytes),
     ...(settings.configFile !== '' && {
       configFile: new RewritableConfig(
         settings.configFile,

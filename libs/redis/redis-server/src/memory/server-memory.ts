@@ -1,4 +1,4 @@
-import type { Keyspace } from '@kiwi/keyspace';
+import type { DiskSettings, Keyspace } from '@kiwi/keyspace';
 import type { Replica } from '@kiwi/replica';
 import type { ProcessView } from '../environment/process-view.ts';
 import type { Backlog } from '../replication/backlog.ts';
@@ -7,6 +7,9 @@ import type { ClientStateMemory } from './client-state-memory.ts';
 
 /** Memory of a connection besides its buffers: the session, the socket and its handle. */
 const connectionBytes = 6 * 1024;
+
+/** Says how much data may stay in memory, while the server needs so much for other things. */
+export type DiskSettingsOf = (otherBytes: number) => DiskSettings;
 
 /**
  * Memory in use by the server's own estimate, in bytes. Unlike the size of the process, it does not
@@ -21,6 +24,7 @@ export class ServerMemory {
   readonly #replica: Replica;
   readonly #sessions: SessionRegistry;
   readonly #backlog: Backlog;
+  readonly #diskSettingsOf: DiskSettingsOf | null;
 
   constructor(
     keyspace: Keyspace,
@@ -29,7 +33,9 @@ export class ServerMemory {
     backlog: Backlog,
     clientState: ClientStateMemory,
     process: ProcessView,
+    diskSettingsOf: DiskSettingsOf | null = null,
   ) {
+    this.#diskSettingsOf = diskSettingsOf;
     this.clientState = clientState;
     this.#backlog = backlog;
     this.#keyspace = keyspace;
@@ -37,6 +43,12 @@ export class ServerMemory {
     this.#sessions = sessions;
     const { heapUsed, external } = process.memoryUsage();
     this.startupBytes = Math.max(0, heapUsed + external - keyspace.memoryBytes);
+  }
+
+  /** Call it after a change of the settings, and once a second, because shards come and go. */
+  refreshBudget(): void {
+    if (this.#diskSettingsOf === null) return;
+    this.#keyspace.diskSettings = this.#diskSettingsOf(this.otherBytes);
   }
 
   /** Connections, with their unprocessed input and unread output. */
@@ -71,7 +83,7 @@ export class ServerMemory {
 
   /** Memory that `maxmemory` does not limit, because eviction cannot free it. */
   get notCountedBytes(): number {
-    return this.usedBytes - Math.round(this.#replica.memory.countedBytes);
+    return Math.max(0, this.usedBytes - Math.round(this.#replica.memory.countedBytes));
   }
 
   get peakBytes(): number {

@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { silentLogger } from '@kiwi/kernel';
-import { Keyspace } from '@kiwi/keyspace';
+import { inMemory, Keyspace } from '@kiwi/keyspace';
 import { MemoryLogStorage, MemoryNetwork, RaftNode } from '@kiwi/raft-core';
 import { Replica, noPeers } from '@kiwi/replica';
 import type { MemoryCapacity } from '@kiwi/replica';
@@ -101,6 +101,7 @@ export class MemoryServer {
       node: { ...soleNode(raft), ...options.view },
       logger: silentLogger,
       ...environment,
+      diskSettingsOf: () => ({ ...inMemory, memoryBytes: settings.storageMemoryBytes }),
       shards: options.shards ?? null,
       ...(options.persistence !== undefined && { persistence: options.persistence }),
       ...(options.dump !== undefined && {

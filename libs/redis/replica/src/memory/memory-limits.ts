@@ -82,6 +82,10 @@ export class MemoryLimits {
     const bySetting = maxmemoryBytes > 0 ? maxmemoryBytes - emptyBytes : Infinity;
     if (maxmemoryPolicy !== 'noeviction') return Math.min(bySetting, heapBytes, totalBytes);
     const keyspace = this.#keyspace;
+    // Other keys leave memory for it, if they are on disk.
+    if (keyspace.disk !== null) {
+      return Math.min(bySetting - keyspace.contentBytes, heapBytes, totalBytes);
+    }
     return Math.min(
       bySetting - keyspace.contentBytes,
       heapBytes - keyspace.heapBytes,
@@ -89,9 +93,10 @@ export class MemoryLimits {
     );
   }
 
-  /** Whether deleting keys can help against the exceeded limit. */
+  /** Whether deleting keys can help against the exceeded limit. Keys on disk take no memory. */
   get isFreeable(): boolean {
-    return this.exceeded !== 'maxmemory' || this.settings.maxmemoryBytes >= emptyBytes;
+    if (this.exceeded === 'maxmemory') return this.settings.maxmemoryBytes >= emptyBytes;
+    return this.exceeded === null || this.#keyspace.disk === null;
   }
 
   /** The number of bytes above the limits; 0 when none is exceeded. */

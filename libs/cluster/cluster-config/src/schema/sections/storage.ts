@@ -4,6 +4,7 @@ export const storageSettings: readonly Setting[] = [
   {
     section: 'storage',
     key: 'memory_bytes',
+    redisName: 'kiwi-storage-memory-bytes',
     type: 'integer',
     default: 'unlimited',
     min: 0,

@@ -70,6 +70,24 @@ describe('RaftNode.snapshot', () => {
     expect(leader.node.status.snapshotIndex).toBe(leader.node.status.lastIndex);
   });
 
+  it('is called when the store asks for it, also without new entries', async () => {
+    let wanted = 0;
+    const c = await startCluster(1, { isDue: () => wanted > 0 });
+    const leader = await c.leader();
+    await propose(c, leader, 1, 3);
+    const saves: number[] = [];
+    const save = leader.snapshots.save.bind(leader.snapshots);
+    leader.snapshots.save = (meta) => {
+      wanted--;
+      saves.push(meta.index);
+      return save(meta);
+    };
+    wanted = 2;
+    await c.clock.advance(5000);
+    const { lastIndex } = leader.node.status;
+    expect(saves).toEqual([lastIndex, lastIndex]);
+  });
+
   it('makes a snapshot without new entries if requested', async () => {
     const c = await startCluster(1);
     const leader = await c.leader();

@@ -24,7 +24,7 @@ export const memoryDoctor: SessionCommand = {
 function adviceOf(context: ServerContext): string {
   const { memory, settings, keyspace, sessions, replica, process } = context;
   const { totalBytes: capacityBytes } = replica.memory.capacity;
-  if (keyspace.memoryBytes < emptyBytes) {
+  if (Math.max(keyspace.memoryBytes, keyspace.contentBytes) < emptyBytes) {
     return 'There is hardly any data on this node, so there is nothing to report.\n';
   }
   const found: string[] = [];
@@ -53,9 +53,14 @@ function adviceOf(context: ServerContext): string {
       `Heap: ${heapUsed} of at most ${heapLimit} bytes are in use. Start node with a larger --max-old-space-size, or set maxmemory below it.`,
     );
   }
-  if (settings.maxmemoryBytes > capacityBytes) {
+  if (keyspace.disk === null && settings.maxmemoryBytes > capacityBytes) {
     found.push(
       `Limit: maxmemory (${settings.maxmemoryBytes}) is more than this node can hold (${Math.round(capacityBytes)}): the node evicts keys or refuses writes before it is reached.`,
+    );
+  }
+  if (keyspace.disk === null && settings.storageMemoryBytes !== null) {
+    found.push(
+      'Budget: storage.memory_bytes is not in force until all members run this release. All data are still in memory.',
     );
   }
   if (found.length === 0) return 'No memory problems were found.\n';

@@ -59,6 +59,29 @@ async function limitTo(moreBytes: number): Promise<void> {
   expect(await run('CONFIG', 'SET', 'maxmemory', String(used + moreBytes))).toBe('OK');
 }
 
+describe('kiwi-storage-memory-bytes', () => {
+  const name = 'kiwi-storage-memory-bytes';
+
+  it('moves the data of a running node to disk, where they stay without it', async () => {
+    await run('SET', 'key', 'x'.repeat(10_000));
+    expect(await run('CONFIG', 'GET', name)).toEqual([name, 'unlimited']);
+    expect(await run('INFO', 'everything')).not.toContain('kiwi_storage');
+    expect(await run('CONFIG', 'SET', name, '0')).toBe('OK');
+    await run('SET', 'other', 'value');
+    expect(await run('CONFIG', 'GET', name)).toEqual([name, '0']);
+    expect(await info('kiwi_storage_state')).toBe('on_disk');
+    expect(await info('kiwi_storage_budget_bytes')).toBe('0');
+    expect(Number(await info('kiwi_storage_data_bytes'))).toBeGreaterThan(10_000);
+    expect(await run('CONFIG', 'SET', name, 'unlimited')).toBe('OK');
+    expect(await info('kiwi_storage_state')).toBe('on_disk');
+    expect(await run('STRLEN', 'key')).toBe(10_000);
+  });
+
+  it('refuses what is not a size', async () => {
+    expect(await run('CONFIG', 'SET', name, 'much')).toContain('must be a memory value');
+  });
+});
+
 describe('maxmemory', () => {
   it('rejects only commands that may use memory, also in transactions', async () => {
     await run('SET', 'a', '1');

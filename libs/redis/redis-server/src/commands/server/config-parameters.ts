@@ -50,6 +50,7 @@ function bytes(
     | 'bulkBytesMax'
     | 'queryBufferBytesMax'
     | 'maxmemoryBytes'
+    | 'storageMemoryBytes'
     | 'hllSparseBytesMax'
     | 'replicationBacklogBytes'
     | keyof EncodingLimits,
@@ -205,6 +206,14 @@ export const configParameters: readonly ConfigParameter[] = [
     name: 'kiwi-readonly-max-age-ms',
     get: (context) => String(context.settings.readonlyMaxAgeMs),
     parse: integer('readonlyMaxAgeMs', 0, 3_600_000),
+  },
+  {
+    name: 'kiwi-storage-memory-bytes',
+    get: (context) => String(context.settings.storageMemoryBytes ?? 'unlimited'),
+    parse: (value, settings) =>
+      value.toLowerCase() === 'unlimited'
+        ? { storageMemoryBytes: null }
+        : bytes('storageMemoryBytes', 0, largest)(value, settings),
   },
   { name: 'enable-debug-command', get: (context) => context.settings.enableDebugCommand },
   { name: 'unixsocket', get: (context) => context.settings.unixSocket },

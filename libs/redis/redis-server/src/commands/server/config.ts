@@ -59,6 +59,7 @@ export function setParameters(context: ServerContext, args: readonly string[]): 
   if (typeof changes === 'string') return changes;
   Object.assign(context.settings, changes);
   context.notifications.refresh();
+  context.memory.refreshBudget();
   context.replica.memory.refresh();
   context.tracking.evict();
   for (const text of namesOf(args)) {

@@ -1,0 +1,80 @@
+import { describe, expect, it } from '@jest/globals';
+import { inMemory, Keyspace } from '@kiwi/keyspace';
+import { MemoryRuns } from '@kiwi/keyspace/testing';
+import { CheckpointSchedule } from './checkpoint-schedule.ts';
+
+const mebibyte = 1024 * 1024;
+
+/** The schedule of a node whose checkpoint has 8,000 MiB. */
+function setUp(memoryBytes: number | null) {
+  const keyspace = new Keyspace();
+  keyspace.diskSettings = { ...inMemory, memoryBytes };
+  keyspace.settle();
+  const world = { nowMs: 0, sparsePages: [] as string[], rewriteBytes: 0 };
+  const empty = new Uint8Array();
+  const files = {
+    current: { bytes: 8000 * mebibyte, pages: 1, meta: empty, header: empty },
+    pagesToRewrite(bytesMax: number) {
+      world.rewriteBytes = bytesMax;
+      return world.sparsePages;
+    },
+  };
+  const schedule = new CheckpointSchedule(keyspace, files, () => world.nowMs);
+  const runs = new MemoryRuns();
+  const save = async (writtenBytes = 0): Promise<void> => {
+    await runs.save(keyspace);
+    schedule.saved(writtenBytes);
+  };
+  return { keyspace, schedule, world, save };
+}
+
+describe('checkpoints of data in memory', () => {
+  it('are rarer, and rewrite more, the larger the data are', () => {
+    const { schedule, world } = setUp(null);
+    expect(schedule.logBytes(mebibyte)).toBe(10_000 * mebibyte);
+    world.sparsePages = ['page'];
+    schedule.saved(0);
+    expect(world.rewriteBytes).toBe(1000 * mebibyte);
+    world.nowMs += 60_000;
+    expect(schedule.isDue).toBe(false);
+  });
+});
+
+describe('checkpoints of data on disk', () => {
+  it('do not depend on the size of the data', async () => {
+    const { schedule, world, save } = setUp(0);
+    expect(schedule.logBytes(mebibyte)).toBe(mebibyte);
+    await save(100 * mebibyte);
+    expect(world.rewriteBytes).toBe(50 * mebibyte);
+  });
+
+  it('are due after the move to disk, and when changes fill their share of the budget', async () => {
+    const { keyspace, schedule, save } = setUp(8 * mebibyte);
+    const write = (from: number, to: number): void => {
+      for (let i = from; i < to; i++)
+        keyspace.databases[0]?.putKeepingTtl(`key ${i}`, 'x'.repeat(1000));
+      keyspace.settle();
+    };
+    expect(schedule.isDue).toBe(true);
+    await save();
+    write(0, 100);
+    expect(schedule.isDue).toBe(false);
+    write(100, 1100);
+    expect(schedule.isDue).toBe(true);
+    await save();
+    expect(schedule.isDue).toBe(false);
+  });
+
+  it('go on with pauses on an idle node, until no file is mostly dead', async () => {
+    const { schedule, world, save } = setUp(0);
+    world.sparsePages = ['page'];
+    await save();
+    expect(schedule.isDue).toBe(false);
+    world.nowMs += 2000;
+    expect(schedule.isDue).toBe(true);
+    world.sparsePages = [];
+    await save();
+    world.nowMs += 60_000;
+    expect(schedule.isDue).toBe(false);
+  });
+});

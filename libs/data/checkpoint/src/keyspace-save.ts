@@ -1,4 +1,4 @@
-import { isPartPage } from '@kiwi/keyspace';
+import { cutPressure, isPartPage } from '@kiwi/keyspace';
 import type { Keyspace, KeyspaceCut, RunsCut } from '@kiwi/keyspace';
 import { isRunPage } from '@kiwi/runs';
 import type { CheckpointFiles, CheckpointWriter } from './checkpoint-files.ts';
@@ -21,7 +21,7 @@ export interface KeyspaceSave {
 /** Takes the cut. */
 export function beginSave(keyspace: Keyspace, files: CheckpointFiles): KeyspaceSave {
   const runs = keyspace.beginRunsCut();
-  return runs === null ? saveParts(keyspace.beginCut()) : saveRuns(runs, files);
+  return runs === null ? saveParts(keyspace.beginCut()) : saveRuns(runs, files, keyspace);
 }
 
 function saveParts(cut: KeyspaceCut): KeyspaceSave {
@@ -43,9 +43,10 @@ function saveParts(cut: KeyspaceCut): KeyspaceSave {
   };
 }
 
-function saveRuns(cut: RunsCut, files: CheckpointFiles): KeyspaceSave {
+function saveRuns(cut: RunsCut, files: CheckpointFiles, keyspace: Keyspace): KeyspaceSave {
   return {
     async write(writer, slices) {
+      slices.urgency = () => cutPressure(keyspace.disk);
       if (cut.isFirst) await dropParts(files, writer);
       return cut.write(writer, slices);
     },

@@ -17,8 +17,14 @@ export const whileServing: SliceLimits = { minMs: 0.5, maxMs: 2, share: 0.1 };
 /** The limits during startup, when the node answers only `LOADING` and health checks. */
 export const whileStarting: SliceLimits = { minMs: 10, maxMs: 10, share: 0 };
 
+/** Under full pressure, a slice may take this long, and this multiple of the other work. */
+const urgentMs = 20;
+const urgentShare = 3;
+
 /** Does work in slices, so that clients are served in between. */
 export class Slices {
+  /** Tells how urgent the work is. From 0 to 1, slices grow beyond their limits. */
+  urgency: () => number = () => 0;
   readonly #now: () => number;
   readonly #nextTurn: () => Promise<void>;
   readonly #limits: SliceLimits;
@@ -57,6 +63,8 @@ export class Slices {
     this.#begunMs = this.#now();
     const { minMs, maxMs, share } = this.#limits;
     const turnMs = this.#begunMs - endedMs;
-    this.#sliceMs = Math.min(Math.max(minMs, turnMs * share), maxMs);
+    const usualMs = Math.min(Math.max(minMs, turnMs * share), maxMs);
+    const urgency = Math.min(Math.max(0, this.urgency()), 1);
+    this.#sliceMs = Math.max(usualMs, urgency * Math.min(turnMs * urgentShare, urgentMs));
   }
 }

@@ -1,11 +1,16 @@
 export type { AccessKind, FrequencySettings } from './access/access-table.ts';
 export { Database } from './database.ts';
 export type { ScanPage } from './database-reader.ts';
+export { cutPressure } from './disk/cut-pressure.ts';
 export { inMemory } from './disk/disk-settings.ts';
 export type { DiskSettings } from './disk/disk-settings.ts';
 export type { DiskStore, RunPages } from './disk/disk-store.ts';
 export { isRunsHeader } from './disk/format/runs-header.ts';
 export { openRuns } from './disk/open-runs.ts';
+export { hasDueOnDisk, prefetchDue } from './disk/prefetch/prefetch-due.ts';
+export { prefetchPage, prefetchWithValue } from './disk/prefetch/prefetch-keys.ts';
+export { allOf } from './disk/prefetch/prefetch-scan.ts';
+export type { Prefetch } from './disk/prefetch/prefetch-scan.ts';
 export type { RunsCut } from './disk/runs-cut.ts';
 export { EvictionCandidates } from './eviction/eviction-candidates.ts';
 export type { EvictionCandidate } from './eviction/eviction-candidates.ts';

@@ -111,3 +111,4 @@ export {
 export type { DigestCursor } from './digest/digest-cursor.ts';
 export { digestStep } from './digest/digest-step.ts';
 export type { DigestedState, DigestStep } from './digest/digest-step.ts';
+export { prefetchCommand } from './disk/command-prefetch.ts';

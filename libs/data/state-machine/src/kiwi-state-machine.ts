@@ -5,6 +5,7 @@ import type { DataCommand } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
 import { ClusterIdentity } from './cluster-identity.ts';
+import { DiskGate } from './disk/disk-gate.ts';
 import { EnabledFeatures } from './enabled-features.ts';
 import { EntryFormatError, entrySeed, readBatchHeader } from './entry/batch-header.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
@@ -125,6 +126,8 @@ export class KiwiStateMachine implements StateMachine {
   readonly fence: DataCommand = fenceCommand(this);
   /** The logged commands about users. */
   readonly userCommands: UserCommands;
+  /** Lets entries wait for their keys and for checkpoints, if the data are on disk. */
+  readonly diskGate: DiskGate;
   readonly #keyspace: Keyspace;
   /** The commands that log entries may hold. */
   readonly commands: LoggedCommands;
@@ -186,6 +189,7 @@ export class KiwiStateMachine implements StateMachine {
     this.replicaOf = replicaOf(this.followed);
     const system = new CommandTable([this.replicaOf, this.once, this.fence, ...replicatedCommands]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
+    this.diskGate = new DiskGate(options.keyspace, this.commands, this.#expiredPerEntryMax);
   }
 
   /** Index of the last applied entry. */
@@ -216,6 +220,7 @@ export class KiwiStateMachine implements StateMachine {
     users: readonly StoredUser[] = [],
   ): void {
     this.#entries.clear();
+    this.diskGate.clear();
     this.scripts?.control.forget();
     this.effects.dropGroup();
     this.users.replaceWith(users);
@@ -225,6 +230,14 @@ export class KiwiStateMachine implements StateMachine {
     this.origins.replaceWith(origins);
     this.watches.replaceWith(watches);
     this.#appliedIndex = index;
+  }
+
+  expect(entries: readonly Entry[]): void {
+    this.diskGate.expect(entries);
+  }
+
+  readyFor(entries: readonly Entry[]): number | Promise<unknown> {
+    return this.diskGate.readyFor(entries, this.isPaused);
   }
 
   /**

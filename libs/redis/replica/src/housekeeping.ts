@@ -10,6 +10,7 @@ import type { CommandSkipping } from './cluster/command-skipping.ts';
 import type { Consensus } from './cluster/consensus.ts';
 import type { FeatureEnabling } from './cluster/feature-enabling.ts';
 import type { StateComparison } from './comparison/state-comparison.ts';
+import type { FlowControl } from './disk/flow-control.ts';
 import type { WriteLane } from './lanes/write-lane.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { LargeCommands } from './operations/large-commands.ts';
@@ -35,6 +36,7 @@ export interface HousekeepingHost {
   readonly enabling: FeatureEnabling;
   readonly skipping: CommandSkipping;
   readonly comparison: StateComparison;
+  readonly flow: FlowControl;
   readonly memory: MemoryGuard;
   readonly timeOuts: TimeOuts;
   readonly openBatches: OpenBatches;
@@ -70,6 +72,7 @@ export class Housekeeping {
     this.#host.longScripts.refresh();
     this.#host.skipping.refresh();
     this.#host.comparison.refresh();
+    this.#host.flow.refresh();
     writes.refresh();
     // The leader, or the queue to it, may have room again for rejected batches.
     if (!writes.idle) turn.schedule();

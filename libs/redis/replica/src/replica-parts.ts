@@ -12,6 +12,7 @@ import { FeatureEnabling } from './cluster/feature-enabling.ts';
 import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
 import { StateComparison } from './comparison/state-comparison.ts';
+import { FlowControl } from './disk/flow-control.ts';
 import { Housekeeping } from './housekeeping.ts';
 import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
@@ -103,7 +104,8 @@ function foundationOf(options: ReplicaOptions, local: LocalBatches, endOfTurn: (
   const shared = { ...base, outerClock: options.clock, logFeatures, turn, answered, runner };
   const progress = new ReplicationProgress(shared);
   const clocks = new Clocks(shared);
-  return { ...shared, progress, clocks };
+  const flow = new FlowControl({ ...shared, clocks });
+  return { ...shared, progress, clocks, flow };
 }
 
 /** The timers of the parts end when the replica stops. */

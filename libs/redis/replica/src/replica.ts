@@ -15,7 +15,7 @@ import type { StateComparison } from './comparison/state-comparison.ts';
 import type { LogFeatures } from './cluster/log-features.ts';
 import { receivePeerMessage } from './cluster/peer-messages.ts';
 import type { ReplicationProgress } from './cluster/replication-progress.ts';
-import { takePostponed } from './lanes/postponed-reads.ts';
+import type { FlowControl } from './disk/flow-control.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { ReplicaClient } from './operations/client.ts';
 import type { Fences } from './operations/fences.ts';
@@ -59,6 +59,8 @@ export class Replica implements LocalBatches {
   readonly fences: Fences;
   /** Measures and limits the memory in use. */
   readonly memory: MemoryGuard;
+  /** Keeps writes to the pace of the members' disks. */
+  readonly flow: FlowControl;
   readonly longScripts: LongScripts;
   readonly #parts: ReplicaParts;
   /** The operations that are left of a batch that has paused. */
@@ -80,6 +82,7 @@ export class Replica implements LocalBatches {
     this.followed = parts.followed;
     this.fences = parts.fences;
     this.memory = parts.memory;
+    this.flow = parts.flow;
     this.longScripts = parts.longScripts;
     parts.longReads.write = (client, command, { args, db }, frame) =>
       this.write(client, command, args, db, frame, 0, frame.length);
@@ -325,9 +328,9 @@ export class Replica implements LocalBatches {
     this.#parts.openBatches.addUnlogged(new Operation('local', client, null, [], 0, action));
   }
 
-  /** Submits a client's deferred reads, with a new read point. */
+  /** Lets a client's deferred reads go on, unless they wait for the disk. */
   takePostponed(client: ReplicaClient): void {
-    this.#parts.openBatches.addPostponed(takePostponed(client));
+    this.#parts.reads.postponed.resume(client);
   }
 
   /**
@@ -413,6 +416,7 @@ export class Replica implements LocalBatches {
       this.#unfinished.length === 0 &&
       writes.idle &&
       reads.idle &&
+      !reads.postponed.isBusy &&
       openBatches.isEmpty &&
       largeCommands.isIdle &&
       answered.isEmpty

@@ -1,7 +1,10 @@
 import type { Database } from '../database.ts';
+import { recordedKeys } from '../disk/stored-content.ts';
+import type { StoredTable } from '../disk/stored-table.ts';
 import { slotCount } from '../key-slot.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { keysByPlace } from '../order/key-order.ts';
+import { storedKind, usedFlag } from '../slot/entry.ts';
 import { keyHash } from '../slot/key-hash.ts';
 import type { ReadonlyValue } from '../value.ts';
 
@@ -33,10 +36,40 @@ export function* heldKeys(
   slotIndex: number,
   from: number,
 ): Generator<HeldKey, void, undefined> {
+  if (contents.stored !== null) return yield* heldOnDisk(contents.stored, slotIndex, from);
   for (const { key, place, deadlineMs } of keysByPlace(contents, slotIndex, from)) {
     // A key that is listed and cannot be found is a difference like any other missing key.
     if (!contents.seek(slotIndex, key, keyHash(key, contents.hashSeed))) continue;
     const value = contents.valueOf(key);
     yield { key, place, value, deadlineMs: deadlineMs === Infinity ? null : deadlineMs };
   }
+}
+
+/** Small values stay out of the table, and no key counts as a hit or a miss. */
+function* heldOnDisk(
+  stored: StoredTable,
+  slotIndex: number,
+  from: number,
+): Generator<HeldKey, void, undefined> {
+  const { table } = stored;
+  for (const { key, place, deadlineMs, value: small } of recordedKeys(stored, slotIndex, from)) {
+    const hash = keyHash(key, table.hashSeed);
+    const isInMemory = table.seekInMemory(slotIndex, key, hash);
+    let value: ReadonlyValue | null = isInMemory ? null : small;
+    if (value === null) {
+      if (!isInMemory && !loadUncounted(stored, slotIndex, key, hash)) continue;
+      // A large value that is loaded already may be in the middle of its steps, so it must stay.
+      if (small === null && table.cursor.kind !== storedKind) table.cursor.setFlag(usedFlag, true);
+      value = table.valueOf(key);
+    }
+    yield { key, place, value, deadlineMs: deadlineMs === Infinity ? null : deadlineMs };
+  }
+}
+
+function loadUncounted(stored: StoredTable, slotIndex: number, key: string, hash: number): boolean {
+  const { statistics } = stored.disk;
+  const { loadedKeys } = statistics;
+  const exists = stored.load(slotIndex, key, hash);
+  statistics.loadedKeys = loadedKeys;
+  return exists;
 }

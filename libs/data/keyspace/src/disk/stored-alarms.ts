@@ -1,6 +1,8 @@
-import type { Section } from '@kiwi/runs';
+import type { RecordStore, Section } from '@kiwi/runs';
 import type { ExpiryIndex } from '../expiry/expiry-index.ts';
 import { alarmKey, keyOfAlarm } from './format/sections.ts';
+import { allOf, prefetchScan } from './prefetch/prefetch-scan.ts';
+import type { Prefetch } from './prefetch/prefetch-scan.ts';
 
 /** The most keys that one scan of the alarms loads. */
 const batchKeys = 64;
@@ -37,6 +39,22 @@ export class StoredAlarms {
       for (const key of keys) this.#load(key);
       [this.nextMs, this.#nextName] = next;
     }
+  }
+
+  /** Reads what {@link loadDue} needs while the next `count` keys expire by this time. */
+  prefetch(
+    records: RecordStore,
+    timeMs: number,
+    count: number,
+    prefetchKey: (key: string) => Prefetch,
+  ): Prefetch {
+    const keys: string[] = [];
+    const keysMax = Math.min(count + batchKeys, records.prefetchesMax);
+    const scan = prefetchScan(records, this.#section, this.nextMs, this.#nextName, (alarm) => {
+      return alarm.place <= timeMs && keys.push(keyOfAlarm(alarm.key)) < keysMax;
+    });
+    const readKeys = () => allOf(keys.map(prefetchKey).filter((read) => read !== null));
+    return scan === null ? readKeys() : scan.then(readKeys);
   }
 
   /** Must be called when a key with an alarm leaves memory. */

@@ -84,6 +84,12 @@ export class PageCache {
     return Math.min(this.#bytesMax / 8, this.#blockBytesMax);
   }
 
+  /** What blocks may take beside the summaries that are cached now. */
+  get blockRoomBytes(): number {
+    const free = Math.min(this.#bytesMax - this.#summaries.bytes, this.#blockBytesMax);
+    return Math.max(free, this.blockBytesMin);
+  }
+
   summary(page: Page): Summary | null {
     const entry = page.cachedSummary;
     if (entry === null) return null;

@@ -28,7 +28,8 @@ export class ScanFeed implements BlockFeed {
     const { blockBytes, readAheadBytes } = this.#pages.limits;
     const opened = this.#opened++;
     const aheadBytes = Math.min(2 * opened * blockBytes, readAheadBytes);
-    if (this.#mode !== 'blocking' || opened < cachedBlocksMax) {
+    const isPrefetched = summary.page.cachedBlocks?.has(block) === true;
+    if (this.#mode !== 'blocking' || opened < cachedBlocksMax || isPrefetched) {
       const bytes = this.#pages.block(summary, block, this.#mode, aheadBytes);
       if (bytes !== null) reader.open(bytes, 0, bytes.length);
       return bytes !== null;

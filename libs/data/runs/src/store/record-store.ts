@@ -4,6 +4,7 @@ import { noStacks } from '../format/stack.ts';
 import { limitsWith } from '../limits.ts';
 import type { RunLimits } from '../limits.ts';
 import type { PageSource } from '../ports.ts';
+import { awaitedMax } from '../reading/page-cache.ts';
 import type { RunStatistics } from '../statistics.ts';
 import { SectionState } from './section-state.ts';
 import { Section } from './section.ts';
@@ -22,6 +23,8 @@ export class RecordStore {
   readonly #sections = new Map<string, Section>();
   /** The sections of the open cut. */
   #inCut: Map<string, SectionState> | null = null;
+  #cutEnded: Promise<void> | null = null;
+  #frozenBytes = 0;
 
   /** Creates an empty store. */
   constructor(options: StoreOptions = {}) {
@@ -50,6 +53,26 @@ export class RecordStore {
 
   set cacheBytesMax(bytes: number) {
     this.#core.reader.cache.bytesMax = bytes;
+  }
+
+  /** The cache keeps about this much of what is prefetched until it is used. */
+  get prefetchBytesMax(): number {
+    return this.#core.reader.cache.blockRoomBytes / 2;
+  }
+
+  /** The same as a number of lookups. */
+  get prefetchesMax(): number {
+    return Math.max(awaitedMax, Math.floor(this.prefetchBytesMax / this.#core.limits.blockBytes));
+  }
+
+  /** Resolves when the open cut is committed or abandoned. It is null while there is none. */
+  get cutEnded(): Promise<void> | null {
+    return this.#cutEnded;
+  }
+
+  /** The share of `statistics.dirtyBytes` that the open cut has frozen. */
+  get frozenBytes(): number {
+    return this.#frozenBytes;
   }
 
   /** If false, an operation that needs the disk starts the read and throws a `PageMiss`. */
@@ -104,10 +127,17 @@ export class RecordStore {
     if (this.#inCut !== null) throw busyError('The previous cut of the records has not ended.');
     this.#inCut = new Map(this.#states);
     for (const state of this.#states.values()) state.freeze();
+    this.#frozenBytes = this.statistics.dirtyBytes;
+    let ended: () => void;
+    this.#cutEnded = new Promise((resolve) => (ended = resolve));
     return new StoreCut(this.#core, {
       sections: this.#inCut,
       meet: (name) => this.#stateOf(name),
-      onEnd: () => (this.#inCut = null),
+      onEnd: () => {
+        this.#inCut = this.#cutEnded = null;
+        this.#frozenBytes = 0;
+        ended();
+      },
     });
   }
 

@@ -1,5 +1,12 @@
 import type { Users } from '@kiwi/access-control';
-import { heldKeys, nextFilledSlot, typeOf, visitContent } from '@kiwi/keyspace';
+import {
+  heldKeys,
+  nextFilledSlot,
+  prefetchPage,
+  slotCount,
+  typeOf,
+  visitContent,
+} from '@kiwi/keyspace';
 import type { ContentCursor, HeldKey, Keyspace } from '@kiwi/keyspace';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import { ContentHash } from './content-hash.ts';
@@ -46,7 +53,16 @@ export function digestStep(state: DigestedState, from: DigestCursor): DigestStep
     }
     next = rest ?? startOf(area + 1);
   }
+  if (state.keyspace.disk !== null) prefetchStep(state.keyspace, next);
   return { digests, next };
+}
+
+/** Reads the records for the next step, which comes a moment later. */
+function prefetchStep({ databases }: Keyspace, { area, place }: DigestCursor): void {
+  const cursor = area < scriptsArea ? area + slotCount * place : 0;
+  for (const database of databases) {
+    if (database.size > 0) void prefetchPage(database, cursor, workPerStep / 2);
+  }
 }
 
 /**

@@ -112,6 +112,12 @@ export function entrySeed(data: Uint8Array): number {
   return (byte(0) | (byte(1) << 8) | (byte(2) << 16) | (byte(3) << 24)) >>> 0;
 }
 
+/** The timestamp of any entry; 0 unless it is a batch. */
+export function batchTimestampOf(data: Uint8Array): number {
+  if (!isBatchEntry(data)) return 0;
+  return new DataView(data.buffer, data.byteOffset).getFloat64(8, true);
+}
+
 /** Whether an entry is a batch, which may be empty. */
 export function isBatchEntry(entry: Uint8Array): boolean {
   return entry.length >= batchHeaderBytes && entry[0] === formatVersion && entry[1] === kindBatch;

@@ -4,11 +4,17 @@ import { RaftLog } from '../core/raft-log.ts';
 import { entry } from '../core/testing/test-core.ts';
 import type { Entry } from '../core/types.ts';
 import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
 import { Applier } from './applier.ts';
 
 async function setUp(
   entries: readonly Entry[],
-  options: { inMemoryFrom?: number; cost?: number; skip?: number } = {},
+  options: {
+    inMemoryFrom?: number;
+    cost?: number;
+    skip?: number;
+    waits?: Partial<StateMachine>;
+  } = {},
 ) {
   const storage = new MemoryLogStorage();
   await storage.open();
@@ -39,6 +45,7 @@ async function setUp(
   let elapsed = 0;
   const applier: Applier = new Applier({
     stateMachine: {
+      ...options.waits,
       apply: (slice) => {
         calls.push(slice.map((e) => e.index));
         elapsed += options.cost ?? 0;
@@ -181,5 +188,60 @@ describe('Applier', () => {
     applier.commit(5);
     await promisesSettled();
     expect(failures).toHaveLength(1);
+  });
+});
+
+describe('Applier, with a state machine that makes entries wait', () => {
+  /** The entry with this index waits for `open` or `fail`. */
+  function gateAt(index: number) {
+    const gate = { open: (): void => undefined, fail: (_: Error): void => undefined };
+    const expected: number[] = [];
+    let wait: Promise<unknown> | null = new Promise<void>((open, fail) =>
+      Object.assign(gate, { open, fail }),
+    ).then(() => (wait = null));
+    const waits: Partial<StateMachine> = {
+      expect: (entries) => void expected.push(...entries.map((e) => e.index)),
+      readyFor: (entries) => {
+        const at = entries.findIndex((e) => e.index === index);
+        return wait === null || at < 0 ? entries.length : at > 0 ? at : wait;
+      },
+    };
+    return { gate, waits, expected };
+  }
+
+  it.each([
+    ['memory', 1],
+    ['storage', Infinity],
+  ])('applies each entry from %s once, and announces those that wait', async (_, inMemoryFrom) => {
+    const { gate, waits, expected } = gateAt(6);
+    const { applier, applied } = await setUp(log(12), { waits, inMemoryFrom });
+    applier.commit(9);
+    await promisesSettled();
+    applier.commit(12);
+    expect(applied).toEqual(upTo(5));
+    expect(expected).toEqual([6, 7, 8, 9]);
+    gate.open();
+    await promisesSettled();
+    expect(applied).toEqual(upTo(12));
+  });
+
+  it('forgets the wait when the state is replaced', async () => {
+    const { gate, waits } = gateAt(2);
+    const { applier, applied, failures } = await setUp(log(5), { waits });
+    applier.commit(5);
+    applier.pause();
+    applier.resume(3);
+    gate.fail(new Error('too late'));
+    await promisesSettled();
+    expect([applied, failures]).toEqual([[1, 4, 5], []]);
+  });
+
+  it('stops if the wait fails', async () => {
+    const { gate, waits } = gateAt(2);
+    const { applier, applied, failures } = await setUp(log(5), { waits });
+    applier.commit(5);
+    gate.fail(new Error('no disk'));
+    await promisesSettled();
+    expect([applied, failures]).toEqual([[1], [new Error('no disk')]]);
   });
 });

@@ -47,7 +47,7 @@ export class Applier {
   #loaded: readonly Entry[] = [];
   #loadedNext = 0;
   readonly #readAhead: ReadAhead;
-  /** Whether entries are being applied, or a timer or read will continue with them. */
+  /** Whether entries are being applied, or a timer, read or wait will continue with them. */
   #busy = false;
   #stopped = false;
   #paused = false;
@@ -121,11 +121,14 @@ export class Applier {
         this.#cancelResume = clock.schedule(0, () => this.#pump());
         return;
       }
-      const slice = this.#nextSlice();
-      if (slice === null) {
+      const next = this.#nextEntries(this.#sliceEntries);
+      if (next === null) {
         this.#load();
         return;
       }
+      const slice = this.#readyOf(next);
+      if (slice === null) return;
+      this.#take(slice.length);
       // Read the clock only when there is more than one slice.
       if (startedAt === null && this.#commitIndex > this.#appliedIndex + slice.length) {
         startedAt = clock.now();
@@ -135,12 +138,37 @@ export class Applier {
     this.#busy = false;
   }
 
-  #nextSlice(): readonly Entry[] | null {
+  /** The entries that the state machine takes now. Null if it makes them wait, or has failed. */
+  #readyOf(entries: readonly Entry[]): readonly Entry[] | null {
+    const { stateMachine } = this.#options;
+    if (stateMachine.readyFor === undefined || !this.isCaughtUp) return entries;
+    try {
+      const ready = stateMachine.readyFor(entries);
+      if (typeof ready === 'number') {
+        return ready < entries.length ? entries.slice(0, Math.max(1, ready)) : entries;
+      }
+      this.#await(ready);
+      stateMachine.expect?.(this.#nextEntries(sliceEntriesMax) ?? []);
+    } catch (error) {
+      this.#fail(error);
+    }
+    return null;
+  }
+
+  #await(ready: Promise<unknown>): void {
+    let isAwaited = true;
+    this.#cancelResume = () => (isAwaited = false);
+    ready.then(
+      () => isAwaited && this.#pump(),
+      (error: unknown) => isAwaited && this.#fail(error),
+    );
+  }
+
+  #nextEntries(countMax: number): readonly Entry[] | null {
     const from = this.#appliedIndex + 1;
     // A slice contains either only entries that are already applied, or only new ones.
     const end = this.isCaughtUp ? this.#commitIndex : Math.min(this.#commitIndex, this.#heldIndex);
-    const to = Math.min(end, this.#appliedIndex + this.#sliceEntries);
-    this.#sliceEntries = Math.min(2 * this.#sliceEntries, sliceEntriesMax);
+    const to = Math.min(end, this.#appliedIndex + countMax);
     if (this.#loadedNext >= this.#loaded.length) {
       return this.#options.entries(from, to, sliceBytesMax);
     }
@@ -151,11 +179,17 @@ export class Applier {
       bytes += this.#loaded[next]?.data.byteLength ?? 0;
       next++;
     }
-    const slice = this.#loaded.slice(this.#loadedNext, next);
-    this.#loadedNext = next;
-    if (next === this.#loaded.length) this.#loaded = [];
-    if (this.#loaded.length === 0) this.#loadedNext = 0;
-    return slice;
+    return this.#loaded.slice(this.#loadedNext, next);
+  }
+
+  /** So many of the next entries are about to be applied. */
+  #take(count: number): void {
+    this.#sliceEntries = Math.min(2 * this.#sliceEntries, sliceEntriesMax);
+    if (this.#loaded.length === 0) return;
+    this.#loadedNext += count;
+    if (this.#loadedNext < this.#loaded.length) return;
+    this.#loaded = [];
+    this.#loadedNext = 0;
   }
 
   #load(): void {

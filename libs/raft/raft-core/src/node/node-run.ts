@@ -269,6 +269,7 @@ export class NodeRun {
     switch (effect.type) {
       case 'persist':
         this.#disk.submit(effect);
+        this.#settings.options.stateMachine.expect?.(effect.entries);
         break;
       case 'send':
         this.#held.send(effect.to, this.#stamped(effect.message), effect.after);

@@ -64,6 +64,11 @@ export interface RaftNodeOptions {
    */
   readonly readStamp?: () => number;
   /**
+   * Whether a member has applied enough of its log to serve as leader. `transferLeadership` refuses
+   * any other target, and chooses one only if no voter is fit. Default: all are.
+   */
+  readonly isFitToLead?: (member: NodeId) => boolean;
+  /**
    * Index up to which the state machine has already applied the log, if it stores its state on
    * disk. The log must be durable up to there. Cannot be combined with `snapshots`.
    */

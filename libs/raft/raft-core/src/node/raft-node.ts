@@ -197,7 +197,26 @@ export class RaftNode {
    *   `RAFT_INDETERMINATE` when `signal` aborts first
    */
   transferLeadership(target?: NodeId, { signal }: Abortable = {}): Promise<void> {
-    return this.#do((id) => ({ type: 'transferLeadership', id, target: target ?? null }), signal);
+    const { id: own, isFitToLead } = this.#settings.options;
+    const isOther = this.role === 'leader' && target !== undefined && target !== own;
+    if (isOther && isFitToLead?.(target) === false) {
+      const text = `${target} is still applying its log; try again when it has caught up`;
+      return Promise.reject(new RaftError('RAFT_REJECTED', text));
+    }
+    const chosen = target ?? this.#fittest();
+    return this.#do((id) => ({ type: 'transferLeadership', id, target: chosen }), signal);
+  }
+
+  /** The fit voter with the longest log. Null leaves the choice to the core. */
+  #fittest(): NodeId | null {
+    const { isFitToLead = () => true } = this.#settings.options;
+    const { peers, membership } = this.status;
+    const isVoter = (peer: NodeId) =>
+      membership.members.some(({ id, role }) => id === peer && role === 'voter');
+    const voters = peers.filter(({ id }) => isVoter(id));
+    const fit = voters.filter(({ id }) => isFitToLead(id));
+    if (fit.length === voters.length) return null;
+    return fit.sort((a, b) => b.matchIndex - a.matchIndex)[0]?.id ?? null;
   }
 
   /**

@@ -16,6 +16,18 @@ export interface StateMachine {
    * The node makes no snapshot then. Default: never.
    */
   readonly isPaused?: boolean;
+  /**
+   * Announces entries of any kind that `apply` will probably get, so that the data for them can be
+   * read in the meantime. They may not be committed yet, and may be announced again or never be
+   * applied. It must not change the state or throw.
+   */
+  expect?(entries: readonly Entry[]): void;
+  /**
+   * Called with the next committed entries of any kind. Returns how many of them, at least one, are
+   * applied now. Or it returns a promise: the node goes on with its other work, and asks again when
+   * that has resolved. A rejection fails the node. Default: all of them.
+   */
+  readyFor?(entries: readonly Entry[]): number | Promise<unknown>;
 }
 
 /** A state machine that can be serialised, for the existing snapshot stores. */

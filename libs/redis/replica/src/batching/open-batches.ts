@@ -84,12 +84,6 @@ export class OpenBatches {
     return taken;
   }
 
-  /** Adds deferred reads again. They get a new read point. */
-  addPostponed(operations: readonly Operation[]): void {
-    for (const operation of operations) this.#readOperations.push(operation);
-    this.#turn.schedule();
-  }
-
   /**
    * Requests an entry with the timestamp `timestampMinMs` or later, even if there is no write for
    * it.

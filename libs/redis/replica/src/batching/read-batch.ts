@@ -5,7 +5,7 @@ import type { WriteBatch } from './write-batch.ts';
 export class ReadBatch {
   readonly operations: Operation[];
   readonly formedMs: number;
-  /** Starts at 1 and increases by one per read batch. */
+  /** Starts at 1 and increases by one per read batch. Deferred reads that go on have 0. */
   readonly id: number;
   /**
    * This node's write batch that must be applied first, because it contains earlier writes of the

@@ -41,6 +41,11 @@ export const peerMessageKind = {
   digestQuestion: 21,
   /** Carries a `DigestAnswer` as JSON, to all members. */
   digestAnswer: 22,
+  /**
+   * Tells the leader that the sender's apply is behind, or no longer is. Two float64: the applied
+   * index, and for how many ms the next entry has been committed.
+   */
+  applyLag: 30,
 } as const;
 
 /**

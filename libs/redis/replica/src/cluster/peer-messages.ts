@@ -2,6 +2,7 @@ import type { NodeId } from '@kiwi/raft-core';
 import type { Turn } from '../batching/turn.ts';
 import type { Clocks } from '../clock/clocks.ts';
 import type { StateComparison } from '../comparison/state-comparison.ts';
+import type { FlowControl } from '../disk/flow-control.ts';
 import type { LeaderLink } from '../lanes/leader-link.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
 import type { MemoryGuard } from '../memory/memory-guard.ts';
@@ -20,6 +21,7 @@ export interface PeerMessageReceivers {
   readonly clocks: Clocks;
   readonly memory: MemoryGuard;
   readonly progress: ReplicationProgress;
+  readonly flow: FlowControl;
   readonly turn: Turn;
   readonly longScripts: LongScripts;
   readonly skipping: CommandSkipping;
@@ -35,6 +37,7 @@ export function receivePeerMessage(
     clocks,
     memory,
     progress,
+    flow,
     turn,
     longScripts,
     skipping,
@@ -58,6 +61,7 @@ export function receivePeerMessage(
   else if (kind === peerMessageKind.clockQuestion) clocks.members.questioned(from, payload);
   else if (kind === peerMessageKind.clockAnswer) clocks.members.answered(from, payload);
   else if (kind === peerMessageKind.killScript) longScripts.killAsked(payload);
+  else if (kind === peerMessageKind.applyLag) flow.told(from, payload);
   else if (kind === peerMessageKind.skipped) skipping.told(payload);
   else if (kind === peerMessageKind.digestQuestion) comparison.questioned(payload);
   else if (kind === peerMessageKind.digestAnswer) comparison.answered(from, payload);

@@ -29,6 +29,8 @@ interface AppendedRun {
  * check at apply decides.
  */
 export class LeaderIntake {
+  /** Whether a batch of this node may be appended now. */
+  admits: (node: number) => boolean = () => true;
   readonly #clock: LeaderClock;
   readonly #random: () => number;
   readonly #applied: Pick<Origins, 'lastSequence'>;
@@ -58,6 +60,7 @@ export class LeaderIntake {
     if (run !== null && sequence <= run.last) return 'duplicate';
     if (run !== null && sequence > run.last + 1) return 'gap';
     if (this.#clock.isLogBeingSet()) return 'overloaded';
+    if (!this.admits(from)) return 'overloaded';
     // An entry that was appended in an earlier term may still be in the log, so its bytes must not
     // change.
     const own = isStamped(entry) ? Buffer.from(entry) : entry;

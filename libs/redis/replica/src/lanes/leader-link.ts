@@ -5,6 +5,7 @@ import type { KiwiStateMachine } from '@kiwi/state-machine';
 import type { Consensus } from '../cluster/consensus.ts';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import type { PeerChannel } from '../cluster/peer-channel.ts';
+import type { FlowControl } from '../disk/flow-control.ts';
 import { LeaderIntake } from './leader-intake.ts';
 import type { IntakeResult, LeaderClock } from './leader-intake.ts';
 
@@ -17,6 +18,7 @@ export interface LeaderLinkHost {
   readonly clocks: LeaderClock;
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
+  readonly flow: Pick<FlowControl, 'admits'>;
   readonly logger: Logger;
   readonly stateMachine: KiwiStateMachine;
 }
@@ -33,6 +35,7 @@ export class LeaderLink {
   constructor(host: LeaderLinkHost) {
     this.#host = host;
     this.#intake = new LeaderIntake(host.clocks, host.random, host.stateMachine.origins);
+    this.#intake.admits = (node) => host.flow.admits(node);
   }
 
   /** There is a new leader, or none is known. */

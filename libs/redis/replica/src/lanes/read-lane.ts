@@ -1,6 +1,8 @@
+import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock } from '@kiwi/raft-core';
 import type { Executor, KiwiStateMachine } from '@kiwi/state-machine';
 import { ReadBatch } from '../batching/read-batch.ts';
+import type { Turn } from '../batching/turn.ts';
 import type { WriteBatch } from '../batching/write-batch.ts';
 import type { Consensus } from '../cluster/consensus.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
@@ -10,7 +12,7 @@ import type { ReplicaClient } from '../operations/client.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { ReplicaObserver } from '../replica-options.ts';
 import { retryMs } from './leader-link.ts';
-import { postpone } from './postponed-reads.ts';
+import { PostponedReads } from './postponed-reads.ts';
 
 export interface ReadLaneHost {
   readonly consensus: Consensus;
@@ -18,6 +20,8 @@ export interface ReadLaneHost {
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
   readonly stateMachine: KiwiStateMachine;
+  readonly keyspace: Keyspace;
+  readonly turn: Turn;
   readonly runner: OperationRunner;
   readonly answered: AnsweredClients;
   readonly observer?: ReplicaObserver;
@@ -37,6 +41,7 @@ export class ReadLane {
   onTickWanted: (timestampMinMs: number) => void = () => undefined;
   /** It is called when a script that only reads takes long. */
   onLongRead: (operation: Operation) => void = () => undefined;
+  readonly postponed: PostponedReads;
   readonly #host: ReadLaneHost;
   readonly #executor: Executor;
   #waiting: ReadBatch[] = [];
@@ -57,6 +62,7 @@ export class ReadLane {
 
   constructor(host: ReadLaneHost) {
     this.#host = host;
+    this.postponed = new PostponedReads(host.keyspace, host.turn);
     this.#executor = host.stateMachine.executor;
   }
 
@@ -88,8 +94,9 @@ export class ReadLane {
     if (this.#host.clock.now() - this.#freshAsOfMs > maxAgeMs) return false;
     if (this.#host.stateMachine.isPaused) return false;
     const executor = this.#executor;
-    executor.beginReads(this.#freshStamp, this.#seed());
     operation.client.pending++;
+    if (this.postponed.postponeIfCold(operation)) return true;
+    executor.beginReads(this.#freshStamp, this.#seed());
     this.#runOne(operation);
     if (!executor.tickWanted) return true;
     executor.takeBack(operation.client.reply);
@@ -104,10 +111,13 @@ export class ReadLane {
     while (this.#waiting[0] !== undefined && this.#waiting[0].id <= id) {
       const batch = this.#waiting.shift() as ReadBatch;
       this.#running = batch;
+      // This entry may be older than deferred reads, and its clock would show them expired keys.
+      const isEarly = batch.id === 0 && this.#executor.nowMs < (this.#readyStamp ?? 0);
       for (; batch.position < batch.operations.length; batch.position++) {
         prefetchKeys(batch.operations, batch.position, this.#executor);
         const operation = batch.operations[batch.position] as Operation;
-        if (!postpone(operation)) this.#runOne(operation);
+        if (isEarly && this.postponed.putBack(operation)) continue;
+        if (!this.postponed.postpone(operation)) this.#runOne(operation);
       }
       this.#observe(batch);
     }
@@ -115,6 +125,11 @@ export class ReadLane {
 
   /** Answers the batches that have a read point and wait for nothing else. */
   drain(): void {
+    if (this.postponed.hasResumed) {
+      // They have had their read point, and their clients may have later reads in any batch.
+      const operations = this.postponed.takeResumed();
+      this.#waiting.unshift(new ReadBatch(0, operations, this.#host.clock.now(), null));
+    }
     if (this.#waiting.length === 0 || (this.#waiting[0] as ReadBatch).id > this.#readyThrough) {
       return;
     }
@@ -177,7 +192,7 @@ export class ReadLane {
     for (; batch.position < batch.operations.length; batch.position++) {
       prefetchKeys(batch.operations, batch.position, executor);
       const operation = batch.operations[batch.position] as Operation;
-      if (postpone(operation)) continue;
+      if (this.postponed.postpone(operation)) continue;
       this.#runOne(operation);
       if (executor.tickWanted) {
         executor.takeBack(operation.client.reply);
@@ -255,7 +270,8 @@ export class ReadLane {
     return this.#host.random() * 0x100000000;
   }
 
-  #observe({ operations, formedMs }: ReadBatch): void {
+  #observe({ id, operations, formedMs }: ReadBatch): void {
+    if (id === 0) return;
     const { observer, clock } = this.#host;
     observer?.readBatch(operations.length, clock.now() - formedMs);
   }

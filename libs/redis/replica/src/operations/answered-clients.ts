@@ -1,6 +1,6 @@
 import type { Turn } from '../batching/turn.ts';
 import type { ReplicaClient } from './client.ts';
-import type { Operation } from './operation.ts';
+import { Operation } from './operation.ts';
 
 /**
  * The clients that received replies in this turn of the event loop. Each is notified once, at the
@@ -31,6 +31,13 @@ export class AnsweredClients {
 
   /** Answers an operation with an error, unless it is local and can run normally. */
   fail(operation: Operation, line: string, inLog: boolean): void {
+    const { client, kind } = operation;
+    if (client.postponed && !inLog) {
+      // The replies of the deferred operations come first.
+      const refusal = new Operation('local', client, null, [], 0, () => client.reply.error(line));
+      client.postponed.push(kind === 'local' ? operation : refusal);
+      return;
+    }
     if (operation.kind === 'local' && operation.action !== null) operation.action();
     else operation.client.reply.error(line);
     this.add(operation.client, inLog);

@@ -1,5 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
-import type { RewindableReply, SessionFrame } from '@kiwi/state-machine';
+import type { RewindableReply, SessionFrame, TransactionStep } from '@kiwi/state-machine';
 import type { ReplicaClient } from './client.ts';
 
 /**
@@ -29,6 +29,8 @@ export interface Effect {
   readonly frames: readonly SessionFrame[];
   /** Whether it changes no data. Then the client can safely repeat it, whatever happened to it. */
   readonly onlyReads: boolean;
+  /** The steps of a transaction that is not logged, so that their keys can be prefetched. */
+  readonly steps?: readonly TransactionStep[];
 }
 
 /** A command of a client on its way through the replica. */
@@ -40,6 +42,8 @@ export class Operation {
   readonly db: number;
   readonly action: LocalAction | null;
   readonly effect: Effect | null;
+  /** Whether it has had its one wait for the disk. */
+  isPrefetched = false;
 
   constructor(
     kind: OperationKind,

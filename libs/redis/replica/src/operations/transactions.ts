@@ -55,7 +55,7 @@ export class Transactions {
         if (reply !== null) runTransaction(transaction, executor, reply, client.tracking ?? null);
         return 'done' as const;
       };
-      const effect = { run, frames: [], onlyReads: true };
+      const effect = { run, frames: [], onlyReads: true, steps: transaction.steps };
       this.#host.openBatches.addUnlogged(new Operation('read', client, null, [], 0, null, effect));
       return;
     }

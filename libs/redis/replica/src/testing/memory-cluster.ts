@@ -163,6 +163,7 @@ export class MemoryCluster {
         electionTimeoutMaxMs: 300,
         trailingPeers: true,
         readStamp: () => replica.readStamp(),
+        isFitToLead: (member) => replica.flow.hasCaughtUp(member),
       });
       replica.start(raft);
       cluster.nodes.push({ id, replica, raft, keyspace, disk });

@@ -19,11 +19,13 @@ export interface PatienceHost {
   readonly run: Incarnation;
   readonly clock: Clock;
   readonly consensus: Pick<Consensus, 'leader' | 'busySigns'>;
-  readonly stateMachine: Pick<KiwiStateMachine, 'origins' | 'isPaused'>;
+  readonly stateMachine: Pick<KiwiStateMachine, 'origins' | 'isPaused'> & {
+    readonly diskGate?: { readonly isWaiting: boolean };
+  };
   readonly writes: Pick<WriteLane, 'idle'>;
 }
 
-/** A time in which a slow command or a pause held everything up. */
+/** A time in which a slow command, a pause or the disk held everything up. */
 interface Delay {
   readonly endMs: number;
   readonly ms: number;
@@ -31,8 +33,8 @@ interface Delay {
 
 /**
  * Tells an outage from a node that only has much to do. Time limits are for outages, so they run
- * neither while this node's queue for the log moves, nor while a slow command delays everybody.
- * All times are monotonic ms.
+ * neither while this node's queue for the log moves, nor while a slow command delays everybody,
+ * nor while apply waits for the disk. All times are monotonic ms.
  */
 export class Patience {
   readonly #host: PatienceHost;
@@ -103,7 +105,9 @@ export class Patience {
     const { busySigns } = this.#host.consensus;
     if (busySigns !== this.#busySigns) this.#peerBusyMs = nowMs + signLastsMs;
     this.#busySigns = busySigns;
-    if (nowMs < this.#peerBusyMs) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs });
+    const isHeldUp =
+      nowMs < this.#peerBusyMs || this.#host.stateMachine.diskGate?.isWaiting === true;
+    if (isHeldUp) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs });
     else if (elapsedMs > stallMs) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs - refreshMs });
     while ((this.#delays.at(-1)?.endMs ?? Infinity) < nowMs - prolongedMsMax) this.#delays.pop();
   }

@@ -1,0 +1,67 @@
+import type { Database } from '../../database.ts';
+import { keySlot, slotCount } from '../../key-slot.ts';
+import { slotOfScanCursor } from '../../order/scan.ts';
+import type { StoredTable } from '../stored-table.ts';
+import { KeyRecord } from '../format/key-record.ts';
+import type { LargeReference } from '../format/key-record.ts';
+import { keyPlace, partKey, partPlace, sectionsOf, slotPlace } from '../format/sections.ts';
+import { prefetchScan } from './prefetch-scan.ts';
+import type { Prefetch } from './prefetch-scan.ts';
+
+/** A listing of a slot reads at least this many records. */
+const listedAheadMin = 32;
+const slotKeysMax = 512;
+
+/** Works like `Database.prefetch`, and then reads the records of a large value. */
+export function prefetchWithValue(database: Database, key: string): Prefetch {
+  const { stored } = database.contents;
+  if (stored === null) return null;
+  if (database.isInMemory(key)) return prefetchValue(stored, stored.unloadedValue);
+  const slotIndex = keySlot(key);
+  const read = stored.prefetch(slotIndex, key);
+  if (stored.large.lastId === 0) return read;
+  const readValue = () => prefetchValue(stored, referenceOf(stored, slotIndex, key));
+  return read === null ? readValue() : read.then(readValue);
+}
+
+/** Reads what a page of `Database.scan` will need. */
+export function prefetchPage({ contents }: Database, cursor: number, count: number): Prefetch {
+  const slotIndex = Number.isInteger(cursor) && cursor >= 0 ? slotOfScanCursor(cursor) : null;
+  if (contents.stored === null || slotIndex === null) return null;
+  const { records } = contents.stored.disk;
+  const section = records.section(sectionsOf(contents.pages.id).keys);
+  // A page ends with a slot, or within a large one. Its listing reads up to twice as far.
+  const listed = Math.max(count, Math.min(contents.counts.inSlot(slotIndex), slotKeysMax));
+  let left = 2 * listed + listedAheadMin;
+  const start = slotPlace(slotIndex) + Math.floor(cursor / slotCount);
+  return prefetchScan(records, section, start, '', () => --left > 0);
+}
+
+/** Reads the records of a large value, if the cache can hold them. */
+function prefetchValue(stored: StoredTable, reference: LargeReference | null): Prefetch {
+  if (reference === null) return null;
+  const { records } = stored.disk;
+  if (reference.bytes > records.prefetchBytesMax) return null;
+  const { id, parts } = reference;
+  const section = records.section(sectionsOf(stored.table.pages.id).parts);
+  let left = parts;
+  return prefetchScan(records, section, partPlace(id, 0), partKey(id, 0), () => --left > 0);
+}
+
+/** Null also if the record is not cached or is unreadable. */
+function referenceOf(
+  { disk: { records }, table }: StoredTable,
+  slotIndex: number,
+  key: string,
+): LargeReference | null {
+  records.isBlocking = false;
+  try {
+    const keys = records.section(sectionsOf(table.pages.id).keys);
+    const found = keys.get(keyPlace(slotIndex, key), key);
+    return found === null ? null : new KeyRecord().read(found).large;
+  } catch {
+    return null;
+  } finally {
+    records.isBlocking = true;
+  }
+}

@@ -1,0 +1,138 @@
+import { checkArity } from '@kiwi/commands';
+import { allOf } from '@kiwi/keyspace';
+import type { DiskStore, Keyspace, Prefetch } from '@kiwi/keyspace';
+import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
+import { isBatchEntry } from '../entry/batch-header.ts';
+import type { LoggedCommands } from '../entry/logged-commands.ts';
+import { prefetchCommand } from './command-prefetch.ts';
+import { entryCalls } from './entry-calls.ts';
+
+/**
+ * A look at a command costs a second parse and lookup, which hot keys and bulk loads must not pay.
+ * So only the first commands of each entry get one, and each read that was needed pays for more.
+ */
+const sampledCalls = 8;
+const sampledArguments = 17;
+const callsPerRead = 64;
+const earnedCallsMax = 16_384;
+/** Entries that are further ahead of apply wait for their turn. */
+const entriesAheadMax = 1024;
+
+interface Prefetched {
+  readonly term: Term;
+  /** The calls that have had no look yet, because the cache was full. */
+  rest: ReturnType<typeof entryCalls> | null;
+  readCount: number;
+  pending: Prefetch;
+}
+
+/** Reads the declared keys of log entries from disk before they are applied. */
+export class EntryPrefetcher {
+  readonly #keyspace: Keyspace;
+  readonly #commands: LoggedCommands;
+  readonly #entries = new Map<LogIndex, Prefetched>();
+  /** The reads for entries that are not applied yet. The cache must keep their results. */
+  #readCount = 0;
+  #earnedCalls = 0;
+  #blockingReads = 0;
+  #appliedIndex: LogIndex = 0;
+
+  constructor(keyspace: Keyspace, commands: LoggedCommands) {
+    this.#keyspace = keyspace;
+    this.#commands = commands;
+  }
+
+  /** Begins with the reads of later entries, as far as the cache has room. */
+  expect(disk: DiskStore, entries: readonly Entry[]): void {
+    for (const entry of entries) {
+      if (this.#readCount >= disk.records.prefetchesMax) return;
+      if (this.#entries.size >= entriesAheadMax) return;
+      if (entry.index <= this.#appliedIndex) continue;
+      this.#begin(disk, entry, disk.records.prefetchesMax - this.#readCount);
+    }
+  }
+
+  /** The reads that an entry still waits for. Call it when its turn has come. */
+  pendingOf(disk: DiskStore, entry: Entry): Prefetch {
+    return this.#begin(disk, entry, disk.records.prefetchesMax).pending;
+  }
+
+  applied(index: LogIndex): void {
+    this.#appliedIndex = index;
+    this.#forget(index);
+  }
+
+  #forget(index: LogIndex): void {
+    this.#readCount -= this.#entries.get(index)?.readCount ?? 0;
+    this.#entries.delete(index);
+  }
+
+  /** The state has been replaced. */
+  clear(): void {
+    this.#entries.clear();
+    this.#readCount = 0;
+  }
+
+  #begin(disk: DiskStore, { index, term, data }: Entry, readsMax: number): Prefetched {
+    let known = this.#entries.get(index);
+    if (known?.term !== term) {
+      this.#forget(index);
+      const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+      const rest = isBatchEntry(bytes) ? entryCalls(bytes) : null;
+      known = { term, rest, readCount: 0, pending: null };
+      this.#entries.set(index, known);
+    }
+    if (known.rest !== null && known.readCount < readsMax) this.#goOn(disk, known, readsMax);
+    return known;
+  }
+
+  #goOn(disk: DiskStore, entry: Prefetched, readsMax: number): void {
+    const { blockingReads } = disk.records.statistics;
+    this.#earn(Math.max(0, blockingReads - this.#blockingReads));
+    this.#blockingReads = blockingReads;
+    const reads: Promise<unknown>[] = [];
+    try {
+      this.#look(entry, reads, readsMax - entry.readCount);
+    } catch {
+      // Apply reports an entry that cannot be read.
+      entry.rest = null;
+    }
+    if (reads.length === 0) return;
+    entry.readCount += reads.length;
+    this.#readCount += reads.length;
+    if (entry.pending !== null) reads.push(entry.pending);
+    const pending: Prefetch = (allOf(reads) as Promise<unknown>).then(() => {
+      if (entry.pending === pending) entry.pending = null;
+    });
+    entry.pending = pending;
+  }
+
+  #look(entry: Prefetched, reads: Promise<unknown>[], readsMax: number): void {
+    for (let calls = 0; reads.length < readsMax; calls++) {
+      const isPaid = calls < sampledCalls || this.#earnedCalls > 0;
+      const call = isPaid ? entry.rest?.next().value : undefined;
+      if (call === undefined) {
+        entry.rest = null;
+        return;
+      }
+      const { db, args } = call;
+      const command = this.#commands.clientCommandOf(args);
+      const database = this.#keyspace.databases[db];
+      if (command === undefined || database === undefined) continue;
+      if (!checkArity(command, args.length)) continue;
+      const before = reads.length;
+      const isSampled = this.#earnedCalls === 0 && args.length > sampledArguments;
+      if (isSampled) {
+        prefetchCommand(database, command, args.slice(0, sampledArguments), reads, readsMax);
+        if (reads.length === before && command.runsScript !== true) continue;
+      }
+      prefetchCommand(database, command, args, reads, readsMax);
+      this.#earnedCalls = Math.max(0, this.#earnedCalls - (args.length >> 1));
+      this.#earn(reads.length - before);
+    }
+  }
+
+  #earn(reads: number): void {
+    this.#earnedCalls = Math.min(this.#earnedCalls + reads * callsPerRead, earnedCallsMax);
+  }
+}

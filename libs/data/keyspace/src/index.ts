@@ -44,3 +44,4 @@ export type { ContentCursor, ContentText, ContentVisitor } from './content/conte
 export { heldKeys, nextFilledSlot } from './content/slot-content.ts';
 export type { HeldKey } from './content/slot-content.ts';
 export { visitContent } from './content/value-content.ts';
+export { isUnreadable, unreadableLine } from './disk/unreadable.ts';

@@ -1,7 +1,11 @@
+import type { StorageError } from '@kiwi/kernel';
+
 /** The pages of a checkpoint. A read fills `target` completely, or fails with a `StorageError`. */
 export interface PageSource {
   readSync(page: string, offset: number, target: Uint8Array): void;
   read(page: string, offset: number, target: Uint8Array): Promise<void>;
+  /** Learns of a wrong checksum in a page. The store throws the result. */
+  damaged?(page: string, error: StorageError): StorageError;
 }
 
 /** The checkpoint that is being written. */

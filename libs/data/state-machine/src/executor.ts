@@ -1,6 +1,6 @@
 import { CommandError, defaultEncodingLimits } from '@kiwi/commands';
 import type { CommandContext, DataCommand, EncodingLimits } from '@kiwi/commands';
-import { revision } from '@kiwi/keyspace';
+import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -413,6 +413,10 @@ export class Executor {
    */
   #errorLine(command: DataCommand, error: unknown): string {
     if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
+    if (isUnreadable(error)) {
+      if (this.isLogged) throw error;
+      return unreadableLine(error);
+    }
     if (this.#keyspace.revision >= revision.second) {
       if (isEngineLimit(error)) return `ERR a value is too large for '${command.name}'`;
       if (this.isLogged) throw error;

@@ -20,6 +20,7 @@ import { CheckpointReceiver } from './transfer/checkpoint-receiver.ts';
 import type { ReceiveOptions } from './transfer/checkpoint-receiver.ts';
 import { CheckpointVerifier } from './verification/checkpoint-verifier.ts';
 import type { VerifyOptions } from './verification/checkpoint-verifier.ts';
+import { KnownDamage } from './verification/known-damage.ts';
 
 export interface CheckpointStorageOptions {
   /**
@@ -60,6 +61,7 @@ export interface CurrentCheckpoint {
  * await writer.commit(meta, header);
  */
 export class CheckpointStorage {
+  readonly damage: KnownDamage;
   readonly #core: StorageCore;
   readonly #state: CheckpointState;
   readonly #readers = new Set<CheckpointReader>();
@@ -71,6 +73,14 @@ export class CheckpointStorage {
   private constructor(core: StorageCore, state: CheckpointState) {
     this.#core = core;
     this.#state = state;
+    this.damage = new KnownDamage({
+      current: () => state.current,
+      pathOf: ({ name }) => core.files.path(name),
+      readPage: async (page) => {
+        const pages = this.openPages();
+        await pages.readPage(page).finally(() => pages.release());
+      },
+    });
   }
 
   /**
@@ -83,6 +93,7 @@ export class CheckpointStorage {
     const { directory, release, fileSystem = nodeFileSystem, logger = silentLogger } = options;
     const { clock = realClock } = options;
     let segmentNumber = 0;
+    let storage: CheckpointStorage | null = null;
     const limits = { ...defaultLimits, ...options.limits };
     const core: StorageCore = {
       files: new DiskFiles(directory, fileSystem, logger, limits.openFilesMax),
@@ -90,13 +101,15 @@ export class CheckpointStorage {
       openPages: new Set(),
       release,
       logger,
+      readFailed: (error) => storage?.damage.report(error),
       nextTurn: () => new Promise((resolve) => clock.atEndOfTurn(resolve)),
       takeSegmentNumber: () => ++segmentNumber,
     };
     const opened = await openDirectory(core);
     segmentNumber = opened.segmentNumber;
     const state = new CheckpointState(core, opened.manifest, opened.checkpointNumber + 1);
-    return new CheckpointStorage(core, state);
+    storage = new CheckpointStorage(core, state);
+    return storage;
   }
 
   /** null before the first checkpoint. */

@@ -15,6 +15,7 @@ export type {
   VerifyOptions,
   VerifyProgress,
 } from './verification/checkpoint-verifier.ts';
+export type { KnownDamage } from './verification/known-damage.ts';
 export { defaultLimits } from './limits.ts';
 export type { CheckpointLimits } from './limits.ts';
 export { nodeFileSystem } from './files/node-file-system.ts';

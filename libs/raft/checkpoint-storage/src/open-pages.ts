@@ -1,3 +1,4 @@
+import { StorageError } from '@kiwi/kernel';
 import {
   missingPageError,
   pageReadError,
@@ -5,6 +6,7 @@ import {
   releasedError,
   shortPageError,
 } from './errors.ts';
+import { rereading, rereadingSync } from './files/rereading.ts';
 import { frameBytes, frameHeadBytes } from './format/page-frame.ts';
 import type { Generation } from './generation.ts';
 import { verifiedData } from './segments/page-scanner.ts';
@@ -58,11 +60,14 @@ export class OpenPages {
     const position = this.#positionOf(entry, offset, target.length);
     let filled: number;
     try {
-      filled = this.#core.files.descriptors.readSync(entry.segment.name, target, position);
+      const { descriptors } = this.#core.files;
+      filled = rereadingSync(() => descriptors.readSync(entry.segment.name, target, position));
     } catch (error) {
-      throw pageReadError(this.#pathOf(entry), page, error);
+      throw this.#reported(pageReadError(this.#pathOf(entry), page, error));
     }
-    if (filled < target.length) throw shortPageError(this.#pathOf(entry), page, position + filled);
+    if (filled < target.length) {
+      throw this.#reported(shortPageError(this.#pathOf(entry), page, position + filled));
+    }
   }
 
   /** As `readSync`, without blocking. */
@@ -76,7 +81,23 @@ export class OpenPages {
     const entry = this.#entryOf(page);
     const frame = Buffer.allocUnsafeSlow(frameBytes(entry));
     await this.#fill(entry, frame, entry.offset);
-    return verifiedData(entry, frame, 0, this.#pathOf(entry));
+    try {
+      return verifiedData(entry, frame, 0, this.#pathOf(entry));
+    } catch (error) {
+      throw this.#reported(error);
+    }
+  }
+
+  /**
+   * The caller has checksums of its own, and has found a wrong one in this page. Returns the error
+   * with the name of the file.
+   */
+  damaged(page: string, error: StorageError): StorageError {
+    const entry = this.#generation.find(page);
+    if (entry === undefined) return error;
+    const path = this.#pathOf(entry);
+    const message = `${error.message} It is in ${path}.`;
+    return this.#reported(new StorageError(error.code, message, { details: { path, page } }));
   }
 
   /** Waits for reads in flight, and removes the files that only this view needed. Idempotent. */
@@ -95,15 +116,21 @@ export class OpenPages {
     let filled: number;
     this.#reads++;
     try {
-      filled = await this.#core.files.descriptors.read(entry.segment.name, target, position);
+      const { descriptors } = this.#core.files;
+      filled = await rereading(() => descriptors.read(entry.segment.name, target, position));
     } catch (error) {
-      throw pageReadError(this.#pathOf(entry), entry.key, error);
+      throw this.#reported(pageReadError(this.#pathOf(entry), entry.key, error));
     } finally {
       if (--this.#reads === 0) this.#onIdle?.();
     }
     if (filled < target.length) {
-      throw shortPageError(this.#pathOf(entry), entry.key, position + filled);
+      throw this.#reported(shortPageError(this.#pathOf(entry), entry.key, position + filled));
     }
+  }
+
+  #reported<T>(error: T): T {
+    this.#core.readFailed(error);
+    return error;
   }
 
   #lookUp(page: string): PageEntry | undefined {

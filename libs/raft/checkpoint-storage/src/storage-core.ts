@@ -11,6 +11,8 @@ export interface StorageCore {
   readonly logger: Logger;
   /** The views that are not released yet. Closing the storage releases them. */
   readonly openPages: Set<{ release(): Promise<void> }>;
+  /** Learns of each error that a read of pages ends with. */
+  readFailed(error: unknown): void;
   /** Lets all other ready work run first. */
   nextTurn(): Promise<void>;
   /** Returns a number higher than all earlier ones. */

@@ -1,4 +1,5 @@
 import { onBeat } from '@kiwi/kernel';
+import { isUnreadable } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock } from '@kiwi/raft-core';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
@@ -95,11 +96,11 @@ export class Housekeeping {
    */
   #tickWhenDue(): void {
     const { consensus, stateMachine, keyspace, openBatches, clocks } = this.#host;
-    if (!consensus.isLeader || !this.#isLogIdle) return;
+    if (!consensus.isLeader || !this.#isLogIdle || consensus.isFrozen) return;
     // A followed Redis decides when keys end.
     if (stateMachine.followed.isFollowing) return;
     const nowMs = Math.max(clocks.now(), keyspace.clock.appliedMs);
-    const dueMs = Math.min(keyspace.nextDeadline() ?? Infinity, stateMachine.waiters.timed.nextMs);
+    const dueMs = Math.min(nextDeadlineOf(keyspace), stateMachine.waiters.timed.nextMs);
     if (dueMs <= nowMs) openBatches.requestTick(0);
   }
 
@@ -114,5 +115,15 @@ export class Housekeeping {
   /** Whether none of this node's batches are in flight. */
   get #isLogIdle(): boolean {
     return this.#host.writes.idle && this.#host.openBatches.batch === null;
+  }
+}
+
+/** An entry for a deadline that cannot be read would stop the node. The disk reports its damage. */
+function nextDeadlineOf(keyspace: Keyspace): number {
+  try {
+    return keyspace.nextDeadline() ?? Infinity;
+  } catch (error) {
+    if (isUnreadable(error)) return Infinity;
+    throw error;
   }
 }

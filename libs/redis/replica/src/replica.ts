@@ -159,7 +159,12 @@ export class Replica implements LocalBatches {
 
   /** The clock for read points that this node confirms as leader, in Unix ms. */
   readStamp(): number {
-    return this.clocks.now();
+    return this.#parts.consensus.isFrozen ? 0 : this.clocks.now();
+  }
+
+  /** Sets the known damage of the data on disk, or null. A node without peers then only reads. */
+  setDamage(error: Error | null): void {
+    this.#parts.consensus.setDamage(error);
   }
 
   /**

@@ -1,3 +1,5 @@
+import type { StorageError } from '@kiwi/kernel';
+import { corruptPageError } from '../errors.ts';
 import type { PageSource } from '../ports.ts';
 import type { Cached } from '../reading/page-cache.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
@@ -37,6 +39,8 @@ export class Page implements PageFacts {
   readonly lastPlace: number;
   readonly fence: Position;
   readonly #name: string;
+  /** The source of the last read. It is weak, because it would keep an old checkpoint in memory. */
+  #source: WeakRef<PageSource> | null = null;
 
   /** `PageCache` keeps its entries here, which saves every lookup a search. */
   cachedSummary: Cached<Summary> | null = null;
@@ -69,14 +73,27 @@ export class Page implements PageFacts {
     return Array.from({ length }, (_, piece) => this.nameAt(piece * this.pieceBytes));
   }
 
+  /** The error for a wrong checksum in what was just read at this offset. Its source learns of it. */
+  damagedAt(offset: number, what: string): StorageError {
+    const name = this.nameAt(offset);
+    const error = corruptPageError(name, what);
+    return this.#source?.deref()?.damaged?.(name, error) ?? error;
+  }
+
   readSync(source: PageSource, offset: number, target: Uint8Array): void {
+    this.#remember(source);
     if (this.bytes <= this.pieceBytes) source.readSync(this.#name, offset, target);
     else for (const read of this.#readsOf(offset, target)) source.readSync(...read);
   }
 
   async read(source: PageSource, offset: number, target: Uint8Array): Promise<void> {
+    this.#remember(source);
     if (this.bytes <= this.pieceBytes) await source.read(this.#name, offset, target);
     else for (const read of this.#readsOf(offset, target)) await source.read(...read);
+  }
+
+  #remember(source: PageSource): void {
+    if (this.#source?.deref() !== source) this.#source = new WeakRef(source);
   }
 
   *#readsOf(offset: number, target: Uint8Array): Generator<[string, number, Uint8Array]> {

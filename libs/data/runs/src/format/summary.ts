@@ -1,4 +1,3 @@
-import { corruptPageError } from '../errors.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
 import { compare, RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
@@ -77,7 +76,7 @@ export class Summary {
   /** @throws StorageError `KIWI_CHECKPOINT_CORRUPT` */
   constructor(page: Page, bytes: Latin1Buffer) {
     if (!isSealed(bytes, 0, bytes.length, seedOf(page.number, summaryIndex))) {
-      throw corruptPageError(page.nameAt(page.summaryAt), 'its summary');
+      throw page.damagedAt(page.summaryAt, 'its summary');
     }
     this.page = page;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -140,7 +139,7 @@ export class Summary {
     const offset = this.offsetOf(block);
     const end = at + this.offsetOf(block + 1) - offset;
     if (isSealed(bytes, at, end, seedOf(this.page.number, block))) return end;
-    throw corruptPageError(this.page.nameAt(offset), `block ${block}`);
+    throw this.page.damagedAt(offset, `block ${block}`);
   }
 
   #fenceOf(block: number): Position {

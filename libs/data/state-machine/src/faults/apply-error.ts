@@ -1,3 +1,4 @@
+import { isUnreadable } from '@kiwi/keyspace';
 import type { ApplyPosition } from './apply-position.ts';
 
 /** The state machine cannot go on, because its state may differ from that of the other members. */
@@ -7,10 +8,14 @@ export class ApplyError extends Error {
 
 export const stuckEntryAdvice = 'See "A command that stops the cluster" in docs/recovery.md.';
 
+const diskAdvice =
+  'The fault is in the disk of this node, not in the command. See "Damage on a running node" in docs/recovery.md.';
+
 /** Wraps an unexpected exception, and names the command that raised it. */
 export function applyErrorAt(position: ApplyPosition, cause: unknown): ApplyError {
+  const advice = isUnreadable(cause) ? diskAdvice : stuckEntryAdvice;
   return new ApplyError(
-    `The node stops, because ${position.describe()} failed: ${String(cause)}. ${stuckEntryAdvice}`,
+    `The node stops, because ${position.describe()} failed: ${String(cause)}. ${advice}`,
     { cause },
   );
 }

@@ -6,6 +6,7 @@ import { fileHeaderBytesMax, parseFileHeader } from '../format/file-header.ts';
 import { frameBytes, frameHeadBytes, readFrameHead } from '../format/page-frame.ts';
 import { ScratchBuffer } from '../format/scratch-buffer.ts';
 import { errorCode } from '../files/node-file-system.ts';
+import { rereading } from '../files/rereading.ts';
 import type { ReadableFile } from '../files/file-system.ts';
 import type { StorageCore } from '../storage-core.ts';
 import { livesAt } from './segment.ts';
@@ -83,7 +84,7 @@ export async function openSegment(
   segment: Segment,
   path: string,
 ): Promise<ReadableFile> {
-  const file = await core.files.open(segment.name).catch((error: unknown) => {
+  const file = await rereading(() => core.files.open(segment.name)).catch((error: unknown) => {
     throw errorCode(error) === 'ENOENT'
       ? corruptError(path, 'it is missing')
       : readError(path, error);
@@ -103,7 +104,7 @@ async function checkSegmentHeader(
   path: string,
 ): Promise<void> {
   const start = Buffer.alloc(fileHeaderBytesMax);
-  const filled = await file.read(start, 0);
+  const filled = await rereading(() => file.read(start, 0));
   const feeder = new ByteFeeder(parseFileHeader('segment'));
   try {
     feeder.pushStart(start.subarray(0, filled));
@@ -152,7 +153,7 @@ export async function readRange(
   target: Buffer,
   start: number,
 ): Promise<void> {
-  const filled = await file.read(target, start).catch((error: unknown) => {
+  const filled = await rereading(() => file.read(target, start)).catch((error: unknown) => {
     throw readError(path, error);
   });
   if (filled < target.length) {

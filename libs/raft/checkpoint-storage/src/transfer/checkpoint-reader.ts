@@ -15,7 +15,7 @@ export class CheckpointReader {
   readonly number: number;
   readonly meta: Uint8Array;
   readonly header: Uint8Array;
-  readonly #directory: string;
+  readonly #core: StorageCore;
   readonly #view: CheckpointView;
   readonly #onClose: () => void;
   readonly #encoded: AsyncGenerator<readonly Uint8Array[], void, undefined>;
@@ -26,7 +26,7 @@ export class CheckpointReader {
   #closed: Promise<void> | null = null;
 
   constructor(core: StorageCore, view: CheckpointView, onClose: () => void) {
-    this.#directory = core.files.directory;
+    this.#core = core;
     this.#view = view;
     this.#onClose = onClose;
     this.number = view.manifest.number;
@@ -46,10 +46,13 @@ export class CheckpointReader {
     const chunk = Buffer.allocUnsafeSlow(Math.max(1, Math.min(bytesMax, chunkBytesMax)));
     let filled = 0;
     while (filled < chunk.length) {
-      if (this.#closed !== null) throw notOpenError(this.#directory);
+      if (this.#closed !== null) throw notOpenError(this.#core.files.directory);
       const part = this.#parts[this.#part];
       if (part === undefined) {
-        const next = await this.#encoded.next();
+        const next = await this.#encoded.next().catch((error: unknown) => {
+          this.#core.readFailed(error);
+          throw error;
+        });
         if (next.done === true) break;
         this.#parts = next.value;
         this.#part = 0;

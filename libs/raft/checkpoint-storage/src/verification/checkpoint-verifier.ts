@@ -144,6 +144,7 @@ export class CheckpointVerifier {
         return false;
       }
       this.#progress.damageReports++;
+      this.#core.readFailed(error);
       this.#options.onDamage(error);
     }
     return true;

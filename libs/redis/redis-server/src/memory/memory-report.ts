@@ -25,7 +25,9 @@ export class MemoryReport {
     this.#looksSinceFull = isFull ? 0 : this.#looksSinceFull + 1;
     if (isFull && !this.#isFull) {
       this.#isFull = true;
-      const limit = exceededLimit ?? 'another member';
+      const { fullDisk } = this.#memory;
+      const limit =
+        fullDisk === null ? (exceededLimit ?? 'another member') : `disk of member ${fullDisk}`;
       this.#logger.warn('memory_full', { limit, usedBytes: Math.round(usedBytes) });
     } else if (this.#isFull && this.#looksSinceFull >= calmLooks) {
       this.#isFull = false;

@@ -1,7 +1,6 @@
 import { checkArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
-import type { Database } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { LogFeature } from '@kiwi/state-machine';
@@ -10,6 +9,7 @@ import type { RegisteredCommand } from '../commands/command-registry.ts';
 import { steeringOf } from '../commands/scripting/steering.ts';
 import { refusalOf } from '../commands/refused-commands.ts';
 import type { SessionCommand } from '../commands/session-command.ts';
+import { refusalOfDemand } from '../memory/demand-refusal.ts';
 import { refusalOfGrowth } from '../memory/growth-refusal.ts';
 import { ownFrame } from './command-frame.ts';
 import { loggedCallOf, runsScript } from './logged-call.ts';
@@ -18,7 +18,7 @@ import { executeSessionCommand } from './execute-session-command.ts';
 import { readingCall, refusalOfReplica } from './entrance.ts';
 import { movedError } from './redirection.ts';
 import type { Session } from './session.ts';
-import { notAMember, outOfMemory } from './session-transactions.ts';
+import { notAMember, refusalWhileFull } from './session-transactions.ts';
 
 // Redis's exact texts, because clients compare them.
 const notAuthenticated = 'NOAUTH Authentication required.';
@@ -194,13 +194,10 @@ export class CommandDispatcher {
       if (!context.replica.logFeatures.isSupported(needed)) return notEveryMember;
     }
     if (context.replica.memory.isFull && (command.denyOom || session.transactions.isOpen)) {
-      return outOfMemory;
+      return refusalWhileFull(context.replica.memory);
     }
-    if (command.denyOom && command.data?.demandOf !== undefined) {
-      const db = context.keyspace.databases[session.db] as Database;
-      const { bytes } = command.data.demandOf(db, args);
-      if (bytes > 0 && !context.replica.memory.hasRoomFor(bytes)) return outOfMemory;
-    }
+    const refusal = refusalOfDemand(session, command, args);
+    if (refusal !== null) return refusal;
     const mayGrow = feature !== undefined || command.blocking;
     return mayGrow ? refusalOfGrowth(session, command, args) : null;
   }

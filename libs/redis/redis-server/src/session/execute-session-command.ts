@@ -1,4 +1,5 @@
 import { CommandError } from '@kiwi/commands';
+import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { SessionCommand } from '../commands/session-command.ts';
 import type { Session } from './session.ts';
 
@@ -24,6 +25,7 @@ export function executeSessionCommand(
 
 function errorLine(session: Session, command: SessionCommand, error: unknown): string {
   if (error instanceof CommandError) return error.message;
+  if (isUnreadable(error)) return unreadableLine(error);
   session.context.logger.error('command_failed', { command: command.name, error });
   return `ERR internal error in '${command.name}'`;
 }

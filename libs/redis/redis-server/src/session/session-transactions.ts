@@ -18,6 +18,14 @@ export const notAMember = 'CLUSTERDOWN This node is not a member of a cluster';
 /** The text is that of Redis, because clients compare it. */
 export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
+/** The reply to a command that may add data, while the cluster takes none. */
+export function refusalWhileFull({ fullDisk }: { readonly fullDisk: string | null }): string {
+  return fullDisk === null
+    ? outOfMemory
+    : `MISCONF The disk of member ${fullDisk} is nearly full, or its checkpoints fail. ` +
+        "Commands that add data are refused until that ends; see that server's log.";
+}
+
 const noFrame = Buffer.alloc(0);
 
 /**
@@ -240,7 +248,8 @@ export class SessionTransactions {
   }
 
   #refusalToQueue(command: RegisteredCommand): string | null {
-    if (this.#session.context.replica.memory.isFull) return outOfMemory;
+    const { memory } = this.#session.context.replica;
+    if (memory.isFull) return refusalWhileFull(memory);
     const suspension = command.write ? this.#session.context.replica.suspension : null;
     return suspension?.writeRefusal ?? null;
   }
@@ -259,7 +268,7 @@ export class SessionTransactions {
     }
     const { suspension, memory } = context.replica;
     if (memory.isFull && queue.commands.some(({ command }) => command.denyOom)) {
-      return abortedBecause(outOfMemory);
+      return abortedBecause(refusalWhileFull(memory));
     }
     if (suspension === null || !queue.commands.some(({ command }) => command.write)) return null;
     return abortedBecause(suspension.writeRefusal);

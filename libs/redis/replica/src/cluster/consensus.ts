@@ -7,8 +7,6 @@ export class Consensus {
   readonly node: NodeId;
   /** The leader known to this node. */
   leader: NodeId | null = null;
-  /** Why writes are rejected: this node's disk does not accept them. Null when it does. */
-  suspension: Suspension | null = null;
   /** Whether there are no other members, so that batches cost no messages. */
   isAlone = true;
   /** Whether the replica has stopped accepting operations. */
@@ -16,6 +14,8 @@ export class Consensus {
   /** Counts the signs of busy members that this node waits for. */
   busySigns = 0;
   #raft: RaftNode | null = null;
+  #unwritable: Suspension | null = null;
+  #damaged: Suspension | null = null;
 
   constructor(node: NodeId) {
     this.node = node;
@@ -25,9 +25,27 @@ export class Consensus {
   connect(raft: RaftNode): void {
     this.#raft = raft;
     raft.on('membership', ({ membership }) => (this.isAlone = membership.members.length <= 1));
-    raft.on('suspended', ({ error }) => (this.suspension = new Suspension(error)));
+    raft.on('suspended', ({ error }) => (this.#unwritable = new Suspension(error)));
     raft.on('peerBusy', () => this.busySigns++);
-    raft.on('resumed', () => (this.suspension = null));
+    raft.on('resumed', () => (this.#unwritable = null));
+  }
+
+  /** Why writes are rejected: this node's disk does not accept them, or it is frozen. Else null. */
+  get suspension(): Suspension | null {
+    return this.#unwritable ?? (this.isAlone ? this.#damaged : null);
+  }
+
+  /**
+   * Whether the data are damaged, and no other member has them. An entry that met the damage would
+   * stop the node at every start, so it logs no writes and lets no keys expire.
+   */
+  get isFrozen(): boolean {
+    return this.isAlone && this.#damaged !== null;
+  }
+
+  /** Sets the known damage of the data on disk, or null. */
+  setDamage(error: Error | null): void {
+    this.#damaged = error === null ? null : new Suspension(error, 'read all of its data');
   }
 
   get isLeader(): boolean {

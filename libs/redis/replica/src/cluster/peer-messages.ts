@@ -52,9 +52,9 @@ export function receivePeerMessage(
     // The appended entry needs the same work at the end of the turn as a local one.
     turn.schedule();
   } else if (kind === peerMessageKind.memory) {
-    const { pressure, capacity } = decodeMemoryReport(payload);
-    if (from === consensus.leader) memory.reported(pressure);
-    else memory.memberTold(from, capacity);
+    const { pressure, capacity, fullDisk = null } = decodeMemoryReport(payload);
+    if (from === consensus.leader) memory.reported(pressure, fullDisk);
+    else memory.memberTold(from, capacity, fullDisk !== null);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();
   else if (kind === peerMessageKind.progressQuestion) progress.questioned(from, payload);
   else if (kind === peerMessageKind.progressAnswer) progress.answered(payload);

@@ -1,5 +1,6 @@
 import { onBeat } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { isUnreadable } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock, NodeId } from '@kiwi/raft-core';
 import { areaCount, digestStep, startOf } from '@kiwi/state-machine';
@@ -152,7 +153,8 @@ export class StateComparison {
       return digestStep({ keyspace, scripts, users }, from);
     } catch (error) {
       // This may run inside apply on all members. A check must not be what stops a cluster.
-      logger.error('digest_failed', { error });
+      if (isUnreadable(error)) logger.warn('digest_skipped', { error });
+      else logger.error('digest_failed', { error });
       this.#cursor = startOf((from.area + 1) % areaCount);
       return null;
     }

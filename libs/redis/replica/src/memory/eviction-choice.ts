@@ -1,4 +1,4 @@
-import { EvictionCandidates } from '@kiwi/keyspace';
+import { EvictionCandidates, isUnreadable } from '@kiwi/keyspace';
 import type { EvictionCandidate, Keyspace } from '@kiwi/keyspace';
 import type { MemorySettings } from './memory-limits.ts';
 
@@ -41,16 +41,21 @@ export class EvictionChoice {
       taken.has(`${candidate.db} ${candidate.key}`) || this.#freedBy(candidate, onHeap) === 0;
     const endMs = this.#now() + choosingMsMax;
     let freed = 0;
-    while (freed < bytes && taken.size < evictedPerEntryMax) {
-      if (taken.size % 16 === 15 && this.#now() > endMs) break;
-      const candidate = this.#candidates.next(maxmemoryPolicy, maxmemorySamples, isTaken);
-      if (candidate === null) break;
-      const { db, key } = candidate;
-      taken.add(`${db} ${key}`);
-      freed += this.#freedBy(candidate, onHeap);
-      const keys = chosen.get(db);
-      if (keys === undefined) chosen.set(db, [key]);
-      else keys.push(key);
+    try {
+      while (freed < bytes && taken.size < evictedPerEntryMax) {
+        if (taken.size % 16 === 15 && this.#now() > endMs) break;
+        const candidate = this.#candidates.next(maxmemoryPolicy, maxmemorySamples, isTaken);
+        if (candidate === null) break;
+        const { db, key } = candidate;
+        taken.add(`${db} ${key}`);
+        freed += this.#freedBy(candidate, onHeap);
+        const keys = chosen.get(db);
+        if (keys === undefined) chosen.set(db, [key]);
+        else keys.push(key);
+      }
+    } catch (error) {
+      // The disk reports its damage. Without keys to evict, the guard refuses writes.
+      if (!isUnreadable(error)) throw error;
     }
     return chosen;
   }

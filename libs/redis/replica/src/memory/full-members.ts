@@ -5,17 +5,22 @@ import type { MemoryCapacity } from './memory-limits.ts';
 /** How long a member's report stays valid. */
 const validMs = 3_000;
 
+interface Report extends MemoryCapacity {
+  readonly untilMs: number;
+  readonly isDiskFull: boolean;
+}
+
 /**
  * Other members that have no room for more data. All members hold the same data, so the smallest
  * one sets the limit.
  */
 export class FullMembers {
-  readonly #reports = new Map<NodeId, MemoryCapacity & { readonly untilMs: number }>();
+  readonly #reports = new Map<NodeId, Report>();
 
   /** @param capacity null when the member has room again */
-  reported(member: NodeId, capacity: MemoryCapacity | null, nowMs: number): void {
+  reported(member: NodeId, capacity: MemoryCapacity | null, nowMs: number, isDiskFull = false): void {
     if (capacity === null) this.#reports.delete(member);
-    else this.#reports.set(member, { ...capacity, untilMs: nowMs + validMs });
+    else this.#reports.set(member, { ...capacity, untilMs: nowMs + validMs, isDiskFull });
   }
 
   isAny(nowMs: number): boolean {
@@ -24,6 +29,12 @@ export class FullMembers {
       if (untilMs < nowMs) this.#reports.delete(member);
     }
     return this.#reports.size > 0;
+  }
+
+  /** A member whose disk can take no more data, or null. */
+  withFullDisk(nowMs: number): NodeId | null {
+    if (!this.isAny(nowMs)) return null;
+    return [...this.#reports].find(([, { isDiskFull }]) => isDiskFull)?.[0] ?? null;
   }
 
   /**

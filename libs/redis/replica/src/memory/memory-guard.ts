@@ -70,6 +70,9 @@ export class MemoryGuard {
   #toldMs = -Infinity;
   /** Whether this node is not the leader and has no room for more data. */
   #isFullMember = false;
+  /** This node's id while its own disk is full. */
+  #ownFullDisk: NodeId | null = null;
+  #fullDisk: NodeId | null = null;
   #isEvicting = false;
   #peakBytes = 0;
   #exceededSinceMs: number | null = null;
@@ -128,6 +131,16 @@ export class MemoryGuard {
     return this.#pressure === memoryPressure.full;
   }
 
+  /** The member whose disk is the reason for `isFull`, or null. */
+  get fullDisk(): NodeId | null {
+    return this.isFull ? this.#fullDisk : null;
+  }
+
+  /** @param node this node while its disk can take no more data, and otherwise null */
+  setFullDisk(node: NodeId | null): void {
+    this.#ownFullDisk = node;
+  }
+
   /** Whether a new value of this size fits, if necessary after evictions. */
   hasRoomFor(bytes: number): boolean {
     return bytes <= this.#limits.room;
@@ -183,22 +196,26 @@ export class MemoryGuard {
     const { settings, isFreeable } = this.#limits;
     this.#countExceeded(ownExcess > 0);
     const isMemberFull = this.#fullMembers.isAny(this.#host.now());
-    if (ownExcess === 0 && !isMemberFull) this.#become(memoryPressure.none);
+    this.#fullDisk = this.#ownFullDisk ?? this.#fullMembers.withFullDisk(this.#host.now());
+    // Eviction would not help, because a deletion frees space on disk only with a later merge.
+    if (this.#fullDisk !== null) this.#become(memoryPressure.full);
+    else if (ownExcess === 0 && !isMemberFull) this.#become(memoryPressure.none);
     else if (isFollowing || settings.maxmemoryPolicy === 'noeviction' || !isFreeable) {
       this.#become(memoryPressure.full);
     } else if (!this.#isEvicting) this.#evict(ownExcess);
   }
 
   /** The leader reports its memory pressure. */
-  reported(pressure: MemoryPressure): void {
+  reported(pressure: MemoryPressure, fullDisk: NodeId | null = null): void {
     if (this.#host.isLeader()) return;
+    this.#fullDisk = fullDisk;
     this.#pressure = pressure;
     this.#toldMs = this.#host.now();
   }
 
   /** Another member, which is not the leader, reports its capacity while it is full. */
-  memberTold(member: NodeId, capacity: MemoryCapacity | null): void {
-    this.#fullMembers.reported(member, capacity, this.#host.now());
+  memberTold(member: NodeId, capacity: MemoryCapacity | null, isDiskFull = false): void {
+    this.#fullMembers.reported(member, capacity, this.#host.now(), isDiskFull);
   }
 
   /** The leader has changed or is unknown, so the last leader's report no longer counts. */
@@ -214,7 +231,7 @@ export class MemoryGuard {
    * `maxmemory` does not matter here, because the leader enforces its own.
    */
   #tellLeader(): void {
-    const isFull = this.#limits.excess(false) > 0;
+    const isFull = this.#limits.excess(false) > 0 || this.#ownFullDisk !== null;
     const pressure = isFull ? memoryPressure.full : memoryPressure.none;
     if (isFull !== this.#isFullMember) this.#announce(pressure);
     else if (isFull) this.#repeat(pressure);
@@ -265,8 +282,10 @@ export class MemoryGuard {
   #announce(pressure: MemoryPressure): void {
     this.#announcedMs = this.#host.now();
     const isFullMember = pressure === memoryPressure.full && !this.#host.isLeader();
+    const fullDisk = this.#host.isLeader() ? this.fullDisk : this.#ownFullDisk;
     this.#host.announce({
       pressure,
+      ...(fullDisk !== null && { fullDisk }),
       capacity: isFullMember ? this.#limits.keyspaceCapacity : null,
     });
   }

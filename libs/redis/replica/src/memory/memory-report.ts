@@ -1,16 +1,20 @@
+import type { NodeId } from '@kiwi/raft-core';
 import type { Consensus } from '../cluster/consensus.ts';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import type { PeerChannel } from '../cluster/peer-channel.ts';
 import type { MemoryPressure } from './memory-guard.ts';
+import { unlimitedCapacity } from './memory-limits.ts';
 import type { MemoryCapacity } from './memory-limits.ts';
 
 export interface MemoryReport {
   readonly pressure: MemoryPressure;
   /** A full member that is not the leader tells how large a keyspace it can hold. */
   readonly capacity: MemoryCapacity | null;
+  /** The member whose disk can take no more data, if that is the reason. */
+  readonly fullDisk?: NodeId | null;
 }
 
-/** One byte for the pressure, and two doubles. */
+/** One byte for the pressure, and two doubles. The id of a member with a full disk may follow. */
 const lengthWithCapacity = 17;
 
 export interface MemoryReportHost {
@@ -31,13 +35,14 @@ export function sendMemoryReport(
   }
 }
 
-function encodeMemoryReport({ pressure, capacity }: MemoryReport): Uint8Array {
-  if (capacity === null) return Uint8Array.of(pressure);
+function encodeMemoryReport({ pressure, capacity, fullDisk = null }: MemoryReport): Uint8Array {
+  if (capacity === null && fullDisk === null) return Uint8Array.of(pressure);
+  const { heapBytes, totalBytes } = capacity ?? unlimitedCapacity;
   const bytes = Buffer.alloc(lengthWithCapacity);
   bytes[0] = pressure;
-  bytes.writeDoubleLE(capacity.heapBytes, 1);
-  bytes.writeDoubleLE(capacity.totalBytes, 9);
-  return bytes;
+  bytes.writeDoubleLE(heapBytes, 1);
+  bytes.writeDoubleLE(totalBytes, 9);
+  return Buffer.concat([bytes, Buffer.from(fullDisk ?? '')]);
 }
 
 export function decodeMemoryReport(payload: Uint8Array): MemoryReport {
@@ -47,5 +52,6 @@ export function decodeMemoryReport(payload: Uint8Array): MemoryReport {
   return {
     pressure,
     capacity: { heapBytes: bytes.readDoubleLE(1), totalBytes: bytes.readDoubleLE(9) },
+    fullDisk: /^\d{1,10}$/.exec(bytes.toString('latin1', lengthWithCapacity))?.[0] ?? null,
   };
 }

@@ -10,7 +10,7 @@ import {
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
 import type { Logger, StoppableClock } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
-import { assertNoDataLost, rebuildFromPeers, withAdvice } from '@kiwi/membership';
+import { assertNoDataLost, fetchBeforeStart, rebuildFromPeers, withAdvice } from '@kiwi/membership';
 import { startupLines } from '@kiwi/node-status';
 import { budgetShare, reportLimits } from '@kiwi/process-limits';
 import type { ShardNode } from '@kiwi/shard-node';
@@ -45,6 +45,11 @@ export class KiwiServer {
    * take effect.
    */
   readonly founded: Promise<void>;
+  /**
+   * Resolves when the node has copied a checkpoint to replace its damaged one. It must be stopped
+   * and started again for this to take effect.
+   */
+  readonly repaired: Promise<void>;
   /** Resolves when all stored data is in memory. */
   loaded: Promise<void> = Promise.resolve();
   /** Resolves when a client has requested the end of the process. */
@@ -70,6 +75,7 @@ export class KiwiServer {
     this.#logger = logger;
     this.#watchdog = new ApplyWatchdog(parts.replica.stateMachine.executor.position, logger);
     this.founded = founding.requested;
+    this.repaired = parts.diskWatch.repair.restartDue;
     this.shutdown = parts.shutdown.requested;
     this.failed = new Promise((resolve) => {
       parts.raft.on('failed', ({ error }) => resolve(error));
@@ -106,8 +112,12 @@ export class KiwiServer {
     shard: ShardNode | null,
   ): Promise<KiwiServer> {
     const world = { ...outside, clock: stoppableClock(outside.clock) };
-    const data = await openData(configured, world, logger, () =>
-      assertNoDataLost(configured, logger, world),
+    const data = await openData(
+      configured,
+      world,
+      logger,
+      () => assertNoDataLost(configured, logger, world),
+      fetchBeforeStart(configured, logger, world),
     );
     let server: KiwiServer | null = null;
     try {
@@ -238,6 +248,7 @@ export class KiwiServer {
     peerWatch.stop();
     joiner.stop();
     returning.stop();
+    await this.#parts.diskWatch.stop();
     await this.#completeBackup();
   }
 
@@ -292,6 +303,7 @@ export class KiwiServer {
     await replica.stop(0);
     console.stop();
     await admin.close();
+    await this.#parts.diskWatch.stop();
     peerWatch.stop();
     await transport.stop();
     certificates?.stop();
@@ -327,6 +339,7 @@ export class KiwiServer {
     redis.start();
     this.#startWatchdog();
     await raft.start();
+    this.#parts.diskWatch.start();
     backup?.start();
     this.loaded = persistence.started();
     if (this.#configuration.cluster.enabled) returning.start();

@@ -68,9 +68,14 @@ export class EmbeddedNode {
     throw new KiwiError('config', 'KIWI_CLOSED', 'The cluster has been closed.');
   }
 
-  /** Stops the server after SHUTDOWN or a fault, and restarts it when it has founded a cluster. */
+  /** Stops the server after SHUTDOWN or a fault, and restarts it after a founding or a repair. */
   async #follow(server: KiwiServer): Promise<void> {
-    const end = await Promise.race([server.shutdown, server.failed, server.founded]);
+    const end = await Promise.race([
+      server.shutdown,
+      server.failed,
+      server.founded,
+      server.repaired,
+    ]);
     if (end instanceof Error) this.#fault ??= end;
     if (this.#server !== server || this.#closed !== null) return;
     if (end === undefined) return this.restart();

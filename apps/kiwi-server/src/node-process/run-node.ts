@@ -7,7 +7,7 @@ import { stopServer } from './stop-server.ts';
 
 /**
  * The process of a machine with one shard. It serves until a signal arrives or the node fails. A
- * node that has created a cluster is assembled again.
+ * node that has created a cluster, or has a new checkpoint for its damaged one, is assembled again.
  */
 export async function runNode(
   configuration: Configuration,
@@ -27,15 +27,19 @@ export async function runNode(
     void server.loaded.then(() => loading.stop());
     world.onServing(server);
     world.reportReady(logger);
-    const founded = server.founded.then(() => null);
+    const restart = Promise.race([
+      server.founded.then(() => ({ restart: 'founded a cluster' })),
+      server.repaired.then(() => ({ restart: 'repair' })),
+    ]);
     const reason = await Promise.race([
       world.stopSignal,
       server.shutdown,
       server.failed,
-      founded,
+      restart,
       loading.exceeded,
     ]);
-    if (reason !== null) return stopServer(server, reason, world);
-    await server.stop('founded a cluster');
+    if (typeof reason === 'string' || !('restart' in reason))
+      return stopServer(server, reason, world);
+    await server.stop(reason.restart);
   }
 }

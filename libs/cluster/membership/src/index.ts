@@ -10,3 +10,6 @@ export { Announcements } from './peers/announcements.ts';
 export type { Announced } from './peers/announcements.ts';
 export { followMembership, silenceMs, watchPeers } from './peers/peer-health.ts';
 export type { PeerWatch } from './peers/peer-health.ts';
+export { CheckpointDonor } from './repair/checkpoint-donor.ts';
+export { fetchBeforeStart } from './repair/fetch-checkpoint.ts';
+export { SelfRepair } from './repair/self-repair.ts';

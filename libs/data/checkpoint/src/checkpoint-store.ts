@@ -221,8 +221,9 @@ export class CheckpointStore implements SnapshotStore {
     });
   }
 
-  /** Marks damaged pages as changed, because memory still has their content. */
+  /** Marks damaged pages as changed, if memory still has their content. Runs need a peer. */
   async #heal(error: unknown): Promise<void> {
+    if (this.#options.keyspace.disk?.hasPages === true) return;
     const keys = this.#files.pagesDamagedBy(error);
     if (keys.length === 0 || this.#isHealing) return;
     this.#isHealing = true;

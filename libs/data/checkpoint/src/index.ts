@@ -12,3 +12,4 @@ export type {
   CurrentCheckpoint,
   ReceivedCheckpoint,
 } from './checkpoint-files.ts';
+export { lifetimeOf } from './keyspace-save.ts';

@@ -24,7 +24,14 @@ export { ClusterAdmin } from './cluster/cluster-admin.ts';
 export type { ClusterAdminOptions } from './cluster/cluster-admin.ts';
 export { ClusterError } from './cluster/cluster-error.ts';
 export type { ClusterErrorReason } from './cluster/cluster-error.ts';
-export type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster/cluster-ports.ts';
+export type {
+  CheckpointOffer,
+  CheckpointPiece,
+  ConsensusNode,
+  NodeIdentity,
+  PieceRequest,
+  RemoteNodes,
+} from './cluster/cluster-ports.ts';
 export type { ClusterAnswer, ClusterRequest, NewMember } from './cluster/cluster-request.ts';
 export { GrpcRemoteNodes } from './grpc/grpc-remote-nodes.ts';
 export type { RemoteNodesOptions } from './grpc/grpc-remote-nodes.ts';

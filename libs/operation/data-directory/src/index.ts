@@ -22,6 +22,9 @@ export { dataFiles, folderPrefixes } from './layout.ts';
 export { openData } from './open-data.ts';
 export type { DataWorld, NodeData } from './open-data.ts';
 export { RebuiltMark } from './rebuilding/rebuilt-mark.ts';
+export type { DamageNote } from './repair/damage-note.ts';
+export type { FetchSpare } from './repair/replace-damaged.ts';
+export type { SpareCheckpoint, WantedCheckpoint } from './repair/spare-checkpoint.ts';
 export {
   checkShardCount,
   foundingFile,

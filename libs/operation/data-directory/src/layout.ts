@@ -4,6 +4,12 @@ export const dataFiles = {
   log: 'log',
   /** A folder with the newest checkpoint. */
   checkpoint: 'checkpoint',
+  /** It exists if the checkpoint is damaged, or has been repaired. */
+  damage: 'damage',
+  /** A folder with another member's checkpoint, which will replace the damaged one. */
+  spareCheckpoint: 'checkpoint-spare',
+  /** The damaged one, for the moment of that exchange. */
+  replacedCheckpoint: 'checkpoint-replaced',
   clusterId: 'cluster-id',
   /** The address for peers that the node had in its last run. */
   address: 'address',

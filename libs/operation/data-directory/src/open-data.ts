@@ -8,10 +8,15 @@ import type { LogStorage, StoredLog } from '@kiwi/raft-core';
 import { assertLogMatchesCheckpoint } from './damage.ts';
 import { exists } from './disk/disk.ts';
 import type { Disk } from './disk/disk.ts';
+import { ClusterIdFile } from './files/cluster-id.ts';
 import { dataFiles } from './layout.ts';
 import { OpenedStorage } from './opened-storage.ts';
 import { RebuiltMark } from './rebuilding/rebuilt-mark.ts';
 import { RebuiltStorage } from './rebuilding/rebuilt-storage.ts';
+import { DamageNote } from './repair/damage-note.ts';
+import { replaceDamaged } from './repair/replace-damaged.ts';
+import type { FetchSpare } from './repair/replace-damaged.ts';
+import { SpareCheckpoint } from './repair/spare-checkpoint.ts';
 
 /** The parts of the outside world that a data directory uses. */
 export interface DataWorld {
@@ -20,8 +25,10 @@ export interface DataWorld {
 }
 
 export interface NodeData {
-  readonly storage: LogStorage;
+  readonly storage: LogStorage & { keepsEntries: boolean };
   readonly checkpoints: CheckpointStorage;
+  readonly damageNote: DamageNote;
+  readonly spare: SpareCheckpoint;
   readonly logDirectory: string;
   /** The number of this run of the node's process. */
   readonly incarnation: number;
@@ -37,6 +44,7 @@ export interface NodeData {
 /**
  * Opens or creates the data directory for this node only.
  * @param assertNoDataLost throws if an unused directory belongs to a member that had data
+ * @param fetch gets another member's checkpoint, if the node's own is known to be damaged
  * @throws StorageError when another process uses it, when it belongs to another node, or when its
  *   content cannot be read
  */
@@ -45,6 +53,7 @@ export async function openData(
   world: DataWorld,
   logger: Logger,
   assertNoDataLost: () => Promise<void>,
+  fetch: FetchSpare = () => Promise.resolve(),
 ): Promise<NodeData> {
   const { dataDirectory, cluster } = configuration;
   const { disk, clock } = world;
@@ -57,7 +66,7 @@ export async function openData(
     wallClock: clock.wallClock,
   });
   // The lock of the log prevents a second process from using the whole directory.
-  const stored = await storage.open();
+  let stored = await storage.open();
   try {
     const claim = { nodeId: String(cluster.nodeId) };
     storage.identity.check(claim);
@@ -67,6 +76,11 @@ export async function openData(
     const wasNeverUsed = stored.lastIndex === 0 && stored.hardState.term === 0;
     if (wasNeverUsed && !isBeginningAnew) await assertNoDataLost();
     if (wasNeverUsed) await warnOfRedisFiles(disk, cluster.dataDir, logger);
+    const damageNote = await DamageNote.open(dataDirectory, disk);
+    const spare = new SpareCheckpoint(dataDirectory, world);
+    const { id: clusterId } = await ClusterIdFile.open(dataDirectory, disk);
+    const repair = { log: storage, stored, clusterId, note: damageNote, spare, fetch, logger };
+    stored = await replaceDamaged(repair);
     const checkpoints = await openCheckpoints(world, dataDirectory, stored, logger);
     try {
       // Nothing is written before all checks have passed, so a failed start leaves the data
@@ -80,6 +94,8 @@ export async function openData(
       return {
         storage: opened,
         checkpoints,
+        damageNote,
+        spare,
         logDirectory,
         incarnation,
         isNew: wasNeverUsed,

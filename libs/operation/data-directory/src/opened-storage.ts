@@ -6,6 +6,8 @@ import type { Entry, LogIndex, LogStorage, LogWrite, StoredLog, Term } from '@ki
  * it is opened like any other.
  */
 export class OpenedStorage implements LogStorage {
+  /** While it is set, no entry leaves the disk. The next compaction removes them all. */
+  keepsEntries = false;
   readonly #storage: LogStorage;
   /** The result of the first `open`. Null afterwards. */
   #stored: StoredLog | null;
@@ -30,7 +32,7 @@ export class OpenedStorage implements LogStorage {
   }
 
   compact(index: LogIndex, term: Term): Promise<void> {
-    return this.#storage.compact(index, term);
+    return this.keepsEntries ? Promise.resolve() : this.#storage.compact(index, term);
   }
 
   close(): Promise<void> {

@@ -1,6 +1,7 @@
 export { AdminView } from './admin-view.ts';
 export { reportClusterPorts, startupLines } from './banner.ts';
 export { ConsoleView } from './console-view.ts';
+export { DiskWatch } from './disk-watch.ts';
 export { PersistenceReport } from './persistence-report.ts';
 export { auditRecovery, logRaftEvents } from './raft-events.ts';
 export { raftParameters } from './raft-parameters.ts';

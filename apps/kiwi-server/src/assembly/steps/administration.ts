@@ -35,6 +35,7 @@ export async function assembleAdministration(
   const access = new UserAccess({
     context: redis.context,
     publicMetrics: server.publicMetrics,
+    hasSecret: () => secrets.current.accepted.length > 0,
     isMember: (proof) => isMemberProof(proof, secrets.current.accepted, world.clock.wallClock()),
   });
   transport.server.addService(
@@ -43,6 +44,7 @@ export async function assembleAdministration(
       port: adminView,
       access,
       logFeatures,
+      checkpoint: parts.donor,
       clusterId: () => transport.clusterId,
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),

@@ -11,9 +11,11 @@ import {
 } from '@kiwi/membership';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusParts } from './consensus.ts';
+import { assembleDiskCare } from './disk-care.ts';
+import type { DiskCareParts } from './disk-care.ts';
 import type { TransportParts } from './transport.ts';
 
-export interface MembershipParts {
+export interface MembershipParts extends DiskCareParts {
   readonly adminMethods: ReturnType<typeof adminDefinition>;
   readonly clusterAdmin: ClusterAdmin;
   /** Executes requests to change the cluster. With shards, they concern whole machines. */
@@ -26,11 +28,13 @@ export interface MembershipParts {
 /** Creates what joins a cluster, returns to it, and changes its members. */
 export async function assembleMembership(
   node: NodeContext,
-  { transport, credentials, secrets }: TransportParts,
-  { raft, replica }: ConsensusParts,
+  peers: TransportParts,
+  consensus: ConsensusParts,
   password: () => string,
 ): Promise<MembershipParts> {
   const { configuration, world, logger, data, founding, shard, self } = node;
+  const { transport, credentials, secrets } = peers;
+  const { raft, replica } = consensus;
   const adminMethods = adminDefinition();
   const remote = remoteNodes({ credentials, secrets, password }, world, adminMethods);
   const clusterAdmin = new ClusterAdmin({
@@ -66,5 +70,6 @@ export async function assembleMembership(
     logger: logger.child({ component: 'join' }),
     clock: world.clock,
   });
-  return { adminMethods, clusterAdmin, control, view, joiner, returning };
+  const diskCare = assembleDiskCare(node, peers, consensus, { view, remote });
+  return { adminMethods, clusterAdmin, control, view, joiner, returning, ...diskCare };
 }

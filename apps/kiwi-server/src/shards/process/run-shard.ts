@@ -71,7 +71,15 @@ async function serve(
     world.onServing(server);
     await deleteFormerMembers(start, logger, world);
     void server.shutdown.then(() => supervisor.tell({ type: 'shutdown' }));
-    const reason = await Promise.race([signal, server.failed, failed, removal(node, world)]);
+    // The supervisor starts the process again, which completes a repair.
+    const repaired = server.repaired.then(() => 'repair');
+    const reason = await Promise.race([
+      signal,
+      server.failed,
+      failed,
+      repaired,
+      removal(node, world),
+    ]);
     if (reason !== null) return stopServer(server, reason, world);
   }
 }

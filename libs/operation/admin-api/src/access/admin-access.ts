@@ -3,8 +3,16 @@ import type { ClusterErrorReason } from '../cluster/cluster-error.ts';
 /**
  * What a request needs. `health`: nothing, so that probes always work. `identity`: what other nodes
  * must know before they become members. `user`: any user, whose own permissions are checked later.
+ * `member`: the cluster's secret, or what `change` needs if there is none.
  */
-export type AccessPurpose = 'health' | 'identity' | 'metrics' | 'read' | 'user' | 'change';
+export type AccessPurpose =
+  | 'health'
+  | 'identity'
+  | 'metrics'
+  | 'read'
+  | 'user'
+  | 'change'
+  | 'member';
 
 /** Who sends a request. */
 export interface AdminCaller {

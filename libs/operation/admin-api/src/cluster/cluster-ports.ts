@@ -66,6 +66,27 @@ export interface NodeIdentity {
   readonly logFeatures?: readonly string[];
   /** The id of its cluster. Earlier releases and new nodes report none. */
   readonly clusterId?: string;
+  /** Whether it would send its checkpoint to a damaged member. Earlier releases do not. */
+  readonly offersCheckpoint?: boolean;
+}
+
+/** Asks for the next piece of a node's checkpoint; see `ReadCheckpoint` in `admin.proto`. */
+export interface PieceRequest {
+  readonly transfer: string;
+  readonly sequence: number;
+  readonly indexMin: number;
+}
+
+export interface CheckpointPiece {
+  readonly transfer: string;
+  /** It is empty after the last piece. */
+  readonly data: Uint8Array;
+}
+
+/** A node's checkpoint for members whose own is damaged. */
+export interface CheckpointOffer {
+  readonly isOpen: boolean;
+  read(request: PieceRequest): Promise<CheckpointPiece>;
 }
 
 /** Access to other nodes by the address for peers. */

@@ -4,6 +4,7 @@ import { openAccess } from '../access/admin-access.ts';
 import type { AccessPurpose, AdminAccess, AdminCaller } from '../access/admin-access.ts';
 import type { AdminPort } from '../admin-port.ts';
 import { ClusterError, codesOfReason } from '../cluster/cluster-error.ts';
+import type { CheckpointOffer, PieceRequest } from '../cluster/cluster-ports.ts';
 import type { ClusterAnswer, ClusterRequest } from '../cluster/cluster-request.ts';
 import { memberMessage } from './admin-messages.ts';
 import type {
@@ -43,6 +44,8 @@ export interface AdminServiceOptions {
   readonly logFeatures?: readonly string[];
   /** Returns the id of this node's cluster, or an empty text. Default: none. */
   readonly clusterId?: () => string;
+  /** Default: the node sends its checkpoint to nobody. */
+  readonly checkpoint?: CheckpointOffer;
   /** Who may call the methods. Default: everybody. */
   readonly access?: AdminAccess;
 }
@@ -52,6 +55,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
   const {
     port,
     executeHere,
+    checkpoint,
     access = openAccess,
     logFeatures = [],
     clusterId = () => '',
@@ -77,11 +81,19 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
         check(purpose, call);
         return respond();
       });
+  const readCheckpoint: Handler<PieceRequest> = (call, callback) =>
+    answer(callback, () => {
+      check('member', call);
+      if (checkpoint === undefined) throw new ClusterError('refused', 'it offers no checkpoint');
+      return checkpoint.read(call.request);
+    });
   return {
+    ReadCheckpoint: readCheckpoint,
     Identify: read('identity', () => ({
       ...identityMessage(port),
       logFeatures,
       clusterId: clusterId(),
+      offersCheckpoint: checkpoint?.isOpen ?? false,
     })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),

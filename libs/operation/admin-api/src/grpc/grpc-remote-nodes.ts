@@ -1,7 +1,12 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import type { MethodDefinition, ServiceDefinition, ServiceError } from '@grpc/grpc-js';
 import { ClusterError, clusterErrorReason } from '../cluster/cluster-error.ts';
-import type { NodeIdentity, RemoteNodes } from '../cluster/cluster-ports.ts';
+import type {
+  CheckpointPiece,
+  NodeIdentity,
+  PieceRequest,
+  RemoteNodes,
+} from '../cluster/cluster-ports.ts';
 import type { ClusterAnswer, ClusterRequest } from '../cluster/cluster-request.ts';
 import { answerOfResponse, messageOfRequest } from './admin-messages.ts';
 import { forwardedKey, memberProofKey, reasonKey } from './admin-service.ts';
@@ -69,16 +74,37 @@ export class GrpcRemoteNodes implements RemoteNodes {
     return this.#send(address, request, new Metadata());
   }
 
+  async readCheckpoint(address: string, request: PieceRequest): Promise<CheckpointPiece> {
+    const metadata = new Metadata();
+    this.#authorize(metadata);
+    try {
+      const piece = await this.#call(
+        address,
+        'ReadCheckpoint',
+        request,
+        metadata,
+        executeTimeoutMs,
+      );
+      return piece as CheckpointPiece;
+    } catch (error) {
+      throw errorOf(address, error as ServiceError);
+    }
+  }
+
+  #authorize(metadata: Metadata): void {
+    const authorization = this.#options.authorization?.() ?? null;
+    if (authorization !== null) metadata.set('authorization', authorization);
+    const proof = this.#options.memberProof?.() ?? null;
+    if (proof !== null) metadata.set(memberProofKey, proof);
+  }
+
   async #send(
     address: string,
     request: ClusterRequest,
     metadata: Metadata,
   ): Promise<ClusterAnswer> {
     const { method, message } = messageOfRequest(request);
-    const authorization = this.#options.authorization?.() ?? null;
-    if (authorization !== null) metadata.set('authorization', authorization);
-    const proof = this.#options.memberProof?.() ?? null;
-    if (proof !== null) metadata.set(memberProofKey, proof);
+    this.#authorize(metadata);
     try {
       const response = await this.#call(address, method, message, metadata, executeTimeoutMs);
       return answerOfResponse(request, response);

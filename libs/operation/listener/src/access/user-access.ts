@@ -10,6 +10,8 @@ export interface UserAccessOptions {
   >;
   /** Whether a proof comes from a node that knows the cluster's secret. */
   readonly isMember: (proof: string | undefined) => boolean;
+  /** Whether the cluster has a secret. Default: it has none. */
+  readonly hasSecret?: () => boolean;
   /** Whether metrics need no password. */
   readonly publicMetrics: boolean;
 }
@@ -31,6 +33,9 @@ export class UserAccess implements AdminAccess {
     const { context, isMember, publicMetrics } = this.#options;
     const { access } = context;
     if (purpose === 'health' || purpose === 'identity' || isMember(caller.memberProof)) return null;
+    if (purpose === 'member' && this.#options.hasSecret?.() === true) {
+      return { reason: 'denied', message: "This is for members, who know the cluster's secret." };
+    }
     if (!access.admits(caller.host)) return { reason: 'denied', message: protectedModeText };
     if (purpose === 'read' || (purpose === 'metrics' && publicMetrics)) return null;
     if (context.shards?.users.areKnown === false) {

@@ -63,6 +63,8 @@ export class KnownDamage {
     const current = this.#host.current();
     const segment = current.manifest.segments.find((one) => this.#host.pathOf(one) === path);
     const keys = typeof page === 'string' ? [page] : (segment?.pages.map(({ key }) => key) ?? []);
-    return segment === undefined ? [] : keys.filter((key) => current.find(key)?.segment === segment);
+    return segment === undefined
+      ? []
+      : keys.filter((key) => current.find(key)?.segment === segment);
   }
 }

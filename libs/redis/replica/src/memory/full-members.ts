@@ -18,7 +18,12 @@ export class FullMembers {
   readonly #reports = new Map<NodeId, Report>();
 
   /** @param capacity null when the member has room again */
-  reported(member: NodeId, capacity: MemoryCapacity | null, nowMs: number, isDiskFull = false): void {
+  reported(
+    member: NodeId,
+    capacity: MemoryCapacity | null,
+    nowMs: number,
+    isDiskFull = false,
+  ): void {
     if (capacity === null) this.#reports.delete(member);
     else this.#reports.set(member, { ...capacity, untilMs: nowMs + validMs, isDiskFull });
   }

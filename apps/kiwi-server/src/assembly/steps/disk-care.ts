@@ -1,0 +1,46 @@
+import type { GrpcRemoteNodes } from '@kiwi/admin-api';
+import { randomUuid } from '@kiwi/kernel';
+import { CheckpointDonor, SelfRepair } from '@kiwi/membership';
+import type { ClusterView } from '@kiwi/membership';
+import { DiskWatch } from '@kiwi/node-status';
+import type { NodeContext } from '../node-context.ts';
+import type { ConsensusParts } from './consensus.ts';
+import type { TransportParts } from './transport.ts';
+
+export interface DiskCareParts {
+  readonly diskWatch: DiskWatch;
+  readonly donor: CheckpointDonor;
+}
+
+/** Creates what finds damage and a lack of space, and what repairs this member and others. */
+export function assembleDiskCare(
+  { configuration, world, logger: root, data }: NodeContext,
+  { transport }: TransportParts,
+  { raft, replica, keyspace, persistence }: ConsensusParts,
+  { view, remote }: { readonly view: ClusterView; readonly remote: GrpcRemoteNodes },
+): DiskCareParts {
+  const { nodeId } = configuration.cluster;
+  const { checkpoints: files } = data;
+  const { clock } = world;
+  const logger = root.child({ component: 'checkpoint' });
+  const freeBytes = (): number | null => {
+    const space = world.disk.space(configuration.dataDirectory);
+    return space && space.bytes - space.usedBytes;
+  };
+  const repair = new SelfRepair({
+    ...{ nodeId, raft, data, remote, freeBytes, clock, logger },
+    peers: () => view.members.filter(({ id }) => id !== nodeId).map(({ address }) => address),
+    clusterId: () => transport.clusterId,
+    isOnDisk: () => keyspace.disk?.hasPages === true,
+    onChange: (damage) => replica.setDamage(damage),
+  });
+  const watched = { keyspace, replica, files, checkpoints: persistence };
+  return {
+    diskWatch: new DiskWatch({ ...watched, repair, freeBytes, clock, logger }),
+    donor: new CheckpointDonor({
+      ...{ raft, files, clock },
+      isDamaged: () => repair.damage !== null,
+      newId: () => randomUuid(world.random),
+    }),
+  };
+}

@@ -1,0 +1,63 @@
+import type { Logger } from '@kiwi/kernel';
+import type { LogStorage, StoredLog } from '@kiwi/raft-core';
+import type { DamageNote } from './damage-note.ts';
+import type { SpareCheckpoint, WantedCheckpoint } from './spare-checkpoint.ts';
+
+/** Tries to fill the spare from one of these members, or from the configured ones. */
+export type FetchSpare = (
+  spare: SpareCheckpoint,
+  wanted: WantedCheckpoint,
+  peers: readonly string[],
+) => Promise<unknown>;
+
+export interface RepairAtStart {
+  readonly log: LogStorage;
+  readonly stored: StoredLog;
+  readonly clusterId: string;
+  readonly note: DamageNote;
+  readonly spare: SpareCheckpoint;
+  readonly fetch: FetchSpare;
+  readonly logger: Logger;
+}
+
+/**
+ * Replaces a damaged checkpoint before the node starts, if another member's is there or can be had.
+ * The log and the vote stay, so the node keeps all that it has acknowledged. To Raft, the result is
+ * a node that died just after it had received a snapshot. Resolves with the content of the log.
+ */
+export async function replaceDamaged(repair: RepairAtStart): Promise<StoredLog> {
+  const { note, spare, logger } = repair;
+  let { stored } = repair;
+  if (!(await spare.isExchanging())) {
+    const snapshot = await spareFor(repair);
+    if (snapshot === null) return stored;
+    if (snapshot.term > stored.hardState.term) {
+      // No entry may be newer than the node's term. It has given no vote in this one.
+      const hardState = { ...stored.hardState, term: snapshot.term, votedFor: null };
+      await repair.log.write({ hardState, reset: null, truncateFrom: null, entries: [] });
+      stored = { ...stored, hardState };
+    }
+    await spare.beginExchange();
+  }
+  const { damage, repairs, recentRepairs } = note.facts;
+  // This comes first, because a file of the new checkpoint may have the name of the damaged one.
+  if (damage !== null) {
+    note.change({ damage: null, repairs: repairs + 1, recentRepairs: recentRepairs + 1 });
+  }
+  await spare.completeExchange();
+  logger.info('repair_finished', { repairs: note.facts.repairs });
+  return stored;
+}
+
+async function spareFor({ stored, clusterId, note, spare, fetch }: RepairAtStart) {
+  // A node that is rebuilt has put its damaged data aside.
+  if (note.facts.damage !== null && stored.hardState.term === 0) note.change({ damage: null });
+  const { damage, peers } = note.facts;
+  if (damage === null) {
+    if (await spare.isThere()) await spare.discard();
+    return null;
+  }
+  const wanted = { indexMin: stored.firstIndex - 1, clusterId };
+  if ((await spare.snapshot(wanted)) === null) await fetch(spare, wanted, peers);
+  return spare.snapshot(wanted);
+}

@@ -1,0 +1,86 @@
+import type { CheckpointStatus } from '@kiwi/checkpoint';
+import type { CheckpointStorage, CheckpointVerifier } from '@kiwi/checkpoint-storage';
+import { onBeat } from '@kiwi/kernel';
+import type { Cancel, Clock, Logger } from '@kiwi/kernel';
+import type { Keyspace } from '@kiwi/keyspace';
+import type { SelfRepair } from '@kiwi/membership';
+import type { Replica } from '@kiwi/replica';
+import { diskShortage } from './disk-shortage.ts';
+
+const lookMs = 500;
+/** The scan reads 29 GB in an hour, and then rests for an hour. */
+const scannedBytesPerSecond = 8_000_000;
+
+export interface DiskWatchOptions {
+  readonly keyspace: Keyspace;
+  readonly replica: Replica;
+  readonly files: CheckpointStorage;
+  readonly checkpoints: Pick<CheckpointStatus, 'lastSaveFailed'>;
+  readonly repair: SelfRepair;
+  /** Returns the free space of the disk, or null if it is not known. */
+  readonly freeBytes: () => number | null;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Looks after the disk of a node whose data are there: it scans, repairs, and watches the space. */
+export class DiskWatch {
+  readonly repair: SelfRepair;
+  /** Why the disk can take no more data, or null. */
+  shortage: string | null = null;
+  readonly #options: DiskWatchOptions;
+  #scan: CheckpointVerifier | null = null;
+  #cancel: Cancel = () => undefined;
+
+  constructor(options: DiskWatchOptions) {
+    this.#options = options;
+    this.repair = options.repair;
+  }
+
+  /** When the scan last completed a pass, in Unix ms; null before the first. */
+  get scannedAtMs(): number | null {
+    return this.#scan?.progress.lastPassAtMs ?? null;
+  }
+
+  start(): void {
+    this.#look();
+    this.#cancel = onBeat(this.#options.clock, lookMs, () => this.#look());
+  }
+
+  async stop(): Promise<void> {
+    this.#cancel();
+    await Promise.all([this.repair.stop(), this.#scan?.stop()]);
+  }
+
+  #look(): void {
+    const { keyspace, files, clock } = this.#options;
+    if (this.#scan === null && keyspace.disk?.hasPages === true) {
+      // The storage keeps what the scan finds, and the repair learns of it there.
+      const onDamage = (): void => undefined;
+      this.#scan = files.verify({ bytesPerSecond: scannedBytesPerSecond, clock, onDamage });
+    }
+    this.repair.refresh();
+    this.#watchSpace();
+  }
+
+  #watchSpace(): void {
+    const { keyspace, replica, files, checkpoints, freeBytes, logger } = this.#options;
+    const { disk } = keyspace;
+    const shortage =
+      disk &&
+      diskShortage({
+        dirtyBytes: disk.records.statistics.dirtyBytes,
+        backlog: disk.backlog,
+        checkpointBytes: files.current?.bytes ?? 0,
+        failure: checkpoints.lastSaveFailed,
+        freeBytes: freeBytes(),
+      });
+    if (shortage !== null && this.shortage === null)
+      logger.error('disk_full', { reason: shortage });
+    if (shortage === null && this.shortage !== null) logger.info('disk_available');
+    this.shortage = shortage;
+    // A member whose log fails too has left consensus, so nothing piles up, and the others go on.
+    const isInTheWay = shortage !== null && replica.suspension === null;
+    replica.memory.setFullDisk(isInTheWay ? replica.node.toString() : null);
+  }
+}

@@ -97,6 +97,7 @@ export { PartitionedMap } from './map/partitioned-map.ts';
 export type { MapEntry, MapPage } from './map/partitioned-map.ts';
 export { mapEntryBytes, objectBytes, setBytes, stringBytes } from './memory/heap-bytes.ts';
 export { isPackedValue } from './packing/packed-check.ts';
+export { packedFieldAt } from './packing/packed-field.ts';
 export { packedValueBytesMax } from './packing/packed-header.ts';
 export { packedUsageBytes } from './packing/packed-usage.ts';
 export { packedLengthOf, packedTypeOf, packValue, unpackValue } from './packing/packed-value.ts';

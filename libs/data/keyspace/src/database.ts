@@ -51,6 +51,20 @@ export class Database extends DatabaseReader {
     return value;
   }
 
+  /**
+   * Replaces the value of a field in a packed hash with one of the same length, without unpacking
+   * the hash. Returns false if it did nothing: use {@link lookupForWrite} then.
+   */
+  overwriteField(key: string, field: string, value: string): boolean {
+    const slotIndex = this.expected.slotOf(key);
+    if (!this.seekVisible(slotIndex, key)) return false;
+    const hash = this.expected.hashOf(key);
+    if (!this.table.overwriteField(slotIndex, key, hash, field, value)) return false;
+    this.accessed(slotIndex, key);
+    this.changed(key);
+    return true;
+  }
+
   /** Must be called after the deadlines of a hash's fields changed in place. */
   fieldDeadlinesChanged(key: string): void {
     const slotIndex = this.expected.slotOf(key);

@@ -1,4 +1,4 @@
-import { packedLengthOf } from '@kiwi/datatypes';
+import { packedFieldAt, packedLengthOf, writeText } from '@kiwi/datatypes';
 import type { AccessTable } from './access/access-table.ts';
 import { Arena } from './arena/arena.ts';
 import type { ChangeTracker } from './checkpoint/change-tracker.ts';
@@ -143,6 +143,23 @@ export class Table {
     cursor.write(kind, room, value);
     this.changeDeadlines(deadlineMs, firstFieldDeadline(value));
     if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
+  }
+
+  /** Works like `Database.overwriteField` on the key. */
+  overwriteField(
+    slotIndex: number,
+    key: string,
+    hash: number,
+    field: string,
+    value: string,
+  ): boolean {
+    const { kind, bytes, valueStart, room } = this.cursor;
+    if (kind !== packedKind) return false;
+    const at = packedFieldAt(bytes, valueStart, valueStart + room, field, value.length);
+    if (at < 0) return false;
+    this.willChange(slotIndex, key, hash);
+    writeText(bytes, at, value);
+    return true;
   }
 
   /** Removes the key with its deadline. */

@@ -51,6 +51,9 @@ export function setFields(
   first: number,
   keepDeadlines = false,
 ): number {
+  const isOneField = args.length === first + 2;
+  if (isOneField && db.overwriteField(key, args[first] as string, args[first + 1] as string))
+    return 0;
   const hash = hashForWrite(db, key);
   if (hash === undefined) {
     const created = HashValue.of(args, first);

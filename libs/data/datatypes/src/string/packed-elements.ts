@@ -3,7 +3,7 @@ export const packedElementsMax = 128;
 export const packedBytesMax = 8 * 1024;
 
 /** From this length on, the length takes two bytes. The first one has the highest bit set. */
-const longLength = 0x80;
+export const longLength = 0x80;
 const oneCharacter = Array.from({ length: longLength }, (_, code) => String.fromCharCode(code));
 
 /**

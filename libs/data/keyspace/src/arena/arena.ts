@@ -1,6 +1,6 @@
 import { viewOf } from './copy-bytes.ts';
 import type { Latin1Buffer } from './latin1-buffer.ts';
-import { slabMemory } from './slab-memory.ts';
+import { mappedSlabBytesMin, slabMemory } from './slab-memory.ts';
 
 /** Bits of an offset in a slab, and of a slab's number. */
 export const offsetBits = 26;
@@ -10,7 +10,9 @@ export const slabStart = 8;
 
 /** A new slab has this share of the live bytes, so that one slab more or less hardly matters. */
 const slabShare = 1 / 16;
-const slabBytesMin = 32 * 1024;
+/** Small arenas have small slabs. Others have slabs that go back to the system. */
+const smallArenaBytes = 1024 * 1024;
+const smallSlabBytes = 64 * 1024;
 const slabBytesMax = 32 * 1024 * 1024;
 
 const noBytes = Buffer.alloc(0) as Latin1Buffer;
@@ -117,7 +119,8 @@ export class Arena {
 
   private addSlab(itemBytes: number): void {
     this.seal();
-    const share = Math.min(Math.max(this.liveBytes * slabShare, slabBytesMin), slabBytesMax);
+    const least = this.liveBytes < smallArenaBytes ? smallSlabBytes : mappedSlabBytesMin;
+    const share = Math.min(Math.max(this.liveBytes * slabShare, least), slabBytesMax);
     const needed = slabStart + itemBytes;
     const length = Math.ceil(Math.max(share, needed) / 8) * 8;
     const number = this.freeNumbers.pop() ?? this.numbered.length;

@@ -6,8 +6,8 @@ import type { Latin1Buffer } from './latin1-buffer.ts';
  */
 const mappedBytes = 32 * 1024 * 1024;
 /** Smaller slabs are not worth an area of their own. */
-const mappedSlabBytesMin = 1024 * 1024;
-const collectedBytesMin = 4 * mappedSlabBytesMin;
+export const mappedSlabBytesMin = 2 * 1024 * 1024;
+const collectedBytesMin = 2 * mappedSlabBytesMin;
 /** V8 starts a collection when this much was allocated outside its heap since the last one. */
 const collectionBytes = 64 * 1024 * 1024;
 

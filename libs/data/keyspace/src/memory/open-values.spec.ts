@@ -4,6 +4,7 @@ import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
 import { Keyspace } from '../keyspace.ts';
 import { revision } from '../revision.ts';
+import { MemoryCheckpoint } from '../testing/memory-checkpoint.ts';
 
 function hashOf(fields: number): HashValue {
   const hash = new HashValue();
@@ -30,6 +31,38 @@ describe('small values', () => {
     keyspace.settle();
     expect(db.heapMemoryOf('hash')).toBe(0);
     expect((db.lookup('hash') as ReadonlyHashValue).size).toBe(10);
+  });
+
+  it('change in place if a field gets a value of the same length, but not for a cut', () => {
+    const keyspace = new Keyspace();
+    const db = keyspace.databases[0] as Database;
+    const hash = hashOf(3);
+    const long = 'x'.repeat(200);
+    hash.set(long, long);
+    hash.set('last', 'f1');
+    db.put('hash', hash);
+    db.put('text', 'value');
+    const fields = (of: Keyspace) => [...(of.databases[0]?.lookup('hash') as HashValue).entries()];
+    const before = fields(keyspace);
+    const cut = keyspace.beginCut();
+    const tries = [
+      ['hash', 'f1', 'other'],
+      ['hash', long, 'y'.repeat(200)],
+      ['hash', 'last', 'f2'],
+      ['hash', 'f2', 'longer'],
+      ['hash', 'value', 'f1'],
+      ['text', 'f1', 'other'],
+      ['missing', 'f1', 'other'],
+    ] as const;
+    expect(tries.filter(([key, field, value]) => db.overwriteField(key, field, value))).toEqual(
+      tries.slice(0, 3),
+    );
+    const values = fields(keyspace).map(([, value]) => value);
+    expect(values).toEqual(['value', 'other', 'value', 'y'.repeat(200), 'f2']);
+    const checkpoint = new MemoryCheckpoint();
+    checkpoint.write(cut);
+    checkpoint.loadInto(keyspace);
+    expect(fields(keyspace)).toEqual(before);
   });
 
   it('that an earlier revision has left on the heap are packed in the background', () => {

@@ -90,6 +90,10 @@ export class KeyPrefetcher {
       const low = lows[i] as number;
       if (low !== 0) seen ^= (directories[i] as SlotDirectory).read(highs[i] as number, low);
     }
+    for (let i = 0; i < count; i++) {
+      const low = lows[i] as number;
+      if (low !== 0) seen ^= (directories[i] as SlotDirectory).readPacked(highs[i] as number, low);
+    }
     this.seen = seen;
   }
 

@@ -3,6 +3,7 @@ import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
 import { slotCount } from '../key-slot.ts';
 import { bucketWords, findBucket, homeBucket, offsetMask, slabOf } from './bucket.ts';
 import type { Entries } from './entries.ts';
+import { entryEnd, kindAt, packedKind } from './entry.ts';
 import type { EntryCursor } from './entry-cursor.ts';
 import type { EntryHashTable } from './entry-hash-table.ts';
 
@@ -18,6 +19,7 @@ const epochAt = 3;
 const severalParts = -1;
 
 const cacheLineBytes = 64;
+const packedReadBytesMax = 8 * cacheLineBytes;
 
 /** Memory of a directory with at least one slot. */
 export const directoryBytes = (slotCount << wordsShift) * 4;
@@ -99,6 +101,19 @@ export class SlotDirectory {
     const at = low & offsetMask;
     const next = at + cacheLineBytes;
     return (bytes[at] as number) + (next < bytes.length ? (bytes[next] as number) : 0);
+  }
+
+  /** Reads on after {@link read} if the entry is packed, because commands search all of it. */
+  readPacked(high: number, low: number): number {
+    const bytes = this.entries.bytes[slabOf(high, low)] as Latin1Buffer;
+    const start = low & offsetMask;
+    if (kindAt(bytes, start) !== packedKind) return 0;
+    const last = Math.min(entryEnd(bytes, start), start + packedReadBytesMax) - 1;
+    let sum = bytes[last] as number;
+    for (let at = start + 2 * cacheLineBytes; at < last; at += cacheLineBytes) {
+      sum += bytes[at] as number;
+    }
+    return sum;
   }
 
   private write(slotIndex: number, base: number, slab: number, shift: number): void {

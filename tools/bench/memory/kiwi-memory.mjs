@@ -75,7 +75,10 @@ function measure({ commands }) {
       parser.feed(encode(command));
       const args = parser.next();
       executor.write(table.resolve(args), args, 0, reply);
+      target.settle();
     }
+    // An idle node does this within seconds.
+    for (let step = 0; step < 200; step++) target.tidy();
   }
 }
 

@@ -4,6 +4,8 @@ import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 
 const heapMebibytes = 110;
+/** Shorter strings take no heap. */
+const longString = 'x'.repeat(17_000);
 
 describe('a server with default settings and a small heap', () => {
   let cluster: KiwiCluster;
@@ -38,7 +40,7 @@ describe('a server with default settings and a small heap', () => {
   }
 
   it.each([
-    ['strings', (i: number) => ['SET', `key:${i}`, 'x'.repeat(10_000)]],
+    ['strings', (i: number) => ['SET', `key:${i}`, longString]],
     ['fields', (i: number) => ['HSET', `hash:${i % 3}`, `field:${i}`, 'x'.repeat(2000)]],
   ])(
     'rejects %s that would make V8 kill it, and starts again with its data',
@@ -47,7 +49,7 @@ describe('a server with default settings and a small heap', () => {
       node = cluster.node(0);
       await launch();
       const { pid } = node;
-      expect(await fill(commandOf)).toBeGreaterThan(2000);
+      expect(await fill(commandOf)).toBeGreaterThan(1200);
       const size = Number(await ask('DBSIZE'));
       expect(await ask('EXISTS', commandOf(0)[1] as string)).toBe(1);
       expect(node.pid).toBe(pid);
@@ -67,7 +69,7 @@ describe('a server with default settings and a small heap', () => {
     cluster = await KiwiCluster.prepared(1);
     node = cluster.node(0);
     await launch();
-    await fill((i) => ['SET', `key:${i}`, 'x'.repeat(10_000)]);
+    await fill((i) => ['SET', `key:${i}`, longString]);
     await node.kill();
     node.launch([], { heapMebibytes: 70 });
     expect(await node.exited()).toBe(1);

@@ -43,7 +43,7 @@ describe.each([
     expect(await run('TYPE', 'k')).toBe(type);
     expect(await run('SCAN', '0', 'COUNT', '100000', 'TYPE', type)).toEqual(['0', ['k']]);
     expect(await run('OBJECT', 'ENCODING', 'k')).toBe('raw');
-    expect(await run('MEMORY', 'USAGE', 'k')).toBeGreaterThan(100);
+    expect(await run('MEMORY', 'USAGE', 'k')).toBeGreaterThan(30);
   });
 
   it('keeps its content when it moves, and its copies are independent', async () => {

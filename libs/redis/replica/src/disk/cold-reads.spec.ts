@@ -65,6 +65,13 @@ describe('a read of keys that are only on disk', () => {
     expect(runs.blockingReads).toBe(0);
   });
 
+  it('reads only one leaf of a long list', async () => {
+    await disks.store(keys.slice(0, 20).map(() => ['RPUSH', 'list', ...fields]));
+    expect(await client.run('LINDEX', 'list', '8000')).toBe(bulk('key0'));
+    expect(runs.blockingReads).toBeLessThanOrEqual(2);
+    expect(runs.reads).toBeLessThan(10);
+  });
+
   it('counts each key once', async () => {
     const { lookups } = disks.leader.keyspace;
     await client.run('MGET', 'absent', 'key1', 'key2');

@@ -5,7 +5,9 @@ import type { StoredTable } from '../stored-table.ts';
 import { KeyRecord } from '../format/key-record.ts';
 import type { LargeReference } from '../format/key-record.ts';
 import { keyPlace, partKey, partPlace, sectionsOf, slotPlace } from '../format/sections.ts';
-import { prefetchScan } from './prefetch-scan.ts';
+import { chunkCountFor, chunkPosition } from '../large/directory.ts';
+import { isPaged } from '../large/paged-value.ts';
+import { allOf, prefetchScan } from './prefetch-scan.ts';
 import type { Prefetch } from './prefetch-scan.ts';
 
 /** A listing of a slot reads at least this many records. */
@@ -37,13 +39,18 @@ export function prefetchPage({ contents }: Database, cursor: number, count: numb
   return prefetchScan(records, section, start, '', () => --left > 0);
 }
 
-/** Reads the records of a large value, if the cache can hold them. */
+/** Reads the directory of a paged value, and all of another one if the cache can hold it. */
 function prefetchValue(stored: StoredTable, reference: LargeReference | null): Prefetch {
   if (reference === null) return null;
   const { records } = stored.disk;
-  if (reference.bytes > records.prefetchBytesMax) return null;
   const { id, parts } = reference;
   const section = records.section(sectionsOf(stored.table.pages.id).parts);
+  if (isPaged(reference)) {
+    const length = Math.min(chunkCountFor(parts), records.prefetchesMax);
+    const reads = Array.from({ length }, (_, i) => section.prefetch(...chunkPosition(id, i)));
+    return allOf(reads.filter((read) => read !== null));
+  }
+  if (reference.bytes > records.prefetchBytesMax) return null;
   let left = parts;
   return prefetchScan(records, section, partPlace(id, 0), partKey(id, 0), () => --left > 0);
 }

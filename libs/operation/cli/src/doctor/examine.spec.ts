@@ -73,18 +73,19 @@ describe('kiwi doctor', () => {
   });
 
   it('finds what is wrong with data on disk', () => {
-    const codesWith = (figures: Readonly<Record<string, number>>, uptime_ms = 1000) => {
+    const codesWith = (figures: Readonly<Record<string, number>>, uptime_ms = 1e6) => {
       const named = Object.entries({ on_disk: 1, ...figures });
       const metrics = Object.fromEntries(named.map(([name, n]) => [`kiwi_storage_${name}`, n]));
       return codesOf(cluster(3, { 2: { metrics, status: { uptime_ms } } }));
     };
-    const cold = { hits_total: 1000, misses_total: 9000, reads_total: 9000 };
+    const cold = { hits_total: 1e6, misses_total: 9e6, reads_total: 9e6 };
     expect(codesWith({ runs_per_stack: 4 })).toEqual([]);
     expect(codesWith({ on_disk: 0 })).toEqual(['storage_budget_waits']);
     expect(codesWith({ runs_per_stack: 10 })).toEqual(['storage_merges_lag']);
     expect(codesWith(cold)).toEqual(['storage_hit_rate_low']);
     expect(codesWith(cold, 60_000)).toEqual([]);
-    expect(codesWith({ ...cold, hits_total: 90_000 })).toEqual([]);
+    expect(codesWith(cold, 1e8)).toEqual([]);
+    expect(codesWith({ ...cold, hits_total: 9e7 })).toEqual([]);
   });
 
   it('names a member that differs once, with the slot, whoever has seen it', () => {

@@ -6,6 +6,8 @@ import { nameOf } from './names.ts';
 /** A low hit rate matters only if the disk has much to do. */
 const hitRateMin = 0.5;
 const readsPerSecondMax = 1000;
+/** A node starts with no key in memory. */
+const warmUpMs = 600_000;
 /** Merges that keep up leave about four runs in a stack. At twelve, they delay checkpoints. */
 const runsPerStackMax = 8;
 
@@ -26,7 +28,8 @@ export function storageFindings(one: MemberView): readonly Finding[] {
     );
   }
   const hitRate = storage.hit_rate ?? 1;
-  const readsPerSecond = (storage.reads * 1000) / (one.status?.uptime_ms ?? Infinity);
+  const uptimeMs = one.status?.uptime_ms ?? 0;
+  const readsPerSecond = uptimeMs < warmUpMs ? 0 : (storage.reads * 1000) / uptimeMs;
   if (hitRate < hitRateMin && readsPerSecond > readsPerSecondMax) {
     warn(
       'storage_hit_rate_low',

@@ -62,6 +62,6 @@ export class EvictionChoice {
 
   #freedBy({ db, key }: EvictionCandidate, onHeap: boolean): number {
     const database = this.#keyspace.databases[db];
-    return (onHeap ? database?.heapMemoryOf(key) : database?.memoryOf(key)) ?? 0;
+    return (onHeap ? database?.heapMemoryOf(key) : database?.contentBytesOf(key)) ?? 0;
   }
 }

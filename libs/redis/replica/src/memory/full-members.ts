@@ -4,9 +4,16 @@ import type { MemoryCapacity } from './memory-limits.ts';
 
 /** How long a member's report stays valid. */
 const validMs = 3_000;
+/**
+ * A leader with its data on disk cannot tell what they take in a member's memory. So it evicts at
+ * least this share of them for each report that the member is still full.
+ */
+const sharePerReport = 1 / 256;
 
 interface Report extends MemoryCapacity {
   readonly untilMs: number;
+  /** The size of the leader's data when the report came. */
+  readonly contentBytes: number;
   readonly isDiskFull: boolean;
 }
 
@@ -16,6 +23,11 @@ interface Report extends MemoryCapacity {
  */
 export class FullMembers {
   readonly #reports = new Map<NodeId, Report>();
+  readonly #keyspace: Keyspace;
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
 
   /** @param capacity null when the member has room again */
   reported(
@@ -24,8 +36,15 @@ export class FullMembers {
     nowMs: number,
     isDiskFull = false,
   ): void {
+    const { contentBytes } = this.#keyspace;
     if (capacity === null) this.#reports.delete(member);
-    else this.#reports.set(member, { ...capacity, untilMs: nowMs + validMs, isDiskFull });
+    else
+      this.#reports.set(member, {
+        ...capacity,
+        untilMs: nowMs + validMs,
+        contentBytes,
+        isDiskFull,
+      });
   }
 
   isAny(nowMs: number): boolean {
@@ -46,7 +65,9 @@ export class FullMembers {
    * Returns by how much the leader's keyspace is too large for a member. A member reports only much
    * later that it has room again, so eviction must not continue until then.
    */
-  excessOf({ heapBytes, memoryBytes }: Keyspace): { bytes: number; onHeap: boolean } {
+  excess(): { bytes: number; onHeap: boolean } {
+    const { heapBytes, memoryBytes, disk } = this.#keyspace;
+    if (disk !== null) return { bytes: this.#excessOnDisk(), onHeap: false };
     let bytes = 0;
     for (const capacity of this.#reports.values()) {
       if (heapBytes > capacity.heapBytes)
@@ -54,5 +75,15 @@ export class FullMembers {
       bytes = Math.max(bytes, memoryBytes - capacity.totalBytes);
     }
     return { bytes, onHeap: false };
+  }
+
+  #excessOnDisk(): number {
+    let limit = Infinity;
+    for (const { heapBytes, totalBytes, contentBytes } of this.#reports.values()) {
+      // A member with its data on disk names no capacity.
+      if (Math.min(heapBytes, totalBytes) === Infinity) continue;
+      limit = Math.min(limit, totalBytes, contentBytes * (1 - sharePerReport));
+    }
+    return Math.max(0, this.#keyspace.contentBytes - limit);
   }
 }

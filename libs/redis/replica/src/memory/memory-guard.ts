@@ -61,7 +61,7 @@ export class MemoryGuard {
   readonly #host: MemoryGuardHost;
   readonly #limits: MemoryLimits;
   readonly #choice: EvictionChoice;
-  readonly #fullMembers = new FullMembers();
+  readonly #fullMembers: FullMembers;
   #measureOther = () => 0;
   #measureOtherHeap = () => 0;
   #policy: EvictionPolicy = 'noeviction';
@@ -81,6 +81,7 @@ export class MemoryGuard {
   constructor(host: MemoryGuardHost) {
     this.#host = host;
     this.#limits = new MemoryLimits(host.keyspace);
+    this.#fullMembers = new FullMembers(host.keyspace);
     this.#choice = new EvictionChoice(host.keyspace, host.now, host.random);
   }
 
@@ -240,7 +241,7 @@ export class MemoryGuard {
 
   #evict(ownExcess: number): void {
     const { settings, exceeded } = this.#limits;
-    const members = this.#fullMembers.excessOf(this.#host.keyspace);
+    const members = this.#fullMembers.excess();
     const excess = Math.max(ownExcess, members.bytes);
     if (excess === 0) {
       this.#become(memoryPressure.none);
@@ -283,10 +284,13 @@ export class MemoryGuard {
     this.#announcedMs = this.#host.now();
     const isFullMember = pressure === memoryPressure.full && !this.#host.isLeader();
     const fullDisk = this.#host.isLeader() ? this.fullDisk : this.#ownFullDisk;
+    // The leader must not evict keys for a member whose memory does not depend on them.
+    const isInMemory = this.#host.keyspace.disk === null;
+    const capacity = isInMemory ? this.#limits.keyspaceCapacity : unlimitedCapacity;
     this.#host.announce({
       pressure,
       ...(fullDisk !== null && { fullDisk }),
-      capacity: isFullMember ? this.#limits.keyspaceCapacity : null,
+      capacity: isFullMember ? capacity : null,
     });
   }
 

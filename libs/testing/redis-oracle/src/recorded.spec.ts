@@ -11,12 +11,18 @@ import { HandlerSubject } from './handler-subject.ts';
 const groups = { ...oracleCases, arity: arityScripts(dataCommands) };
 const recordings = new URL('../recordings/', import.meta.url);
 
-/** The same handlers with a budget of zero, so that each command reads its keys from runs. */
+/** Checkpoints take time, so by default long cases stay in memory, and the others make few. */
+const isThorough = process.env['TEST_MEMORY_BYTES'] !== undefined;
+const commandsOnDiskMax = isThorough ? Infinity : 400;
+const commandsPerCheckpoint = isThorough ? 1 : 25;
+
+/** The same handlers with a budget of zero, so that each command loads its keys from records. */
 function withDataOnDisk(handlers: HandlerSubject): Subject {
   const runs = new MemoryRuns();
   handlers.keyspace.diskSettings = onDisk(0);
+  let commands = 0;
   const run = async (args: readonly string[]): Promise<string> => {
-    if (handlers.keyspace.disk?.backlog !== 0) await runs.save(handlers.keyspace);
+    if (++commands % commandsPerCheckpoint === 0) await runs.save(handlers.keyspace);
     return handlers.raw(args);
   };
   // The commands of a pipeline wait for each other.
@@ -45,7 +51,7 @@ describe.each(Object.entries(groups))(
       const handlers = new HandlerSubject(dataCommands, protocol, () => recorded.beganMs);
       const mismatches = await runAgainstRecording(script, recorded, handlers);
       expect(mismatches.map(describeMismatch)).toEqual([]);
-      if (protocol === 2) return;
+      if (protocol === 2 || script.commands.length > commandsOnDiskMax) return;
       const cold = withDataOnDisk(new HandlerSubject(dataCommands, 3, () => recorded.beganMs));
       const onDiskMismatches = await runAgainstRecording(script, recorded, cold);
       expect({ onDisk: onDiskMismatches.map(describeMismatch) }).toEqual({ onDisk: [] });

@@ -129,6 +129,20 @@ groups:
           summary: The data of member {{ $labels.member }} differs from that of the others.
           description: Its clients may get wrong answers. "kiwi doctor" names the slot, and docs/recovery.md says how to rebuild the member.
 
+      - alert: KiwiDiskDamaged
+        expr: kiwi_disk_damaged == 1 or increase(kiwi_disk_repairs_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The data on the disk of {{ $labels.instance }} are damaged, or were within the last hour.
+          description: A member repairs itself from the others, but its disk may be failing. "kiwi doctor" says what prevents a repair.
+
+      - alert: KiwiDiskTakesNoData
+        expr: kiwi_disk_full == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The disk of {{ $labels.instance }} can take no more data.
+          description: All members refuse commands that add data. Add space, or delete keys.
+
       - alert: KiwiClockWrong
         expr: >-
           max without (shard) (label_replace(

@@ -108,6 +108,17 @@ export const eventDescriptions = {
     state_dropped:
       "The leader's checkpoint does not fit into memory beside the present data. The node drops its data from memory first, and answers `-LOADING` meanwhile.",
     checkpoint_damaged: 'A page was damaged on disk. It is written again from memory.',
+    disk_damaged:
+      'A node that keeps its data on disk has found damage there. A member of a cluster repairs itself.',
+    disk_damage_ended:
+      'The disk reads the data again, or the checkpoint no longer has the damaged page.',
+    repair_started: "The node copies this member's checkpoint to replace its damaged one.",
+    repair_failed: 'The copy failed. The node keeps its own checkpoint, and tries again.',
+    repair_postponed: 'The node cannot repair its damage for now, and says why.',
+    repair_finished: "The node has replaced its damaged checkpoint with another member's.",
+    disk_full:
+      'The disk of a node that keeps its data there is nearly full, or checkpoints fail. Commands that add data are refused.',
+    disk_available: 'The disk takes data again.',
     checkpoint_leftover_removed: 'An unfinished file of an earlier process was removed.',
     checkpoint_file_not_removed: 'An unused file stays until the next start.',
     checkpoint_file_not_verified:
@@ -179,6 +190,7 @@ export const eventDescriptions = {
     member_differs:
       'The data of `member` [differs](../recovery.md#a-member-that-differs) from that of the others in `area`.',
     member_difference_ended: 'The member agrees in that area again, or has left the cluster.',
+    digest_skipped: 'The disk did not give a piece of the data, so this node does not compare it.',
     digest_failed: 'This node could not digest a piece of its data. Report it as a bug.',
   },
   Clocks: {

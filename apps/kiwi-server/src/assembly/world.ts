@@ -5,6 +5,7 @@ import { realDisk } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import { realClock, realRandomness } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
+import type { DiskSettings } from '@kiwi/keyspace';
 import { realNetwork } from '@kiwi/listener';
 import type { Network } from '@kiwi/listener';
 import { processFacts } from '@kiwi/process-limits';
@@ -23,6 +24,8 @@ export interface World {
   readonly process: ProcessFacts;
   /** What INFO and MEMORY report about the process, and the addresses of its machine. */
   readonly processView: ProcessView;
+  /** Small limits let a simulation reach the merges and splits that need gigabytes. */
+  readonly runLimits?: NonNullable<DiskSettings['limits']>;
   /** With null, the node has no watchdog, which reports a command that blocks it. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }

@@ -41,6 +41,8 @@ export function statusJson(
     last_index: status.lastIndex,
     uptime_ms: Math.round(status.uptimeMs),
     members: members.map(memberJson),
+    ...(status.damage !== undefined && { damage: status.damage }),
+    ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
     ...(status.differences !== undefined && {
       differences: status.differences.map(({ nodeId, area, index, isOutvoted }) => ({
         node_id: nodeId,

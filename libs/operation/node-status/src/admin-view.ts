@@ -10,6 +10,7 @@ import type { KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { Clocks, Difference } from '@kiwi/replica';
 import type { ShardNode } from '@kiwi/shard-node';
+import type { DiskWatch } from './disk-watch.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
 const readinessTimeoutMs = 1_000;
@@ -24,6 +25,7 @@ export class AdminView implements AdminPort {
   readonly #view: ClusterView;
   readonly #health: PeerHealthMonitor;
   readonly #persistence: PersistenceReport;
+  readonly #diskWatch: DiskWatch | undefined;
   readonly #backup: Backup | null;
   readonly #metrics: KiwiMetrics;
   readonly #clocks: Clocks;
@@ -43,6 +45,7 @@ export class AdminView implements AdminPort {
     shard: ShardNode | null;
     health: PeerHealthMonitor;
     persistence: PersistenceReport;
+    diskWatch?: DiskWatch;
     /** Null without a backup. */
     backup: Backup | null;
     metrics: KiwiMetrics;
@@ -61,6 +64,7 @@ export class AdminView implements AdminPort {
     this.#shard = options.shard;
     this.#health = options.health;
     this.#persistence = options.persistence;
+    this.#diskWatch = options.diskWatch;
     this.#backup = options.backup;
     this.#metrics = options.metrics;
     this.#clock = options.clock;
@@ -107,6 +111,7 @@ export class AdminView implements AdminPort {
       lastIndex: raft.lastIndex,
       uptimeMs: this.#clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),
+      ...this.#diskWatch?.status,
     };
   }
 

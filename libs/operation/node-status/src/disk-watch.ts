@@ -1,9 +1,11 @@
+import type { NodeStatus } from '@kiwi/admin-api';
 import type { CheckpointStatus } from '@kiwi/checkpoint';
 import type { CheckpointStorage, CheckpointVerifier } from '@kiwi/checkpoint-storage';
 import { onBeat } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { SelfRepair } from '@kiwi/membership';
+import type { DiskHealthSample } from '@kiwi/observability';
 import type { Replica } from '@kiwi/replica';
 import { diskShortage } from './disk-shortage.ts';
 
@@ -40,6 +42,21 @@ export class DiskWatch {
   /** When the scan last completed a pass, in Unix ms; null before the first. */
   get scannedAtMs(): number | null {
     return this.#scan?.progress.lastPassAtMs ?? null;
+  }
+
+  /** What the status of the node says about its disk. */
+  get status(): Pick<NodeStatus, 'damage' | 'diskShortage'> {
+    const { damage, obstacle } = this.repair;
+    return {
+      ...(damage !== null && { damage: { error: damage.message, obstacle } }),
+      ...(this.shortage !== null && { diskShortage: this.shortage }),
+    };
+  }
+
+  sample(): DiskHealthSample {
+    const { damage, repairs } = this.repair;
+    const { scannedAtMs, shortage } = this;
+    return { isDamaged: damage !== null, isFull: shortage !== null, repairs, scannedAtMs };
   }
 
   start(): void {

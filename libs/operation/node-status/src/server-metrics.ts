@@ -32,6 +32,7 @@ import type { RedisServer } from '@kiwi/redis-server';
 import type { Clocks, ReplicaObserver } from '@kiwi/replica';
 import { pendingMoves } from '@kiwi/shard-node';
 import type { ShardNode } from '@kiwi/shard-node';
+import type { DiskWatch } from './disk-watch.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
 /** The parts that provide figures for a scrape. */
@@ -40,6 +41,7 @@ export interface MeasuredParts {
   readonly server: RedisServer;
   readonly health: PeerHealthMonitor;
   readonly persistence: PersistenceReport;
+  readonly diskWatch?: DiskWatch;
   readonly clocks: Clocks;
   readonly exposure: Exposure;
   readonly clock: Clock;
@@ -165,7 +167,8 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   }
 
   persistence(): PersistenceSample {
-    return this.#attached().persistence.sample();
+    const { persistence, diskWatch } = this.#attached();
+    return { ...persistence.sample(), ...(diskWatch && { diskHealth: diskWatch.sample() }) };
   }
 
   backup(): BackupSample | null {

@@ -32,6 +32,7 @@ export type {
   LogSample,
   MetricsSource,
   PeerSample,
+  DiskHealthSample,
   PersistenceSample,
   RaftSample,
   ShardsSample,

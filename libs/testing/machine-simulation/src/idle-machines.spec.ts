@@ -18,7 +18,10 @@ async function wakeUpsPerSecond(shards: number): Promise<number[]> {
     'server-grpc-reflection': false,
   };
   const layout = { machines: 3, shards, replicas: 3, isStandalone: false, hasForwarder: false };
-  const stage = createStage({ ...drawPlan(random), ...layout, password: '', settings }, random);
+  const stage = createStage(
+    { ...drawPlan(random), ...layout, password: '', settings, disk: null },
+    random,
+  );
   const { cluster, scheduler } = stage;
   const wakeUps = () => cluster.processes.map(({ loop }) => loop.wakeUps);
   try {

@@ -88,6 +88,7 @@ function attachMetrics(
     server: redis,
     health: peerWatch.monitor,
     persistence,
+    diskWatch: parts.diskWatch,
     clocks: replica.clocks,
     exposure: new Exposure(configuration, redis.context, secrets, certificates),
     clock: world.clock,
@@ -111,6 +112,7 @@ function createAdminView(
     shard,
     health: peerWatch.monitor,
     persistence,
+    diskWatch: parts.diskWatch,
     backup,
     metrics: new KiwiMetrics({
       source: metrics,

@@ -53,8 +53,10 @@ export async function assembleRedis(
     keyspace,
     settings,
     memoryCapacity: memory,
-    diskSettingsOf: (otherBytes) =>
-      diskSettings(settings.storageMemoryBytes, memory, shard, otherBytes),
+    diskSettingsOf: (otherBytes) => ({
+      ...diskSettings(settings.storageMemoryBytes, memory, shard, otherBytes),
+      limits: world.runLimits ?? {},
+    }),
     ...(settings.configFile !== '' && {
       configFile: new RewritableConfig(
         settings.configFile,

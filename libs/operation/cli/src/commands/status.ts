@@ -88,6 +88,8 @@ function rowOf(view: ClusterView, one: MemberView): string[] {
 
 function stateOf(view: ClusterView, one: MemberView): string {
   if (hasAnswered(one) && differencesOf(view, one).length > 0) return 'differs';
+  if (one.status?.damage !== undefined) return 'damaged';
+  if (one.status?.disk_shortage !== undefined) return 'disk_full';
   if (one.readiness !== null) return one.readiness.status;
   if (one.status !== null) return 'unknown';
   return isAlive(one) ? 'out_of_reach' : 'no_answer';

@@ -2,6 +2,7 @@ import type { ClusterView } from '../cluster-view.ts';
 import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
 import { consensusFindings } from './consensus-rules.ts';
+import { damageFindings } from './damage-rules.ts';
 import { differenceFindings } from './difference-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
@@ -13,6 +14,7 @@ export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
   const findings = [
     ...consensusFindings(view),
     ...differenceFindings(view),
+    ...damageFindings(view),
     ...view.members.flatMap((member) => memberFindings(view, member)),
     ...view.members.flatMap(storageFindings),
     ...followingFindings(view),

@@ -30,6 +30,8 @@ export interface NodeStatus {
   readonly uptime_ms: number;
   readonly members: readonly Member[];
   readonly differences?: readonly Difference[];
+  readonly damage?: { readonly error: string; readonly obstacle: string | null };
+  readonly disk_shortage?: string;
 }
 
 /** A member whose data differs from the others'. */

@@ -69,6 +69,7 @@ export interface LogSample {
 
 /** Checkpoints and the log since the last one. All totals since the process start. */
 export interface PersistenceSample {
+  readonly diskHealth?: DiskHealthSample;
   /** Whether the node is loading its checkpoint or replaying the log. */
   readonly loading: boolean;
   readonly checkpointInProgress: boolean;
@@ -216,4 +217,13 @@ export interface MetricsSource {
   storage?(): StorageSample | null;
   /** Null or omitted without shards. Then there are no such series. */
   shards?(): ShardsSample | null;
+}
+
+/** The state of the disk of a node that keeps its data there. */
+export interface DiskHealthSample {
+  readonly isDamaged: boolean;
+  readonly isFull: boolean;
+  readonly repairs: number;
+  /** The end of the scan's last complete pass in Unix ms, or null. */
+  readonly scannedAtMs: number | null;
 }

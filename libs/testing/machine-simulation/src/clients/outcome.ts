@@ -18,7 +18,11 @@ export type Bound = 'its reply' | 'later commands' | 'later writes';
 const refusals = [
   /^CLUSTERDOWN /,
   /^LOADING /,
-  /^MISCONF Kiwi cannot write to its disk/,
+  /^MISCONF Kiwi cannot (write to its disk|read all of its data)/,
+  /^MISCONF The disk of member \d+ is nearly full/,
+  // A script gets this text for a full disk too, before its first write.
+  /^OOM command not allowed/,
+  /^IOERR This node cannot read the data from its disk/,
   /^BUSY Redis is busy running a script/,
   /^MOVED \d+ /,
   /^UNBLOCKED this node is shutting down/,

@@ -16,6 +16,7 @@ import { hiccups, longPause, machinePause, processPause } from './processes/paus
 import { rollingRestart } from './processes/rolling-restart.ts';
 import { clockDrift, clockStep } from './processes/wrong-clocks.ts';
 import { failingBackupStore, slowBackupStore } from './storage/backup-store-faults.ts';
+import { flippedBits, readErrors } from './storage/damaged-runs.ts';
 import {
   crashAtDiskOperation,
   diskErrors,
@@ -42,6 +43,8 @@ export const allFaults: readonly Fault[] = [
   fullDisk,
   diskErrors,
   crashAtDiskOperation,
+  readErrors,
+  flippedBits,
   slowBackupStore,
   failingBackupStore,
   rollingRestart,

@@ -1,7 +1,7 @@
 import { parseConfig } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { Cancel } from '@kiwi/kernel';
-import type { SeededRandom } from '@kiwi/kernel/testing';
+import { SeededRandom } from '@kiwi/kernel/testing';
 import { parameterRules, runNode, Supervisor } from '@kiwi/kiwi-server/processes';
 import { SimulatedDisk } from '../disk/simulated-disk.ts';
 import { Violation } from '../run/violation.ts';
@@ -31,6 +31,7 @@ export class Machine {
   isReserved = false;
   readonly #surroundings: Surroundings;
   readonly #random: SeededRandom;
+  readonly #budgetRandom: SeededRandom;
   readonly #processes = new Set<SimulatedProcess>();
   readonly #tolerated = new Set<(error: unknown) => boolean>();
   #main: SimulatedProcess | null = null;
@@ -50,6 +51,7 @@ export class Machine {
     this.settings = settings;
     this.#surroundings = surroundings;
     this.#random = random;
+    this.#budgetRandom = new SeededRandom((surroundings.plan.disk?.seed ?? 0) + id);
     this.clock = new MachineClock(surroundings.scheduler);
     this.disk = new SimulatedDisk(surroundings.scheduler, random.fork());
   }
@@ -94,7 +96,10 @@ export class Machine {
   start(): void {
     this.#isWanted = true;
     if (this.#main !== null) return;
-    this.#note('starts');
+    const { disk } = this.#surroundings.plan;
+    const budget = disk && this.#budgetRandom.pick(disk.budgets);
+    if (budget !== null) this.settings['storage-memory-bytes'] = budget;
+    this.#note(budget === null ? 'starts' : `starts with a budget of ${budget}`);
     const { configuration } = this;
     const hasShards = configuration.cluster.shards > 1;
     const main = this.#spawn(hasShards ? null : 0);

@@ -13,7 +13,7 @@ const memoryBytes = 16 * gibibyte;
 export function processWorld(
   process: SimulatedProcess,
   random: SeededRandom,
-  { network, backupStore, serving }: Surroundings,
+  { network, backupStore, serving, plan }: Surroundings,
 ): ProcessWorld {
   const { machine, loop } = process;
   return {
@@ -34,6 +34,7 @@ export function processWorld(
       crash: (error) => process.exit(error),
     },
     processView: processView(machine.host),
+    ...(plan.disk !== null && { runLimits: plan.disk.limits }),
     startThread: null,
     stopSignal: process.stopSignal,
     watchLoading: () => ({ exceeded: new Promise(() => undefined), stop: () => undefined }),

@@ -1,6 +1,7 @@
 import { backupMutants } from './catalog/backup-mutants.ts';
 import { clockMutants } from './catalog/clock-mutants.ts';
 import { dataMutants } from './catalog/data-mutants.ts';
+import { diskMutants } from './catalog/disk-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
@@ -23,5 +24,6 @@ export const allMutants: readonly Mutant[] = [
   userMutants,
   clockMutants,
   dataMutants,
+  diskMutants,
   totalsMutants,
 ].flat();

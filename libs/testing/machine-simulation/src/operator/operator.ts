@@ -67,6 +67,11 @@ export class Operator {
     );
   }
 
+  /** Waits until `obstacle` returns null, which other faults may delay. */
+  until(obstacle: () => string | null): Promise<void> {
+    return this.#pursue(obstacle);
+  }
+
   /** Makes a voter the leader of a shard. With null, the cluster chooses one. */
   async transfer(shard: number, target: Machine | null): Promise<void> {
     const { cluster, random } = this.#stage;

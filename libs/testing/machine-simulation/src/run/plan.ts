@@ -1,5 +1,7 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { Settings } from '../machines/machine.ts';
+import { drawDiskPlan } from './disk-plan.ts';
+import type { DiskPlan } from './disk-plan.ts';
 
 /** The shape of one run. It follows from the seed. */
 export interface Plan {
@@ -31,11 +33,13 @@ export interface Plan {
   readonly longestMs: number;
   /** The mean time between two operations of a client. It is long in a long run. */
   readonly thinkMs: number;
+  /** Null if no machine has a budget for its memory. */
+  readonly disk: DiskPlan | null;
   /** The settings that all machines have. */
   readonly settings: Readonly<Settings>;
 }
 
-type Shape = Omit<Plan, 'settings'>;
+type Shape = Omit<Plan, 'settings' | 'disk'>;
 
 /** Most runs are short. A few outlast the retention periods, with slow heartbeats to save work. */
 const lengths = [
@@ -91,7 +95,7 @@ export function drawPlan(random: SeededRandom): Plan {
     ...drawLimits(random),
     'server-cross-slot': random.pick(['divide', 'divide-multi', 'divide-multi']),
   };
-  return { ...shape, settings };
+  return { ...shape, settings, disk: drawDiskPlan(random.fork()) };
 }
 
 function settingsOf(shape: Shape): Settings {

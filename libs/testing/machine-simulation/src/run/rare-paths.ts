@@ -20,6 +20,7 @@ export function pathOf({ event }: LogRecord): string | null {
 /** Counts the decisions of a state machine that no log record reports. It changes none. */
 export function watchDecisions(server: KiwiServer, reached: (path: string) => void): void {
   const { origins, receipts } = server.parts.replica.stateMachine;
+  watchColdReads(server, reached);
   const admit = origins.admit.bind(origins);
   origins.admit = (origin) => {
     const verdict = admit(origin);
@@ -36,5 +37,20 @@ export function watchDecisions(server: KiwiServer, reached: (path: string) => vo
     if (isNew(ticket, ...rest)) return true;
     reached(receipts.replyTo(ticket) === undefined ? 'ticket without a reply' : 'repeated ticket');
     return false;
+  };
+}
+
+/** Counts the log entries before which a member has read from its runs. */
+function watchColdReads(
+  { parts: { keyspace } }: KiwiServer,
+  reached: (path: string) => void,
+): void {
+  const settle = keyspace.settle.bind(keyspace);
+  let known = 0;
+  keyspace.settle = () => {
+    const reads = keyspace.disk?.records.statistics.reads ?? 0;
+    if (reads > known) reached('cold read');
+    known = reads;
+    settle();
   };
 }

@@ -1,4 +1,5 @@
 import { bloomFilters } from './data/bloom-filters.ts';
+import { coldKeys } from './data/cold-keys.ts';
 import { conditionalWrites } from './data/conditional-writes.ts';
 import { counters } from './data/counters.ts';
 import { dividedTransactions } from './data/divided-transactions.ts';
@@ -31,6 +32,7 @@ import type { Workload } from './workload.ts';
 /** Every workload. Each seed draws its own from these. */
 export const allWorkloads: readonly Workload[] = [
   bloomFilters,
+  coldKeys,
   conditionalWrites,
   counters,
   dividedTransactions,

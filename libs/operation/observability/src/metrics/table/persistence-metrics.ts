@@ -2,6 +2,7 @@ import { seconds, singleOf } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 
 const ofPersistence = singleOf(({ persistence }) => persistence);
+const ofDisk = singleOf(({ persistence }) => persistence?.diskHealth ?? null);
 const ofBackup = singleOf(({ backup }) => backup);
 
 /** What is stored: the log, checkpoints and the backup. */
@@ -72,6 +73,27 @@ export const persistenceMetrics: readonly MetricDefinition[] = [
     'counter',
     'Checkpoints received from a leader and installed on this node.',
     (sample) => sample.snapshotsInstalled,
+  ),
+  ofDisk('kiwi_disk_damaged', 'gauge', '1 while the data on disk have known damage.', (disk) =>
+    Number(disk.isDamaged),
+  ),
+  ofDisk(
+    'kiwi_disk_repairs_total',
+    'counter',
+    "Damaged checkpoints that were replaced with another member's. It outlives restarts.",
+    (disk) => disk.repairs,
+  ),
+  ofDisk(
+    'kiwi_disk_full',
+    'gauge',
+    '1 while the data are on disk, and it can take no more.',
+    (disk) => Number(disk.isFull),
+  ),
+  ofDisk(
+    'kiwi_disk_scan_last_pass_timestamp_seconds',
+    'gauge',
+    'Unix time at which the scan for damage last ended a pass. Missing before the first one.',
+    (disk) => seconds(disk.scannedAtMs),
   ),
   ofBackup(
     'kiwi_backup_copying',

@@ -13,7 +13,8 @@ import { drawMinority } from '../processes/victims.ts';
 /** Each segment begins with two copies of its header. */
 const headerOffsets = [0, 4096];
 
-const hasSpareCopies = ({ machines, replicas }: Plan): boolean => machines > 2 && replicas > 2;
+export const hasSpareCopies = ({ machines, replicas }: Plan): boolean =>
+  machines > 2 && replicas > 2;
 
 /** A machine loses its disk. The operator removes it, and adds one with a new id. */
 export const lostDisk: Fault = {
@@ -59,7 +60,7 @@ export const damagedMember: Fault = {
 };
 
 /** Runs the procedure for a machine without which every shard has a majority, if there is one. */
-function withVictim(
+export function withVictim(
   stage: Stage,
   procedure: (operator: Operator, machine: Machine) => Promise<void>,
 ): Promise<void> {

@@ -1,0 +1,51 @@
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes of members that keep their data on disk. */
+export const diskMutants: readonly Mutant[] = [
+  {
+    name: 'disk-read-error-swallowed',
+    mistake:
+      'A write whose key cannot be read gets an error reply, while the other members run it.',
+    edits: [
+      {
+        file: 'libs/data/state-machine/src/executor.ts',
+        find: 'if (this.isLogged) throw error;\n      return unreadableLine(error);',
+        replace: 'return unreadableLine(error);',
+      },
+    ],
+  },
+  {
+    name: 'disk-block-not-verified',
+    mistake: 'A lookup trusts a block without its checksum.',
+    edits: [
+      {
+        file: 'libs/data/runs/src/format/summary.ts',
+        find: 'if (isSealed(bytes, at, end, seedOf(this.page.number, block))) return end;',
+        replace: 'return end;',
+      },
+    ],
+  },
+  {
+    name: 'disk-tombstone-lost',
+    mistake: 'A deleted key leaves memory, but its record stays.',
+    edits: [
+      {
+        file: 'libs/data/keyspace/src/disk/changed-keys.ts',
+        find: 'this.#keys.delete(keyPlace(slotIndex, key), key);',
+        replace: ';',
+      },
+    ],
+  },
+  {
+    name: 'disk-alarm-not-rewound',
+    mistake:
+      'A key that leaves memory is behind the cursor of the alarms, so it never expires there.',
+    edits: [
+      {
+        file: 'libs/data/keyspace/src/disk/stored-alarms.ts',
+        find: 'if (this.#isBeforeNext(alarmMs, name))',
+        replace: 'if (false)',
+      },
+    ],
+  },
+];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { StorageError } from '@kiwi/kernel';
+import { StorageError } from '@kiwi/kernel';
 import { ManualClock } from '@kiwi/kernel/testing';
 import { CheckpointStorage } from '../index.ts';
 import { send, writeCheckpoint } from '../testing/checkpoint-content.ts';
@@ -131,5 +131,41 @@ describe('The background scan', () => {
     await clock.advance(700);
     await storage.close();
     expect(clock.pendingTimers).toBe(0);
+  });
+});
+
+describe('Known damage', () => {
+  const failing =
+    (times: number) =>
+    (operation: DiskOperation): DiskFault | null =>
+      operation.kind === 'read' && times-- > 0 ? { kind: 'fail', code: 'EIO' } : null;
+
+  it('is not a read that succeeds the second time', async () => {
+    const { storage, faults } = await scanning(tenPages);
+    faults.of = failing(1);
+    storage.openPages().readSync('p0', 0, Buffer.alloc(10));
+    expect(storage.damage.first).toBeNull();
+  });
+
+  it('is a read that fails twice, until the disk gives the page again', async () => {
+    const { storage, faults } = await scanning(tenPages);
+    const found: StorageError[] = [];
+    storage.damage.onFound = (error) => found.push(error);
+    faults.of = failing(Infinity);
+    expect(() => storage.openPages().readSync('p0', 0, Buffer.alloc(10))).toThrow('EIO');
+    await storage.damage.readAgain();
+    expect(found).toEqual([storage.damage.first]);
+    faults.of = () => null;
+    await storage.damage.readAgain();
+    expect(storage.damage.first).toBeNull();
+  });
+
+  it("is a wrong checksum of the caller's, until the page is written again", async () => {
+    const { storage } = await scanning(tenPages);
+    storage.openPages().damaged('p0', new StorageError('KIWI_CHECKPOINT_CORRUPT', 'Wrong.'));
+    await storage.damage.readAgain();
+    expect(storage.damage.first?.message).toBe(`Wrong. It is in ${firstSegment}.`);
+    await writeCheckpoint(storage, 'n', { p0: 'new' });
+    expect(storage.damage.first).toBeNull();
   });
 });

@@ -3,8 +3,8 @@ import { ScriptMember } from './script-member.ts';
 
 /**
  * Applies random script calls and prints the state and the work after each hundredth of them:
- * `node member-program.js SEED CALLS [restored | BUDGET]`. With `restored`, the second half runs on a member
- * that starts from a checkpoint. With a budget in bytes, the data are on disk.
+ * `node member-program.js SEED CALLS [restored | BUDGET]`. With `restored`, the second half runs
+ * on a member that starts from a checkpoint. With a budget in bytes, the data are on disk.
  */
 const [seed = '1', calls = '1000', mode] = process.argv.slice(2);
 const entryCount = Math.ceil(Number(calls) / callsPerEntry);

@@ -60,7 +60,7 @@ export class CheckpointSchedule {
     return needsUpkeep && this.#now() - this.#savedMs >= upkeepPauseMs;
   }
 
-  /** Notes a checkpoint that wrote so many bytes. Returns the pages that the next one should copy. */
+  /** Notes a checkpoint that wrote so many bytes. Returns the pages for the next one to copy. */
   saved(writtenBytes: number): readonly string[] {
     const bytes =
       this.#keyspace.disk === null

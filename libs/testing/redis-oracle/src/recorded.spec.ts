@@ -13,7 +13,7 @@ const recordings = new URL('../recordings/', import.meta.url);
 
 /** Checkpoints take time, so by default long cases stay in memory, and the others make few. */
 const isThorough = process.env['TEST_MEMORY_BYTES'] !== undefined;
-const commandsOnDiskMax = isThorough ? Infinity : 400;
+const commandsOnDiskMax = isThorough ? Infinity : 200;
 const commandsPerCheckpoint = isThorough ? 1 : 25;
 
 /** The same handlers with a budget of zero, so that each command loads its keys from records. */

@@ -6,6 +6,7 @@ import type { SnapshotOptions } from '@kiwi/raft-core';
 export function snapshotOptions(
   { logBytes, trailingBytes, intervalMs, sendBytesPerSecond }: CheckpointConfiguration,
   store: CheckpointStore,
+  firstNeededIndex: () => number,
 ): SnapshotOptions {
   return {
     store,
@@ -14,6 +15,7 @@ export function snapshotOptions(
     logBytes: () => store.schedule.logBytes(logBytes) + store.uploadBytes,
     isDue: () => store.schedule.isDue,
     trailingBytes,
+    firstNeededIndex,
     intervalMs: intervalMs === 0 ? null : intervalMs,
     sendBytesPerSecondMax: sendBytesPerSecond,
   };

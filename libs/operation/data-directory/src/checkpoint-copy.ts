@@ -29,11 +29,7 @@ export async function copyCheckpoint(
     const directory = await mkdtemp(join(target, folderPrefixes.export));
     const remove = () => rm(directory, { recursive: true, force: true });
     try {
-      const names = await readdir(source);
-      // An unfinished manifest is still written to.
-      for (const name of names.filter((each) => /^(?:segment-\d+\.seg|manifest-\d+)$/.test(each))) {
-        await link(join(source, name), join(directory, name));
-      }
+      await linkFiles(source, directory);
       const checkpoint = await CheckpointStorage.open({ directory, release });
       return {
         checkpoint,
@@ -51,6 +47,27 @@ export async function copyCheckpoint(
         `The checkpoint in ${source} cannot be read: ${(error as Error).message}`,
         error,
       );
+    }
+  }
+}
+
+/**
+ * A node with its data on disk replaces some of its many files every few seconds. Each round links
+ * only what is new, so that one soon fits between two checkpoints.
+ */
+async function linkFiles(source: string, directory: string): Promise<void> {
+  const tried = new Set<string>();
+  for (let round = 0; round < attemptsMax; round++) {
+    // An unfinished manifest is still written to.
+    const names = (await readdir(source)).filter(
+      (name) => /^(?:segment-\d+\.seg|manifest-\d+)$/.test(name) && !tried.has(name),
+    );
+    if (round > 0 && !names.some((name) => name.startsWith('manifest'))) return;
+    for (const name of names) {
+      tried.add(name);
+      await link(join(source, name), join(directory, name)).catch((error: unknown) => {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      });
     }
   }
 }

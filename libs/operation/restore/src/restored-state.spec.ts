@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { keySlot } from '@kiwi/keyspace';
 import { encodeFeaturesEntry, followingArguments, logFeatures } from '@kiwi/state-machine';
 import { batchEntry } from '@kiwi/state-machine/testing';
 import type { RestoreSource } from './restore-source.ts';
@@ -47,5 +48,50 @@ it('tells that the cluster lacked data of the Redis that it followed', async () 
   await state.replay(source, { log: [], cut: (entries) => entries });
   expect(state.loss).toBe('MSETEX is unknown');
   await files.close();
+  await rm(directory, { recursive: true });
+});
+
+it('replays, drops and copies slots within a budget', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'kiwi-restored-'));
+  const namesOf = (prefix: string) =>
+    Array.from({ length: 400 }, (_, i) => `${prefix}{${i % 7}}${i}`);
+  const valueOf = (key: string) => key.padEnd(4000, '.');
+  const replayed = async (prefix: string, memoryBytes: number | null) => {
+    const files = await CheckpointStorage.open({
+      directory: join(directory, prefix),
+      release: '1',
+    });
+    const sets = namesOf(prefix).map((key, i) => {
+      const origin = { node: 1, incarnation: 1, sequence: i + 1 };
+      return batchEntry([{ db: 0, args: ['SET', key, valueOf(key)] }], origin, 2, 1);
+    });
+    const log = [encodeFeaturesEntry(logFeatures, 1), ...sets];
+    const source: Pick<RestoreSource, 'entries'> = {
+      async *entries() {
+        yield log.map((data, i) => ({ index: i + 1, term: 1, kind: 'command', data }));
+      },
+    };
+    const state = new RestoredState(files, null, undefined, memoryBytes);
+    await state.replay(source, { log: [], cut: (entries) => entries });
+    return { state, files };
+  };
+  const [one, other] = [await replayed('a', 0), await replayed('b', 0)];
+  expect(one.state.keyspace.memoryBytes).toBeLessThan(one.state.keyspace.contentBytes);
+  expect(one.files.current?.number).toBeGreaterThan(1);
+  await one.state.keepSlots({ first: 0, last: 8191 });
+  await one.state.copySlots(other.state, { first: 8192, last: 16_383 });
+  expect(one.state.keyspace.disk?.backlog).toBeLessThan(2);
+  await one.state.saveFor('new', [{ id: '1', address: 'a:1' }]);
+
+  const reopened = new RestoredState(one.files);
+  await reopened.replay({ async *entries() {} }, { log: [], cut: (entries) => entries });
+  const expected = [
+    ...namesOf('a').filter((key) => keySlot(key) < 8192),
+    ...namesOf('b').filter((key) => keySlot(key) >= 8192),
+  ];
+  const [db] = reopened.keyspace.databases;
+  expect(expected.filter((key) => db?.peek(key) !== valueOf(key))).toEqual([]);
+  expect(reopened.keys).toBe(expected.length);
+  for (const { files } of [one, other]) await files.close();
   await rm(directory, { recursive: true });
 });

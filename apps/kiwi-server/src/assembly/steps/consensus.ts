@@ -11,7 +11,7 @@ import { followMembership } from '@kiwi/membership';
 import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
 import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
-import type { Member } from '@kiwi/raft-core';
+import type { Member, SnapshotOptions } from '@kiwi/raft-core';
 import { Replica } from '@kiwi/replica';
 import { nodeBackup } from '@kiwi/restore';
 import { loadLua } from '@kiwi/scripting/node';
@@ -62,17 +62,16 @@ export async function assembleConsensus(
   const isLoading = (): boolean => persistence.loading !== null;
   const replica = createReplica(node, peers, keyspace, redis, isLoading);
   const checkpoints = createCheckpoints(node, keyspace, replica, () => raft);
-  const raft: RaftNode = await createRaft(
-    node,
-    peers,
-    replica,
-    checkpoints,
-    (ms, entries, bytes) => {
-      metrics.logWrite(ms, entries, bytes);
-      redis.logWritten(ms);
-      backup?.written(bytes);
-    },
+  // With data on disk, checkpoints follow each other so closely that a backup could lose the log.
+  let firstNeededIndex = (): number => Infinity;
+  const snapshots = snapshotOptions(configuration.checkpoint, checkpoints, () =>
+    keyspace.disk === null ? Infinity : firstNeededIndex(),
   );
+  const raft: RaftNode = await createRaft(node, peers, replica, snapshots, (ms, entries, bytes) => {
+    metrics.logWrite(ms, entries, bytes);
+    redis.logWritten(ms);
+    backup?.written(bytes);
+  });
   logRaftEvents(raft, logger.child({ component: 'raft' }), audit);
   followMembership(raft, peers.peerWatch.monitor, audit);
   if (data.isBeginningAnew) auditRecovery(raft, audit);
@@ -89,6 +88,7 @@ export async function assembleConsensus(
     logger.child({ component: 'backup' }),
     { clock: world.clock, env: world.process.env, openTarget: world.openBackupTarget },
   );
+  if (backup !== null) firstNeededIndex = () => backup.firstNeededIndex;
   const persistence = new PersistenceReport({
     raft,
     keyspace,
@@ -183,7 +183,7 @@ async function createRaft(
   context: NodeContext,
   { transport }: TransportParts,
   replica: Replica,
-  checkpoints: CheckpointStore,
+  snapshots: SnapshotOptions,
   onWrite: (ms: number, entries: number, bytes: number) => void,
 ): Promise<RaftNode> {
   const { configuration, world, data, nodeId } = context;
@@ -196,7 +196,7 @@ async function createRaft(
     clock: world.clock,
     random: world.random,
     stateMachine: replica.stateMachine,
-    snapshots: snapshotOptions(configuration.checkpoint, checkpoints),
+    snapshots,
     heartbeatIntervalMs: cluster.heartbeatIntervalMs,
     idleHeartbeatIntervalMs: idleIntervalMs(cluster),
     electionTimeoutMinMs: cluster.electionTimeoutMinMs,

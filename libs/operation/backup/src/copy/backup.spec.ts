@@ -66,6 +66,24 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 describe('A backup', () => {
+  it('asks the leader to keep the log that it lacks, within a limit', async () => {
+    const source = node('a');
+    source.write('a', 'b');
+    const backup = backupOf(source);
+    await backup.now();
+    source.write('c');
+    backup.written(1000);
+    expect(backup.firstNeededIndex).toBe(3);
+    source.isLeader = false;
+    expect(backup.firstNeededIndex).toBe(Infinity);
+    source.isLeader = true;
+    backup.written(2 ** 28);
+    expect(backup.firstNeededIndex).toBe(Infinity);
+    backup.start();
+    await until(() => backup.firstNeededIndex === 4);
+    await backup.stop();
+  });
+
   it('follows the log continuously, and completes itself when it stops', async () => {
     const source = node('a');
     source.write('a', 'b');

@@ -17,6 +17,8 @@ const standbyMs = 1_000;
 const dayMs = 86_400_000;
 /** With this much new log, the next copy begins at once, before the node drops the log. */
 const urgentBytes = 4 * 1024 * 1024;
+/** The backup asks the node to keep this much log for it, at most. */
+const heldBytesMax = 256 * 1024 * 1024;
 
 export interface BackupOptions {
   readonly source: BackupSource;
@@ -65,6 +67,8 @@ export class Backup {
   #isStopped = false;
   /** Written to the log since the last copy began. */
   #writtenBytes = 0;
+  /** Written to the log since the last successful copy began. */
+  #uncopiedBytes = 0;
   #wake: () => void = () => undefined;
   #running: Promise<void> = Promise.resolve();
   /** Everything that was applied at this time is copied. Null while another node copies. */
@@ -106,6 +110,15 @@ export class Backup {
     };
   }
 
+  /**
+   * The first entry that the node should keep, because a gap in the log costs the copy of another
+   * checkpoint. It is Infinity while the target fails or is far behind.
+   */
+  get firstNeededIndex(): LogIndex {
+    const isKeepingUp = this.#failuresInARow === 0 && this.#uncopiedBytes <= heldBytesMax;
+    return this.#isMine && isKeepingUp ? Math.max(1, this.#nextIndex) : Infinity;
+  }
+
   start(): void {
     this.#running = this.#run();
   }
@@ -113,6 +126,7 @@ export class Backup {
   /** Reports a write to the log of this node. */
   written(bytes: number): void {
     this.#writtenBytes += bytes;
+    this.#uncopiedBytes += bytes;
     if (this.#writtenBytes >= urgentBytes && this.#failuresInARow === 0) this.#wake();
   }
 
@@ -188,11 +202,13 @@ export class Backup {
 
   async #copyLog(): Promise<void> {
     const beganMs = this.#options.wallClock();
+    const dueBytes = this.#uncopiedBytes;
     this.#caughtUpMs ??= beganMs;
     try {
       const session = await this.#claimedSession();
       await session.copyLog();
       this.#caughtUpMs = beganMs;
+      this.#uncopiedBytes = Math.max(0, this.#uncopiedBytes - dueBytes);
       const isDue = session.isCheckpointDue && this.#monotonicClock() >= this.#checkpointRetryMs;
       if (isDue && !this.#isCopyingCheckpoint && !this.#isStopped) {
         // Meanwhile the log continues, because the node keeps only the newest part of its own.
@@ -258,6 +274,7 @@ export class Backup {
     this.#lostFiles = 0;
     this.#caughtUpMs = null;
     this.#nextIndex = 0;
+    this.#uncopiedBytes = 0;
     this.#lastError = null;
     this.#failuresInARow = 0;
   }

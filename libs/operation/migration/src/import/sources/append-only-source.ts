@@ -5,25 +5,35 @@ import { operationError } from '@kiwi/kernel';
 import { RdbFileWriter, readRdbInBatches } from '@kiwi/rdb';
 import { CommandReplay } from './command-replay.ts';
 import type { ImportRecord, ImportSource } from './import-source.ts';
+import { ScratchDisk } from './scratch-disk.ts';
+import type { ScratchOptions } from './scratch-disk.ts';
 
 const pieceBytes = 1024 * 1024;
 
 /**
- * Executes the commands of an append-only file in memory and returns the resulting keys. So the
+ * Executes the commands of an append-only file on its own and returns the resulting keys. So the
  * file's FLUSHALL or INCR cannot harm what Kiwi already holds, and an import can be repeated.
  */
 export async function appendOnlySource(
   name: string,
   skipsUnsupported: boolean,
+  scratchOptions: ScratchOptions = {},
 ): Promise<ImportSource> {
   const replay = new CommandReplay(skipsUnsupported);
   const files = name.endsWith('.manifest') ? await filesOf(name) : [name];
-  for (const [i, file] of files.entries()) {
-    for await (const piece of createReadStream(file, { highWaterMark: pieceBytes })) {
-      replay.feed(piece as Buffer, file);
+  const scratch = new ScratchDisk(replay.keyspace, scratchOptions);
+  try {
+    for (const [i, file] of files.entries()) {
+      for await (const piece of createReadStream(file, { highWaterMark: pieceBytes })) {
+        replay.feed(piece as Buffer, file);
+        await scratch.keepUp();
+      }
+      // Only the last file can have been cut off by a crash.
+      replay.endFile(file, i === files.length - 1);
     }
-    // Only the last file can have been cut off by a crash.
-    replay.endFile(file, i === files.length - 1);
+  } catch (error) {
+    scratch.close();
+    throw error;
   }
   let written = 0;
   const keyspace = replay.keyspace;
@@ -58,6 +68,7 @@ export async function appendOnlySource(
   return {
     batches: batches(),
     progress: () => `${Math.floor((100 * written) / Math.max(1, total))} %`,
+    close: () => scratch.close(),
   };
 }
 

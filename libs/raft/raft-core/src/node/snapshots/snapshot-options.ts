@@ -27,6 +27,11 @@ export interface SnapshotOptions {
    * the last one. It is asked after each apply and tick. Default: never.
    */
   readonly isDue?: () => boolean;
+  /**
+   * The first entry that another reader of the log still needs, such as a backup. It is asked after
+   * each snapshot. The caller must bound what it holds back. Default: Infinity.
+   */
+  readonly firstNeededIndex?: () => number;
   /** Approximate size of a chunk sent to a peer. Default 512 KiB. */
   readonly chunkBytesMax?: number;
   /** Maximum rate at which a snapshot is sent to a peer. Default 64 MiB per second. */
@@ -46,6 +51,7 @@ export function completeSnapshotOptions(options: SnapshotOptions): CompleteSnaps
     trailingBytes: options.trailingBytes ?? 16 * mebibyte,
     intervalMs: options.intervalMs ?? null,
     isDue: options.isDue ?? (() => false),
+    firstNeededIndex: options.firstNeededIndex ?? (() => Infinity),
     chunkBytesMax: options.chunkBytesMax ?? mebibyte / 2,
     sendBytesPerSecondMax: options.sendBytesPerSecondMax ?? 64 * mebibyte,
   };

@@ -156,7 +156,8 @@ export class SnapshotSaver {
         this.#current = null;
         this.#newest = meta;
         this.#doneAt = this.#now;
-        saved(meta.index, this.#bytes.saved(meta.index, totalBytes));
+        const compactTo = this.#bytes.saved(meta.index, totalBytes);
+        saved(meta.index, Math.min(compactTo, options.firstNeededIndex() - 1));
         return meta.index;
       },
       (cause: unknown) => {

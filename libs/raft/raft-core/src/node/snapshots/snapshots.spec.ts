@@ -58,6 +58,20 @@ describe('RaftNode.snapshot', () => {
     expect(kept).toBeLessThan(2 * (1000 / 71));
   });
 
+  it('keeps the entries that another reader of the log still needs', async () => {
+    let needed = 4;
+    const c = await startCluster(1, { trailingBytes: 0, firstNeededIndex: () => needed });
+    const leader = await c.leader();
+    await propose(c, leader, 1, 10);
+    await c.wait(leader.node.snapshot());
+    await propose(c, leader, 11, 12);
+    expect(leader.node.status.firstIndex).toBe(4);
+    needed = Infinity;
+    const index = await c.wait(leader.node.snapshot());
+    await propose(c, leader, 13, 14);
+    expect(leader.node.status.firstIndex).toBe(index + 1);
+  });
+
   it('is called automatically after a number of bytes, and after some time', async () => {
     const c = await startCluster(1, { logBytes: 700, intervalMs: 5000 });
     const leader = await c.leader();

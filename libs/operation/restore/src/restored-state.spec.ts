@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
@@ -51,7 +51,7 @@ it('tells that the cluster lacked data of the Redis that it followed', async () 
   await rm(directory, { recursive: true });
 });
 
-it('replays, drops and copies slots within a budget', async () => {
+it('replays, drops and copies slots within a budget, and notices damaged runs', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'kiwi-restored-'));
   const namesOf = (prefix: string) =>
     Array.from({ length: 400 }, (_, i) => `${prefix}{${i % 7}}${i}`);
@@ -92,6 +92,13 @@ it('replays, drops and copies slots within a budget', async () => {
   const [db] = reopened.keyspace.databases;
   expect(expected.filter((key) => db?.peek(key) !== valueOf(key))).toEqual([]);
   expect(reopened.keys).toBe(expected.length);
+
+  const { path } = one.files.hold()?.files.at(-2) as { path: string };
+  const bytes = await readFile(path);
+  await writeFile(path, bytes.fill(0xff, bytes.length - 20));
+  const nothing = { log: [], cut: () => [] };
+  const damaged = new RestoredState(one.files).replay({ async *entries() {} }, nothing);
+  await expect(damaged).rejects.toMatchObject({ code: 'KIWI_CHECKPOINT_CORRUPT' });
   for (const { files } of [one, other]) await files.close();
   await rm(directory, { recursive: true });
 });

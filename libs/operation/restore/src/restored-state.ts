@@ -2,7 +2,7 @@ import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
 import { release, operationError } from '@kiwi/kernel';
-import { inMemory, Keyspace, slotCount } from '@kiwi/keyspace';
+import { inMemory, isRunsHeader, Keyspace, slotCount } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
@@ -27,6 +27,7 @@ const nobody = [{ id: '1', address: '' }];
 export class RestoredState {
   readonly keyspace: Keyspace;
   readonly #stateMachine: KiwiStateMachine;
+  readonly #files: CheckpointStorage;
   readonly #store: CheckpointStore;
   #index = 0;
   #term = 0;
@@ -44,6 +45,7 @@ export class RestoredState {
     const keyspace = new Keyspace(random.bytes(4).readUInt32LE());
     keyspace.diskSettings = { ...inMemory, memoryBytes, defaultBytes };
     this.keyspace = keyspace;
+    this.#files = files;
     const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, shard, commands: () => all });
     const logged = [...dataCommands, ...scripts.commands];
     const all = new CommandTable([...logged, ...sessionCommands]);
@@ -91,6 +93,7 @@ export class RestoredState {
     { log, cut }: Pick<Route, 'log' | 'cut'>,
     onProgress: () => void = () => undefined,
   ): Promise<void> {
+    await this.#verifyRuns();
     const snapshot = await this.#store.open();
     [this.#index, this.#term] = [snapshot?.index ?? 0, snapshot?.term ?? 0];
     const { skips } = this.#stateMachine;
@@ -150,6 +153,14 @@ export class RestoredState {
         }
       }
     }
+  }
+
+  /** Opening runs reads no page, and the node may have copied a file that was damaged. */
+  async #verifyRuns(): Promise<void> {
+    const { current } = this.#files;
+    if (current === null || !isRunsHeader(current.header)) return;
+    const batches = this.#files.pages({ reusesMemory: true });
+    while ((await batches.next()).done !== true);
   }
 
   /** Lets a script end that had paused at this moment, because half of it must never be seen. */

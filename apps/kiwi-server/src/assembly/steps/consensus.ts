@@ -209,6 +209,7 @@ async function createRaft(
       uncommittedBytesMax: raftLimits.uncommittedBytesMax,
     },
     readStamp: () => replica.readStamp(),
+    isFitToLead: (member) => replica.flow.hasCaughtUp(member),
     onWrite,
   });
 }

@@ -42,7 +42,10 @@ export async function encodeLogPiece(
     parts.push(head, data);
   }
   // The fastest level: it saves nearly as much and takes a third of the time.
-  return compress(Buffer.concat(parts), { level: constants.Z_BEST_SPEED });
+  const whole = Buffer.concat(parts);
+  // Each chunk of output waits for a turn of the event loop, and a busy node has few.
+  const chunkSize = Math.min(whole.length + constants.Z_DEFAULT_CHUNK, 1024 * 1024);
+  return compress(whole, { level: constants.Z_BEST_SPEED, chunkSize });
 }
 
 /** @throws StorageError `KIWI_BACKUP_DAMAGED` */

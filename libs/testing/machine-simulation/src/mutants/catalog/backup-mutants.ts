@@ -135,8 +135,8 @@ export const backupMutants: readonly Mutant[] = [
     edits: [
       {
         file: `${restore}/restore-group.ts`,
-        find: 'shard <= shardOfSlot(slots.last, count)',
-        replace: 'shard < shardOfSlot(slots.last, count)',
+        find: 'shard <= last;',
+        replace: 'shard < last;',
       },
     ],
   },

@@ -8,8 +8,8 @@ import type { Prefetch } from './prefetch/prefetch-scan.ts';
 const batchKeys = 64;
 
 /**
- * The alarms of a table on disk. Expiry works on the index in memory, so a key is loaded just before
- * its turn. Every key whose alarm lies before the position of this cursor is in memory.
+ * The alarms of a table on disk. Expiry works on the index in memory, so a key is loaded just
+ * before its turn. Every key whose alarm lies before the position of this cursor is in memory.
  */
 export class StoredAlarms {
   /** No key outside memory has an earlier alarm. */

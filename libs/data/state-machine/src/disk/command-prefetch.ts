@@ -8,7 +8,7 @@ const blindCommands = new Set(['set', 'setex', 'psetex', 'mset', 'del', 'unlink'
 const scanCountDefault = 10;
 
 /**
- * Starts the reads that a command will need for the keys that it declares, and adds them to `reads`.
+ * Starts the reads that a command will need for its declared keys, and adds them to `reads`.
  * It stops when that list has `readsMax` elements.
  */
 export function prefetchCommand(

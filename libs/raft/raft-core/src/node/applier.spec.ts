@@ -194,7 +194,7 @@ describe('Applier', () => {
 describe('Applier, with a state machine that makes entries wait', () => {
   /** The entry with this index waits for `open` or `fail`. */
   function gateAt(index: number) {
-    const gate = { open: (): void => undefined, fail: (_: Error): void => undefined };
+    const gate = { open: (): void => undefined, fail: (error: Error): void => void error };
     const expected: number[] = [];
     let wait: Promise<unknown> | null = new Promise<void>((open, fail) =>
       Object.assign(gate, { open, fail }),

@@ -62,7 +62,7 @@ export class PostponedReads {
     return true;
   }
 
-  /** Lets the operations of a client go on at the end of the turn, unless they wait for the disk. */
+  /** Lets a client's operations go on at the end of the turn, unless they wait for the disk. */
   resume(client: ReplicaClient): void {
     if (this.#cold.isAwaitedBy(client)) return;
     this.#resumed.add(client);

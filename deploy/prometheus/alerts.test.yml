@@ -93,6 +93,8 @@ tests:
       - { series: 'kiwi_clock_offset_seconds{job="kiwi",instance="a"}', values: '-5x200' }
       - { series: 'kiwi_member_differs{job="kiwi",instance="a",member="2"}', values: '1x200' }
       - { series: 'kiwi_member_differs{job="kiwi",instance="b",member="2"}', values: '1x200' }
+      - { series: 'kiwi_disk_damaged{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_disk_full{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
       - { series: 'kiwi_loading{job="kiwi",instance="a"}', values: '0x200' }
       - { series: 'kiwi_storage_on_disk{job="kiwi",instance="a"}', values: '0x200' }
@@ -125,6 +127,8 @@ tests:
           - { labels: '{alertname="KiwiLeaderChangesOften"}', value: 1 }
           - { labels: '{alertname="KiwiSlowDisk"}', value: 1 }
           - { labels: '{alertname="KiwiMemberDiffers"}', value: 1 }
+          - { labels: '{alertname="KiwiDiskDamaged"}', value: 1 }
+          - { labels: '{alertname="KiwiDiskTakesNoData"}', value: 1 }
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }
           - { labels: '{alertname="KiwiBudgetWaits"}', value: 1 }

@@ -79,7 +79,7 @@ export interface NodeStatus {
   readonly uptimeMs: number;
   /** The members whose data this node has seen differ. Undefined when there are none. */
   readonly differences?: readonly MemberDifference[];
-  /** The damage in this node's checkpoint, and why it is not being repaired. Undefined without any. */
+  /** The damage in this node's checkpoint, and what prevents its repair. Undefined without any. */
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;

@@ -25,7 +25,7 @@ export interface DiskWatchOptions {
   readonly logger: Logger;
 }
 
-/** Looks after the disk of a node whose data are there: it scans, repairs, and watches the space. */
+/** Looks after a node's data on disk: it scans them, repairs them, and watches the space. */
 export class DiskWatch {
   readonly repair: SelfRepair;
   /** Why the disk can take no more data, or null. */

@@ -73,7 +73,7 @@ export class Page implements PageFacts {
     return Array.from({ length }, (_, piece) => this.nameAt(piece * this.pieceBytes));
   }
 
-  /** The error for a wrong checksum in what was just read at this offset. Its source learns of it. */
+  /** The error for a wrong checksum in what was read at this offset. Its source learns of it. */
   damagedAt(offset: number, what: string): StorageError {
     const name = this.nameAt(offset);
     const error = corruptPageError(name, what);

@@ -41,7 +41,7 @@ export class KnownDamage {
     this.onFound(error);
   }
 
-  /** Forgets failed reads if the disk now gives their pages. A wrong checksum is never forgotten. */
+  /** Forgets failed reads if the disk now gives their pages. A wrong checksum stays. */
   async readAgain(): Promise<void> {
     for (const error of this.#errors.slice()) {
       if (error.code !== 'KIWI_STORAGE_READ_FAILED') continue;

@@ -24,6 +24,7 @@ export const diskMutants: readonly Mutant[] = [
         replace: 'return end;',
       },
     ],
+    seed: 319,
   },
   {
     name: 'disk-tombstone-lost',
@@ -35,6 +36,7 @@ export const diskMutants: readonly Mutant[] = [
         replace: ';',
       },
     ],
+    seed: 129,
   },
   {
     name: 'disk-alarm-not-rewound',
@@ -47,5 +49,6 @@ export const diskMutants: readonly Mutant[] = [
         replace: 'if (false)',
       },
     ],
+    seed: 129,
   },
 ];

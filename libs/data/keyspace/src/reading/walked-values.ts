@@ -40,7 +40,10 @@ export async function walkValue(value: LargeValue): Promise<WalkedValue | null> 
 
 async function walkList(value: LargeValue): Promise<WalkedList> {
   const chain = new Chain<ListLeaf>(value);
-  for (let i = 0; i < value.partCount; i++) chain.add((await value.part(i)) as ListLeaf);
+  for (let i = 0; i < value.partCount; i++) {
+    const leaf = (await value.part(i)) as ListLeaf;
+    chain.add(leaf, leaf.size);
+  }
   return { type: 'list', leaves: chain.leaves() };
 }
 
@@ -53,8 +56,9 @@ async function walkStream(value: LargeValue): Promise<WalkedStream> {
     const part = (await value.part(i)) as StreamPart;
     if (i === 0) [noEntries.header, part.header] = [part.header, null];
     if (part instanceof StreamNode) {
-      chain.add(part);
-      length += part.size;
+      // The size of a node includes its deleted entries.
+      chain.add(part, part.live);
+      length += part.live;
     } else others.push(part);
   }
   renumber(others);
@@ -91,10 +95,10 @@ class Chain<L extends Leaf> {
     this.#flags = new Uint8Array(value.partCount);
   }
 
-  add({ index, storedNext, size }: L): void {
+  add({ index, storedNext }: L, elements: number): void {
     this.#length++;
     this.#storedNext[index] = storedNext;
-    this.#set(index, size > 0 ? isLeaf | isFilled : isLeaf);
+    this.#set(index, elements > 0 ? isLeaf | isFilled : isLeaf);
     if (storedNext > 0) this.#set(storedNext - 1, isNamed);
   }
 

@@ -27,13 +27,13 @@ function* commands(): Generator<string[]> {
   for (let i = 1; i <= 400; i++) {
     const text = `${i}`.padEnd(2100, '.');
     yield [i % 3 === 0 ? 'LPUSH' : 'RPUSH', 'list', i === 200 ? text.repeat(9) : text];
-    yield ['XADD', 'stream', `${i}-1`, 'field', text];
+    yield ['XADD', 'stream', `${i}-1`, 'field', text.slice(0, 900)];
     yield ['SET', `key${i}`, text, 'PXAT', `${9e12 + i}`];
     if (i === 100) yield ['XGROUP', 'CREATE', 'stream', 'group', '0'];
     if (i > 100) yield ['XCLAIM', 'stream', 'group', 'c', '0', `${i}-1`, 'TIME', '5', 'FORCE'];
   }
   yield ['XTRIM', 'stream', 'MINID', '50'];
-  yield ['XDEL', 'stream', '50-1', '77-1'];
+  yield ['XDEL', 'stream', '50-1', '77-1', '200-1', '201-1', '202-1', '203-1', '204-1'];
   yield ['LTRIM', 'list', '20', '-20'];
   yield ['PEXPIREAT', 'list', `${9e12}`];
 }

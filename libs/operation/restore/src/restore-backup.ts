@@ -23,8 +23,8 @@ export interface RestoreOptions extends BackupMoment {
   /** On how many members each of several shards is. The default is 3. */
   readonly replicas?: number | undefined;
   /**
-   * How much of the data the restore keeps in memory. With a number, the new cluster has its data on
-   * disk. The default is all of them, or 128 MiB if the backup has them on disk.
+   * How much of the data the restore keeps in memory. With a number, the new cluster has its data
+   * on disk. The default is all of them, or 128 MiB if the backup has them on disk.
    */
   readonly memoryBytes?: number | undefined;
   /** The restore calls it often, with a text for people. */

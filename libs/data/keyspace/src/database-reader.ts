@@ -1,5 +1,6 @@
 import { VisibleHash } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
+import type { HugeValue } from './disk/large/huge-keys.ts';
 import type { KeyEventClass, KeyEventListener } from './key-events.ts';
 import { slotCount } from './key-slot.ts';
 import type { KeyspaceClock } from './keyspace-clock.ts';
@@ -98,6 +99,20 @@ export class DatabaseReader {
     if (!this.has(key)) return 0;
     const { heapValue } = this.table.cursor;
     return heapKeyBytes(key) + (heapValue === null ? 0 : heapValueBytes(heapValue));
+  }
+
+  /** Whether {@link hugeValue} knows any key. */
+  get hasHugeValues(): boolean {
+    return this.table.stored?.large.huge.isEmpty === false;
+  }
+
+  /**
+   * The type and size of a key's value, without loading it. Undefined unless the data are on disk
+   * and the value is huge. It differs between nodes.
+   */
+  hugeValue(key: string): HugeValue | undefined {
+    const value = this.table.stored?.large.huge.get(key);
+    return value !== undefined && this.has(key) ? value : undefined;
   }
 
   /** The table with the keys. Only the keyspace and its checkpoints use it. */

@@ -12,6 +12,7 @@ import type {
 import type { WriteBatch } from './batching/write-batch.ts';
 import type { Clocks } from './clock/clocks.ts';
 import type { StateComparison } from './comparison/state-comparison.ts';
+import { declaresFullKey } from './memory/full-keys.ts';
 import type { LogFeatures } from './cluster/log-features.ts';
 import { receivePeerMessage } from './cluster/peer-messages.ts';
 import type { ReplicationProgress } from './cluster/replication-progress.ts';
@@ -212,7 +213,10 @@ export class Replica implements LocalBatches {
       log.refuse(client, consensus.suspension.writeRefusal);
       return;
     }
-    if (command.runsScript === true && this.memory.isFull) {
+    if (
+      command.runsScript === true &&
+      (this.memory.isFull || declaresFullKey(this.#parts.keyspace, db, command, args))
+    ) {
       this.#writeWhileFull(client, command, args, db, frame.subarray(start, end));
       return;
     }

@@ -1,3 +1,4 @@
+import { ReplyBudget } from '../limits/reply-budget.ts';
 import { integerArgument } from '../table/arguments.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
@@ -15,12 +16,13 @@ export const lrange: DataCommand = {
   since: '1.0.0',
   summary: 'Returns the elements of a list between two indexes.',
   complexity: 'O(log S+N) where S is the size of the list and N the number of elements returned.',
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     const first = Number(integerArgument(args[2] as string));
     const last = Number(integerArgument(args[3] as string));
-    const list = listAt(db, args[1] as string);
+    const list = listAt(context.db, args[1] as string);
     const { start, count } = rangeOf(first, last, list?.size ?? 0);
+    const budget = new ReplyBudget(context, 'Ask for a shorter range.');
     reply.array(count);
-    list?.forRange(start, count, (element) => reply.bulk(element));
+    list?.forRange(start, count, (element) => reply.bulk(budget.spend(element)));
   },
 };

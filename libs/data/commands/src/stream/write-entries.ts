@@ -1,12 +1,29 @@
 import { formatStreamId } from '@kiwi/datatypes';
 import type { EntryCursor, ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { ReplyBudget } from '../limits/reply-budget.ts';
+import type { CommandContext } from '../table/command.ts';
+
+export function entriesBudget(context: CommandContext): ReplyBudget {
+  return new ReplyBudget(context, 'Ask for fewer entries with COUNT.');
+}
 
 /** Writes an array of up to `countMax` entries from the cursor on. */
-export function writeEntries(cursor: EntryCursor, countMax: number, reply: ReplySink): void {
+export function writeEntries(
+  cursor: EntryCursor,
+  countMax: number,
+  budget: ReplyBudget,
+  reply: ReplySink,
+): void {
   const count = cursor.countUpTo(countMax);
   reply.array(count);
-  for (let i = 0; i < count && cursor.next(); i++) writeEntry(cursor, reply);
+  for (let i = 0; i < count && cursor.next(); i++) {
+    const fields = cursor.fields();
+    reply.array(2);
+    reply.bulk(budget.spend(formatStreamId(cursor.id)));
+    budget.add(fields);
+    writeFields(fields, reply);
+  }
 }
 
 /** Writes the entry at the cursor. */

@@ -9,7 +9,7 @@ import { containerOf, helpLines } from '../table/container.ts';
 import { signed } from './signed.ts';
 import { noSuchGroup, streamAt } from './stream-at.ts';
 import { wrongSubcommandCall } from '../table/subcommand-error.ts';
-import { writeEntries, writeEntry } from './write-entries.ts';
+import { entriesBudget, writeEntries, writeEntry } from './write-entries.ts';
 import { writeFullGroup, writeProgress } from './write-group.ts';
 
 /** Default number of entries and pending entries that FULL shows. */
@@ -101,7 +101,8 @@ const stream: DataCommand = {
   ],
   arity: -3,
   summary: 'Describes a stream and, with FULL, its groups, consumers and pending entries.',
-  handler: ({ db, nowMs }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, nowMs } = context;
     const value = existingStream(db, args[2] as string);
     const count = fullCount(args);
     // Some clients read the fields by position or refuse unknown ones. So only a stream that uses
@@ -120,7 +121,7 @@ const stream: DataCommand = {
       return;
     }
     reply.bulk('entries');
-    writeEntries(value.entries(streamIdMin, streamIdMax), count, reply);
+    writeEntries(value.entries(streamIdMin, streamIdMax), count, entriesBudget(context), reply);
     reply.bulk('groups');
     reply.array(value.groups.length);
     for (const group of value.groups) writeFullGroup(value, group, count, hasLaterState, reply);

@@ -4,7 +4,7 @@ import type { CommandHandler, DataCommand } from '../table/command.ts';
 import { oneKey } from '../table/key-specs.ts';
 import { intervalEnd, intervalStart } from './id-arguments.ts';
 import { streamAt } from './stream-at.ts';
-import { writeEntries } from './write-entries.ts';
+import { entriesBudget, writeEntries } from './write-entries.ts';
 
 /** Reads any number of `COUNT count`. Infinity without one. Negative counts mean 0. */
 function countOption(args: readonly string[], from: number): number {
@@ -18,14 +18,14 @@ function countOption(args: readonly string[], from: number): number {
 }
 
 function rangeHandler(isReverse: boolean): CommandHandler {
-  return ({ db }, args, reply) => {
+  return (context, args, reply) => {
     const start = intervalStart(args[isReverse ? 3 : 2] as string);
     const end = intervalEnd(args[isReverse ? 2 : 3] as string);
     const count = countOption(args, 4);
-    const stream = streamAt(db, args[1] as string);
+    const stream = streamAt(context.db, args[1] as string);
     if (stream === undefined) reply.array(0);
     else if (count === 0) reply.nullArray();
-    else writeEntries(stream.entries(start, end, isReverse), count, reply);
+    else writeEntries(stream.entries(start, end, isReverse), count, entriesBudget(context), reply);
   };
 }
 

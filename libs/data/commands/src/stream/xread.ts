@@ -15,7 +15,7 @@ import { idArgument } from './id-arguments.ts';
 import { namesBlock, readArguments, streamKeys, withIds } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { streamAt } from './stream-at.ts';
-import { writeEntries } from './write-entries.ts';
+import { entriesBudget, writeEntries } from './write-entries.ts';
 import { beginStream, beginStreams } from './write-streams.ts';
 
 const newOnlyInGroups = new CommandError(
@@ -79,11 +79,12 @@ export const xread: DataCommand = {
       waitOrNull(context, args, request, starts, reply);
       return;
     }
+    const budget = entriesBudget(context);
     beginStreams(found.length, reply);
     for (const { key, stream, after } of found) {
       beginStream(key, reply);
       const start = streamIdAfter(after) ?? streamIdMax;
-      writeEntries(stream.entries(start, streamIdMax), count, reply);
+      writeEntries(stream.entries(start, streamIdMax), count, budget, reply);
     }
   },
 };

@@ -56,7 +56,7 @@ export class ChangedKeys {
     cursor.setFlag(changedFlag, true);
     const record = this.#recordAtCursor();
     const { large, deadlineMs } = record;
-    if (large !== null) this.#large.releaseUnloaded(large);
+    if (large !== null) this.#large.releaseUnloaded(key, large);
     else if (isOnHeap(record.kind)) record.setLarge(deadlineMs, this.#large.release(key));
     this.logicalBytes -= record.logicalBytes(key);
     this.#changes.push({ slotIndex, key, hash, alarmMs: record.alarmMs, deadlineMs });
@@ -95,7 +95,7 @@ export class ChangedKeys {
     const record = this.#recordAtCursor();
     const { large } = record;
     const { heapValue } = cursor;
-    if (large !== null) this.#large.claimUnloaded(large);
+    if (large !== null) this.#large.claimUnloaded(key, large);
     else if (heapValue !== null) {
       record.setLarge(record.deadlineMs, this.#large.claim(key, heapValue));
       // Its leaves may have moved to the cache of leaves.

@@ -14,15 +14,15 @@ export type PartBytes = (number: number) => Uint8Array | Promise<Uint8Array>;
 export class LargeValue {
   readonly #partCount: number | (() => number);
   readonly #id: number;
-  readonly #tag: number;
-  readonly #bytesOf: PartBytes;
+  readonly tag: number;
+  readonly bytesOf: PartBytes;
 
   /** @param tag that of the collection's codec; 0 for a string */
   constructor(id: number, tag: number, partCount: number | (() => number), bytesOf: PartBytes) {
     this.#id = id;
-    this.#tag = tag;
+    this.tag = tag;
     this.#partCount = partCount;
-    this.#bytesOf = bytesOf;
+    this.bytesOf = bytesOf;
   }
 
   /** It may read. */
@@ -31,7 +31,7 @@ export class LargeValue {
   }
 
   get type(): ValueType {
-    return this.#tag === 0 ? 'string' : codecWithTag(this.#tag).type;
+    return this.tag === 0 ? 'string' : codecWithTag(this.tag).type;
   }
 
   /**
@@ -41,15 +41,15 @@ export class LargeValue {
    */
   async load(run: <T>(steps: Steps<T>) => T | Promise<T> = finish): Promise<Value> {
     try {
-      if (this.#tag === 0) {
+      if (this.tag === 0) {
         let text = '';
-        for (let i = 0; i < this.partCount; i++) text += latin1Text(await this.#bytesOf(i));
+        for (let i = 0; i < this.partCount; i++) text += latin1Text(await this.bytesOf(i));
         return text;
       }
-      const codec = codecWithTag(this.#tag);
+      const codec = codecWithTag(this.tag);
       const parts: Part[] = [];
       for (let i = 0; i < this.partCount; i++) {
-        parts.push(await run(codec.readPart(new PageReader(await this.#bytesOf(i)), i)));
+        parts.push(await run(codec.readPart(new PageReader(await this.bytesOf(i)), i)));
       }
       return await run(buildCollection(codec, parts));
     } catch (error) {
@@ -60,8 +60,8 @@ export class LargeValue {
   /** Reads one part of a collection. */
   async part(number: number): Promise<Part> {
     try {
-      const reader = new PageReader(await this.#bytesOf(number));
-      return finish(codecWithTag(this.#tag).readPart(reader, number));
+      const reader = new PageReader(await this.bytesOf(number));
+      return finish(codecWithTag(this.tag).readPart(reader, number));
     } catch (error) {
       throw this.named(error);
     }

@@ -11,6 +11,7 @@ import { refusalOf } from '../commands/refused-commands.ts';
 import type { SessionCommand } from '../commands/session-command.ts';
 import { refusalOfDemand } from '../memory/demand-refusal.ts';
 import { refusalOfGrowth } from '../memory/growth-refusal.ts';
+import { refusalOfValues } from '../memory/value-refusal.ts';
 import { ownFrame } from './command-frame.ts';
 import { loggedCallOf, runsScript } from './logged-call.ts';
 import type { LoggedCall } from './logged-call.ts';
@@ -196,7 +197,8 @@ export class CommandDispatcher {
     if (context.replica.memory.isFull && (command.denyOom || session.transactions.isOpen)) {
       return refusalWhileFull(context.replica.memory);
     }
-    const refusal = refusalOfDemand(session, command, args);
+    const refusal =
+      refusalOfDemand(session, command, args) ?? refusalOfValues(session, command, args);
     if (refusal !== null) return refusal;
     const mayGrow = feature !== undefined || command.blocking;
     return mayGrow ? refusalOfGrowth(session, command, args) : null;

@@ -1,3 +1,4 @@
+import { ReplyBudget } from '../../limits/reply-budget.ts';
 import type { DataCommand } from '../../table/command.ts';
 import { globMatch } from './glob-match.ts';
 
@@ -13,11 +14,12 @@ export const keys: DataCommand = {
   summary: 'Lists all keys that match a glob pattern.',
   complexity: 'O(N) where N is the number of keys in the database.',
   tips: ['request_policy:all_shards', 'nondeterministic_output_order'],
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
     const pattern = args[1] as string;
     const found: string[] = [];
-    for (const key of db.keys()) {
-      if (pattern === '*' || globMatch(pattern, key)) found.push(key);
+    const budget = new ReplyBudget(context, 'Use SCAN.');
+    for (const key of context.db.keys()) {
+      if (pattern === '*' || globMatch(pattern, key)) found.push(budget.spend(key));
     }
     reply.array(found.length);
     for (const key of found) reply.bulk(key);

@@ -4,7 +4,7 @@ import type { Steps } from '../../checkpoint/steps.ts';
 import { keySlot } from '../../key-slot.ts';
 import { LargeValue } from '../../reading/large-value.ts';
 import { describeCheckpoint, readKeys } from '../../reading/read-keys.ts';
-import type { NamedPages } from '../../reading/stored-key.ts';
+import type { NamedPages, StoredKey } from '../../reading/stored-key.ts';
 import type { DiskSettings } from '../disk-settings.ts';
 import { isRunsHeader, writeRunsHead } from '../format/runs-header.ts';
 import { TableBuilder } from './table-builder.ts';
@@ -16,6 +16,8 @@ const spillBytesMin = mebibyte;
 const spillBytesMax = 64 * mebibyte;
 /** Keys take more room in memory than in pages, and for a while they are records as well. */
 const loadedShareMax = 1 / 2;
+/** A list or stream with this many parts may not fit into memory. */
+const copiedPartsMin = 64;
 
 export interface ConversionPace extends Pace {
   run<T>(steps: Steps<T>): Promise<T>;
@@ -36,7 +38,7 @@ export function needsConversion(
 
 /**
  * Writes the keys of a checkpoint as runs, and resolves with their header. It holds a share of the
- * budget in memory, and one large value.
+ * budget in memory, and one large value other than a long list or stream.
  *
  * @param sink must have no pages of runs
  */
@@ -51,6 +53,10 @@ export async function convertToRuns(
   const spillBytes = Math.min(Math.max(shareBytes, spillBytesMin), spillBytesMax);
   const runs = new RunBuilder({ limits });
   const tables = databases.map(({ tableId }) => new TableBuilder(runs, tableId));
+  const keepUp = async (): Promise<void> => {
+    if (runs.dirtyBytes >= 2 * spillBytes) await runs.spill(sink, pace);
+    if (pace.over) await pace.rest();
+  };
   let lastSlot = -1;
   for await (const keys of readKeys(from.header, from.pages)) {
     for (const { database, key, deadlineMs, value } of keys) {
@@ -59,10 +65,24 @@ export async function convertToRuns(
       const dueBytes = slot === lastSlot ? 2 * spillBytes : spillBytes;
       if (runs.dirtyBytes >= dueBytes) await runs.spill(sink, pace);
       lastSlot = slot;
+      const table = tables[database] as TableBuilder;
+      if (isCopied(value)) {
+        await table
+          .copy(slot, key, value, deadlineMs ?? Infinity, keepUp)
+          .catch((error: unknown) => {
+            throw value.named(error);
+          });
+        continue;
+      }
       const whole = value instanceof LargeValue ? await value.load((one) => pace.run(one)) : value;
-      (tables[database] as TableBuilder).add(slot, key, whole, deadlineMs ?? Infinity);
+      table.add(slot, key, whole, deadlineMs ?? Infinity);
     }
     if (pace.over) await pace.rest();
   }
   return Buffer.concat([writeRunsHead(appliedMs, tables), await runs.finish(sink, pace)]);
+}
+
+function isCopied(value: StoredKey['value']): value is LargeValue & { type: 'list' | 'stream' } {
+  if (!(value instanceof LargeValue)) return false;
+  return (value.type === 'list' || value.type === 'stream') && value.partCount >= copiedPartsMin;
 }

@@ -3,13 +3,18 @@ import type { RunBuilder, Section } from '@kiwi/runs';
 import type { HeapValue } from '../../arena/heap-values.ts';
 import type { Latin1Buffer } from '../../arena/latin1-buffer.ts';
 import { KeyCounts } from '../../order/key-counts.ts';
+import type { LargeValue } from '../../reading/large-value.ts';
 import { inlineTextMax, numberBytes, numberKind, packedKind, textKind } from '../../slot/entry.ts';
 import type { Value } from '../../value.ts';
 import { KeyRecord } from '../format/key-record.ts';
 import type { TableSummary } from '../format/runs-header.ts';
-import { alarmKey, sectionsOf } from '../format/sections.ts';
+import { alarmKey, partKey, partPlace, sectionsOf } from '../format/sections.ts';
+import { writeIfHuge } from '../large/huge-keys.ts';
 import { referenceTo } from '../large/large-values.ts';
 import { PartWriter } from '../large/part-records.ts';
+
+/** About the memory of a leaf beyond its record. The next change of the value counts exactly. */
+const loadedPartBytes = 200;
 
 type Sink = Pick<Section, 'put'>;
 
@@ -36,9 +41,39 @@ export class TableBuilder implements TableSummary {
 
   /** A deadline of Infinity means none. */
   add(slotIndex: number, key: string, value: Value, deadlineMs: number): void {
-    const record = this.#recordOf(value, deadlineMs);
+    this.#addRecord(slotIndex, key, this.#recordOf(value, deadlineMs));
+  }
+
+  /**
+   * Adds a list or stream without holding it in memory. Its first load makes its directory.
+   *
+   * @param written called after each part
+   */
+  async copy(
+    slotIndex: number,
+    key: string,
+    value: LargeValue,
+    deadlineMs: number,
+    written: () => Promise<void>,
+  ): Promise<void> {
+    const id = ++this.lastLargeId;
+    const { tag, partCount: parts } = value;
+    let bytes = parts * loadedPartBytes;
+    for (let number = 0; number < parts; number++) {
+      const part = await value.bytesOf(number);
+      const room = this.#parts.put(partPlace(id, number), partKey(id, number), part.length);
+      room.bytes.set(part, room.from);
+      bytes += part.length;
+      await written();
+    }
+    const reference = { tag, id, parts, bytes, fieldMs: Infinity };
+    this.#addRecord(slotIndex, key, this.#record.setLarge(deadlineMs, reference));
+  }
+
+  #addRecord(slotIndex: number, key: string, record: KeyRecord): void {
     record.write(this.#keys, slotIndex, key);
-    const { alarmMs } = record;
+    const { alarmMs, deadlineMs, large } = record;
+    if (large !== null) writeIfHuge(this.#parts, key, large);
     if (alarmMs !== Infinity) this.#alarms.put(alarmMs, alarmKey(key, alarmMs, deadlineMs), 0);
     this.counts.add(slotIndex, 1, deadlineMs);
     this.logicalBytes += record.logicalBytes(key);

@@ -1,11 +1,6 @@
 import type { HeapValue } from '../../arena/heap-values.ts';
 import { residentValueBytes } from '../../memory/table-memory.ts';
-
-/**
- * The most that commands let a value grow if it moves between disk and memory as a whole. It is the
- * same for all members, whatever their budgets.
- */
-export const wholeValueBytesMax = 64 * 1024 * 1024;
+import { wholeValueBytesMax } from './huge-keys.ts';
 
 /** The clock keeps a value in use by itself, unless it exceeds both of these. */
 const budgetShare = 1 / 4;

@@ -9,6 +9,7 @@ import type { LargeReference } from '../format/key-record.ts';
 import { partKey, partPlace } from '../format/sections.ts';
 import type { PartsHome } from './changed-parts.ts';
 import { chunkCountFor, chunkPosition } from './directory.ts';
+import { HugeKeys } from './huge-keys.ts';
 import { isPaged, PagedValue, shouldBePaged } from './paged-value.ts';
 import { partCountOf, readLargeValue, tagOf } from './part-records.ts';
 
@@ -29,6 +30,7 @@ interface LargeValue extends PartsHome {
  */
 export class LargeValues {
   lastId: number;
+  readonly huge: HugeKeys;
   readonly #name: string;
   readonly #section: Section;
   readonly #disk: DiskStore;
@@ -42,6 +44,7 @@ export class LargeValues {
     this.#section = section;
     this.#disk = disk;
     this.lastId = lastId;
+    this.huge = new HugeKeys(section);
   }
 
   /** Reads the value of a key. */
@@ -72,11 +75,13 @@ export class LargeValues {
     const large = this.#take(key);
     this.#released.set(large.id, large);
     this.#releasedByValue.set(large.value as HeapValue, large);
+    this.huge.remove(key, large.reference);
     return large.reference;
   }
 
   /** The same for a key whose value is not loaded. */
-  releaseUnloaded(reference: LargeReference): void {
+  releaseUnloaded(key: string, reference: LargeReference): void {
+    this.huge.remove(key, reference);
     this.#released.set(reference.id, this.#valueOf(reference, null));
   }
 
@@ -88,12 +93,14 @@ export class LargeValues {
     if (large.paged !== null) {
       large.reference = { ...referenceTo(large.id, value), parts: large.paged.partsBound };
     }
+    this.huge.add(key, large.reference);
     return large.reference;
   }
 
   /** The same for a key whose value is not loaded. */
-  claimUnloaded({ id }: LargeReference): void {
-    this.#released.delete(id);
+  claimUnloaded(key: string, reference: LargeReference): void {
+    this.#released.delete(reference.id);
+    this.huge.add(key, reference);
   }
 
   /** Deletes the records of all values that no key has claimed. */

@@ -1,0 +1,79 @@
+import { NameMap } from '@kiwi/datatypes';
+import type { Section } from '@kiwi/runs';
+import { codecWithTag } from '../../checkpoint/codecs/collection-codecs.ts';
+import type { ValueType } from '../../value.ts';
+import { encodeLargeReference, readLargeReference } from '../format/key-record.ts';
+import type { LargeReference } from '../format/key-record.ts';
+import type { PartSink } from './part-records.ts';
+
+/**
+ * The most that commands let a value grow if it moves between disk and memory as a whole. It is the
+ * same for all members, whatever their budgets.
+ */
+export const wholeValueBytesMax = 64 * 1024 * 1024;
+
+const hugeBytesMin = wholeValueBytesMax / 8;
+/** The records come before those of all parts. Each has a key and a copy of its reference. */
+const hugePlace = -1;
+
+/** A value of at least an eighth of {@link wholeValueBytesMax}. */
+export interface HugeValue {
+  readonly type: ValueType;
+  /** The memory that it takes when all of it is loaded. */
+  readonly bytes: number;
+}
+
+/** Writes the record of a key if its value is huge. Returns whether it is. */
+export function writeIfHuge(parts: PartSink, key: string, reference: LargeReference): boolean {
+  if (reference.bytes < hugeBytesMin) return false;
+  const encoded = encodeLargeReference(reference);
+  const { bytes, from } = parts.put(hugePlace, key, encoded.length);
+  bytes.set(encoded, from);
+  return true;
+}
+
+/**
+ * The keys of a table with huge values. A node checks commands against the limits of size when they
+ * arrive, and this list lets it do so without reading their keys from disk.
+ */
+export class HugeKeys {
+  readonly #parts: Section;
+  /** Null until somebody asks. */
+  #known: NameMap<LargeReference> | null = null;
+
+  constructor(parts: Section) {
+    this.#parts = parts;
+  }
+
+  get isEmpty(): boolean {
+    return this.#all.size === 0;
+  }
+
+  get(key: string): HugeValue | undefined {
+    const found = this.#all.get(key);
+    if (found === undefined) return undefined;
+    return { type: found.tag === 0 ? 'string' : codecWithTag(found.tag).type, bytes: found.bytes };
+  }
+
+  /** The record of a key says this from now on. */
+  add(key: string, reference: LargeReference): void {
+    if (writeIfHuge(this.#parts, key, reference)) this.#known?.set(key, reference);
+  }
+
+  /** The record of a key has said this until now. */
+  remove(key: string, { bytes }: LargeReference): void {
+    if (bytes < hugeBytesMin) return;
+    this.#parts.delete(hugePlace, key);
+    this.#known?.delete(key);
+  }
+
+  get #all(): NameMap<LargeReference> {
+    if (this.#known !== null) return this.#known;
+    const known = new NameMap<LargeReference>();
+    this.#parts.scan(hugePlace, '', ({ place, key, bytes, from }) => {
+      if (place === hugePlace) known.set(key, readLargeReference(bytes, from));
+      return place === hugePlace;
+    });
+    return (this.#known = known);
+  }
+}

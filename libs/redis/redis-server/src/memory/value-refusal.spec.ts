@@ -1,0 +1,87 @@
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { HashValue, ListValue, streamIdMin, StreamValue } from '@kiwi/datatypes';
+import { inMemory, revision } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
+import { MemoryServer } from '../testing/memory-server.ts';
+import { until } from '../testing/until.ts';
+
+const mebibyte = 1024 * 1024;
+const text = 'x'.repeat(mebibyte);
+const count = 66;
+
+describe('the limits of values on a node with data on disk', () => {
+  let server: MemoryServer;
+  let client: RespClient;
+
+  async function call(...args: string[]): Promise<unknown> {
+    const reply = await client.command(...args);
+    return reply.type === 'error' ? reply.line : plainReply(reply);
+  }
+
+  beforeAll(async () => {
+    server = await MemoryServer.start();
+    client = await server.connect();
+    await call('SET', 'first', 'write');
+    const { keyspace } = server.redis.context;
+    await until(() => keyspace.revision >= revision.third);
+    keyspace.diskSettings = { ...inMemory, memoryBytes: 8 * mebibyte };
+    keyspace.settle();
+    const [hash, list, stream] = [new HashValue(), new ListValue(), new StreamValue()];
+    for (let i = 1; i <= count; i++) {
+      hash.set(`f${i}`, text);
+      list.pushLast(text);
+      stream.append({ ms: i, seq: 0 }, ['f', text], 0);
+    }
+    stream.createGroup('behind', streamIdMin, null);
+    stream.createGroup('near', { ms: count - 1, seq: 0 }, null);
+    const db = keyspace.databases[0] as Database;
+    for (const [key, value] of Object.entries({ hash, list, stream })) db.put(key, value);
+    keyspace.settle();
+  });
+
+  afterAll(async () => {
+    await client.close();
+    await server.stop();
+  });
+
+  it('lets a hash at the limit shrink, but not grow', async () => {
+    expect(await call('HSET', 'hash', 'new', 'v')).toBe(
+      "OOM the value of 'hash' would take more than 64 MiB of memory, which is the limit while data are on disk. Remove elements, or spread them over several keys.",
+    );
+    expect(await call('RENAME', 'hash', 'other')).toBe('OK');
+    expect(await call('HINCRBY', 'other', 'n', '1')).toMatch(/^OOM the value of 'other'/);
+    expect(await call('EVAL', "redis.call('HSET', KEYS[1], 'n', 1)", '1', 'other')).toMatch(/OOM/);
+    expect(await call('SADD', 'other', 'm')).toMatch(/^WRONGTYPE/);
+    expect(await call('HSET', 'hash', 'new', 'v')).toBe(1);
+    expect(await call('HDEL', 'other', 'f1', 'f2', 'f3')).toBe(3);
+    expect(await call('HSET', 'other', 'new', 'v')).toBe(1);
+  });
+
+  it('refuses a Bloom filter that would be too large from the start', async () => {
+    expect(await call('BF.RESERVE', 'filter', '0.01', '70000000')).toMatch(/^OOM the value of/);
+  });
+
+  it.each([
+    ['LRANGE list 0 -1', /^ERR the reply would take more than 64 MiB.*shorter range/],
+    ['XRANGE stream - +', /^ERR the reply would take more than 64 MiB.*COUNT/],
+    ['XREADGROUP GROUP behind c STREAMS stream >', /^ERR the elements of 'stream'.*smaller count/],
+    ['LPOP list 1000', /^ERR the elements of 'list'/],
+    ['LMPOP 1 list LEFT COUNT 1000', /^ERR the elements of 'list'/],
+    ['COPY list copy', /^ERR COPY needs all of 'list' at once/],
+    ['MOVE stream 1', /^ERR MOVE needs all of 'stream'/],
+    ['DUMP list', /^ERR DUMP needs all/],
+    ['SORT list', /^ERR SORT needs all/],
+  ])('refuses %s', async (line, error) => {
+    expect(await call(...line.split(' '))).toMatch(error);
+  });
+
+  it('lets lists and streams grow, and reads them in pieces', async () => {
+    expect(await call('RPUSH', 'list', 'last')).toBe(count + 1);
+    expect(await call('LRANGE', 'list', '-2', '-1')).toEqual([text, 'last']);
+    expect(await call('XREADGROUP', 'GROUP', 'near', 'c', 'STREAMS', 'stream', '>')).toEqual([
+      ['stream', [[`${count}-0`, ['f', text]]]],
+    ]);
+  });
+});

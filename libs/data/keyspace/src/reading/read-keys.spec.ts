@@ -1,4 +1,4 @@
-import { ChunkedString, HashValue, ListValue } from '@kiwi/datatypes';
+import { ChunkedString, HashValue, ListValue, StreamValue } from '@kiwi/datatypes';
 import { MemoryPages, unpaced } from '@kiwi/runs/testing';
 import { describe, expect, it } from '@jest/globals';
 import { finish } from '../checkpoint/steps.ts';
@@ -131,6 +131,31 @@ describe('A checkpoint of parts', () => {
         return `${expired} ${keyspace.nextDeadline()} ${snapshotOf(keyspace)}`;
       });
       expect(found === expected).toBe(true);
+    }
+  });
+
+  it('keeps a long list and a long stream, which it copies part by part', async () => {
+    const source = new Keyspace();
+    const [list, stream] = [new ListValue(), new StreamValue()];
+    for (let i = 1; i <= 1500; i++) {
+      list.pushFirst(String(i).repeat(300));
+      stream.append({ ms: i, seq: 0 }, ['field', String(i).repeat(300)], 0);
+    }
+    stream.createGroup('group', { ms: 7, seq: 0 }, null);
+    stream.trimToLength(1400, { isApproximate: false, limit: 0 });
+    source.databases[0]?.put('list', list);
+    source.databases[0]?.put('stream', stream);
+    const pages = new Pages();
+    const pace = { ...unpaced, run: async <T>(steps: Steps<T>) => finish(steps) };
+    const header = await convertToRuns(asParts(source), pages, pace, onDisk(0));
+    const converted = new Keyspace();
+    converted.diskSettings = onDisk(0);
+    converted.replaceWith(openRuns(header, pages, converted));
+    expect(converted.contentBytes / source.contentBytes).toBeCloseTo(1, 1);
+    // The first round makes the directories, and the second one reads them.
+    for (let round = 0; round < 2; round++) {
+      expect(snapshotOf(converted) === snapshotOf(source)).toBe(true);
+      converted.settle();
     }
   });
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { HashValue, ListValue, streamIdMax, streamIdMin, StreamValue } from '@kiwi/datatypes';
+import { PageMiss } from '@kiwi/runs';
 import type { Database } from '../../database.ts';
 import { Keyspace } from '../../keyspace.ts';
 import { MemoryRuns } from '../../testing/memory-runs.ts';
@@ -119,13 +120,16 @@ describe('a list or stream that is larger than the budget', () => {
     expect([node.list.size, node.wrongElements(node.list, 1)]).toEqual([count, 0]);
   });
 
-  it('is intact after a failed read', async () => {
+  it('is intact after a failed read, and after one that must not block', async () => {
     const node = await new Node().fill('list');
     const { list } = node;
     node.runs.pages.fails = () => true;
     expect(() => list.popFirst()).toThrow('failed');
     expect(() => list.insert(5000, 'new')).toThrow('failed');
     node.runs.pages.fails = () => false;
+    node.disk.records.isBlocking = false;
+    await expect(async () => list.get(12_000)).rejects.toBeInstanceOf(PageMiss);
+    node.disk.records.isBlocking = true;
     expect([list.size, node.wrongElements(list, 1)]).toEqual([count, 0]);
   });
 

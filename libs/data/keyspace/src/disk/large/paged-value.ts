@@ -96,7 +96,7 @@ export class PagedValue implements Pager, LeafWriter {
     return Math.max(this.#recordsEnd, pagedPartsMin);
   }
 
-  /** Reads the directory, and returns the value. @throws MalformedPage, or what the section throws */
+  /** Reads the directory. @throws MalformedPage, or what the section throws */
   read(): PageableCollection {
     const readRecord = (record: number) => this.#readRecord(record);
     const stored = readDirectory(this.#section, this.#reference.id, this.#codec, readRecord);

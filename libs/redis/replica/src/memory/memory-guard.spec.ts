@@ -238,3 +238,21 @@ describe('the capacity of a node', () => {
     });
   });
 });
+
+describe('a full disk', () => {
+  it.each(['leader', 'follower'])(
+    'of a %s makes all nodes refuse data and name it, without eviction, until it has room',
+    async (role) => {
+      const { leader, client } = await limited(3, 1e9, { maxmemoryPolicy: 'allkeys-random' });
+      await fill(client, 10);
+      const full = cluster.nodes.find((node) => (node === leader) === (role === 'leader'));
+      const { memory, node } = (full as MemoryNode).replica;
+      const guards = cluster.nodes.map(({ replica }) => replica.memory);
+      memory.setFullDisk(String(node));
+      await cluster.until(() => guards.every(({ fullDisk }) => fullDisk === String(node)));
+      expect(keysOf(leader)).toHaveLength(10);
+      memory.setFullDisk(null);
+      await cluster.until(() => guards.every(({ isFull }) => !isFull));
+    },
+  );
+});

@@ -13,6 +13,7 @@ export const diskMutants: readonly Mutant[] = [
         replace: 'return unreadableLine(error);',
       },
     ],
+    seed: 317,
   },
   {
     name: 'disk-block-not-verified',

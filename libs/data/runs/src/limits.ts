@@ -44,7 +44,7 @@ const defaultLimits: RunLimits = {
   fileBytesMin: 4 * mebibyte,
   readAheadBytes: 128 * kibibyte,
   blockCacheBytes: 24 * mebibyte,
-  readsInFlight: 3,
+  readsInFlight: 16,
 };
 
 const lowest: Partial<RunLimits> = {

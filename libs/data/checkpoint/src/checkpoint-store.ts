@@ -213,7 +213,7 @@ export class CheckpointStore implements SnapshotStore {
         try {
           return await reader.next(bytesMax);
         } catch (error) {
-          void this.#heal(error);
+          void this.heal(error);
           throw error;
         }
       },
@@ -222,7 +222,7 @@ export class CheckpointStore implements SnapshotStore {
   }
 
   /** Marks damaged pages as changed, if memory still has their content. Runs need a peer. */
-  async #heal(error: unknown): Promise<void> {
+  async heal(error: unknown): Promise<void> {
     if (this.#options.keyspace.disk?.hasPages === true) return;
     const keys = this.#files.pagesDamagedBy(error);
     if (keys.length === 0 || this.#isHealing) return;

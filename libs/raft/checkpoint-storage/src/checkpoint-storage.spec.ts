@@ -1,4 +1,4 @@
-import { copyFile, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -73,6 +73,21 @@ describe('Checkpoints on the real file system', () => {
     await opened.close();
     // The newest manifest and its segment.
     expect(await readdir(directory)).toHaveLength(2);
+  });
+
+  it('tells which of the held files is damaged', async () => {
+    await writeCheckpoint(storage, '1', { a: 'first' });
+    await writeCheckpoint(storage, '2', { b: 'second' });
+    const held = storage.hold();
+    const path = held?.files[0]?.path ?? '';
+    await writeFile(path, (await readFile(path, 'latin1')).replace('first', 'First'), 'latin1');
+    const outcomes = await Promise.allSettled(held?.files.map((file) => file.verify()) ?? []);
+    expect(outcomes).toMatchObject([
+      { reason: { code: 'KIWI_CHECKPOINT_CORRUPT' } },
+      { status: 'fulfilled' },
+      { status: 'fulfilled' },
+    ]);
+    await held?.release();
   });
 
   it('stores only changes', async () => {

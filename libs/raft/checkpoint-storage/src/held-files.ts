@@ -2,6 +2,8 @@ import { CheckpointView } from './checkpoint-view.ts';
 import { manifestName } from './files/file-names.ts';
 import type { ReadableFile } from './files/file-system.ts';
 import type { Generation } from './generation.ts';
+import { scanPages } from './segments/page-scanner.ts';
+import type { Segment } from './segments/segment.ts';
 import type { StorageCore } from './storage-core.ts';
 
 export interface HeldFile {
@@ -10,6 +12,8 @@ export interface HeldFile {
   readonly bytes: number;
   /** Opens it on the file system of the storage. */
   readonly open: () => Promise<ReadableFile>;
+  /** Reads the pages that the checkpoint has in this file, and rejects if one is damaged. */
+  readonly verify: () => Promise<void>;
 }
 
 /** The files of one checkpoint. A directory with copies of them can be opened as a storage. */
@@ -31,13 +35,17 @@ export class HeldFiles {
     files.pin(this.#manifest);
     this.meta = manifest.meta;
     this.header = manifest.header;
-    const held = (name: string, bytes: number) => {
+    const held = (name: string, bytes: number, segments: readonly Segment[]) => {
       const path = files.path(name);
-      return { name, path, bytes, open: () => files.fileSystem.open(path) };
+      const verify = async (): Promise<void> => {
+        const batches = scanPages(core, segments, manifest.number, { reusesMemory: true });
+        while ((await batches.next()).done !== true);
+      };
+      return { name, path, bytes, verify, open: () => files.fileSystem.open(path) };
     };
     this.files = [
-      ...manifest.segments.map(({ name, bytes }) => held(name, bytes)),
-      held(this.#manifest, files.sizeOf(this.#manifest)),
+      ...manifest.segments.map((segment) => held(segment.name, segment.bytes, [segment])),
+      held(this.#manifest, files.sizeOf(this.#manifest), []),
     ];
   }
 

@@ -83,6 +83,7 @@ export async function assembleConsensus(
       log: data.storage,
       checkpoints: data.checkpoints,
       cluster: replica.stateMachine.cluster,
+      onDamage: (error) => void checkpoints.heal(error),
     },
     shard,
     logger.child({ component: 'backup' }),

@@ -111,7 +111,7 @@ describe('a store that must not block', () => {
     expect(statistics.blockingReads).toBe(0);
   });
 
-  it('shares reads among waiters, and keeps three in flight', async () => {
+  it('shares reads among waiters, and keeps sixteen in flight', async () => {
     const { pages, section, statistics } = await stored([rows(2000)]);
     const read = pages.read.bind(pages);
     let inFlight = 0;
@@ -122,7 +122,7 @@ describe('a store that must not block', () => {
       inFlight--;
     };
     await Promise.all(rows(2000).map(([place, key]) => section.prefetch(place, key)));
-    expect(most).toBe(3);
+    expect(most).toBe(16);
     expect(statistics.bytesRead).toBe(statistics.storedBytes);
     expect(rows(2000).filter(([place, key]) => section.prefetch(place, key))).toEqual([]);
   });

@@ -40,6 +40,8 @@ export interface CheckpointFile {
   readonly name: string;
   readonly path: string;
   readonly bytes: number;
+  /** Rejects if the file is damaged. */
+  readonly verify?: () => Promise<void>;
   readonly open: () => Promise<{
     /** Fills `target`, unless the file ends before. Resolves with the number of bytes read. */
     read(target: Uint8Array, position: number): Promise<number>;

@@ -116,6 +116,17 @@ describe('A backup', () => {
     expect((await restored()).files).toEqual(['manifest-2', 'segment-1', 'segment-2']);
   });
 
+  it('fails instead of recording a checkpoint with a damaged file', async () => {
+    const source = node('a');
+    source.write('a');
+    const backup = backupOf(source);
+    await backup.now();
+    source.write('b');
+    source.damaged.add('segment-2');
+    await expect(backup.now()).rejects.toThrow('segment-2 is damaged');
+    expect((await restored()).files).toEqual(['manifest-1', 'segment-1']);
+  });
+
   it('is continued by the next leader without a gap', async () => {
     const [a, b] = [node('a'), node('b')];
     a.write('a', 'b');

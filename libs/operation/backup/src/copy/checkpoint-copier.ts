@@ -42,7 +42,7 @@ export class CheckpointCopier {
   }
 
   async #copyFile(
-    { name, path, bytes, open }: CheckpointFile,
+    { name, path, bytes, open, verify }: CheckpointFile,
     stored: Set<string>,
     signal: AbortSignal,
   ): Promise<RecordedFile> {
@@ -66,6 +66,8 @@ export class CheckpointCopier {
     } finally {
       await file.close();
     }
+    // A damaged copy would replace a good one, and only a restore would show it.
+    await verify?.();
     return { name, bytes, pieces };
   }
 }

@@ -19,6 +19,8 @@ export class TestNode implements BackupSource {
   entries: Entry[] = [];
   readonly #directory: string;
   #checkpoint: Omit<HeldCheckpoint, 'release'> | null = null;
+  /** The files with these names fail their check. */
+  readonly damaged = new Set<string>();
   #files: CheckpointFile[] = [];
   #saving = Promise.resolve();
   /** How many checkpoints are in use. */
@@ -106,7 +108,9 @@ export class TestNode implements BackupSource {
         close: () => Promise.resolve(),
       };
     };
+    const verify = () =>
+      this.damaged.has(name) ? Promise.reject(new Error(`${name} is damaged`)) : Promise.resolve();
     const others = this.#files.filter((file) => file.name !== name);
-    this.#files = [...others, { name, path, bytes: Buffer.byteLength(text), open }];
+    this.#files = [...others, { name, path, bytes: Buffer.byteLength(text), open, verify }];
   }
 }

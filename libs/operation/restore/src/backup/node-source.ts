@@ -18,6 +18,7 @@ export class NodeSource implements BackupSource {
   readonly #log: LogStorage;
   readonly #checkpoints: CheckpointStorage;
   readonly #cluster: ClusterIdentity;
+  readonly #onDamage: (error: unknown) => void;
 
   constructor(
     parts: {
@@ -25,6 +26,8 @@ export class NodeSource implements BackupSource {
       readonly log: LogStorage;
       readonly checkpoints: CheckpointStorage;
       readonly cluster: ClusterIdentity;
+      /** Called when a file of the checkpoint fails its check. */
+      readonly onDamage?: (error: unknown) => void;
     },
     clock = realClock,
   ) {
@@ -33,6 +36,7 @@ export class NodeSource implements BackupSource {
     this.#log = parts.log;
     this.#checkpoints = parts.checkpoints;
     this.#cluster = parts.cluster;
+    this.#onDamage = parts.onDamage ?? (() => undefined);
   }
 
   get clusterId(): string {
@@ -79,7 +83,15 @@ export class NodeSource implements BackupSource {
     if (held === null) return null;
     const { index, term } = decodeCheckpointMeta(held.meta).snapshot;
     const timeMs = describeCheckpoint(held.header).appliedMs;
-    return { index, term, timeMs, files: held.files, release: () => held.release() };
+    const files = held.files.map((file) => ({
+      ...file,
+      verify: () =>
+        file.verify().catch((error: unknown) => {
+          this.#onDamage(error);
+          throw error;
+        }),
+    }));
+    return { index, term, timeMs, files, release: () => held.release() };
   }
 
   async save(): Promise<void> {

@@ -48,6 +48,7 @@ describe('administration', () => {
       expect(await health(2)).toEqual({ status: 'NOT_SERVING' });
       expect(await call(2, 'Identify')).toEqual({
         nodeId: 2,
+        offersCheckpoint: true,
         version: expect.any(String),
         committed: {},
         logFeatures: expect.arrayContaining(['secondRevision']),

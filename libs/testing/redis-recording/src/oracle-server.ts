@@ -11,7 +11,10 @@ import { followedRedis } from './redis-programs.ts';
 import type { RedisProgram } from './redis-programs.ts';
 import { ClientSubject } from './subject.ts';
 
-const startAttempts = 200;
+/** A busy machine may take many seconds to load the program. */
+const startAttempts = 1200;
+/** Another process may take a free port before the server binds it. */
+const portsMax = 3;
 const attemptPauseMs = 25;
 
 /**
@@ -43,15 +46,24 @@ export class OracleServer {
     { program, release }: RedisProgram = followedRedis,
   ): Promise<OracleServer> {
     if (findProgram(program) === null) throw new Error(`${program} is not installed`);
-    const folder = await mkdtemp(join(tmpdir(), 'kiwi-oracle-'));
-    const port = await freePort();
-    const options = { port, bind: '127.0.0.1', save: '', appendonly: 'no', dir: folder, ...more };
-    const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
-    const child = spawn(program, args, { stdio: 'ignore' });
-    const server = new OracleServer(port, release, child, folder);
-    await server.#waitUntilUp();
-    await server.#waitUntilLoaded();
-    return server;
+    for (let ports = 1; ; ports++) {
+      const folder = await mkdtemp(join(tmpdir(), 'kiwi-oracle-'));
+      const port = await freePort();
+      const options = { port, bind: '127.0.0.1', save: '', appendonly: 'no', dir: folder, ...more };
+      const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
+      const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+      let output = '';
+      child.stdout.on('data', (chunk: Buffer) => (output = (output + String(chunk)).slice(-2000)));
+      const server = new OracleServer(port, release, child, folder);
+      try {
+        await server.#waitUntilUp();
+      } catch (cause) {
+        if (output.includes('Address already in use') && ports < portsMax) continue;
+        throw new Error(`redis-server does not start:\n${output}`, { cause });
+      }
+      await server.#waitUntilLoaded();
+      return server;
+    }
   }
 
   /** Opens a connection that speaks this protocol. `stop` closes it. */
@@ -89,7 +101,7 @@ export class OracleServer {
       } catch (error) {
         if (attempt === startAttempts || this.#process.exitCode !== null) {
           await this.stop();
-          throw new Error('redis-server does not start', { cause: error });
+          throw error;
         }
         await pause(attemptPauseMs);
       }

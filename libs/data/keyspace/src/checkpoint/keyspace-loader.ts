@@ -1,19 +1,22 @@
 import type { Part } from '@kiwi/datatypes';
 import { NameMap, packedLengthOf } from '@kiwi/datatypes';
 import { viewOf } from '../arena/copy-bytes.ts';
+import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import {
+  entryEnd,
+  entryHeaderBytes,
   heapKind,
   isOnHeap,
+  kindAt,
   openKind,
   packedKind,
   readKey,
   referenceBytes,
-  valueLength,
   valueStart,
 } from '../slot/entry.ts';
 import { isInline } from '../slot/inline-value.ts';
-import { keyHash, partSeed } from '../slot/key-hash.ts';
+import { keyHash, keyHashOfBytes, partSeed } from '../slot/key-hash.ts';
 import type { Slot } from '../slot/slot.ts';
 import { SlotPart } from '../slot/slot-part.ts';
 import { roomFor, Table } from '../table.ts';
@@ -31,6 +34,7 @@ import { joinedBytes, joinedText, PageChunks } from './page-chunks.ts';
 import { MalformedPage, PageReader } from './page-reader.ts';
 import { lastChunk, pageHeaderBytes } from './page-writer.ts';
 import {
+  deadlineItemBytes,
   deadlineTag,
   largeFlag,
   largeStringTag,
@@ -205,6 +209,8 @@ export class KeyspaceLoader {
     const firstReference = this.#references.length;
     const reader = new PageReader(bytes);
     const view = viewOf(bytes);
+    const expected = inlineEntriesIn(reader.bytes);
+    if (expected > 0) part.reserve(expected);
     while (!reader.isAtEnd) {
       if (reader.isPauseDue) yield;
       let tag = reader.byte();
@@ -216,10 +222,7 @@ export class KeyspaceLoader {
         if (tag === deadlineTag) throw new MalformedPage('a deadline follows another one');
       }
       if (isInline(tag)) {
-        const at = reader.entry();
-        const room = valueLength(reader.bytes, at);
-        addKey(part, readKey(reader.bytes, at, null), room, deadlineMs);
-        table.cursor.copy(tag, view, valueStart(reader.bytes, at), room);
+        addInline(part, reader.bytes, view, reader.entry(), deadlineMs);
       } else yield* this.#readSeparate(reader, part, tag, deadlineMs);
     }
     const references = this.#references.slice(firstReference).map(({ pages }) => pages);
@@ -288,6 +291,43 @@ export class KeyspaceLoader {
     collection.trackBy(this.#tracker);
     return collection;
   }
+}
+
+/** The entries of a page before the first one that was on the heap. Damage only miscounts them. */
+function inlineEntriesIn(bytes: Latin1Buffer): number {
+  let count = 0;
+  for (let at = 0; at + entryHeaderBytes <= bytes.length;) {
+    if (bytes[at] === deadlineTag) at += deadlineItemBytes;
+    else if (!isInline(bytes[at] as number)) break;
+    else {
+      at = entryEnd(bytes, at);
+      count++;
+    }
+  }
+  return count;
+}
+
+/** Adds an entry that is whole in the page. Most need no change, and their key no string. */
+function addInline(
+  part: SlotPart,
+  bytes: Latin1Buffer,
+  view: DataView,
+  at: number,
+  deadlineMs: number,
+): void {
+  const { table, index } = part.slot;
+  const from = valueStart(bytes, at);
+  const end = entryEnd(bytes, at);
+  if (deadlineMs === Infinity && table.tracker.isCompact) {
+    const hash = keyHashOfBytes(bytes, at + entryHeaderBytes, from, table.hashSeed);
+    if (part.addCopy(view, at, end - at, hash)) {
+      table.counts.add(index, 1, deadlineMs);
+      table.memory.keys++;
+      return;
+    }
+  }
+  addKey(part, readKey(bytes, at, null), end - from, deadlineMs);
+  table.cursor.copy(kindAt(bytes, at), view, from, end - from);
 }
 
 /** Adds a key, and points the cursor of its table at it. */

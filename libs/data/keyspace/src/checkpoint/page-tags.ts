@@ -5,6 +5,8 @@
 
 /** The item is the deadline of the next entry. */
 export const deadlineTag = 2;
+/** That tag and a double. */
+export const deadlineItemBytes = 9;
 /** Tags of other entries: key, then value. Collections use the tags of their codecs. */
 export const separateTextTag = 3;
 export const separateNumberTag = 4;

@@ -5,12 +5,10 @@ import { entryEnd, entryHeaderBytes, keyStart, kindAt, longKey } from '../slot/e
 import { isInline } from '../slot/inline-value.ts';
 import type { SlotPart } from '../slot/slot-part.ts';
 import type { Value } from '../value.ts';
-import { deadlineTag } from './page-tags.ts';
+import { deadlineItemBytes, deadlineTag } from './page-tags.ts';
 
 /** Nearly every part of a slot fits into this size. */
 const bytesMin = 128 * 1024;
-/** A tag and a double. */
-const deadlineItemBytes = 9;
 
 /** An entry whose key or value is on the heap. */
 export interface SeparateEntry {

@@ -78,6 +78,11 @@ export abstract class EntryHashTable {
     }
   }
 
+  /** Makes an empty table large enough for so many entries. */
+  reserve(entries: number): void {
+    this.rebuild(Math.max(bucketsMin, 2 ** Math.ceil(Math.log2((entries * 4) / 3))));
+  }
+
   /** Moves the table to the newest slab of its arena. */
   relocate(): void {
     this.rebuild(this.bucketCount);

@@ -14,6 +14,13 @@ export function keyHash(key: string, seed: number): number {
   return mixed(hash);
 }
 
+/** The hash of a key stored in `bytes` from `from` up to but not including `to`. */
+export function keyHashOfBytes(bytes: Uint8Array, from: number, to: number, seed: number): number {
+  let hash = seed;
+  for (let i = from; i < to; i++) hash = imul(hash ^ (bytes[i] as number), 0x01000193);
+  return mixed(hash);
+}
+
 function mixed(value: number): number {
   let hash = imul(value ^ (value >>> 16), 0x85ebca6b);
   hash = imul(hash ^ (hash >>> 13), 0xc2b2ae35);

@@ -1,7 +1,8 @@
 import type { Part } from '@kiwi/datatypes';
 import type { Arena } from '../arena/arena.ts';
 import type { Latin1Buffer } from '../arena/latin1-buffer.ts';
-import { highWord, lowWord, offsetMask, slabOf } from './bucket.ts';
+import { copyBytes } from '../arena/copy-bytes.ts';
+import { hasHash, highWord, lowWord, offsetMask, slabOf } from './bucket.ts';
 import type { Entries } from './entries.ts';
 import {
   alarmFlag,
@@ -61,6 +62,20 @@ export class SlotPart extends EntryHashTable implements Part {
     cursor.pointAt(this.words, bucket);
     if (isRanked) writeRank(cursor.bytes, at, table.takeRank());
     if (alarmMs !== Infinity) cursor.startAlarm(deadlineMs, alarmMs);
+  }
+
+  /**
+   * Adds a copy of an entry without flags and references, as a checkpoint has it. Returns false, and
+   * does nothing, if its key may exist already.
+   */
+  addCopy(source: DataView, from: number, length: number, hash: number): boolean {
+    if (hasHash(this.words, this.base, this.shift, hash)) return false;
+    const { entries } = this;
+    const at = entries.allocate(length);
+    const slab = entries.head.number;
+    copyBytes(source, from, entries.views[slab] as DataView, at, length);
+    this.addBucket(highWord(hash, slab), lowWord(slab, at));
+    return true;
   }
 
   /** Removes the entry at the cursor. */

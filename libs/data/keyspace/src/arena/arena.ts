@@ -8,8 +8,6 @@ const slabBits = 14;
 /** The offset of a slab's first item. It is not 0, so that 0 can mean "none". */
 export const slabStart = 8;
 
-/** A new slab has this share of the live bytes, so that one slab more or less hardly matters. */
-const slabShare = 1 / 16;
 /** Small arenas have small slabs. Others have slabs that go back to the system. */
 const smallArenaBytes = 1024 * 1024;
 const smallSlabBytes = 64 * 1024;
@@ -60,6 +58,11 @@ export class Arena {
   /** Bytes of released items, and of dropped slabs. Whoever acts on them resets them. */
   releasedBytes = 0;
   droppedBytes = 0;
+  /**
+   * A new slab has this share of the live bytes. Small slabs waste less, but V8 collects all
+   * garbage after every second one that is mapped.
+   */
+  slabShare = 1 / 2;
   private readonly numbered: Slab[] = [];
   private readonly freeNumbers: number[] = [];
   private headLength = 0;
@@ -120,7 +123,7 @@ export class Arena {
   private addSlab(itemBytes: number): void {
     this.seal();
     const least = this.liveBytes < smallArenaBytes ? smallSlabBytes : mappedSlabBytesMin;
-    const share = Math.min(Math.max(this.liveBytes * slabShare, least), slabBytesMax);
+    const share = Math.min(Math.max(this.liveBytes * this.slabShare, least), slabBytesMax);
     const needed = slabStart + itemBytes;
     const length = Math.ceil(Math.max(share, needed) / 8) * 8;
     const number = this.freeNumbers.pop() ?? this.numbered.length;

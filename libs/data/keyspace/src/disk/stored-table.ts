@@ -24,6 +24,8 @@ import { StoredAlarms } from './stored-alarms.ts';
 /** A listing reads few keys at first, because most callers stop early. */
 const firstListedKeys = 32;
 const listedKeysMax = 1024;
+/** The cache exceeds its budget by up to one slab. */
+const cacheSlabShare = 1 / 16;
 
 /**
  * The records of a table. They hold all of its keys, and the table in memory is a cache of them.
@@ -47,6 +49,7 @@ export class StoredTable {
     const names = sectionsOf(table.pages.id);
     this.table = table;
     this.disk = disk;
+    table.entries.slabShare = cacheSlabShare;
     this.#keys = records.section(names.keys);
     this.alarms = new StoredAlarms(records.section(names.alarms), table.entries.expiries, (key) => {
       const [slotIndex, hash] = [keySlot(key), keyHash(key, table.hashSeed)];

@@ -120,8 +120,8 @@ export class Keyspace {
   }
 
   /**
-   * Does a few milliseconds of the work that returns unused memory to the system. It changes nothing
-   * that commands see. Call it several times a second, between commands.
+   * Does a few milliseconds of the work that returns unused memory to the system. It changes
+   * nothing that commands see. Call it several times a second, between commands.
    */
   tidy(): void {
     this.#disk?.busy.tick();

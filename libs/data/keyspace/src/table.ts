@@ -89,7 +89,9 @@ export class Table {
     return this.slots !== emptySlots;
   }
 
-  /** Points the cursor at a key, which it loads if necessary. Returns false if it does not exist. */
+  /**
+   * Points the cursor at a key, which it loads if necessary. Returns false if it does not exist.
+   */
   seek(slotIndex: number, key: string, hash: number): boolean {
     const { stored } = this;
     if (!this.seekInMemory(slotIndex, key, hash))

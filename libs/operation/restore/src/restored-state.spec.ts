@@ -9,6 +9,12 @@ import { batchEntry } from '@kiwi/state-machine/testing';
 import type { RestoreSource } from './restore-source.ts';
 import { RestoredState } from './restored-state.ts';
 
+const withoutLog: Pick<RestoreSource, 'entries'> = {
+  async *entries() {
+    yield* [];
+  },
+};
+
 it('a script that had paused at the moment of the restore runs to its end', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'kiwi-restored-'));
   const files = await CheckpointStorage.open({ directory, release: '1.0.0' });
@@ -84,7 +90,7 @@ it('replays, drops and copies slots within a budget, and notices damaged runs', 
   await one.state.saveFor('new', [{ id: '1', address: 'a:1' }]);
 
   const reopened = new RestoredState(one.files);
-  await reopened.replay({ async *entries() {} }, { log: [], cut: (entries) => entries });
+  await reopened.replay(withoutLog, { log: [], cut: (entries) => entries });
   const expected = [
     ...namesOf('a').filter((key) => keySlot(key) < 8192),
     ...namesOf('b').filter((key) => keySlot(key) >= 8192),
@@ -97,7 +103,7 @@ it('replays, drops and copies slots within a budget, and notices damaged runs', 
   const bytes = await readFile(path);
   await writeFile(path, bytes.fill(0xff, bytes.length - 20));
   const nothing = { log: [], cut: () => [] };
-  const damaged = new RestoredState(one.files).replay({ async *entries() {} }, nothing);
+  const damaged = new RestoredState(one.files).replay(withoutLog, nothing);
   await expect(damaged).rejects.toMatchObject({ code: 'KIWI_CHECKPOINT_CORRUPT' });
   for (const { files } of [one, other]) await files.close();
   await rm(directory, { recursive: true });

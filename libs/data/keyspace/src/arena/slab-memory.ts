@@ -17,7 +17,9 @@ export function slabMemory(length: number): Latin1Buffer {
   return Buffer.allocUnsafeSlow(areaBytes).subarray(0, length) as Latin1Buffer;
 }
 
-/** Counts slabs that nothing refers to any more. An idle node would keep them without a reminder. */
+/**
+ * Counts slabs that nothing refers to any more. An idle node would keep them without a reminder.
+ */
 export class DroppedMemory {
   #bytes = 0;
 
@@ -25,7 +27,9 @@ export class DroppedMemory {
     this.#bytes += bytes;
   }
 
-  /** Asks V8 to collect garbage if that is worth its cost. The requested memory is never touched. */
+  /**
+   * Asks V8 to collect garbage if that is worth its cost. The requested memory is never touched.
+   */
   collect(): void {
     if (this.#bytes < collectedBytesMin) return;
     this.#bytes = 0;

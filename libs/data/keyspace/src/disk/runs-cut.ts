@@ -3,8 +3,8 @@ import type { Steps } from '../checkpoint/steps.ts';
 import type { DiskStore, RunPages } from './disk-store.ts';
 
 /**
- * The changes of a keyspace on disk since the last checkpoint, as of the cut, while writes continue.
- * Write it, and then report whether the checkpoint succeeded.
+ * The changes of a keyspace on disk since the last checkpoint, as of the cut, while writes
+ * continue. Write it, and then report whether the checkpoint succeeded.
  */
 export class RunsCut {
   /** Whether the last checkpoint has no runs, so that its pages of keys and values must go. */

@@ -84,7 +84,9 @@ export class StoredTable {
     this.disk.statistics.hits++;
   }
 
-  /** Loads a key that is not in memory, and points the cursor at it. Other keys may leave memory. */
+  /**
+   * Loads a key that is not in memory, and points the cursor at it. Other keys may leave memory.
+   */
   load(slotIndex: number, key: string, hash: number): boolean {
     if (key === this.#absentKey || this.table.counts.inSlot(slotIndex) === 0) return false;
     this.disk.makeRoom();

@@ -40,8 +40,8 @@ export function heapKeyBytes(key: string): number {
 }
 
 /**
- * Estimated memory of a table, in bytes, updated as keys and values come and go. A collection on the
- * heap knows its own size, and `countedBytes` is the share that is already in the sum. Changed
+ * Estimated memory of a table, in bytes, updated as keys and values come and go. A collection on
+ * the heap knows its own size, and `countedBytes` is the share that is already in the sum. Changed
  * collections are added up when the total is read.
  */
 export class TableMemory {

@@ -16,8 +16,8 @@ export function slotOfScanCursor(cursor: number): number | null {
 }
 
 /**
- * Lists whole slots from a cursor on, until they hold at least `count` keys. From the third revision
- * on, it divides large slots. Returns the next cursor; 0 at the end.
+ * Lists whole slots from a cursor on, until they hold at least `count` keys. From the third
+ * revision on, it divides large slots. Returns the next cursor; 0 at the end.
  */
 export function scanTable(
   table: Table,

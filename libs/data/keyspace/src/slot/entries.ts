@@ -69,7 +69,8 @@ export class Entries extends Arena {
 
   /**
    * Moves an entry to the head, where it has these flags and this room for its value. It keeps its
-   * key, its rank, its alarm if it had and has one, and `keptBytes` of its value. Returns its offset.
+   * key, its rank, its alarm if it had and has one, and `keptBytes` of its value. Returns its
+   * offset.
    */
   move(slab: number, at: number, flags: number, room: number, keptBytes: number): number {
     const bytes = this.bytes[slab] as Latin1Buffer;

@@ -20,7 +20,9 @@ export const textKind = 0;
 export const numberKind = 1;
 /** The value is on the heap. */
 export const heapKind = 2;
-/** The value is a collection that commands are changing on the heap. It may be packed afterwards. */
+/**
+ * The value is a collection that commands are changing on the heap. It may be packed afterwards.
+ */
 export const openKind = 3;
 /** The value is on disk, and the entry says where. */
 export const storedKind = 4;

@@ -65,8 +65,8 @@ export class SlotPart extends EntryHashTable implements Part {
   }
 
   /**
-   * Adds a copy of an entry without flags and references, as a checkpoint has it. Returns false, and
-   * does nothing, if its key may exist already.
+   * Adds a copy of an entry without flags and references, as a checkpoint has it. Returns false,
+   * and does nothing, if its key may exist already.
    */
   addCopy(source: DataView, from: number, length: number, hash: number): boolean {
     if (hasHash(this.words, this.base, this.shift, hash)) return false;

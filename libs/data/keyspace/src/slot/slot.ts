@@ -46,7 +46,9 @@ export class Slot implements PartOwner {
     return this.several === null ? 1 : this.several.length;
   }
 
-  /** Works like `SlotPart.add`, and tells the tracker. Call {@link grow} once the value is written. */
+  /**
+   * Works like `SlotPart.add`, and tells the tracker. Call {@link grow} once the value is written.
+   */
   add(key: string, hash: number, room: number, deadlineMs: number, alarmMs: number): void {
     const part = this.partOf(key);
     this.touch(part);

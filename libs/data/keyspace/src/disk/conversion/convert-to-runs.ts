@@ -24,8 +24,8 @@ export interface ConversionPace extends Pace {
 }
 
 /**
- * Whether a checkpoint of this size must become runs without being loaded. One from before the third
- * revision never does, because the entries after it depend on the order of its keys.
+ * Whether a checkpoint of this size must become runs without being loaded. One from before the
+ * third revision never does, because the entries after it depend on the order of its keys.
  */
 export function needsConversion(
   header: Uint8Array,

@@ -30,8 +30,8 @@ export function isRunsHeader(header: Uint8Array): boolean {
 
 /**
  * Writes the header up to the catalog, which the caller appends. Layout: the header of every
- * checkpoint, then for each table its logical bytes, its last id and, if it has keys, their number in
- * each slot.
+ * checkpoint, then for each table its logical bytes, its last id and, if it has keys, their number
+ * in each slot.
  */
 export function writeRunsHead(appliedMs: number, tables: readonly TableSummary[]): Uint8Array {
   const databases = tables.map(({ tableId, counts: { keys, expiring } }) => ({

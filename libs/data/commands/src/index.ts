@@ -57,4 +57,4 @@ export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replica
 export { allKeys, oneKey } from './table/key-specs.ts';
 export { waitTimeoutOf } from './table/wait-timeout.ts';
 export { copyOf } from './generic/keys/copy.ts';
-export { hasFullKey, refusalOfSize } from './limits/size-refusal.ts';
+export { hasFullKey, refusalOfSize, refusalOfSizeInScript } from './limits/size-refusal.ts';

@@ -6,7 +6,7 @@ export { inMemory } from './disk/disk-settings.ts';
 export type { DiskSettings } from './disk/disk-settings.ts';
 export type { DiskStore, RunPages } from './disk/disk-store.ts';
 export { isRunsHeader } from './disk/format/runs-header.ts';
-export { wholeValueBytesMax } from './disk/large/huge-keys.ts';
+export { hugeValueOf, wholeValueBytesMax } from './disk/large/huge-keys.ts';
 export type { HugeValue } from './disk/large/huge-keys.ts';
 export { openRuns } from './disk/open-runs.ts';
 export { hasDueOnDisk, prefetchDue } from './disk/prefetch/prefetch-due.ts';

@@ -42,5 +42,6 @@ export class EnabledFeatures {
     this.#features = new Set(features);
     const newest = revisionFeatures.findLast(([feature]) => this.has(feature));
     this.#keyspace.revision = newest?.[1] ?? revision.first;
+    this.#keyspace.hasSizeLimits = this.has('sizeLimits');
   }
 }

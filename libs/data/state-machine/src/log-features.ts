@@ -13,6 +13,8 @@
  * - `secondRevision`: the rules of `revision.second`, and entries that enable features
  *   (`entry/features-entry.ts`).
  * - `thirdRevision`: the rules of `revision.third`, and checkpoints with packed values or runs.
+ * - `sizeLimits`: scripts obey the limits of size for data on disk. Only a leader with such data
+ *   enables it.
  */
 export const logFeatures = [
   'clock',
@@ -24,6 +26,7 @@ export const logFeatures = [
   'following',
   'secondRevision',
   'thirdRevision',
+  'sizeLimits',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -1,5 +1,5 @@
 import { streamIdAfter, streamIdMax } from '@kiwi/datatypes';
-import { wholeValueBytesMax } from '@kiwi/keyspace';
+import { hugeValueOf, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Database, HugeValue, ValueType } from '@kiwi/keyspace';
 import { readArguments } from '../stream/read-arguments.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -20,7 +20,9 @@ const wholeTypes: Partial<Record<CommandGroup, ValueType>> = {
 const limit = `${mebibytes(wholeValueBytesMax)} of memory, which is the limit while data are on disk`;
 const keyCharactersMax = 128;
 
-type Check = (db: Database, args: readonly string[], command: DataCommand) => string | null;
+/** A database, with one of two ways to learn the size of a value. */
+type Sizes = Pick<Database, 'hugeValue' | 'peek'>;
+type Check = (db: Sizes, args: readonly string[], command: DataCommand) => string | null;
 
 /**
  * An error line if a call needs more memory than a member with data on disk can be sure to have,
@@ -36,6 +38,21 @@ export function refusalOfSize(
 ): string | null {
   const check = db.hasHugeValues ? checks.get(command.name) : undefined;
   return check?.(db, args, command) ?? refusalOfGrowth(db, command, args, demandBytes);
+}
+
+/**
+ * The same for a command that a script calls. It goes by the content alone, so all members agree.
+ * Growth needs no check here, because a script pays for each byte that it adds.
+ */
+export function refusalOfSizeInScript(
+  db: Database,
+  command: DataCommand,
+  args: readonly string[],
+): string | null {
+  const check = checks.get(command.name);
+  if (check === undefined) return null;
+  const peek = (key: string) => db.peek(key);
+  return check({ peek, hugeValue: (key) => hugeValueOf(peek(key)) }, args, command);
 }
 
 /** Whether one of the declared keys of a call must not grow. */
@@ -87,12 +104,13 @@ const uniting: Check = (db, args, command) => {
 };
 
 /** The reply of a write cannot fail halfway, so the average element has to tell its size. */
-function refusalOfTaking(db: Database, key: string, count: number): string | null {
+function refusalOfTaking(db: Sizes, key: string, count: number): string | null {
   const huge = db.hugeValue(key);
-  const value = count > 1 && isAboveLimit(huge) ? db.peek(key) : undefined;
+  if (!(count > 1) || !isAboveLimit(huge)) return null;
+  const value = db.peek(key);
   if (typeof value !== 'object' || (value.type !== 'list' && value.type !== 'stream')) return null;
   const size = value.type === 'list' ? value.size : value.length;
-  if ((value.memoryBytes * count) / size <= wholeValueBytesMax) return null;
+  if ((huge.bytes * count) / size <= wholeValueBytesMax) return null;
   return `ERR the elements of ${quoted(key)} in the reply would take more than ${limit}. Ask for a smaller count.`;
 }
 

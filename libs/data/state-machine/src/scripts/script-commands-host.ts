@@ -1,6 +1,11 @@
 import { denialText } from '@kiwi/access-control';
 import type { AccessCheck, Denial, User } from '@kiwi/access-control';
-import { checkArity, CommandError, defaultEncodingLimits } from '@kiwi/commands';
+import {
+  checkArity,
+  CommandError,
+  defaultEncodingLimits,
+  refusalOfSizeInScript,
+} from '@kiwi/commands';
 import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -128,7 +133,7 @@ export class ScriptCommandsHost implements ScriptHost {
   /** The error line if a known command must not run, else null. */
   #refusalOf(command: CallableCommand, args: readonly string[]): string | null {
     const { isReadOnly, isMemoryFull, isReplica, shard } = this.#options;
-    const { info } = command;
+    const { info, data } = command;
     if (!checkArity(info, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
     }
@@ -144,7 +149,10 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReplica && command.isWrite) return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
-    return shard === null ? null : refusalInShard(shard, info, args);
+    const misplaced = shard === null ? null : refusalInShard(shard, info, args);
+    const { db, keyspace } = this.#context;
+    if (misplaced !== null || data === null || !keyspace.hasSizeLimits) return misplaced;
+    return refusalOfSizeInScript(db, data, args);
   }
 
   /** Why the script's user may not run a command, as an error line. Null if it is allowed. */

@@ -77,6 +77,26 @@ describe('the limits of values on a node with data on disk', () => {
     expect(await call(...line.split(' '))).toMatch(error);
   });
 
+  it.each([
+    ['COPY list copy', /^ERR COPY needs all of 'list' at once/],
+    ['DUMP stream', /^ERR DUMP needs all of 'stream'/],
+    ['SORT list ALPHA STORE sorted', /^ERR SORT needs all/],
+    ['RPOP list 1000', /^ERR the elements of 'list'/],
+    ['XREADGROUP GROUP behind c STREAMS stream >', /^ERR the elements of 'stream'/],
+  ])(
+    'refuses %s in a script, even one that declares no key and has written',
+    async (line, error) => {
+      await until(() => server.redis.context.keyspace.hasSizeLimits);
+      const script = "redis.call('SET', 'first', 'again') return redis.call(unpack(ARGV))";
+      expect(await call('EVAL', script, '0', ...line.split(' '))).toMatch(error);
+    },
+  );
+
+  it('lets a script take few elements of a huge list', async () => {
+    await call('LPUSH', 'list', 'a', 'b');
+    expect(await call('EVAL', "return redis.call('LPOP', 'list', 2)", '0')).toEqual(['b', 'a']);
+  });
+
   it('lets lists and streams grow, and reads them in pieces', async () => {
     expect(await call('RPUSH', 'list', 'last')).toBe(count + 1);
     expect(await call('LRANGE', 'list', '-2', '-1')).toEqual([text, 'last']);

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { newestRevision, revision } from '@kiwi/keyspace';
+import { inMemory, newestRevision, revision } from '@kiwi/keyspace';
 import { isFeaturesEntry } from '@kiwi/state-machine';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
@@ -32,6 +32,21 @@ describe('a new cluster', () => {
     await cluster.crash(cluster.nodes[2] as MemoryNode);
     await cluster.client(await cluster.leader()).run('SET', 'a', '1');
     expect(await enablingEntries(await cluster.leader())).toEqual([true, false]);
+  });
+});
+
+describe('the limits of size for scripts', () => {
+  it('begin on all members as soon as the leader has data on disk', async () => {
+    cluster = await MemoryCluster.start(3);
+    await allNewest();
+    await cluster.sleep(1_000);
+    const limits = () => cluster.nodes.map(({ keyspace }) => keyspace.hasSizeLimits);
+    expect(limits()).toEqual([false, false, false]);
+    const { keyspace } = await cluster.leader();
+    keyspace.diskSettings = { ...inMemory, memoryBytes: 1 << 20 };
+    keyspace.settle();
+    await cluster.until(() => !limits().includes(false));
+    expect(cluster.nodes.filter((node) => node.keyspace.disk !== null)).toHaveLength(1);
   });
 });
 

@@ -1,4 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
+import type { Keyspace } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
 import { encodeFeaturesEntry, logFeatures } from '@kiwi/state-machine';
 import type { KiwiStateMachine, LogFeature } from '@kiwi/state-machine';
@@ -9,6 +10,7 @@ import type { LogFeatures } from './log-features.ts';
 export interface FeatureEnablingHost {
   readonly consensus: Consensus;
   readonly stateMachine: KiwiStateMachine;
+  readonly keyspace: Pick<Keyspace, 'disk'>;
   readonly logFeatures: LogFeatures;
   readonly clocks: Clocks;
   readonly logger: Logger;
@@ -36,10 +38,12 @@ export class FeatureEnabling {
 
   /** Call it ten times a second. */
   refresh(): void {
-    const { consensus, stateMachine, clocks } = this.#host;
+    const { consensus, stateMachine, keyspace, clocks } = this.#host;
     if (!consensus.isLeader) return;
     const isMissing = (feature: LogFeature): boolean =>
-      !stateMachine.features.has(feature) && !this.#appended.includes(feature);
+      (feature !== 'sizeLimits' || keyspace.disk !== null) &&
+      !stateMachine.features.has(feature) &&
+      !this.#appended.includes(feature);
     // A release without the second revision would stop at the entry itself.
     if (!logFeatures.some(isMissing) || !this.#mayEnable('secondRevision')) return;
     const features = logFeatures.filter((one) => isMissing(one) && this.#mayEnable(one));

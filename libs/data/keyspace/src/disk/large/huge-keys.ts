@@ -1,7 +1,7 @@
-import { NameMap } from '@kiwi/datatypes';
+import { NameMap, packedUsageBytes } from '@kiwi/datatypes';
 import type { Section } from '@kiwi/runs';
 import { codecWithTag } from '../../checkpoint/codecs/collection-codecs.ts';
-import type { ValueType } from '../../value.ts';
+import type { ReadonlyValue, ValueType } from '../../value.ts';
 import { encodeLargeReference, readLargeReference } from '../format/key-record.ts';
 import type { LargeReference } from '../format/key-record.ts';
 import type { PartSink } from './part-records.ts';
@@ -21,6 +21,13 @@ export interface HugeValue {
   readonly type: ValueType;
   /** The memory that it takes when all of it is loaded. */
   readonly bytes: number;
+}
+
+/** Judges a collection by its content, so the result is the same on every member. */
+export function hugeValueOf(value: ReadonlyValue | undefined): HugeValue | undefined {
+  if (typeof value !== 'object') return undefined;
+  const bytes = packedUsageBytes(value);
+  return bytes < hugeBytesMin ? undefined : { type: value.type, bytes };
 }
 
 /** Writes the record of a key if its value is huge. Returns whether it is. */

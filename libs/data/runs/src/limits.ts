@@ -43,7 +43,7 @@ const defaultLimits: RunLimits = {
   mergeBufferBytes: 3 * mebibyte,
   fileBytesMin: 4 * mebibyte,
   readAheadBytes: 128 * kibibyte,
-  blockCacheBytes: 24 * mebibyte,
+  blockCacheBytes: 12 * mebibyte,
   readsInFlight: 16,
 };
 

@@ -20,7 +20,7 @@ const mebibyte = 1024 * 1024;
  * Changed records ask for a checkpoint at this share of the budget, within these limits. As many
  * again may arrive while it is written.
  */
-const changedShare = 1 / 8;
+const changedShare = 1 / 10;
 const changedBytesMin = mebibyte / 4;
 const changedBytesMax = 128 * mebibyte;
 /** The summaries and blocks of runs may take this share of the budget, and at least this much. */
@@ -28,6 +28,9 @@ const runCacheShare = 0.4;
 const runCacheBytesMin = mebibyte / 4;
 /** The leaves of lists and streams may take this share of the budget, and of the heap's. */
 const leafShare = 1 / 4;
+/** The buffers of log, connections and merges, and their garbage, get this share of the budget. */
+const bufferShare = 1 / 6;
+const bufferBytesMax = 96 * mebibyte;
 /** The keys of busy values need this much, so that the hand comes to rest. */
 const busyKeysBytes = mebibyte / 4;
 
@@ -93,6 +96,7 @@ export class DiskStore {
   configure(settings: DiskSettings): void {
     this.#settings = settings;
     this.paging.leaves.bytesMax = Math.min(this.budgetBytes, settings.heapBytes) * leafShare;
+    this.records.memtableBytes = 2 * this.#changedBytesDue;
     this.busy.budgetBytes = this.budgetBytes;
     this.records.cacheBytesMax = Math.max(runCacheBytesMin, this.budgetBytes * runCacheShare);
   }
@@ -166,8 +170,10 @@ export class DiskStore {
     const { dirtyBytes, cacheBytes } = this.records.statistics;
     const leafBytes = this.paging.leaves.bytes;
     const recordBytes = Math.max(dirtyBytes, 2 * this.#changedBytesDue) + cacheBytes + leafBytes;
+    const bufferBytes = Math.min(this.budgetBytes * bufferShare, bufferBytesMax);
+    const keyBytes = this.budgetBytes - bufferBytes - recordBytes;
     return (
-      largestAbove(this.#tables, this.#withBusy(this.budgetBytes - recordBytes), cachedBytesOf) ??
+      largestAbove(this.#tables, this.#withBusy(keyBytes), cachedBytesOf) ??
       largestAbove(this.#tables, this.#withBusy(this.#settings.heapBytes - leafBytes), heapBytesOf)
     );
   }

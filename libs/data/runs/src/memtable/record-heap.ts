@@ -13,15 +13,19 @@ const chunkBytes = 512 * 1024;
 const firstChunkBytes = 512;
 /** A larger record gets a chunk of its own. */
 const sharedBytesMax = chunkBytes / 8;
-const spareChunksMax = 8;
 /** A record begins with the length of its key, the length of its value, and the room for that. */
 const headBytes = 12;
 
 /** The length of a deleted record's value. */
 export const tombstone = -1;
 
-/** Counts the memory of a store's memtables, and keeps a few chunks for the next ones. */
+/**
+ * Counts the memory of a store's memtables, and keeps their chunks for the next ones. The garbage
+ * collector would free them only after as many new ones have been allocated.
+ */
 export class MemtableMemory {
+  /** Chunks are kept while they and the memtables together take less than this. */
+  keptBytes = 8 * chunkBytes;
   readonly #counters: { dirtyBytes: number };
   readonly #spare: Latin1Buffer[] = [];
 
@@ -40,7 +44,8 @@ export class MemtableMemory {
 
   give(chunk: Latin1Buffer): void {
     this.count(-chunk.length);
-    if (chunk.length === chunkBytes && this.#spare.length < spareChunksMax) this.#spare.push(chunk);
+    const bytes = this.#counters.dirtyBytes + (this.#spare.length + 1) * chunkBytes;
+    if (chunk.length === chunkBytes && bytes <= this.keptBytes) this.#spare.push(chunk);
   }
 }
 

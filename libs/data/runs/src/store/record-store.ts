@@ -55,6 +55,11 @@ export class RecordStore {
     this.#core.reader.cache.bytesMax = bytes;
   }
 
+  /** The store reuses the memory of memtables up to this amount, instead of freeing it. */
+  set memtableBytes(bytes: number) {
+    this.#core.memory.keptBytes = bytes;
+  }
+
   /** The cache keeps about this much of what is prefetched until it is used. */
   get prefetchBytesMax(): number {
     return this.#core.reader.cache.blockRoomBytes / 2;

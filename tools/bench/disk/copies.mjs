@@ -21,8 +21,9 @@ const lagWaitMs = 60_000;
 
 export async function measureCheckpoint(trial) {
   const { node, keys } = trial;
+  // After a restart these keys are cold, so writing them takes far longer than the checkpoint.
+  await keys.hot.fill(node.port);
   await reportPeaks(trial, 'a checkpoint', { node }, async () => {
-    await keys.hot.fill(node.port);
     const reply = await request(node.port, ['SAVE'], saveTimeoutMs);
     if (reply !== '+OK') throw new Error(`SAVE was answered with ${reply}.`);
   });

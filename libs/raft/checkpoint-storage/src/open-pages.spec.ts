@@ -269,3 +269,30 @@ describe('Open pages', () => {
     expect(() => textOf(view, 'a')).toThrow('the file system has no openSync');
   });
 });
+
+describe('a large page', () => {
+  it('begins at a block of the disk, also after a transfer', async () => {
+    const content = { small: 'x', large: 'y'.repeat(200_000), last: 'z'.repeat(150_000) };
+    const limits = { segmentBytesMax: 1 << 20 };
+    const positions: number[] = [];
+    const inner = new SimulatedDisk().process() as Required<FileSystem>;
+    const fileSystem = Object.assign(withoutOpenSync(inner), {
+      openSync: (path: string) => {
+        const file = inner.openSync(path);
+        const readSync = (target: Uint8Array, at: number) => (
+          positions.push(at % 4096),
+          file.readSync(target, at)
+        );
+        return { readSync, read: file.read.bind(file), closeSync: () => file.closeSync() };
+      },
+    });
+    const [sender, receiver] = [
+      await open(new SimulatedDisk().process(), limits),
+      await open(fileSystem, limits),
+    ];
+    await writeCheckpoint(sender, 'meta', content);
+    await (await send(sender, receiver)).commit();
+    expect(contentOf(receiver.openPages())).toEqual(content);
+    expect(positions.slice(1)).toEqual([0, 0]);
+  });
+});

@@ -7,6 +7,8 @@ import { checksumBytes } from './checksum.ts';
 /** The most that a record takes beside its key and value. */
 export const recordHeadBytesMax = 9 + 5 + 5;
 const stepMax = 2 ** 48;
+const recordBytesMin = 3;
+const paddingMark = 0x80;
 
 /**
  * Writes a record into a block and returns its end. Three varints precede key and value: the step
@@ -26,6 +28,15 @@ export function writeRecord(bytes: Buffer, at: number, record: Position, previou
   at = writeVarint(bytes, at, record.isTombstone ? 0 : to - from + 1);
   copyBytes(record.bytes, keyFrom, to, bytes, at);
   return at + to - keyFrom;
+}
+
+/**
+ * Fills the rest of a block. The first two bytes are a zero in a form that no varint has. Less room
+ * than that of the smallest record needs no mark.
+ */
+export function writePadding(bytes: Buffer, from: number, to: number): void {
+  bytes.fill(0, from, to);
+  if (to > from) bytes[from] = paddingMark;
 }
 
 function writeVarint(bytes: Buffer, at: number, value: number): number {
@@ -53,7 +64,12 @@ export class BlockReader {
 
   /** Points the view at the next record, if there is one. */
   next(view: RecordView): boolean {
-    if (this.#at >= this.#end) return false;
+    if (this.#at + recordBytesMin > this.#end) return false;
+    if (this.#bytes[this.#at] === paddingMark && this.#bytes[this.#at + 1] === 0) {
+      // The next block may overwrite these bytes before the caller asks again.
+      this.#at = this.#end;
+      return false;
+    }
     const step = this.#varint();
     if (step > 0) this.#place += step - 1;
     else {

@@ -6,7 +6,8 @@ import { checksumBytes, isSealed, seal } from './checksum.ts';
 import { Page } from './page.ts';
 import type { Run, Stack } from './stack.ts';
 
-const version = 1;
+/** The blocks of version 1 have no padding. They need no other code to read. */
+const version = 2;
 
 /** Everything that a store knows without reading a page. */
 export interface Catalog {
@@ -57,7 +58,7 @@ export async function encodeCatalog(catalog: Catalog, pace: Pace): Promise<Uint8
 export function decodeCatalog(data: Uint8Array): Catalog {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
   if (!isSealed(bytes, 0, bytes.length, 0)) throw corruptCatalogError();
-  if (bytes[0] !== version) throw formatError(bytes[0] as number);
+  if (bytes[0] !== 1 && bytes[0] !== version) throw formatError(bytes[0] as number);
   const text = bytes.toString('utf8', 1, bytes.length - checksumBytes);
   const [nextPage, ...rows] = JSON.parse(text) as [number, ...StackRow[]];
   const sections = new Map<string, Stack[]>();

@@ -11,6 +11,9 @@ export const pageRecordsMax = 0xffff;
 /** A fingerprint covers only so many bytes at the end of a key. */
 const hashedBytesMax = 256;
 
+/** A search looks this far to both sides of its guess, before it takes all blocks. */
+const guessedBlocks = 4;
+
 /** A hash of 16 bits over place and key. */
 export function fingerprintOf(record: Position): number {
   const { place, bytes, keyFrom, from } = record;
@@ -102,8 +105,13 @@ export class Summary {
   blockOf(target: Position): number {
     const { place } = target;
     const view = this.#view;
-    let low = 0;
-    let high = this.page.blocks - 1;
+    const { blocks, fence, lastPlace } = this.page;
+    // Places are mostly hashes. A guess then saves the waits for memory of a binary search.
+    const guess = ((place - fence.place) / (lastPlace - fence.place)) * blocks;
+    let low = Math.max(0, Math.min(guess | 0, blocks - 1) - guessedBlocks);
+    let high = Math.min(low + 2 * guessedBlocks, blocks - 1);
+    if (low > 0 && view.getFloat64(8 * low, true) >= place) [low, high] = [0, blocks - 1];
+    else if (view.getFloat64(8 * high, true) <= place) high = blocks - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       const first = view.getFloat64(8 * middle, true);

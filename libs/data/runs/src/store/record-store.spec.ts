@@ -57,6 +57,27 @@ describe('reading', () => {
     expect(statistics.reads - reads).toBeLessThan(1005);
   });
 
+  it.each([10, 100, 400])('reads values of %i bytes from aligned blocks', async (length) => {
+    const all = rows(3000, (id) => [id * id, `key:${id}`, 'v'.repeat(length - (id % 9))]);
+    const { section, pages } = await stored([all]);
+    expect(await rowsOf(section, 0, '', Infinity)).toEqual(all);
+    const offsets: number[] = [];
+    const readSync = pages.readSync.bind(pages);
+    pages.readSync = (page, offset, target) => (
+      offsets.push(offset),
+      readSync(page, offset, target)
+    );
+    for (const [place, key] of all) expect(section.get(place, key)).not.toBeNull();
+    expect(new Set(offsets.map((offset) => offset % 4096))).toEqual(new Set([0]));
+  });
+
+  it('opens the first format, whose blocks have no padding', async () => {
+    const { catalog, pages } = await stored([rows(3)]);
+    const first = Buffer.from(catalog).fill(1, 0, 1);
+    seal(first, 0, first.length - 4, 0);
+    expect(await rowsOf(RecordStore.open(first, pages).section('s'), 0, '', 9)).toEqual(rows(3));
+  });
+
   it('seeks among equal places with one block', async () => {
     const { section, statistics } = await stored([rows(20_000, (id) => [7, `key:${id}`, ''])]);
     expect(await rowsOf(section, 7, 'key:5555', 1)).toEqual([[7, 'key:5555', '']]);
@@ -289,7 +310,7 @@ describe('damage', () => {
       ).toMatchObject(corrupt);
       expect(errorOf(catalog.subarray(0, at))).toMatchObject(corrupt);
     }
-    const future = Buffer.from(catalog).fill(2, 0, 1);
+    const future = Buffer.from(catalog).fill(3, 0, 1);
     seal(future, 0, future.length - 4, 0);
     expect(errorOf(future)).toMatchObject({ code: 'KIWI_STORAGE_FORMAT' });
   });

@@ -1,4 +1,4 @@
-import { recordHeadBytesMax, writeRecord } from '../format/block.ts';
+import { recordHeadBytesMax, writePadding, writeRecord } from '../format/block.ts';
 import { checksumBytes, seal, seedOf } from '../format/checksum.ts';
 import { fenceKeyLength } from '../format/fence.ts';
 import { Page } from '../format/page.ts';
@@ -14,6 +14,9 @@ import type { RunLimits } from '../limits.ts';
 import { allocate, noBytes } from '../records/bytes.ts';
 import { beforeAll, lastingPosition, RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
+
+/** Padding takes at most this share of a block. */
+const paddingShareMax = 1 / 8;
 
 /** A finished page. Its bytes are valid until the next record is added. */
 export interface PageImage {
@@ -59,7 +62,10 @@ export class RunWriter {
   add(record: Position): void {
     const last = this.#last;
     const bytesMax = recordHeadBytesMax + record.to - record.keyFrom + checksumBytes;
-    if (this.#at + bytesMax - this.#blockAt > this.#limits.blockBytes) this.#endBlock();
+    if (this.#at + bytesMax - this.#blockAt > this.#limits.blockBytes) {
+      this.#padBlock();
+      this.#endBlock();
+    }
     this.#reserve(bytesMax);
     const isFirst = this.#blockAt < 0;
     if (isFirst) this.#beginBlock(record);
@@ -106,6 +112,16 @@ export class RunWriter {
     const fenceKey = length === 0 ? '' : bytes.latin1Slice(keyFrom, keyFrom + length);
     this.#blocks.push({ place, fenceKey, offset: this.#at, firstRecord: this.#records });
     this.#blockAt = this.#at;
+  }
+
+  /** A block that begins at a multiple of its size takes one read of the disk, and not two. */
+  #padBlock(): void {
+    const { blockBytes } = this.#limits;
+    const end = Math.ceil((this.#at + checksumBytes) / blockBytes) * blockBytes - checksumBytes;
+    if (this.#blockAt < 0 || end - this.#at > blockBytes * paddingShareMax) return;
+    this.#reserve(end - this.#at + checksumBytes);
+    writePadding(this.#bytes, this.#at, end);
+    this.#at = end;
   }
 
   #endBlock(): void {

@@ -4,6 +4,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FileSystem, RandomAccessFile, ReadableFile, WritableFile } from './file-system.ts';
+import { QuickReads } from './quick-reads.ts';
 
 /** The file system of the machine. */
 export const nodeFileSystem: FileSystem = {
@@ -121,6 +122,9 @@ class NodeReadableFile implements ReadableFile {
   }
 }
 
+/** All files share it, as they share the event loop. */
+const quickReads = new QuickReads(() => performance.now(), setImmediate);
+
 class NodeRandomAccessFile implements RandomAccessFile {
   readonly #descriptor: number;
 
@@ -130,6 +134,8 @@ class NodeRandomAccessFile implements RandomAccessFile {
 
   read(target: Uint8Array, position: number): Promise<number> {
     return new Promise((resolve, reject) => {
+      const quick = quickReads.attempt(target.length, () => this.readSync(target, position));
+      if (quick !== null) return resolve(quick);
       const readFrom = (filled: number): void => {
         const rest = target.length - filled;
         read(this.#descriptor, target, filled, rest, position + filled, (error, bytes) => {

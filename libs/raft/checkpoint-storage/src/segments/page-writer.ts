@@ -15,6 +15,13 @@ import type { StorageCore } from '../storage-core.ts';
 import { Segment } from './segment.ts';
 import type { PageEntry } from './segment.ts';
 
+/**
+ * The data of a large page begins at a multiple of the disk's block size. So a small range of it
+ * can be read with one block.
+ */
+const alignedPageBytesMin = 128 * 1024;
+const gap = new Uint8Array(4096);
+
 /** Writes pages into new segments, which can be discarded until a manifest refers to them. */
 export class PageWriter {
   readonly #core: StorageCore;
@@ -48,6 +55,10 @@ export class PageWriter {
     const crc = pageChecksum(keyBytes, data);
     const head: FrameHead = { crc, keyBytes: keyBytes.length, dataBytes: data.length };
     const { segment, file } = this.#open();
+    if (data.length >= alignedPageBytesMin) {
+      const dataAt = file.bytes + frameHeadBytes + keyBytes.length;
+      file.append(gap.subarray(0, -dataAt & (gap.length - 1)));
+    }
     const entry = segment.add(key, file.bytes, head);
     writeFrameHead(this.#head, 0, head);
     file.append(this.#head);

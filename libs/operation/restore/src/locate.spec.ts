@@ -98,6 +98,12 @@ describe("with a checkpoint at Raft's own entry 38, after a gap", () => {
   });
 });
 
+it('a moment before the first write comes from a checkpoint without writes', async () => {
+  const source = sourceOf({ checkpoints: [{ ...checkpoint(3), timeMs: 0 }], log: [piece(2, 9)] });
+  const route = await locate(source, { type: 'time', timeMs: 1 });
+  expect([route.checkpoint.index, route.cut([{ index: 4 } as Entry])]).toEqual([3, []]);
+});
+
 it('--to with a number includes this entry, and refuses one that the backup lacks', async () => {
   const routeTo = (to: string) => locate(sourceOf(gap), restorePointOf({ to }));
   const { checkpoint, cut } = await routeTo('15');

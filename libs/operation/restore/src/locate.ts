@@ -90,14 +90,12 @@ async function routeToTime(
  * gap in the log, it is the only way to the time.
  */
 function checkpointWithin(source: RestoreSource, { before, after }: Passage, timeMs: number) {
-  return source.catalog.checkpoints.findLast(
-    (checkpoint) =>
-      checkpoint.index > before.index &&
-      checkpoint.index < (after?.index ?? Infinity) &&
-      // One from before the first write has the time 0.
-      checkpoint.timeMs > 0 &&
-      checkpoint.timeMs <= timeMs,
+  const later = source.catalog.checkpoints.filter(({ index }) => index > before.index);
+  const within = later.findLast(
+    (checkpoint) => checkpoint.index < (after?.index ?? Infinity) && checkpoint.timeMs <= timeMs,
   );
+  // One from before the first write has the time 0. It has the state of every earlier entry too.
+  return within ?? later.find((checkpoint) => checkpoint.timeMs === 0);
 }
 
 async function commandAt(

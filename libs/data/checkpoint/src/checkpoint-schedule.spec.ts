@@ -38,6 +38,18 @@ describe('checkpoints of data in memory', () => {
     world.nowMs += 60_000;
     expect(schedule.isDue).toBe(false);
   });
+
+  it('come sooner while writes pause, but not before the configured amount of log', () => {
+    const { keyspace, schedule, world } = setUp(null);
+    const logAfterWrite = (pauseMs: number, configured = mebibyte): number => {
+      keyspace.databases[0]?.put('key', 'value');
+      schedule.logBytes(configured);
+      world.nowMs += pauseMs;
+      return schedule.logBytes(configured) / mebibyte;
+    };
+    expect([2000, 1999, 1999].map((ms) => logAfterWrite(ms))).toEqual([1000, 10_000, 10_000]);
+    expect(logAfterWrite(2000, 3000 * mebibyte)).toBe(3000);
+  });
 });
 
 describe('checkpoints of data on disk', () => {

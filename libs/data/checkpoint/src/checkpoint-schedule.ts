@@ -9,6 +9,10 @@ import type { CheckpointFiles } from './checkpoint-files.ts';
  */
 const logPerCheckpoint = 1.25;
 
+/** While writes pause, a checkpoint delays no writer, and it shortens the next restart. */
+const logPerCheckpointAtRest = 1 / 8;
+const restMs = 2_000;
+
 /** The pause before a checkpoint that only merges runs or frees files. */
 const upkeepPauseMs = 2_000;
 
@@ -24,22 +28,25 @@ const rewriteShareOfWritten = 1 / 2;
 
 /** Decides when checkpoints are due, and how much each one does to keep the files small. */
 export class CheckpointSchedule {
-  readonly #keyspace: Pick<Keyspace, 'disk'>;
+  readonly #keyspace: Pick<Keyspace, 'disk' | 'changes'>;
   readonly #files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>;
   readonly #now: () => number;
   #savedMs: number;
   #hasPagesToRewrite = false;
+  /** The keyspace's count of changes, and since when it has been the same. */
+  #changes = 0;
+  #changedMs: number;
 
   /** @param now returns monotonic milliseconds */
   constructor(
-    keyspace: Pick<Keyspace, 'disk'>,
+    keyspace: Pick<Keyspace, 'disk' | 'changes'>,
     files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>,
     now: () => number,
   ) {
     this.#keyspace = keyspace;
     this.#files = files;
     this.#now = now;
-    this.#savedMs = now();
+    this.#savedMs = this.#changedMs = now();
   }
 
   /**
@@ -48,7 +55,8 @@ export class CheckpointSchedule {
    */
   logBytes(configuredBytes: number): number {
     if (this.#keyspace.disk !== null) return configuredBytes;
-    return Math.max(configuredBytes, this.#checkpointBytes * logPerCheckpoint);
+    const share = this.#isAtRest() ? logPerCheckpointAtRest : logPerCheckpoint;
+    return Math.max(configuredBytes, this.#checkpointBytes * share);
   }
 
   /** Whether data on disk need a checkpoint, however short the log is. */
@@ -70,6 +78,13 @@ export class CheckpointSchedule {
     this.#savedMs = this.#now();
     this.#hasPagesToRewrite = pages.length > 0;
     return pages;
+  }
+
+  #isAtRest(): boolean {
+    const { changes } = this.#keyspace;
+    const nowMs = this.#now();
+    if (changes !== this.#changes) [this.#changes, this.#changedMs] = [changes, nowMs];
+    return nowMs - this.#changedMs >= restMs;
   }
 
   get #checkpointBytes(): number {

@@ -13,6 +13,7 @@ export const checkpointSettings: readonly Setting[] = [
     doc:
       'The amount of log after which the node makes a checkpoint. If 1.25 times the size of the ' +
       'last checkpoint is more, that counts, unless the data are on disk (storage.memory_bytes). ' +
+      'While writes pause, an eighth of that size counts instead. ' +
       'With a lower value, a restart replays less. With a higher value, the node writes its ' +
       'state less often.',
   },

@@ -120,7 +120,7 @@ export class RestoredState {
   async keepSlots({ first, last }: SlotRange): Promise<void> {
     for (const database of this.keyspace.databases) {
       for (let slot = 0; slot < slotCount; slot++) {
-        if (slot >= first && slot <= last) continue;
+        if ((slot >= first && slot <= last) || database.countInSlot(slot) === 0) continue;
         // A listing from disk continues by position, so it survives the deletions.
         const keys = database.keysOfSlot(slot);
         for (const key of this.keyspace.disk === null ? [...keys] : keys) {
@@ -142,6 +142,7 @@ export class RestoredState {
     for (const from of other.keyspace.databases) {
       const to = keyspace.databases[from.index] as Database;
       for (let slot = first; slot <= last; slot++) {
+        if (from.countInSlot(slot) === 0) continue;
         for (const key of from.keysOfSlot(slot)) {
           // A large value knows its pages in the other checkpoint. A copy does not.
           const value = copyOf(from.peek(key) as ReadonlyValue);

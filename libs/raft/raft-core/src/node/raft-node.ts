@@ -323,7 +323,8 @@ export class RaftNode {
    */
   get status(): NodeStatus {
     const core = this.#run?.core ?? this.#blankCore();
-    return { ...core.status, suspended: this.#suspension, failed: this.#failure };
+    // The core's status is a new object, and copying it would cost more than making it.
+    return Object.assign(core.status, { suspended: this.#suspension, failed: this.#failure });
   }
 
   /**

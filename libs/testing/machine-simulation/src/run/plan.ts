@@ -130,7 +130,7 @@ function drawLimits(random: SeededRandom): Settings {
     'raft-entry-bytes-max': entryBytesMax,
     'raft-inflight-bytes-max': random.pick([entryBytesMax, '16mb']),
     'raft-trailing-peers': random.chance(0.8),
-    'cluster-digest-interval-ms': random.pick([200, 1_000, 1_000]),
+    'cluster-digest-interval-ms': random.pick([200, 1_000, 5_000]),
     'backup-interval-ms': random.pick(['1s', '5s']),
   };
 }

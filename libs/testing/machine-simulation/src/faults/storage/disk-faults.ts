@@ -105,10 +105,18 @@ function diskFault(
   };
 }
 
-/** A process may fail to start or to stop on such a disk. One that serves must only suspend. */
+/**
+ * A process may fail to start or to stop on such a disk, and to begin a new member when its shard
+ * moves. A member that serves must only suspend.
+ */
 function tolerateDiskErrors({ plan }: Stage, machine: Machine): void {
   const isServing = (): boolean =>
     machine.isUp &&
     machine.processes.filter(({ server }) => server !== null).length === plan.shards;
-  machine.tolerateExits((error) => isDiskError(error) && !isServing());
+  const isOfNewMember = (error: unknown): boolean => {
+    const [, shard, member] = /shard-(\d+)\/member-(\d+)\//.exec(String(error)) ?? [];
+    const process = machine.processes.find((one) => String(one.shard) === shard);
+    return Number(member) > (process?.server?.parts.replica.node ?? Infinity);
+  };
+  machine.tolerateExits((error) => isDiskError(error) && (!isServing() || isOfNewMember(error)));
 }

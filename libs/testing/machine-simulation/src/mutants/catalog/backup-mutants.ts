@@ -20,7 +20,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-accepts-time-after-end',
-    seed: 78,
+    seed: 2,
     mistake: '--at accepts a time after the end of the backup without a word.',
     edits: [
       {
@@ -44,7 +44,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-last-copy-of-ticket',
-    seed: 34,
+    seed: 128,
     mistake: '--before keeps the first copy of a forwarded write that was repeated.',
     edits: [
       {
@@ -75,7 +75,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-before-drops-whole-batch',
-    seed: 7,
+    seed: 34,
     mistake: '--before also undoes the earlier commands of the same batch.',
     edits: [
       {
@@ -100,6 +100,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-begins-at-newest-checkpoint',
     mistake: 'A restore begins at a checkpoint that is later than the wanted moment.',
+    seed: 9,
     edits: [
       {
         file: `${restore}/locate.ts`,
@@ -118,7 +119,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'restore-steps-over-gap',
-    seed: 409,
+    seed: 2,
     mistake: 'A restore replays the log after a gap.',
     edits: [
       {
@@ -173,7 +174,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'backup-keeps-checkpoint-before-gap',
-    seed: 409,
+    seed: 2,
     mistake: 'A backup copies no new checkpoint after the node has dropped log that it lacks.',
     edits: [
       {

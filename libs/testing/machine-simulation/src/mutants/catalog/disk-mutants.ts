@@ -13,7 +13,7 @@ export const diskMutants: readonly Mutant[] = [
         replace: 'return unreadableLine(error);',
       },
     ],
-    seed: 317,
+    seed: 49,
   },
   {
     name: 'disk-block-not-verified',

@@ -53,7 +53,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'ticket-runs-twice',
-    seed: 3,
+    seed: 52,
     mistake: 'A shard runs the latest write of a sender again when it is repeated.',
     edits: [
       {
@@ -65,7 +65,7 @@ export const forwardingMutants: readonly Mutant[] = [
   },
   {
     name: 'retry-with-new-ticket',
-    seed: 3,
+    seed: 52,
     mistake: 'A repeated write gets a new ticket.',
     edits: [
       {

@@ -36,7 +36,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'batch-applied-twice',
-    seed: 317,
+    seed: 8,
     mistake: 'The other nodes apply a batch again that its node has sent twice.',
     edits: [
       {
@@ -85,7 +85,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'refused-write-kept',
-    seed: 409,
+    seed: 6,
     mistake: 'A write that times out before it was sent stays in its batch.',
     edits: [
       {
@@ -121,6 +121,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'write-overtakes-read',
     mistake: 'A batch does not answer the reads before it first.',
+    seed: 4,
     edits: [
       {
         file: replica,
@@ -131,7 +132,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'read-without-read-point',
-    seed: 26,
+    seed: 5,
     mistake: 'A read that got no read point is answered from the state of its node.',
     edits: [
       {

@@ -100,7 +100,7 @@ export { isPackedValue } from './packing/packed-check.ts';
 export { packedFieldAt } from './packing/packed-field.ts';
 export { packedValueBytesMax } from './packing/packed-header.ts';
 export { packedUsageBytes } from './packing/packed-usage.ts';
-export { packedLengthOf, packedTypeOf, packValue, unpackValue } from './packing/packed-value.ts';
+export { packedLengthOf, packValue, unpackValue } from './packing/packed-value.ts';
 export type { PackableValue } from './packing/packed-value.ts';
 export type { PageableValue, Pager } from './part/pager.ts';
 export { PagedLeaf } from './tree/paged-leaf.ts';

@@ -15,7 +15,7 @@ import type { Latin1Buffer } from '../string/latin1-buffer.ts';
 import { isPackedValue } from './packed-check.ts';
 import { packedValueBytesMax } from './packed-header.ts';
 import { packedUsageBytes } from './packed-usage.ts';
-import { packedLengthOf, packedTypeOf, packValue, unpackValue } from './packed-value.ts';
+import { packedLengthOf, packValue, unpackValue } from './packed-value.ts';
 import type { PackableValue } from './packed-value.ts';
 
 /** Returns an integer from 0 to below `end`. */
@@ -52,7 +52,7 @@ function repacked<V extends PackableValue>(value: V): V {
     bytes[0] === 0xee &&
     bytes[length + 1] === 0xee &&
     isPackedValue(bytes, 1, length + 1) &&
-    packedTypeOf(bytes, 1) === value.type;
+    unpackValue(bytes, 1, length + 1).type === value.type;
   if (!isSound) throw new Error(`badly packed: ${bytes.toString('hex')}`);
   const copy = unpackValue(bytes, 1, length + 1);
   bytes.fill(0);

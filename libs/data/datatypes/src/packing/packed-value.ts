@@ -65,25 +65,6 @@ export function unpackValue(bytes: Latin1Buffer, from: number, to: number): Pack
   }
 }
 
-/** The name that TYPE reports for a packed value. */
-export function packedTypeOf(bytes: Latin1Buffer, from: number): PackableValue['type'] {
-  switch ((bytes[from] as number) & kindMask) {
-    case packedKinds.hash:
-      return 'hash';
-    case packedKinds.list:
-      return 'list';
-    case packedKinds.set:
-    case packedKinds.integers:
-      return 'set';
-    case packedKinds.sortedSet:
-      return 'zset';
-    case packedKinds.json:
-      return 'ReJSON-RL';
-    default:
-      throw unknownKind();
-  }
-}
-
 function isPackable(collection: object): collection is PackableValue {
   return 'packedText' in collection;
 }

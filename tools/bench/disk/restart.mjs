@@ -6,7 +6,7 @@ import { coldLoad } from './cold.mjs';
 import { withoutPageCache } from './page-cache.mjs';
 
 /** Cold writes are the slowest to replay. These are nearly as many as start a checkpoint. */
-const writesBeforeKill = 90_000;
+const writesBeforeKill = 32_000;
 
 export async function measureRestarts(trial) {
   await restart(trial, 'stop', 'restart after a stop', 2_000);

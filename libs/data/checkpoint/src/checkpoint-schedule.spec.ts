@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { inMemory, Keyspace } from '@kiwi/keyspace';
+import type { DiskStore } from '@kiwi/keyspace';
 import { MemoryRuns } from '@kiwi/keyspace/testing';
 import { CheckpointSchedule } from './checkpoint-schedule.ts';
 
@@ -74,6 +75,25 @@ describe('checkpoints of data on disk', () => {
     write(100, 1100);
     expect(schedule.isDue).toBe(true);
     await save();
+    expect(schedule.isDue).toBe(false);
+  });
+
+  it('are due after many writes to keys from disk, but not after reads or hot writes', async () => {
+    const { keyspace, schedule, save } = setUp(1024 * mebibyte);
+    const { statistics } = keyspace.disk as DiskStore;
+    const write = (): void => {
+      for (let i = 0; i < 40_000; i++) keyspace.databases[0]?.put('key', 'value');
+    };
+    await save();
+    write();
+    expect(schedule.isDue).toBe(false);
+    statistics.loadedKeys += 40_000;
+    expect(schedule.isDue).toBe(true);
+    await save();
+    write();
+    expect(schedule.isDue).toBe(false);
+    await save();
+    statistics.loadedKeys += 40_000;
     expect(schedule.isDue).toBe(false);
   });
 

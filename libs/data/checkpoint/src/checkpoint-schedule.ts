@@ -13,6 +13,9 @@ const logPerCheckpoint = 1.25;
 const logPerCheckpointAtRest = 1 / 8;
 const restMs = 2_000;
 
+/** A restart reads the key of each write in the log again. So many reads take a few seconds. */
+const coldWritesMax = 32_768;
+
 /** The pause before a checkpoint that only merges runs or frees files. */
 const upkeepPauseMs = 2_000;
 
@@ -26,20 +29,23 @@ const rewriteShareOfWhole = 1 / 8;
  */
 const rewriteShareOfWritten = 1 / 2;
 
+type ScheduledKeyspace = Pick<Keyspace, 'disk' | 'changes' | 'changesSinceCut'>;
+
 /** Decides when checkpoints are due, and how much each one does to keep the files small. */
 export class CheckpointSchedule {
-  readonly #keyspace: Pick<Keyspace, 'disk' | 'changes'>;
+  readonly #keyspace: ScheduledKeyspace;
   readonly #files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>;
   readonly #now: () => number;
   #savedMs: number;
   #hasPagesToRewrite = false;
+  #loadedKeysAtSave = 0;
   /** The keyspace's count of changes, and since when it has been the same. */
   #changes = 0;
   #changedMs: number;
 
   /** @param now returns monotonic milliseconds */
   constructor(
-    keyspace: Pick<Keyspace, 'disk' | 'changes'>,
+    keyspace: ScheduledKeyspace,
     files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>,
     now: () => number,
   ) {
@@ -64,6 +70,8 @@ export class CheckpointSchedule {
     const { disk } = this.#keyspace;
     if (disk === null) return false;
     if (disk.backlog >= 1 || !disk.hasPages) return true;
+    const loadedKeys = disk.statistics.loadedKeys - this.#loadedKeysAtSave;
+    if (loadedKeys >= coldWritesMax && this.#keyspace.changesSinceCut >= coldWritesMax) return true;
     const needsUpkeep = this.#hasPagesToRewrite || disk.records.statistics.mergeBacklogBytes > 0;
     return needsUpkeep && this.#now() - this.#savedMs >= upkeepPauseMs;
   }
@@ -76,6 +84,7 @@ export class CheckpointSchedule {
         : writtenBytes * rewriteShareOfWritten;
     const pages = this.#files.pagesToRewrite(Math.max(rewriteBytesMin, bytes));
     this.#savedMs = this.#now();
+    this.#loadedKeysAtSave = this.#keyspace.disk?.statistics.loadedKeys ?? 0;
     this.#hasPagesToRewrite = pages.length > 0;
     return pages;
   }

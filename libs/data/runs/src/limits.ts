@@ -43,7 +43,7 @@ const defaultLimits: RunLimits = {
   mergeBufferBytes: 3 * mebibyte,
   fileBytesMin: 4 * mebibyte,
   readAheadBytes: 128 * kibibyte,
-  blockCacheBytes: 12 * mebibyte,
+  blockCacheBytes: 8 * mebibyte,
   readsInFlight: 16,
 };
 

@@ -105,8 +105,8 @@ const uniting: Check = (db, args, command) => {
 
 /** The reply of a write cannot fail halfway, so the average element has to tell its size. */
 function refusalOfTaking(db: Sizes, key: string, count: number): string | null {
-  const huge = db.hugeValue(key);
-  if (!(count > 1) || !isAboveLimit(huge)) return null;
+  const huge = count > 1 ? db.hugeValue(key) : undefined;
+  if (!isAboveLimit(huge)) return null;
   const value = db.peek(key);
   if (typeof value !== 'object' || (value.type !== 'list' && value.type !== 'stream')) return null;
   const size = value.type === 'list' ? value.size : value.length;

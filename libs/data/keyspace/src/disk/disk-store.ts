@@ -29,7 +29,7 @@ const runCacheBytesMin = mebibyte / 4;
 /** The leaves of lists and streams may take this share of the budget, and of the heap's. */
 const leafShare = 1 / 4;
 /** The buffers of log, connections and merges, and their garbage, get this share of the budget. */
-const bufferShare = 1 / 6;
+const bufferShare = 0.18;
 const bufferBytesMax = 96 * mebibyte;
 /** The keys of busy values need this much, so that the hand comes to rest. */
 const busyKeysBytes = mebibyte / 4;

@@ -6,7 +6,7 @@ import { SetValue } from '../set/set-value.ts';
 import { SortedSetValue } from '../sorted-set/sorted-set-value.ts';
 import { writeText } from '../string/latin1-buffer.ts';
 import type { Latin1Buffer } from '../string/latin1-buffer.ts';
-import { kindMask, PackedHeader, packedKinds, packedValueBytesMax } from './packed-header.ts';
+import { PackedHeader, packedKinds, packedValueBytesMax } from './packed-header.ts';
 
 // A packed value is a `PackedHeader` and then the one string in which its class holds few elements.
 // Checkpoints store these bytes, so neither may ever change.

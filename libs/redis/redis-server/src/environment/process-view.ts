@@ -20,6 +20,8 @@ export interface ProcessView {
   /** The lines of MEMORY MALLOC-STATS. */
   heapReport(): readonly string[];
   collectGarbage(): void;
+  /** From now on, the heap holds little garbage, at the cost of more collections. */
+  keepHeapTight(): void;
   /** How often the event loop has turned since the start, and how long it was busy. */
   eventLoop(): { readonly cycles: number; readonly busyMs: number };
   /** The IP addresses of this machine. Protected mode admits clients from them. */
@@ -44,6 +46,11 @@ export const realProcess: ProcessView = {
     ),
   ],
   collectGarbage: () => garbageCollector()(),
+  keepHeapTight: () => {
+    // V8 otherwise lets the heap grow to four times what the last collection has left.
+    if (process.execArgv.some((flag) => /^--heap[-_]growing/.test(flag))) return;
+    setFlagsFromString('--heap-growing-percent=25');
+  },
   eventLoop: () => ({
     cycles: performance.nodeTiming.uvMetricsInfo.loopCount,
     busyMs: performance.eventLoopUtilization().active,

@@ -25,6 +25,8 @@ export class ServerMemory {
   readonly #sessions: SessionRegistry;
   readonly #backlog: Backlog;
   readonly #diskSettingsOf: DiskSettingsOf | null;
+  readonly #process: ProcessView;
+  #isHeapTight = false;
 
   constructor(
     keyspace: Keyspace,
@@ -36,6 +38,7 @@ export class ServerMemory {
     diskSettingsOf: DiskSettingsOf | null = null,
   ) {
     this.#diskSettingsOf = diskSettingsOf;
+    this.#process = process;
     this.clientState = clientState;
     this.#backlog = backlog;
     this.#keyspace = keyspace;
@@ -49,6 +52,10 @@ export class ServerMemory {
   refreshBudget(): void {
     if (this.#diskSettingsOf === null) return;
     this.#keyspace.diskSettings = this.#diskSettingsOf(this.otherBytes);
+    if (this.#isHeapTight || this.#keyspace.disk === null) return;
+    // Large values pass through the heap all the time, and their garbage would exceed the budget.
+    this.#isHeapTight = true;
+    this.#process.keepHeapTight();
   }
 
   /** Connections, with their unprocessed input and unread output. */

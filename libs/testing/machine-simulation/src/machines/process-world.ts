@@ -76,6 +76,7 @@ function processView(host: string): ProcessView {
     machineMemoryBytes: () => memoryBytes,
     heapReport: () => [],
     collectGarbage: () => undefined,
+    keepHeapTight: () => undefined,
     eventLoop: () => ({ cycles: 0, busyMs: 0 }),
     ownAddresses: () => ['127.0.0.1', host],
   };

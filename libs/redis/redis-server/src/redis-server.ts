@@ -270,6 +270,7 @@ export class RedisServer {
     this.#cancelSweep = onBeat(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
       this.context.memory.refreshBudget();
+      this.context.process.shrinkAtRest();
       this.context.rates.sample();
       this.context.sentinelMaster.lookAtMembers();
       this.context.catchUp.begin();

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { YoungGeneration } from './young-generation.ts';
 
 /** What a server knows about its process and machine, mostly for INFO and MEMORY. */
 export interface ProcessView {
@@ -22,11 +23,23 @@ export interface ProcessView {
   collectGarbage(): void;
   /** From now on, the heap holds little garbage, at the cost of more collections. */
   keepHeapTight(): void;
+  /** Returns unused memory to the system while the process rests. Call it once a second. */
+  shrinkAtRest(): void;
   /** How often the event loop has turned since the start, and how long it was busy. */
   eventLoop(): { readonly cycles: number; readonly busyMs: number };
   /** The IP addresses of this machine. Protected mode admits clients from them. */
   ownAddresses(): readonly string[];
 }
+
+type Collect = (options?: { readonly type: 'minor' }) => void;
+let collector: Collect | undefined;
+
+const youngGeneration = new YoungGeneration({
+  bytes: () =>
+    getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.space_size ?? 0,
+  times: () => ({ nowMs: performance.now(), busyMs: performance.eventLoopUtilization().active }),
+  collect: () => (collector ??= garbageCollector())({ type: 'minor' }),
+});
 
 /** The process that runs this code. */
 export const realProcess: ProcessView = {
@@ -45,12 +58,13 @@ export const realProcess: ProcessView = {
         `${space.space_name}: ${space.space_used_size} used of ${space.space_size}, ${space.space_available_size} available`,
     ),
   ],
-  collectGarbage: () => garbageCollector()(),
+  collectGarbage: () => (collector ??= garbageCollector())(),
   keepHeapTight: () => {
     // V8 otherwise lets the heap grow to four times what the last collection has left.
     if (process.execArgv.some((flag) => /^--heap[-_]growing/.test(flag))) return;
     setFlagsFromString('--heap-growing-percent=25');
   },
+  shrinkAtRest: () => youngGeneration.shrinkAtRest(),
   eventLoop: () => ({
     cycles: performance.nodeTiming.uvMetricsInfo.loopCount,
     busyMs: performance.eventLoopUtilization().active,
@@ -60,12 +74,12 @@ export const realProcess: ProcessView = {
 };
 
 /** The flag gives every new context a global `gc`, so it is set only for this moment. */
-function garbageCollector(): () => void {
-  const exposed = runInNewContext('globalThis.gc') as (() => void) | undefined;
+function garbageCollector(): Collect {
+  const exposed = runInNewContext('globalThis.gc') as Collect | undefined;
   if (exposed !== undefined) return exposed;
   setFlagsFromString('--expose-gc');
   try {
-    return runInNewContext('gc') as () => void;
+    return runInNewContext('gc') as Collect;
   } finally {
     setFlagsFromString('--no-expose-gc');
   }

@@ -1,0 +1,37 @@
+/** V8 begins with less, so a young generation of this size has nothing to give back. */
+const smallBytes = 4 * 1024 * 1024;
+/** V8 judges by the allocations between its last collections, over about this time. */
+const intervalMs = 5_000;
+/** The event loop of a resting process is busy for less than this share of the time. */
+const restingShare = 0.05;
+
+export interface YoungGenerationHost {
+  /** The memory that the young generation occupies. */
+  bytes(): number;
+  /** The time since the start of the process, and how much of it the event loop was busy. */
+  times(): { readonly nowMs: number; readonly busyMs: number };
+  collect(): void;
+}
+
+/**
+ * Load makes V8's young generation grow to 32 MiB. V8 shrinks it only in a collection, and a
+ * resting process allocates too little to cause one.
+ */
+export class YoungGeneration {
+  readonly #host: YoungGenerationHost;
+  #last = { nowMs: 0, busyMs: 0 };
+
+  constructor(host: YoungGenerationHost) {
+    this.#host = host;
+  }
+
+  /** Call it about once a second. */
+  shrinkAtRest(): void {
+    const [last, times] = [this.#last, this.#host.times()];
+    const elapsedMs = times.nowMs - last.nowMs;
+    if (elapsedMs < intervalMs) return;
+    this.#last = times;
+    const isResting = times.busyMs - last.busyMs < elapsedMs * restingShare;
+    if (isResting && this.#host.bytes() > smallBytes) this.#host.collect();
+  }
+}

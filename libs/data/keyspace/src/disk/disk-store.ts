@@ -28,8 +28,12 @@ const runCacheShare = 0.4;
 const runCacheBytesMin = mebibyte / 4;
 /** The leaves of lists and streams may take this share of the budget, and of the heap's. */
 const leafShare = 1 / 4;
-/** The buffers of log, connections and merges, and their garbage, get this share of the budget. */
-const bufferShare = 0.18;
+/**
+ * The buffers of log, connections and merges, and their garbage, get this share of what exceeds a
+ * small budget. A small one needs all its room for hot keys.
+ */
+const bufferShare = 1 / 4;
+const smallBudgetBytes = 128 * mebibyte;
 const bufferBytesMax = 96 * mebibyte;
 /** The keys of busy values need this much, so that the hand comes to rest. */
 const busyKeysBytes = mebibyte / 4;
@@ -170,7 +174,8 @@ export class DiskStore {
     const { dirtyBytes, cacheBytes } = this.records.statistics;
     const leafBytes = this.paging.leaves.bytes;
     const recordBytes = Math.max(dirtyBytes, 2 * this.#changedBytesDue) + cacheBytes + leafBytes;
-    const bufferBytes = Math.min(this.budgetBytes * bufferShare, bufferBytesMax);
+    const excessBytes = Math.max(0, this.budgetBytes - smallBudgetBytes);
+    const bufferBytes = Math.min(excessBytes * bufferShare, bufferBytesMax);
     const keyBytes = this.budgetBytes - bufferBytes - recordBytes;
     return (
       largestAbove(this.#tables, this.#withBusy(keyBytes), cachedBytesOf) ??

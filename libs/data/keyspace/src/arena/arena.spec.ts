@@ -30,6 +30,18 @@ describe('Arena', () => {
     );
   });
 
+  it.each([
+    { itemBytes: 60_000, isCounted: false },
+    { itemBytes: 3_000_000, isCounted: true },
+  ])('asks for a collection only for slabs of the system: %j', ({ itemBytes, isCounted }) => {
+    const arena = new Arena();
+    const at = arena.allocate(itemBytes);
+    arena.release(arena.head.number, at, itemBytes);
+    arena.seal();
+    arena.rest();
+    expect(arena.droppedBytes > 0).toBe(isCounted);
+  });
+
   it('leaves no gap when the newest item is released or resized', () => {
     const arena = new Arena();
     const first = arena.allocate(10);

@@ -55,7 +55,7 @@ export class Arena {
   liveBytes = 0;
   /** The same with the gaps between them. */
   usedBytes = 0;
-  /** Bytes of released items, and of dropped slabs. Whoever acts on them resets them. */
+  /** Bytes of released items, and of dropped large slabs. Whoever acts on them resets them. */
   releasedBytes = 0;
   droppedBytes = 0;
   /**
@@ -108,8 +108,15 @@ export class Arena {
     if (head.number >= 0 && head.liveBytes === 0) this.drop(head);
   }
 
-  dropSpare(): void {
-    this.droppedBytes += this.spare?.length ?? 0;
+  /** Gives the spare memory up, unless it is as small as the next slab will be at least. */
+  rest(): void {
+    if ((this.spare?.length ?? 0) > smallSlabBytes) this.dropSpare();
+  }
+
+  private dropSpare(): void {
+    const length = this.spare?.length ?? 0;
+    // A collection for small slabs would return nothing to the system.
+    if (length >= mappedSlabBytesMin) this.droppedBytes += length;
     this.spare = null;
   }
 

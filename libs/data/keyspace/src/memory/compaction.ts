@@ -53,7 +53,7 @@ export class Compaction {
     // In a full cache, the hand of its clock empties one slab after the other anyway.
     const choice = this.#table.stored?.isUnloading === true ? whileBusy : whileResting;
     for (const [arena, sweep] of this.#arenas) {
-      if (!sweep.run(stepWorkBytes, choice)) arena.dropSpare();
+      if (!sweep.run(stepWorkBytes, choice)) arena.rest();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;
     }

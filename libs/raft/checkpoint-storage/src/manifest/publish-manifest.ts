@@ -52,7 +52,7 @@ async function writeUnfinished(core: StorageCore, manifest: Manifest): Promise<s
   const { files, limits, release } = core;
   const name = unfinishedManifestName(manifest.number);
   const queue = new WriteQueue(2 * limits.blockBytes);
-  const blocks = new BlockPool(limits.blockBytes);
+  const blocks = new BlockPool(Math.min(limits.blockBytes, bytesPerTurn));
   const file = new SequentialFileWriter({ name, files, queue, blocks, limits });
   try {
     let turnEnd = bytesPerTurn;

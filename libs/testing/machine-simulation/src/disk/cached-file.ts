@@ -18,6 +18,8 @@ export class CachedFile {
   readonly #durable = new Map<number, Buffer>();
   /** For each dirty page, the number of the write that made it dirty. */
   readonly #dirty = new Map<number, number>();
+  /** The buffer of a page that a sync has replaced. A new one costs more than the copy into it. */
+  #spare: Buffer | undefined;
 
   get size(): number {
     return this.#size;
@@ -75,7 +77,8 @@ export class CachedFile {
     return () => {
       for (const [number, write] of this.#dirty) {
         if (write > writes) continue;
-        this.#durable.set(number, this.#cached.get(number) ?? zeroPage);
+        this.#spare = this.#durable.get(number);
+        this.#durable.set(number, this.#cached.get(number) as Buffer);
         this.#dirty.delete(number);
       }
       this.#durableSize = Math.max(this.#durableSize, size);
@@ -112,7 +115,9 @@ export class CachedFile {
   #dirtyPage(number: number): Buffer {
     const cached = this.#cached.get(number);
     if (cached !== undefined && this.#dirty.has(number)) return cached;
-    const page = Buffer.from(cached ?? zeroPage);
+    const page = this.#spare ?? Buffer.allocUnsafeSlow(pageBytes);
+    this.#spare = undefined;
+    page.set(cached ?? zeroPage);
     this.#cached.set(number, page);
     this.#dirty.set(number, this.#writes);
     return page;

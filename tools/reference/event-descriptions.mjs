@@ -134,6 +134,8 @@ export const eventDescriptions = {
     recovery_started:
       'The [damaged data](../recovery.md#a-damaged-node) was moved aside, and the node fetches everything from the others.',
     recovery_finished: 'The node has caught up, and votes again.',
+    incarnation_superseded:
+      'The node has lost its data, and an earlier run of it had a later clock. It restarts once, so that the log takes its writes.',
     data_directory_not_private:
       'Other users of the machine have access to the data directory, and the node could not change that.',
     redis_file_not_loaded:

@@ -46,8 +46,8 @@ export class KiwiServer {
    */
   readonly founded: Promise<void>;
   /**
-   * Resolves when the node has copied a checkpoint to replace its damaged one. It must be stopped
-   * and started again for this to take effect.
+   * Resolves when the node has copied a checkpoint to replace its damaged one, or has raised its
+   * incarnation. It must be stopped and started again for this to take effect.
    */
   readonly repaired: Promise<void>;
   /** Resolves when all stored data is in memory. */
@@ -75,7 +75,8 @@ export class KiwiServer {
     this.#logger = logger;
     this.#watchdog = new ApplyWatchdog(parts.replica.stateMachine.executor.position, logger);
     this.founded = founding.requested;
-    this.repaired = parts.diskWatch.repair.restartDue;
+    const repairs = [parts.diskWatch.repair, parts.incarnationRepair];
+    this.repaired = Promise.race(repairs.map(({ restartDue }) => restartDue));
     this.shutdown = parts.shutdown.requested;
     this.failed = new Promise((resolve) => {
       parts.raft.on('failed', ({ error }) => resolve(error));

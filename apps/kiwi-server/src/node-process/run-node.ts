@@ -7,7 +7,7 @@ import { stopServer } from './stop-server.ts';
 
 /**
  * The process of a machine with one shard. It serves until a signal arrives or the node fails. A
- * node that has created a cluster, or has a new checkpoint for its damaged one, is assembled again.
+ * node that has created a cluster, or has repaired its data, is assembled again.
  */
 export async function runNode(
   configuration: Configuration,

@@ -70,6 +70,11 @@ export class Origins {
     }
   }
 
+  /** The highest incarnation of a node that the log has heard of, or 0. */
+  lastIncarnation(node: number): number {
+    return this.#last.get(node)?.incarnation ?? 0;
+  }
+
   /** The sequence of the last applied batch of a node's incarnation, or 0 when there is none. */
   lastSequence(node: number, incarnation: number): number {
     const last = this.#last.get(node);

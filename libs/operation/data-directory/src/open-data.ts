@@ -32,6 +32,8 @@ export interface NodeData {
   readonly logDirectory: string;
   /** The number of this run of the node's process. */
   readonly incarnation: number;
+  /** Makes the numbers of all later runs higher than this one. */
+  readonly raiseIncarnation: (above: number) => Promise<unknown>;
   /** The directory was empty, or has not seen an election yet. */
   readonly isNew: boolean;
   /**
@@ -98,6 +100,7 @@ export async function openData(
         spare,
         logDirectory,
         incarnation,
+        raiseIncarnation: (above) => storage.identity.bumpIncarnation(above),
         isNew: wasNeverUsed,
         isBeginningAnew,
       };

@@ -2,7 +2,7 @@ import { onBeat } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock } from '@kiwi/raft-core';
-import type { KiwiStateMachine } from '@kiwi/state-machine';
+import type { Incarnation, KiwiStateMachine } from '@kiwi/state-machine';
 import type { OpenBatches } from './batching/open-batches.ts';
 import type { Turn } from './batching/turn.ts';
 import type { Clocks } from './clock/clocks.ts';
@@ -16,14 +16,15 @@ import type { WriteLane } from './lanes/write-lane.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { LargeCommands } from './operations/large-commands.ts';
 import type { LogSubmitter } from './operations/log-submitter.ts';
-import type { ReplicaLimits } from './replica-options.ts';
+import type { ReplicaLimits, ReplicaOptions } from './replica-options.ts';
 import type { LongScripts } from './scripts/long-scripts.ts';
 import type { TimeOuts } from './waiting/time-outs.ts';
 import type { WaitingCommands } from './waiting/waiting-commands.ts';
 
 const housekeepingMs = 100;
 
-export interface HousekeepingHost {
+export interface HousekeepingHost extends Pick<ReplicaOptions, 'onSuperseded'> {
+  readonly run: Incarnation;
   /** The clock that the replica shares with the rest of the node, so that they wake up together. */
   readonly outerClock: Clock;
   readonly keyspace: Keyspace;
@@ -83,6 +84,7 @@ export class Housekeeping {
     memory.refresh();
     log.submitLate();
     this.#endWaitsOfTheDead();
+    this.#checkIncarnation();
     if (!consensus.isLeader) return;
     largeCommands.abortLost(consensus.raft.status.peers);
     if (consensus.suspension !== null) return;
@@ -110,6 +112,12 @@ export class Housekeeping {
     if (this.#isLogIdle && waitingCommands.hasEarlierRun) openBatches.requestTick(0);
     if (!consensus.isLeader) return;
     waitingCommands.giveUpLostNodes(consensus.raft.status.peers, limits.lostNodeMs);
+  }
+
+  #checkIncarnation(): void {
+    const { run, stateMachine, onSuperseded } = this.#host;
+    const known = stateMachine.origins.lastIncarnation(run.node);
+    if (known > run.incarnation) onSuperseded?.(known);
   }
 
   /** Whether none of this node's batches are in flight. */

@@ -10,6 +10,11 @@ export interface ReplicaOptions {
   readonly node: number;
   /** Higher than in any earlier run of this node; see `Origins`. */
   readonly incarnation: number;
+  /**
+   * It is called again and again while the log knows a run of this node with a higher incarnation.
+   * The log ignores all writes of this replica then.
+   */
+  readonly onSuperseded?: (incarnation: number) => void;
   readonly keyspace: Keyspace;
   readonly commands: CommandTable;
   /** Runs scripts. Without it there are no script commands. */

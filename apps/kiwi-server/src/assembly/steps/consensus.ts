@@ -2,7 +2,7 @@ import type { Backup } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { Configuration } from '@kiwi/cluster-config';
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import { keepFirstMembers } from '@kiwi/data-directory';
+import { IncarnationRepair, keepFirstMembers } from '@kiwi/data-directory';
 import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs, StaticDiscovery } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
@@ -13,6 +13,7 @@ import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
 import type { Member, SnapshotOptions } from '@kiwi/raft-core';
 import { Replica } from '@kiwi/replica';
+import type { ReplicaOptions } from '@kiwi/replica';
 import { nodeBackup } from '@kiwi/restore';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptEngine } from '@kiwi/state-machine';
@@ -39,6 +40,7 @@ const scriptLogLevels = ['debug', 'debug', 'info', 'warn'] as const;
 export interface ConsensusParts {
   readonly keyspace: Keyspace;
   readonly replica: Replica;
+  readonly incarnationRepair: IncarnationRepair;
   readonly raft: RaftNode;
   readonly persistence: PersistenceReport;
   /** Null without one. */
@@ -60,7 +62,9 @@ export async function assembleConsensus(
   const { configuration, world, logger, data, shard, audit, metrics } = node;
   const keyspace = new Keyspace(world.random.bytes(4).readUInt32LE());
   const isLoading = (): boolean => persistence.loading !== null;
-  const replica = createReplica(node, peers, keyspace, redis, isLoading);
+  const incarnationRepair = new IncarnationRepair(data, world.random, logger);
+  const onSuperseded = incarnationRepair.superseded;
+  const replica = createReplica(node, peers, redis, { keyspace, isLoading, onSuperseded });
   const checkpoints = createCheckpoints(node, keyspace, replica, () => raft);
   // With data on disk, checkpoints follow each other so closely that a backup could lose the log.
   let firstNeededIndex = (): number => Infinity;
@@ -100,15 +104,14 @@ export async function assembleConsensus(
     backup,
     logger: logger.child({ component: 'checkpoint' }),
   });
-  return { keyspace, replica, raft, persistence, backup };
+  return { keyspace, replica, incarnationRepair, raft, persistence, backup };
 }
 
 function createReplica(
   node: NodeContext,
   { transport, announcements, clusterId }: TransportParts,
-  keyspace: Keyspace,
   { commands }: RedisHooks,
-  isLoading: () => boolean,
+  given: Pick<ReplicaOptions, 'keyspace' | 'isLoading' | 'onSuperseded'>,
 ): Replica {
   const { configuration, world, logger, data, shard, metrics, memory } = node;
   const { cluster, server, raft: raftLimits } = configuration;
@@ -120,9 +123,9 @@ function createReplica(
     onLog: (level, text) => scriptLog[scriptLogLevels[level] ?? 'info'](text),
   });
   const replica = new Replica({
+    ...given,
     node: cluster.nodeId,
     incarnation: data.incarnation,
-    keyspace,
     commands: new CommandTable([...dataCommands, ...scripts.commands]),
     scripts,
     peers: peerChannel(transport),
@@ -130,7 +133,6 @@ function createReplica(
     hasAnnounced: (member) => announcements.of(member) !== null,
     skipCommands: cluster.skipCommands,
     digestIntervalMs: cluster.digestIntervalMs,
-    isLoading,
     // A backup must know whose it is.
     ...((cluster.enabled || configuration.backup.target !== '') && {
       newClusterId: () => randomUuid(world.random),

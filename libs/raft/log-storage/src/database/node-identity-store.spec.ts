@@ -37,6 +37,7 @@ describe('The identity of a node', () => {
     expect(await storage.identity.bumpIncarnation()).toBe(1_000_002);
     now = 2_000_000;
     expect(await storage.identity.bumpIncarnation()).toBe(2_000_000);
+    expect(await storage.identity.bumpIncarnation(3_000_000)).toBe(3_000_001);
   });
 
   it('never returns the same incarnation twice, even for concurrent calls', async () => {

@@ -1,0 +1,36 @@
+import type { Logger, Randomness } from '@kiwi/kernel';
+import type { NodeData } from './open-data.ts';
+
+/** The new incarnation exceeds the known one by up to this much. */
+const leapMax = 2 ** 24;
+
+/**
+ * A node that has lost its data takes its incarnation from the wall clock. If an earlier run had a
+ * later clock, the log ignores all writes of this run. The node then needs a higher incarnation and
+ * a restart.
+ */
+export class IncarnationRepair {
+  /** Resolves when the node must be started again. */
+  readonly restartDue: Promise<void>;
+  /** Call it with the higher incarnation that the log knows. Only the first call counts. */
+  readonly superseded: (known: number) => void;
+
+  constructor(
+    data: Pick<NodeData, 'incarnation' | 'raiseIncarnation'>,
+    random: Pick<Randomness, 'next'>,
+    logger: Logger,
+  ) {
+    let superseded!: (known: number) => void;
+    this.restartDue = new Promise<number>((resolve) => (superseded = resolve)).then(
+      async (known) => {
+        logger.warn('incarnation_superseded', { incarnation: data.incarnation, known });
+        // Entries that are not applied yet may have the next numbers, or that of an earlier repair.
+        // The node would take them for its own.
+        const leap = Math.floor(random.next() * leapMax);
+        // After a failure, the next run finds the same and tries again.
+        await data.raiseIncarnation(known + leap).catch(() => undefined);
+      },
+    );
+    this.superseded = superseded;
+  }
+}

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { formatDouble, shortestDecimal } from '@kiwi/datatypes';
 import { visitContent } from '@kiwi/keyspace';
 import type {
@@ -86,9 +86,9 @@ class Digest {
 
   /** Combines by XOR, so the order does not matter. */
   add(part: string | Buffer): void {
-    const hash = sha1(part);
+    const other = sha1(part);
     for (let i = 0; i < digestBytes; i++) {
-      this.bytes[i] = (this.bytes[i] as number) ^ (hash[i] as number);
+      this.bytes[i] = (this.bytes[i] as number) ^ (other[i] as number);
     }
   }
 
@@ -100,8 +100,7 @@ class Digest {
 }
 
 function sha1(part: string | Buffer): Buffer {
-  const hash = createHash('sha1');
-  return (typeof part === 'string' ? hash.update(part, 'latin1') : hash.update(part)).digest();
+  return hash('sha1', typeof part === 'string' ? Buffer.from(part, 'latin1') : part, 'buffer');
 }
 
 function bigEndian(number: number): Buffer {

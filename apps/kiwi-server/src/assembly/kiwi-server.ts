@@ -23,6 +23,8 @@ import type { World } from './world.ts';
 
 /** Time for pending replies when the node stops. */
 const drainTimeoutMs = 5_000;
+/** The same after Raft has failed. Only other shards can still reply then. */
+const failedDrainTimeoutMs = 250;
 /** Time for another member to take over from a stopping leader. */
 const handOverTimeoutMs = 1_000;
 /** Time to copy the last writes to the backup. */
@@ -223,8 +225,10 @@ export class KiwiServer {
     const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#parts;
     this.#logger.info('stopping', { reason });
     const closed = this.#ports.close();
-    await redis.stop(drainTimeoutMs);
-    await this.#stopServices(drainTimeoutMs);
+    const hasFailed = this.#parts.raft.status.failed !== null;
+    const drainMs = hasFailed ? failedDrainTimeoutMs : drainTimeoutMs;
+    await redis.stop(drainMs);
+    await this.#stopServices(drainMs);
     await this.#handOver();
     if (shutdown.save) await this.#checkpoint();
     await this.#stopConsensus();

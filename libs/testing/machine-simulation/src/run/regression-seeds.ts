@@ -11,5 +11,6 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 1403, reason: '--at missed a checkpoint just after a gap in the backup.' },
   { seed: 1808, reason: 'CLIENT UNBLOCK timed out a pop that had never reached its shard.' },
   { seed: 4104, reason: 'The log ignored a rebuilt member whose last run had a later clock.' },
+  { seed: 4599, reason: 'A node whose Raft had failed waited ten seconds for replies.' },
   { seed: 100021, reason: '--at refused a moment before a checkpoint without writes.' },
 ];

@@ -73,7 +73,8 @@ function membersOf({ processes }: Machine) {
 function unsound({ plan }: Stage, machine: Machine): string | null {
   const members = membersOf(machine);
   if (members.length < plan.shards) return `${machine.name} does not listen`;
-  for (const { keyspace, diskWatch } of members) {
+  for (const { keyspace, diskWatch, raft } of members) {
+    if (raft.status.failed !== null) return `${machine.name} is about to exit`;
     if (keyspace.disk?.hasPages !== true) continue;
     const { damage, obstacle } = diskWatch.repair;
     if (damage !== null) return `${machine.name} is not repaired (${obstacle}): ${damage.message}`;

@@ -56,6 +56,22 @@ describe('waiting commands, without a majority', () => {
     expect(await pusher.run('LRANGE', 'k', '0', '-1')).toBe(list('a', 'b'));
   });
 
+  it('end on every member when a CLIENT UNBLOCK that has timed out is applied', async () => {
+    const node = await start();
+    const [blocked, unblocker] = [cluster.client(node), cluster.client(node)];
+    const reply = blocked.block('BLPOP', 'k', '0');
+    await waiters(1);
+    cluster.isolate(node);
+    node.replica.unblockFor(unblocker, blocked, (ending) => ending.nullArray());
+    expect(await unblocker.answers()).toMatch(/^-INDETERMINATE /);
+
+    cluster.heal();
+    await cluster.sleep(5000);
+    expect(await unblocker.run('RPUSH', 'k', 'a')).toBe(':1\r\n');
+    expect(await reply).toBe('*-1\r\n');
+    expect(await unblocker.run('LRANGE', 'k', '0', '-1')).toBe(list('a'));
+  });
+
   it('put back an element whose push reaches the log before the end of their wait', async () => {
     const node = await start();
     const pusher = cluster.client(await cluster.leader());

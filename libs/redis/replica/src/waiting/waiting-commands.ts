@@ -121,7 +121,9 @@ export class WaitingCommands {
   unblockFor(client: ReplicaClient, blocked: ReplicaClient, ending: Ending): void {
     const id = this.#idOf.get(blocked) ?? 0;
     this.#host.log.submit(client, [{ db: 0, frame: encodeUnblock(id) }], (reply) => {
-      reply?.integer(this.#ended(id, ending) ? 1 : 0);
+      // The other members end the wait even if nobody waits for this reply any more.
+      const hasEnded = this.#ended(id, ending);
+      reply?.integer(hasEnded ? 1 : 0);
       return 'done';
     });
   }

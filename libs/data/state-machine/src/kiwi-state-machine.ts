@@ -219,6 +219,7 @@ export class KiwiStateMachine implements StateMachine {
     scripts: readonly StoredScript[] = [],
     users: readonly StoredUser[] = [],
   ): void {
+    const wasPaused = this.isPaused;
     this.#entries.clear();
     this.diskGate.clear();
     this.scripts?.control.forget();
@@ -230,6 +231,7 @@ export class KiwiStateMachine implements StateMachine {
     this.origins.replaceWith(origins);
     this.watches.replaceWith(watches);
     this.#appliedIndex = index;
+    if (wasPaused) this.onPause();
   }
 
   expect(entries: readonly Entry[]): void {

@@ -143,8 +143,11 @@ describe('a long script', () => {
   it('is forgotten when a snapshot replaces the state', () => {
     const node = new Follower();
     node.apply(['EVAL', 'while true do end', '0'], ['SET', 'a', '1']);
+    const reported: boolean[] = [];
+    node.machine.onPause = () => reported.push(node.machine.isPaused);
     node.machine.replaced(10, [{ node: 1, incarnation: 1, sequence: 1 }]);
-    expect(node.machine.isPaused).toBe(false);
+    // Without the report, the node would go on answering -BUSY.
+    expect([node.machine.isPaused, reported]).toEqual([false, [false]]);
     node.apply(['EVAL', `redis.call('SET', 'b', 1)`, '0']);
     expect([node.get('a'), node.get('b')]).toEqual([undefined, 1]);
   });

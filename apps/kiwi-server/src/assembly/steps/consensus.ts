@@ -42,6 +42,7 @@ export interface ConsensusParts {
   readonly replica: Replica;
   readonly incarnationRepair: IncarnationRepair;
   readonly raft: RaftNode;
+  readonly firstMembers: readonly Member[];
   readonly persistence: PersistenceReport;
   /** Null without one. */
   readonly backup: Backup | null;
@@ -71,7 +72,9 @@ export async function assembleConsensus(
   const snapshots = snapshotOptions(configuration.checkpoint, checkpoints, () =>
     keyspace.disk === null ? Infinity : firstNeededIndex(),
   );
-  const raft: RaftNode = await createRaft(node, peers, replica, snapshots, (ms, entries, bytes) => {
+  const firstMembers = await firstMembersOf(node);
+  const start = { members: firstMembers, snapshots };
+  const raft: RaftNode = createRaft(node, peers, replica, start, (ms, entries, bytes) => {
     metrics.logWrite(ms, entries, bytes);
     redis.logWritten(ms);
     backup?.written(bytes);
@@ -104,7 +107,7 @@ export async function assembleConsensus(
     backup,
     logger: logger.child({ component: 'checkpoint' }),
   });
-  return { keyspace, replica, incarnationRepair, raft, persistence, backup };
+  return { keyspace, replica, incarnationRepair, raft, firstMembers, persistence, backup };
 }
 
 function createReplica(
@@ -182,18 +185,18 @@ function createCheckpoints(
   });
 }
 
-async function createRaft(
+function createRaft(
   context: NodeContext,
   { transport }: TransportParts,
   replica: Replica,
-  snapshots: SnapshotOptions,
+  { members, snapshots }: { members: readonly Member[]; snapshots: SnapshotOptions },
   onWrite: (ms: number, entries: number, bytes: number) => void,
-): Promise<RaftNode> {
+): RaftNode {
   const { configuration, world, data, nodeId } = context;
   const { cluster, server, raft: raftLimits } = configuration;
   return new RaftNode({
     id: nodeId,
-    members: await firstMembers(context),
+    members,
     storage: data.storage,
     transport,
     clock: world.clock,
@@ -217,7 +220,7 @@ async function createRaft(
   });
 }
 
-async function firstMembers(context: NodeContext): Promise<readonly Member[]> {
+async function firstMembersOf(context: NodeContext): Promise<readonly Member[]> {
   const { configuration, world, data, founding, shard } = context;
   if (data.isBeginningAnew) return [];
   const configured = await configuredMembers(configuration, founding);

@@ -44,6 +44,7 @@ export async function assembleMembership(
     found: () => founding.found(raft),
     enabledFeatures: () => replica.stateMachine.features.list(),
     clusterId: () => transport.clusterId,
+    firstMembers: consensus.firstMembers,
   });
   const control: AdminPort['cluster'] = {
     execute: (request) =>

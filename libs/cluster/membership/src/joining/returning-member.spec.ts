@@ -36,7 +36,7 @@ describe('a member that no leader contacts', () => {
   let directory: string;
   let lastAddress: LastAddress;
   let view: ClusterView;
-  let status: { id: string; leader: string | null };
+  let status: { id: string; leader: string | null; commitIndex: number };
   let answers: Map<string, NodeIdentity>;
   let asked: [string, ClusterRequest][];
   let member: ReturningMember;
@@ -47,7 +47,7 @@ describe('a member that no leader contacts', () => {
     directory = await mkdtemp(join(tmpdir(), 'kiwi-returning-'));
     lastAddress = await LastAddress.open(directory);
     view = new ClusterView({ membership, on: () => () => undefined }, self);
-    status = { id: '3', leader: null };
+    status = { id: '3', leader: null, commitIndex: 9 };
     answers = new Map();
     asked = [];
     const remote = {
@@ -143,9 +143,24 @@ describe('a member that no leader contacts', () => {
     answers.set('one:2', leading([3, 'old:1']));
     await member.check();
     expect([asked.length, lastAddress.address]).toEqual([1, 'old:1']);
-    answers.set('one:2', leading([3, 'new:1']));
+    for (const address of ['one:2', 'two:1']) answers.set(address, leading([3, 'new:1']));
     await member.check();
     expect([asked.length, lastAddress.address]).toEqual([1, 'new:1']);
+  });
+
+  it('lets a member lead that has its old address although it does not lag', async () => {
+    jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
+    await lastAddress.note('old:1');
+    status.leader = '3';
+    answers.set('one:1', leading([3, 'new:1']));
+    await member.check();
+    answers.set('two:1', { ...leading([3, 'old:1']), committed: { index: 8, term: 1 } });
+    await member.check();
+    expect(asked).toEqual([]);
+    answers.set('two:1', { ...leading([3, 'old:1']), committed: { index: 9, term: 1 } });
+    await member.check();
+    expect(asked).toEqual([['new:1', { type: 'transferLeader', target: 2 }]]);
+    expect(lastAddress.address).toBe('old:1');
   });
 
   it('does not ask at its old address, because others may reach it by another one', async () => {

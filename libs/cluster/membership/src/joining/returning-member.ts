@@ -10,7 +10,7 @@ const checkMinMs = 1_000;
 const checkMaxMs = 8_000;
 
 export interface ReturningMemberOptions {
-  readonly raft: { readonly status: Pick<RaftNode['status'], 'id' | 'leader'> };
+  readonly raft: { readonly status: Pick<RaftNode['status'], 'id' | 'leader' | 'commitIndex'> };
   readonly remote: {
     identify(address: string): Promise<NodeIdentity>;
     ask(address: string, request: ClusterRequest): Promise<unknown>;
@@ -75,8 +75,8 @@ export class ReturningMember {
       const isRecorded = view.find(String(id))?.address === address;
       const isLeading = leader === raft.status.id;
       const hasMoved = (lastAddress.address ?? address) !== address;
-      if (isRecorded && (isLeading || !hasMoved)) await lastAddress.note(address);
-      else if (isLeading) await this.#askToBeMoved(address);
+      if (isRecorded && !hasMoved) await lastAddress.note(address);
+      else if (isLeading) await this.#tellLeader(address);
       else if (hasMoved && link?.state === 'connected') await this.#tellLeader(link.address);
       return true;
     } catch (error) {
@@ -140,16 +140,29 @@ export class ReturningMember {
   }
 
   /**
-   * The leader's view decides. Until the members first change, each node takes their addresses from
-   * its own configuration, so its own view may have the new address while no other one has.
+   * Until the members first change, each node takes their addresses from its own configuration. So
+   * this node and even the leader may have the new address while another member has not. That one
+   * must lead for a moment, because a leader records only an address that is new to it.
    */
   async #tellLeader(leader: string): Promise<void> {
-    const { remote, view, lastAddress } = this.#options;
+    const { raft, remote, view, lastAddress } = this.#options;
     const { id, address } = view.self;
-    if (view.find(String(id))?.address !== address) return this.#askToBeMoved(leader);
-    const { members } = await remote.identify(leader);
-    const isKnown = members.some((one) => one.nodeId === id && one.address === address);
-    await (isKnown ? lastAddress.note(address) : this.#askToBeMoved(leader));
+    const knows = ({ members }: NodeIdentity): boolean =>
+      members.some((one) => one.nodeId === id && one.address === address);
+    const isRecorded = view.find(String(id))?.address === address;
+    if (!isRecorded || (leader !== address && !knows(await remote.identify(leader))))
+      return this.#askToBeMoved(leader);
+    const { commitIndex, leader: leaderId } = raft.status;
+    for (const other of view.members) {
+      if (other.id === id || String(other.id) === leaderId) continue;
+      const identity = await remote.identify(other.address).catch(() => null);
+      if (identity !== null && knows(identity)) continue;
+      // A member that lags may still find the address in the log.
+      const isCurrent = (identity?.committed?.index ?? -1) >= commitIndex;
+      if (isCurrent) await remote.ask(leader, { type: 'transferLeader', target: other.id });
+      return;
+    }
+    await lastAddress.note(address);
   }
 
   async #askToBeMoved(leader: string): Promise<void> {

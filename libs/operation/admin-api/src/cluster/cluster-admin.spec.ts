@@ -182,6 +182,13 @@ describe('a member at a new address', () => {
     });
   });
 
+  test('is accepted by the first addresses if it has never learned the id', async () => {
+    const cluster = new FakeCluster(3);
+    const members = [1, 2, 3].map((nodeId) => ({ nodeId, address: `first${nodeId}:1` }));
+    cluster.identities.set('new:1', { ...moved, members, clusterId: '' });
+    expect(await cluster.node('1').execute(add(2, 'new:1'))).toMatchObject({ nodeId: 2 });
+  });
+
   test.each<[string, Partial<NodeIdentity>, string, string]>([
     ['it has no data', { members: [] }, 'already_member', 'does not have its data'],
     ['its release is older', { committed: null }, 'wrong_node', 'does not tell'],

@@ -26,6 +26,8 @@ export interface ClusterAdminOptions {
   readonly enabledFeatures?: () => readonly string[];
   /** Returns the id of the cluster, or an empty text. Default: none. */
   readonly clusterId?: () => string;
+  /** The members with which the cluster began. Default: none. */
+  readonly firstMembers?: Cluster['firstMembers'];
   /**
    * How long to retry a request while there is no leader or another change is in progress. Default:
    * 10 s.
@@ -62,6 +64,7 @@ export class ClusterAdmin {
   readonly #found: () => Promise<void>;
   readonly #enabledFeatures: () => readonly string[];
   readonly #clusterId: () => string;
+  readonly #firstMembers: Cluster['firstMembers'];
   readonly #timeoutMs: number;
   readonly #retryMs: number;
   readonly #clock: Clock;
@@ -77,6 +80,7 @@ export class ClusterAdmin {
     this.#found = options.found;
     this.#enabledFeatures = options.enabledFeatures ?? (() => []);
     this.#clusterId = options.clusterId ?? (() => '');
+    this.#firstMembers = options.firstMembers ?? [];
     this.#timeoutMs = options.timeoutMs ?? 10_000;
     this.#retryMs = options.retryMs ?? 50;
     this.#clock = options.clock ?? realClock;
@@ -125,7 +129,12 @@ export class ClusterAdmin {
   }
 
   get #cluster(): Cluster {
-    return { consensus: this.#consensus, remote: this.#remote, clusterId: this.#clusterId() };
+    return {
+      consensus: this.#consensus,
+      remote: this.#remote,
+      clusterId: this.#clusterId(),
+      firstMembers: this.#firstMembers,
+    };
   }
 
   /** Callers take some refusals to mean that their work is done, which only a commit can tell. */

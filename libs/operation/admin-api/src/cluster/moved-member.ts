@@ -8,6 +8,8 @@ export interface Cluster {
   readonly remote: RemoteNodes;
   /** Empty while it has none. */
   readonly clusterId: string;
+  /** The members with which the cluster began, at their addresses of that time. */
+  readonly firstMembers: readonly Pick<Member, 'id' | 'address'>[];
 }
 
 /**
@@ -48,7 +50,7 @@ export async function checkHasMoved(
  */
 export function differenceOf(
   identity: NodeIdentity,
-  { consensus, clusterId }: Cluster,
+  { consensus, clusterId, firstMembers }: Cluster,
 ): string | null {
   const { nodeId, members, committed } = identity;
   if (!committed) return 'its release does not tell what its log holds';
@@ -58,8 +60,10 @@ export function differenceOf(
     return `entry ${committed.index} of its log is of term ${committed.term}, here of term ${term}`;
   }
   const others = members.filter((one) => one.nodeId !== nodeId);
+  // A member that left before the cluster had its id knows only the first addresses.
+  const known = [...membership.members, ...firstMembers];
   const isShared = others.some(({ nodeId: id, address }) =>
-    membership.members.some((one) => one.id === String(id) && one.address === address),
+    known.some((one) => one.id === String(id) && one.address === address),
   );
   // A member that was away while all others moved knows only their old addresses.
   const hasSameId = clusterId !== '' && identity.clusterId === clusterId;

@@ -48,6 +48,7 @@ export class FakeCluster implements RemoteNodes {
         found: () => Promise.resolve(void this.calls.push(`${id}: found`)),
         enabledFeatures: () => this.enabledFeatures,
         clusterId: () => 'this-cluster',
+        firstMembers: [{ id: '1', address: 'first1:1' }],
         timeoutMs: 300,
         retryMs: 5,
       });

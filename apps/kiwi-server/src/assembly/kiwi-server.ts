@@ -192,8 +192,8 @@ export class KiwiServer {
     this.#ports.serve(parts);
     await this.#stopServices(0);
     await this.#stopConsensus();
-    // What the two share may still refer to the old data.
-    old.redis.context.keyspace.flushAll();
+    // What the two share may still refer to the old data. FLUSHALL would read the closed files.
+    for (const database of old.keyspace.databases) database.empty();
     return successor;
   }
 

@@ -28,11 +28,11 @@ interface Kind {
 export class SessionSubscriptions implements Subscriber {
   /** Whether there are any. A field rather than a getter, because it is read for every command. */
   isActive = false;
-  readonly #session: Session;
+  readonly session: Session;
   readonly #kinds: Readonly<Record<SubscriptionKind, Kind>>;
 
   constructor(session: Session, pubsub: PubSub) {
-    this.#session = session;
+    this.session = session;
     const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
       names: new NameSet(),
       all,
@@ -64,7 +64,7 @@ export class SessionSubscriptions implements Subscriber {
   /** Subscribes to these names, with one reply for each. */
   subscribe(kind: SubscriptionKind, names: readonly string[]): void {
     const { names: own, subscribe } = this.#kinds[kind];
-    const { reply } = this.#session;
+    const { reply } = this.session;
     for (const name of names) {
       const refusal = own.has(name) ? null : this.#refusalOfAnother(own, name);
       if (refusal !== null) {
@@ -99,8 +99,8 @@ export class SessionSubscriptions implements Subscriber {
 
   deliver(message: PubSubMessage): void {
     // Then a guest on another machine brings the messages of this shard.
-    if (this.#session.router?.network.isServing === false) return;
-    this.#session.push(message.encoded(this.#session.reply.protocol));
+    if (this.session.router?.network.isServing === false) return;
+    this.session.push(message.encoded(this.session.reply.protocol));
   }
 
   /** Subscribes without a reply to the client. */
@@ -124,12 +124,12 @@ export class SessionSubscriptions implements Subscriber {
     if (own.size >= subscriptionsMax) {
       return `ERR a connection may have ${subscriptionsMax} subscriptions at most`;
     }
-    const { clientState } = this.#session.context.memory;
+    const { clientState } = this.session.context.memory;
     return clientState.refusalOf('subscriptions', subscriptionBytes(name));
   }
 
   #tell(kind: SubscriptionKind, event: string, name: string | null): void {
-    const session = this.#session;
+    const session = this.session;
     const { reply, replyMode } = session;
     if (replyMode !== 'off' && replyMode !== 'skipping') {
       this.#encode(reply, kind, event, name);

@@ -7,7 +7,7 @@ import { lost, outcomeOf } from '../clients/outcome.ts';
 import type { Outcome } from '../clients/outcome.ts';
 import { checkExactlyOnce } from './exactly-once.ts';
 import { checkLinearizable } from './linearizability.ts';
-import { checkMessages } from './messages.ts';
+import { checkMessages, withoutLate } from './messages.ts';
 import type { Model } from './model.ts';
 import { accountsModel } from './models/accounts.ts';
 import { counterModel } from './models/counter.ts';
@@ -210,6 +210,17 @@ describe('the check of messages', () => {
   it('lets a message be lost, or be overtaken by one on another route', () => {
     expect(check('m2')).not.toThrow();
     expect(check('m1 m3 m2')).not.toThrow();
+  });
+
+  it('leaves out only the messages that were on their way when the subscription moved', () => {
+    const arrivals = [
+      { text: 'm1', atMs: 1.5 },
+      { text: 'm1', atMs: 4 },
+      { text: 'm3', atMs: 4 },
+      { text: 'm4', atMs: 4 },
+    ];
+    expect(withoutLate(published, arrivals, [0, 2.5])).toEqual(['m1', 'm3', 'm4']);
+    expect(withoutLate(published, arrivals, [2.5])).toHaveLength(4);
   });
 
   it('finds a wrong order on one route, a repetition and an invention', () => {

@@ -16,3 +16,24 @@ export function checkMessages(
     checkExactlyOnce(new Map([...published].filter(([text]) => wanted.has(text))), texts);
   }
 }
+
+export interface Arrival {
+  readonly text: string;
+  readonly atMs: number;
+}
+
+/**
+ * With shards, a subscription can move to another member. That one delivers what was still on its
+ * way, even if the old one has done so. This leaves out the texts that a move has overtaken.
+ */
+export function withoutLate(
+  published: ReadonlyMap<string, Call>,
+  arrivals: readonly Arrival[],
+  subscribedAt: readonly number[],
+): string[] {
+  const isLate = ({ text, atMs }: Arrival): boolean => {
+    const sentMs = published.get(text)?.sentMs ?? Infinity;
+    return subscribedAt.slice(1).some((movedMs) => sentMs < movedMs && movedMs <= atMs);
+  };
+  return arrivals.filter((arrival) => !isLate(arrival)).map(({ text }) => text);
+}

@@ -76,6 +76,11 @@ export class Connection {
     this.#socket.on('close', () => this.close('the connection was closed'));
   }
 
+  /** The address by which the nodes know the client. */
+  get localAddress(): string {
+    return `${this.#socket.localAddress}:${this.#socket.localPort}`;
+  }
+
   get isOpen(): boolean {
     return this.#isOpen;
   }

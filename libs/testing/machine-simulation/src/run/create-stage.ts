@@ -35,7 +35,7 @@ export function createStage(
     backupStore: new SimulatedBackupStore(scheduler, random.fork()),
     note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
   };
-  const routes = new MessageRoutes();
+  const routes = new MessageRoutes(scheduler);
   const serving = (server: KiwiServer): void => {
     watchDecisions(server, reached);
     routes.watch(server);
@@ -55,7 +55,7 @@ export function createStage(
     cluster,
     random,
     faults: { underWay: 0 },
-    messageRoutes: routes.byText,
+    messageRoutes: routes,
     isTracing: onLine !== undefined,
     reached,
     stir: () => stirred.forEach((listener) => listener()),

@@ -1,5 +1,6 @@
 import type { KiwiServer } from '@kiwi/kiwi-server/processes';
 import { peerMessageKind } from '@kiwi/replica';
+import type { Scheduler } from '../time/scheduler.ts';
 import type { LogRecord } from '../machines/surroundings.ts';
 
 /**
@@ -9,9 +10,16 @@ import type { LogRecord } from '../machines/surroundings.ts';
 export class MessageRoutes {
   /** Texts with equal values have taken the same route. */
   readonly byText = new Map<string, string>();
+  /** For the address of each client, the times at which a process has subscribed it. */
+  readonly subscribedAt = new Map<string, number[]>();
   /** For each server, the member through which it has last reached each peer. */
   readonly #relays = new WeakMap<KiwiServer, Map<unknown, unknown>>();
+  readonly #scheduler: Scheduler;
   #servers = 0;
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler;
+  }
 
   watch(server: KiwiServer): void {
     const name = `server ${++this.#servers}`;
@@ -19,6 +27,15 @@ export class MessageRoutes {
     this.#relays.set(server, relays);
     const { transport, redis } = server.parts;
     const { pubsub } = redis.context;
+    for (const subscriptions of [pubsub.channels, pubsub.patterns]) {
+      const add = subscriptions.add.bind(subscriptions);
+      subscriptions.add = (channel, subscriber) => {
+        const { address } = (subscriber as unknown as { session: { address: string } }).session;
+        const times = this.subscribedAt.get(address) ?? [];
+        this.subscribedAt.set(address, [...times, this.#scheduler.now]);
+        add(channel, subscriber);
+      };
+    }
     // The texts of one turn leave together, once for each peer.
     let texts: string[] = [];
     let haveLeft = false;

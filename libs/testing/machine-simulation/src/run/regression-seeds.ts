@@ -12,5 +12,13 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 1808, reason: 'CLIENT UNBLOCK timed out a pop that had never reached its shard.' },
   { seed: 4104, reason: 'The log ignored a rebuilt member whose last run had a later clock.' },
   { seed: 4599, reason: 'A node whose Raft had failed waited ten seconds for replies.' },
+  { seed: 5156, reason: 'A node stayed busy after a checkpoint had replaced a paused script.' },
+  { seed: 5746, reason: 'A member that did not know its cluster id could not move with the rest.' },
+  { seed: 5785, reason: 'A removed member read from its closed checkpoint, and crashed.' },
+  { seed: 5884, reason: 'Nobody recorded the new address of a member that became the leader.' },
+  {
+    seed: 6092,
+    reason: 'A CLIENT UNBLOCK that had timed out ended the wait only on other members.',
+  },
   { seed: 100021, reason: '--at refused a moment before a checkpoint without writes.' },
 ];

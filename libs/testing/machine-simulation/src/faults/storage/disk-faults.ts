@@ -114,7 +114,7 @@ function tolerateDiskErrors({ plan }: Stage, machine: Machine): void {
     machine.isUp &&
     machine.processes.filter(({ server }) => server !== null).length === plan.shards;
   const isOfNewMember = (error: unknown): boolean => {
-    const [, shard, member] = /shard-(\d+)\/member-(\d+)\//.exec(String(error)) ?? [];
+    const [, shard, member] = /shard-(\d+)\/member-(\d+)/.exec(String(error)) ?? [];
     const process = machine.processes.find((one) => String(one.shard) === shard);
     return Number(member) > (process?.server?.parts.replica.node ?? Infinity);
   };

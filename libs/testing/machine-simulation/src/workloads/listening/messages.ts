@@ -1,5 +1,6 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { checkMessages } from '../../checks/messages.ts';
+import { checkMessages, withoutLate } from '../../checks/messages.ts';
+import type { Arrival } from '../../checks/messages.ts';
 import type { Call } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
@@ -24,7 +25,7 @@ export const messages: Workload = {
     const group = new ClientGroup(stage, 'messages');
     const channel = `channel-${random.integer(1, 99)}`;
     const published = new Map<string, Call>();
-    const heard = new Map<Connection, string[]>();
+    const heard = new Map<Connection, Arrival[]>();
     let texts = 0;
 
     const publish: Turn = async (client) => {
@@ -42,11 +43,15 @@ export const messages: Workload = {
       if (outcome.kind !== 'reply') client.close();
     };
     const onPush = (items: readonly PlainReply[], connection: Connection): void =>
-      void heard.get(connection)?.push(items.at(-1) as string);
+      void heard.get(connection)?.push({ text: items.at(-1) as string, atMs: stage.scheduler.now });
     for (const turn of [publish, publish, subscribe, subscribe]) group.add(turn, { onPush });
 
     const check = (): Promise<void> => {
-      for (const arrived of heard.values()) checkMessages(published, stage.messageRoutes, arrived);
+      const { byText, subscribedAt } = stage.messageRoutes;
+      for (const [{ localAddress }, arrivals] of heard) {
+        const texts = withoutLate(published, arrivals, subscribedAt.get(localAddress) ?? []);
+        checkMessages(published, byText, texts);
+      }
       return Promise.resolve();
     };
     return running(stage, group, { probe: (client, key) => probe(stage, client, key), check });

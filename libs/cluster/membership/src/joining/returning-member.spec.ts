@@ -39,6 +39,7 @@ describe('a member that no leader contacts', () => {
   let status: { id: string; leader: string | null; commitIndex: number };
   let answers: Map<string, NodeIdentity>;
   let asked: [string, ClusterRequest][];
+  let changes: unknown[];
   let member: ReturningMember;
   let announced: Map<string, string>;
   let dialed: string[];
@@ -72,7 +73,11 @@ describe('a member that no leader contacts', () => {
       announcedAddressOf: (id: string) => announced.get(id) ?? null,
       alsoDial: (id: string, address: string) => void dialed.push(`${id} ${address}`),
     };
-    const raft = { status };
+    changes = [];
+    const raft = {
+      status,
+      changeMembership: (change: unknown) => Promise.resolve(void changes.push(change)),
+    };
     const logger = silentLogger;
     member = new ReturningMember({
       raft,
@@ -148,7 +153,7 @@ describe('a member that no leader contacts', () => {
     expect([asked.length, lastAddress.address]).toEqual([1, 'new:1']);
   });
 
-  it('lets a member lead that has its old address although it does not lag', async () => {
+  it('records its address itself if a member lacks it although it does not lag', async () => {
     jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
     await lastAddress.note('old:1');
     status.leader = '3';
@@ -156,10 +161,15 @@ describe('a member that no leader contacts', () => {
     await member.check();
     answers.set('two:1', { ...leading([3, 'old:1']), committed: { index: 8, term: 1 } });
     await member.check();
-    expect(asked).toEqual([]);
+    expect(changes).toEqual([]);
     answers.set('two:1', { ...leading([3, 'old:1']), committed: { index: 9, term: 1 } });
     await member.check();
-    expect(asked).toEqual([['new:1', { type: 'transferLeader', target: 2 }]]);
+    expect([asked, changes]).toEqual([[], [{ readdress: [{ id: '3', address: 'new:1' }] }]]);
+    status.leader = '1';
+    answers.set('one:2', leading([3, 'new:1']));
+    await member.check();
+    expect(asked).toEqual([['one:2', { type: 'transferLeader', target: 3 }]]);
+    expect(changes).toHaveLength(2);
     expect(lastAddress.address).toBe('old:1');
   });
 

@@ -10,7 +10,9 @@ const checkMinMs = 1_000;
 const checkMaxMs = 8_000;
 
 export interface ReturningMemberOptions {
-  readonly raft: { readonly status: Pick<RaftNode['status'], 'id' | 'leader' | 'commitIndex'> };
+  readonly raft: Pick<RaftNode, 'changeMembership'> & {
+    readonly status: Pick<RaftNode['status'], 'id' | 'leader' | 'commitIndex'>;
+  };
   readonly remote: {
     identify(address: string): Promise<NodeIdentity>;
     ask(address: string, request: ClusterRequest): Promise<unknown>;
@@ -141,8 +143,7 @@ export class ReturningMember {
 
   /**
    * Until the members first change, each node takes their addresses from its own configuration. So
-   * this node and even the leader may have the new address while another member has not. That one
-   * must lead for a moment, because a leader records only an address that is new to it.
+   * this node and even the leader may have the new address while another member has not.
    */
   async #tellLeader(leader: string): Promise<void> {
     const { raft, remote, view, lastAddress } = this.#options;
@@ -159,10 +160,19 @@ export class ReturningMember {
       if (identity !== null && knows(identity)) continue;
       // A member that lags may still find the address in the log.
       const isCurrent = (identity?.committed?.index ?? -1) >= commitIndex;
-      if (isCurrent) await remote.ask(leader, { type: 'transferLeader', target: other.id });
+      if (isCurrent) await this.#recordItself(leader);
       return;
     }
     await lastAddress.note(address);
+  }
+
+  /** A leader refuses a request for an address that it knows, so this node leads for a moment. */
+  async #recordItself(leader: string): Promise<void> {
+    const { raft, remote, view, logger } = this.#options;
+    const { id: nodeId, address } = view.self;
+    if (leader !== address) await remote.ask(leader, { type: 'transferLeader', target: nodeId });
+    await raft.changeMembership({ readdress: [{ id: String(nodeId), address }] });
+    logger.info('address_changed', { nodeId, address });
   }
 
   async #askToBeMoved(leader: string): Promise<void> {

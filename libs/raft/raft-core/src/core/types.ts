@@ -102,7 +102,7 @@ export interface MembershipChange {
   readonly remove?: readonly NodeId[];
   /**
    * Members with a new address for peers. The node at this address must be the same member with its
-   * data.
+   * data. Its present address is allowed too: that logs the initial addresses of this node.
    */
   readonly readdress?: readonly NewMember[];
 }

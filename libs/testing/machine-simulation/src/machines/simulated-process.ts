@@ -16,7 +16,7 @@ export class SimulatedProcess {
   readonly logger: Logger;
   /** Resolves in the process when it has received SIGTERM. */
   readonly stopSignal: Promise<string>;
-  /** Null until it listens. Only checks and faults may look inside. */
+  /** Null while it does not listen. Only checks and faults may look inside. */
   server: KiwiServer | null = null;
   readonly #surroundings: Surroundings;
   #signal: (name: string) => void = () => undefined;
@@ -63,8 +63,11 @@ export class SimulatedProcess {
   #loggerWith(own: LogFields): Logger {
     const at =
       (level: LogRecord['level']) =>
-      (event: string, fields?: LogFields): void =>
+      (event: string, fields?: LogFields): void => {
         this.#surroundings.log({ process: this, level, event, fields: { ...own, ...fields } });
+        // A node may start again within its process.
+        if (event === 'node_stopped') this.server = null;
+      };
     return {
       debug: at('debug'),
       info: at('info'),

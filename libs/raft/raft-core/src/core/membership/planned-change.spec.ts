@@ -105,7 +105,6 @@ describe('a change is refused', () => {
     ['z is not a member', { readdress: [member('z')] }],
     ['the member a needs an address', { readdress: [member('a', '')] }],
     ['a member has the address b:1 already', { readdress: [member('a', 'b:1')] }],
-    ['a member has the address a:1 already', { readdress: [member('a')] }],
     ['it names a twice', { readdress: [member('a', 'a:2')], remove: ['a'] }],
     ['a is a voter already', { promote: ['a'] }],
     ['l is no voter', { demote: ['l'] }],
@@ -117,4 +116,13 @@ describe('a change is refused', () => {
       expect(planChange(current, change)).toEqual({ refused: why });
     });
   }
+});
+
+describe('a change that names the present address of a member', () => {
+  it('logs the members as they are', () => {
+    expect(planChange(current, { readdress: [member('a')] })).toMatchObject({
+      refused: null,
+      next: { members: current.members, outgoing: [] },
+    });
+  });
 });

@@ -77,6 +77,8 @@ function reasonAgainst(current: Membership, change: MembershipChange): string | 
   for (const id of known) if (roleOf(current, id) === null) return `${id} is not a member`;
   for (const { id, address } of readdress) {
     if (address === '') return `the member ${id} needs an address`;
+    // Naming the present address puts it into the log, where the initial addresses are not.
+    if (current.members.some((one) => one.id === id && one.address === address)) continue;
     if (addresses.includes(address)) return `a member has the address ${address} already`;
     addresses.push(address);
   }

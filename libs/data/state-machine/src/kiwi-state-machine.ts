@@ -16,7 +16,7 @@ import { EntryQueue, whenDone } from './entry/entry-queue.ts';
 import type { Continuation } from './entry/entry-queue.ts';
 import { isFeaturesEntry, readFeaturesEntry } from './entry/features-entry.ts';
 import { LoggedCommands } from './entry/logged-commands.ts';
-import { EffectRecorder } from './effects/effect-recorder.ts';
+import { EffectRecording } from './effects/effect-recording.ts';
 import { EffectStream } from './effects/effect-stream.ts';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import { RemoteBatches } from './entry/remote-batches.ts';
@@ -137,8 +137,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly #onEvicted: (keys: number) => void;
   readonly #remote = new RemoteBatches(this);
   readonly #service: WaiterService;
-  readonly #recorder: EffectRecorder;
-  #isRecording = false;
+  readonly #recording: EffectRecording;
   /** Receives the messages that transactions publish, except those of this node's clients. */
   onPublished: (publication: Publication) => void = () => undefined;
   /** Called at the end of `apply` when an entry has paused, and when it went on or ended. */
@@ -177,11 +176,10 @@ export class KiwiStateMachine implements StateMachine {
       options.scripts.isLogged = () => executor.isLogged;
       executor.scriptWork = options.scripts.work;
     }
-    this.#recorder = new EffectRecorder(options.keyspace, this.effects);
+    const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
+    this.#recording = new EffectRecording(this.effects, sources);
     this.followed = new FollowedData({
-      keyspace: options.keyspace,
-      executor: this.executor,
-      scripts: this.scripts,
+      ...sources,
       endWritingWaits: () => this.#endWritingWaits(),
       ownStream: () => this.effects.id,
       endOwnStream: () => this.restoreEffects(null),
@@ -311,7 +309,7 @@ export class KiwiStateMachine implements StateMachine {
     }
     const header = readBatchHeader(data);
     this.executor.beginEntry(header.timestampMs, header.seed);
-    this.#beginEffects();
+    this.#recording.beginEntry();
     const own = header.node === this.#local.node && header.incarnation === this.#local.incarnation;
     const verdict = this.origins.admit(header);
     let rest: Continuation = null;
@@ -342,7 +340,7 @@ export class KiwiStateMachine implements StateMachine {
    */
   #setClock(timestampMs: number): void {
     this.executor.beginEntry(timestampMs, 0);
-    this.#beginEffects();
+    this.#recording.beginEntry();
     const formerMs = this.executor.nowMs;
     const expired = this.#expireDue(expiredPerClockEntryMax);
     const isNothingDue =
@@ -457,30 +455,13 @@ export class KiwiStateMachine implements StateMachine {
   /** Begins the stream of effects with this id, or prolongs it. */
   prolongEffects(id: string, durationMs: number): void {
     this.effects.prolong(id, this.executor.nowMs + durationMs);
-    this.#recordEffects();
+    this.#recording.refresh();
   }
 
   /** Continues the stream of a checkpoint. Null: there is none. */
   restoreEffects(stored: StoredEffectStream | null): void {
     this.effects.replaceWith(stored);
-    this.#recordEffects();
-  }
-
-  #beginEffects(): void {
-    if (!this.effects.isActive) return;
-    this.effects.beginEntry(this.executor.nowMs);
-    this.#recordEffects();
-  }
-
-  /** Nothing is recorded without a stream. */
-  #recordEffects(): void {
-    if (this.effects.isActive === this.#isRecording) return;
-    this.#isRecording = this.effects.isActive;
-    const recorder = this.#isRecording ? this.#recorder : null;
-    this.executor.recordEffects(recorder);
-    if (this.scripts !== null) this.scripts.effects = recorder;
-    if (recorder === null) this.#keyspace.removeKeyObserver(this.#recorder);
-    else this.#keyspace.addKeyObserver(recorder);
+    this.#recording.refresh();
   }
 
   #isLocal({ node, incarnation }: Incarnation): boolean {

@@ -120,7 +120,7 @@ describe('a change is refused', () => {
 
 describe('a change that names the present address of a member', () => {
   it('logs the members as they are', () => {
-    expect(planChange(current, { readdress: [member('a')] })).toMatchObject({
+    expect(planChange(current, { readdress: [{ id: 'a', address: 'a:1' }] })).toMatchObject({
       refused: null,
       next: { members: current.members, outgoing: [] },
     });

@@ -5,6 +5,7 @@ import { Cluster } from '../machines/cluster.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import { drawDuration } from './durations.ts';
+import { Lockstep } from './lockstep.ts';
 import { MessageRoutes } from './message-routes.ts';
 import type { Plan } from './plan.ts';
 import { pathOf, watchDecisions } from './rare-paths.ts';
@@ -36,9 +37,11 @@ export function createStage(
     note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
   };
   const routes = new MessageRoutes(scheduler);
+  const lockstep = new Lockstep((violation) => scheduler.abort(violation));
   const serving = (server: KiwiServer): void => {
     watchDecisions(server, reached);
     routes.watch(server);
+    lockstep.watch(server);
   };
   const cluster = new Cluster({ ...shared, serving }, random.fork());
   cluster.onLog((record) => {

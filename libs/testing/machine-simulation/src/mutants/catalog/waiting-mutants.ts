@@ -15,6 +15,17 @@ export const waitingMutants: readonly Mutant[] = [
     ],
   },
   {
+    name: 'wait-outlives-a-late-unblock',
+    mistake: 'A CLIENT UNBLOCK that has timed out ends the wait only on the other members.',
+    edits: [
+      {
+        file: 'libs/redis/replica/src/waiting/waiting-commands.ts',
+        find: 'const hasEnded = this.#ended(id, ending);',
+        replace: 'const hasEnded = reply !== null && this.#ended(id, ending);',
+      },
+    ],
+  },
+  {
     name: 'wait-given-up-is-forgotten',
     mistake: 'A node does not submit the waits again that the leader has given up.',
     edits: [

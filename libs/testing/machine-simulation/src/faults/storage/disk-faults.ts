@@ -119,4 +119,6 @@ function tolerateDiskErrors({ plan }: Stage, machine: Machine): void {
     return Number(member) > (process?.server?.parts.replica.node ?? Infinity);
   };
   machine.tolerateExits((error) => isDiskError(error) && (!isServing() || isOfNewMember(error)));
+  // docs/recovery.md names this exception.
+  machine.tolerateExits((error) => String(error).includes('the state would go back'));
 }

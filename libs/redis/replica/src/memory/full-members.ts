@@ -55,6 +55,11 @@ export class FullMembers {
     return this.#reports.size > 0;
   }
 
+  /** Whether a member is full for another reason than its disk. */
+  isAnyOutOfMemory(nowMs: number): boolean {
+    return this.isAny(nowMs) && [...this.#reports.values()].some(({ isDiskFull }) => !isDiskFull);
+  }
+
   /** A member whose disk can take no more data, or null. */
   withFullDisk(nowMs: number): NodeId | null {
     if (!this.isAny(nowMs)) return null;

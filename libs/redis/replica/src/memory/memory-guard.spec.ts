@@ -251,6 +251,8 @@ describe('a full disk', () => {
       memory.setFullDisk(String(node));
       await cluster.until(() => guards.every(({ fullDisk }) => fullDisk === String(node)));
       expect(keysOf(leader)).toHaveLength(10);
+      // A long script would otherwise be ended halfway.
+      expect(leader.replica.memory.isUsedUp).toBe(false);
       memory.setFullDisk(null);
       await cluster.until(() => guards.every(({ isFull }) => !isFull));
     },

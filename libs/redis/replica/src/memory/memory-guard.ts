@@ -158,13 +158,13 @@ export class MemoryGuard {
   }
 
   /**
-   * The leader learns from it whether a member can hold no more data. `maxmemory` does not matter
-   * here: a script that has begun to write may exceed it.
+   * The leader learns from it whether a member can hold no more data. `maxmemory` and full disks
+   * do not matter here: a script that has begun to write may go on in spite of them.
    */
   get isUsedUp(): boolean {
     const { exceeded } = this.#limits;
     const isOwn = exceeded !== null && exceeded !== 'maxmemory';
-    return isOwn || this.#fullMembers.isAny(this.#host.now());
+    return isOwn || this.#fullMembers.isAnyOutOfMemory(this.#host.now());
   }
 
   /** Whether connections should be read more slowly. */

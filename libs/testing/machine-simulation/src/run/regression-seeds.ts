@@ -20,5 +20,6 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
     seed: 6092,
     reason: 'A CLIENT UNBLOCK that had timed out ended the wait only on other members.',
   },
+  { seed: 9174, reason: 'The full disk of a follower ended a long script halfway.' },
   { seed: 100021, reason: '--at refused a moment before a checkpoint without writes.' },
 ];

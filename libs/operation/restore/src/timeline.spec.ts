@@ -67,6 +67,14 @@ describe.each([1, 2, 3, 100])('With pieces of %i entries, --at', (size) => {
   });
 });
 
+it('--at finds every entry of a piece that has another one within it', async () => {
+  const seconds = [1, 2, 3, 4, 5, 6, 7, 8];
+  const plain = backupOf(seconds, 8);
+  const inner = { firstIndex: 5, lastIndex: 6, term: 1, timeMs: ms(6) };
+  const nested = { ...plain, catalog: { ...plain.catalog, log: [...plain.catalog.log, inner] } };
+  for (const second of seconds) expect(await lastEntryAt(nested, second)).toBe(second);
+});
+
 it('--at refuses a time that the clock has passed twice', async () => {
   const twice = backupOf([1, 2, 3, 4, 5, 6, 1.5, 2.5, 3.5, 4.5], 1);
   await expect(at([twice], 3.2)).rejects.toThrow('It is at or after entry 3 or 8.');

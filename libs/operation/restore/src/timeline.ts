@@ -114,9 +114,26 @@ function outlineOf({ catalog: { checkpoints, log } }: RestoreSource): NamedReadi
   const isLogged = (index: LogIndex) =>
     log.some(({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex);
   return [
-    ...log.map((piece) => ({ reading: { index: piece.lastIndex, timeMs: piece.timeMs }, piece })),
+    ...outermost(log).map((piece) => ({
+      reading: { index: piece.lastIndex, timeMs: piece.timeMs },
+      piece,
+    })),
     ...checkpoints
       .filter(({ index }) => !isLogged(index))
       .map(({ index, timeMs }) => ({ reading: { index, timeMs }, piece: null })),
   ].sort((a, b) => a.reading.index - b.reading.index);
+}
+
+/**
+ * Two leaders may copy at once, so a piece can lie within another. It would be read first, and hide
+ * the entries before it.
+ *
+ * @param log ordered by the first index
+ */
+function outermost(log: readonly StoredLogPiece[]): StoredLogPiece[] {
+  const pieces: StoredLogPiece[] = [];
+  for (const piece of log) {
+    if (piece.lastIndex > (pieces.at(-1)?.lastIndex ?? -1)) pieces.push(piece);
+  }
+  return pieces;
 }

@@ -21,5 +21,6 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
     reason: 'A CLIENT UNBLOCK that had timed out ended the wait only on other members.',
   },
   { seed: 9174, reason: 'The full disk of a follower ended a long script halfway.' },
+  { seed: 9633, reason: '--at left out writes where one piece of the log lay within another.' },
   { seed: 100021, reason: '--at refused a moment before a checkpoint without writes.' },
 ];

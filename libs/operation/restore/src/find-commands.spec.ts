@@ -50,3 +50,20 @@ it.each([
   };
   expect((await lastCommand(source as RestoreSource, ['DEL', 'k']))?.index).toBe(expected);
 });
+
+it.each([
+  ['the second copy if the first came out of turn', [4, 6, 5, 6], 1, 4],
+  ['the first copy if both batches were only repeated', [5, 6, 5, 6], 1, 2],
+  ['the first copy if the backup lacks the entries before it', [4, 6, 5, 6], 2, 2],
+])('undoes a resent batch at %s', async (_, sequences, firstIndex, expected) => {
+  const entries = sequences.map((sequence, i): Entry => {
+    const origin = { node: 1, incarnation: 1, sequence };
+    const data = batchEntry([{ db: 0, args: ['DEL', String(sequence)] }], origin, i + 1, 0);
+    return { index: i + 1, term: 1, kind: 'command', data };
+  });
+  const source: Partial<RestoreSource> = {
+    catalog: { checkpoints: [], log: [{ firstIndex, lastIndex: 4, term: 1, timeMs: 4 }] },
+    entriesOf: async () => entries.slice(firstIndex - 1),
+  };
+  expect((await lastCommand(source as RestoreSource, ['DEL', '6']))?.index).toBe(expected);
+});

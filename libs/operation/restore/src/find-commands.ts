@@ -1,4 +1,4 @@
-import { prefetch } from '@kiwi/backup';
+import { chainFrom, prefetch } from '@kiwi/backup';
 import type { StoredLogPiece } from '@kiwi/backup';
 import {
   batchContent,
@@ -75,7 +75,7 @@ export async function lastCommand(
 
 /**
  * Apply skips the later copies of a batch, and of a forwarded write in any batch. So a command is
- * undone only before its first copy, apart from those that a fence has made void.
+ * undone only before its first copy, apart from those that a fence or a gap made void.
  */
 export async function firstCopyOf(
   source: RestoreSource,
@@ -94,9 +94,37 @@ export async function firstCopyOf(
   let first = command;
   for await (const found of findCommands(source, near, isAlike)) {
     const isCopy = ticket !== null || isSameBatch(found.batch, batch);
-    if (isCopy && newestFirst(found, first) > 0 && !(await wasFenced(source, found))) first = found;
+    if (isCopy && newestFirst(found, first) > 0 && !(await wasVoid(source, found))) first = found;
   }
   return first;
+}
+
+async function wasVoid(source: RestoreSource, copy: FoundCommand): Promise<boolean> {
+  return (await wasFenced(source, copy)) || cameTooEarly(source, copy);
+}
+
+/** Whether the log proves that a batch came before an earlier one of its node, and was skipped. */
+async function cameTooEarly(
+  source: RestoreSource,
+  { index, batch }: FoundCommand,
+): Promise<boolean> {
+  const [from, to] = [Math.max(1, index - copyDistanceMax), index + copyDistanceMax];
+  const near = source.catalog.log.filter((one) => one.lastIndex >= from && one.firstIndex <= to);
+  // The earlier batch may be in an entry that the backup lacks.
+  if ((chainFrom(near, from).at(-1)?.lastIndex ?? 0) < index) return false;
+  const before: number[] = [];
+  let next = batch.sequence;
+  for await (const entry of entriesBackwards(source, near)) {
+    if (entry.index < from || entry.index > to) continue;
+    if (entry.kind !== 'command' || !isBatchEntry(entry.data)) continue;
+    const other = readBatchHeader(bufferOf(entry.data));
+    if (!isSameRun(other, batch) || other.sequence < batch.sequence - fenceGap / 2) continue;
+    if (entry.index < index) before.push(other.sequence);
+    else next = Math.min(next, other.sequence);
+  }
+  // The lowest batch that follows is a mere repetition if the log had it in its turn before.
+  for (const sequence of before.reverse()) if (sequence === next) next++;
+  return next < batch.sequence;
 }
 
 /**

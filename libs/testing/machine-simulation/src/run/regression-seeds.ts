@@ -23,5 +23,6 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 9174, reason: 'The full disk of a follower ended a long script halfway.' },
   { seed: 9633, reason: '--at left out writes where one piece of the log lay within another.' },
   { seed: 10555, reason: 'A repair refused every checkpoint from before the cluster had an id.' },
+  { seed: 11595, reason: '--before ended at a copy of a write that had come out of turn.' },
   { seed: 100021, reason: '--at refused a moment before a checkpoint without writes.' },
 ];

@@ -19,7 +19,7 @@ export {
 } from './files/protected-mode.ts';
 export type { Served } from './files/protected-mode.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';
-export { IncarnationRepair } from './incarnation-repair.ts';
+export { IncarnationRepair } from './repair/incarnation-repair.ts';
 export { openData } from './open-data.ts';
 export type { DataWorld, NodeData } from './open-data.ts';
 export { RebuiltMark } from './rebuilding/rebuilt-mark.ts';

@@ -121,7 +121,7 @@ export class WaitingCommands {
   unblockFor(client: ReplicaClient, blocked: ReplicaClient, ending: Ending): void {
     const id = this.#idOf.get(blocked) ?? 0;
     this.#host.log.submit(client, [{ db: 0, frame: encodeUnblock(id) }], (reply) => {
-      // The other members end the wait even if nobody waits for this reply any more.
+      // Every member ends the wait, so this one must do so even without a client to answer.
       const hasEnded = this.#ended(id, ending);
       reply?.integer(hasEnded ? 1 : 0);
       return 'done';

@@ -1,5 +1,4 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
-import type { Settings } from '../machines/machine.ts';
 import { createStage } from '../run/create-stage.ts';
 import { drawPlan } from '../run/plan.ts';
 import type { Stage } from '../run/stage.ts';
@@ -7,8 +6,6 @@ import { untilServing } from '../run/waiting.ts';
 
 export interface ScenarioOptions {
   readonly shards?: number;
-  /** What differs from the default settings. */
-  readonly settings?: Settings;
 }
 
 /**
@@ -16,7 +13,7 @@ export interface ScenarioOptions {
  * change.
  */
 export async function runScenario<T>(
-  { shards = 1, settings: special }: ScenarioOptions,
+  { shards = 1 }: ScenarioOptions,
   story: (stage: Stage) => Promise<T>,
 ): Promise<T> {
   const random = new SeededRandom(1);
@@ -27,7 +24,6 @@ export async function runScenario<T>(
     'cluster-secret': 'secret-of-the-members',
     'server-protected-mode': 'no',
     'server-grpc-reflection': false,
-    ...special,
   };
   const layout = { machines: 3, shards, replicas: 3, isStandalone: false, hasForwarder: false };
   const stage = createStage(

@@ -1,5 +1,5 @@
 import type { Logger, Randomness } from '@kiwi/kernel';
-import type { NodeData } from './open-data.ts';
+import type { NodeData } from '../open-data.ts';
 
 /** The new incarnation exceeds the known one by up to this much. */
 const leapMax = 2 ** 24;
@@ -23,12 +23,15 @@ export class IncarnationRepair {
     let superseded!: (known: number) => void;
     this.restartDue = new Promise<number>((resolve) => (superseded = resolve)).then(
       async (known) => {
-        logger.warn('incarnation_superseded', { incarnation: data.incarnation, known });
         // Entries that are not applied yet may have the next numbers, or that of an earlier repair.
         // The node would take them for its own.
         const leap = Math.floor(random.next() * leapMax);
         // After a failure, the next run finds the same and tries again.
-        await data.raiseIncarnation(known + leap).catch(() => undefined);
+        const failure = await data.raiseIncarnation(known + leap).then(
+          () => null,
+          (error: unknown) => ({ error }),
+        );
+        logger.warn('incarnation_superseded', { incarnation: data.incarnation, known, ...failure });
       },
     );
     this.superseded = superseded;

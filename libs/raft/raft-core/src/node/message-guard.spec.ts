@@ -126,3 +126,15 @@ describe('a faulty member', () => {
     expect(cluster.running.map((member) => member.node.status.failed)).toEqual([null, null]);
   });
 });
+
+it('a former leader takes no offence at an acknowledgement of entries that it lost', async () => {
+  cluster = await new TestCluster(3).start();
+  const { id, term } = (await cluster.leader()).node.status;
+  const peer = (await cluster.follower()).node.status.id;
+  for (const member of [peer, id]) await cluster.stopNode(member);
+  const { node } = await cluster.startNode(id);
+  expect(node.status).toMatchObject({ role: 'follower', term });
+  const late = { term, success: true, index: 1_000, hintIndex: 0, hintTerm: 0 };
+  expect(await refusals(node, peer, { type: 'appendResponse', ...late })).toEqual([]);
+  expect(node.status.failed).toBeNull();
+});

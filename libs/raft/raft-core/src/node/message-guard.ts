@@ -83,8 +83,9 @@ export class MessageGuard {
     if (message.type === 'append') return this.#contradictionInEntries(message);
     if (message.type === 'appendResponse') {
       const { success, index, hintIndex } = message;
-      const isBeyondLog = success && message.term === this.#core.term;
-      const indexMax = isBeyondLog ? this.#core.lastIndex : Number.MAX_SAFE_INTEGER;
+      // A leader sends entries before it stores them, so after a restart it may lack some.
+      const isLeading = this.#core.role === 'leader' && message.term === this.#core.term;
+      const indexMax = success && isLeading ? this.#core.lastIndex : Number.MAX_SAFE_INTEGER;
       if (isCount(index) && isCount(hintIndex) && index <= indexMax) return null;
       return `it acknowledges entry ${index}, the log ends with ${this.#core.lastIndex}`;
     }

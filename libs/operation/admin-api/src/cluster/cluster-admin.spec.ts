@@ -97,6 +97,12 @@ describe('ClusterAdmin', () => {
     await expect(cluster.node('2').execute(remove(3))).resolves.toBeNull();
   });
 
+  test('a change is tried again after the disk of the leader has failed', async () => {
+    const cluster = new FakeCluster(3);
+    cluster.faults.push(raftError('RAFT_FAILED', 'the storage refused a write'));
+    await expect(cluster.node('1').execute(remove(3))).resolves.toBeNull();
+  });
+
   test('a change that may have happened is not reported as refused by a later attempt', async () => {
     const cluster = new FakeCluster(3);
     const lost = raftError('RAFT_INDETERMINATE', 'leadership was lost');

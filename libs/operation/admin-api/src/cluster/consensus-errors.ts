@@ -5,6 +5,7 @@ const reasons: Readonly<Record<string, ClusterErrorReason>> = {
   RAFT_NOT_LEADER: 'no_leader',
   // A change that had started stays in the log, and the next leader may commit it.
   RAFT_STOPPED: 'indeterminate',
+  RAFT_FAILED: 'indeterminate',
   RAFT_OVERLOADED: 'change_in_progress',
   RAFT_REJECTED: 'refused',
   RAFT_INDETERMINATE: 'indeterminate',

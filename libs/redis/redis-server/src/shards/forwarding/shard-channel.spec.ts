@@ -281,6 +281,15 @@ it('a wait whose start is unknown ends with an error, once a member may have beg
   expect(call.reply).toMatch(/^-CLUSTERDOWN .* position in the stream/);
 });
 
+it('a wait from the present position goes only to a member that has been heard', () => {
+  const shard = channelTo(true);
+  shard.channel.send(Object.assign(new ForwardedCall('read', 'A'), { dependsOnStart: true }));
+  expect(shard.received()).toBe('');
+  shard.close(false);
+  shard.answer('@1\r\nw\r\n');
+  expect(shard.received()).toBe('A');
+});
+
 it('a read that silences one member after another is given up', () => {
   const shard = channelTo(true);
   const calls = [shard.send('read', 'slow'), shard.send('read', 'next')];

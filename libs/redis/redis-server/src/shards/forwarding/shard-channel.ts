@@ -4,7 +4,7 @@
  *
  * Steps:
  *
- * 1. It opens a stream to the nearest voter, which makes a guest. Reads may go at once.
+ * 1. It opens a stream to the nearest voter, which makes a guest. Most reads go at once.
  * 2. Before the first write, the guest introduces itself: it tells its `Fence`, and how many
  *    forwarded writes the shard has executed (`Receipts.serial`).
  * 3. Calls go out in a pipeline. A write to another machine carries a ticket.
@@ -132,6 +132,8 @@ export class ShardChannel {
     const stream = this.#stream;
     while (stream !== null && this.#sent < this.#calls.length) {
       const call = this.#calls.at(this.#sent) as ForwardedCall;
+      // Without a welcome it would count as not begun, and would begin again at a later position.
+      if (call.dependsOnStart && !this.#isWelcome) return;
       const hasTicket = call.kind === 'write' && (this.#isRemote || call.sequence > 0);
       // A read that is repeated must not see a later write of its own client.
       if (hasTicket && this.#sentReads > 0) return;

@@ -173,6 +173,15 @@ describe('a member that no leader contacts', () => {
     expect(lastAddress.address).toBe('old:1');
   });
 
+  it('records its address for a member that lacks it, although an earlier one is dead', async () => {
+    jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
+    await lastAddress.note('old:1');
+    status.leader = '3';
+    answers.set('two:1', { ...leading([3, 'old:1']), committed: { index: 9, term: 1 } });
+    await member.check();
+    expect(changes).toEqual([{ readdress: [{ id: '3', address: 'new:1' }] }]);
+  });
+
   it('does not ask at its old address, because others may reach it by another one', async () => {
     await lastAddress.note('new:1');
     expect((await LastAddress.open(directory)).address).toBe('new:1');

@@ -154,16 +154,17 @@ export class ReturningMember {
     if (!isRecorded || (leader !== address && !knows(await remote.identify(leader))))
       return this.#askToBeMoved(leader);
     const { commitIndex, leader: leaderId } = raft.status;
+    let isKnownToAll = true;
     for (const other of view.members) {
       if (other.id === id || String(other.id) === leaderId) continue;
       const identity = await remote.identify(other.address).catch(() => null);
       if (identity !== null && knows(identity)) continue;
       // A member that lags may still find the address in the log.
       const isCurrent = (identity?.committed?.index ?? -1) >= commitIndex;
-      if (isCurrent) await this.#recordItself(leader);
-      return;
+      if (isCurrent) return this.#recordItself(leader);
+      isKnownToAll = false;
     }
-    await lastAddress.note(address);
+    if (isKnownToAll) await lastAddress.note(address);
   }
 
   /** A leader refuses a request for an address that it knows, so this node leads for a moment. */

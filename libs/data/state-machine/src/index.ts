@@ -92,7 +92,7 @@ export {
   slotsOfCall,
 } from './shards/call-slot.ts';
 export { onceArguments } from './shards/once-frame.ts';
-export { fenceArguments } from './shards/fence-command.ts';
+export { fenceArguments, fenceFrame, readFence } from './shards/fence-command.ts';
 export type { Fence } from './shards/fence-command.ts';
 export { retryWindowMs, keptMs as receiptsKeptMs } from './shards/receipts.ts';
 export type { StoredReceipts, Ticket } from './shards/receipts.ts';

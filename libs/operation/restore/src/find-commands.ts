@@ -1,16 +1,17 @@
-import { chainFrom, prefetch } from '@kiwi/backup';
-import type { StoredLogPiece } from '@kiwi/backup';
+import { prefetch } from '@kiwi/backup';
+import type { StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
 import {
   batchContent,
   fenceGap,
-  isBatchEntry,
   readBatchHeader,
   retryWindowMs,
   uploadedCommands,
 } from '@kiwi/state-machine';
 import type { BatchCommand, BatchOrigin } from '@kiwi/state-machine';
 import type { Entry } from '@kiwi/raft-core';
+import { writesBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
+import { SkippedBatches } from './skipped-batches.ts';
 import { UploadParts } from './upload-parts.ts';
 
 /** A command in the log of a backup. */
@@ -59,7 +60,8 @@ export async function lastCommand(
   const matches = beginsWith(words);
   const { value: newest } = await findCommands(source, source.catalog.log, matches).next();
   if (newest === undefined) return null;
-  let last = await firstCopyOf(source, newest);
+  const skipped = new SkippedBatches(source);
+  let last = await firstCopyOf(source, newest, skipped);
   if (last === newest) return last;
   // Another such command may have run between the two copies.
   const between = source.catalog.log.filter(
@@ -67,7 +69,7 @@ export async function lastCommand(
   );
   for await (const copy of findCommands(source, between, matches)) {
     if (newestFirst(copy, last) >= 0) break;
-    const first = await firstCopyOf(source, copy);
+    const first = await firstCopyOf(source, copy, skipped);
     if (newestFirst(first, last) < 0) last = first;
   }
   return last;
@@ -80,6 +82,7 @@ export async function lastCommand(
 export async function firstCopyOf(
   source: RestoreSource,
   command: FoundCommand,
+  skipped = new SkippedBatches(source),
 ): Promise<FoundCommand> {
   const { index, batch, position, ticket, args } = command;
   const sinceMs = ticket === null ? Infinity : command.timeMs - retryDistanceMsMax;
@@ -94,57 +97,25 @@ export async function firstCopyOf(
   let first = command;
   for await (const found of findCommands(source, near, isAlike)) {
     const isCopy = ticket !== null || isSameBatch(found.batch, batch);
-    if (isCopy && newestFirst(found, first) > 0 && !(await wasVoid(source, found))) first = found;
+    if (isCopy && newestFirst(found, first) > 0 && !(await skipped.has(found.index))) first = found;
   }
   return first;
 }
 
-async function wasVoid(source: RestoreSource, copy: FoundCommand): Promise<boolean> {
-  return (await wasFenced(source, copy)) || cameTooEarly(source, copy);
-}
-
-/** Whether the log proves that a batch came before an earlier one of its node, and was skipped. */
-async function cameTooEarly(
+/** Whether a command is the repetition of one from before a checkpoint. */
+export async function repeatsWriteBefore(
   source: RestoreSource,
-  { index, batch }: FoundCommand,
+  checkpoint: StoredCheckpoint,
+  { batch, ticket }: FoundCommand,
 ): Promise<boolean> {
-  const [from, to] = [Math.max(1, index - copyDistanceMax), index + copyDistanceMax];
-  const near = source.catalog.log.filter((one) => one.lastIndex >= from && one.firstIndex <= to);
-  // The earlier batch may be in an entry that the backup lacks.
-  if ((chainFrom(near, from).at(-1)?.lastIndex ?? 0) < index) return false;
-  const before: number[] = [];
-  let next = batch.sequence;
-  for await (const entry of entriesBackwards(source, near)) {
-    if (entry.index < from || entry.index > to) continue;
-    if (entry.kind !== 'command' || !isBatchEntry(entry.data)) continue;
-    const other = readBatchHeader(bufferOf(entry.data));
-    if (!isSameRun(other, batch) || other.sequence < batch.sequence - fenceGap / 2) continue;
-    if (entry.index < index) before.push(other.sequence);
-    else next = Math.min(next, other.sequence);
-  }
-  // The lowest batch that follows is a mere repetition if the log had it in its turn before.
-  for (const sequence of before.reverse()) if (sequence === next) next++;
-  return next < batch.sequence;
-}
-
-/**
- * Whether the log proves that a fence made apply skip a command. After fences, a node continues
- * at its last applied batch plus a multiple of `fenceGap`, which shows what that batch was.
- */
-async function wasFenced(source: RestoreSource, { index, batch }: FoundCommand): Promise<boolean> {
-  const endIndex = index + copyDistanceMax;
-  const after = source.catalog.log.filter(
-    ({ firstIndex, lastIndex }) => lastIndex > index && firstIndex <= endIndex,
+  const { origins, receipts } = await writesBefore(source, checkpoint);
+  const distance = (origins.find((one) => isSameRun(one, batch))?.sequence ?? 0) - batch.sequence;
+  // A larger distance comes from a fence, which may have made the batch void.
+  if (distance >= 0 && distance < fenceGap / 2) return true;
+  const [sender, sequence] = ticket?.split('/') ?? [];
+  return (receipts?.senders ?? []).some(
+    ([one, [last]]) => one === sender && last >= Number(sequence),
   );
-  for await (const entry of entriesBackwards(source, after)) {
-    if (entry.index > endIndex || entry.kind !== 'command' || !isBatchEntry(entry.data)) continue;
-    const later = readBatchHeader(bufferOf(entry.data));
-    if (!isSameRun(later, batch)) continue;
-    const distance = later.sequence - batch.sequence;
-    const fences = Math.round(distance / fenceGap);
-    if (fences > 0 && distance <= fences * fenceGap) return true;
-  }
-  return false;
 }
 
 function isSameRun(a: BatchOrigin, b: BatchOrigin): boolean {

@@ -98,6 +98,18 @@ describe("with a checkpoint at Raft's own entry 38, after a gap", () => {
   });
 });
 
+it('a moment after a gap comes from a checkpoint at a later entry that is no write', async () => {
+  const source = sourceOf({
+    checkpoints: [checkpoint(10), { ...checkpoint(38), timeMs: 35 }],
+    log: [piece(11, 20), piece(31, 35), piece(36, 40)],
+  });
+  const isCommand = ({ index }: Entry) => index <= 35 || index >= 38;
+  const entriesOf: RestoreSource['entriesOf'] = async (one) =>
+    (await source.entriesOf(one)).filter(isCommand);
+  const route = await locate({ ...source, entriesOf }, { type: 'time', timeMs: 36 });
+  expect([route.checkpoint.index, route.cut([{ index: 39 } as Entry])]).toEqual([38, []]);
+});
+
 it('a moment before the first write comes from a checkpoint without writes', async () => {
   const source = sourceOf({ checkpoints: [{ ...checkpoint(3), timeMs: 0 }], log: [piece(2, 9)] });
   const route = await locate(source, { type: 'time', timeMs: 1 });
@@ -126,12 +138,16 @@ function sourceWith(
     builder.add(0, frame, 0, frame.length);
     const data = builder.build({ node: 1, incarnation: 1, sequence }, 0);
     stampBatch(data, 11 + i, 0);
-    return { index: 11 + i, data: data as Uint8Array } as Entry;
+    return { index: 11 + i, kind: 'command', data: data as Uint8Array } as Entry;
   });
   const log = entries.map(({ index }) => piece(index, index));
   return {
     ...sourceOf({ checkpoints: [checkpoint(10)], log }),
     plan: () => ({ checkpoint: checkpoint(10), log }),
+    checkpointFile: async () => null,
+    async *entries(pieces) {
+      yield entries.filter(({ index }) => pieces.some(({ firstIndex }) => firstIndex === index));
+    },
     entriesOf: async ({ firstIndex }) => entries.filter(({ index }) => index === firstIndex),
   };
 }

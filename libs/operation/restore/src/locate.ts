@@ -2,7 +2,13 @@ import type { RestorePlan } from '@kiwi/backup';
 import { operationError } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
 import { batchBefore } from '@kiwi/state-machine';
-import { bufferOf, findCommands, firstCopyOf, lastCommand } from './find-commands.ts';
+import {
+  bufferOf,
+  findCommands,
+  firstCopyOf,
+  lastCommand,
+  repeatsWriteBefore,
+} from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import type { RestorePoint } from './restore-point.ts';
 import type { RestoreSource } from './restore-source.ts';
@@ -41,7 +47,14 @@ export async function locate(source: RestoreSource, point: RestorePoint): Promis
         if (entry.index < index) return entry;
         return { ...entry, data: batchBefore(bufferOf(entry.data), position) };
       });
-  return { ...routeTo(source, index - 1, index), cut, command };
+  const route = routeTo(source, index - 1, index);
+  if (await repeatsWriteBefore(source, route.checkpoint, command)) {
+    throw operationError(
+      `The stored log is incomplete: entry ${index} only repeats the command, and the backup lacks ` +
+        `the entry that ran it, before ${formatTime(route.checkpoint.timeMs)}. Use --at with an earlier time.`,
+    );
+  }
+  return { ...route, cut, command };
 }
 
 function routeToEnd(source: RestoreSource): Route {
@@ -86,13 +99,13 @@ async function routeToTime(
 }
 
 /**
- * Raft's own entries have no time, so a checkpoint at one of them can lie within a passage. After a
- * gap in the log, it is the only way to the time.
+ * Raft's own entries have no time, so a checkpoint at one of them can lie within a passage. One at
+ * its end has an early time if that entry is no write. After a gap, it is the only way to the time.
  */
 function checkpointWithin(source: RestoreSource, { before, after }: Passage, timeMs: number) {
   const later = source.catalog.checkpoints.filter(({ index }) => index > before.index);
   const within = later.findLast(
-    (checkpoint) => checkpoint.index < (after?.index ?? Infinity) && checkpoint.timeMs <= timeMs,
+    (checkpoint) => checkpoint.index <= (after?.index ?? Infinity) && checkpoint.timeMs <= timeMs,
   );
   // One from before the first write has the time 0. It has the state of every earlier entry too.
   return within ?? later.find((checkpoint) => checkpoint.timeMs === 0);

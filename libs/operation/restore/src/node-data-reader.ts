@@ -105,6 +105,22 @@ export class NodeDataReader implements RestoreSource {
     await held?.release();
   }
 
+  async checkpointFile(
+    _checkpoint: StoredCheckpoint,
+    isWanted: (name: string) => boolean,
+  ): Promise<Buffer | null> {
+    const held = this.#checkpoints.hold();
+    try {
+      const wanted = held?.files.find(({ name }) => isWanted(name));
+      if (wanted === undefined) return null;
+      const file = await wanted.open();
+      const bytes = Buffer.alloc(wanted.bytes);
+      return bytes.subarray(0, await file.read(bytes, 0).finally(() => file.close()));
+    } finally {
+      await held?.release();
+    }
+  }
+
   async close(): Promise<void> {
     await this.#checkpoints.close();
     await this.#log.close();

@@ -1,6 +1,9 @@
 import { join } from 'node:path';
 import { BackupReader, readShardCount, shardTarget } from '@kiwi/backup';
-import type { StoreAccess } from '@kiwi/backup';
+import type { StoreAccess, StoredCheckpoint } from '@kiwi/backup';
+import { decodeCheckpointMeta } from '@kiwi/checkpoint';
+import type { CheckpointMeta } from '@kiwi/checkpoint';
+import { isManifestName, metaOfManifest } from '@kiwi/checkpoint-storage';
 import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { operationError } from '@kiwi/kernel';
@@ -11,12 +14,28 @@ import type { RestoreWorld } from './restore-world.ts';
 /** Where the data of a restore come from. */
 export type RestoreSource = Pick<
   BackupReader,
-  'clusterId' | 'catalog' | 'progress' | 'plan' | 'entries' | 'entriesOf' | 'fetchCheckpoint'
+  | 'clusterId'
+  | 'catalog'
+  | 'progress'
+  | 'plan'
+  | 'entries'
+  | 'entriesOf'
+  | 'fetchCheckpoint'
+  | 'checkpointFile'
 > & {
   /** What the result may lack, for the user. */
   readonly remark?: string;
   close?(): Promise<void>;
 };
+
+/** What a checkpoint knows of the writes before it. A data directory may have none yet. */
+export async function writesBefore(
+  source: RestoreSource,
+  checkpoint: StoredCheckpoint,
+): Promise<Pick<CheckpointMeta, 'origins' | 'receipts'>> {
+  const manifest = await source.checkpointFile(checkpoint, isManifestName);
+  return manifest === null ? { origins: [] } : decodeCheckpointMeta(metaOfManifest(manifest));
+}
 
 /** Opens a backup, or the data directory of a stopped node. Returns a source for each shard. */
 export async function openSources(

@@ -8,9 +8,17 @@ export interface Fence extends Incarnation {
   readonly guest: number;
 }
 
+export const fenceFrame = 'FENCE';
+
 /** The log frame of a fence. Sessions write it from `revision.second` on; clients cannot. */
 export function fenceArguments({ node, incarnation, guest }: Fence): string[] {
-  return ['FENCE', ...[node, incarnation, guest].map(String)];
+  return [fenceFrame, ...[node, incarnation, guest].map(String)];
+}
+
+/** The reverse of `fenceArguments`. */
+export function readFence(args: readonly string[]): Fence {
+  const [node = 0, incarnation = 0, guest = 0] = args.slice(1).map(Number);
+  return { node, incarnation, guest };
 }
 
 /**
@@ -31,8 +39,7 @@ export function fenceCommand(machine: KiwiStateMachine): DataCommand {
     complexity: 'O(1)',
     isLogged: true,
     handler: (_context, args, reply) => {
-      const [node = 0, incarnation = 0, guest = 0] = args.slice(1).map(Number);
-      const run = { node, incarnation };
+      const { guest, ...run } = readFence(args);
       if (machine.origins.fence(run) === 'began') machine.runBegan(run);
       // A command that waits could otherwise be served by a later write of its own client.
       machine.giveUp(run);

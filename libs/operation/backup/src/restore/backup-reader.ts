@@ -113,9 +113,8 @@ export class BackupReader {
     directory: string,
     onBytes: (bytes: number) => void = () => undefined,
   ): Promise<void> {
-    const bytes = await this.#read(checkpointPath(checkpoint));
+    const files = await this.#filesOf(checkpoint);
     await this.#world.disk.createDirectory(directory);
-    const { files } = decodeCheckpointRecord(this.clusterId, checkpoint, bytes);
     // Reads run ahead across files, because a checkpoint may have thousands with one piece each.
     const fetched = prefetch(
       files.flatMap(({ pieces }) => pieces),
@@ -123,6 +122,34 @@ export class BackupReader {
     );
     for (const file of files)
       await this.#fetchFile(file, fetched, join(directory, file.name), onBytes);
+  }
+
+  /**
+   * Reads one file of a checkpoint into memory. Returns null if none has a wanted name.
+   *
+   * @throws StorageError `KIWI_BACKUP_DAMAGED`
+   */
+  async checkpointFile(
+    checkpoint: StoredCheckpoint,
+    isWanted: (name: string) => boolean,
+  ): Promise<Buffer | null> {
+    const file = (await this.#filesOf(checkpoint)).find(({ name }) => isWanted(name));
+    if (file === undefined) return null;
+    const parts: Buffer[] = [];
+    for (const piece of file.pieces) {
+      parts.push(await this.#verified(piece, await this.#read(dataPath(piece))));
+    }
+    return Buffer.concat(parts);
+  }
+
+  async #filesOf(checkpoint: StoredCheckpoint): Promise<readonly RecordedFile[]> {
+    const bytes = await this.#read(checkpointPath(checkpoint));
+    return decodeCheckpointRecord(this.clusterId, checkpoint, bytes).files;
+  }
+
+  async #verified(piece: string, data: Buffer | undefined): Promise<Buffer> {
+    if (data !== undefined && (await sha256(data, this.#world.clock)) === piece) return data;
+    throw damagedError(dataPath(piece), 'does not match its checksum');
   }
 
   async #fetchFile(
@@ -135,10 +162,7 @@ export class BackupReader {
     try {
       let written = 0;
       for (const piece of pieces) {
-        const data = (await fetched.next()).value?.[1];
-        if (data === undefined || (await sha256(data, this.#world.clock)) !== piece) {
-          throw damagedError(dataPath(piece), 'does not match its checksum');
-        }
+        const data = await this.#verified(piece, (await fetched.next()).value?.[1]);
         await file.write(data);
         written += data.length;
         onBytes(data.length);

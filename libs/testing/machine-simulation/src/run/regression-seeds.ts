@@ -24,5 +24,10 @@ export const regressionSeeds: readonly { readonly seed: number; readonly reason:
   { seed: 9633, reason: '--at left out writes where one piece of the log lay within another.' },
   { seed: 10555, reason: 'A repair refused every checkpoint from before the cluster had an id.' },
   { seed: 11595, reason: '--before ended at a copy of a write that had come out of turn.' },
+  { seed: 13235, reason: 'A restarted leader called a late acknowledgement a lie.' },
+  { seed: 13991, reason: 'XREAD with $ began again after its member had never been heard.' },
+  { seed: 14840, reason: '--at missed a checkpoint at a later entry that was no write.' },
+  { seed: 15938, reason: '--before ended at a skipped copy of a write, soon after a gap.' },
+  { seed: 16216, reason: 'A join got an internal error when the disk of the leader failed.' },
   { seed: 100021, reason: '--at refused a moment before a checkpoint without writes.' },
 ];

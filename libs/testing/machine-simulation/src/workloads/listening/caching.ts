@@ -84,9 +84,14 @@ class Cache {
     entry.read ??= call;
     if (replyOf(call) === replyOf(entry.read)) return;
     // An invalidation may wait behind the replies that were due before it.
-    const ping = await this.#tracking?.send(['PING']);
-    if (ping?.outcome.kind === 'reply' && this.#entries.get(key) === entry)
-      throw violationBy('caching', 'a cached value was not invalidated', entry.read, call);
+    const isStaleAfter = async (command: Command): Promise<boolean> => {
+      const later = await this.#tracking?.send(command);
+      return later?.outcome.kind === 'reply' && this.#entries.get(key) === entry;
+    };
+    if (!(await isStaleAfter(['PING']))) return;
+    // A PING does not pass through the key's shard, so it may overtake a broadcast from there.
+    if (this.#stage.plan.shards > 1 && !(await isStaleAfter(['EXISTS', key]))) return;
+    throw violationBy('caching', 'a cached value was not invalidated', entry.read, call);
   }
 }
 

@@ -24,7 +24,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'stuck-follower',
-    seed: 105,
+    seed: 454,
     mistake: 'A leader waits for a batch that an entry of an earlier term has brought.',
     edits: [
       {

@@ -4,7 +4,7 @@ import type { Mutant } from '../mutant.ts';
 export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-resolves-dollar-again',
-    seed: 15,
+    seed: 71,
     mistake: 'XREAD BLOCK with $ skips entries when its node submits the wait again.',
     edits: [
       {

@@ -106,14 +106,26 @@ async function rebalanceWhileKilling(
     (await layoutOf(operator)).shards.every(({ members }) =>
       members.every(({ health }) => health === 'steady'),
     );
+  const placement = async () =>
+    (await layoutOf(operator)).shards
+      .map(({ members }) => members.map(({ machine }) => machine))
+      .join(';');
+  const before = await placement();
   const killing = async () => {
-    for (await sleep(1_500); !isOver; await sleep(1_500)) {
+    // A fixed delay could outlast a quick rebalance.
+    await waitUntil(
+      'a shard begins to move',
+      async () => (await placement()) !== before,
+      patienceMs,
+    );
+    do {
       const victim = victims[kills++ % victims.length] as KiwiProcess;
       await victim.kill();
       victim.launch();
       await waitUntil('the machine listens', () => victim.status(), patienceMs);
       await waitUntil('all members are healthy', isHealthy, patienceMs);
-    }
+      await sleep(1_500);
+    } while (!isOver);
   };
   const rebalancing = operate(operator, 'rebalance').finally(() => (isOver = true));
   const [output] = await Promise.all([rebalancing, killing()]);

@@ -2,7 +2,6 @@ export { Backup } from './copy/backup.ts';
 export type { BackupOptions, FinishedBackup } from './copy/backup.ts';
 export type { BackupSource, CheckpointFile, HeldCheckpoint } from './copy/backup-source.ts';
 export type { BackupStatus } from './copy/backup-status.ts';
-export { chainFrom } from './format/log-chain.ts';
 export type { StoredCheckpoint, StoredLogPiece } from './format/names.ts';
 export type { Gzip } from './format/gzip.ts';
 export type { Progress } from './format/progress.ts';

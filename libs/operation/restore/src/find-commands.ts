@@ -9,6 +9,7 @@ import {
 } from '@kiwi/state-machine';
 import type { BatchCommand, BatchOrigin } from '@kiwi/state-machine';
 import type { Entry } from '@kiwi/raft-core';
+import { bufferOf } from './buffer-of.ts';
 import { writesBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { SkippedBatches } from './skipped-batches.ts';
@@ -187,8 +188,4 @@ async function* entriesBackwards(
 
 function newestFirst(a: FoundCommand, b: FoundCommand): number {
   return b.index - a.index || b.position.commandCount - a.position.commandCount;
-}
-
-export function bufferOf(data: Uint8Array): Buffer {
-  return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 }

@@ -2,13 +2,8 @@ import type { RestorePlan } from '@kiwi/backup';
 import { operationError } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
 import { batchBefore } from '@kiwi/state-machine';
-import {
-  bufferOf,
-  findCommands,
-  firstCopyOf,
-  lastCommand,
-  repeatsWriteBefore,
-} from './find-commands.ts';
+import { bufferOf } from './buffer-of.ts';
+import { findCommands, firstCopyOf, lastCommand, repeatsWriteBefore } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import type { RestorePoint } from './restore-point.ts';
 import type { RestoreSource } from './restore-source.ts';

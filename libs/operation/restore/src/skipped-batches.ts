@@ -8,6 +8,7 @@ import {
   readBatchHeader,
   readFence,
 } from '@kiwi/state-machine';
+import { bufferOf } from './buffer-of.ts';
 import { writesBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 
@@ -46,7 +47,7 @@ export class SkippedBatches {
     for await (const entries of this.#source.entries(log, checkpoint.index)) {
       for (const { index, kind, data } of entries) {
         if (kind !== 'command' || !isBatchEntry(data)) continue;
-        const batch = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+        const batch = bufferOf(data);
         if (origins.admit(readBatchHeader(batch)) !== 'next') skipped.add(index);
         else if (batch.includes(fenceFrame)) applyFences(batch, origins);
       }

@@ -3,6 +3,7 @@ import { delimiter, join } from 'node:path';
 
 /** The programs that specs use beside Node.js. `tools/test-programs/install.sh` installs them. */
 export const programs = [
+  'celery',
   'chromium',
   'curl',
   'grpcurl',
@@ -16,6 +17,9 @@ export const programs = [
   'redis-server',
   'redis-server-7.2',
   'redis-server-8.8',
+  'rq',
+  'ruby',
+  'sidekiq',
   'valkey-server-9.1',
 ] as const;
 

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { wholeNumber } from '../harness/whole-number.ts';
 import type { CrashTestOptions } from './crash-test.ts';
 
 /** Parses the command line. Without a seed, a random one is used. */
@@ -19,12 +20,4 @@ export function parseCrashOptions(argv: readonly string[]): CrashTestOptions {
     freshEvery: wholeNumber('fresh-every', values['fresh-every']),
     serverFlags: values['server-flag'],
   };
-}
-
-function wholeNumber(name: string, text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || !Number.isSafeInteger(value)) {
-    throw new RangeError(`--${name} must be a whole number, not "${text}"`);
-  }
-  return value;
 }

@@ -1,0 +1,16 @@
+import { soakQueues } from './queues/queue-soak.ts';
+import { parseSoakOptions } from './queues/soak-options.ts';
+
+/**
+ * The queue soak: `nx run kiwi-e2e:queues -- [--kills=20] [--shards=4] [--queues=plain,rq]
+ * [--keep]`. Exits with status 1 if a job is missing without an allowed cause.
+ */
+const options = parseSoakOptions(process.argv.slice(2));
+
+// The soak kills its programs at an exit, which a signal would skip.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  process.on(signal, () => process.exit(130));
+}
+
+const hasPassed = await soakQueues(options, (line) => console.log(line));
+process.exit(hasPassed ? 0 : 1);

@@ -1,0 +1,41 @@
+/** What producers and workers report. It never passes through Kiwi. */
+export interface Reports {
+  accepted(job: string): void;
+  refused(job: string, reason: string): void;
+  completed(job: string): void;
+  /** A program has ended by itself, and starts again. */
+  exited(): void;
+  /** Anything else that a library says. */
+  printed(line: string): void;
+}
+
+/** Where a producer or a worker connects on 127.0.0.1, and where it reports. */
+export interface Place {
+  readonly port: number;
+  readonly database: number;
+  readonly reports: Reports;
+}
+
+/** A producer or a worker. */
+export interface Running {
+  stop(): Promise<void>;
+}
+
+/** A library for job queues, with its default settings. */
+export interface QueueKind {
+  readonly name: string;
+  readonly workers: number;
+  /** The time that each producer waits between two jobs. */
+  readonly pauseMs: number;
+  /** Matches the requests with which a worker asks for a job. */
+  readonly take: RegExp;
+  /** Keys whose jobs will run soon. */
+  readonly queues: readonly string[];
+  /** Keys in which the library keeps jobs that were taken and have not succeeded. */
+  readonly records: readonly string[];
+  /** Whether the library pushes or runs a job again when it does not know the outcome. */
+  readonly retries: boolean;
+  work(place: Place): Running;
+  /** Pushes one job after the other, with names that begin with `prefix`. */
+  produce(place: Place, prefix: string): Running;
+}

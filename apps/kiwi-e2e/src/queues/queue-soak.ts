@@ -1,0 +1,103 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
+import { sleep } from '../harness/wait-until.ts';
+import { allowedCauses, lagMs } from './causes.ts';
+import type { QueueKind } from './queue-kind.ts';
+import { QueueRun } from './queue-run.ts';
+import type { QueueResult } from './queue-run.ts';
+
+const pinnedDatabase = 1;
+/** A node returns at any time up to this, so before or after the others have given up on it. */
+const downMaxMs = 2000;
+const timeoutMs = 60_000;
+
+export interface SoakOptions {
+  readonly kinds: readonly QueueKind[];
+  readonly kills: number;
+  /** With more than one, the queues are in a pinned database. */
+  readonly shards: number;
+  /** Whether the files stay even if the soak passes. */
+  readonly keepsFiles: boolean;
+}
+
+/**
+ * Runs job queues side by side on three nodes, and kills leaders and followers in turn. Resolves
+ * with whether every job that is missing has an allowed cause.
+ */
+export async function soakQueues(
+  { kinds, kills, shards, keepsFiles }: SoakOptions,
+  print: (line: string) => void,
+): Promise<boolean> {
+  const flags = [`--shards=${shards}`, secretFlag, `--cluster-pinned-databases=${pinnedDatabase}`];
+  const cluster = await KiwiCluster.prepared(3, shards > 1 ? flags : []);
+  const runs = kinds.map((kind) => new QueueRun(kind, cluster, shards > 1 ? pinnedDatabase : 0));
+  // An exit cannot wait, but each of these calls sends its signals at once.
+  const killAll = (): void => void [cluster.kill(), ...runs.map((run) => run.stop())];
+  process.once('exit', killAll);
+  let hasPassed = false;
+  try {
+    await cluster.launch();
+    for (const run of runs) await run.start();
+    await Promise.all(runs.map((run) => run.working()));
+    for (let number = 1; number <= kills; number++) print(await killOne(number, cluster, runs));
+    const results = await Promise.all(runs.map((run) => run.finish()));
+    for (const { kind, missing } of results) {
+      for (const job of missing) print(`${kind.name} ${job.name} ${job.cause}: ${job.reason}`);
+    }
+    for (const result of results) print(summaryOf(result));
+    hasPassed = results.every((result) => faultsOf(result) === 0);
+    return hasPassed;
+  } finally {
+    await Promise.all(runs.map((run) => run.stop()));
+    if (hasPassed && !keepsFiles) await cluster.destroy();
+    else print(await keepFiles(cluster));
+    process.off('exit', killAll);
+  }
+}
+
+/** Kills a node, starts it again, and waits until all queues work at all nodes. */
+async function killOne(
+  number: number,
+  cluster: KiwiCluster,
+  runs: readonly QueueRun[],
+): Promise<string> {
+  await sleep(lagMs * (1 + Math.random()));
+  // With shards, this is the leader of shard 0, which has the pinned databases.
+  const leader = await cluster.leader(timeoutMs);
+  const followers = cluster.nodes.filter((node) => node !== leader);
+  const victim = number % 2 === 1 ? leader : (followers[(number / 2) % 2] ?? leader);
+  const node = cluster.nodes.indexOf(victim) + 1;
+
+  const killed = victim.kill();
+  for (const run of runs) run.noteKill(number, node);
+  await killed;
+  await sleep(Math.random() * downMaxMs);
+  victim.launch();
+  await victim.ready(timeoutMs);
+  await Promise.all(runs.map((run) => run.working()));
+  return `kill ${number}: node ${node}, ${victim === leader ? 'the leader' : 'a follower'}`;
+}
+
+/** Where nothing retries, a job that runs twice went to two workers. */
+function faultsOf({ kind, missing, repeated }: QueueResult): number {
+  const unexcused = missing.filter(({ cause }) => !allowedCauses.includes(cause));
+  return unexcused.length + (kind.retries ? 0 : repeated);
+}
+
+function summaryOf(result: QueueResult): string {
+  const { kind, missing, ...counts } = result;
+  const byCause = allowedCauses.map((allowed) => {
+    return [allowed, missing.filter(({ cause }) => cause === allowed).length];
+  });
+  const all = [...Object.entries(counts), ...byCause, ['faults', faultsOf(result)]];
+  return `${kind.name}: ${all.map((pair) => pair.join('=')).join(' ')}`;
+}
+
+async function keepFiles(cluster: KiwiCluster): Promise<string> {
+  await cluster.kill();
+  for (const [i, { output }] of cluster.nodes.entries()) {
+    await writeFile(join(cluster.directory, `node-${i + 1}.log`), output);
+  }
+  return `The data and the output of all programs are in ${cluster.directory}`;
+}

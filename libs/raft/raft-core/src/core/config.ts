@@ -74,6 +74,13 @@ export interface RaftConfig {
    */
   readonly busyTimeoutMs?: number;
   /**
+   * A node's disk is slow when its writes have been late for this long in a row: they take five
+   * times as long as a majority needs, and at least 250 ms. Such a node has the priority 0,
+   * declines transfers, and gets new entries without waiting for its disk. It is quick again after
+   * 15 times as long without a late write. Default 0: no disk counts as slow.
+   */
+  readonly slowDiskTimeoutMs?: number;
+  /**
    * When its leader's connection closes, a follower pre-campaigns after a random delay of up to
    * this long, without waiting for the election time-out. Null: it waits.
    */
@@ -117,6 +124,7 @@ export function raftConfig(
     electionTimeoutMinMs: options.electionTimeoutMinMs ?? 1000,
     electionTimeoutMaxMs: options.electionTimeoutMaxMs ?? 2000,
     busyTimeoutMs: options.busyTimeoutMs ?? 0,
+    slowDiskTimeoutMs: options.slowDiskTimeoutMs ?? 0,
     // A closed connection does not end a lease: the leader may still be alive and answer reads.
     fastFailoverDelayMaxMs: leaseReads === null ? fastFailoverDelayMaxMs : null,
     leaseReads,
@@ -154,6 +162,7 @@ function checkConfig(config: RaftConfig): void {
     refuse('electionTimeoutMaxMs must not be below electionTimeoutMinMs');
   }
   if (!((config.busyTimeoutMs ?? 0) >= 0)) refuse('busyTimeoutMs must not be below 0');
+  if (!((config.slowDiskTimeoutMs ?? 0) >= 0)) refuse('slowDiskTimeoutMs must not be below 0');
   const drift = config.leaseReads?.maxClockDrift ?? 0;
   if (!(drift >= 0 && drift < 1)) refuse('leaseReads.maxClockDrift must be from 0 to below 1');
   if (!(config.priority >= 0 && config.priority <= 1)) refuse('priority must be from 0 to 1');

@@ -44,6 +44,8 @@ export class CoreState {
   /** The clock at the last tick, including stalls. */
   clockAtTick: MonotonicMs = 0;
   writeFailed = false;
+  /** See `DiskPace`. */
+  isDiskSlow = false;
   /** Index of this node's newest durable snapshot, or 0 when there is none. */
   snapshotIndex: LogIndex;
   #term: Term;
@@ -134,6 +136,20 @@ export class CoreState {
   /** The leader of the current term, if known. */
   get leader(): NodeId | null {
     return this.#leader;
+  }
+
+  /** The configured priority, or the lowest while the disk is slow. */
+  get priority(): number {
+    return this.isDiskSlow ? 0 : this.config.priority;
+  }
+
+  /**
+   * The write that a message to the leader waits for if it holds neither a vote nor an
+   * acknowledgement. Such a message only shows that this node has entered no later term, which is
+   * true even if a crash undoes the present one. So a slow disk need not delay it.
+   */
+  get termWrite(): WriteTicket | null {
+    return this.isDiskSlow ? null : this.writes.termAndVote;
   }
 
   /** The role of a node that neither leads nor campaigns. */

@@ -415,3 +415,37 @@ describe('two leaders in one term', () => {
     expect(() => other.receive('c', heartbeat(1))).toThrow('lead in one term');
   });
 });
+
+describe('a vote that arrives after the time-out', () => {
+  const vote = { type: 'voteResponse', term: 1, granted: true } as const;
+
+  /** A node whose campaign in term 1 has timed out. */
+  function waiting(): TestCore {
+    const test = new TestCore();
+    test.start();
+    test.elapse(2000);
+    test.receive('b', { type: 'preVoteResponse', term: 1, granted: true });
+    test.persisted();
+    test.elapse(2000);
+    expect(test.core.status).toMatchObject({ role: 'preCandidate', term: 1 });
+    return test;
+  }
+
+  it('elects the candidate, but only once', () => {
+    const test = waiting();
+    test.receive('b', vote);
+    expect(test.core.role).toBe('leader');
+    test.elapse(2000);
+    test.elapse(2000);
+    test.receive('c', vote);
+    expect(test.core.status).toMatchObject({ role: 'preCandidate', term: 1 });
+  });
+
+  it('does not count when another node has led the term', () => {
+    const test = waiting();
+    test.receive('c', { type: 'heartbeat', term: 1, commitIndex: 0, round: 1 });
+    test.elapse(2000);
+    test.receive('b', vote);
+    expect(test.core.role).toBe('preCandidate');
+  });
+});

@@ -27,7 +27,10 @@ export class Election {
   #timeoutMs = 0;
   #leaderHeardAt: MonotonicMs = 0;
   #leaderBusyAt: MonotonicMs = -Infinity;
+  readonly #preVotes = new Set<NodeId>();
   readonly #votes = new Set<NodeId>();
+  /** The term in which `#votes` count. It is null once that term has had a leader. */
+  #campaignTerm: Term | null = null;
   /** The write that contains this candidate's vote for itself. */
   #ownVote: WriteTicket | null = null;
   #fastCampaigns = 0;
@@ -47,12 +50,14 @@ export class Election {
   }
 
   tick(): void {
-    const { role, now } = this.#state;
+    const { role, now, votedFor, writes } = this.#state;
     if (role === 'leader' || role === 'learner' || now < this.#deadline) return;
     // Its vote is not on disk yet. A disk that is slower than the time-out must not make it
     // campaign forever.
     if (role === 'candidate' && this.#ownVote !== null) return;
-    this.#preCampaign();
+    // Nor may it compete with a candidate that is still waiting for its vote.
+    if (votedFor !== null && writes.termAndVote !== null) this.#deadline = now + this.#timeoutMs;
+    else this.#preCampaign();
   }
 
   /**
@@ -61,8 +66,8 @@ export class Election {
    * uniform (etcd#4887).
    */
   restartTimer(): void {
-    const { config, random, now } = this.#state;
-    const { electionTimeoutMinMs, electionTimeoutMaxMs, priority } = config;
+    const { config, random, now, priority } = this.#state;
+    const { electionTimeoutMinMs, electionTimeoutMaxMs } = config;
     let [min, max] = [electionTimeoutMinMs, electionTimeoutMaxMs];
     if (this.#fastCampaigns > 0) {
       this.#fastCampaigns--;
@@ -76,6 +81,7 @@ export class Election {
 
   /** A message of the current term's leader arrived. */
   leaderHeard(): void {
+    this.#campaignTerm = null;
     if (this.#fastCampaigns > 0) {
       this.#fastCampaigns = 0;
       this.restartTimer();
@@ -102,20 +108,21 @@ export class Election {
    * because the others still receive the leader's messages.
    */
   leaderClosed(): void {
-    const { config, random } = this.#state;
+    const { config, random, priority } = this.#state;
     this.#state.setLeader(null);
     if (this.#state.role !== 'follower' || config.fastFailoverDelayMaxMs === null) return;
     this.#fastCampaigns = fastCampaigns;
-    const delay = (random.next() + (1 - config.priority)) * config.fastFailoverDelayMaxMs;
+    const delay = (random.next() + (1 - priority)) * config.fastFailoverDelayMaxMs;
     this.#deadline = this.#state.now + delay;
   }
 
   /**
    * The leader requested this campaign (`timeoutNow`), so there is no pre-vote, and the others skip
-   * stickiness.
+   * stickiness. A node with a slow disk declines, because it would have to hand over again.
    */
   campaignForTransfer(): void {
-    this.#campaign(true);
+    const { role, mayCampaign, isDiskSlow } = this.#state;
+    if (role !== 'leader' && mayCampaign && !isDiskSlow) this.#campaign(true);
   }
 
   handlePreVote(from: NodeId, request: PreVoteRequest): void {
@@ -143,8 +150,8 @@ export class Election {
   handlePreVoteResponse(from: NodeId, response: PreVoteResponse): void {
     const { role, term } = this.#state;
     if (role !== 'preCandidate' || !response.granted || response.term !== term + 1) return;
-    this.#votes.add(from);
-    if (this.#hasMajority()) this.#campaign(false);
+    this.#preVotes.add(from);
+    if (this.#state.quorum.reached((id) => this.#preVotes.has(id))) this.#campaign(false);
   }
 
   /**
@@ -172,10 +179,13 @@ export class Election {
     state.send(from, { type: 'voteResponse', term: state.term, granted }, state.writes.termAndVote);
   }
 
+  /**
+   * A vote also counts after the time-out, until the term has a leader. Otherwise a voter whose
+   * disk is slower than the time-out could elect nobody.
+   */
   handleVoteResponse(from: NodeId, response: VoteResponse): void {
-    if (this.#state.role !== 'candidate' || !response.granted) return;
-    this.#votes.add(from);
-    if (this.#hasMajority()) this.#transitions.becomeLeader();
+    if (this.#campaignTerm !== this.#state.term || !response.granted) return;
+    this.#countVote(from);
   }
 
   /**
@@ -186,8 +196,7 @@ export class Election {
     if (role !== 'candidate' || this.#ownVote === null || !writes.isPersisted(this.#ownVote))
       return;
     this.#ownVote = null;
-    this.#votes.add(id);
-    if (this.#hasMajority()) this.#transitions.becomeLeader();
+    this.#countVote(id);
   }
 
   /**
@@ -211,8 +220,8 @@ export class Election {
     // (etcd#8334).
     state.setLeader(null);
     state.setRole('preCandidate');
-    this.#votes.clear();
-    this.#votes.add(state.id);
+    this.#preVotes.clear();
+    this.#preVotes.add(state.id);
     this.restartTimer();
     const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = state.log;
     const term = state.term + 1;
@@ -229,6 +238,7 @@ export class Election {
     state.setLeader(null);
     this.#ownVote = state.setTermAndVote(state.term + 1, state.id);
     state.setRole('candidate');
+    this.#campaignTerm = state.term;
     this.#votes.clear();
     this.restartTimer();
     const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = state.log;
@@ -241,8 +251,12 @@ export class Election {
     }
   }
 
-  #hasMajority(): boolean {
-    return this.#state.quorum.reached((id) => this.#votes.has(id));
+  #countVote(voter: NodeId): void {
+    this.#votes.add(voter);
+    if (!this.#state.quorum.reached((id) => this.#votes.has(id))) return;
+    this.#campaignTerm = null;
+    this.#state.setRole('candidate');
+    this.#transitions.becomeLeader();
   }
 
   /**

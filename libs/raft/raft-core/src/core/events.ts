@@ -232,6 +232,8 @@ export type RaftNotification =
     }
   /** This node goes on waiting for its busy leader, or as leader for a busy voter. */
   | { readonly type: 'peerBusy'; readonly peer: NodeId }
+  /** This node's disk has become slow, or quick again; see `RaftConfig.slowDiskTimeoutMs`. */
+  | { readonly type: 'diskPace'; readonly isSlow: boolean }
   /** Entries up to `index` have been removed from the log. */
   | { readonly type: 'compacted'; readonly index: LogIndex }
   | {

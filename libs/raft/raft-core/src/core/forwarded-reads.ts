@@ -94,12 +94,12 @@ export class ForwardedReads {
   }
 
   #ask(again: readonly Read[]): void {
-    const { leader, term, now, writes } = this.#state;
+    const { leader, term, now, termWrite } = this.#state;
     if (leader === null) return;
     this.#lastId++;
     const reads = again.length === 0 ? this.#waiting : [...again, ...this.#waiting];
     this.#waiting = [];
     this.#question = { leader, id: this.#lastId, sentAt: now, reads };
-    this.#state.send(leader, { type: 'readIndex', term, id: this.#lastId }, writes.termAndVote);
+    this.#state.send(leader, { type: 'readIndex', term, id: this.#lastId }, termWrite);
   }
 }

@@ -41,15 +41,14 @@ export class LogReceiver {
   }
 
   handleHeartbeat(from: NodeId, request: HeartbeatRequest): void {
-    const { log, writes } = this.#state;
+    const { log, priority, termWrite } = this.#state;
     // The leader sends no higher index than this node has acknowledged in this term. If the log is
     // still shorter, the disk has lost acknowledged entries. Then only appends raise the commit
     // index, because they verify the log.
     if (request.commitIndex <= log.lastIndex) this.#state.commitTo(request.commitIndex);
     const { term, round } = request;
-    const { priority } = this.#state.config;
     const answer = { type: 'heartbeatResponse', term, round } as const;
-    this.#state.send(from, priority === 1 ? answer : { ...answer, priority }, writes.termAndVote);
+    this.#state.send(from, priority === 1 ? answer : { ...answer, priority }, termWrite);
   }
 
   /** Acknowledges that the log matches the leader's up to `index`, once it is durable. */
@@ -64,6 +63,19 @@ export class LogReceiver {
       { type: 'appendResponse', term, success: true, index, hintIndex: 0, hintTerm: 0 },
       writes.everything,
     );
+    if (this.#state.isDiskSlow && writes.everything !== null) this.#sendReceipt(to, index);
+  }
+
+  /**
+   * Asks for more entries before these are durable, so that this node goes on applying and its
+   * clients do not wait for its disk. A receipt acknowledges nothing, not even what is durable: if
+   * a crash undid the term, an earlier leader could still replace that.
+   */
+  #sendReceipt(to: NodeId, hintIndex: LogIndex): void {
+    const { term, log, config } = this.#state;
+    if (log.memoryBytes >= config.limits.memoryBytesMax + config.limits.inflightBytesMax) return;
+    const receipt = { term, success: true, index: 0, hintIndex, hintTerm: 0 };
+    this.#state.send(to, { type: 'appendResponse', ...receipt }, null);
   }
 
   /** Appends new entries. If an entry conflicts, truncates the log from there on. */
@@ -88,7 +100,7 @@ export class LogReceiver {
   }
 
   #refuse(to: NodeId, request: AppendRequest): void {
-    const { term, log, writes } = this.#state;
+    const { term, log, termWrite } = this.#state;
     const hintIndex = log.agreementHint(request.prevLogIndex, request.prevLogTerm);
     this.#state.send(
       to,
@@ -100,7 +112,7 @@ export class LogReceiver {
         hintIndex,
         hintTerm: log.termAt(hintIndex) ?? 0,
       },
-      writes.termAndVote,
+      termWrite,
     );
   }
 }

@@ -75,7 +75,8 @@ export interface AppendResponse {
   readonly index: LogIndex;
   /**
    * On refusal: the highest index at which the follower's log may still match (the fast back-up of
-   * the Raft paper, section 5.3).
+   * the Raft paper, section 5.3). On success it is 0, except in a receipt: a follower with a slow
+   * disk has the entries up to here in memory, and acknowledges none (`index` is 0).
    */
   readonly hintIndex: LogIndex;
   readonly hintTerm: Term;
@@ -141,7 +142,7 @@ export interface HeartbeatResponse {
   readonly term: Term;
   /** The answered round. 0, which confirms nothing, for a heartbeat of an earlier term. */
   readonly round: number;
-  /** Priority of the sender; see `RaftConfig.priority`. Omitted when it is 1. */
+  /** The sender's `RaftConfig.priority`, or 0 while its disk is slow. Omitted when it is 1. */
   readonly priority?: number;
 }
 

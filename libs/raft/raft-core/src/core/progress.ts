@@ -133,6 +133,15 @@ export class Progress {
    * Returns whether `index` is new.
    */
   acknowledged(index: LogIndex): boolean {
+    this.received(index);
+    if (index <= this.matchIndex) return false;
+    this.matchIndex = index;
+    this.window *= 2;
+    return true;
+  }
+
+  /** The entries up to `index` are no longer in flight. They need not be durable. */
+  received(index: LogIndex): void {
     let done = 0;
     for (const { lastIndex, bytes } of this.#inflight) {
       if (lastIndex > index) break;
@@ -141,13 +150,9 @@ export class Progress {
     }
     if (done > 0) this.#inflight.splice(0, done);
     if (index >= this.nextIndex) this.nextIndex = index + 1;
-    if (index <= this.matchIndex) return false;
-    this.matchIndex = index;
-    this.window *= 2;
-    return true;
   }
 
-  status(now: MonotonicMs): PeerStatus {
+  status(now: MonotonicMs, judgesDisks: boolean): PeerStatus {
     return {
       id: this.id,
       mode: this.mode,
@@ -156,6 +161,7 @@ export class Progress {
       inflight: this.#inflight.length,
       inflightBytes: this.#inflightBytes,
       lastContactMs: now - this.lastContact,
+      ...(judgesDisks && this.priority === 0 && { isDiskSlow: true }),
     };
   }
 

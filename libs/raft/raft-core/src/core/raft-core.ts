@@ -5,6 +5,7 @@ import { Compaction } from './compaction.ts';
 import { idleIntervalMs } from './config.ts';
 import type { RaftConfig } from './config.ts';
 import { CoreState } from './core-state.ts';
+import { DiskPace } from './disk-pace.ts';
 import { Election } from './election.ts';
 import { timeOf } from './events.ts';
 import type { RaftEffect, RaftEvent } from './events.ts';
@@ -22,6 +23,7 @@ import { Proposals } from './proposals.ts';
 import { Reconfiguration } from './membership/reconfiguration.ts';
 import { Replication } from './replication.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { statusOf } from './status.ts';
 import type { RaftStatus } from './status.ts';
 import type { StoredState } from './stored-state.ts';
 import type {
@@ -71,6 +73,7 @@ export class RaftCore {
   readonly #transfer: LeadershipTransfer;
   readonly #priorityHandover: PriorityHandover;
   readonly #reconfiguration: Reconfiguration;
+  readonly #diskPace: DiskPace;
   #lastTick: MonotonicMs | null = null;
 
   private constructor(state: CoreState) {
@@ -91,6 +94,7 @@ export class RaftCore {
     this.#transfer = new LeadershipTransfer(state, this.#replication, this.#lease);
     this.#priorityHandover = new PriorityHandover(state, this.#replication, this.#transfer);
     this.#reconfiguration = new Reconfiguration(state, this.#replication, this.#proposals);
+    this.#diskPace = new DiskPace(state);
   }
 
   /**
@@ -119,6 +123,9 @@ export class RaftCore {
   }
   get appliedIndex(): LogIndex {
     return this.#state.log.appliedIndex;
+  }
+  get isDiskSlow(): boolean {
+    return this.#state.isDiskSlow;
   }
   /** Memory used by the log entries that are kept in memory, in bytes. */
   get logMemoryBytes(): number {
@@ -152,25 +159,7 @@ export class RaftCore {
    * node.
    */
   get status(): RaftStatus {
-    const { log, id, role, term, votedFor, leader, membership, writeFailed } = this.#state;
-    return {
-      id,
-      role,
-      term,
-      votedFor,
-      leader,
-      snapshotIndex: this.#state.snapshotIndex,
-      firstIndex: log.firstIndex,
-      lastIndex: log.lastIndex,
-      persistedIndex: log.persistedIndex,
-      commitIndex: log.commitIndex,
-      appliedIndex: log.appliedIndex,
-      membership,
-      ...(this.#state.membershipIndex > log.commitIndex && { isMembershipPending: true }),
-      writeFailed,
-      peers: this.#replication.status(),
-      ...(this.#replication.hasPartingPeers && { hasPartingPeers: true }),
-    };
+    return statusOf(this.#state, this.#replication);
   }
 
   /**
@@ -282,6 +271,7 @@ export class RaftCore {
   /** Continues everything that the event has made possible. */
   #advance(now: MonotonicMs | null): void {
     this.#compaction.advance();
+    this.#diskPace.advance();
     if (this.#state.role === 'leader') {
       this.#proposals.committed();
       this.#leaderReads.advance(now);
@@ -304,6 +294,7 @@ export class RaftCore {
     }
     this.#lastTick = now;
     state.clockAtTick = now;
+    this.#diskPace.tick();
     if (state.role === 'leader') {
       if (this.#heartbeats.hasQuorumContact()) this.#tickLeader(aheadMs);
       else this.#becomeFollower(state.term, null);
@@ -392,9 +383,7 @@ export class RaftCore {
         this.#forwardedReads.handleResponse(from, message);
         break;
       case 'timeoutNow':
-        if (state.role !== 'leader' && state.mayCampaign) {
-          this.#election.campaignForTransfer();
-        }
+        this.#election.campaignForTransfer();
         break;
       case 'preVote':
       case 'preVoteResponse':

@@ -117,7 +117,8 @@ export class Replication {
 
   status(): readonly PeerStatus[] {
     const peers = [...this.#peers.values()].filter(({ parting }) => parting === null);
-    return peers.map((p) => p.status(this.#state.now));
+    const { now, config } = this.#state;
+    return peers.map((p) => p.status(now, (config.slowDiskTimeoutMs ?? 0) > 0));
   }
 
   get hasPartingPeers(): boolean {
@@ -150,8 +151,9 @@ export class Replication {
   handleAppendResponse(from: NodeId, response: AppendResponse): void {
     const progress = this.#peers.get(from);
     if (progress === undefined) return;
-    if (response.success) this.#accepted(progress, response.index);
-    else this.#refused(progress, response);
+    if (!response.success) this.#refused(progress, response);
+    else if (response.hintIndex > 0) this.#received(progress, response.hintIndex);
+    else this.#accepted(progress, response.index);
   }
 
   /** The peer is alive: resume a probe that may have been lost, and check for lost appends. */
@@ -246,6 +248,15 @@ export class Replication {
     }
     if (!this.#trailing.holdsBack(progress)) this.#send(progress);
     if (!this.#trailing.holdsBackCommit(progress)) this.#sendCommitIndex(progress);
+  }
+
+  /** A receipt lets appends go on. It counts for no commit. */
+  #received(progress: Progress, index: LogIndex): void {
+    invariant(index <= this.#state.log.lastIndex, 'a peer received more than there is');
+    if (progress.mode === 'snapshot' || index < progress.probeIndex) return;
+    this.#setMode(progress, 'replicate');
+    progress.received(index);
+    if (!this.#trailing.holdsBack(progress)) this.#sendNews(progress);
   }
 
   #refused(progress: Progress, response: AppendResponse): void {

@@ -1,3 +1,5 @@
+import type { CoreState } from './core-state.ts';
+import type { Replication } from './replication.ts';
 import type { LogIndex, Membership, NodeId, PeerMode, Role, Term } from './types.ts';
 
 /** A leader's view of one peer. */
@@ -14,6 +16,8 @@ export interface PeerStatus {
   readonly inflightBytes: number;
   /** Milliseconds since the last message from the peer, as of the last tick. */
   readonly lastContactMs: number;
+  /** With `slowDiskTimeoutMs`: whether the peer reports the priority 0, as a slow disk makes it. */
+  readonly isDiskSlow?: boolean;
 }
 
 /** A summary of a core's state, for observers and tests. */
@@ -37,8 +41,33 @@ export interface RaftStatus {
   readonly isMembershipPending?: boolean;
   /** A disk write failed. The node neither votes nor acknowledges until it is restarted. */
   readonly writeFailed: boolean;
+  /** Whether the disk is much slower than a majority's; see `RaftConfig.slowDiskTimeoutMs`. */
+  readonly isDiskSlow?: boolean;
   /** Empty unless leader. */
   readonly peers: readonly PeerStatus[];
   /** Whether this leader still sends entries to a removed member, to tell it of its removal. */
   readonly hasPartingPeers?: boolean;
+}
+
+export function statusOf(state: CoreState, replication: Replication): RaftStatus {
+  const { log, id, role, term, votedFor, leader, membership, writeFailed } = state;
+  return {
+    id,
+    role,
+    term,
+    votedFor,
+    leader,
+    snapshotIndex: state.snapshotIndex,
+    firstIndex: log.firstIndex,
+    lastIndex: log.lastIndex,
+    persistedIndex: log.persistedIndex,
+    commitIndex: log.commitIndex,
+    appliedIndex: log.appliedIndex,
+    membership,
+    ...(state.membershipIndex > log.commitIndex && { isMembershipPending: true }),
+    writeFailed,
+    ...(state.isDiskSlow && { isDiskSlow: true }),
+    peers: replication.status(),
+    ...(replication.hasPartingPeers && { hasPartingPeers: true }),
+  };
 }

@@ -43,6 +43,12 @@ export class WriteLedger {
     return this.#electionTicket;
   }
 
+  /** The current step writes the term and the vote again, which no message waits for. */
+  repeatHardState(): void {
+    this.#hardStateChanged = true;
+    this.#openWrite();
+  }
+
   append(entries: readonly Entry[]): void {
     this.#openWrite();
     for (const entry of entries) this.#entries.push(entry);

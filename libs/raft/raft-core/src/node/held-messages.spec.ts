@@ -20,6 +20,16 @@ describe('HeldMessages', () => {
     expect(sent.map(([to]) => to)).toEqual(['b', 'c']);
   });
 
+  it('holds a limited number of messages, among them the newest and some old ones', () => {
+    const { held, sent } = setUp();
+    for (let ticket = 1; ticket <= 20_000; ticket++) held.send('b', accepted(1, ticket), ticket);
+    expect(held.length).toBeLessThan(5_000);
+    held.persisted(10_000);
+    held.persisted(20_000);
+    expect(sent).toHaveLength(2);
+    expect(sent[1]).toEqual(['b', accepted(1, 20_000)]);
+  });
+
   it('holds a message back until its write is durable', () => {
     const { held, sent } = setUp();
     held.send('b', vote, 2);

@@ -7,6 +7,9 @@ interface Held {
   readonly after: WriteTicket;
 }
 
+/** A disk that hangs must not fill the memory. Raft repeats what is lost. */
+const heldMax = 4_096;
+
 /** Messages that must not be sent before the write they depend on is durable. Every driver of a
  * `RaftCore` needs it. */
 export class HeldMessages {
@@ -27,6 +30,8 @@ export class HeldMessages {
   send(to: NodeId, message: RaftMessage, after: WriteTicket | null): void {
     if (after === null || after <= this.#persistedTicket) this.#send(to, message);
     else this.#held.push({ to, message, after });
+    // Some messages of every age stay, so that each write that ends still releases one.
+    if (this.#held.length > heldMax) this.#held = this.#held.filter((_, i) => i % 2 === 0);
   }
 
   /** All writes up to this one are durable. */

@@ -86,8 +86,9 @@ export class MessageGuard {
       // A leader sends entries before it stores them, so after a restart it may lack some.
       const isLeading = this.#core.role === 'leader' && message.term === this.#core.term;
       const indexMax = success && isLeading ? this.#core.lastIndex : Number.MAX_SAFE_INTEGER;
-      if (isCount(index) && isCount(hintIndex) && index <= indexMax) return null;
-      return `it acknowledges entry ${index}, the log ends with ${this.#core.lastIndex}`;
+      const highest = Math.max(index, hintIndex);
+      if (isCount(index) && isCount(hintIndex) && highest <= indexMax) return null;
+      return `it acknowledges entry ${highest}, the log ends with ${this.#core.lastIndex}`;
     }
     if (message.type === 'snapshot') {
       const { index, term, membership } = message.snapshot;

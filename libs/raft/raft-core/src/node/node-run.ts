@@ -41,6 +41,8 @@ export interface RetainedState {
 /** Receives the reports of a run. */
 export interface NodeRunHost {
   notify(notification: NodeNotification): void;
+  /** Called at each tick while this node leads with a slow disk. */
+  leadsSlowly(): void;
   /** A storage write failed. The core has resigned. */
   writeFailed(cause: unknown): void;
   /** The run cannot continue. `what` describes the problem. */
@@ -85,6 +87,7 @@ export class NodeRun {
       tick: (event) => {
         this.step(event);
         this.snapshots?.tick(event.now);
+        if (this.core.isDiskSlow && this.core.role === 'leader') host.leadsSlowly();
       },
     });
     this.requests = new ClientRequests(

@@ -39,6 +39,11 @@ export interface RaftNodeOptions {
   readonly electionTimeoutMaxMs?: number;
   /** Default 0. It needs a transport that reports busy peers. See `RaftConfig.busyTimeoutMs`. */
   readonly busyTimeoutMs?: number;
+  /**
+   * Default 0. A leader whose disk is slow hands over, and `transferLeadership` avoids such a
+   * member. See `RaftConfig.slowDiskTimeoutMs`.
+   */
+  readonly slowDiskTimeoutMs?: number;
   /** Default 20; null turns fast failover off. See `RaftConfig.fastFailoverDelayMaxMs`. */
   readonly fastFailoverDelayMaxMs?: number | null;
   /**

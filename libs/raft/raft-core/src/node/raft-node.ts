@@ -26,6 +26,7 @@ import type { Outcome, ReadPoint } from './outcome.ts';
 import type { RaftNodeOptions } from './raft-node-options.ts';
 import { messageOf } from './requests.ts';
 import { RecoveryPause, StorageRecovery, isPermanent } from './storage-recovery.ts';
+import { Successor } from './successor.ts';
 import { TransportPeers } from './transport-peers.ts';
 
 export interface NodeStatus extends RaftStatus {
@@ -55,6 +56,7 @@ export class RaftNode {
   readonly #settings: NodeSettings;
   readonly #listeners: Listeners;
   readonly #peers: TransportPeers;
+  readonly #successor: Successor;
   #run: NodeRun | null = null;
   #phase: Phase = 'new';
   readonly #pause: RecoveryPause;
@@ -70,6 +72,7 @@ export class RaftNode {
     const { clock, config, storageRetryMs } = this.#settings;
     this.#pause = new RecoveryPause(storageRetryMs);
     this.#listeners = new Listeners(clock);
+    this.#successor = new Successor(this.#settings);
     this.#peers = new TransportPeers({
       id: options.id,
       transport: options.transport,
@@ -197,26 +200,12 @@ export class RaftNode {
    *   `RAFT_INDETERMINATE` when `signal` aborts first
    */
   transferLeadership(target?: NodeId, { signal }: Abortable = {}): Promise<void> {
-    const { id: own, isFitToLead } = this.#settings.options;
-    const isOther = this.role === 'leader' && target !== undefined && target !== own;
-    if (isOther && isFitToLead?.(target) === false) {
-      const text = `${target} is still applying its log; try again when it has caught up`;
-      return Promise.reject(new RaftError('RAFT_REJECTED', text));
-    }
-    const chosen = target ?? this.#fittest();
+    const { status } = this;
+    const isOther = status.role === 'leader' && target !== undefined && target !== status.id;
+    const objection = isOther ? this.#successor.objectionTo(target, status) : null;
+    if (objection !== null) return Promise.reject(new RaftError('RAFT_REJECTED', objection));
+    const chosen = target ?? this.#successor.fittest(status);
     return this.#do((id) => ({ type: 'transferLeadership', id, target: chosen }), signal);
-  }
-
-  /** The fit voter with the longest log. Null leaves the choice to the core. */
-  #fittest(): NodeId | null {
-    const { isFitToLead = () => true } = this.#settings.options;
-    const { peers, membership } = this.status;
-    const isVoter = (peer: NodeId) =>
-      membership.members.some(({ id, role }) => id === peer && role === 'voter');
-    const voters = peers.filter(({ id }) => isVoter(id));
-    const fit = voters.filter(({ id }) => isFitToLead(id));
-    if (fit.length === voters.length) return null;
-    return fit.sort((a, b) => b.matchIndex - a.matchIndex)[0]?.id ?? null;
   }
 
   /**
@@ -354,11 +343,18 @@ export class RaftNode {
   #newRun(found: FoundState): NodeRun {
     const run = new NodeRun(this.#settings, found, {
       notify: (notification) => this.#notify(notification),
+      leadsSlowly: () => this.#seekRelief(),
       writeFailed: (cause) => this.#writeFailed(cause),
       failed: (cause, what) => this.#fail(cause, what),
     });
     this.#run = run;
     return run;
+  }
+
+  /** A transfer that fails leaves this node the leader, so it is tried again. */
+  #seekRelief(): void {
+    const target = this.#successor.relief(this.status, this.#settings.clock.now());
+    if (target !== null) this.transferLeadership(target).catch(() => undefined);
   }
 
   #activeRun(): NodeRun | null {

@@ -146,6 +146,8 @@ export function describeNotification(
       return notification.mode === 'snapshot'
         ? `means to send ${notification.peer} a snapshot`
         : null;
+    case 'diskPace':
+      return `finds its disk ${notification.isSlow ? 'slow' : 'quick again'}`;
     case 'peerBusy':
     case 'leader':
       return null;

@@ -27,7 +27,7 @@ export class DurabilityChecker {
     const durable = node.disk.durableHardState;
     // If the disk has a later term, the promise is void: the node cannot act in this term again.
     if (durable.term > term) return;
-    if (durable.term < term) {
+    if (durable.term < term && !(promisesNothing(message) && node.isDiskSlow === true)) {
       violated(
         'durable-before-send',
         `${node.id} sends ${type} of term ${term} with term ${durable.term} on its disk`,
@@ -66,4 +66,10 @@ export class DurabilityChecker {
       );
     }
   }
+}
+
+/** Such a message holds no vote and acknowledges no entry, so a slow disk need not delay it. */
+function promisesNothing(message: RaftMessage): boolean {
+  if (message.type === 'appendResponse') return !message.success || message.index === 0;
+  return message.type === 'heartbeatResponse' || message.type === 'readIndex';
 }

@@ -27,6 +27,8 @@ export interface ObservedNode {
   readonly membershipIndex: LogIndex;
   /** Whether the node would answer a read by its lease now. False while the node is down. */
   readonly holdsLease: boolean;
+  /** Whether the core takes its disk for slow. */
+  readonly isDiskSlow?: boolean;
   readonly disk: {
     /** Everything written, durable or not. */
     readonly log: LogView & {

@@ -33,6 +33,8 @@ export interface SimulatedClusterOptions {
   readonly leaseReads?: LeaseReads | null | undefined;
   /** Default: false, as in `RaftConfig`. */
   readonly trailingPeers?: boolean | undefined;
+  /** Default: 0, as in `RaftConfig`. */
+  readonly slowDiskTimeoutMs?: number | undefined;
   /** Default: a tick every 10 ms, and the state machine is called immediately. */
   readonly behaviour?: Partial<DriverBehaviour> | undefined;
   /** Limits above which queues count as leaking. */

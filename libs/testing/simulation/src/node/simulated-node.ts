@@ -107,6 +107,10 @@ export class SimulatedNode implements RunningNode {
     return this.#lastCore?.membershipIndex ?? 0;
   }
 
+  get isDiskSlow(): boolean {
+    return this.#lastCore?.status.isDiskSlow === true;
+  }
+
   /** Whether the node would answer a read by its lease now, according to its own clock. */
   get holdsLease(): boolean {
     const { clock, world } = this.#options;

@@ -54,6 +54,7 @@ export interface SimulationPlan {
   readonly limits: Partial<RaftLimits>;
   readonly leaseReads: LeaseReads | null;
   readonly trailingPeers: boolean;
+  readonly slowDiskTimeoutMs: number;
   readonly snapshots: SnapshotBehaviour | null;
   readonly nemesis: NemesisPlan;
   readonly workload: WorkloadPlan;
@@ -98,6 +99,7 @@ export function drawPlan(random: SeededRandom): SimulationPlan {
     limits: drawLimits(random),
     leaseReads: null,
     trailingPeers: false,
+    slowDiskTimeoutMs: 0,
     snapshots: null,
     nemesis: quiet ? quietNemesis : drawNemesis(random, timing, nodes),
     workload: {
@@ -111,14 +113,16 @@ export function drawPlan(random: SeededRandom): SimulationPlan {
 }
 
 /**
- * Adds voter changes, leases, membership changes, snapshots and trailing peers to a plan. They use
- * separate random numbers, so a seed without them always gives the same run.
+ * Adds voter changes, leases, membership changes, snapshots, trailing peers and the judging of
+ * disks to a plan. They use separate random numbers, so a seed without them always gives the same
+ * run.
  */
 export function withLaterAdditions(plan: SimulationPlan, random: SeededRandom): SimulationPlan {
   const leased = withLeases(plan, random);
   const changing = withMemberChanges(withVoterChanges(leased, random), random);
   const snapshotting = withSnapshots(changing, random);
-  return { ...snapshotting, trailingPeers: random.chance(0.5) };
+  const trailingPeers = random.chance(0.5);
+  return { ...snapshotting, trailingPeers, slowDiskTimeoutMs: random.pick([0, 20, 200]) };
 }
 
 /** Adds voter changes to a plan. */

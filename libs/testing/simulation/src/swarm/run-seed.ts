@@ -62,6 +62,7 @@ export function runSeed(options: SeedOptions): SeedReport {
     limits: plan.limits,
     leaseReads: plan.leaseReads,
     trailingPeers: plan.trailingPeers,
+    slowDiskTimeoutMs: plan.slowDiskTimeoutMs,
     snapshots: plan.snapshots,
     bounds: { heldMessagesMax: 2_000, scheduledMax: 10_000 },
     keepTrace: options.keepTrace,

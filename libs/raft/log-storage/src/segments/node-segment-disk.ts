@@ -4,6 +4,11 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { SegmentDisk, SegmentFile } from './segment-disk.ts';
 
+/** A write only copies to the cache of the system. One that takes this long waits for the disk… */
+const blockedMs = 100;
+/** …and those of the following time use the thread pool, so that the node goes on working. */
+const cautionMs = 10_000;
+
 /** A directory of the file system. */
 export class NodeSegmentDisk implements SegmentDisk {
   readonly #directory: string;
@@ -53,9 +58,14 @@ export class NodeSegmentDisk implements SegmentDisk {
 
 class NodeSegmentFile implements SegmentFile {
   readonly #handle: FileHandle;
+  #blockedAtMs: number | null = null;
 
   constructor(handle: FileHandle) {
     this.#handle = handle;
+  }
+
+  get isBlocking(): boolean {
+    return this.#blockedAtMs !== null && performance.now() - this.#blockedAtMs < cautionMs;
   }
 
   async size(): Promise<number> {
@@ -83,18 +93,22 @@ class NodeSegmentFile implements SegmentFile {
   }
 
   async writeParts(parts: readonly Uint8Array[], position: number): Promise<void> {
+    const startedMs = performance.now();
     const { bytesWritten } = await this.#handle.writev(parts, position);
+    if (this.isBlocking) this.#noteDuration(startedMs);
     const whole = parts.reduce((sum, { length }) => sum + length, 0);
     if (bytesWritten === whole) return;
     await this.write(Buffer.concat(parts).subarray(bytesWritten), position + bytesWritten);
   }
 
   writeNow(bytes: Uint8Array, position: number): void {
+    const startedMs = performance.now();
     let written = 0;
     while (written < bytes.length) {
       const rest = bytes.length - written;
       written += writeSync(this.#handle.fd, bytes, written, rest, position + written);
     }
+    this.#noteDuration(startedMs);
   }
 
   /**
@@ -107,6 +121,11 @@ class NodeSegmentFile implements SegmentFile {
 
   close(): Promise<void> {
     return this.#handle.close();
+  }
+
+  #noteDuration(startedMs: number): void {
+    const nowMs = performance.now();
+    if (nowMs - startedMs >= blockedMs) this.#blockedAtMs = nowMs;
   }
 }
 

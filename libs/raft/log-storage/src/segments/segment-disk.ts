@@ -38,6 +38,8 @@ export interface SegmentFile {
    * As `write`, but synchronously, for small writes that would take longer through the thread pool.
    */
   writeNow(bytes: Uint8Array, position: number): void;
+  /** Whether `writeNow` has blocked recently, so that it should be avoided. */
+  readonly isBlocking?: boolean;
   /**
    * Makes everything written so far durable. After a failure the file must not be used any more,
    * because lost data is not written again.

@@ -134,7 +134,7 @@ export class SegmentWriter {
   ): Promise<void> {
     const { file, offset } = place;
     const bytes = head.length + dataBytes;
-    if (bytes <= writeNowBytesMax) {
+    if (bytes <= writeNowBytesMax && file.isBlocking !== true) {
       let filled = head.copy(this.#staging);
       for (const part of data) {
         this.#staging.set(part, filled);

@@ -17,6 +17,9 @@ tests:
       - { series: 'kiwi_raft_is_voter{job="kiwi",instance="c"}', values: '1x200' }
       - { series: 'kiwi_raft_has_leader{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_raft_suspended{job="kiwi",instance="a"}', values: '0x200' }
+      # A single long pause of a disk counts for half a minute.
+      - { series: 'kiwi_disk_slow{job="kiwi",instance="a"}', values: '0x69 1x3 0x126' }
+      - { series: 'kiwi_shard_process_hangs_total{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_disk_used_bytes{job="kiwi",instance="a"}', values: '50x200' }
       - { series: 'kiwi_disk_bytes{job="kiwi",instance="a"}', values: '100x200' }
       - { series: 'kiwi_keyspace_bytes{job="kiwi",instance="a"}', values: '50x200' }
@@ -94,6 +97,8 @@ tests:
       - { series: 'kiwi_member_differs{job="kiwi",instance="a",member="2"}', values: '1x200' }
       - { series: 'kiwi_member_differs{job="kiwi",instance="b",member="2"}', values: '1x200' }
       - { series: 'kiwi_disk_damaged{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_disk_slow{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_shard_process_hangs_total{job="kiwi",instance="a"}', values: '0x150 1x50' }
       - { series: 'kiwi_disk_full{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
       - { series: 'kiwi_loading{job="kiwi",instance="a"}', values: '0x200' }
@@ -128,6 +133,8 @@ tests:
           - { labels: '{alertname="KiwiSlowDisk"}', value: 1 }
           - { labels: '{alertname="KiwiMemberDiffers"}', value: 1 }
           - { labels: '{alertname="KiwiDiskDamaged"}', value: 1 }
+          - { labels: '{alertname="KiwiDiskFallsBehind"}', value: 1 }
+          - { labels: '{alertname="KiwiProcessHung"}', value: 1 }
           - { labels: '{alertname="KiwiDiskTakesNoData"}', value: 1 }
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }

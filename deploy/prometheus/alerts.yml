@@ -44,6 +44,13 @@ groups:
           summary: '{{ $labels.instance }} has restarted {{ $value }} times in 15 minutes.'
           description: The log says why (with shards, shard_process_ended). SIGKILL often means a lack of memory.
 
+      - alert: KiwiProcessHung
+        expr: increase(kiwi_shard_process_hangs_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has hung, and was replaced.'
+          description: The log says how (shard_process_hangs). Check the disk and the memory of the machine.
+
       # A deleted pod leaves no target that could be down.
       - alert: KiwiMemberMissing
         expr: >-
@@ -121,6 +128,18 @@ groups:
         annotations:
           summary: Writing to the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }}.
           description: Each write waits for the disks of a majority.
+
+      - alert: KiwiDiskFallsBehind
+        expr: >-
+          max without (shard) (label_replace(
+            kiwi_disk_slow,
+            "instance", "machine $1", "machine", "(.+)"
+          )) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.instance }} hangs, or is much slower than those of the others.
+          description: The member avoids leading. If another one fails, writes may wait for this disk.
 
       - alert: KiwiMemberDiffers
         expr: max by (job, shard, member) (kiwi_member_differs) == 1

@@ -71,6 +71,8 @@ export const eventDescriptions = {
   },
   Shards: {
     shard_process_ended: 'The process of a shard has ended. It starts again after `restartInMs`.',
+    shard_process_hangs:
+      'The process of a shard is killed, because it has stood still (`stopped`) or computed (`endless`) for too long without answering.',
     shard_link_down: 'The link to the process of a shard has failed.',
     shard_rebalanced: 'The leader of a shard has added, promoted or removed a member.',
     shard_data_deleted: 'This machine has deleted the data of a former member of the shard.',
@@ -118,6 +120,8 @@ export const eventDescriptions = {
     repair_finished: "The node has replaced its damaged checkpoint with another member's.",
     disk_full:
       'The disk of a node that keeps its data there is nearly full, or checkpoints fail. Commands that add data are refused.',
+    disk_slow: 'The disk hangs, or is much slower than those of a majority. A leader hands over.',
+    disk_quick: 'A slow disk has kept up with the others for 30 seconds.',
     disk_available: 'The disk takes data again.',
     checkpoint_leftover_removed: 'An unfinished file of an earlier process was removed.',
     checkpoint_file_not_removed: 'An unused file stays until the next start.',

@@ -6,6 +6,7 @@ export type { World } from './assembly/world.ts';
 export type { ProcessWorld } from './node-process/process-world.ts';
 export { runNode } from './node-process/run-node.ts';
 export { stopTimeoutMs } from './node-process/stop-server.ts';
+export { computingMinMs, hangMs } from './shards/machine/hang-watch.ts';
 export { Supervisor } from './shards/machine/supervisor.ts';
 export type { ShardProcess, SupervisorWorld } from './shards/machine/supervisor-world.ts';
 export { runShard } from './shards/process/run-shard.ts';

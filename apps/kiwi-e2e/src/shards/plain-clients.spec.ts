@@ -302,15 +302,23 @@ describe('the supervisor', () => {
     expect(await (await get('/metrics')).text()).toMatch(/^kiwi_shards\{.*\} 3$/m);
   });
 
-  it('is not ready on its first port while the process of another shard hangs', async () => {
+  it('is neither ready nor healthy on its first port while the process of another shard hangs', async () => {
     const { port } = cluster.node(0);
     const info = String(await ask({ port: port + 2 }, 'INFO', 'server'));
     const pid = Number(/process_id:(\d+)/.exec(info)?.[1]);
     const readiness = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
     process.kill(pid, 'SIGSTOP');
-    await waitUntil('the port names the process', async () =>
-      (await readiness()).includes('the process of shard 2 on this machine does not answer'),
-    ).finally(() => process.kill(pid, 'SIGCONT'));
+    const health = async () => (await fetch(`http://127.0.0.1:${port}/healthz`)).text();
+    try {
+      await waitUntil('the port names the process', async () =>
+        (await readiness()).includes('the process of shard 2 on this machine does not answer'),
+      );
+      await waitUntil('the supervisor has noticed', async () =>
+        (await health()).includes('the process of shard 2 on this machine hangs'),
+      );
+    } finally {
+      process.kill(pid, 'SIGCONT');
+    }
     await cluster.node(0).ready();
   });
 

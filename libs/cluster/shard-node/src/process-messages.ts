@@ -14,8 +14,18 @@ export interface StartMessage {
   readonly parameters: readonly string[];
 }
 
+/** What a supervisor knows about hangs. */
+export interface Hangs {
+  /** The shards whose processes stand still now. */
+  readonly hanging: readonly number[];
+  /** How often it has replaced the receiver's process for hanging. */
+  readonly replacements: number;
+}
+
 export type SupervisorMessage =
   | StartMessage
+  /** The process answers with `pong`. */
+  | { readonly type: 'ping'; readonly hangs: Hangs }
   | { readonly type: 'map'; readonly map: ClusterMap }
   | { readonly type: 'log'; readonly log: LogConfiguration };
 
@@ -23,6 +33,7 @@ export type ProcessMessage =
   /** The process waits for its `StartMessage`. */
   | { readonly type: 'hello' }
   | { readonly type: 'listening' }
+  | { readonly type: 'pong' }
   /** A client has sent SHUTDOWN. */
   | { readonly type: 'shutdown' }
   | { readonly type: 'map'; readonly map: ClusterMap }

@@ -138,7 +138,8 @@ export class ShardLeader {
       if (id === status.id) return 'steady';
       const health = this.#parts.peerWatch.monitor.health(id);
       if (health?.state === 'failed') return 'down';
-      const matchIndex = status.peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
+      const { matchIndex = 0, isDiskSlow } = status.peers.find((peer) => peer.id === id) ?? {};
+      if (isVoter && isDiskSlow === true) return 'up';
       // A steady voter gets leaderships and forwarded clients, so it must answer without pauses. A
       // learner only has to answer now: on a busy machine, it might otherwise never be promoted.
       const isSettled =

@@ -13,7 +13,7 @@ import type { ShardCalls } from './control/shard-calls.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import { predecessorAdvice, predecessorOf } from './predecessor.ts';
-import type { ProcessMessage, StartMessage } from './process-messages.ts';
+import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
 import { ShardLeader } from './shard-leader.ts';
 import type { MemberParts } from './member-parts.ts';
 import { ShardPeers } from './shard-peers.ts';
@@ -35,6 +35,8 @@ export class ShardNode implements ShardNetwork {
   /** Only the process of shard 0 speaks for its machine. */
   readonly machineReadiness: MachineReadiness | null;
   isServing = false;
+  /** As of the supervisor's last ping. */
+  hangs: Hangs = { hanging: [], replacements: 0 };
   /** Whether the present member is no voter, or has not caught up since it became one. */
   #isCatchingUp = false;
   /** How many shards have a member on this machine, and so share its memory. At least one. */

@@ -93,7 +93,8 @@ const ownRoutes: readonly Route[] = [
     method: 'GET',
     path: '/healthz',
     purpose: 'health',
-    summary: '200 while the node is alive; 503 when only a restart helps.',
+    summary:
+      '200 while the node is alive; 503 when only a restart helps. With shards, the first port also answers 503 while another process of the machine hangs.',
     handle: (port, reply) => answer(reply, port.health(), 'ok', 'failing'),
   },
   {

@@ -29,6 +29,11 @@ export const shardTimeoutMs = 2_000;
 /** Time for a member from which the others hear nothing. */
 const failedMemberTimeoutMs = 300;
 
+/** Whether the member finds its disk much slower than those of a majority. */
+export function hasSlowDisk({ metrics }: MemberView): boolean {
+  return metrics?.get('kiwi_disk_slow') === 1;
+}
+
 /** Asks the node at `target` for the members, and then all of them at once. */
 export async function viewCluster(target: Target): Promise<ClusterView> {
   const asked = await new AdminClient(target, 5_000).status();

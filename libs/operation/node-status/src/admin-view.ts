@@ -139,6 +139,11 @@ export class AdminView implements AdminPort {
   health(): Condition {
     const { failed } = this.#raft.status;
     if (failed !== null) return { ok: false, reason: `the node failed: ${failed.message}` };
+    // With shards, the first port of a machine also answers for its other processes.
+    const [hanging] = this.#shard?.index === 0 ? this.#shard.hangs.hanging : [];
+    if (hanging !== undefined) {
+      return { ok: false, reason: `the process of shard ${hanging} on this machine hangs` };
+    }
     const { loading } = this.#persistence;
     return { ok: true, reason: null, ...(loading !== null && { loading }) };
   }

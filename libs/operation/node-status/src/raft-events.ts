@@ -24,6 +24,10 @@ export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): 
     logger.error('disk_failed', { error });
     audit.record('disk_failed', { error: error.message });
   });
+  raft.on('diskPace', ({ isSlow }) => {
+    if (isSlow) logger.warn('disk_slow');
+    else logger.info('disk_quick');
+  });
   let refusedMs = Number.NEGATIVE_INFINITY;
   let ignoredMs = Number.NEGATIVE_INFINITY;
   raft.on('messageRefused', ({ from, message, reason, isStranger }) => {

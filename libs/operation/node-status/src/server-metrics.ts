@@ -92,7 +92,7 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
   }
 
   raft(): RaftSample {
-    const { raft, health } = this.#attached();
+    const { raft, health, shard } = this.#attached();
     const status = raft.status;
     const voters = status.membership.members.filter(({ role }) => role === 'voter');
     return {
@@ -103,6 +103,8 @@ export class ServerMetrics implements MetricsSource, ReplicaObserver {
       appliedIndex: status.appliedIndex,
       lastIndex: status.lastIndex,
       suspended: status.suspended !== null,
+      isDiskSlow: status.isDiskSlow === true,
+      ...(shard && { hangs: shard.hangs.replacements }),
       voters: voters.length,
       isVoter: voters.some(({ id }) => id === status.id),
       electionsStarted: this.#elections,

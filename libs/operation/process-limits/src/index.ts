@@ -8,5 +8,6 @@ export type { NodeCapacity } from './memory-capacity.ts';
 export { clientsAllowedBy, openFilesLimit, spareConnections } from './open-files.ts';
 export { processFacts } from './process-facts.ts';
 export type { ProcessFacts } from './process-facts.ts';
+export { processorTimeOf } from './processor-time.ts';
 export { reportLimits } from './report-limits.ts';
 export { stateMemory } from './state-memory.ts';

@@ -34,6 +34,9 @@ const maxClockDrift = 0.05;
  */
 const failoverMs = 1_000;
 
+/** A disk that holds its member up for as long as an election may take counts as slow. */
+const slowDiskTimeoutMs = 2_000;
+
 /** The levels of `redis.log`, from debug to warning. */
 const scriptLogLevels = ['debug', 'debug', 'info', 'warn'] as const;
 
@@ -208,6 +211,7 @@ function createRaft(
     electionTimeoutMinMs: cluster.electionTimeoutMinMs,
     electionTimeoutMaxMs: cluster.electionTimeoutMaxMs,
     busyTimeoutMs: cluster.busyTimeoutMs,
+    slowDiskTimeoutMs,
     leaseReads: server.readMode === 'lease' ? { maxClockDrift } : null,
     trailingPeers: raftLimits.trailingPeers,
     limits: {

@@ -1,23 +1,28 @@
 import type { Logger } from '@kiwi/kernel';
 import type { ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
+import type { HangWatch } from './hang-watch.ts';
 import type { ShardProcess, SupervisorWorld } from './supervisor-world.ts';
 
 /** The delay before a restart doubles while the process keeps ending early. */
 const restartMinMs = 100;
 const restartMaxMs = 10_000;
 
-/** The process of one shard, as its supervisor sees it. It is started again when it ends. */
+/** The process of one shard, as its supervisor sees it. It is replaced when it ends or hangs. */
 export class SupervisedProcess {
   /** Resolves with whether the first run got as far as listening. If not, there is no second. */
   readonly started: Promise<boolean>;
   readonly #shard: number;
   readonly #world: SupervisorWorld;
   readonly #logger: Logger;
+  readonly #watch: HangWatch;
   readonly #onMessage: (message: ProcessMessage) => void;
   #settleStart: (isListening: boolean) => void = () => undefined;
   #child: ShardProcess | null = null;
   #isGreeted = false;
   #hasListened = false;
+  #isPinged = false;
+  #state: 'works' | 'hangs' | 'killed' = 'works';
+  #replacements = 0;
   #isStopping = false;
   #restartMs = restartMinMs;
   #ended: Promise<void> = Promise.resolve();
@@ -26,14 +31,43 @@ export class SupervisedProcess {
     shard: number,
     world: SupervisorWorld,
     logger: Logger,
+    watch: HangWatch,
     onMessage: (message: ProcessMessage) => void,
   ) {
     this.#shard = shard;
     this.#world = world;
     this.#logger = logger;
+    this.#watch = watch;
     this.#onMessage = onMessage;
     this.started = new Promise((resolve) => (this.#settleStart = resolve));
     this.#start();
+  }
+
+  /** A process in the middle of a call to a dead disk may outlast even SIGKILL. */
+  get isHanging(): boolean {
+    return this.#state !== 'works';
+  }
+
+  /** Call it once per `lookMs`. It kills a process that has hung for too long. */
+  look(): void {
+    const child = this.#child;
+    if (child === null || this.#state === 'killed') return;
+    const verdict = this.#watch.look(() => this.#world.processorTime(child));
+    if (verdict === 'works' || verdict === 'hangs') {
+      this.#state = verdict;
+      return;
+    }
+    this.#state = 'killed';
+    this.#replacements++;
+    this.#logger.error('shard_process_hangs', { shard: this.#shard, reason: verdict });
+    child.kill('SIGKILL');
+  }
+
+  /** Asks for a sign of life, unless the process still owes one. */
+  ping(hanging: readonly number[]): void {
+    if (this.#isPinged) return;
+    this.#isPinged = true;
+    this.send({ type: 'ping', hangs: { hanging, replacements: this.#replacements } });
   }
 
   /** A message to a process that is not running is dropped. Its next start tells it everything. */
@@ -51,9 +85,12 @@ export class SupervisedProcess {
     if (this.#isStopping) return;
     const child = this.#world.startShard(this.#shard);
     this.#child = child;
+    this.#watch.answered();
     const startedMs = this.#world.clock.now();
     child.on('message', (message: ProcessMessage) => {
       this.#isGreeted = true;
+      this.#isPinged = false;
+      this.#watch.answered();
       this.#hasListened ||= message.type === 'listening';
       if (this.#hasListened) this.#settleStart(true);
       this.#onMessage(message);
@@ -67,6 +104,7 @@ export class SupervisedProcess {
   #restart(reason: string, ranMs: number): void {
     this.#child = null;
     this.#isGreeted = false;
+    this.#state = 'works';
     this.#settleStart(false);
     if (this.#isStopping || !this.#hasListened) return;
     const restartInMs = ranMs > restartMaxMs ? restartMinMs : this.#restartMs;

@@ -8,18 +8,21 @@ import {
   configuredHeapBytes,
   engineEnvironment,
   engineFlags,
+  processorTimeOf,
 } from '@kiwi/process-limits';
 import type { World } from '../../assembly/world.ts';
 import { reportReady } from '../../service-manager.ts';
 import { stopSignal } from '../../signals.ts';
 
-export type ShardProcess = Pick<ChildProcess, 'on' | 'once' | 'send' | 'kill'>;
+export type ShardProcess = Pick<ChildProcess, 'on' | 'once' | 'send' | 'kill' | 'pid'>;
 
 /** Everything outside a supervisor. */
 export interface SupervisorWorld extends Pick<World, 'clock' | 'random' | 'disk'> {
   /** The arguments that the configuration was read from. */
   readonly argv: readonly string[];
   readonly startShard: (shard: number) => ShardProcess;
+  /** A text that changes while the process computes, or null if that is not known. */
+  readonly processorTime: (child: ShardProcess) => string | null;
   /** Resolves with the name of the signal that requests a stop. */
   readonly stopSignal: () => Promise<string>;
   /** Tells the service manager that the machine serves. */
@@ -34,6 +37,7 @@ export function realSupervisorWorld(): SupervisorWorld {
     disk: realDisk,
     argv: process.argv.slice(2),
     startShard,
+    processorTime: ({ pid }) => (pid === undefined ? null : processorTimeOf(pid)),
     stopSignal,
     reportReady,
   };

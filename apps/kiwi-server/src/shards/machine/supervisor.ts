@@ -7,12 +7,13 @@ import {
   writeMachineFile,
 } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
-import { ConfigError } from '@kiwi/kernel';
+import { ConfigError, onBeat } from '@kiwi/kernel';
 import type { Logger, Randomness } from '@kiwi/kernel';
 import { reportClusterPorts, startupLines } from '@kiwi/node-status';
 import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
+import { HangWatch, lookMs } from './hang-watch.ts';
 import { SupervisedProcess } from './supervised-process.ts';
 import { realSupervisorWorld } from './supervisor-world.ts';
 import type { SupervisorWorld } from './supervisor-world.ts';
@@ -64,17 +65,20 @@ export class Supervisor {
   async run(): Promise<void> {
     const shutdown = new Promise<string>((resolve) => (this.#requestShutdown = resolve));
     const stopped = Promise.race([this.#world.stopSignal(), shutdown]);
-    this.#processes = allShards(this.#configuration.cluster.shards).map(
-      (shard) =>
-        new SupervisedProcess(shard, this.#world, this.#logger, (message) =>
-          this.#received(shard, message),
-        ),
-    );
+    const { shards, busyTimeoutMs } = this.#configuration.cluster;
+    this.#processes = allShards(shards).map((shard) => {
+      const watch = new HangWatch(busyTimeoutMs);
+      const onMessage = (message: ProcessMessage) => this.#received(shard, message);
+      return new SupervisedProcess(shard, this.#world, this.#logger, watch, onMessage);
+    });
+    const stopLooking = onBeat(this.#world.clock, lookMs, () => this.#look());
     try {
       await Promise.race([stopped, this.#started()]);
       this.#logger.info('stopping', { reason: await stopped });
     } finally {
       await Promise.all(this.#processes.map((one) => one.stop()));
+      // A process that hangs ignores SIGTERM, so the looks go on until here.
+      stopLooking();
       await this.#saved;
     }
   }
@@ -98,6 +102,12 @@ export class Supervisor {
     this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
     reportClusterPorts(this.#configuration, this.#logger);
     this.#world.reportReady(this.#logger);
+  }
+
+  #look(): void {
+    for (const one of this.#processes) one.look();
+    const hanging = this.#processes.flatMap(({ isHanging }, shard) => (isHanging ? [shard] : []));
+    for (const one of this.#processes) one.ping(hanging);
   }
 
   #received(shard: number, message: ProcessMessage): void {

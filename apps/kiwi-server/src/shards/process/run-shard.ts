@@ -36,6 +36,9 @@ export function runShard(
     isFromSupervisor = true;
     if (message.type === 'map') node.peers.merge(message.map);
     isFromSupervisor = false;
+    if (message.type !== 'ping') return;
+    node.hangs = message.hangs;
+    supervisor.tell({ type: 'pong' });
   });
   return serve(start, node, supervisor, logger, world);
 }

@@ -3,6 +3,7 @@ import type { BackupState } from '../backup-state.ts';
 import {
   differencesOf,
   hasAnswered,
+  hasSlowDisk,
   isAlive,
   isLeader,
   lagOf,
@@ -90,6 +91,7 @@ function stateOf(view: ClusterView, one: MemberView): string {
   if (hasAnswered(one) && differencesOf(view, one).length > 0) return 'differs';
   if (one.status?.damage !== undefined) return 'damaged';
   if (one.status?.disk_shortage !== undefined) return 'disk_full';
+  if (hasSlowDisk(one)) return 'disk_slow';
   if (one.readiness !== null) return one.readiness.status;
   if (one.status !== null) return 'unknown';
   return isAlive(one) ? 'out_of_reach' : 'no_answer';

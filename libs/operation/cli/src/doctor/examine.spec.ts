@@ -113,6 +113,7 @@ describe('kiwi doctor', () => {
     ['member_not_ready', cluster(3, { 2: { readiness: { status: 'not_ready', reason: 'x' } } })],
     ['member_warning', cluster(3, { 2: { readiness: { status: 'ready', warnings: ['x'] } } })],
     ['member_lags', cluster(3, { 2: { member: { match_index: 9_000 } } })],
+    ['disk_slow', cluster(3, { 2: { metrics: { kiwi_disk_slow: 1 } } })],
     ['clock_wrong', cluster(3, { 2: { metrics: { kiwi_clock_offset_seconds: -3 } } })],
     ['following_link_down', cluster(3, { 2: { metrics: { kiwi_following_link_up: 0 } } })],
     ['backup_lags', cluster(3, { 1: { metrics: { kiwi_backup_lag_seconds: 900 } } })],

@@ -1,4 +1,4 @@
-import { hasAnswered, isAlive, lagOf } from '../cluster-view.ts';
+import { hasAnswered, hasSlowDisk, isAlive, lagOf } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from './finding.ts';
 import { nameOf } from './names.ts';
@@ -28,6 +28,11 @@ export function memberFindings(view: ClusterView, one: MemberView): readonly Fin
   for (const warning of readiness?.warnings ?? []) {
     const advice = 'See "Clocks" in docs/operations.md, and docs/upgrades.md.';
     warn('member_warning', `warns: ${warning}`, 'It works, but not as it should.', advice);
+  }
+  if (hasSlowDisk(one)) {
+    const what = 'has a disk that hangs, or is much slower than those of the others.';
+    const why = 'It avoids leading. If another member fails, writes may wait for this disk.';
+    warn('disk_slow', what, why, 'Check the disk, and what else uses it. See docs/recovery.md.');
   }
   const lag = lagOf(view, one);
   if (lag !== null && lag > lagEntriesMax) {

@@ -78,7 +78,7 @@ function silenceFindings(
       why: hasMember ? 'The cluster tolerates fewer failures.' : 'Clients may not reach it either.',
       advice: isWhole
         ? `Start it. If it is lost, run "kiwi remove ${id}" and "kiwi rebalance".`
-        : '"kiwi serve" restarts a process that ends, and its log says why. Check the ports too.',
+        : '"kiwi serve" replaces a process that ends or hangs, and logs why. Check the ports too.',
     },
   ];
 }

@@ -15,6 +15,10 @@ export interface RaftSample {
   readonly lastIndex: number;
   /** Whether the disk refused a write and the node waits for it to recover. */
   readonly suspended: boolean;
+  /** Whether the disk is much slower than those of a majority. */
+  readonly isDiskSlow?: boolean;
+  /** How often a supervisor has replaced this member's process for hanging. Omitted without one. */
+  readonly hangs?: number;
   /** Campaigns of this node since its start. */
   readonly electionsStarted: number;
   /** Changes of leader that this node saw since its start. */

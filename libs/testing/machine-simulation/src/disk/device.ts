@@ -21,6 +21,8 @@ export class Device {
   readonly observers = new Set<(operation: DiskOperation) => boolean>();
   tree = new FileTree();
   slowness = 1;
+  /** Is added to each sync. */
+  syncDelayMs = 0;
   stalledUntil = 0;
   /** The size that all files together may have. */
   bytesMax = Infinity;
@@ -50,8 +52,12 @@ export class Device {
   }
 
   drawLatencyMs({ kind }: DiskOperation): number {
-    const meanMs = kind === 'sync' || kind === 'sync-directory' ? this.#syncMs : 0.05;
-    const stallMs = Math.max(0, this.stalledUntil - this.#scheduler.now);
+    const isSync = kind === 'sync' || kind === 'sync-directory';
+    const meanMs = isSync ? this.#syncMs : 0.05;
+    const stallMs = Math.max(
+      isSync ? this.syncDelayMs : 0,
+      this.stalledUntil - this.#scheduler.now,
+    );
     return stallMs + (meanMs / 2 + this.random.exponential(meanMs / 2)) * this.slowness;
   }
 

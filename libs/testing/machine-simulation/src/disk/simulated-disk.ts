@@ -57,6 +57,12 @@ export class SimulatedDisk {
     return () => void (this.#device.slowness = 1);
   }
 
+  /** Adds this time to each sync. */
+  delaySyncs(delayMs: number): Cancel {
+    this.#device.syncDelayMs = delayMs;
+    return () => void (this.#device.syncDelayMs = 0);
+  }
+
   /** Completes no operation for this time. */
   stall(durationMs: number): void {
     const until = this.#scheduler.now + durationMs;

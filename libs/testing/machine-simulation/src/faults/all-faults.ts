@@ -12,7 +12,7 @@ import {
   unplugging,
 } from './network/partitions.ts';
 import { blackout, gracefulStop, kill, powerLoss, shardKill } from './processes/crashes.ts';
-import { hiccups, longPause, machinePause, processPause } from './processes/pauses.ts';
+import { hiccups, longPause, machinePause, processHang, processPause } from './processes/pauses.ts';
 import { rollingRestart } from './processes/rolling-restart.ts';
 import { clockDrift, clockStep } from './processes/wrong-clocks.ts';
 import { failingBackupStore, slowBackupStore } from './storage/backup-store-faults.ts';
@@ -24,6 +24,7 @@ import {
   fullDisk,
   slowDisk,
 } from './storage/disk-faults.ts';
+import { slowCluster, slowLeader } from './storage/slow-syncs.ts';
 
 /** Every kind of fault. Each seed draws its own from these. */
 export const allFaults: readonly Fault[] = [
@@ -34,11 +35,14 @@ export const allFaults: readonly Fault[] = [
   shardKill,
   processPause,
   longPause,
+  processHang,
   machinePause,
   hiccups,
   clockDrift,
   clockStep,
   slowDisk,
+  slowLeader,
+  slowCluster,
   diskStall,
   fullDisk,
   diskErrors,

@@ -7,7 +7,7 @@ import { SimulatedDisk } from '../disk/simulated-disk.ts';
 import { Violation } from '../run/violation.ts';
 import { MachineClock } from '../time/machine-clock.ts';
 import { ForcedExit, processWorld, randomnessOf } from './process-world.ts';
-import { forkShard } from './shard-process.ts';
+import { forkShard, processorTime } from './shard-process.ts';
 import { SimulatedProcess } from './simulated-process.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -170,6 +170,7 @@ export class Machine {
         const child = this.#spawn(shard);
         return forkShard(main, child, this.#startUpMs(), () => this.#worldOf(child));
       },
+      processorTime,
       stopSignal: () => main.stopSignal,
       reportReady: () => undefined,
     });

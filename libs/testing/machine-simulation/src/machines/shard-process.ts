@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events';
-import { runShard } from '@kiwi/kiwi-server/processes';
+import { computingMinMs, runShard } from '@kiwi/kiwi-server/processes';
 import type { ProcessWorld, ShardProcess, SupervisorLink } from '@kiwi/kiwi-server/processes';
 import type { SupervisorMessage } from '@kiwi/shard-node';
+import { Violation } from '../run/violation.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 
 /** The time that a message between two processes of a machine takes. */
@@ -36,6 +37,23 @@ export function forkShard(
     forget();
     parent.loop.after(pipeMs, () => inParent.emit('exit', null, 'its end'));
   });
-  const handle = { send: pipe(child, inChild), kill: () => child.terminate() };
+  const kill = (signal: string) => (signal === 'SIGKILL' ? replace(child) : child.terminate());
+  const handle = { send: pipe(child, inChild), kill, loop: child.loop };
   return Object.assign(inParent, handle) as unknown as ShardProcess;
+}
+
+/** What a supervisor learns from the system about a child that `forkShard` has started. */
+export function processorTime(child: ShardProcess): string {
+  const { loop } = child as unknown as Pick<SimulatedProcess, 'loop'>;
+  return `${loop.wakeUps} ${loop.computingMs}`;
+}
+
+/** A supervisor may kill only a process that stands still, or has computed for very long. */
+function replace({ loop, name }: SimulatedProcess): void {
+  // The clock of the supervisor may be fast, and an earlier pause may have just ended.
+  const isBusy = loop.computingMs !== null && loop.computingMs < 0.8 * computingMinMs;
+  if (loop.state === 'running' || isBusy) {
+    loop.scheduler.abort(new Violation('slow is dead', `${name} is killed, although it works`));
+  }
+  loop.end();
 }

@@ -5,6 +5,7 @@ import { diskMutants } from './catalog/disk-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
+import { slownessMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
 import { expiryMutants } from './catalog/expiry-mutants.ts';
 import { totalsMutants } from './catalog/totals-mutants.ts';
@@ -25,5 +26,6 @@ export const allMutants: readonly Mutant[] = [
   clockMutants,
   dataMutants,
   diskMutants,
+  slownessMutants,
   totalsMutants,
 ].flat();

@@ -57,7 +57,7 @@ export function createStage(
     ...shared,
     cluster,
     random,
-    faults: { underWay: 0 },
+    faults: { underWay: 0, begun: 0 },
     messageRoutes: routes,
     isTracing: onLine !== undefined,
     reached,

@@ -29,6 +29,7 @@ async function repeat(stage: Stage, fault: Fault, gapMs: number, end: number): P
     stage.stir();
     await scheduler.sleep(random.exponential(random.pick([1, 3, 10])));
     stage.faults.underWay++;
+    stage.faults.begun++;
     await within(stage, boundMs, `the fault "${fault.name}"`, fault.inflict(stage));
     stage.faults.underWay--;
     stage.stir();

@@ -13,8 +13,8 @@ export interface Stage {
   readonly cluster: Cluster;
   readonly network: SimulatedNetwork;
   readonly backupStore: SimulatedBackupStore;
-  /** How many faults are being inflicted now. */
-  readonly faults: { underWay: number };
+  /** How many faults are being inflicted now, and how many have begun. */
+  readonly faults: { underWay: number; begun: number };
   /** The route on which each published text has left for the other members. */
   readonly messageRoutes: Pick<MessageRoutes, 'byText' | 'subscribedAt'>;
   /** A generator of its own, so that a change to one workload does not change the others. */

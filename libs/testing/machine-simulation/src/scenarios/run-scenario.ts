@@ -6,14 +6,15 @@ import { untilServing } from '../run/waiting.ts';
 
 export interface ScenarioOptions {
   readonly shards?: number;
+  readonly machines?: number;
 }
 
 /**
- * Plays a fixed story on three machines that serve. Unlike a seed, it stays the same when the plans
- * change.
+ * Plays a fixed story on machines that serve, by default three. Unlike a seed, it stays the same
+ * when the plans change.
  */
 export async function runScenario<T>(
-  { shards = 1 }: ScenarioOptions,
+  { shards = 1, machines = 3 }: ScenarioOptions,
   story: (stage: Stage) => Promise<T>,
 ): Promise<T> {
   const random = new SeededRandom(1);
@@ -25,7 +26,7 @@ export async function runScenario<T>(
     'server-protected-mode': 'no',
     'server-grpc-reflection': false,
   };
-  const layout = { machines: 3, shards, replicas: 3, isStandalone: false, hasForwarder: false };
+  const layout = { machines, shards, replicas: 3, isStandalone: false, hasForwarder: false };
   const stage = createStage(
     { ...drawPlan(random), ...layout, password: '', settings, disk: null },
     random,

@@ -4,6 +4,9 @@ import type { Scheduler } from './scheduler.ts';
 /** A process that has had no task for longer than this has gone to sleep. */
 const awakeMs = 0.25;
 
+/** A pause acts like SIGSTOP, or like a slow command, which uses the processor. */
+export type PauseKind = 'stopped' | 'computing';
+
 /**
  * The event loop of one simulated process. Its timers, sockets and disk reach the process only
  * through this. So a paused process does nothing, and a killed one never does anything again.
@@ -14,6 +17,8 @@ export class EventLoop {
   wakeUps = 0;
   #lastTaskMs = -Infinity;
   #state: 'running' | 'paused' | 'ended' = 'running';
+  /** When a pause began in which the process computes. */
+  #computingSinceMs: number | null = null;
   #held: (() => void)[] = [];
   readonly #endListeners = new Set<() => void>();
 
@@ -45,14 +50,21 @@ export class EventLoop {
     return new Promise((resolve) => this.after(delayMs, resolve));
   }
 
-  /** Acts like SIGSTOP. */
-  pause(): void {
-    if (this.#state === 'running') this.#state = 'paused';
+  /** How long the process has been computing in its present pause, or null. */
+  get computingMs(): number | null {
+    return this.#computingSinceMs === null ? null : this.scheduler.now - this.#computingSinceMs;
+  }
+
+  pause(kind: PauseKind = 'stopped'): void {
+    if (this.#state !== 'running') return;
+    this.#state = 'paused';
+    if (kind === 'computing') this.#computingSinceMs = this.scheduler.now;
   }
 
   resume(): void {
     if (this.#state !== 'paused') return;
     this.#state = 'running';
+    this.#computingSinceMs = null;
     for (const due of this.#held.splice(0)) this.scheduler.after(0, due);
   }
 

@@ -80,6 +80,12 @@ export const raftMetrics: readonly MetricDefinition[] = [
     ({ raft }) => (raft.suspended ? 1 : 0),
   ),
   single(
+    'kiwi_disk_slow',
+    'gauge',
+    '1 while the disk of this node hangs, or is much slower than those of a majority.',
+    ({ raft }) => (raft.isDiskSlow === true ? 1 : 0),
+  ),
+  single(
     'kiwi_raft_elections_total',
     'counter',
     'Elections started by this node.',

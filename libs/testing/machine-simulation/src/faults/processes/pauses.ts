@@ -1,10 +1,15 @@
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../run/stage.ts';
+import { Violation } from '../../run/violation.ts';
+import type { PauseKind } from '../../time/event-loop.ts';
 import type { Fault } from '../fault.ts';
 import { drawProcess } from './victims.ts';
 
 /** A link within a machine fails after 20 s of silence. */
 const longPauseMs = { min: 19_000, max: 35_000 };
+/** What docs/recovery.md promises. */
+const replacedMs = 30_000;
+const pollMs = 100;
 
 /** One process stands still, as under SIGSTOP or in swap. Its clocks go on. */
 export const processPause: Fault = {
@@ -16,7 +21,10 @@ export const processPause: Fault = {
   },
 };
 
-/** A process stands still for so long that even the others of its machine give up on it. */
+/**
+ * A process computes for so long that even the others of its machine give up on it. Its supervisor
+ * must not.
+ */
 export const longPause: Fault = {
   name: 'long-pause',
   weight: 12,
@@ -24,7 +32,25 @@ export const longPause: Fault = {
   async inflict(stage) {
     const process = drawProcess(stage);
     const pauseMs = stage.random.between(longPauseMs.min, longPauseMs.max);
-    if (process !== null) await hold(stage, [process], pauseMs);
+    if (process !== null) await hold(stage, [process], pauseMs, 'computing');
+  },
+};
+
+/** The process of a shard stands still for good, until its supervisor replaces it. */
+export const processHang: Fault = {
+  name: 'process-hang',
+  weight: 2,
+  suits: ({ shards }) => shards > 1,
+  async inflict(stage) {
+    const process = drawProcess(stage);
+    const supervisor = process?.machine.processes.find(({ shard }) => shard === null);
+    if (process === null || supervisor === undefined || process === supervisor) return;
+    stage.note(process.name, 'hangs');
+    process.loop.pause();
+    for (let watchedMs = 0; process.loop.state !== 'ended'; await stage.scheduler.sleep(pollMs)) {
+      if (supervisor.loop.state === 'running') watchedMs += pollMs;
+      if (watchedMs > replacedMs) throw new Violation('slow is dead', `${process.name} stays`);
+    }
   },
 };
 
@@ -53,11 +79,16 @@ export const hiccups: Fault = {
   },
 };
 
-async function hold(stage: Stage, processes: SimulatedProcess[], ms: number): Promise<void> {
+async function hold(
+  stage: Stage,
+  processes: SimulatedProcess[],
+  ms: number,
+  kind: PauseKind = 'stopped',
+): Promise<void> {
   const running = processes.filter(({ loop }) => loop.state === 'running');
   for (const { name, loop } of running) {
     stage.note(name, `pauses for ${Math.round(ms)} ms`);
-    loop.pause();
+    loop.pause(kind);
   }
   await stage.scheduler.sleep(ms);
   for (const { loop } of running) loop.resume();

@@ -1,0 +1,97 @@
+import type { Cancel } from '@kiwi/kernel';
+import { withClient } from '../../clients/simulated-client.ts';
+import type { Machine } from '../../machines/machine.ts';
+import type { SimulatedProcess } from '../../machines/simulated-process.ts';
+import type { Stage } from '../../run/stage.ts';
+import { Violation } from '../../run/violation.ts';
+import { shardOfKey } from '../../workloads/restore/journal.ts';
+import type { Fault } from '../fault.ts';
+
+/** What docs/recovery.md promises. */
+const handOverMs = 10_000;
+const lastsMs = 16_000;
+const pauseMs = 100;
+/** A write that takes longer has waited for a slow disk. */
+const quickMs = 500;
+
+/** Each sync of a leader's machine takes much longer. The leader must hand over, and for good. */
+export const slowLeader: Fault = {
+  name: 'slow-leader',
+  weight: 2,
+  suits: ({ machines, replicas, heartbeatMs }) =>
+    machines >= 3 && replicas >= 3 && heartbeatMs <= 200,
+  async inflict(stage) {
+    const { cluster, random, plan, scheduler } = stage;
+    const leader = cluster.leaderOf(random.below(plan.shards));
+    if (leader === null) return;
+    const delayMs = random.pick([2_000, 2_000, lastsMs]);
+    stage.note(leader.machine.name, `needs ${delayMs} ms for each sync`);
+    const end = leader.machine.disk.delaySyncs(delayMs);
+    await watchHandOver(stage, leader);
+    end();
+    // The last sync is still under way.
+    await scheduler.sleep(delayMs);
+  },
+};
+
+/** All disks are slow alike, as under too much load. No member may be blamed for it. */
+export const slowCluster: Fault = {
+  name: 'slow-cluster',
+  async inflict(stage) {
+    const { cluster, random, scheduler } = stage;
+    const delayMs = random.pick([300, 1_000, 2_000]);
+    stage.note('all disks', `need ${delayMs} ms for each sync`);
+    const isAlone = watchOtherFaults(stage);
+    const ends: Cancel[] = cluster.machines.map(({ disk }) => disk.delaySyncs(delayMs));
+    const stopListening = cluster.onLog(({ event, process }) => {
+      if (event !== 'disk_slow' || !isAlone()) return;
+      scheduler.abort(new Violation('slow is dead', `${process.name} blames its disk alone`));
+    });
+    for (const end = scheduler.now + lastsMs; scheduler.now < end && isAlone();) {
+      await scheduler.sleep(pauseMs);
+    }
+    for (const end of [stopListening, ...ends]) end();
+    await scheduler.sleep(2 * delayMs);
+  },
+};
+
+/** Writes at the slow member. It judges only as long as nothing else is wrong. */
+async function watchHandOver(stage: Stage, slow: SimulatedProcess): Promise<void> {
+  const { cluster, scheduler } = stage;
+  const isAlone = watchOtherFaults(stage);
+  const startedMs = scheduler.now;
+  const broken = (what: string) => new Violation('slow is dead', `${slow.name} ${what}`);
+  await withClient(stage, 'slow-leader', { address: slow.address }, async (client) => {
+    const key = absentKeyOf(slow.shard ?? 0, stage.plan.shards);
+    while (scheduler.now - startedMs < lastsMs) {
+      const sentMs = scheduler.now;
+      // This goes through the log, and changes nothing that a workload sees.
+      await client.send(['DEL', key]);
+      if (isAlone() && sentMs - startedMs > handOverMs) {
+        if (cluster.leaderOf(slow.shard ?? 0) === slow) throw broken('leads with a slow disk');
+        if (scheduler.now - sentMs > quickMs) throw broken('lets its clients wait for its disk');
+        stage.reached('a slow leader has handed over');
+      }
+      await scheduler.sleep(pauseMs);
+    }
+  });
+}
+
+function absentKeyOf(shard: number, shards: number): string {
+  let key = 'absent';
+  while (shardOfKey(key, shards) !== shard) key += '!';
+  return key;
+}
+
+/**
+ * Returns whether this fault has been the only trouble so far. Earlier faults count too, as long as
+ * a member is missing or takes its disk for slow.
+ */
+function watchOtherFaults({ cluster, plan, faults }: Stage): () => boolean {
+  const isSound = ({ processes }: Machine): boolean =>
+    processes.filter(({ server }) => server?.parts.raft.leader != null).length === plan.shards &&
+    processes.every(({ server }) => server?.parts.raft.status.isDiskSlow !== true);
+  const { begun } = faults;
+  const wasAlone = faults.underWay <= 1 && cluster.machines.every(isSound);
+  return () => wasAlone && faults.begun === begun;
+}

@@ -1,0 +1,47 @@
+import type { Mutant } from '../mutant.ts';
+
+const hangWatch = 'apps/kiwi-server/src/shards/machine/hang-watch.ts';
+const diskPace = 'libs/raft/raft-core/src/core/disk-pace.ts';
+
+/** Mistakes about processes that hang and disks that are slow. */
+export const slownessMutants: readonly Mutant[] = [
+  {
+    name: 'stopped-process-stays',
+    mistake: 'A supervisor takes a process that stands still for a busy one.',
+    edits: [{ file: hangWatch, find: 'this.#stillMs >= hangMs', replace: 'false' }],
+  },
+  {
+    name: 'busy-process-is-killed',
+    mistake: 'A supervisor kills a process in the middle of a slow command.',
+    edits: [
+      { file: hangWatch, find: 'this.#stillMs >= hangMs', replace: 'this.#silentMs >= hangMs' },
+    ],
+  },
+  {
+    name: 'slow-leader-stays',
+    mistake: 'A leader with a slow disk does not hand over.',
+    edits: [
+      {
+        file: 'libs/raft/raft-core/src/node/node-run.ts',
+        find: 'host.leadsSlowly();',
+        replace: ';',
+      },
+    ],
+  },
+  {
+    name: 'slow-member-sends-no-receipts',
+    mistake: 'The clients of a member with a slow disk wait for that disk.',
+    edits: [
+      {
+        file: 'libs/raft/raft-core/src/core/log-receiver.ts',
+        find: 'this.#sendReceipt(to, index);',
+        replace: ';',
+      },
+    ],
+  },
+  {
+    name: 'slow-among-equals',
+    mistake: 'A member blames its disk although those of the others are as slow.',
+    edits: [{ file: diskPace, find: 'const lateFactor = 5;', replace: 'const lateFactor = 0;' }],
+  },
+];

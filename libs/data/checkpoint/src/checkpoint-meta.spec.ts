@@ -14,11 +14,25 @@ const anyMeta = fc.record({
   }),
   origins: fc.array(fc.record({ node: count, incarnation: count, sequence: count })),
   waiters: fc.array(
-    fc.record({
-      ...{ node: count, incarnation: count, id: count, db: fc.nat(15) },
-      ...{ keys: fc.array(fc.string()), args: fc.array(fc.string({ unit: 'binary' })) },
-    }),
+    fc
+      .record({
+        ...{ node: count, incarnation: count, id: count, db: fc.nat(15) },
+        ...{ keys: fc.array(fc.string()), args: fc.array(fc.string({ unit: 'binary' })) },
+        reservation: fc.option(fc.record({ key: fc.string(), group: fc.string(), count }), {
+          nil: undefined,
+        }),
+      })
+      .chain((waiter) => fc.constantFrom(waiter, { ...waiter, name: 'pop', forwarder: 3 })),
   ),
+  taken: fc.record({
+    serial: count,
+    pops: fc.array(
+      fc.record({
+        ...{ node: count, incarnation: count, forwarder: count, serial: count, db: fc.nat(15) },
+        ...{ name: fc.string(), putBack: fc.array(fc.string({ unit: 'binary' })) },
+      }),
+    ),
+  }),
   scripts: fc.array(
     fc.record({ source: fc.string({ unit: 'binary' }), kind: fc.constantFrom(...scriptKinds) }),
   ),
@@ -59,7 +73,7 @@ const anyMeta = fc.record({
 
 function plain(meta: CheckpointMeta) {
   const { release, snapshot, origins, watches, waiters, uploads, scripts, users } = meta;
-  const { clusterId, following, features, skipped } = meta;
+  const { clusterId, following, features, skipped, taken } = meta;
   const { index, term, membership } = snapshot;
   return {
     release,
@@ -70,6 +84,7 @@ function plain(meta: CheckpointMeta) {
     origins,
     watches,
     waiters,
+    taken,
     uploads,
     scripts,
     users,

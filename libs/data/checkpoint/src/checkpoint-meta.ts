@@ -7,13 +7,16 @@ import { isLogFeature, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
 import type {
   BatchOrigin,
   LogFeature,
+  Reservation,
   StoredEffectStream,
   StoredFollowing,
   StoredReceipts,
   StoredScript,
+  StoredTaken,
   StoredWaiter,
   StoredWatch,
   StoredWatchedKey,
+  Taken,
 } from '@kiwi/state-machine';
 import { encodeJsonInPieces } from './json-in-pieces.ts';
 import type { UploadHead } from './upload-pages.ts';
@@ -55,6 +58,8 @@ export interface CheckpointMeta {
   readonly watches: readonly StoredWatch[];
   /** See `Waiters.list`. */
   readonly waiters: readonly StoredWaiter[];
+  /** See `TakenElements.stored`. */
+  readonly taken?: StoredTaken | null;
   /** See `Uploads.list`. */
   readonly uploads: readonly UploadHead[];
   /** See `ScriptEngine.list`. Checkpoints of releases without scripts have none. */
@@ -82,6 +87,7 @@ export function encodeCheckpointMeta({
   origins,
   watches,
   waiters,
+  taken = null,
   uploads,
   scripts,
   users,
@@ -104,9 +110,11 @@ export function encodeCheckpointMeta({
     watches: watches.map(({ node, incarnation, watcher, broken, keys }) => [
       ...[node, incarnation, watcher, broken, keys],
     ]),
-    waiters: waiters.map(({ node, incarnation, id, db, keys, args }) => [
+    waiters: waiters.map(({ node, incarnation, id, db, keys, args, ...rest }) => [
       ...[node, incarnation, id, db, keys, args],
+      ...(Object.keys(rest).length > 0 ? [rest] : []),
     ]),
+    ...(taken !== null && { takenSerial: taken.serial, taken: taken.pops }),
     // Omitted when empty, which is nearly always the case.
     ...(uploads.length > 0 && { uploads: uploads.map(packUpload) }),
     scripts: scripts.map(({ source, kind }) => [source, kind]),
@@ -169,6 +177,9 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     origins: origins.map(decodeOrigin),
     watches: watches.map(decodeWatch),
     waiters: waiters.map(decodeWaiter),
+    ...(('taken' in value || 'takenSerial' in value) && {
+      taken: decodeTaken(value['takenSerial'], value['taken']),
+    }),
     uploads: uploads.map(decodeUpload),
     scripts: scripts.map(decodeScript),
     users: users.map(decodeUser),
@@ -242,11 +253,37 @@ function decodeWatchedKey(value: unknown): StoredWatchedKey {
 }
 
 function decodeWaiter(value: unknown): StoredWaiter {
-  const [node, incarnation, id, db, keys, args] = Array.isArray(value) ? (value as unknown[]) : [];
+  const [node, incarnation, id, db, keys, args, rest = {}] = Array.isArray(value)
+    ? (value as unknown[])
+    : [];
   if (!isIndex(node) || !isIndex(incarnation) || !isIndex(id)) throw corrupt('has no waiter');
   if (!isIndex(db) || !areTexts(keys) || !areTexts(args))
     throw corrupt('has no command that waits');
-  return { node, incarnation, id, db, keys, args };
+  if (!isObject(rest)) throw corrupt('has no waiter');
+  const { name = '', forwarder = 0, reservation } = rest;
+  if (typeof name !== 'string' || !isIndex(forwarder)) throw corrupt('has no client that waits');
+  return {
+    ...{ node, incarnation, id, db, keys, args },
+    ...(name !== '' && { name, forwarder }),
+    ...(reservation !== undefined && { reservation: decodeReservation(reservation) }),
+  };
+}
+
+function decodeReservation(value: unknown): Reservation {
+  const { key, group, count } = isObject(value) ? value : {};
+  if (typeof key === 'string' && typeof group === 'string' && isIndex(count))
+    return { key, group, count };
+  throw corrupt('has no reservation');
+}
+
+function decodeTaken(serial: unknown, pops: unknown): StoredTaken {
+  const isPop = (pop: unknown): pop is Taken =>
+    isObject(pop) &&
+    ['node', 'incarnation', 'forwarder', 'serial', 'db'].every((field) => isIndex(pop[field])) &&
+    typeof pop['name'] === 'string' &&
+    areTexts(pop['putBack']);
+  if (isIndex(serial) && Array.isArray(pops) && pops.every(isPop)) return { serial, pops };
+  throw corrupt('has no valid list of taken elements');
 }
 
 function packUpload({

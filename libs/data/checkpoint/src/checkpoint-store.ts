@@ -55,6 +55,7 @@ export interface CheckpointStoreOptions {
         | 'restoreEffects'
         | 'followed'
         | 'receipts'
+        | 'taken'
       >
     >;
   /** Returns monotonic milliseconds. */
@@ -143,6 +144,7 @@ export class CheckpointStore implements SnapshotStore {
       origins: stateMachine.origins.list(),
       watches: stateMachine.watches.list(),
       waiters: stateMachine.waiters.list(),
+      taken: stateMachine.taken?.stored() ?? null,
       uploads: uploads.map(headOf),
       scripts: stateMachine.scripts?.list() ?? [],
       users: stateMachine.users?.list() ?? [],
@@ -367,6 +369,7 @@ export class CheckpointStore implements SnapshotStore {
     this.#options.stateMachine.followed?.following.replaceWith(meta.following ?? null);
     this.#options.stateMachine.restoreEffects?.(meta.effects ?? null);
     this.#options.stateMachine.receipts?.replaceWith(meta.receipts ?? null);
+    this.#options.stateMachine.taken?.replaceWith(meta.taken ?? null);
     this.#uploadPages.committed(uploads);
   }
 

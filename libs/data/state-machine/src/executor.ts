@@ -1,5 +1,5 @@
 import { CommandError, defaultEncodingLimits } from '@kiwi/commands';
-import type { CommandContext, DataCommand, EncodingLimits } from '@kiwi/commands';
+import type { Blocking, CommandContext, DataCommand, EncodingLimits } from '@kiwi/commands';
 import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
@@ -95,11 +95,8 @@ export class Executor {
   #clientReply: RewindableReply | null = null;
   readonly #nullReply = new NullReply();
   #wait: WaitRequest | null = null;
-  readonly #blocking = {
-    isRetry: false,
-    block: (keys: readonly string[], timeoutMs: number, args?: readonly string[]) => {
-      this.#wait = { keys, timeoutMs, args: args ?? null };
-    },
+  readonly #block: Blocking['block'] = (keys, timeoutMs, args) => {
+    this.#wait = { keys, timeoutMs, args: args ?? null };
   };
 
   constructor(keyspace: Keyspace, onFault: CommandFaultListener) {
@@ -368,9 +365,9 @@ export class Executor {
     db: number,
     reply: RewindableReply | null,
     isRetry: boolean,
+    { grant, took }: Pick<Blocking, 'grant' | 'took'>,
   ): WaitRequest | null {
-    this.#blocking.isRetry = isRetry;
-    this.#context.blocking = this.#blocking;
+    this.#context.blocking = { isRetry, block: this.#block, grant, took };
     if (reply === null) this.write(command, args, db, this.#nullReply);
     else this.runFor(command, args, db, reply, true);
     this.#context.blocking = null;

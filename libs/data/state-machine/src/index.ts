@@ -40,26 +40,31 @@ export { encodeFollowed, followingArguments } from './following/following-frames
 export { Executor } from './executor.ts';
 export type { CommandFaultListener, ExecutionObserver, RewindableReply } from './executor.ts';
 export { KiwiStateMachine } from './kiwi-state-machine.ts';
-export type { KiwiStateMachineOptions, LocalBatches, LocalWaiters } from './kiwi-state-machine.ts';
+export type { KiwiStateMachineOptions, LocalBatches } from './kiwi-state-machine.ts';
 export { fenceGap, Origins } from './origins.ts';
 export type { Verdict } from './origins.ts';
 export {
   encodeAbort,
   encodeBlock,
   encodeCluster,
+  encodeDelivered,
   encodeEffects,
   encodeEvict,
   encodeFull,
   encodeGone,
   encodePart,
+  encodePresent,
   encodePublish,
+  encodePutBack,
+  encodeTake,
+  encodeTimeOut,
   encodeUnblock,
   encodeUnwatch,
   encodeUploaded,
   encodeWatch,
   transactionFrames,
 } from './sessions/session-frames.ts';
-export type { SessionFrame } from './sessions/session-frames.ts';
+export type { SessionFrame, Wait } from './sessions/session-frames.ts';
 export { loggedSteps, runTransaction } from './sessions/transaction.ts';
 export type {
   Publication,
@@ -79,6 +84,12 @@ export type { ScriptCallObserver } from './scripts/script-commands-host.ts';
 export { scriptKinds } from './scripts/script-store.ts';
 export type { ScriptKind, StoredScript } from './scripts/script-store.ts';
 export { calledAsUser, UserCommands } from './users/user-commands.ts';
+export { fedKeys } from './sessions/fed-keys.ts';
+export { homeName, readHomeName } from './sessions/presence.ts';
+export type { Answers, Home } from './sessions/presence.ts';
+export type { Reservation } from './sessions/reservations.ts';
+export type { StoredTaken, Taken } from './sessions/taken-elements.ts';
+export type { LocalWaiters } from './sessions/waiter-service.ts';
 export { Watches } from './sessions/watches.ts';
 export { Waiters } from './sessions/waiters.ts';
 export type { StoredWaiter, Waiter } from './sessions/waiters.ts';

@@ -24,19 +24,21 @@ import { isScriptEntry, readScriptEntry } from './entry/script-entry.ts';
 import type { ScriptOrder } from './entry/script-entry.ts';
 import { isSkipEntry, readSkipEntry } from './entry/skip-entry.ts';
 import { Executor } from './executor.ts';
-import type { CommandFaultListener, RewindableReply } from './executor.ts';
+import type { CommandFaultListener } from './executor.ts';
 import { ApplyError, applyErrorAt } from './faults/apply-error.ts';
 import { SkippedCommands } from './faults/skipped-commands.ts';
 import { Origins } from './origins.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
 import type { StoredScript } from './scripts/script-store.ts';
+import { TakenElements } from './sessions/taken-elements.ts';
 import type { Publication } from './sessions/transaction.ts';
 import { Uploads } from './sessions/uploads.ts';
 import type { StoredUpload } from './sessions/uploads.ts';
 import { WaiterService } from './sessions/waiter-service.ts';
+import type { LocalWaiters } from './sessions/waiter-service.ts';
 import { Waiters } from './sessions/waiters.ts';
-import type { StoredWaiter, Waiter } from './sessions/waiters.ts';
+import type { StoredWaiter } from './sessions/waiters.ts';
 import { UserCommands } from './users/user-commands.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation, StoredWatch } from './sessions/watches.ts';
@@ -61,16 +63,6 @@ export interface LocalBatches {
   gap(sequence: number): void;
   /** The waiting commands of this node. Undefined when it never has any. */
   readonly waiting?: LocalWaiters;
-}
-
-/** The waiting commands of this node's clients, by number. Called inside `apply`. */
-export interface LocalWaiters {
-  /** The output for the reply, or null when its client is gone. */
-  replyOf(id: number): RewindableReply | null;
-  /** The reply has been written. */
-  answered(id: number): void;
-  /** The leader considers this node dead, so the command no longer waits. */
-  lost(id: number): void;
 }
 
 export interface KiwiStateMachineOptions {
@@ -106,6 +98,9 @@ export class KiwiStateMachine implements StateMachine {
   readonly origins = new Origins();
   readonly watches: Watches;
   readonly waiters: Waiters;
+  readonly taken = new TakenElements();
+  /** Begins, serves and ends the waits. */
+  readonly waits: WaiterService;
   readonly uploads = new Uploads();
   readonly scripts: ScriptEngine | null;
   readonly users = new Users();
@@ -136,7 +131,6 @@ export class KiwiStateMachine implements StateMachine {
   readonly #onExpired: (keys: number) => void;
   readonly #onEvicted: (keys: number) => void;
   readonly #remote = new RemoteBatches(this);
-  readonly #service: WaiterService;
   readonly #recording: EffectRecording;
   /** Receives the messages that transactions publish, except those of this node's clients. */
   onPublished: (publication: Publication) => void = () => undefined;
@@ -158,8 +152,7 @@ export class KiwiStateMachine implements StateMachine {
     this.#keyspace = options.keyspace;
     this.features = new EnabledFeatures(options.keyspace);
     this.watches = new Watches(options.keyspace);
-    this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args).waitsFor);
-    this.#service = new WaiterService(options.keyspace, this.waiters, (one) => this.#runAgain(one));
+    this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args));
     this.scripts = options.scripts ?? null;
     if (options.scripts !== undefined) {
       options.scripts.onPublished = (publication) => this.onPublished(publication);
@@ -180,13 +173,15 @@ export class KiwiStateMachine implements StateMachine {
     this.#recording = new EffectRecording(this.effects, sources);
     this.followed = new FollowedData({
       ...sources,
-      endWritingWaits: () => this.#endWritingWaits(),
+      endWritingWaits: () => this.waits.endWritingWaits(),
       ownStream: () => this.effects.id,
       endOwnStream: () => this.restoreEffects(null),
     });
     this.replicaOf = replicaOf(this.followed);
     const system = new CommandTable([this.replicaOf, this.once, this.fence, ...replicatedCommands]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
+    const { waiters, taken, commands, features } = this;
+    this.waits = new WaiterService({ ...options, waiters, taken, executor, commands, features });
     this.diskGate = new DiskGate(options.keyspace, this.commands, this.#expiredPerEntryMax);
   }
 
@@ -226,6 +221,7 @@ export class KiwiStateMachine implements StateMachine {
     this.uploads.replaceWith(uploads);
     this.scripts?.replaceWith(scripts);
     this.waiters.replaceWith(waiters);
+    this.taken.replaceWith(null);
     this.origins.replaceWith(origins);
     this.watches.replaceWith(watches);
     this.#appliedIndex = index;
@@ -278,6 +274,8 @@ export class KiwiStateMachine implements StateMachine {
       this.onKill(order, outcome);
       if (outcome !== 'killed') return;
     }
+    // Anybody may have died during the pause.
+    this.waits.presence.forget();
     this.executor.continueEntry();
     this.#entries.resume();
   }
@@ -290,7 +288,8 @@ export class KiwiStateMachine implements StateMachine {
     return this.scripts?.work.isTired === true;
   }
 
-  #execute({ index, data: bytes }: Entry): Continuation {
+  #execute({ index, term, data: bytes }: Entry): Continuation {
+    this.waits.presence.forget();
     const data = asBuffer(bytes);
     const seed = entrySeed(data);
     this.executor.position.entryBegins(index, seed);
@@ -315,6 +314,7 @@ export class KiwiStateMachine implements StateMachine {
     let rest: Continuation = null;
     if (verdict === 'next') {
       if (header.sequence === 1) this.runBegan(header);
+      this.waits.presence.batchBegins(header, term);
       rest = own
         ? (this.#local.execute(header.sequence, this.executor) ?? null)
         : this.#remote.execute(data, header);
@@ -326,7 +326,7 @@ export class KiwiStateMachine implements StateMachine {
 
   #endEntry(): null {
     const expired = this.#expireDue(this.#expiredPerEntryMax);
-    if (this.waiters.hasReady) this.serveWaiters();
+    if (this.waiters.hasReady) this.waits.serveReady();
     if (this.waiters.timed.nextMs <= this.#keyspace.clock.appliedMs) this.#serveDueWaiters();
     this.#keyspace.settle();
     if (expired > 0) this.#onExpired(expired);
@@ -347,7 +347,7 @@ export class KiwiStateMachine implements StateMachine {
       this.followed.isFollowing || (this.#keyspace.nextDeadline() ?? Infinity) > formerMs;
     if (isNothingDue && timestampMs < formerMs) this.executor.setClock(timestampMs);
     this.waiters.timed.resetAll();
-    if (this.waiters.hasReady) this.serveWaiters();
+    if (this.waiters.hasReady) this.waits.serveReady();
     if (expired > 0) this.#onExpired(expired);
   }
 
@@ -368,56 +368,12 @@ export class KiwiStateMachine implements StateMachine {
     }
   }
 
-  /**
-   * Runs a command that may wait.
-   * @param reply null on nodes other than the client's
-   * @returns the maximum waiting time in ms (0: forever), or null when the command has replied
-   */
-  block(
-    { node, incarnation }: Incarnation,
-    id: number,
-    command: DataCommand,
-    args: readonly string[],
-    db: number,
-    reply: RewindableReply | null,
-  ): number | null {
-    const wait = this.executor.runBlocking(command, args, db, reply, false);
-    if (wait === null) return null;
-    this.waiters.add({ node, incarnation, id, db, keys: wait.keys, args: wait.args ?? args });
-    return wait.timeoutMs;
-  }
-
-  /** Ends the wait of a command. Returns false when it has already been served. */
-  unblock(run: Incarnation, id: number): boolean {
-    const waiter = this.waiters.find(run, id);
-    return waiter !== undefined && this.waiters.remove(waiter);
-  }
-
-  /**
-   * The cluster begins to follow a Redis, so nothing that waits to write can be served. The nodes
-   * of the clients submit the commands again, and they are refused.
-   */
-  #endWritingWaits(): void {
-    for (const { node, incarnation, id, args } of this.waiters.list()) {
-      const run = { node, incarnation };
-      if (!this.commands.commandOf(args).flags.includes('write') || !this.unblock(run, id))
-        continue;
-      if (this.#isLocal(run)) this.#local.waiting?.lost(id);
-    }
-  }
-
   /** Drops what the earlier runs of a node have left. */
   runBegan(run: Incarnation): void {
     this.watches.runBegan(run);
     this.waiters.runBegan(run);
+    this.taken.runBegan(run);
     this.uploads.runBegan(run);
-  }
-
-  /** Removes all waiting commands of this run of a node. */
-  giveUp(run: Incarnation): void {
-    for (const { node, incarnation, id } of this.waiters.runEnded(run)) {
-      if (this.#isLocal({ node, incarnation })) this.#local.waiting?.lost(id);
-    }
   }
 
   /**
@@ -438,18 +394,10 @@ export class KiwiStateMachine implements StateMachine {
     if (evicted > 0) this.#onEvicted(evicted);
   }
 
-  /**
-   * Runs the commands that wait for changed keys again, until none of them succeeds. Call it after
-   * each command or transaction.
-   */
-  serveWaiters(): void {
-    this.#service.serveReady();
-  }
-
   #serveDueWaiters(): void {
     // A read of this node may have moved the clock, and all members must see the same keys.
     this.executor.continueEntry();
-    this.#service.serveDue(this.executor.nowMs);
+    this.waits.serveDue(this.executor.nowMs);
   }
 
   /** Begins the stream of effects with this id, or prolongs it. */
@@ -462,25 +410,6 @@ export class KiwiStateMachine implements StateMachine {
   restoreEffects(stored: StoredEffectStream | null): void {
     this.effects.replaceWith(stored);
     this.#recording.refresh();
-  }
-
-  #isLocal({ node, incarnation }: Incarnation): boolean {
-    return node === this.#local.node && incarnation === this.#local.incarnation;
-  }
-
-  #runAgain(waiter: Waiter): void {
-    const { id, db, args } = waiter;
-    const waiting = this.#isLocal(waiter) ? this.#local.waiting : undefined;
-    const command = this.commands.commandOf(args);
-    const ready = this.waiters.mark();
-    const reply = waiting?.replyOf(id) ?? null;
-    if (this.executor.runBlocking(command, args, db, reply, true) !== null) {
-      this.waiters.rewind(ready);
-      this.waiters.timed.reset(waiter);
-      return;
-    }
-    this.waiters.remove(waiter);
-    waiting?.answered(id);
   }
 }
 

@@ -15,6 +15,8 @@
  * - `thirdRevision`: the rules of `revision.third`, and checkpoints with packed values or runs.
  * - `sizeLimits`: scripts obey the limits of size for data on disk. Only a leader with such data
  *   enables it.
+ * - `reservations`: a wait takes an element only after its home has shown that it is alive
+ *   (`sessions/waiter-service.ts`).
  */
 export const logFeatures = [
   'clock',
@@ -27,6 +29,7 @@ export const logFeatures = [
   'secondRevision',
   'thirdRevision',
   'sizeLimits',
+  'reservations',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -18,6 +18,8 @@ import type { LargeCommands } from './operations/large-commands.ts';
 import type { LogSubmitter } from './operations/log-submitter.ts';
 import type { ReplicaLimits, ReplicaOptions } from './replica-options.ts';
 import type { LongScripts } from './scripts/long-scripts.ts';
+import type { HandOvers } from './waiting/hand-overs.ts';
+import type { RollCall } from './waiting/roll-call.ts';
 import type { TimeOuts } from './waiting/time-outs.ts';
 import type { WaitingCommands } from './waiting/waiting-commands.ts';
 
@@ -44,6 +46,8 @@ export interface HousekeepingHost extends Pick<ReplicaOptions, 'onSuperseded'> {
   readonly openBatches: OpenBatches;
   readonly writes: WriteLane;
   readonly waitingCommands: WaitingCommands;
+  readonly handOvers: HandOvers;
+  readonly rollCall: RollCall;
   readonly largeCommands: LargeCommands;
   readonly longScripts: LongScripts;
 }
@@ -84,6 +88,8 @@ export class Housekeeping {
     memory.refresh();
     log.submitLate();
     this.#endWaitsOfTheDead();
+    this.#host.handOvers.refresh();
+    this.#host.rollCall.refresh();
     this.#checkIncarnation();
     if (!consensus.isLeader) return;
     largeCommands.abortLost(consensus.raft.status.peers);

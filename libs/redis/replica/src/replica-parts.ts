@@ -32,6 +32,8 @@ import type { ReplicaOptions } from './replica-options.ts';
 import { ReplicaStatistics } from './replica-statistics.ts';
 import { LongReads } from './scripts/long-reads.ts';
 import { LongScripts } from './scripts/long-scripts.ts';
+import { HandOvers } from './waiting/hand-overs.ts';
+import { RollCall } from './waiting/roll-call.ts';
 import { TimeOuts } from './waiting/time-outs.ts';
 import { WaitingCommands } from './waiting/waiting-commands.ts';
 
@@ -57,7 +59,8 @@ export function partsOf(options: ReplicaOptions, local: LocalBatches, endOfTurn:
   const largeCommands = new LargeCommands(batching);
   const transactions = new Transactions({ ...batching, largeCommands });
   const followed = new FollowedLog({ ...batching, largeCommands });
-  const waitingCommands = new WaitingCommands(batching);
+  const handOvers = new HandOvers(batching);
+  const waitingCommands = new WaitingCommands({ ...batching, handOvers });
   const naming = new ClusterNaming(batching);
   const enabling = new FeatureEnabling(batching);
   const skipping = new CommandSkipping(batching);
@@ -65,7 +68,7 @@ export function partsOf(options: ReplicaOptions, local: LocalBatches, endOfTurn:
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
   const fences = new Fences(batching);
-  const commands = { fences, largeCommands, transactions, followed, waitingCommands };
+  const commands = { fences, largeCommands, transactions, followed, waitingCommands, handOvers };
   const scripting = { longScripts, longReads };
   const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 
@@ -116,9 +119,10 @@ function ownClockOf({ clock, wallClock, atEndOfTurn }: ReplicaOptions) {
 
 function lanesOf(foundation: Foundation) {
   const link = new LeaderLink(foundation);
-  const writes = new WriteLane({ ...foundation, link });
+  const rollCall = new RollCall(foundation);
+  const writes = new WriteLane({ ...foundation, link, rollCall });
   const reads = new ReadLane(foundation);
-  return { link, writes, reads };
+  return { link, rollCall, writes, reads };
 }
 
 function memoryOf(parts: Foundation & { readonly log: LogSubmitter }): MemoryGuard {

@@ -31,6 +31,7 @@ import type { ReplicaParts } from './replica-parts.ts';
 import type { ReplicaStatistics } from './replica-statistics.ts';
 import type { LongScripts } from './scripts/long-scripts.ts';
 import type { BlockedOperations } from './waiting/blocked-operations.ts';
+import type { HandOvers } from './waiting/hand-overs.ts';
 import type { Suspension } from './waiting/suspension.ts';
 import { replyLost } from './waiting/time-outs.ts';
 
@@ -54,6 +55,8 @@ export class Replica implements LocalBatches {
   readonly comparison: StateComparison;
   /** The waiting commands of this node's clients. */
   readonly waiting: BlockedOperations;
+  /** Settles what those commands have taken. */
+  readonly handOvers: HandOvers;
   /** Takes the data of a Redis that the cluster follows into the log. */
   readonly followed: FollowedLog;
   /** Stops the forwarded writes that their clients have given up. */
@@ -80,6 +83,7 @@ export class Replica implements LocalBatches {
     this.clocks = parts.clocks;
     this.comparison = parts.comparison;
     this.waiting = parts.waitingCommands.blocked;
+    this.handOvers = parts.handOvers;
     this.followed = parts.followed;
     this.fences = parts.fences;
     this.memory = parts.memory;
@@ -222,7 +226,7 @@ export class Replica implements LocalBatches {
     }
     if (end - start >= largeFrameBytesMin && largeCommands.takes(client, end - start)) {
       const effect = this.#effectOf(client, command, args, db);
-      largeCommands.submit(client, db, frame.subarray(start, end), effect);
+      largeCommands.submit(client, db, frame.subarray(start, end), effect, [{ command, args }]);
       return;
     }
     const operation = new Operation('write', client, command, args, db, null);
@@ -239,7 +243,8 @@ export class Replica implements LocalBatches {
     const { stateMachine } = this;
     const effect = this.#effectOf(client, command, args, db);
     const frames = [encodeFull(), frame].map((one) => ({ db, frame: one }));
-    this.#parts.log.submit(client, frames, (reply) => stateMachine.whileFull(() => effect(reply)));
+    const whileFull: LoggedEffect = (reply) => stateMachine.whileFull(() => effect(reply));
+    this.#parts.log.submit(client, frames, whileFull, { calls: [{ command, args }] });
   }
 
   #effectOf(
@@ -356,6 +361,7 @@ export class Replica implements LocalBatches {
     const { reads, writes } = this.#parts;
     const batch = writes.applied(sequence);
     reads.runBefore(batch.readsBefore);
+    if (batch.answers !== null) this.stateMachine.waits.presence.answered(batch.answers);
     return this.#executeFrom(batch, 0, executor);
   }
 
@@ -366,7 +372,7 @@ export class Replica implements LocalBatches {
       prefetchKeys(operations, i, executor);
       runner.run(operations[i] as Operation, executor, true);
       if (executor.isPaused) return this.#pauseAt(batch, i, executor);
-      if (this.stateMachine.waiters.hasReady) this.stateMachine.serveWaiters();
+      if (this.stateMachine.waiters.hasReady) this.stateMachine.waits.serveReady();
       if (this.stateMachine.rests) return this.#pauseAt(batch, i + 1, executor);
     }
     const now = clock.now();
@@ -399,6 +405,7 @@ export class Replica implements LocalBatches {
     timeOuts.failOperations(this.#unfinished.splice(0));
     timeOuts.failSkipped(skipped);
     waitingCommands.stateReplaced(replyLost);
+    this.handOvers.stateReplaced();
     writes.sendAgain();
   }
 

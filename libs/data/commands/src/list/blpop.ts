@@ -1,17 +1,11 @@
 import type { DataCommand } from '../table/command.ts';
 import { popOrWait } from '../table/pop-first.ts';
-import type { Pop } from '../table/pop-first.ts';
 import { timeoutArgument } from '../table/timeout-argument.ts';
-import { popAt } from './list-at.ts';
 import type { ListEnd } from './list-at.ts';
+import { listPop } from './list-pop.ts';
 
 function blockingPop(name: string, end: ListEnd): DataCommand {
-  const pop: Pop = (db, key, reply) => {
-    const [element = ''] = popAt(db, key, end, 1);
-    reply.array(2);
-    reply.bulk(key);
-    reply.bulk(element);
-  };
+  const pop = listPop(end, ([element = ''], reply) => reply.bulk(element));
   return {
     name,
     syntax: 'key... timeout:double',
@@ -27,8 +21,9 @@ function blockingPop(name: string, end: ListEnd): DataCommand {
     waitsFor: { type: 'list' },
     handler: (context, args, reply) => {
       const timeoutMs = timeoutArgument(args[args.length - 1] as string);
-      const key = popOrWait(context, args.slice(1, -1), 'list', timeoutMs, pop, reply);
-      if (key !== null) context.effects?.replace([end === 'left' ? 'LPOP' : 'RPOP', key]);
+      const request = { keys: args.slice(1, -1), count: 1 };
+      const popped = popOrWait(context, request, timeoutMs, pop, reply);
+      if (popped !== null) context.effects?.replace([end === 'left' ? 'LPOP' : 'RPOP', popped.key]);
     },
   };
 }

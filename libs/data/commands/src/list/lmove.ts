@@ -46,7 +46,11 @@ function moveOrWait(
 ): void {
   const { db, blocking } = context;
   const value = db.lookup(move.source);
-  const isWaiting = value === undefined || (blocking?.isRetry === true && !isList(value));
+  const isWaiting =
+    value === undefined ||
+    (isList(value)
+      ? blocking?.grant(move.source, '', 1, () => value.size) === 0
+      : blocking?.isRetry === true);
   if (isWaiting && blocking !== null) {
     blocking.block([move.source], timeoutMs);
     return;

@@ -3,17 +3,14 @@ import { multiPopArguments } from '../table/multi-pop-arguments.ts';
 import { popOfFirst, popOrWait } from '../table/pop-first.ts';
 import type { Pop } from '../table/pop-first.ts';
 import { timeoutArgument } from '../table/timeout-argument.ts';
-import { popAt } from './list-at.ts';
 import type { ListEnd } from './list-at.ts';
+import { listPop } from './list-pop.ts';
 
-function multiPop(end: ListEnd, count: number): Pop {
-  return (db, key, reply) => {
-    const elements = popAt(db, key, end, count);
-    reply.array(2);
-    reply.bulk(key);
+function multiPop(end: ListEnd): Pop<string> {
+  return listPop(end, (elements, reply) => {
     reply.array(elements.length);
     for (const element of elements) reply.bulk(element);
-  };
+  });
 }
 
 const ends = ['left', 'right'] as const;
@@ -30,9 +27,8 @@ export const lmpop: DataCommand = {
   summary: 'Removes and returns elements of the first list that is not empty.',
   complexity: 'O(N+M) where N is the number of keys and M that of elements returned.',
   handler: (context, args, reply) => {
-    const { keys, where, count } = multiPopArguments(args, 1, ends);
-    const key = popOfFirst(context, keys, 'list', multiPop(where, count), reply);
-    if (key === null) reply.nullArray();
+    const request = multiPopArguments(args, 1, ends);
+    if (popOfFirst(context, request, multiPop(request.where), reply) === null) reply.nullArray();
   },
 };
 
@@ -50,9 +46,11 @@ export const blmpop: DataCommand = {
   complexity: 'O(N+M) where N is the number of keys and M that of elements returned.',
   waitsFor: { type: 'list' },
   handler: (context, args, reply) => {
-    const { keys, where, count } = multiPopArguments(args, 2, ends);
+    const request = multiPopArguments(args, 2, ends);
     const timeoutMs = timeoutArgument(args[1] as string);
-    const key = popOrWait(context, keys, 'list', timeoutMs, multiPop(where, count), reply);
-    if (key !== null) context.effects?.replace(['LMPOP', '1', key, where, 'COUNT', String(count)]);
+    const popped = popOrWait(context, request, timeoutMs, multiPop(request.where), reply);
+    if (popped === null) return;
+    const { key, count } = popped;
+    context.effects?.replace(['LMPOP', '1', key, request.where, 'COUNT', String(count)]);
   },
 };

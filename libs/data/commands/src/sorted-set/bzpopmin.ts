@@ -1,19 +1,17 @@
 import type { DataCommand } from '../table/command.ts';
 import { popOrWait } from '../table/pop-first.ts';
-import type { Pop } from '../table/pop-first.ts';
 import { timeoutArgument } from '../table/timeout-argument.ts';
-import { popAt } from './zpopmin.ts';
-import type { ScoreEnd } from './zpopmin.ts';
 import { writeScore } from './score-reply.ts';
+import { sortedSetPop } from './sorted-set-pop.ts';
+import type { ScoreEnd } from './zpopmin.ts';
 
 function blockingPop(name: string, end: ScoreEnd): DataCommand {
-  const pop: Pop = (db, key, reply) => {
-    const [[member, score] = ['', 0]] = popAt(db, key, end, 1);
+  const pop = sortedSetPop(end, (key, [[member, score] = ['', 0]], reply) => {
     reply.array(3);
     reply.bulk(key);
     reply.bulk(member);
     writeScore(reply, score);
-  };
+  });
   return {
     name,
     syntax: 'key... timeout:double',
@@ -29,8 +27,10 @@ function blockingPop(name: string, end: ScoreEnd): DataCommand {
     waitsFor: { type: 'zset' },
     handler: (context, args, reply) => {
       const timeoutMs = timeoutArgument(args[args.length - 1] as string);
-      const key = popOrWait(context, args.slice(1, -1), 'zset', timeoutMs, pop, reply);
-      if (key !== null) context.effects?.replace([end === 'min' ? 'ZPOPMIN' : 'ZPOPMAX', key]);
+      const request = { keys: args.slice(1, -1), count: 1 };
+      const popped = popOrWait(context, request, timeoutMs, pop, reply);
+      if (popped === null) return;
+      context.effects?.replace([end === 'min' ? 'ZPOPMIN' : 'ZPOPMAX', popped.key]);
     },
   };
 }

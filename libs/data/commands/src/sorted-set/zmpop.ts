@@ -1,15 +1,15 @@
+import type { ScoredMember } from '@kiwi/datatypes';
 import type { DataCommand } from '../table/command.ts';
 import { multiPopArguments } from '../table/multi-pop-arguments.ts';
 import { popOfFirst, popOrWait } from '../table/pop-first.ts';
 import type { Pop } from '../table/pop-first.ts';
 import { timeoutArgument } from '../table/timeout-argument.ts';
-import { popAt } from './zpopmin.ts';
-import type { ScoreEnd } from './zpopmin.ts';
 import { writeScore } from './score-reply.ts';
+import { sortedSetPop } from './sorted-set-pop.ts';
+import type { ScoreEnd } from './zpopmin.ts';
 
-function multiPop(end: ScoreEnd, count: number): Pop {
-  return (db, key, reply) => {
-    const elements = popAt(db, key, end, count);
+function multiPop(end: ScoreEnd): Pop<ScoredMember> {
+  return sortedSetPop(end, (key, elements, reply) => {
     reply.array(2);
     reply.bulk(key);
     reply.array(elements.length);
@@ -18,7 +18,7 @@ function multiPop(end: ScoreEnd, count: number): Pop {
       reply.bulk(member);
       writeScore(reply, score);
     }
-  };
+  });
 }
 
 const ends = ['min', 'max'] as const;
@@ -41,9 +41,8 @@ export const zmpop: DataCommand = {
     'Removes and returns elements with the lowest or highest scores from the first sorted set that exists.',
   complexity,
   handler: (context, args, reply) => {
-    const { keys, where, count } = multiPopArguments(args, 1, ends);
-    const key = popOfFirst(context, keys, 'zset', multiPop(where, count), reply);
-    if (key === null) reply.nullArray();
+    const request = multiPopArguments(args, 1, ends);
+    if (popOfFirst(context, request, multiPop(request.where), reply) === null) reply.nullArray();
   },
 };
 
@@ -60,9 +59,11 @@ export const bzmpop: DataCommand = {
   complexity,
   waitsFor: { type: 'zset' },
   handler: (context, args, reply) => {
-    const { keys, where, count } = multiPopArguments(args, 2, ends);
+    const request = multiPopArguments(args, 2, ends);
     const timeoutMs = timeoutArgument(args[1] as string);
-    const key = popOrWait(context, keys, 'zset', timeoutMs, multiPop(where, count), reply);
-    if (key !== null) context.effects?.replace(['ZMPOP', '1', key, where, 'COUNT', String(count)]);
+    const popped = popOrWait(context, request, timeoutMs, multiPop(request.where), reply);
+    if (popped === null) return;
+    const { key, count } = popped;
+    context.effects?.replace(['ZMPOP', '1', key, request.where, 'COUNT', String(count)]);
   },
 };

@@ -51,6 +51,23 @@ export function readNew(
   return entries;
 }
 
+/** How many entries {@link readNew} would deliver with this COUNT. It changes nothing. */
+export function countNew(
+  { stream, group }: Reader,
+  { claimAfterMs, count: countMax }: ReadArguments,
+  nowMs: number,
+): number {
+  let count =
+    claimAfterMs === null
+      ? 0
+      : claimableEntries(stream, group, claimAfterMs, nowMs, countMax).length;
+  const start = streamIdAfter(group.lastId);
+  if (start === null) return count;
+  const cursor = stream.entries(start, streamIdMax);
+  while (count < countMax && cursor.next()) count++;
+  return count;
+}
+
 /** Delivers the consumer's pending entries with ids above `after` again. */
 export function readHistory(
   reader: Reader,

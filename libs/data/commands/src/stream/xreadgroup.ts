@@ -8,7 +8,7 @@ import type { CommandContext, DataCommand } from '../table/command.ts';
 import { beginDeliveries, hasLaterStreams } from './deliveries.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import type { GroupBefore } from './group-effects.ts';
-import { readHistory, readNew } from './group-reading.ts';
+import { countNew, readHistory, readNew } from './group-reading.ts';
 import type { ReadEntry, Reader } from './group-reading.ts';
 import { idArgument } from './id-arguments.ts';
 import { claimTimeOf } from './idle-claims.ts';
@@ -80,6 +80,16 @@ function sourcesOf({ db, keyspace, nowMs }: CommandContext, request: ReadArgumen
   return sources;
 }
 
+/** Reads new entries. A call that may wait gets only those that are granted to it. */
+function readGranted(source: Source, request: ReadArguments, context: CommandContext): ReadEntry[] {
+  const { blocking, nowMs } = context;
+  if (blocking === null) return readNew(source, request, context);
+  const count = blocking.grant(source.key, request.group?.name ?? '', request.count, (countMax) =>
+    countNew(source, { ...request, count: countMax }, nowMs),
+  );
+  return count === 0 ? [] : readNew(source, { ...request, count }, context);
+}
+
 function readAll(
   sources: readonly Source[],
   request: ReadArguments,
@@ -89,7 +99,7 @@ function readAll(
   return sources.map((source) => {
     if (source.after === null) {
       const isClaiming = rest.claimAfterMs !== null;
-      return { source, entries: readNew(source, rest, context), isClaiming };
+      return { source, entries: readGranted(source, rest, context), isClaiming };
     }
     // As in Redis, an id other than `>` turns CLAIM off for the following streams too.
     rest = { ...request, claimAfterMs: null };

@@ -226,6 +226,15 @@ export interface Blocking {
    *   such as XREAD's `$`
    */
   block(keys: readonly string[], timeoutMs: number, args?: readonly string[]): void;
+  /**
+   * How many elements the command may take now, up to `wanted`. With 0 it must treat the key as
+   * empty: the elements are reserved for earlier clients, or its own client may be dead.
+   * @param group the consumer group that shares the elements, or an empty text
+   * @param count counts the elements that are there, and may stop at `countMax`
+   */
+  grant(key: string, group: string, wanted: number, count: (countMax: number) => number): number;
+  /** The command has removed elements. `putBack` is the command that returns them. */
+  took(putBack: readonly string[]): void;
 }
 
 /**

@@ -1,48 +1,71 @@
 import { typeOf } from '@kiwi/keyspace';
-import type { Database, ValueType } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { wrongType } from './command-error.ts';
 import type { CommandContext } from './command.ts';
 
-/** Pops from the value at a key and writes the reply. The value exists and has the right type. */
-export type Pop = (db: Database, key: string, reply: ReplySink) => void;
+/** How a command pops from a list or a sorted set, whose elements are of the type `T`. */
+export interface Pop<T> {
+  readonly type: 'list' | 'zset';
+  /** Removes up to `count` elements and writes the reply. The value exists and has the type. */
+  take(db: Database, key: string, count: number, reply: ReplySink): readonly T[];
+  /** The command that returns these elements to their places. */
+  putBack(key: string, elements: readonly T[]): readonly string[];
+}
+
+/** The keys that a call tries in turn, and how many elements it wants. */
+export interface PopRequest {
+  readonly keys: readonly string[];
+  readonly count: number;
+}
+
+/** Where a call has popped, and how many elements it was allowed. */
+export interface Popped {
+  readonly key: string;
+  readonly count: number;
+}
 
 /**
- * Pops from the first key with a value of this type and returns the key, or null. Throws
- * WRONGTYPE when a value of another type comes first, unless the command has already waited; then
- * it is skipped.
+ * Pops from the first key with a value of the right type, or returns null. Throws WRONGTYPE when a
+ * value of another type comes first, unless the command has already waited; then it is skipped.
  */
-export function popOfFirst(
+export function popOfFirst<T>(
   { db, blocking }: CommandContext,
-  keys: readonly string[],
-  type: ValueType,
-  pop: Pop,
+  { keys, count: wanted }: PopRequest,
+  pop: Pop<T>,
   reply: ReplySink,
-): string | null {
+): Popped | null {
   for (const key of keys) {
     const value = db.lookup(key);
     if (value === undefined) continue;
-    if (typeOf(value) === type) {
-      pop(db, key, reply);
-      return key;
+    if (typeOf(value) !== pop.type) {
+      if (blocking?.isRetry !== true) throw wrongType;
+      continue;
     }
-    if (blocking?.isRetry !== true) throw wrongType;
+    const count = blocking?.grant(key, '', wanted, () => (value as Sized).size) ?? wanted;
+    if (count === 0) continue;
+    const elements = pop.take(db, key, count, reply);
+    blocking?.took(pop.putBack(key, elements));
+    return { key, count };
   }
   return null;
 }
 
-/** Works like {@link popOfFirst}, but waits when there is no value, if the command may wait. */
-export function popOrWait(
+/** Works like {@link popOfFirst}, but waits when there is nothing, if the command may wait. */
+export function popOrWait<T>(
   context: CommandContext,
-  keys: readonly string[],
-  type: ValueType,
+  request: PopRequest,
   timeoutMs: number,
-  pop: Pop,
+  pop: Pop<T>,
   reply: ReplySink,
-): string | null {
-  const key = popOfFirst(context, keys, type, pop, reply);
-  if (key !== null) return key;
+): Popped | null {
+  const popped = popOfFirst(context, request, pop, reply);
+  if (popped !== null) return popped;
   if (context.blocking === null) reply.nullArray();
-  else context.blocking.block(keys, timeoutMs);
+  else context.blocking.block(request.keys, timeoutMs);
   return null;
+}
+
+interface Sized {
+  readonly size: number;
 }

@@ -36,7 +36,12 @@ export class CommandRunner {
       random: () => this.#random.next(),
       encodingLimits: this.encodingLimits,
       // A command that waits gets its reply at once, as if it had timed out.
-      blocking: { isRetry: false, block: () => (this.#isWaiting = true) },
+      blocking: {
+        isRetry: false,
+        block: () => (this.#isWaiting = true),
+        grant: (_key, _group, wanted) => wanted,
+        took: () => undefined,
+      },
     };
     this.nowMs = nowMs;
   }

@@ -39,6 +39,14 @@ export class BatchBuilder {
     this.#commandCount++;
   }
 
+  /** Adds a frame before all others. It must not depend on the database. */
+  prepend(frame: Buffer): void {
+    this.#buffers.unshift(frame);
+    this.#ranges.unshift(0, frame.length);
+    this.#frameBytes += frame.length;
+    this.#commandCount++;
+  }
+
   #append(buffer: Buffer, start: number, end: number): void {
     this.#frameBytes += end - start;
     const ranges = this.#ranges;

@@ -7,18 +7,26 @@ import {
   blockFrame,
   clusterFrame,
   effectsFrame,
+  deliveredFrame,
   evictFrame,
   execFrame,
   fullFrame,
   goneFrame,
   isSessionFrame,
   partFrame,
+  presentFrame,
   publishFrame,
+  putBackFrame,
+  readBlock,
+  readPresent,
+  takeFrame,
+  timeOutFrame,
   unblockFrame,
   unwatchFrame,
   uploadedFrame,
   watchFrame,
 } from '../sessions/session-frames.ts';
+import type { Wait } from '../sessions/session-frames.ts';
 import { batchHeaderBytes, EntryFormatError } from './batch-header.ts';
 import type { BatchHeader, BatchOrigin } from './batch-header.ts';
 import { EntryCommands } from './entry-commands.ts';
@@ -67,14 +75,14 @@ export class RemoteBatches {
   /** Runs frames from their beginning, or from where they paused. */
   #runFrames(run: FramesRun): Continuation {
     const { header, commands } = run;
-    const { executor, followed, uploads, waiters } = this.#machine;
+    const { executor, followed, uploads, waiters, waits } = this.#machine;
     let { db, commandCount } = run;
     /** Remaining commands of a transaction that does not run. */
     let skipped = 0;
     /** Remaining commands of a transaction that runs. */
     let running = 0;
-    /** The number under which the next command may wait, or 0 if it may not. */
-    let waiter = 0;
+    /** Null unless the next command may wait. */
+    let wait: Wait | null = null;
     let isMemoryFull = false;
     let isFollowed = false;
     for (;;) {
@@ -99,7 +107,7 @@ export class RemoteBatches {
         isFollowed = running > 0;
         if (isFollowed) followed.beginCommands();
         continue;
-      } else if (name === blockFrame) waiter = Number(args[1]);
+      } else if (name === blockFrame) wait = readBlock(args);
       else if (name === partFrame) {
         const [upload = 0, totalBytes = 0, offset = 0] = args.slice(1).map(Number);
         uploads.add(header, upload, totalBytes, offset, commands.part);
@@ -116,10 +124,10 @@ export class RemoteBatches {
       } else if (isSessionFrame(name)) {
         this.#applySessionFrame(args, db, header);
         if (name === publishFrame) running = this.#stepDone(running);
-      } else if (waiter > 0) {
+      } else if (wait !== null) {
         const command = this.#machine.commands.commandOf(args);
-        this.#machine.block(header, waiter, command, args, db, null);
-        waiter = 0;
+        waits.block(header, wait, command, args, db, null);
+        wait = null;
       } else {
         const command = this.#machine.commands.commandOf(args);
         if (isFollowed) followed.run(command, args, db);
@@ -136,7 +144,7 @@ export class RemoteBatches {
         isFollowed = false;
       }
       if (running > 0) continue;
-      if (waiters.hasReady) this.#machine.serveWaiters();
+      if (waiters.hasReady) waits.serveReady();
       if (this.#machine.rests) return this.#restOf(run, db, commandCount, () => null);
     }
     if (isFollowed) followed.endCommands();
@@ -162,7 +170,7 @@ export class RemoteBatches {
       const machine = this.#machine;
       this.#write(command, args, db, isMemoryFull);
       if (machine.executor.isPaused) return this.#againLater(command, args, db, isMemoryFull);
-      if (machine.waiters.hasReady) machine.serveWaiters();
+      if (machine.waiters.hasReady) machine.waits.serveReady();
       return machine.rests ? () => null : null;
     };
   }
@@ -202,7 +210,22 @@ export class RemoteBatches {
         machine.watches.release(origin, Number(first));
         return;
       case unblockFrame:
-        machine.unblock(origin, Number(first));
+        machine.waits.unblock(origin, Number(first));
+        return;
+      case timeOutFrame:
+        machine.waits.timeOut(origin, Number(first));
+        return;
+      case presentFrame:
+        machine.waits.presence.answered(readPresent(args));
+        return;
+      case takeFrame:
+        machine.waits.take(origin, Number(first));
+        return;
+      case deliveredFrame:
+        for (const pop of args.slice(1)) machine.taken.remove(pop);
+        return;
+      case putBackFrame:
+        machine.waits.putBack(first);
         return;
       case abortFrame:
         machine.uploads.abort(run, Number(third));
@@ -220,7 +243,7 @@ export class RemoteBatches {
         machine.prolongEffects(first, Number(second));
         return;
       case goneFrame:
-        machine.giveUp(run);
+        machine.waits.giveUp(run);
         return;
       default:
         if (machine.followed.apply(args)) return;

@@ -1,4 +1,5 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
+import type { Answers } from './presence.ts';
 import type { Publication } from './transaction.ts';
 import type { Incarnation } from './watches.ts';
 
@@ -10,8 +11,13 @@ import type { Incarnation } from './watches.ts';
  *     KIWI.UNWATCH <watcher>
  *     KIWI.EXEC    <watcher or -> <n>     the next n commands are a transaction
  *     KIWI.PUBLISH <0 or 1> <channel> <message>   in a transaction: a message; 1: shard channel
- *     KIWI.BLOCK   <id>                   the next command may wait, under this number
- *     KIWI.UNBLOCK <id>                   ends the wait: time-out, CLIENT UNBLOCK, or lost client
+ *     KIWI.BLOCK   <id> [<name> <forwarder> <0 or 1>]   the next command may wait; see `Wait`
+ *     KIWI.UNBLOCK <id>                   ends the wait: CLIENT UNBLOCK, or a lost client
+ *     KIWI.TIMEOUT <id>                   ends the wait, unless elements are reserved for it
+ *     KIWI.PRESENT <term> <until> <home>...    who has answered the batch's node; see `Answers`
+ *     KIWI.TAKE    <id>                   the wait takes the elements that are reserved for it
+ *     KIWI.DELIVERED <name>...            the clients of these pops have their replies
+ *     KIWI.PUTBACK <name>                 the client of this pop never gets its reply
  *     KIWI.GONE    <node> <incarnation>   the clients of this run of a node are gone
  *     KIWI.FULL                           memory was full when the next command was submitted
  *     KIWI.EVICT   <any or volatile> <key>...   deletes these keys to free memory
@@ -33,6 +39,11 @@ export const execFrame = 'KIWI.EXEC';
 export const publishFrame = 'KIWI.PUBLISH';
 export const blockFrame = 'KIWI.BLOCK';
 export const unblockFrame = 'KIWI.UNBLOCK';
+export const timeOutFrame = 'KIWI.TIMEOUT';
+export const presentFrame = 'KIWI.PRESENT';
+export const takeFrame = 'KIWI.TAKE';
+export const deliveredFrame = 'KIWI.DELIVERED';
+export const putBackFrame = 'KIWI.PUTBACK';
 export const goneFrame = 'KIWI.GONE';
 export const fullFrame = 'KIWI.FULL';
 export const evictFrame = 'KIWI.EVICT';
@@ -59,12 +70,60 @@ export function encodePublish({ isSharded, channel, message }: Publication): Buf
   return encodeCommand([publishFrame, isSharded ? '1' : '0', channel, message]);
 }
 
-export function encodeBlock(id: number): Buffer {
-  return encodeCommand([blockFrame, String(id)]);
+/** What a node says about a command that may wait. Without a name, only the id is logged. */
+export interface Wait {
+  readonly id: number;
+  /** `TakenElements` keeps what the command removes under this name, unless it is empty. */
+  readonly name: string;
+  /** See `Home`. */
+  readonly forwarder: number;
+  /** Whether the node submits it again, so that its client may have gone since. */
+  readonly isRepeated: boolean;
+}
+
+export function encodeBlock(
+  id: number,
+  { name = '', forwarder = 0, isRepeated = false }: Partial<Wait> = {},
+): Buffer {
+  if (name === '') return encodeCommand([blockFrame, String(id)]);
+  return encodeCommand([blockFrame, String(id), name, String(forwarder), isRepeated ? '1' : '0']);
+}
+
+export function readBlock([, id, name = '', forwarder, isRepeated]: readonly string[]): Wait {
+  return {
+    id: Number(id),
+    name,
+    forwarder: Number(forwarder) || 0,
+    isRepeated: isRepeated === '1',
+  };
 }
 
 export function encodeUnblock(id: number): Buffer {
   return encodeCommand([unblockFrame, String(id)]);
+}
+
+export function encodeTimeOut(id: number): Buffer {
+  return encodeCommand([timeOutFrame, String(id)]);
+}
+
+export function encodePresent({ term, untilMs, homes }: Answers): Buffer {
+  return encodeCommand([presentFrame, String(term), String(untilMs), ...homes]);
+}
+
+export function readPresent([, term, untilMs, ...homes]: readonly string[]): Answers {
+  return { term: Number(term), untilMs: Number(untilMs), homes };
+}
+
+export function encodeTake(id: number): Buffer {
+  return encodeCommand([takeFrame, String(id)]);
+}
+
+export function encodeDelivered(names: readonly string[]): Buffer {
+  return encodeCommand([deliveredFrame, ...names]);
+}
+
+export function encodePutBack(name: string): Buffer {
+  return encodeCommand([putBackFrame, name]);
 }
 
 export function encodeGone({ node, incarnation }: Incarnation): Buffer {

@@ -29,7 +29,7 @@ export class TimedWaiters {
   }
 
   add(waiter: Waiter): void {
-    const dueTime = waiter.waitsFor?.dueTimeOf?.(waiter.args) ?? null;
+    const dueTime = waiter.command?.waitsFor?.dueTimeOf?.(waiter.args) ?? null;
     if (dueTime === null) return;
     this.#timers.set(waiter, { dueTime, notBeforeMs: 0 });
     this.#nextMs = 0;

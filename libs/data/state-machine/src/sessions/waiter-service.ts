@@ -1,31 +1,153 @@
+import type { DataCommand } from '@kiwi/commands';
 import { typeOf } from '@kiwi/keyspace';
 import type { Keyspace, ValueType } from '@kiwi/keyspace';
+import { NullReply } from '@kiwi/resp-protocol';
+import type { EnabledFeatures } from '../enabled-features.ts';
+import type { LoggedCommands } from '../entry/logged-commands.ts';
+import type { Executor, RewindableReply } from '../executor.ts';
+import { Grants } from './grants.ts';
+import { Presence } from './presence.ts';
+import type { Home } from './presence.ts';
+import type { Wait } from './session-frames.ts';
+import type { Taken, TakenElements } from './taken-elements.ts';
 import type { ReadyKey, Waiter, Waiters } from './waiters.ts';
+import type { Incarnation } from './watches.ts';
 
-/** Decides which waiting commands run again, and in which order. */
+/** The waiting commands of this node's clients, by number. Called inside `apply`. */
+export interface LocalWaiters {
+  /** The output for the reply, or null when its client is gone. */
+  replyOf(id: number): RewindableReply | null;
+  /** The reply has been written. */
+  answered(id: number, taken: Taken | null): void;
+  /** Elements are reserved for the command. It gets them when its node logs that it takes them. */
+  reserved(id: number): void;
+  /** The leader considers this node dead, so the command no longer waits. */
+  lost(id: number): void;
+}
+
+/** How the first run of a command has ended. */
+export type BlockOutcome =
+  | { readonly waiter: Waiter; readonly timeoutMs: number }
+  | { readonly waiter: null; readonly taken: Taken | null };
+
+export interface WaiterServiceHost {
+  readonly keyspace: Keyspace;
+  readonly waiters: Waiters;
+  readonly taken: TakenElements;
+  readonly executor: Executor;
+  readonly commands: LoggedCommands;
+  readonly features: EnabledFeatures;
+  readonly local: Incarnation & { readonly waiting?: LocalWaiters };
+}
+
+/**
+ * Runs the commands that may wait, and decides who gets an element. A wait outlives a dead client,
+ * so it takes an element only if its home is present in the running entry. Otherwise the element
+ * stays where it is, reserved, until the waiter's node takes it or the wait ends.
+ */
 export class WaiterService {
-  readonly #keyspace: Keyspace;
+  readonly presence = new Presence();
+  readonly #host: WaiterServiceHost;
   readonly #waiters: Waiters;
-  readonly #runAgain: (waiter: Waiter) => void;
+  readonly #grants: Grants;
+  readonly #nullReply = new NullReply();
 
-  /** @param runAgain runs a command, and removes its waiter if it replies */
-  constructor(keyspace: Keyspace, waiters: Waiters, runAgain: (waiter: Waiter) => void) {
-    this.#keyspace = keyspace;
-    this.#waiters = waiters;
-    this.#runAgain = runAgain;
+  constructor(host: WaiterServiceHost) {
+    this.#host = host;
+    this.#waiters = host.waiters;
+    this.#grants = new Grants(host.waiters.reservations);
   }
 
-  /** Runs the commands that wait for changed keys, until none of them succeeds. */
+  /**
+   * Runs a command that may wait for the first time.
+   * @param reply null on nodes other than the client's
+   */
+  block(
+    { node, incarnation }: Incarnation,
+    { id, name, forwarder, isRepeated }: Wait,
+    command: DataCommand,
+    args: readonly string[],
+    db: number,
+    reply: RewindableReply | null,
+  ): BlockOutcome {
+    const grants = this.#grants;
+    const home = { node, incarnation, forwarder };
+    // A command that has just come from its client shows by itself that its home is alive.
+    grants.begin(db, !isRepeated || this.#isPresent(home), Infinity);
+    const wait = this.#host.executor.runBlocking(command, args, db, reply, false, grants);
+    if (wait === null) return { waiter: null, taken: this.#keepTaken(home, name, db) };
+    const waiter = this.#waiters.add({
+      ...{ node, incarnation, id, db, keys: wait.keys, args: wait.args ?? args },
+      ...(name !== '' && { name, forwarder }),
+    });
+    if (grants.wanted !== null) this.#waiters.reserve(waiter, grants.wanted);
+    return { waiter, timeoutMs: wait.timeoutMs };
+  }
+
+  /** The home of a waiter has answered after elements were reserved for it. */
+  take(run: Incarnation, id: number): void {
+    const waiter = this.#waiters.find(run, id);
+    if (waiter?.reservation === undefined) return;
+    this.#waiters.release(waiter);
+    this.#runAgain(waiter, true, waiter.order);
+  }
+
+  /** Ends the wait of a command. Returns false when it has already been served. */
+  unblock(run: Incarnation, id: number): boolean {
+    const waiter = this.#waiters.find(run, id);
+    return waiter !== undefined && this.#waiters.remove(waiter);
+  }
+
+  /** Works like `unblock`. But a command whose element has come in time goes on waiting for it. */
+  timeOut(run: Incarnation, id: number): boolean {
+    return this.#waiters.find(run, id)?.reservation === undefined && this.unblock(run, id);
+  }
+
+  /** Removes all waiting commands of this run of a node. */
+  giveUp(run: Incarnation): void {
+    for (const waiter of this.#waiters.runEnded(run)) this.#localOf(waiter)?.lost(waiter.id);
+  }
+
+  /**
+   * The cluster begins to follow a Redis, so nothing that waits to write can be served. The nodes
+   * of the clients submit the commands again, and they are refused.
+   */
+  endWritingWaits(): void {
+    for (const waiter of this.#waiters.list()) {
+      const isWrite = this.#host.commands.commandOf(waiter.args).flags.includes('write');
+      if (isWrite && this.unblock(waiter, waiter.id)) this.#localOf(waiter)?.lost(waiter.id);
+    }
+  }
+
+  /** Returns the elements of the pop with this name, unless they are delivered or back already. */
+  putBack(name: string): void {
+    const taken = this.#host.taken.remove(name);
+    if (taken !== undefined) this.restore(taken);
+  }
+
+  /** Runs the command that returns taken elements. */
+  restore({ putBack, db }: Taken): void {
+    const { executor, commands } = this.#host;
+    executor.write(commands.commandOf(putBack), putBack, db, this.#nullReply);
+  }
+
+  /**
+   * Runs the commands that wait for changed keys, until none of them succeeds. Call it after each
+   * command or transaction.
+   */
   serveReady(): void {
     const waiters = this.#waiters;
     for (let ready = waiters.takeReady(); ready !== undefined; ready = waiters.takeReady()) {
       let type = this.#typeAt(ready);
       const wasThere = type !== null;
       for (const waiter of waiters.waitingFor(ready)) {
-        const { waitsFor } = waiter;
+        const waitsFor = waiter.command?.waitsFor;
+        if (waiter.reservation !== undefined) continue;
         if (waitsFor !== undefined && waitsFor.type !== type && waitsFor.orNothing !== true)
           continue;
-        this.#runAgain(waiter);
+        const hasFound = this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
+        // All elements are reserved. Only the readers of a stream do not compete for the same.
+        if (!hasFound && type !== 'stream' && waitsFor?.type === type) break;
         type = this.#typeAt(ready);
         // Nothing is left for the other waiting commands. If the deletion ends their wait, it has
         // marked the key as ready again.
@@ -37,13 +159,50 @@ export class WaiterService {
   /** Runs the commands whose time has come, and those that their changes wake. */
   serveDue(nowMs: number): void {
     for (const waiter of this.#waiters.timed.due(nowMs)) {
-      this.#runAgain(waiter);
+      if (waiter.reservation !== undefined) continue;
+      this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
       this.serveReady();
     }
   }
 
+  /** Returns whether the command has replied or has got a reservation. */
+  #runAgain(waiter: Waiter, isPresent: boolean, order: number): boolean {
+    const { id, name = '', db, args } = waiter;
+    const { commands, executor } = this.#host;
+    const [waiters, grants, local] = [this.#waiters, this.#grants, this.#localOf(waiter)];
+    const ready = waiters.mark();
+    const reply = local?.replyOf(id) ?? null;
+    grants.begin(db, isPresent, order);
+    if (executor.runBlocking(commands.commandOf(args), args, db, reply, true, grants) === null) {
+      waiters.remove(waiter);
+      const taken = this.#keepTaken(waiter, name, db);
+      local?.answered(id, taken);
+      return true;
+    }
+    waiters.rewind(ready);
+    waiters.timed.reset(waiter);
+    if (grants.wanted === null) return false;
+    waiters.reserve(waiter, grants.wanted);
+    local?.reserved(id);
+    return true;
+  }
+
+  #keepTaken(home: Home, name: string, db: number): Taken | null {
+    const { putBack } = this.#grants;
+    return putBack === null ? null : this.#host.taken.add(home, name, db, putBack);
+  }
+
+  #isPresent(home: Home): boolean {
+    return this.presence.has(home) || !this.#host.features.has('reservations');
+  }
+
+  #localOf({ node, incarnation }: Incarnation): LocalWaiters | undefined {
+    const { local } = this.#host;
+    return node === local.node && incarnation === local.incarnation ? local.waiting : undefined;
+  }
+
   #typeAt({ db, key }: ReadyKey): ValueType | null {
-    const value = this.#keyspace.databases[db]?.peek(key);
+    const value = this.#host.keyspace.databases[db]?.peek(key);
     return value === undefined ? null : typeOf(value);
   }
 }

@@ -1,23 +1,31 @@
-import type { WaitsFor } from '@kiwi/commands';
+import type { DataCommand } from '@kiwi/commands';
 import { NameMap, NameSet } from '@kiwi/datatypes';
 import type { Keyspace, KeyObserver } from '@kiwi/keyspace';
+import type { Home } from './presence.ts';
+import { Reservations } from './reservations.ts';
+import type { Reservation } from './reservations.ts';
 import { TimedWaiters } from './timed-waiters.ts';
 import type { Incarnation } from './watches.ts';
 import { observedKeyBytes } from './watches.ts';
 
 /** A waiting command in a checkpoint. */
-export interface StoredWaiter extends Incarnation {
+export interface StoredWaiter extends Home {
   readonly id: number;
+  /** The name under which `TakenElements` keeps what it removes. */
+  readonly name?: string;
   readonly db: number;
   readonly keys: readonly string[];
   readonly args: readonly string[];
+  readonly reservation?: Reservation | undefined;
 }
 
 /** A command that waits for one of its keys to change. */
 export interface Waiter extends StoredWaiter {
   /** Commands that wait for the same key run again in this order. */
   readonly order: number;
-  readonly waitsFor: WaitsFor | undefined;
+  readonly command: DataCommand | undefined;
+  /** Only `Waiters` changes it. */
+  reservation: Reservation | undefined;
 }
 
 interface RunOfNode {
@@ -40,28 +48,28 @@ export interface ReadyKey {
  */
 export class Waiters implements KeyObserver {
   readonly timed: TimedWaiters;
+  readonly reservations = new Reservations();
   readonly #keyspace: Keyspace;
   readonly #runs = new Map<number, RunOfNode>();
   /** The waiters of each key, by database, in order of arrival. */
   readonly #byKey: NameMap<Set<Waiter>>[];
-  readonly #waitsForOf: (args: readonly string[]) => WaitsFor | undefined;
+  readonly #commandOf: (args: readonly string[]) => DataCommand | undefined;
   readonly #ready: ReadyKey[] = [];
   /** Holds the keys of `#ready`, one set for each database. */
   readonly #readyKeys: NameSet[];
   #size = 0;
+  /** How many of them have a forwarder. */
+  #forwarded = 0;
   #memoryBytes = 0;
   #lastOrder = 0;
 
-  /**
-   * @param waitsForOf returns what a command with these arguments waits for; undefined: any change
-   */
   constructor(
     keyspace: Keyspace,
-    waitsForOf: (args: readonly string[]) => WaitsFor | undefined = () => undefined,
+    commandOf: (args: readonly string[]) => DataCommand | undefined = () => undefined,
   ) {
     this.#keyspace = keyspace;
     this.timed = new TimedWaiters(keyspace);
-    this.#waitsForOf = waitsForOf;
+    this.#commandOf = commandOf;
     this.#byKey = keyspace.databases.map(() => new NameMap());
     this.#readyKeys = keyspace.databases.map(() => new NameSet());
   }
@@ -81,9 +89,23 @@ export class Waiters implements KeyObserver {
   }
 
   add(stored: StoredWaiter): Waiter {
-    const waitsFor = this.#waitsForOf(stored.args);
-    const waiter = { ...stored, order: ++this.#lastOrder, waitsFor };
-    const { node, incarnation } = stored;
+    const command = this.#commandOf(stored.args);
+    const { node, incarnation, forwarder = 0, id, name = '', db, keys, args } = stored;
+    const order = ++this.#lastOrder;
+    const reservation = undefined;
+    const waiter = {
+      node,
+      incarnation,
+      forwarder,
+      id,
+      name,
+      db,
+      keys,
+      args,
+      order,
+      command,
+      reservation,
+    };
     this.runBegan(stored);
     let run = this.#runs.get(node);
     if (run === undefined) this.#runs.set(node, (run = { incarnation, waiters: new Map() }));
@@ -96,9 +118,25 @@ export class Waiters implements KeyObserver {
     }
     this.timed.add(waiter);
     this.#size++;
+    if (forwarder > 0) this.#forwarded++;
     this.#memoryBytes += waitingBytes(waiter.args);
     if (this.#size === 1) this.#keyspace.addKeyObserver(this);
+    if (stored.reservation !== undefined) this.reserve(waiter, stored.reservation);
     return waiter;
+  }
+
+  reserve(waiter: Waiter, reservation: Reservation): void {
+    waiter.reservation = reservation;
+    this.reservations.add(waiter, reservation);
+  }
+
+  /** Ends the reservation of a waiter, so that the next ones may get its elements. */
+  release(waiter: Waiter): void {
+    const { reservation } = waiter;
+    if (reservation === undefined) return;
+    waiter.reservation = undefined;
+    this.reservations.remove(waiter, reservation);
+    this.keyChanged(waiter.db, reservation.key);
   }
 
   find({ node, incarnation }: Incarnation, id: number): Waiter | undefined {
@@ -108,7 +146,7 @@ export class Waiters implements KeyObserver {
 
   /** Returns whether it was waiting. */
   remove(waiter: Waiter): boolean {
-    const { node, id, db, keys } = waiter;
+    const { node, forwarder = 0, id, db, keys } = waiter;
     if (this.#runs.get(node)?.waiters.delete(id) !== true) return false;
     const byKey = this.#byKey[db];
     for (const key of keys) {
@@ -117,7 +155,9 @@ export class Waiters implements KeyObserver {
       if (waiters?.size === 0) byKey?.delete(key);
     }
     this.timed.remove(waiter);
+    this.release(waiter);
     this.#size--;
+    if (forwarder > 0) this.#forwarded--;
     this.#memoryBytes -= waitingBytes(waiter.args);
     if (this.#size === 0) this.#keyspace.removeKeyObserver(this);
     return true;
@@ -168,6 +208,17 @@ export class Waiters implements KeyObserver {
     return this.#byKey[db]?.get(key) ?? [];
   }
 
+  /** The waiters of a key in any database. Without a key, all waiters. */
+  *waitingAnywhere(key?: string): Generator<Waiter, void, undefined> {
+    if (key === undefined) for (const { waiters } of this.#runs.values()) yield* waiters.values();
+    else for (const byKey of this.#byKey) if (byKey.size > 0) yield* byKey.get(key) ?? [];
+  }
+
+  /** Whether all waiters belong to clients that are connected to this node itself. */
+  areAllAt(node: number): boolean {
+    return this.#forwarded === 0 && this.#size === (this.#runs.get(node)?.waiters.size ?? 0);
+  }
+
   keyChanged(db: number, key: string): void {
     if (this.#byKey[db]?.has(key) !== true) return;
     const readyKeys = this.#readyKeys[db] as NameSet;
@@ -205,8 +256,10 @@ export class Waiters implements KeyObserver {
     return [...this.#runs.values()]
       .flatMap(({ waiters }) => [...waiters.values()])
       .sort((a, b) => a.order - b.order)
-      .map(({ node, incarnation, id, db, keys, args }) => ({
+      .map(({ node, incarnation, forwarder = 0, id, name = '', db, keys, args, reservation }) => ({
         ...{ node, incarnation, id, db, keys, args },
+        ...(name !== '' && { name, forwarder }),
+        ...(reservation !== undefined && { reservation }),
       }));
   }
 

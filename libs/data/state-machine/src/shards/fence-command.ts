@@ -42,7 +42,7 @@ export function fenceCommand(machine: KiwiStateMachine): DataCommand {
       const { guest, ...run } = readFence(args);
       if (machine.origins.fence(run) === 'began') machine.runBegan(run);
       // A command that waits could otherwise be served by a later write of its own client.
-      machine.giveUp(run);
+      machine.waits.giveUp(run);
       machine.onFence({ ...run, guest });
       reply.ok();
     },

@@ -1,6 +1,6 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { BatchBuilder } from '@kiwi/state-machine';
-import type { BatchOrigin } from '@kiwi/state-machine';
+import { BatchBuilder, encodePresent } from '@kiwi/state-machine';
+import type { Answers, BatchOrigin } from '@kiwi/state-machine';
 import type { Operation } from '../operations/operation.ts';
 import { isAwaited, noOperation } from '../operations/unheard-operation.ts';
 
@@ -29,6 +29,10 @@ export class WriteBatch {
   timestampMinMs = 0;
   /** Whether an entry is needed even without writes, to advance the log's clock. */
   tick = false;
+  /** Whether it must not be sent yet, because its `RollCall` lacks answers. */
+  isHeld = false;
+  /** The result of its roll call. Null if nobody was asked or has answered. */
+  answers: Answers | null = null;
   /** Applied, or dropped before it was sent. */
   done = false;
   /**
@@ -105,7 +109,10 @@ export class WriteBatch {
       this.entry = null;
       this.frames = framesOf(this.operations);
     }
-    return (this.entry ??= this.frames.build(origin, this.timestampMinMs));
+    if (this.entry !== null) return this.entry;
+    const { frames, answers } = this;
+    if (answers !== null) frames.prepend(encodePresent(answers));
+    return (this.entry = frames.build(origin, this.timestampMinMs));
   }
 }
 

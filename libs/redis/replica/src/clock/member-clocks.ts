@@ -55,6 +55,14 @@ export class MemberClocks {
     return Math.floor(this.#isRight(own) ? ownMs : (this.#agreed as number) + monotonicMs);
   }
 
+  /** What `now` returns on the leader, as far as this node knows its clock. */
+  leaderNow(): number {
+    const { clock, consensus } = this.#host;
+    const offset = this.#offsets.get(consensus.leader ?? '');
+    if (offset === undefined || !this.#isRight(offset)) return this.now();
+    return Math.floor(offset + clock.now());
+  }
+
   /**
    * How far this node's clock is ahead of the time on which a majority agrees, in ms. Without such
    * a majority, it is compared with the leader's clock. Null while neither is known.

@@ -46,6 +46,10 @@ export const peerMessageKind = {
    * index, and for how many ms the next entry has been committed.
    */
   applyLag: 30,
+  /** Asks whether a home of waiting commands is alive. Two words: the call's number, the home. */
+  presenceQuestion: 50,
+  /** The words of the question, and 1 or 0. */
+  presenceAnswer: 51,
 } as const;
 
 /**

@@ -8,6 +8,7 @@ import type { WriteLane } from '../lanes/write-lane.ts';
 import type { MemoryGuard } from '../memory/memory-guard.ts';
 import { decodeMemoryReport } from '../memory/memory-report.ts';
 import type { LongScripts } from '../scripts/long-scripts.ts';
+import type { RollCall } from '../waiting/roll-call.ts';
 import type { CommandSkipping } from './command-skipping.ts';
 import type { Consensus } from './consensus.ts';
 import { peerMessageKind } from './peer-channel.ts';
@@ -26,6 +27,7 @@ export interface PeerMessageReceivers {
   readonly longScripts: LongScripts;
   readonly skipping: CommandSkipping;
   readonly comparison: StateComparison;
+  readonly rollCall: RollCall;
 }
 
 /** Dispatches a message of another replica. Ignores kinds that are not meant for the replica. */
@@ -42,6 +44,7 @@ export function receivePeerMessage(
     longScripts,
     skipping,
     comparison,
+    rollCall,
   }: PeerMessageReceivers,
   from: NodeId,
   kind: number,
@@ -56,6 +59,8 @@ export function receivePeerMessage(
     if (from === consensus.leader) memory.reported(pressure, fullDisk);
     else memory.memberTold(from, capacity, fullDisk !== null);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();
+  else if (kind === peerMessageKind.presenceQuestion) rollCall.questioned(from, payload);
+  else if (kind === peerMessageKind.presenceAnswer) rollCall.answered(payload);
   else if (kind === peerMessageKind.progressQuestion) progress.questioned(from, payload);
   else if (kind === peerMessageKind.progressAnswer) progress.answered(payload);
   else if (kind === peerMessageKind.clockQuestion) clocks.members.questioned(from, payload);

@@ -3,6 +3,7 @@ import type { Incarnation } from '@kiwi/state-machine';
 import type { Turn } from '../batching/turn.ts';
 import type { WriteBatch } from '../batching/write-batch.ts';
 import type { ReplicaLimits } from '../replica-options.ts';
+import type { RollCall } from '../waiting/roll-call.ts';
 import { retryMs } from './leader-link.ts';
 import type { LeaderLink } from './leader-link.ts';
 
@@ -18,6 +19,7 @@ export interface WriteLaneHost {
   readonly clock: Clock;
   readonly turn: Turn;
   readonly link: LeaderLink;
+  readonly rollCall: RollCall;
   readonly limits: Pick<ReplicaLimits, 'batchesInFlightMax'>;
 }
 
@@ -88,12 +90,14 @@ export class WriteLane {
   add(batch: WriteBatch): void {
     this.#unsent.push(batch);
     this.#unsentBytes += batch.frames.frameBytes;
+    this.#host.rollCall.begin(batch);
   }
 
   /** Sends as many batches as the window allows. */
   send(): void {
     while (this.#unsent.length > 0 && this.#sent.length < this.#inFlightMax) {
       const batch = this.#unsent[0] as WriteBatch;
+      if (batch.isHeld) return;
       const { run, link } = this.#host;
       const { node, incarnation } = run;
       const sequence = this.#lastSequence + 1;

@@ -10,6 +10,18 @@ export interface ReadTracker {
   ended(): void;
 }
 
+/** Another process, which has the real connection of a client and forwards its commands. */
+export interface Forwarder {
+  /** It is above 0, and the same for all clients that come over one link. */
+  readonly id: number;
+  /** That process's name for the client's last blocking command, by which it may put back. */
+  readonly popName: string;
+  /** Calls `answered` as soon as that process has shown that it is alive now, or never. */
+  probe(answered: () => void): void;
+  /** Calls `delivered` some time after that process has read the present reply, or never. */
+  whenDelivered(delivered: () => void): void;
+}
+
 /**
  * A connection, as the replica sees it. Replies are written to `reply` in the order in which
  * operations were submitted. The replica updates the three counters. The client initialises them to
@@ -49,6 +61,8 @@ export interface ReplicaClient {
    * wait for the same at any later time.
    */
   waitBegan?(args: readonly string[]): void;
+  /** It is null or undefined for a client that is connected to this process. */
+  readonly forwarder?: Forwarder | null;
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
   /**

@@ -65,7 +65,7 @@ export class FollowedLog {
       };
       const bytes = steps.reduce((sum, { frame }) => sum + frame.length, 0);
       if (largeCommands.takes(client, bytes)) {
-        largeCommands.submit(client, 0, joinedFrames(frames), effect);
+        largeCommands.submit(client, 0, joinedFrames(frames), effect, []);
       } else log.submit(client, frames, effect);
     });
   }

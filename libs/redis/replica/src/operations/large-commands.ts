@@ -11,7 +11,7 @@ import type { LogFeatures } from '../cluster/log-features.ts';
 import { tooSlow } from '../waiting/time-outs.ts';
 import type { ReplicaClient } from './client.ts';
 import type { LogSubmitter } from './log-submitter.ts';
-import type { LoggedEffect } from './operation.ts';
+import type { LoggedCall, LoggedEffect } from './operation.ts';
 
 /**
  * Commands with frames of this length or more are uploaded. Smaller ones need no upload, because a
@@ -45,6 +45,7 @@ interface LargeCommand {
   readonly frame: Buffer;
   /** Runs the command on the client's node. */
   readonly effect: LoggedEffect;
+  readonly calls: readonly LoggedCall[];
   readonly submitted: () => void;
   submittedBytes: number;
   /** The last part was applied at this time, in monotonic ms. */
@@ -91,12 +92,13 @@ export class LargeCommands {
     db: number,
     frame: Buffer,
     effect: LoggedEffect,
+    calls: readonly LoggedCall[],
     submitted: () => void = () => undefined,
   ): void {
     client.pending++;
     client.isHeldBack = true;
     this.#waiting.push({
-      ...{ upload: ++this.#lastUpload, client, db, frame, effect, submitted },
+      ...{ upload: ++this.#lastUpload, client, db, frame, effect, calls, submitted },
       ...{ submittedBytes: 0, progressMs: this.#host.clock.now(), isOver: false },
     });
     this.#submitParts();
@@ -162,16 +164,17 @@ export class LargeCommands {
   /** All parts are in the log. Now submit the command itself. */
   #complete(command: LargeCommand): void {
     const { run, stateMachine, log } = this.#host;
-    const { client, db, upload, effect } = command;
+    const { client, db, upload, effect, calls } = command;
     this.#release(command);
     let isUploaded: boolean | null = null;
-    log.submit(client, [{ db, frame: encodeUploaded(upload) }], (reply) => {
+    const runUpload: LoggedEffect = (reply) => {
       // A command that pauses comes here several times.
       isUploaded ??= stateMachine.uploads.take(run, upload) !== null;
       if (isUploaded) return effect(reply);
       reply?.error(tooSlow);
       return 'done';
-    });
+    };
+    log.submit(client, [{ db, frame: encodeUploaded(upload) }], runUpload, { calls });
     // A time-out or a fence may still withdraw the command, and nothing would take its upload.
     this.#abort(upload);
     command.submitted();

@@ -5,7 +5,7 @@ import type { AnsweredClients } from './answered-clients.ts';
 import type { ReplicaClient } from './client.ts';
 import { LogRelease } from './log-release.ts';
 import { Operation } from './operation.ts';
-import type { LoggedEffect } from './operation.ts';
+import type { Effect, LoggedEffect } from './operation.ts';
 
 export interface LogSubmitterHost {
   readonly consensus: Consensus;
@@ -26,21 +26,19 @@ export class LogSubmitter {
   /**
    * Submits frames on behalf of a client. `effect` runs when they are applied. Returns null when
    * they were rejected.
-   *
-   * @param onlyReads whether the frames change no data
    */
   submit(
     client: ReplicaClient,
     frames: readonly SessionFrame[],
     effect: LoggedEffect,
-    onlyReads = false,
+    { onlyReads = false, calls = [] }: Partial<Pick<Effect, 'onlyReads' | 'calls'>> = {},
   ): Operation | null {
     const { consensus, openBatches } = this.#host;
     if (consensus.suspension !== null) {
       this.refuse(client, consensus.suspension.writeRefusal);
       return null;
     }
-    const whole = { run: effect, frames, onlyReads };
+    const whole = { run: effect, frames, onlyReads, calls };
     const operation = new Operation('write', client, null, [], 0, null, whole);
     const builder = openBatches.addLogged(operation);
     for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);

@@ -19,6 +19,12 @@ export type LocalAction = () => void;
  */
 export type LoggedEffect = (reply: RewindableReply | null) => 'done' | 'waiting';
 
+/** A command with its arguments, as the log has them. */
+export interface LoggedCall {
+  readonly command: DataCommand;
+  readonly args: readonly string[];
+}
+
 /**
  * The effect of an operation that is more than a single command: a transaction, WATCH, or a command
  * that may wait.
@@ -29,6 +35,8 @@ export interface Effect {
   readonly frames: readonly SessionFrame[];
   /** Whether it changes no data. Then the client can safely repeat it, whatever happened to it. */
   readonly onlyReads: boolean;
+  /** The commands that it logs, so that `RollCall` can tell whom they may serve. */
+  readonly calls?: readonly LoggedCall[];
   /** The steps of a transaction that is not logged, so that their keys can be prefetched. */
   readonly steps?: readonly TransactionStep[];
 }

@@ -21,7 +21,7 @@ import { joinedFrames } from './large-commands.ts';
 import type { LargeCommands } from './large-commands.ts';
 import type { LogSubmitter } from './log-submitter.ts';
 import { Operation } from './operation.ts';
-import type { LoggedEffect } from './operation.ts';
+import type { LoggedCall, LoggedEffect } from './operation.ts';
 
 export interface TransactionsHost {
   /** The current run of this node. */
@@ -76,21 +76,23 @@ export class Transactions {
         new Operation('local', client, null, [], 0, releaseIfLost),
       );
     };
-    this.#submitFrames(client, transactionFrames(watcher, logged), effect, submitted);
+    const calls = logged.filter((step) => 'command' in step);
+    this.#submitFrames(client, transactionFrames(watcher, logged), calls, effect, submitted);
   }
 
   #submitFrames(
     client: ReplicaClient,
     frames: readonly SessionFrame[],
+    calls: readonly LoggedCall[],
     effect: LoggedEffect,
     submitted: () => void,
   ): void {
     const { largeCommands, log } = this.#host;
     const frameBytes = frames.reduce((sum, { frame }) => sum + frame.length, 0);
     if (largeCommands.takes(client, frameBytes)) {
-      largeCommands.submit(client, 0, joinedFrames(frames), effect, submitted);
+      largeCommands.submit(client, 0, joinedFrames(frames), effect, calls, submitted);
     } else {
-      log.submit(client, frames, effect);
+      log.submit(client, frames, effect, { calls });
       submitted();
     }
   }

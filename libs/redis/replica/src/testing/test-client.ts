@@ -25,7 +25,7 @@ export class TestClient implements ReplicaClient {
 
   /** Submits a command as a session would. */
   submit(...args: readonly string[]): void {
-    const command = table.find(args[0] as string) as DataCommand | undefined;
+    const command = table.resolve(args) as DataCommand | undefined;
     if (command === undefined) this.#replica.local(this, () => this.reply.simple(args.join(' ')));
     else if (command.flags.includes('write')) {
       const frame = encodeCommand([...args]);

@@ -1,7 +1,8 @@
 import type { DataCommand } from '@kiwi/commands';
 import type { Clock } from '@kiwi/raft-core';
-import type { LocalWaiters, RewindableReply } from '@kiwi/state-machine';
-import type { ReplicaClient } from '../operations/client.ts';
+import type { LocalWaiters, RewindableReply, Taken } from '@kiwi/state-machine';
+import type { Forwarder, ReplicaClient } from '../operations/client.ts';
+import { UnheardReply } from '../operations/log-release.ts';
 
 /** The longest delay of a timer. For longer waits the timer is set again. */
 const timerMsMax = 2 ** 30;
@@ -17,6 +18,8 @@ export interface BlockingOperation {
   readonly command: DataCommand;
   readonly args: readonly string[];
   readonly db: number;
+  /** Whether the other nodes have ended its wait, and it is submitted again. */
+  readonly isRepeated: boolean;
   /** Its time-out counts from this time, in monotonic ms. */
   readonly submittedMs: number;
 }
@@ -29,10 +32,12 @@ export interface BlockedOperationsHost {
    * Ends a wait through the log. `ending` writes the reply, unless the command was served before.
    */
   endWait(id: number, ending: (reply: RewindableReply) => void): void;
-  /** The client of a waiting command has been answered. */
-  answered(client: ReplicaClient): void;
-  /** Replaces a client that was answered or is gone, until the log ends its wait. */
-  heirOf(operation: BlockingOperation): ReplicaClient;
+  /** Ends a wait through the log with an empty reply, unless an element has come in time. */
+  timeOut(id: number): void;
+  /** Takes the elements that are reserved for a wait through the log. */
+  take(id: number): void;
+  /** The client of a waiting command has been answered, perhaps with elements. */
+  answered(client: ReplicaClient, taken: Taken | null): void;
   /**
    * The other nodes considered this node dead and removed its waiting commands, so this one must be
    * submitted again.
@@ -116,19 +121,41 @@ export class BlockedOperations implements LocalWaiters {
     return this.#blocked.has(id);
   }
 
+  /** Whether a client still waits for the reply, and no heir. */
+  hasClient(id: number): boolean {
+    const client = this.#blocked.get(id)?.client;
+    return client !== undefined && client.closed !== true;
+  }
+
   replyOf(id: number): RewindableReply | null {
     return this.#blocked.get(id)?.client.reply ?? null;
   }
 
-  answered(id: number): void {
-    const blocked = this.#take(id);
-    if (blocked !== undefined) this.#host.answered(blocked.client);
+  /** A process that forwards one of the waiting commands. */
+  forwarderOf(id: number): Forwarder | null {
+    for (const { client } of this.#blocked.values()) {
+      if (client.forwarder?.id === id) return client.forwarder;
+    }
+    return null;
+  }
+
+  answered(id: number, taken: Taken | null = null): void {
+    const blocked = this.#remove(id);
+    if (blocked !== undefined) this.#host.answered(blocked.client, taken);
+  }
+
+  /** The end of an heir's wait is on its way, and frees the elements for others. */
+  reserved(id: number): void {
+    if (!this.hasClient(id)) return;
+    const forwarder = this.#blocked.get(id)?.client.forwarder;
+    if (forwarder) forwarder.probe(() => this.#host.take(id));
+    else this.#host.take(id);
   }
 
   lost(id: number): void {
-    const blocked = this.#take(id);
+    const blocked = this.#remove(id);
     if (blocked === undefined) return;
-    if (blocked.client.closed === true) this.#host.answered(blocked.client);
+    if (blocked.client.closed === true) this.#host.answered(blocked.client, null);
     else this.#host.submitAgain(blocked);
   }
 
@@ -141,7 +168,7 @@ export class BlockedOperations implements LocalWaiters {
     }
   }
 
-  #take(id: number): Blocked | undefined {
+  #remove(id: number): Blocked | undefined {
     const blocked = this.#blocked.get(id);
     if (blocked === undefined) return undefined;
     this.#blocked.delete(id);
@@ -151,16 +178,19 @@ export class BlockedOperations implements LocalWaiters {
   }
 
   #end(blocked: Blocked, ending: (reply: RewindableReply) => void): void {
-    const { id } = blocked;
-    blocked.cancelTimer();
+    this.#expectEnd(blocked);
+    this.#host.endWait(blocked.id, ending);
+  }
+
+  #expectEnd({ id, cancelTimer }: Blocked): void {
+    cancelTimer();
     if (!this.#ending.has(id)) this.#ending.set(id, this.#host.clock.now() + this.#host.graceMs);
-    this.#host.endWait(id, ending);
   }
 
   /** The client stops waiting. The command continues to wait until its end is in the log. */
   #leave(blocked: Blocked): void {
-    this.#blocked.set(blocked.id, { ...blocked, client: this.#host.heirOf(blocked) });
-    this.#host.answered(blocked.client);
+    this.#blocked.set(blocked.id, { ...blocked, client: newHeir() });
+    this.#host.answered(blocked.client, null);
   }
 
   #setTimer(blocked: Blocked): void {
@@ -168,8 +198,16 @@ export class BlockedOperations implements LocalWaiters {
     const { clock } = this.#host;
     const restMs = blocked.untilMs - clock.now();
     blocked.cancelTimer = clock.schedule(Math.min(Math.max(0, restMs), timerMsMax), () => {
-      if (clock.now() < blocked.untilMs) this.#setTimer(blocked);
-      else this.#end(blocked, (reply) => reply.nullArray());
+      if (clock.now() < blocked.untilMs) return this.#setTimer(blocked);
+      this.#expectEnd(blocked);
+      this.#host.timeOut(blocked.id);
     });
   }
+}
+
+/** Replaces a client that was answered or is gone, until the log ends its wait. */
+export function newHeir(): ReplicaClient {
+  const ignore = (): void => undefined;
+  const reply = new UnheardReply(ignore);
+  return { reply, settled: ignore, closed: true, pending: 0, pendingInLog: 0, settling: false };
 }

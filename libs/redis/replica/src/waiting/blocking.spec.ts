@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { snapshotOf } from '@kiwi/keyspace/testing';
+import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
 
@@ -118,7 +119,7 @@ describe('waiting commands', () => {
     const other = cluster.nodes.find((node) => node !== leader) as MemoryNode;
     const [reply] = await popOnEach([other]);
     const { node, incarnation } = other.replica;
-    for (const one of cluster.nodes) one.replica.stateMachine.giveUp({ node, incarnation });
+    for (const one of cluster.nodes) one.replica.stateMachine.waits.giveUp({ node, incarnation });
     await waiting(1);
     await cluster.client(leader).run('RPUSH', 'k', 'a');
     expect(await reply).toBe(popped('a'));
@@ -148,7 +149,7 @@ describe('waiting commands', () => {
     void client.block('BRPOP', 'k', '0');
     await waiting(1);
     // The message to the leader is lost.
-    cluster.peers.drop = () => true;
+    cluster.peers.drop = (_from, _to, kind) => kind === peerMessageKind.batch;
     client.closed = true;
     follower.replica.unblock(client, () => undefined);
     const pusher = cluster.client(leader);

@@ -72,7 +72,7 @@ describe('waiting commands, without a majority', () => {
     expect(await unblocker.run('LRANGE', 'k', '0', '-1')).toBe(list('a'));
   });
 
-  it('put back an element whose push reaches the log before the end of their wait', async () => {
+  it('leave an element in its list whose push reaches the log before the end of their wait', async () => {
     const node = await start();
     const pusher = cluster.client(await cluster.leader());
     const reply = cluster.client(node).block('BLPOP', 'k', '0.3');
@@ -80,7 +80,7 @@ describe('waiting commands, without a majority', () => {
     cluster.isolate(node);
     expect(await reply).toMatch(/^-INDETERMINATE /);
     await pusher.run('RPUSH', 'k', 'a', 'b');
-    expect(await pusher.run('LRANGE', 'k', '0', '-1')).toBe(list('b'));
+    expect(await pusher.run('LRANGE', 'k', '0', '-1')).toBe(list('a', 'b'));
 
     cluster.heal();
     await cluster.sleep(5000);

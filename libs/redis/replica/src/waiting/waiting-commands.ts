@@ -6,39 +6,56 @@
  *
  * 1. The command gets a number and goes into the log. Where it is applied, it either finds its data
  *    and replies, or becomes a waiter on every node. `BlockedOperations` has its client.
- * 2. The entry that brings an element also serves the first waiter, on every node alike.
+ * 2. The entry that brings an element also serves the first waiter, on every node alike, if the
+ *    waiter's home has just shown that it is alive (`RollCall`). Otherwise it reserves the element,
+ *    and the waiter's node takes it with an entry of its own.
  * 3. A time-out, CLIENT UNBLOCK or a closed connection only submits the end of the wait. Whichever
  *    of element and end comes first in the log decides the reply.
  * 4. If the log has not decided `waitGraceMs` after the time-out, the client gets an error. An heir
  *    takes its place, as it does for a closed connection.
- * 5. The leader ends all waits of a node that has been silent for `lostNodeMs`. If that node is
- *    alive, it submits them again, with their first deadline and with `$` resolved.
+ * 5. The leader ends all waits of a node that has been silent for `lostNodeMs`, which frees their
+ *    reservations. If that node is alive, it submits them again, with their first deadline and with
+ *    `$` resolved.
  *
  * Invariants:
  *
  * - Only an entry begins, serves or ends a wait, so all nodes agree on who gets an element.
  * - A client is told that nothing was found only after the log has ended its wait.
- * - A client gets one reply. An heir that is served pushes the element back, if the command has a
- *   reverse (`commandThatGivesBack`). Only this node knows its heirs, so its crash loses that
- *   element, like a reply on its way to the client.
+ * - A client gets one reply. What an heir takes, or a command whose reply a snapshot has skipped,
+ *   returns to its key (`HandOvers`). Only a crash between a take and its reply loses an element.
  * - No wait outlives its client for long: the end is submitted until the log has it, and the first
  *   batch of a node's next run ends the waits of the earlier one.
  */
 import { waitTimeoutOf } from '@kiwi/commands';
-import type { CommandTable, DataCommand } from '@kiwi/commands';
+import type { DataCommand } from '@kiwi/commands';
 import type { Clock, PeerStatus } from '@kiwi/raft-core';
-import { NullReply, encodeCommand } from '@kiwi/resp-protocol';
-import { encodeBlock, encodeGone, encodeUnblock } from '@kiwi/state-machine';
-import type { KiwiStateMachine, Incarnation, RewindableReply } from '@kiwi/state-machine';
+import { encodeCommand } from '@kiwi/resp-protocol';
+import {
+  encodeBlock,
+  encodeGone,
+  encodeTake,
+  encodeTimeOut,
+  encodeUnblock,
+} from '@kiwi/state-machine';
+import type {
+  KiwiStateMachine,
+  Incarnation,
+  RewindableReply,
+  Taken,
+  Wait,
+} from '@kiwi/state-machine';
+import type { Consensus } from '../cluster/consensus.ts';
+import type { LogFeatures } from '../cluster/log-features.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import type { ReplicaClient } from '../operations/client.ts';
 import type { LogSubmitter } from '../operations/log-submitter.ts';
 import type { LoggedEffect, Operation } from '../operations/operation.ts';
 import type { ReplicaLimits } from '../replica-options.ts';
-import { BlockedOperations } from './blocked-operations.ts';
+import { BlockedOperations, newHeir } from './blocked-operations.ts';
 import type { BlockingOperation } from './blocked-operations.ts';
+import type { HandOvers } from './hand-overs.ts';
 import type { Patience } from './patience.ts';
-import { UnclaimedReply, commandThatGivesBack } from './unclaimed-reply.ts';
+import type { RollCall } from './roll-call.ts';
 
 type Ending = (reply: RewindableReply) => void;
 
@@ -53,11 +70,14 @@ export interface WaitingCommandsHost {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clock: Clock;
-  readonly commands: CommandTable;
+  readonly consensus: Consensus;
+  readonly logFeatures: LogFeatures;
   readonly limits: Pick<ReplicaLimits, 'requestTimeoutMs' | 'waitGraceMs'>;
   readonly stateMachine: KiwiStateMachine;
   readonly log: LogSubmitter;
   readonly answered: AnsweredClients;
+  readonly handOvers: HandOvers;
+  readonly rollCall: RollCall;
 }
 
 export class WaitingCommands {
@@ -66,7 +86,6 @@ export class WaitingCommands {
   readonly #host: WaitingCommandsHost;
   /** How long after its time-out a client waits for the log at most. */
   readonly #graceMs: number;
-  readonly #nullReply = new NullReply();
   #lastId = 0;
   /** Submitted commands that time out earlier than other requests. */
   readonly #submitted = new Map<number, Submitted>();
@@ -79,11 +98,13 @@ export class WaitingCommands {
     this.blocked = new BlockedOperations({
       clock: host.clock,
       graceMs: this.#graceMs,
-      heirOf: (operation) => this.#heirOf(operation),
       endWait: (id, ending) => this.#end(id, ending),
-      answered: (client) => host.answered.add(client, false),
+      timeOut: (id) => this.#timeOut(id),
+      take: (id) => this.#take(id),
+      answered: (client, taken) => this.#answered(client, taken),
       submitAgain: (operation) => this.#submitAgain(operation),
     });
+    host.rollCall.forwarderOf = (id) => this.blocked.forwarderOf(id);
   }
 
   submit(
@@ -94,7 +115,8 @@ export class WaitingCommands {
     frame: Buffer,
   ): void {
     const submittedMs = this.#host.clock.now();
-    this.#submit({ id: ++this.#lastId, client, command, args, db, submittedMs }, frame);
+    const id = ++this.#lastId;
+    this.#submit({ id, client, command, args, db, submittedMs, isRepeated: false }, frame);
   }
 
   /**
@@ -138,9 +160,10 @@ export class WaitingCommands {
     const { run, stateMachine } = this.#host;
     const { waiters } = stateMachine;
     this.blocked.keepOnly((id) => waiters.find(run, id) !== undefined, line);
-    for (const { node, incarnation, id } of waiters.list()) {
-      const isOurs = node === run.node && incarnation === run.incarnation;
-      if (isOurs && !this.blocked.has(id)) this.#end(id, () => undefined);
+    for (const { node, incarnation, id, reservation } of waiters.list()) {
+      if (node !== run.node || incarnation !== run.incarnation) continue;
+      if (!this.blocked.has(id)) this.#end(id, () => undefined);
+      else if (reservation !== undefined) this.blocked.reserved(id);
     }
   }
 
@@ -157,7 +180,7 @@ export class WaitingCommands {
 
   /**
    * On the leader, ends the waits for clients of nodes that have been silent for `lostNodeMs`, so
-   * that they do not take elements from other clients.
+   * that their reservations go to other clients.
    */
   giveUpLostNodes(peers: readonly PeerStatus[], lostNodeMs: number): void {
     const { waiters } = this.#host.stateMachine;
@@ -166,35 +189,37 @@ export class WaitingCommands {
       const peer = peers.find(({ id }) => id === String(run.node));
       if (peer !== undefined && peer.lastContactMs <= lostNodeMs) continue;
       const frames = [{ db: 0, frame: encodeGone(run) }];
-      this.#host.log.submitOwn(frames, () => this.#host.stateMachine.giveUp(run));
+      this.#host.log.submitOwn(frames, () => this.#host.stateMachine.waits.giveUp(run));
     }
   }
 
   #submit(blocking: BlockingOperation, frame: Buffer): void {
     const { id, client, command, args, db } = blocking;
-    const { run, stateMachine, log } = this.#host;
+    const { run, stateMachine, log, handOvers } = this.#host;
     this.#idOf.set(client, id);
+    const wait = this.#waitOf(blocking);
     const frames = [
-      { db, frame: encodeBlock(id) },
+      { db, frame: encodeBlock(id, wait) },
       { db, frame },
     ];
     const effect: LoggedEffect = (reply) => {
       this.#submitted.delete(id);
-      const isLate = reply === null || client.closed === true;
-      const taker = isLate ? this.#heirOf(blocking) : client;
-      const timeoutMs = stateMachine.block(run, id, command, args, db, taker.reply);
+      const taker = reply === null || client.closed === true ? newHeir() : client;
+      const outcome = stateMachine.waits.block(run, wait, command, args, db, taker.reply);
       client.tracking?.remember(command, args);
-      if (timeoutMs === null) {
-        if (isLate) taker.settled();
+      if (outcome.waiter === null) {
+        if (outcome.taken !== null) handOvers.add(taker, outcome.taken);
         return 'done';
       }
       // The wait may be submitted again, when an argument such as `$` would mean something else.
-      const resolved = stateMachine.waiters.find(run, id)?.args ?? args;
-      this.blocked.add({ ...blocking, args: resolved, client: taker }, timeoutMs);
+      const resolved = outcome.waiter.args;
+      this.blocked.add({ ...blocking, args: resolved, client: taker }, outcome.timeoutMs);
       taker.waitBegan?.(resolved);
+      if (outcome.waiter.reservation !== undefined) this.blocked.reserved(id);
       return 'waiting';
     };
-    const operation = log.submit(client, frames, effect, !command.flags.includes('write'));
+    const onlyReads = !command.flags.includes('write');
+    const operation = log.submit(client, frames, effect, { onlyReads, calls: [blocking] });
     if (operation !== null) this.#limitWait(blocking, operation);
   }
 
@@ -210,30 +235,50 @@ export class WaitingCommands {
   /** The other nodes have ended the command's wait, but its client still waits. */
   #submitAgain(operation: BlockingOperation): void {
     operation.client.pending--;
-    const again = { ...operation, id: ++this.#lastId };
+    const again = { ...operation, id: ++this.#lastId, isRepeated: true };
     this.#submit(again, encodeCommand([...operation.args]));
   }
 
-  /** Puts back what a command removes after its client was answered or has gone. */
-  #heirOf({ args, db }: BlockingOperation): ReplicaClient {
-    const reply = new UnclaimedReply();
-    const settled = () => {
-      const command = commandThatGivesBack(args, reply.take());
-      if (command !== null) this.#giveBack(command, db);
-    };
-    return { reply, settled, closed: true, pending: 0, pendingInLog: 0, settling: false };
+  #answered(client: ReplicaClient, taken: Taken | null): void {
+    if (taken !== null) this.#host.handOvers.add(client, taken);
+    this.#host.answered.add(client, false);
   }
 
-  #giveBack(args: readonly string[], db: number): void {
-    const { commands, log, stateMachine } = this.#host;
-    const command = commands.find(args[0] as string) as DataCommand;
+  /** What the log must know of a command besides its number, so that no element gets lost. */
+  #waitOf({ id, client, command, isRepeated }: BlockingOperation): Wait {
+    const { run, consensus, logFeatures } = this.#host;
+    const { forwarder = null } = client;
+    // A node without peers never gets a snapshot.
+    const isAtRisk = command.flags.includes('write') && (forwarder !== null || !consensus.isAlone);
+    if (!isAtRisk || !logFeatures.isSupported('reservations'))
+      return { id, name: '', forwarder: 0, isRepeated: false };
+    const name = forwarder?.popName ?? `${run.node}.${run.incarnation}.${id}`;
+    return { id, name, forwarder: forwarder?.id ?? 0, isRepeated };
+  }
+
+  #take(id: number): void {
+    const { run, log, stateMachine } = this.#host;
     log.submitOwn(
-      [{ db, frame: encodeCommand(args) }],
-      () => stateMachine.executor.write(command, args, db, this.#nullReply),
-      (line) => {
-        // Otherwise a snapshot contains the change.
-        if (!line.startsWith('INDETERMINATE')) log.submitLater(() => this.#giveBack(args, db));
+      [{ db: 0, frame: encodeTake(id) }],
+      () => stateMachine.waits.take(run, id),
+      () => log.submitLater(() => this.blocked.reserved(id)),
+    );
+  }
+
+  #timeOut(id: number): void {
+    const { run, log, logFeatures, stateMachine } = this.#host;
+    const ending: Ending = (reply) => reply.nullArray();
+    if (!logFeatures.isSupported('reservations') || !this.blocked.hasClient(id))
+      return this.#end(id, ending);
+    const again = () => log.submitLater(() => this.#timeOut(id));
+    log.submitOwn(
+      [{ db: 0, frame: encodeTimeOut(id) }],
+      () => {
+        if (stateMachine.waits.timeOut(run, id)) this.#answer(id, ending);
+        // Elements are reserved for it, but they may be gone when it takes them.
+        else if (this.blocked.has(id)) again();
       },
+      again,
     );
   }
 
@@ -252,12 +297,15 @@ export class WaitingCommands {
 
   /** A wait ends at this position in the log. Returns false when it had already ended. */
   #ended(id: number, ending: Ending): boolean {
+    const hasEnded = this.#host.stateMachine.waits.unblock(this.#host.run, id);
+    if (hasEnded) this.#answer(id, ending);
+    return hasEnded;
+  }
+
+  #answer(id: number, ending: Ending): void {
     const reply = this.blocked.replyOf(id);
-    if (!this.#host.stateMachine.unblock(this.#host.run, id)) return false;
-    if (reply !== null) {
-      ending(reply);
-      this.blocked.answered(id);
-    }
-    return true;
+    if (reply === null) return;
+    ending(reply);
+    this.blocked.answered(id);
   }
 }

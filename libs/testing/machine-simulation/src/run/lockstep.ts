@@ -38,11 +38,11 @@ export class Lockstep {
 }
 
 function countsOf({ keyspace, replica }: NodeParts): string {
-  const { waiters, watches, uploads, receipts } = replica.stateMachine;
+  const { waiters, taken, watches, uploads, receipts } = replica.stateMachine;
   const keys = keyspace.databases.reduce((sum, { size }) => sum + size, 0);
   return (
-    `${keys} keys, ${waiters.size} waits, ${watches.list().length} watches, ` +
-    `${uploads.totalBytes} bytes of uploads, receipt ${receipts.serial} ` +
+    `${keys} keys, ${waiters.size} waits, ${taken.size} pops on their way, ` +
+    `${watches.list().length} watches, ${uploads.totalBytes} bytes of uploads, receipt ${receipts.serial} ` +
     `and the time ${keyspace.clock.appliedMs}`
   );
 }

@@ -9,7 +9,7 @@ export const waitingMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'libs/redis/replica/src/waiting/waiting-commands.ts',
-        find: 'stateMachine.waiters.find(run, id)?.args ?? args',
+        find: 'outcome.waiter.args',
         replace: 'args',
       },
     ],
@@ -43,9 +43,9 @@ export const waitingMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'libs/redis/replica/src/waiting/blocked-operations.ts',
-        find: 'else this.#end(blocked, (reply) => reply.nullArray());',
+        find: 'this.#host.timeOut(blocked.id);',
         replace:
-          'else { blocked.client.reply.nullArray(); this.answered(blocked.id); this.#host.endWait(blocked.id, () => undefined); }',
+          'blocked.client.reply.nullArray(); this.answered(blocked.id); this.#host.endWait(blocked.id, () => undefined);',
       },
     ],
   },
@@ -54,9 +54,9 @@ export const waitingMutants: readonly Mutant[] = [
     mistake: 'An element that a pop takes after its client was answered is not put back.',
     edits: [
       {
-        file: 'libs/redis/replica/src/waiting/waiting-commands.ts',
-        find: 'if (command !== null) this.#giveBack(command, db);',
-        replace: '',
+        file: 'libs/redis/replica/src/waiting/hand-overs.ts',
+        find: 'if (client.closed === true) this.#putBack(taken);',
+        replace: 'if (client.closed === true) return;',
       },
     ],
   },

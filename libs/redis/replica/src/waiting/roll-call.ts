@@ -1,0 +1,171 @@
+/**
+ * Before a batch leaves, its node asks the homes of the waiting commands that the batch may serve
+ * whether they are alive. The entry names those that have answered, so their commands take their
+ * elements within that entry, as in Redis. A question needs no disk, so it costs less than the
+ * second entry with which any other waiter takes its reservation.
+ *
+ * An answer counts only for the batch that caused the question. Nothing else is needed for safety:
+ * a question that is left out or not answered only leads to a reservation.
+ */
+import type { Clock, NodeId } from '@kiwi/raft-core';
+import { homeName, readHomeName } from '@kiwi/state-machine';
+import type { Answers, Incarnation, KiwiStateMachine } from '@kiwi/state-machine';
+import type { Turn } from '../batching/turn.ts';
+import type { WriteBatch } from '../batching/write-batch.ts';
+import type { Clocks } from '../clock/clocks.ts';
+import type { Consensus } from '../cluster/consensus.ts';
+import { peerMessageKind } from '../cluster/peer-channel.ts';
+import type { PeerChannel } from '../cluster/peer-channel.ts';
+import type { Forwarder } from '../operations/client.ts';
+import { servedHomes } from './served-homes.ts';
+
+/** A batch waits this long for an answer. */
+export const answerMsMax = 50;
+/** The answers count if the leader appends their batch within this time after the question. */
+const freshForMs = 250;
+/** A home that was late delays no batch for this long, unless it answers in time again. */
+const lateForMs = 10_000;
+
+export interface RollCallHost {
+  /** The current run of this node. */
+  readonly run: Incarnation;
+  readonly clock: Clock;
+  readonly clocks: Clocks;
+  readonly turn: Turn;
+  readonly peers: PeerChannel;
+  readonly consensus: Consensus;
+  readonly stateMachine: KiwiStateMachine;
+}
+
+/** The questions for one batch. */
+interface Call {
+  readonly id: number;
+  readonly batch: WriteBatch | null;
+  /** Its homes grow with each answer. */
+  readonly answers: Answers & { readonly homes: string[] };
+  /** The homes that have not answered, and whether the batch waits for each. */
+  readonly open: Map<string, boolean>;
+  readonly cancelTimer: () => void;
+}
+
+export class RollCall {
+  /** Finds a process that forwards waiting commands to this node. */
+  forwarderOf: (id: number) => Forwarder | null = () => null;
+  readonly #host: RollCallHost;
+  readonly #calls = new Map<number, Call>();
+  /** Until when each late home is not waited for, in monotonic ms. */
+  readonly #lateUntilMs = new Map<string, number>();
+  /** The homes whose first late answer is still to come. */
+  readonly #overdue = new Set<string>();
+  #lastCall = 0;
+
+  constructor(host: RollCallHost) {
+    this.#host = host;
+  }
+
+  /** Asks for a batch that has closed, and holds it back until the answers are there. */
+  begin(batch: WriteBatch): void {
+    const { run, stateMachine } = this.#host;
+    if (stateMachine.waiters.areAllAt(run.node) || !stateMachine.features.has('reservations'))
+      return;
+    const { present, unsure } = servedHomes(run, stateMachine, batch.operations);
+    if (present.length + unsure.length > 0) this.#ask(batch, present, unsure);
+  }
+
+  questioned(from: NodeId, payload: Uint8Array): void {
+    const [call = '', home = ''] = wordsOf(payload);
+    this.#check(home, (isPresent) => {
+      const answer = Buffer.from(`${call} ${home} ${Number(isPresent)}`, 'latin1');
+      this.#host.peers.send(from, peerMessageKind.presenceAnswer, answer);
+    });
+  }
+
+  answered(payload: Uint8Array): void {
+    const [call, home = '', isPresent] = wordsOf(payload);
+    this.#answered(Number(call), home, isPresent === '1');
+  }
+
+  /** Call it ten times a second. */
+  refresh(): void {
+    for (const [home, untilMs] of this.#lateUntilMs) {
+      if (untilMs <= this.#host.clock.now()) this.#forgive(home);
+    }
+  }
+
+  #ask(batch: WriteBatch | null, present: string[], homes: readonly string[]): void {
+    const { run, clock, clocks, consensus, peers } = this.#host;
+    const id = ++this.#lastCall;
+    const open = new Map(homes.map((home) => [home, !this.#lateUntilMs.has(home)]));
+    // After a pause of this process, the timer comes before the answers that have arrived.
+    const cancelTimer = clock.schedule(answerMsMax, () =>
+      clock.schedule(1, () => this.#expire(id)),
+    );
+    const untilMs = clocks.members.leaderNow() + freshForMs;
+    const answers = { term: consensus.raft.term, untilMs, homes: present };
+    const call = { id, batch, answers, open, cancelTimer };
+    this.#calls.set(id, call);
+    if (batch !== null) batch.isHeld = true;
+    for (const home of homes) {
+      const { node } = readHomeName(home);
+      const question = Buffer.from(`${id} ${home}`, 'latin1');
+      if (node === run.node) this.#check(home, (is) => this.#answered(id, home, is));
+      else if (!peers.send(String(node), peerMessageKind.presenceQuestion, question))
+        this.#answered(id, home, false);
+    }
+    this.#settle(call);
+  }
+
+  /** A node that could not apply the entry soon does not count as present. */
+  #check(name: string, answer: (isPresent: boolean) => void): void {
+    const { run, consensus } = this.#host;
+    const { forwarder } = readHomeName(name);
+    const isFit = consensus.leader !== null && consensus.suspension === null;
+    if (!isFit || name !== homeName({ ...run, forwarder })) return answer(false);
+    if (forwarder === 0) return answer(true);
+    const process = this.forwarderOf(forwarder);
+    if (process === null) answer(false);
+    else process.probe(() => answer(true));
+  }
+
+  #answered(id: number, home: string, isPresent: boolean): void {
+    const call = this.#calls.get(id);
+    if (call === undefined) {
+      // It may have paused only once. Then the next batch should wait for it again.
+      if (this.#overdue.delete(home)) this.#ask(null, [], [home]);
+      return;
+    }
+    if (!call.open.delete(home)) return;
+    this.#forgive(home);
+    if (isPresent) call.answers.homes.push(home);
+    this.#settle(call);
+  }
+
+  #expire(id: number): void {
+    const call = this.#calls.get(id);
+    if (call === undefined) return;
+    for (const home of call.open.keys()) {
+      this.#lateUntilMs.set(home, this.#host.clock.now() + lateForMs);
+      if (call.batch !== null) this.#overdue.add(home);
+    }
+    call.open.clear();
+    this.#settle(call);
+  }
+
+  /** Ends a call that has all answers, and lets its batch go when it has those that it awaits. */
+  #settle({ id, batch, answers, open, cancelTimer }: Call): void {
+    if (open.size === 0 && this.#calls.delete(id)) cancelTimer();
+    if (batch?.isHeld !== true || [...open.values()].includes(true)) return;
+    batch.isHeld = false;
+    if (answers.homes.length > 0) batch.answers = { ...answers, homes: [...answers.homes] };
+    this.#host.turn.schedule();
+  }
+
+  #forgive(home: string): void {
+    this.#lateUntilMs.delete(home);
+    this.#overdue.delete(home);
+  }
+}
+
+function wordsOf(payload: Uint8Array): string[] {
+  return Buffer.from(payload).toString('latin1').split(' ');
+}

@@ -1,18 +1,21 @@
+import type { Announcements } from '@kiwi/membership';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { PubSubPeers } from '@kiwi/redis-server';
-import { peerMessageKind } from '@kiwi/replica';
+import type { LogFeature } from '@kiwi/state-machine';
+
+const feature: LogFeature = 'messageOrder';
 
 /** Adapts the transport's application messages to pub/sub. */
-export function pubSubPeers(transport: GrpcTransport): PubSubPeers {
+export function pubSubPeers(transport: GrpcTransport, announcements: Announcements): PubSubPeers {
   return {
-    broadcast: (payload) => {
-      for (const { id } of transport.status.peers) {
-        transport.sendPeer(id, peerMessageKind.published, payload);
-      }
+    get ids() {
+      return transport.status.peers.map(({ id }) => id);
     },
-    onMessage: (handler) =>
-      void transport.onPeerMessage((_from, kind, payload) => {
-        if (kind === peerMessageKind.published) handler(payload);
-      }),
+    send: (to, kind, payload) => transport.sendPeer(to, kind, payload),
+    onMessage: (handler) => void transport.onPeerMessage(handler),
+    onLink: (handler) =>
+      void transport.onPeerState((peer, state) => handler(peer, state === 'connected')),
+    isOfEarlierRelease: (peer) =>
+      announcements.of(peer) !== null && !announcements.logFeaturesOf(peer).includes(feature),
   };
 }

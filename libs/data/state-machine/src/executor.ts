@@ -86,6 +86,8 @@ export class Executor {
   isPaused = false;
   /** Whether the last command runs on every node, because it is logged. */
   isLogged = false;
+  /** The text of the last KIWI.AFTER in the running entry, or empty. No result depends on it. */
+  messagesAfter = '';
   /** The arguments of the logged command that has paused, or null. */
   #pausedArgs: readonly string[] | null = null;
   /** Whether the running logged command has paused before. */
@@ -164,6 +166,7 @@ export class Executor {
     clock.tickWanted = false;
     this.#context.nowMs = clock.nowMs;
     this.#entryRandom.reseed(seed);
+    this.messagesAfter = '';
   }
 
   /** Forgets a read that has paused, because it will run elsewhere. */

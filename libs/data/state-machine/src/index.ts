@@ -48,6 +48,7 @@ export {
   encodeBlock,
   encodeCluster,
   encodeDelivered,
+  encodeAfter,
   encodeEffects,
   encodeEvict,
   encodeFull,

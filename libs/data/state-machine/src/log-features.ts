@@ -17,6 +17,7 @@
  *   enables it.
  * - `reservations`: a wait takes an element only after its home has shown that it is alive
  *   (`sessions/waiter-service.ts`).
+ * - `messageOrder`: KIWI.AFTER (`sessions/session-frames.ts`).
  */
 export const logFeatures = [
   'clock',
@@ -30,6 +31,7 @@ export const logFeatures = [
   'thirdRevision',
   'sizeLimits',
   'reservations',
+  'messageOrder',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -33,6 +33,7 @@ import { limitReached, PendingConnections } from './listener/pending-connections
 import type { NodeView } from './node-view.ts';
 import { withoutCheckpoints } from './persistence-view.ts';
 import type { PersistenceView } from './persistence-view.ts';
+import { memberOf } from './pubsub/member.ts';
 import { noPubSubPeers } from './pubsub/pubsub-peers.ts';
 import type { PubSubPeers } from './pubsub/pubsub-peers.ts';
 import { PubSub } from './pubsub/pubsub.ts';
@@ -71,7 +72,7 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly predecessor?: ServerContext | null;
   /** Without it there are no checkpoints, and SAVE is rejected. */
   readonly persistence?: PersistenceView;
-  /** The other nodes, for PUBLISH. Default: none. */
+  /** The other nodes, for pub/sub. Default: none. */
   readonly pubSubPeers?: PubSubPeers;
   /** CONFIG SET changes them. */
   readonly settings: ServerSettings;
@@ -148,9 +149,9 @@ export class RedisServer {
     options.replica.stateMachine.scripts?.observe(
       new ScriptCalls({ replica: options.replica, commands, settings, statistics, now }),
     );
-    const peers = options.pubSubPeers ?? noPubSubPeers;
-    predecessor?.pubsub.connect(peers, options.logger);
-    const pubsub = predecessor?.pubsub ?? new PubSub(peers, atEndOfTurn, options.logger);
+    const member = memberOf(options.replica, options.pubSubPeers ?? noPubSubPeers, shards);
+    predecessor?.pubsub.moveTo(member, options.logger);
+    const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, options.logger);
     const tracking = new TrackingTable(options.keyspace, settings, queueMicrotask);
     const { keyspace, replica } = options;
     const held = predecessor?.memory.clientState.held ?? { transactions: 0, watches: 0 };
@@ -172,7 +173,9 @@ export class RedisServer {
       () => clientState.heapBytes,
     );
     options.replica.stateMachine.onPublished = (publication) => {
-      if (persistence.loading === null) pubsub.deliver(publication);
+      const { running } = options.replica;
+      const sender = running instanceof Session ? running.publisher : null;
+      if (persistence.loading === null) pubsub.deliverLogged(publication, sender);
     };
     options.replica.onLeaderLost(() => tracking.invalidateAll());
     const sentinelMaster = new SentinelMaster({
@@ -272,6 +275,7 @@ export class RedisServer {
       this.context.memory.refreshBudget();
       this.context.process.shrinkAtRest();
       this.context.rates.sample();
+      this.context.pubsub.tick();
       this.context.sentinelMaster.lookAtMembers();
       this.context.catchUp.begin();
       this.#closeIdle();

@@ -212,17 +212,22 @@ export class Replica implements LocalBatches {
     start: number,
     end: number,
   ): void {
-    const { consensus, largeCommands, log, openBatches } = this.#parts;
+    const { consensus, largeCommands, log, openBatches, transactions } = this.#parts;
     if (consensus.suspension !== null) {
       log.refuse(client, consensus.suspension.writeRefusal);
       return;
     }
-    if (
-      command.runsScript === true &&
-      (this.memory.isFull || declaresFullKey(this.#parts.keyspace, db, command, args))
-    ) {
-      this.#writeWhileFull(client, command, args, db, frame.subarray(start, end));
-      return;
+    if (command.runsScript === true) {
+      const isFull = this.memory.isFull || declaresFullKey(this.#parts.keyspace, db, command, args);
+      const after = transactions.messagesAfter(client);
+      if (isFull || after !== '') {
+        const own = frame.subarray(start, end);
+        const frames = (isFull ? [encodeFull(), own] : [own]).map((one) => ({ db, frame: one }));
+        const run = this.#effectOf(client, command, args, db);
+        const whileFull: LoggedEffect = (reply) => this.stateMachine.whileFull(() => run(reply));
+        transactions.submitFrames(client, after, frames, [{ command, args }], isFull ? whileFull : run);
+        return;
+      }
     }
     if (end - start >= largeFrameBytesMin && largeCommands.takes(client, end - start)) {
       const effect = this.#effectOf(client, command, args, db);
@@ -231,20 +236,6 @@ export class Replica implements LocalBatches {
     }
     const operation = new Operation('write', client, command, args, db, null);
     openBatches.addLogged(operation).add(db, frame, start, end);
-  }
-
-  #writeWhileFull(
-    client: ReplicaClient,
-    command: DataCommand,
-    args: readonly string[],
-    db: number,
-    frame: Buffer,
-  ): void {
-    const { stateMachine } = this;
-    const effect = this.#effectOf(client, command, args, db);
-    const frames = [encodeFull(), frame].map((one) => ({ db, frame: one }));
-    const whileFull: LoggedEffect = (reply) => stateMachine.whileFull(() => effect(reply));
-    this.#parts.log.submit(client, frames, whileFull, { calls: [{ command, args }] });
   }
 
   #effectOf(

@@ -48,7 +48,7 @@ export async function assembleRedis(
   const redis = new RedisServer({
     shards: shard,
     predecessor: predecessor?.redis.context ?? null,
-    pubSubPeers: pubSubPeers(transport),
+    pubSubPeers: pubSubPeers(transport, peers.announcements),
     replica,
     keyspace,
     settings,

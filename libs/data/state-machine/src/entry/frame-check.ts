@@ -1,5 +1,6 @@
 import {
   abortFrame,
+  afterFrame,
   blockFrame,
   clusterFrame,
   deliveredFrame,
@@ -44,6 +45,7 @@ const shapes: ReadonlyMap<string, FrameShape> = new Map([
   [unwatchFrame, { arity: 2, numbers: [1] }],
   [execFrame, { arity: 3, numbers: [2] }],
   [publishFrame, { arity: 4, numbers: [] }],
+  [afterFrame, { arity: 2, numbers: [] }],
   [blockFrame, { arity: -2, numbers: [1] }],
   [unblockFrame, { arity: 2, numbers: [1] }],
   [timeOutFrame, { arity: 2, numbers: [1] }],

@@ -4,6 +4,7 @@ import { followedFrame, readFollowed } from '../following/following-frames.ts';
 import type { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import {
   abortFrame,
+  afterFrame,
   blockFrame,
   clusterFrame,
   effectsFrame,
@@ -111,6 +112,9 @@ export class RemoteBatches {
       else if (name === partFrame) {
         const [upload = 0, totalBytes = 0, offset = 0] = args.slice(1).map(Number);
         uploads.add(header, upload, totalBytes, offset, commands.part);
+      } else if (name === afterFrame) {
+        executor.messagesAfter = args[1] as string;
+        continue;
       } else if (name === fullFrame) {
         isMemoryFull = true;
         continue;

@@ -11,6 +11,7 @@ import type { Incarnation } from './watches.ts';
  *     KIWI.UNWATCH <watcher>
  *     KIWI.EXEC    <watcher or -> <n>     the next n commands are a transaction
  *     KIWI.PUBLISH <0 or 1> <channel> <message>   in a transaction: a message; 1: shard channel
+ *     KIWI.AFTER   <positions>            what subscribers get before the entry's next messages
  *     KIWI.BLOCK   <id> [<name> <forwarder> <0 or 1>]   the next command may wait; see `Wait`
  *     KIWI.UNBLOCK <id>                   ends the wait: CLIENT UNBLOCK, or a lost client
  *     KIWI.TIMEOUT <id>                   ends the wait, unless elements are reserved for it
@@ -37,6 +38,7 @@ export const watchFrame = 'KIWI.WATCH';
 export const unwatchFrame = 'KIWI.UNWATCH';
 export const execFrame = 'KIWI.EXEC';
 export const publishFrame = 'KIWI.PUBLISH';
+export const afterFrame = 'KIWI.AFTER';
 export const blockFrame = 'KIWI.BLOCK';
 export const unblockFrame = 'KIWI.UNBLOCK';
 export const timeOutFrame = 'KIWI.TIMEOUT';
@@ -68,6 +70,10 @@ export function encodeUnwatch(watcher: number): Buffer {
 
 export function encodePublish({ isSharded, channel, message }: Publication): Buffer {
   return encodeCommand([publishFrame, isSharded ? '1' : '0', channel, message]);
+}
+
+export function encodeAfter(positions: string): Buffer {
+  return encodeCommand([afterFrame, positions]);
 }
 
 /** What a node says about a command that may wait. Without a name, only the id is logged. */

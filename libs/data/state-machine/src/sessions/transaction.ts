@@ -45,6 +45,8 @@ export interface Transaction {
    * The transaction runs only if this watcher's keys are unchanged. Null: always. See `Watches`.
    */
   readonly watcher: number | null;
+  /** Whether the client has sent its only step without MULTI, and gets just that reply. */
+  readonly isImplicit?: boolean;
 }
 
 /** The steps that other nodes execute too. */
@@ -64,13 +66,13 @@ export interface ReadListener {
 
 /** Runs a transaction on the client's node, with one reply for all steps. */
 export function runTransaction(
-  { steps }: Transaction,
+  { steps, isImplicit = false }: Transaction,
   executor: Executor,
   reply: RewindableReply,
   tracker: ReadListener | null = null,
 ): void {
   const mark = reply.mark();
-  reply.array(steps.length);
+  if (!isImplicit) reply.array(steps.length);
   executor.beginTransaction();
   for (const step of steps) {
     if ('action' in step) step.action();

@@ -20,6 +20,8 @@ export class RegisteredCommand {
   readonly whileBusy: boolean;
   /** Whether it may wait instead of replying. */
   readonly blocking: boolean;
+  /** Whether it is PUBLISH or SPUBLISH. */
+  readonly publishes: boolean;
   /** Whether it is refused between MULTI and EXEC. */
   readonly noMulti: boolean;
   /** Whether it may use memory, so that it is rejected when no memory is left. */
@@ -41,6 +43,7 @@ export class RegisteredCommand {
     this.whileLoading = info.flags.includes('loading');
     this.whileBusy = info.flags.includes('allow_busy');
     this.blocking = info.flags.includes('blocking');
+    this.publishes = info.name === 'publish' || info.name === 'spublish';
     this.isQuick = info.complexity.startsWith('O(1)');
     this.noMulti = info.flags.includes('no_multi');
     this.denyOom = info.flags.includes('denyoom');

@@ -114,12 +114,7 @@ export class ClientStateMemory {
       case 'watches':
         return Math.max(held.watches, watches.memoryBytes) + waiters.memoryBytes;
       case 'subscriptions':
-        return (
-          pubsub.channels.memoryBytes +
-          pubsub.patterns.memoryBytes +
-          pubsub.shardChannels.memoryBytes +
-          tracking.prefixBytes
-        );
+        return pubsub.memoryBytes + tracking.prefixBytes;
       case 'tracking':
         return tracking.keyBytes;
       case 'transactions':

@@ -44,7 +44,8 @@ export class KeyspaceNotifications implements KeyEventListener {
   }
 
   #tell(kind: KeyEventClass, channel: string, message: string): void {
-    if (kind === 'm') this.#pubsub.publish(channel, message);
-    else this.#pubsub.deliver({ isSharded: false, channel, message });
+    const published = { isSharded: false, channel, message };
+    if (kind === 'm') this.#pubsub.publish(published, null);
+    else this.#pubsub.deliverLogged(published, null);
   }
 }

@@ -1,4 +1,5 @@
 import { ReplyEncoder } from '@kiwi/resp-protocol';
+import type { SubscriptionKind } from './subscription-kind.ts';
 
 /**
  * A message to subscribers. It is encoded once per protocol, however many connections receive it.
@@ -25,4 +26,12 @@ export class PubSubMessage {
     }
     return encoded;
   }
+}
+
+/** The subscription through which an encoded message has come. */
+export function subscriptionOf(encoded: string): { kind: SubscriptionKind; name: string } {
+  const [head = '', prefix, length] =
+    /^.\d\r\n\$\d\r\n([ps]?)message\r\n\$(\d+)\r\n/.exec(encoded) ?? [];
+  const kind = prefix === 'p' ? 'pattern' : prefix === 's' ? 'shard' : 'channel';
+  return { kind, name: encoded.slice(head.length, head.length + Number(length)) };
 }

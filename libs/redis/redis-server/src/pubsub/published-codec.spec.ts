@@ -1,15 +1,24 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { decodePublished, encodePublished } from './published-codec.ts';
+import { decodeBatch, decodePublished, encodeBatch, encodePublished } from './published-codec.ts';
 
 const bytes = fc.uint8Array().map((array) => Buffer.from(array).toString('latin1'));
-const messages = fc.array(fc.record({ isSharded: fc.boolean(), channel: bytes, message: bytes }));
+const messages = fc.array(
+  fc.record({
+    isSharded: fc.boolean(),
+    channel: bytes,
+    message: bytes,
+    after: bytes,
+    label: bytes,
+  }),
+);
 
 describe('published messages between nodes', () => {
   it('arrive unchanged', () => {
     fc.assert(
       fc.property(messages, (sent) => {
-        expect(decodePublished(encodePublished(sent))).toEqual(sent);
+        const batch = { incarnation: 2 ** 50, position: 7, messages: sent };
+        expect(decodeBatch(encodeBatch(batch))).toEqual(batch);
       }),
     );
   });

@@ -1,51 +1,99 @@
-/** A message published by a client of another node. */
+import type { Stamp } from './order/stamp.ts';
+
+/** A message to subscribers. */
 export interface Published {
   readonly isSharded: boolean;
   readonly channel: string;
   readonly message: string;
 }
 
-/**
- * Header of each record: a byte that is 1 for a shard channel, then the lengths of channel and
- * message. Little-endian.
- */
-const headerBytes = 9;
+/** A message of plain PUBLISH, with the parts of its stamp that its batch does not tell. */
+export interface Sent extends Published, Pick<Stamp, 'after' | 'label'> {}
 
-/**
- * Concatenates messages. All messages published in one turn of the event loop are sent together.
- */
+/** The messages that a member has published in one turn of the event loop. */
+export interface Batch {
+  readonly incarnation: number;
+  /** The position of the last message on the member's route. */
+  readonly position: number;
+  readonly messages: readonly Sent[];
+}
+
+/** A batch begins with two float64, its incarnation and position. Records follow. */
+const batchHeaderBytes = 16;
+/** Header of each record: a byte with its kind, then the lengths of two texts. Little-endian. */
+const headerBytes = 9;
+/** A `stamp` has the `after` and `label` of the next message. Others have channel and message. */
+const recordKind = { message: 0, shardMessage: 1, stamp: 2 } as const;
+
+export function encodeBatch({ incarnation, position, messages }: Batch): Buffer {
+  const bytes = encodeRecords(messages, batchHeaderBytes);
+  bytes.writeDoubleLE(incarnation, 0);
+  bytes.writeDoubleLE(position, 8);
+  return bytes;
+}
+
+/** Throws a RangeError unless {@link encodeBatch} created the payload. */
+export function decodeBatch(payload: Uint8Array): Batch {
+  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
+  const [incarnation, position] = [bytes.readDoubleLE(0), bytes.readDoubleLE(8)];
+  return { incarnation, position, messages: decodePublished(bytes.subarray(batchHeaderBytes)) };
+}
+
+/** Encodes messages for a member of an earlier release, which knows no batches and no stamps. */
 export function encodePublished(messages: readonly Published[]): Buffer {
-  let length = 0;
-  for (const { channel, message } of messages) {
+  return encodeRecords(
+    messages.map((one) => ({ ...one, after: '', label: '' })),
+    0,
+  );
+}
+
+/** Throws a RangeError unless the payload consists of whole records. */
+export function decodePublished(payload: Uint8Array): Sent[] {
+  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
+  const messages: Sent[] = [];
+  let after = '';
+  let label = '';
+  let at = 0;
+  while (at < bytes.length) {
+    if (at + headerBytes > bytes.length) throw new RangeError('a published message is cut off');
+    const kind = bytes[at];
+    const firstEnd = at + headerBytes + bytes.readUInt32LE(at + 1);
+    const end = firstEnd + bytes.readUInt32LE(at + 5);
+    if (end > bytes.length) throw new RangeError('a published message is cut off');
+    const first = bytes.toString('latin1', at + headerBytes, firstEnd);
+    const second = bytes.toString('latin1', firstEnd, end);
+    if (kind === recordKind.stamp) [after, label] = [first, second];
+    else {
+      const isSharded = kind === recordKind.shardMessage;
+      messages.push({ isSharded, channel: first, message: second, after, label });
+      after = label = '';
+    }
+    at = end;
+  }
+  return messages;
+}
+
+function encodeRecords(messages: readonly Sent[], start: number): Buffer {
+  let length = start;
+  for (const { channel, message, after, label } of messages) {
     length += headerBytes + channel.length + message.length;
+    if (after !== '' || label !== '') length += headerBytes + after.length + label.length;
   }
   const bytes = Buffer.allocUnsafe(length);
-  let at = 0;
-  for (const { isSharded, channel, message } of messages) {
-    bytes[at] = isSharded ? 1 : 0;
-    bytes.writeUInt32LE(channel.length, at + 1);
-    bytes.writeUInt32LE(message.length, at + 5);
-    at += headerBytes;
-    at += bytes.write(channel, at, 'latin1');
-    at += bytes.write(message, at, 'latin1');
+  let at = start;
+  for (const { isSharded, channel, message, after, label } of messages) {
+    if (after !== '' || label !== '') at = writeRecord(bytes, at, recordKind.stamp, after, label);
+    const kind = isSharded ? recordKind.shardMessage : recordKind.message;
+    at = writeRecord(bytes, at, kind, channel, message);
   }
   return bytes;
 }
 
-/** Throws a RangeError unless {@link encodePublished} created the payload. */
-export function decodePublished(payload: Uint8Array): Published[] {
-  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
-  const messages: Published[] = [];
-  let at = 0;
-  while (at < bytes.length) {
-    if (at + headerBytes > bytes.length) throw new RangeError('a published message is cut off');
-    const isSharded = bytes[at] === 1;
-    const channelEnd = at + headerBytes + bytes.readUInt32LE(at + 1);
-    const end = channelEnd + bytes.readUInt32LE(at + 5);
-    if (end > bytes.length) throw new RangeError('a published message is cut off');
-    const channel = bytes.toString('latin1', at + headerBytes, channelEnd);
-    messages.push({ isSharded, channel, message: bytes.toString('latin1', channelEnd, end) });
-    at = end;
-  }
-  return messages;
+/** Returns the end of the record. */
+function writeRecord(bytes: Buffer, at: number, kind: number, first: string, second: string) {
+  bytes[at] = kind;
+  bytes.writeUInt32LE(first.length, at + 1);
+  bytes.writeUInt32LE(second.length, at + 5);
+  const firstEnd = at + headerBytes + bytes.write(first, at + headerBytes, 'latin1');
+  return firstEnd + bytes.write(second, firstEnd, 'latin1');
 }

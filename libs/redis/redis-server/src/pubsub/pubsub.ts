@@ -1,117 +1,191 @@
 import { globMatch } from '@kiwi/commands';
 import type { Logger } from '@kiwi/kernel';
+import { peerMessageKind } from '@kiwi/replica';
+import { Broadcast } from './broadcast.ts';
+import { Census } from './counts/census.ts';
+import type { Member } from './member.ts';
 import { PubSubMessage } from './message.ts';
-import { decodePublished, encodePublished } from './published-codec.ts';
-import type { Published } from './published-codec.ts';
-import type { PubSubPeers } from './pubsub-peers.ts';
+import { RouteWaits } from './order/route-waits.ts';
+import { logRoute } from './order/stamp.ts';
+import type { Stamp } from './order/stamp.ts';
+import { decodePublished } from './published-codec.ts';
+import type { Published, Sent } from './published-codec.ts';
+import { byKind } from './subscription-kind.ts';
 import { Subscriptions } from './subscriptions.ts';
-
-/**
- * The maximum size of the messages that wait for the end of the turn. Above it they are sent at
- * once.
- */
-const broadcastBytesMax = 1024 * 1024;
 
 /** A connection that receives messages. */
 export interface Subscriber {
-  deliver(message: PubSubMessage): void;
+  /** @param stamp null if the message has no place on a route */
+  deliver(message: PubSubMessage, stamp: Stamp | null): void;
+}
+
+/** A connection that sends messages; see `SessionPublisher`. */
+export interface Sender {
+  readonly guestLabel: string;
+  before(route: string): string;
+  /** Hears where each of its messages is. */
+  delivered(route: string, position: number): void;
 }
 
 /**
- * The channels of this node (Redis documentation, "Pub/Sub"). Publishing is not logged. A message
- * reaches the subscribers of this node at once. The other nodes receive it for theirs at most once,
- * in the order in which this node published.
+ * The channels of this process (Redis documentation, "Pub/Sub"). A message of plain PUBLISH is not
+ * logged. It reaches the subscribers of this member at once, and the other members by `Broadcast`.
+ * Each member delivers the messages of the log itself. `Stamp` and `Inbox` explain their order.
  */
 export class PubSub {
-  readonly channels = new Subscriptions<Subscriber>();
-  readonly patterns = new Subscriptions<Subscriber>();
-  readonly shardChannels = new Subscriptions<Subscriber>();
-  #peers: PubSubPeers;
+  /** The subscribers of this process. */
+  readonly subscriptions = byKind(() => new Subscriptions<Subscriber>());
+  readonly waits = new RouteWaits((route) => this.#positionOf(route));
+  /** Counts the subscribers of all members. */
+  census: Census;
+  /** The route of the messages in this shard's log. */
+  readonly logRoute: string;
   readonly #atEndOfTurn: (task: () => void) => void;
-  #unsent: Published[] = [];
-  #unsentBytes = 0;
+  #member: Member;
+  #broadcast: Broadcast;
+  #isCheckDue = false;
 
-  constructor(peers: PubSubPeers, atEndOfTurn: (task: () => void) => void, logger: Logger) {
-    this.#peers = peers;
+  constructor(member: Member, atEndOfTurn: (task: () => void) => void, logger: Logger) {
+    this.#member = member;
     this.#atEndOfTurn = atEndOfTurn;
-    this.connect(peers, logger);
+    this.logRoute = logRoute(member.shard);
+    [this.#broadcast, this.census] = this.#connect(member, logger);
   }
 
-  /** Exchanges messages with these nodes from now on. */
-  connect(peers: PubSubPeers, logger: Logger): void {
-    this.#peers = peers;
-    peers.onMessage((payload) => {
-      try {
-        for (const published of decodePublished(payload)) this.deliver(published);
-      } catch (error) {
-        logger.error('pubsub.message_refused', { error });
-      }
-    });
+  /** Estimated memory of the subscriptions of all members. */
+  get memoryBytes(): number {
+    const { channel, pattern, shard } = this.subscriptions;
+    return channel.memoryBytes + pattern.memoryBytes + shard.memoryBytes + this.census.memoryBytes;
+  }
+
+  /** Continues with the successor of the member. */
+  moveTo(member: Member, logger: Logger): void {
+    this.census.close();
+    this.#member = member;
+    [this.#broadcast, this.census] = this.#connect(member, logger);
+  }
+
+  /** Call it once a second. */
+  tick(): void {
+    this.census.tick();
+    this.waits.tick();
+  }
+
+  /** Runs a plain PUBLISH or SPUBLISH. Returns the number of receivers at all members. */
+  publish({ isSharded, channel, message }: Published, sender: Sender | null): number {
+    const { route } = this.#broadcast;
+    const after = sender?.before(route) ?? '';
+    const sent = { isSharded, channel, message, after, label: sender?.guestLabel ?? '' };
+    const position = this.#broadcast.send(sent);
+    sender?.delivered(route, position);
+    const receivers = this.#deliverSent(sent, route, position);
+    return receivers + this.census.receiversElsewhere(channel, isSharded);
   }
 
   /**
-   * PUBLISH, or SPUBLISH for a shard channel. Returns the number of receiving connections on this
-   * node.
+   * Delivers a message of the entry that is being applied. Returns the number of receivers here.
+   * @param sender null unless it is connected to this process
    */
-  publish(channel: string, message: string, isSharded = false): number {
-    const published = { isSharded, channel, message };
-    const receivers = this.deliver(published);
-    if (this.#unsent.length === 0) this.#atEndOfTurn(() => this.#broadcast());
-    this.#unsent.push(published);
-    this.#unsentBytes += channel.length + message.length;
-    if (this.#unsentBytes > broadcastBytesMax) this.#broadcast();
-    return receivers;
-  }
-
-  #broadcast(): void {
-    if (this.#unsent.length === 0) return;
-    this.#peers.broadcast(encodePublished(this.#unsent));
-    this.#unsent = [];
-    this.#unsentBytes = 0;
+  deliverLogged(published: Published, sender: Sender | null): number {
+    const stamp = this.#member.logStamp();
+    sender?.delivered(stamp.route, stamp.position);
+    this.#checkWaitsSoon();
+    return this.deliver(published, stamp);
   }
 
   /** The connections that would receive a message now, from the channel or through a pattern. */
   subscribersOf(channel: string): ReadonlySet<Subscriber> {
-    const found = new Set(this.channels.of(channel));
-    for (const [pattern, matching] of this.patterns) {
+    const found = new Set(this.subscriptions.channel.of(channel));
+    for (const [pattern, matching] of this.subscriptions.pattern) {
       if (globMatch(pattern, channel)) for (const subscriber of matching) found.add(subscriber);
     }
     return found;
   }
 
   /**
-   * Delivers a message to the subscribers of this node only. Returns the number of receiving
-   * connections.
+   * Delivers a message to the subscribers of this process only. Returns the number of receivers.
    * @param among leaves out all other subscribers
    */
   deliver(
     { isSharded, channel, message }: Published,
+    stamp: Stamp | null = null,
     among: ReadonlySet<Subscriber> | null = null,
   ): number {
-    const kind = isSharded ? 'smessage' : 'message';
-    const subscribers = (isSharded ? this.shardChannels : this.channels).of(channel);
-    if (subscribers === undefined && (isSharded || this.patterns.size === 0)) return 0;
-    let receivers = deliverTo(subscribers, new PubSubMessage([kind, channel, message]), among);
+    const { pattern: patterns } = this.subscriptions;
+    const subscribers = this.subscriptions[isSharded ? 'shard' : 'channel'].of(channel);
+    if (subscribers === undefined && (isSharded || patterns.size === 0)) return 0;
+    const named = new PubSubMessage([isSharded ? 'smessage' : 'message', channel, message]);
+    let receivers = deliverTo(subscribers, named, stamp, among);
     if (isSharded) return receivers;
-    for (const [pattern, matching] of this.patterns) {
+    for (const [pattern, matching] of patterns) {
       if (!globMatch(pattern, channel)) continue;
       const matched = new PubSubMessage(['pmessage', pattern, channel, message]);
-      receivers += deliverTo(matching, matched, among);
+      receivers += deliverTo(matching, matched, stamp, among);
     }
     return receivers;
+  }
+
+  readonly #deliverSent = (sent: Sent, route: string, position: number): number =>
+    this.deliver(sent, { route, position, after: sent.after, label: sent.label });
+
+  #connect(member: Member, logger: Logger): [Broadcast, Census] {
+    const atEndOfTurn = this.#atEndOfTurn;
+    const broadcast = new Broadcast(member, atEndOfTurn);
+    const census = new Census({ member, own: this.subscriptions, broadcast, atEndOfTurn });
+    member.peers.onMessage((from, kind, payload) => {
+      try {
+        if (member === this.#member) this.#received(from, kind, payload);
+      } catch (error) {
+        logger.error('pubsub.message_refused', { error });
+      }
+    });
+    member.peers.onLink((peer, isConnected) => {
+      if (member !== this.#member) return;
+      if (!isConnected) broadcast.linkEnded(peer);
+      census.linkChanged(peer, isConnected);
+      this.waits.check();
+    });
+    return [broadcast, census];
+  }
+
+  #received(from: string, kind: number, payload: Uint8Array): void {
+    if (kind === peerMessageKind.publishedBatch) {
+      this.#broadcast.receive(from, payload, this.#deliverSent);
+    } else if (kind === peerMessageKind.counts) this.census.updateReceived(from, payload);
+    else if (kind === peerMessageKind.countsReceipt) this.census.receiptReceived(from, payload);
+    else if (kind === peerMessageKind.published) {
+      for (const published of decodePublished(payload)) this.deliver(published);
+    } else return;
+    this.waits.check();
+  }
+
+  /** Further messages may follow in the entry, so its waits end only after it. */
+  #checkWaitsSoon(): void {
+    if (this.#isCheckDue) return;
+    this.#isCheckDue = true;
+    this.#atEndOfTurn(() => {
+      this.#isCheckDue = false;
+      this.waits.check();
+    });
+  }
+
+  #positionOf(route: string): number | null {
+    if (route === this.logRoute) return this.#member.finishedIndex();
+    return this.#broadcast.positionOf(route);
   }
 }
 
 function deliverTo(
   subscribers: ReadonlySet<Subscriber> | undefined,
   message: PubSubMessage,
+  stamp: Stamp | null,
   among: ReadonlySet<Subscriber> | null,
 ): number {
   if (subscribers === undefined) return 0;
   let receivers = 0;
   for (const subscriber of subscribers) {
     if (among !== null && !among.has(subscriber)) continue;
-    subscriber.deliver(message);
+    subscriber.deliver(message, stamp);
     receivers++;
   }
   return receivers;

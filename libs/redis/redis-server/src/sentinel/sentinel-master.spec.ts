@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
 import type { MemberView } from '../node-view.ts';
-import { noPubSubPeers } from '../pubsub/pubsub-peers.ts';
 import { PubSub } from '../pubsub/pubsub.ts';
 import { memberView } from '../testing/member-view.ts';
+import { standInMember } from '../testing/stand-in-member.ts';
 import { SentinelMaster } from './sentinel-master.ts';
 
 describe('The master of Sentinel clients', () => {
@@ -20,7 +20,7 @@ describe('The master of Sentinel clients', () => {
 
   beforeEach(() => {
     later = [];
-    pubsub = new PubSub(noPubSubPeers, () => undefined, silentLogger);
+    pubsub = new PubSub(standInMember(1), () => undefined, silentLogger);
     master = new SentinelMaster({
       node,
       pubsub,
@@ -30,11 +30,11 @@ describe('The master of Sentinel clients', () => {
   });
 
   /** Returns the messages that a new subscriber receives. */
-  const subscribe = (kind: 'channels' | 'patterns', name: string): string[] => {
+  const subscribe = (kind: 'channel' | 'pattern', name: string): string[] => {
     const received: string[] = [];
     const deliver = (message: { encoded(protocol: 2): string }) =>
       received.push(message.encoded(2).split('\r\n').at(-2) ?? '');
-    pubsub[kind].add(name, { deliver });
+    pubsub.subscriptions[kind].add(name, { deliver });
     return received;
   };
   const lead = (...leaders: (string | null)[]): void => {
@@ -48,7 +48,7 @@ describe('The master of Sentinel clients', () => {
   };
 
   it('tells subscribers about each new leader', () => {
-    const told = [subscribe('channels', '+switch-master'), subscribe('patterns', '+s*')];
+    const told = [subscribe('channel', '+switch-master'), subscribe('pattern', '+s*')];
     lead('1', null, '1', null);
     expect(later).toEqual([]);
     lead('2', '2', '3');
@@ -58,15 +58,15 @@ describe('The master of Sentinel clients', () => {
   });
 
   it('does not tell those who subscribed after the change', () => {
-    const [early, other] = [subscribe('channels', '+switch-master'), subscribe('channels', 'news')];
+    const [early, other] = [subscribe('channel', '+switch-master'), subscribe('channel', 'news')];
     lead('1', '2');
-    const late = subscribe('channels', '+switch-master');
+    const late = subscribe('channel', '+switch-master');
     pass();
     expect([early.length, other.length, late.length]).toEqual([1, 0, 0]);
   });
 
   it('tells about replicas that come, fail and return, once a Sentinel client has asked', () => {
-    const told = ['+slave', '+sdown', '-sdown'].map((channel) => subscribe('channels', channel));
+    const told = ['+slave', '+sdown', '-sdown'].map((channel) => subscribe('channel', channel));
     const look = (...reachable: boolean[]): number[] => {
       const replicas = reachable.map((one, i) =>
         memberView(`${i + 2}`, { reachable: one, replicaPort: 9000 }),
@@ -88,7 +88,7 @@ describe('The master of Sentinel clients', () => {
   });
 
   it('has every name that clients use', () => {
-    const told = subscribe('channels', '+switch-master');
+    const told = subscribe('channel', '+switch-master');
     expect(['cache', 'mymaster', 'cache'].every((name) => master.isCalled(name))).toBe(true);
     lead('1', '2');
     pass();
@@ -96,7 +96,7 @@ describe('The master of Sentinel clients', () => {
   });
 
   it('remembers a limited number of names, and always the configured one', () => {
-    const told = subscribe('channels', '+switch-master');
+    const told = subscribe('channel', '+switch-master');
     for (let i = 0; i < 500; i++) {
       master.isCalled(`name-${i}`);
       master.isCalled('often');

@@ -97,7 +97,11 @@ export class SentinelMaster {
     if (waiting.size === 0) return;
     later(() => {
       for (const name of this.#allNames) {
-        pubsub.deliver({ isSharded: false, channel, message: `${name} ${addresses}` }, waiting);
+        pubsub.deliver(
+          { isSharded: false, channel, message: `${name} ${addresses}` },
+          null,
+          waiting,
+        );
       }
     });
   }

@@ -77,6 +77,7 @@ export class CommandDispatcher {
       return true;
     }
     session.lastCommand = command.info.name;
+    if (session.publisher.isPlainDue && session.publisher.holds(command)) return false;
     let refusal = this.#refusalOfClient(command, args);
     const placement = router === null || refusal !== null ? 'here' : router.place(command, args);
     const isHere = placement === 'here';
@@ -102,6 +103,13 @@ export class CommandDispatcher {
       args = portable;
       // As for an inline command, the frame must be encoded from the arguments.
       this.#parser.inline = true;
+    }
+    if (command.publishes) {
+      if (isHere && session.publisher.prefersLog) {
+        session.transactions.runAlone(command, args);
+        return true;
+      }
+      session.publisher.dispatched(isHere);
     }
     if (session.transactions.isOpen && command.session?.runsInTransaction !== true) {
       session.transactions.queue(command, args, this.#parser, isHere);

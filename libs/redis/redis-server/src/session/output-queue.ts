@@ -15,6 +15,9 @@ export class OutputQueue {
   /** How much of the first part was passed to the connection. */
   #offset = 0;
   #queuedBytes = 0;
+  /** The output since each `hold` that has not been released. */
+  #held: string[][] = [];
+  #heldBytes = 0;
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -22,15 +25,36 @@ export class OutputQueue {
 
   /** Everything that the client has not received. */
   get bytes(): number {
-    return this.#queuedBytes + this.#connection.unsentBytes;
+    return this.#queuedBytes + this.#heldBytes + this.#connection.unsentBytes;
   }
 
   get isEmpty(): boolean {
-    return this.#queuedBytes === 0;
+    return this.#queuedBytes === 0 && this.#held.length === 0;
   }
 
   /** Appends output, and passes on what the connection accepts now. */
   write(output: string | readonly string[]): void {
+    if (this.#held.length === 0) return this.#append(output);
+    for (const part of typeof output === 'string' ? [output] : output) {
+      this.#held.at(-1)?.push(part);
+      this.#heldBytes += part.length;
+    }
+  }
+
+  /** Keeps further output from the connection, until `release`. */
+  hold(): void {
+    this.#held.push([]);
+  }
+
+  /** Ends the oldest `hold`. */
+  release(): void {
+    for (const part of this.#held.shift() ?? []) {
+      this.#heldBytes -= part.length;
+      this.#append(part);
+    }
+  }
+
+  #append(output: string | readonly string[]): void {
     const isSmall = typeof output === 'string' && output.length <= windowBytes;
     if (isSmall && this.#queuedBytes === 0 && this.#connection.unsentBytes < windowBytes) {
       this.#connection.write(output);
@@ -67,6 +91,7 @@ export class OutputQueue {
   /** Drops what was not passed on. */
   discard(): void {
     this.#parts = [];
-    this.#offset = this.#queuedBytes = 0;
+    this.#held = [];
+    this.#offset = this.#queuedBytes = this.#heldBytes = 0;
   }
 }

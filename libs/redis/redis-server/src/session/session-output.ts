@@ -18,12 +18,20 @@ export class SessionOutput {
   readonly #session: Session;
   readonly #pendingLimit: PendingLimit;
   readonly #queue: OutputQueue;
+  readonly #drained: () => void;
   readonly #limitWatch = new OutputLimitWatch();
   /** Messages that wait until the current reply is complete. */
   #pushes: string[] = [];
 
-  constructor(session: Session, connection: Connection, pendingLimit: PendingLimit) {
+  /** @param drained is called when output that was held back has gone to the connection */
+  constructor(
+    session: Session,
+    connection: Connection,
+    pendingLimit: PendingLimit,
+    drained: () => void,
+  ) {
     this.#session = session;
+    this.#drained = drained;
     this.#pendingLimit = pendingLimit;
     this.#queue = new OutputQueue(connection);
   }
@@ -86,6 +94,23 @@ export class SessionOutput {
     if (this.#session.guest === null) this.#session.context.statistics.bytesOut += bytes.length;
     this.#queue.writeBytes(bytes);
     if (this.#queue.bytes > 0) this.checkLimit();
+  }
+
+  /** Sends a notice before the replies that are not flushed yet, even in the middle of one. */
+  sendAhead(notice: string): void {
+    this.#queue.write(notice);
+  }
+
+  /** Keeps everything that is not flushed yet from the client, until `release`. */
+  hold(): void {
+    this.#queue.hold();
+  }
+
+  /** Ends the oldest `hold`. */
+  release(): void {
+    if (this.#session.closed) return;
+    this.#queue.release();
+    this.#drained();
   }
 
   /** Closes the connection if its unread output exceeds the limit. */

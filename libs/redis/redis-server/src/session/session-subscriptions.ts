@@ -1,16 +1,18 @@
 import { NameSet } from '@kiwi/datatypes';
 import type { ReadonlyNameSet } from '@kiwi/datatypes';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
-import type { PubSub } from '../pubsub/pubsub.ts';
+import { subscriptionOf } from '../pubsub/message.ts';
 import type { PubSubMessage } from '../pubsub/message.ts';
-import type { Subscriptions } from '../pubsub/subscriptions.ts';
-import type { Subscriber } from '../pubsub/pubsub.ts';
+import { Inbox } from '../pubsub/order/inbox.ts';
+import { shardOfRoute } from '../pubsub/order/stamp.ts';
+import type { Stamp } from '../pubsub/order/stamp.ts';
+import type { PubSub, Subscriber } from '../pubsub/pubsub.ts';
+import { subscriptionKinds } from '../pubsub/subscription-kind.ts';
+import type { ByKind, SubscriptionKind } from '../pubsub/subscription-kind.ts';
 import { subscriptionBytes } from '../pubsub/subscriptions.ts';
+import type { Subscriptions } from '../pubsub/subscriptions.ts';
 import type { Session } from './session.ts';
-
-/** The kinds of subscriptions, as named in messages to clients. */
-export const subscriptionKinds = ['channel', 'pattern', 'shard'] as const;
-export type SubscriptionKind = (typeof subscriptionKinds)[number];
+import type { SessionOutput } from './session-output.ts';
 
 /** The maximum number of channels and patterns per connection. */
 const subscriptionsMax = 2 ** 20;
@@ -29,10 +31,16 @@ export class SessionSubscriptions implements Subscriber {
   /** Whether there are any. A field rather than a getter, because it is read for every command. */
   isActive = false;
   readonly session: Session;
-  readonly #kinds: Readonly<Record<SubscriptionKind, Kind>>;
+  readonly #kinds: ByKind<Kind>;
+  readonly #output: SessionOutput;
+  /** It is null before the first message, and in a guest. */
+  #inbox: Inbox | null = null;
+  /** The `Census.round` for which the output is held back, or 0. */
+  #heldRound = 0;
 
-  constructor(session: Session, pubsub: PubSub) {
+  constructor(session: Session, { subscriptions }: PubSub, output: SessionOutput) {
     this.session = session;
+    this.#output = output;
     const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
       names: new NameSet(),
       all,
@@ -40,9 +48,9 @@ export class SessionSubscriptions implements Subscriber {
       unsubscribe: `${prefix}unsubscribe`,
     });
     this.#kinds = {
-      channel: kind(pubsub.channels, ''),
-      pattern: kind(pubsub.patterns, 'p'),
-      shard: kind(pubsub.shardChannels, 's'),
+      channel: kind(subscriptions.channel, ''),
+      pattern: kind(subscriptions.pattern, 'p'),
+      shard: kind(subscriptions.shard, 's'),
     };
   }
 
@@ -97,10 +105,28 @@ export class SessionSubscriptions implements Subscriber {
     }
   }
 
-  deliver(message: PubSubMessage): void {
+  deliver(message: PubSubMessage, stamp: Stamp | null): void {
+    const { router, guest, reply } = this.session;
     // Then a guest on another machine brings the messages of this shard.
-    if (this.session.router?.network.isServing === false) return;
-    this.session.push(message.encoded(this.session.reply.protocol));
+    if (router?.network.isServing === false) return;
+    const encoded = message.encoded(reply.protocol);
+    if (guest === null) this.receive(encoded, stamp);
+    else guest.messages.deliver(encoded, stamp);
+  }
+
+  /** Takes a message from the member in this process, or from a guest. */
+  receive(encoded: string, stamp: Stamp | null): void {
+    if (stamp === null) this.#release(encoded, false);
+    else (this.#inbox ??= this.#createInbox()).receive(stamp, encoded);
+  }
+
+  /** See `Inbox.reached`. */
+  readonly reached = (route: string, position: number): void =>
+    this.#inbox?.reached(route, position);
+
+  /** See `Inbox.memberChanged`. */
+  memberChanged(shard: number): void {
+    this.#inbox?.memberChanged(shard);
   }
 
   /** Subscribes without a reply to the client. */
@@ -109,6 +135,7 @@ export class SessionSubscriptions implements Subscriber {
     names.add(name);
     all.add(name, this);
     this.isActive = true;
+    this.#announce(kind, name);
   }
 
   /** Unsubscribes without a reply to the client. */
@@ -118,6 +145,46 @@ export class SessionSubscriptions implements Subscriber {
     all.remove(name, this);
     const { channel, pattern, shard } = this.#kinds;
     this.isActive = channel.names.size + pattern.names.size + shard.names.size > 0;
+    this.#announce(kind, name);
+  }
+
+  /** Holds back the confirmation until the other members count the change. Commands go on. */
+  #announce(kind: SubscriptionKind, name: string): void {
+    const { census } = this.session.context.pubsub;
+    census.changed(kind, name);
+    const { round } = census;
+    if (!census.hasPeers || this.session.closed || this.#heldRound === round) return;
+    this.#heldRound = round;
+    this.#output.hold();
+    census.whenKnown(() => {
+      if (this.#heldRound === round) this.#heldRound = 0;
+      this.#output.release();
+    });
+  }
+
+  #createInbox(): Inbox {
+    const { session } = this;
+    return new Inbox({
+      release: (encoded, hasWaited) => this.#release(encoded, hasWaited),
+      ask: (route, position) => {
+        const shard = shardOfRoute(route);
+        const channels = session.router?.channels;
+        if (channels?.isDistant(shard) === true) return channels.askToReach(shard, route, position);
+        session.context.pubsub.waits.add(route, position, this.reached);
+        return true;
+      },
+    });
+  }
+
+  /** The client may have unsubscribed or changed its protocol since the message was encoded. */
+  #release(encoded: string, hasWaited: boolean): void {
+    if (!this.isActive) return;
+    if (hasWaited) {
+      const { kind, name } = subscriptionOf(encoded);
+      if (!this.#kinds[kind].names.has(name)) return;
+    }
+    const type = this.session.reply.protocol === 3 ? '>' : '*';
+    this.session.push(encoded.startsWith(type) ? encoded : type + encoded.slice(1));
   }
 
   #refusalOfAnother(own: ReadonlyNameSet, name: string): string | null {

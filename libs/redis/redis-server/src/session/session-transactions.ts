@@ -1,5 +1,6 @@
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { observedKeyBytes } from '@kiwi/state-machine';
+import type { TransactionStep } from '@kiwi/state-machine';
 import { changesSomething } from '../client-pause.ts';
 import type { RegisteredCommand } from '../commands/command-registry.ts';
 import type { SessionCommand } from '../commands/session-command.ts';
@@ -117,11 +118,7 @@ export class SessionTransactions {
     this.#dropQueue();
     this.#dropWatcher();
     session.router?.transactions.unwatch();
-    for (const { command, args } of queue.commands) {
-      command.calls++;
-      session.context.statistics.commandsProcessed++;
-      if (session.context.monitors.isActive) session.show(command, args);
-    }
+    this.#count(queue);
     if (ticket !== null) {
       const calls = queue.commands.map(
         ({ command, args }) => loggedCallOf(session, command, args)?.args ?? args,
@@ -129,7 +126,32 @@ export class SessionTransactions {
       session.guest?.writeOnce(ticket, calls, { watcher });
       return;
     }
-    const steps = queue.steps(session.db, {
+    session.context.replica.transaction(session, { steps: this.#stepsOf(queue), watcher });
+    if (queue.hasBarrier) session.waitForReplies();
+  }
+
+  /** Runs a connection command as a transaction of its own, with its ordinary reply. */
+  runAlone(command: RegisteredCommand, args: readonly string[]): void {
+    const session = this.#session;
+    const queue = new TransactionQueue(Infinity);
+    queue.add({ command, args, frame: noFrame });
+    this.#count(queue);
+    const steps = this.#stepsOf(queue);
+    session.context.replica.transaction(session, { steps, watcher: null, isImplicit: true });
+  }
+
+  #count({ commands }: TransactionQueue): void {
+    const session = this.#session;
+    for (const { command, args } of commands) {
+      command.calls++;
+      session.context.statistics.commandsProcessed++;
+      if (session.context.monitors.isActive) session.show(command, args);
+    }
+  }
+
+  #stepsOf(queue: TransactionQueue): TransactionStep[] {
+    const session = this.#session;
+    return queue.steps(session.db, {
       refuse: ({ command, args }, db) => this.#refusalInTransaction(command, args, db),
       logged: ({ command, args }) => loggedCallOf(session, command, args),
       run: ({ command, args }) => {
@@ -138,8 +160,6 @@ export class SessionTransactions {
         this.isRunning = false;
       },
     });
-    session.context.replica.transaction(session, { steps, watcher });
-    if (queue.hasBarrier) session.waitForReplies();
   }
 
   /** EXEC itself was refused, which ends the transaction if there is one. */

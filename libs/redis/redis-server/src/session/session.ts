@@ -11,6 +11,7 @@ import type { ReplyMode } from './reply-mode.ts';
 import type { ServerContext } from './server-context.ts';
 import { SessionInput } from './session-input.ts';
 import { SessionOutput } from './session-output.ts';
+import { SessionPublisher } from './session-publisher.ts';
 import { SessionReply } from './session-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import type { DownstreamReplica } from '../replication/downstream-replica.ts';
@@ -78,6 +79,7 @@ export class Session implements ReplicaClient, Caller {
   /** State of MULTI, EXEC and WATCH. */
   readonly transactions: SessionTransactions;
   readonly subscriptions: SessionSubscriptions;
+  readonly publisher = new SessionPublisher(this);
   /** The state of CLIENT TRACKING, or null while it is off. */
   tracking: SessionTracking | null = null;
   /** What a Redis replica on this connection said about itself, and what it has received. */
@@ -111,7 +113,6 @@ export class Session implements ReplicaClient, Caller {
     this.reply = new SessionReply(this, context.statistics);
     this.#connection = connection;
     this.transactions = new SessionTransactions(this);
-    this.subscriptions = new SessionSubscriptions(this, context.pubsub);
     this.unixSocket = unixSocket;
     this.address = connection.address;
     this.localAddress = connection.localAddress;
@@ -120,13 +121,15 @@ export class Session implements ReplicaClient, Caller {
     this.#parser = new RequestParser({ bulkBytesMax, commandBytesMax });
     this.access = new SessionAccess(this);
     const pendingLimit = new PendingLimit();
-    const output = (this.#output = new SessionOutput(this, connection, pendingLimit));
+    const drained = () => this.#drained();
+    const output = (this.#output = new SessionOutput(this, connection, pendingLimit, drained));
+    this.subscriptions = new SessionSubscriptions(this, context.pubsub, output);
     const parser = this.#parser;
     this.#input = new SessionInput(this, { connection, parser, output, pendingLimit });
     if (guest === null) context.sessions.add(this);
     connection.listen({
       received: (bytes, isLent) => this.#input.received(bytes, isLent),
-      drained: () => this.#drained(),
+      drained,
       ended: () => this.#input.ended(),
       closed: () => this.#connectionClosed(),
     });
@@ -273,6 +276,11 @@ export class Session implements ReplicaClient, Caller {
     if (this.#closed) return;
     if (this.guest !== null) this.#output.push(encodeNotice(noticeKind, encoded));
     else (this.router?.heldMessages ?? this.#output).push(encoded);
+  }
+
+  /** See `SessionOutput.sendAhead`. */
+  sendAhead(notice: string): void {
+    if (!this.#closed) this.#output.sendAhead(notice);
   }
 
   /** Sends a part of the stream to a replica at once. */

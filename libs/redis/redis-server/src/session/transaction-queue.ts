@@ -121,8 +121,8 @@ function bytesOf({ frame, args }: QueuedCommand): number {
 
 /** The message of PUBLISH or SPUBLISH. Null for other commands. */
 function publicationOf({ command, args }: QueuedCommand): Publication | null {
+  if (!command.publishes) return null;
   const isSharded = command.info.name === 'spublish';
-  if (!isSharded && command.info.name !== 'publish') return null;
   return { isSharded, channel: args[1] ?? '', message: args[2] ?? '' };
 }
 

@@ -40,6 +40,7 @@ export class ShardSessions {
       if (router?.network.isServing === false) router.transactions.servingEnded();
       router?.channels.servingChanged();
     }
+    this.#context.pubsub.census.servingChanged();
     this.#context.tracking.invalidateAll();
     this.tick();
   }

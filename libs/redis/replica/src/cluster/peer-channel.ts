@@ -12,7 +12,7 @@ export const peerMessageKind = {
    * more, is overloaded, or lacks an earlier batch. No payload.
    */
   retry: 2,
-  /** Messages published by clients of the sender. The replica ignores it. */
+  /** Messages of PUBLISH, from or to a release without `publishedBatch`. The replica ignores it. */
   published: 3,
   /** The address at which clients reach the sender. The replica ignores it. */
   announced: 4,
@@ -50,6 +50,11 @@ export const peerMessageKind = {
   presenceQuestion: 50,
   /** The words of the question, and 1 or 0. */
   presenceAnswer: 51,
+  /** Messages published by clients of the sender. The replica ignores this and the next two. */
+  publishedBatch: 60,
+  /** The numbers of the sender's subscribers that have changed, and the answer to that. */
+  counts: 61,
+  countsReceipt: 62,
 } as const;
 
 /**

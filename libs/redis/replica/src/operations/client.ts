@@ -63,6 +63,11 @@ export interface ReplicaClient {
   waitBegan?(args: readonly string[]): void;
   /** It is null or undefined for a client that is connected to this process. */
   readonly forwarder?: Forwarder | null;
+  /**
+   * What the messages of its next transaction or script come after, as the text of a KIWI.AFTER
+   * frame. It is empty for a client that has never published, which needs no frame.
+   */
+  readonly publisher?: { readonly afterInLog: string };
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
   /**

@@ -1,5 +1,6 @@
 import { NullReply } from '@kiwi/resp-protocol';
 import {
+  encodeAfter,
   encodeUnwatch,
   encodeWatch,
   loggedSteps,
@@ -16,6 +17,7 @@ import type {
   TransactionPublication,
 } from '@kiwi/state-machine';
 import type { OpenBatches } from '../batching/open-batches.ts';
+import type { LogFeatures } from '../cluster/log-features.ts';
 import type { ReplicaClient } from './client.ts';
 import { joinedFrames } from './large-commands.ts';
 import type { LargeCommands } from './large-commands.ts';
@@ -28,6 +30,7 @@ export interface TransactionsHost {
   readonly run: Incarnation;
   readonly stateMachine: KiwiStateMachine;
   readonly log: LogSubmitter;
+  readonly logFeatures: LogFeatures;
   readonly largeCommands: LargeCommands;
   readonly openBatches: OpenBatches;
 }
@@ -77,17 +80,38 @@ export class Transactions {
       );
     };
     const calls = logged.filter((step) => 'command' in step);
-    this.#submitFrames(client, transactionFrames(watcher, logged), calls, effect, submitted);
+    const mayPublish = logged.some(
+      (step) => 'publication' in step || step.command.runsScript === true,
+    );
+    const after = mayPublish ? this.messagesAfter(client) : '';
+    this.submitFrames(client, after, transactionFrames(watcher, logged), calls, effect, submitted);
   }
 
-  #submitFrames(
+  /** What the log must say about the order of the client's next messages, or an empty text. */
+  messagesAfter({ publisher }: ReplicaClient): string {
+    const after = publisher?.afterInLog ?? '';
+    return after !== '' && this.#host.logFeatures.isSupported('messageOrder') ? after : '';
+  }
+
+  /**
+   * Submits frames that stay together in one entry.
+   * @param after the result of `messagesAfter`
+   */
+  submitFrames(
     client: ReplicaClient,
-    frames: readonly SessionFrame[],
+    after: string,
+    commands: readonly SessionFrame[],
     calls: readonly LoggedCall[],
-    effect: LoggedEffect,
-    submitted: () => void,
+    run: LoggedEffect,
+    submitted: () => void = () => undefined,
   ): void {
-    const { largeCommands, log } = this.#host;
+    const { largeCommands, log, stateMachine } = this.#host;
+    const db = commands[0]?.db ?? 0;
+    const frames = after === '' ? commands : [{ db, frame: encodeAfter(after) }, ...commands];
+    const effect: LoggedEffect = (reply) => {
+      if (after !== '') stateMachine.executor.messagesAfter = after;
+      return run(reply);
+    };
     const frameBytes = frames.reduce((sum, { frame }) => sum + frame.length, 0);
     if (largeCommands.takes(client, frameBytes)) {
       largeCommands.submit(client, 0, joinedFrames(frames), effect, calls, submitted);

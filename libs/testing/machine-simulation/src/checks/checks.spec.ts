@@ -7,7 +7,7 @@ import { lost, outcomeOf } from '../clients/outcome.ts';
 import type { Outcome } from '../clients/outcome.ts';
 import { checkExactlyOnce } from './exactly-once.ts';
 import { checkLinearizable } from './linearizability.ts';
-import { checkMessages, withoutLate } from './messages.ts';
+import { checkMessages } from './messages.ts';
 import type { Model } from './model.ts';
 import { accountsModel } from './models/accounts.ts';
 import { counterModel } from './models/counter.ts';
@@ -204,26 +204,13 @@ describe('the marks of writes', () => {
 describe('the check of messages', () => {
   const calls = history(...[1, 2, 3].map((n): Line => ['a', n, n, `PUBLISH c m${n}`, got(0)]));
   const published = new Map(calls.map((call) => [call.command[2] as string, call]));
-  const routes = new Map(Object.entries({ m1: 'relayed', m2: 'relayed', m3: 'direct' }));
-  const check = (arrived: string) => () => checkMessages(published, routes, arrived.split(' '));
+  const check = (arrived: string) => () => checkMessages(published, arrived.split(' '));
 
-  it('lets a message be lost, or be overtaken by one on another route', () => {
-    expect(check('m2')).not.toThrow();
-    expect(check('m1 m3 m2')).not.toThrow();
+  it('lets a message be lost', () => {
+    expect(check('m1 m3')).not.toThrow();
   });
 
-  it('leaves out only the messages that were on their way when the subscription moved', () => {
-    const arrivals = [
-      { text: 'm1', atMs: 1.5 },
-      { text: 'm1', atMs: 4 },
-      { text: 'm3', atMs: 4 },
-      { text: 'm4', atMs: 4 },
-    ];
-    expect(withoutLate(published, arrivals, [0, 2.5])).toEqual(['m1', 'm3', 'm4']);
-    expect(withoutLate(published, arrivals, [2.5])).toHaveLength(4);
-  });
-
-  it('finds a wrong order on one route, a repetition and an invention', () => {
+  it('finds a wrong order, a repetition and an invention', () => {
     expect(check('m2 m3 m1')).toThrow('in this order');
     expect(check('m1 m3 m1')).toThrow('twice');
     expect(check('m1 m4')).toThrow('nobody wrote');

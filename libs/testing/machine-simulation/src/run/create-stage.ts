@@ -6,7 +6,6 @@ import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import { drawDuration } from './durations.ts';
 import { Lockstep } from './lockstep.ts';
-import { MessageRoutes } from './message-routes.ts';
 import type { Plan } from './plan.ts';
 import { pathOf, watchDecisions } from './rare-paths.ts';
 import type { Stage } from './stage.ts';
@@ -14,7 +13,13 @@ import { describeRecord, traceLine } from './trace.ts';
 import { Violation } from './violation.ts';
 
 /** A node logs these events only if it or another one has a bug. */
-const alarms = new Set(['member_differs', 'digest_failed', 'message_refused', 'command_failed']);
+const alarms = new Set([
+  'member_differs',
+  'digest_failed',
+  'message_refused',
+  'command_failed',
+  'pubsub.message_refused',
+]);
 
 export interface StageObservers {
   /** Receives the lines of the trace. */
@@ -36,16 +41,13 @@ export function createStage(
     backupStore: new SimulatedBackupStore(scheduler, random.fork()),
     note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
   };
-  const routes = new MessageRoutes(scheduler);
   const lockstep = new Lockstep((violation) => scheduler.abort(violation));
   const serving = (server: KiwiServer): void => {
     watchDecisions(server, reached);
-    routes.watch(server);
     lockstep.watch(server);
   };
   const cluster = new Cluster({ ...shared, serving }, random.fork());
   cluster.onLog((record) => {
-    routes.logged(record);
     const path = pathOf(record);
     if (path !== null) reached(path);
     if (onLine !== undefined) shared.note(record.process.name, describeRecord(record));
@@ -58,7 +60,6 @@ export function createStage(
     cluster,
     random,
     faults: { underWay: 0, begun: 0 },
-    messageRoutes: routes,
     isTracing: onLine !== undefined,
     reached,
     stir: () => stirred.forEach((listener) => listener()),

@@ -3,7 +3,6 @@ import type { SimulatedBackupStore } from '../backup/simulated-backup-store.ts';
 import type { Cluster } from '../machines/cluster.ts';
 import type { SimulatedNetwork } from '../network/simulated-network.ts';
 import type { Scheduler } from '../time/scheduler.ts';
-import type { MessageRoutes } from './message-routes.ts';
 import type { Plan } from './plan.ts';
 
 /** What a workload or a fault can see and touch. */
@@ -15,8 +14,6 @@ export interface Stage {
   readonly backupStore: SimulatedBackupStore;
   /** How many faults are being inflicted now, and how many have begun. */
   readonly faults: { underWay: number; begun: number };
-  /** The route on which each published text has left for the other members. */
-  readonly messageRoutes: Pick<MessageRoutes, 'byText' | 'subscribedAt'>;
   /** A generator of its own, so that a change to one workload does not change the others. */
   readonly random: SeededRandom;
   /** Whether `note` keeps anything. Ask before you build a text that is expensive. */

@@ -14,11 +14,12 @@ const publishing = {
  * Messages of a transaction reach other nodes through the log. Each node then notifies its own
  * subscribers.
  */
-function publishTo({ reply, context, transactions }: Session, published: Published): void {
+function publishTo(session: Session, published: Published): void {
+  const { reply, context, transactions, publisher } = session;
   const { pubsub } = context;
-  const { isSharded, channel, message } = published;
-  if (transactions.isRunning) reply.integer(pubsub.deliver(published));
-  else reply.integer(pubsub.publish(channel, message, isSharded));
+  if (!transactions.isRunning) return reply.integer(pubsub.publish(published, publisher));
+  const elsewhere = pubsub.census.receiversElsewhere(published.channel, published.isSharded);
+  reply.integer(pubsub.deliverLogged(published, publisher) + elsewhere);
 }
 
 export const publish: SessionCommand = {

@@ -103,6 +103,13 @@ const selfPublishing = `
 compareWithRedis('pub/sub', scripts, (lines) => lines);
 
 describeBesideRedis('pub/sub, beside redis-server', (ports) => {
+  it('keeps replies and messages in order in a pipeline that mixes routes', async () => {
+    const mixing = `
+      a: SUBSCRIBE x
+      b: SET k v | PUBLISH x 1 | MULTI | PUBLISH x 2 | EXEC | PUBLISH x 3 | GET k | PUBLISH y 4`;
+    expect(await transcript(ports.kiwi, mixing)).toEqual(await transcript(ports.redis, mixing));
+  });
+
   it('RESP3: a subscribed connection may send other commands', async () => {
     const [ours, theirs] = await Promise.all(
       [ports.kiwi, ports.redis].map((port) => transcript(port, selfPublishing)),

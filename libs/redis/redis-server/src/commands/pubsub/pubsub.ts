@@ -1,8 +1,10 @@
-import { globMatch, wrongSubcommandCall } from '@kiwi/commands';
-import type { Subscriptions } from '../../pubsub/subscriptions.ts';
+import { CommandError, globMatch, wrongSubcommandCall } from '@kiwi/commands';
+import type { SubscriptionKind } from '../../pubsub/subscription-kind.ts';
 import type { Session } from '../../session/session.ts';
 import { helpCommand } from '../help-command.ts';
 import type { SessionCommand } from '../session-command.ts';
+import { countedShareOf, lacksMaster, shardOfChannel } from './counted-share.ts';
+import type { CountedShare } from './counted-share.ts';
 
 const subcommand = {
   flags: ['pubsub', 'loading', 'stale'],
@@ -11,26 +13,42 @@ const subcommand = {
   keys: [],
 } as const;
 
-const shown = 'of this node';
+/** @throws CommandError if the nodes together would not report everything */
+function shareOf(session: Session): CountedShare {
+  if (lacksMaster(session)) throw new CommandError('CLUSTERDOWN No leader is known at present');
+  return countedShareOf(session);
+}
 
-function writeNames(session: Session, all: Subscriptions<unknown>, args: readonly string[]): void {
+/** Returns a test of whether this node reports a channel to the client. */
+function reportedBy(session: Session): (channel: string) => boolean {
+  const share = shareOf(session);
+  return (channel) => share === 'all' || share === shardOfChannel(session, channel);
+}
+
+function writeNames(session: Session, kind: SubscriptionKind, args: readonly string[]): void {
   if (args.length > 3) throw wrongSubcommandCall(args);
   const [, , pattern = '*'] = args;
-  const names = [...all.names()].filter((name) => globMatch(pattern, name));
+  const isReported = reportedBy(session);
+  const all = session.context.pubsub.census.names(kind);
+  const names = all.filter((name) => globMatch(pattern, name) && isReported(name));
   session.reply.array(names.length);
   for (const name of names) session.reply.bulk(name);
 }
 
-function writeCounts(
-  session: Session,
-  all: Subscriptions<unknown>,
-  names: readonly string[],
-): void {
+function writeCounts(session: Session, kind: SubscriptionKind, names: readonly string[]): void {
+  const isReported = reportedBy(session);
   session.reply.array(2 * names.length);
   for (const name of names) {
     session.reply.bulk(name);
-    session.reply.integer(all.of(name)?.size ?? 0);
+    session.reply.integer(isReported(name) ? session.context.pubsub.census.count(kind, name) : 0);
   }
+}
+
+/** A pattern belongs to no slot, so the first shard reports all of them. */
+function writePatternCount(session: Session): void {
+  const share = shareOf(session);
+  const isReported = share === 'all' || share === 0;
+  session.reply.integer(isReported ? session.context.pubsub.census.names('pattern').length : 0);
 }
 
 const help = helpCommand(
@@ -38,20 +56,20 @@ const help = helpCommand(
   'pubsub',
   [
     'CHANNELS [<pattern>]',
-    `    List the channels ${shown} that have subscribers.`,
+    '    List the channels that have subscribers.',
     'NUMPAT',
-    `    Count the patterns ${shown} that have subscribers.`,
+    '    Count the patterns that have subscribers.',
     'NUMSUB [<channel> ...]',
-    `    Count the subscribers of channels ${shown}.`,
+    '    Count the subscribers of channels.',
     'SHARDCHANNELS [<pattern>]',
-    `    List the shard channels ${shown} that have subscribers.`,
+    '    List the shard channels that have subscribers.',
     'SHARDNUMSUB [<shardchannel> ...]',
-    `    Count the subscribers of shard channels ${shown}.`,
+    '    Count the subscribers of shard channels.',
   ],
   { since: '6.2.0' },
 );
 
-/** As in Redis Cluster, each node reports only its own subscribers. */
+/** It covers the subscribers of all nodes; see `countedShareOf`. */
 export const pubsub: SessionCommand = {
   name: 'pubsub',
   arity: -2,
@@ -70,9 +88,9 @@ export const pubsub: SessionCommand = {
       syntax: '[pattern:pattern]',
       arity: -2,
       since: '2.8.0',
-      summary: `Lists the channels ${shown} that have subscribers.`,
+      summary: 'Lists the channels that have subscribers.',
       complexity: 'O(N) where N is the number of channels.',
-      run: (session, args) => writeNames(session, session.context.pubsub.channels, args),
+      run: (session, args) => writeNames(session, 'channel', args),
     },
     {
       ...subcommand,
@@ -80,18 +98,18 @@ export const pubsub: SessionCommand = {
       syntax: '[channel...]',
       arity: -2,
       since: '2.8.0',
-      summary: `Counts the subscribers of channels ${shown}.`,
+      summary: 'Counts the subscribers of channels.',
       complexity: 'O(N) where N is the number of names.',
-      run: (session, args) => writeCounts(session, session.context.pubsub.channels, args.slice(2)),
+      run: (session, args) => writeCounts(session, 'channel', args.slice(2)),
     },
     {
       ...subcommand,
       name: 'pubsub|numpat',
       arity: 2,
       since: '2.8.0',
-      summary: `Counts the patterns ${shown} that have subscribers.`,
-      complexity: 'O(1)',
-      run: (session) => session.reply.integer(session.context.pubsub.patterns.size),
+      summary: 'Counts the patterns that have subscribers.',
+      complexity: 'O(N) where N is the number of patterns.',
+      run: writePatternCount,
     },
     {
       ...subcommand,
@@ -99,9 +117,9 @@ export const pubsub: SessionCommand = {
       syntax: '[pattern:pattern]',
       arity: -2,
       since: '7.0.0',
-      summary: `Lists the shard channels ${shown} that have subscribers.`,
+      summary: 'Lists the shard channels that have subscribers.',
       complexity: 'O(N) where N is the number of shard channels.',
-      run: (session, args) => writeNames(session, session.context.pubsub.shardChannels, args),
+      run: (session, args) => writeNames(session, 'shard', args),
     },
     {
       ...subcommand,
@@ -109,10 +127,9 @@ export const pubsub: SessionCommand = {
       syntax: '[shardchannel...]',
       arity: -2,
       since: '7.0.0',
-      summary: `Counts the subscribers of shard channels ${shown}.`,
+      summary: 'Counts the subscribers of shard channels.',
       complexity: 'O(N) where N is the number of names.',
-      run: (session, args) =>
-        writeCounts(session, session.context.pubsub.shardChannels, args.slice(2)),
+      run: (session, args) => writeCounts(session, 'shard', args.slice(2)),
     },
     help,
   ],

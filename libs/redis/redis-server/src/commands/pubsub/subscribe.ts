@@ -1,4 +1,4 @@
-import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
+import type { SubscriptionKind } from '../../pubsub/subscription-kind.ts';
 import type { SessionCommand } from '../session-command.ts';
 
 /** These commands are barriers: in RESP2, they determine which commands may follow. */

@@ -1,4 +1,5 @@
 import { describedUser } from '@kiwi/state-machine';
+import { countedShareOf } from '../../commands/pubsub/counted-share.ts';
 import type { Session } from '../../session/session.ts';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
 import type { GuestState } from '../guest/guest-protocol.ts';
@@ -14,6 +15,8 @@ export function stateRequest(session: Session, listens: boolean): string {
     user: describedUser(session.access.user),
     protocol: session.reply.protocol,
     reportsWaits: true,
+    keepsOrder: true,
+    countedShare: countedShareOf(session),
     isMonitor: listens && session.isMonitor,
     tracking: listens && tracking !== null ? tracking.options : null,
   };

@@ -2,7 +2,9 @@ import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import type { Incarnation } from '@kiwi/state-machine';
-import { subscriptionKinds } from '../../session/session-subscriptions.ts';
+import type { Publisher } from '../../pubsub/order/publisher.ts';
+import { decodePositions, splitStamp } from '../../pubsub/order/stamp.ts';
+import { subscriptionKinds } from '../../pubsub/subscription-kind.ts';
 import type { Session } from '../../session/session.ts';
 import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
@@ -55,7 +57,24 @@ export class SessionChannels implements ChannelOwner {
 
   /** The shards whose messages reach the client through a guest. */
   get distantShards(): number[] {
-    return allShards(this.#network.count).filter((shard) => this.#isDistant(shard));
+    return allShards(this.#network.count).filter((shard) => this.isDistant(shard));
+  }
+
+  get publisher(): Publisher {
+    return this.#session.publisher;
+  }
+
+  /** Whether the messages of a shard reach the client through a guest. */
+  isDistant(shard: number): boolean {
+    return shard !== this.#network.index || !this.#network.isServing;
+  }
+
+  /** Passes a question of the client's `Inbox` to its guest. Returns false if none can answer. */
+  askToReach(shard: number, route: string, position: number): boolean {
+    const channel = this.#channels[shard];
+    if (channel?.keepsOrder !== true) return false;
+    channel.tell(encodeRequest(guestRequest.reach, route, String(position)));
+    return true;
   }
 
   to(shard: number): ShardChannel {
@@ -126,6 +145,7 @@ export class SessionChannels implements ChannelOwner {
     const { node, incarnation } = this.#session.context.replica;
     this.#noteOwnLostWrites();
     this.#formerRun = isServing ? null : { node, incarnation };
+    this.#session.subscriptions.memberChanged(index);
     this.#channels[index]?.replaceGuest();
     if (this.needsGuest(index)) this.to(index).connect();
   }
@@ -140,31 +160,35 @@ export class SessionChannels implements ChannelOwner {
   }
 
   stateFor(shard: number): string {
-    return stateRequest(this.#session, this.#isDistant(shard));
+    return stateRequest(this.#session, this.isDistant(shard));
   }
 
   subscriptionsFor(shard: number): readonly Buffer[] {
     const { subscriptions } = this.#session;
-    if (!subscriptions.isActive || !this.#isDistant(shard)) return [];
+    if (!subscriptions.isActive || !this.isDistant(shard)) return [];
     return subscriptionKinds.map((kind) =>
       encodeCommand([guestRequest.subscribe, kind, ...subscriptions.namesOf(kind)]),
     );
   }
 
   needsGuest(shard: number): boolean {
-    return shard === this.watchingShard || (this.isListening && this.#isDistant(shard));
+    return shard === this.watchingShard || (this.isListening && this.isDistant(shard));
   }
 
   notice(shard: number, notice: string): void {
     const session = this.#session;
-    if (notice[0] === guestNotice.invalidation) {
-      this.#invalidate(JSON.parse(notice.slice(1)) as string[] | null);
-    } else if (!this.#isDistant(shard)) return;
-    else if (notice[1] === '+') session.push(notice.slice(1));
-    else if (session.subscriptions.isActive) {
-      // The guest may not know about the client's last HELLO.
-      session.push((session.reply.protocol === 3 ? '>' : '*') + notice.slice(2));
-    }
+    const { subscriptions } = session;
+    const [kind, content] = [notice[0], notice.slice(1)];
+    if (kind === guestNotice.invalidation) this.#invalidate(JSON.parse(content) as string[] | null);
+    else if (kind === guestNotice.published) this.publisher.adopt(content);
+    else if (!this.isDistant(shard)) return;
+    else if (kind === guestNotice.stampedMessage) {
+      const { message, stamp } = splitStamp(content);
+      subscriptions.receive(message, stamp);
+    } else if (kind === guestNotice.reached) {
+      for (const [route, at] of decodePositions(content)) subscriptions.reached(route, at);
+    } else if (content.startsWith('+')) session.push(content);
+    else subscriptions.receive(content, null);
   }
 
   progressed(channel: ShardChannel): void {
@@ -176,12 +200,14 @@ export class SessionChannels implements ChannelOwner {
   }
 
   /** Other errors are counted by the guest that writes them. */
-  gaveUp({ reply, place }: ForwardedCall): void {
+  gaveUp({ reply, place, isInDoubt }: ForwardedCall): void {
+    if (isInDoubt) this.publisher.outcomeUnknown();
     if (typeof reply !== 'string' || !reply.startsWith('-') || place === null) return;
     this.#session.context.statistics.countError(reply.slice(1));
   }
 
-  guestLost(): void {
+  guestLost(shard: number): void {
+    if (this.isDistant(shard)) this.#session.subscriptions.memberChanged(shard);
     if (this.#session.tracking !== null) this.#invalidate(null);
   }
 
@@ -208,9 +234,5 @@ export class SessionChannels implements ChannelOwner {
     channel.setPaused(isPaused);
     if (isPaused) this.#paused.add(channel);
     else this.#paused.delete(channel);
-  }
-
-  #isDistant(shard: number): boolean {
-    return shard !== this.#network.index || !this.#network.isServing;
   }
 }

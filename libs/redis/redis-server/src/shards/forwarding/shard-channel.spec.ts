@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import type { StreamListener } from '@kiwi/sharding';
 import { environmentOf } from '../../environment/server-environment.ts';
+import { Publisher } from '../../pubsub/order/publisher.ts';
 import { encodeNotice, guestNotice } from '../guest/guest-protocol.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
@@ -47,6 +48,7 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
         subscriptionsFor: () => [],
         needsGuest: () => false,
       },
+      publisher: new Publisher(() => '!label'),
       ...{ notice: ignore, progressed: ignore, guestLost: ignore, gaveUp: ignore },
     },
     environmentOf(),

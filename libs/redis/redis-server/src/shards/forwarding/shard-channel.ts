@@ -31,6 +31,7 @@ import type { RawReply } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { retryWindowMs } from '@kiwi/state-machine';
 import type { ServerEnvironment } from '../../environment/server-environment.ts';
+import type { Publisher } from '../../pubsub/order/publisher.ts';
 import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
@@ -53,6 +54,7 @@ type Environment = Pick<ServerEnvironment, 'clock' | 'random'>;
 export interface ChannelOwner {
   /** Increases whenever `stateFor` may have changed. */
   readonly stateVersion: number;
+  readonly publisher: Publisher;
   /** The request that brings a guest up to date. */
   stateFor(shard: number): string;
   /** The requests that give a new guest the client's subscriptions. */
@@ -63,7 +65,7 @@ export interface ChannelOwner {
   /** Calls may have got their replies. */
   progressed(channel: ShardChannel): void;
   /** A guest is gone, with everything that it watched and tracked. */
-  guestLost(): void;
+  guestLost(shard: number): void;
   /** The channel has answered a call itself, because no guest has. */
   gaveUp(call: ForwardedCall): void;
 }
@@ -74,6 +76,8 @@ export class ShardChannel {
   epoch = 0;
   /** What has arrived since the channel was last idle. */
   receivedBytes = 0;
+  /** Whether the present guest has sent `guestNotice.keepsOrder`. */
+  keepsOrder = false;
   readonly #shard: number;
   readonly #network: Members;
   readonly #owner: ChannelOwner;
@@ -91,6 +95,7 @@ export class ShardChannel {
   /** Takes the next reply, which belongs to an introduction or a fence. No call is in flight. */
   #onPrepared: ((line: string) => void) | null = null;
   #stateVersion = -1;
+  #publisherVersion = 0;
   #attempt = 0;
   #cancelRetry: (() => void) | null = null;
   #sender = '';
@@ -139,6 +144,7 @@ export class ShardChannel {
       if (hasTicket && this.#sentReads > 0) return;
       if (!this.#isPreparedFor(call, hasTicket)) return this.#prepare(stream);
       this.#sendState(stream);
+      if (call.kind !== 'read') this.#sendPublisher(stream);
       if (hasTicket) stream.write(this.#ticketFor(call));
       if (call.isCachingGiven) stream.write(encodeRequest(guestRequest.caching));
       if (call.watchEpoch !== null && call.watchEpoch !== this.epoch) {
@@ -264,6 +270,14 @@ export class ShardChannel {
     stream.write(this.#owner.stateFor(this.#shard));
   }
 
+  /** A guest that keeps the order has said so before its introduction. */
+  #sendPublisher(stream: ShardStream): void {
+    const { publisher } = this.#owner;
+    if (this.#publisherVersion === publisher.version || !this.keepsOrder) return;
+    this.#publisherVersion = publisher.version;
+    stream.write(encodeRequest(guestRequest.publisher, publisher.before(''), publisher.label));
+  }
+
   #ticketFor(call: ForwardedCall): string {
     this.#sender ||= this.#environment.random.bytes(9).toString('base64url');
     call.sequence ||= ++this.#lastSequence;
@@ -292,16 +306,19 @@ export class ShardChannel {
     if (call.kind === 'read') this.#sentReads--;
     else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
       this.lostWrites.leftWithGuest();
+      this.#owner.publisher.outcomeUnknown();
     }
     if (call.sequence === 0) return answer(call, reply);
     this.#answeredSequence = call.sequence;
     if (type === '$') answer(call, contentOf(reply));
     // This member has refused the call, which says nothing about the earlier attempt.
     else answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
+    if (call.isInDoubt && type !== '$') this.#owner.publisher.outcomeUnknown();
   }
 
   #noticed(notice: string): void {
     if (notice[0] === guestNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
+    if (notice === guestNotice.keepsOrder) return void (this.keepsOrder = true);
     if (notice !== guestNotice.welcome) return this.#owner.notice(this.#shard, notice);
     this.#isWelcome = true;
     this.#attempt = 0;
@@ -350,12 +367,14 @@ export class ShardChannel {
 
   #dropGuest(): void {
     this.#stream?.abort();
-    if (this.#isWelcome) this.#owner.guestLost();
+    this.keepsOrder = false;
+    if (this.#isWelcome) this.#owner.guestLost(this.#shard);
     this.lostWrites.guestDropped();
     this.#stream = this.#introduction = this.#onPrepared = null;
     this.#isRemote = this.#isWelcome = false;
     this.#sent = this.#sentReads = this.#leadingRepliesSeen = 0;
     this.#stateVersion = -1;
+    this.#publisherVersion = 0;
     this.epoch++;
   }
 

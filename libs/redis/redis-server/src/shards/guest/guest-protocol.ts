@@ -1,4 +1,5 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
+import type { CountedShare } from '../../commands/pubsub/counted-share.ts';
 import type { TrackingOptions } from '../../tracking/tracking-options.ts';
 
 /**
@@ -27,6 +28,10 @@ export const guestRequest = {
   introduce: '@introduce',
   /** The fields of a `Fence`. Answers when it is in the log. */
   fence: '@fence',
+  /** The positions and the label of the client's `Publisher`. It needs `guestNotice.keepsOrder`. */
+  publisher: '@publisher',
+  /** A route and a position, for which to send `guestNotice.reached`. It needs the same. */
+  reach: '@reach',
 } as const;
 
 /** What a guest takes over from the client's connection. */
@@ -43,6 +48,9 @@ export interface GuestState {
   readonly tracking: TrackingOptions | null;
   /** Whether the client's process knows `guestNotice.waiting`. Earlier releases do not. */
   readonly reportsWaits?: boolean;
+  /** Whether it knows the notices about the order of messages. Earlier releases do not. */
+  readonly keepsOrder?: boolean;
+  readonly countedShare?: CountedShare;
 }
 
 /**
@@ -58,6 +66,14 @@ export const guestNotice = {
   invalidation: 'i',
   /** The next call waits. Its request follows, in a form that means the same at any later time. */
   waiting: 'b',
+  /** The guest knows the requests about the order of messages. */
+  keepsOrder: 'o',
+  /** A message for a subscriber, in the form of `withStamp`. */
+  stampedMessage: 's',
+  /** The route and position of a message that the client has published. */
+  published: 'p',
+  /** A route, and the position up to which none of its messages follow any more. */
+  reached: 'r',
 } as const;
 
 export function encodeNotice(kind: string, content = ''): string {

@@ -3,17 +3,22 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { fenceArguments, onceArguments, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence, Ticket } from '@kiwi/state-machine';
+import type { CountedShare } from '../../commands/pubsub/counted-share.ts';
 import { infoText, sectionsNamed } from '../../commands/server/info.ts';
+import type { SubscriptionKind } from '../../pubsub/subscription-kind.ts';
 import type { ServerContext } from '../../session/server-context.ts';
-import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
 import { Session } from '../../session/session.ts';
 import { GuestConnection } from './guest-connection.ts';
+import { GuestMessages } from './guest-messages.ts';
 import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
 import type { GuestState } from './guest-protocol.ts';
 
 /** The session in this shard of a client that is connected to another process. */
 export class Guest {
   readonly session: Session;
+  readonly messages: GuestMessages;
+  /** What PUBSUB reports to the client. */
+  countedShare: CountedShare = 'all';
   /** The ticket of the next write. It is null when the sender will never repeat that write. */
   ticket: Ticket | null = null;
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
@@ -28,6 +33,7 @@ export class Guest {
       closed: onClosed,
     });
     this.session = new Session(context, connection, null, this);
+    this.messages = new GuestMessages(this.session);
     this.session.authenticationChanged(true);
     stream.write(encodeNotice(guestNotice.welcome));
   }
@@ -51,6 +57,7 @@ export class Guest {
         const [sequence = 0, firstAwaited = 0, retry, serialBefore = Infinity] = rest.map(Number);
         this.#serialBefore = retry === 1 ? serialBefore : Infinity;
         this.ticket = { sender: first, sequence, firstAwaited, isRetry: retry === 1 };
+        if (retry === 1) this.messages.retried();
         return true;
       }
       case guestRequest.state:
@@ -61,6 +68,13 @@ export class Guest {
         return true;
       case guestRequest.unsubscribe:
         for (const one of rest) session.subscriptions.remove(first as SubscriptionKind, one);
+        return true;
+      case guestRequest.publisher:
+        session.publisher.adopt(first);
+        session.publisher.guestLabel = rest[0] ?? '';
+        return true;
+      case guestRequest.reach:
+        this.messages.reach(first, Number(rest[0]));
         return true;
       case guestRequest.caching:
         session.answer(() => {
@@ -172,6 +186,8 @@ export class Guest {
     const { address, name, db, readOnly, noTouch } = state;
     Object.assign(session, { address, name, db, readOnly, noTouch });
     this.#reportsWaits = state.reportsWaits === true;
+    this.countedShare = state.countedShare ?? 'all';
+    if (state.keepsOrder === true) this.messages.beginOrder();
     session.reply.protocol = protocol;
     session.access.actAs(userDescribedBy(user) as User);
     if (isMonitor) session.monitor();

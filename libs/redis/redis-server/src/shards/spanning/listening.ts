@@ -1,5 +1,5 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import type { SubscriptionKind } from '../../session/session-subscriptions.ts';
+import type { SubscriptionKind } from '../../pubsub/subscription-kind.ts';
 import { guestRequest } from '../guest/guest-protocol.ts';
 import { runHere, unlessLate } from './spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from './spanning-call.ts';

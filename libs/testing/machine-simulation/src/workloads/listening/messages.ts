@@ -1,7 +1,5 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { checkMessages, withoutLate } from '../../checks/messages.ts';
-import type { Arrival } from '../../checks/messages.ts';
-import type { Call } from '../../clients/call.ts';
+import { checkMessages } from '../../checks/messages.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import type { Connection } from '../../clients/connection.ts';
@@ -9,50 +7,58 @@ import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../run/stage.ts';
 import { Violation } from '../../run/violation.ts';
+import { untilServing } from '../../run/waiting.ts';
 import { running } from '../running.ts';
 import type { Workload } from '../workload.ts';
+import { checkCalmDelivery } from './calm-delivery.ts';
+import { allForms, Publishing } from './publishing.ts';
 
 const deliveryMs = 200;
+/** By then the members have found each other again, and dead ones no longer count. */
+const calmingMs = 10_000;
 
 /**
  * Publishers and subscribers. A message may be lost in a fault. But it arrives at most once, and in
- * the order of the connection that has published it, unless its route changes.
+ * the order of the connection that has published it. After the faults, none is lost, and every
+ * client counts every subscriber.
  */
 export const messages: Workload = {
   name: 'messages',
   start(stage) {
     const { random } = stage;
     const group = new ClientGroup(stage, 'messages');
-    const channel = `channel-${random.integer(1, 99)}`;
-    const published = new Map<string, Call>();
-    const heard = new Map<Connection, Arrival[]>();
-    let texts = 0;
+    const publishing = new Publishing(stage, `channel-${random.integer(1, 99)}`);
+    const heard = new Map<Connection, string[]>();
+    const publishers = new WeakSet<Connection>();
 
-    const publish: Turn = async (client) => {
-      const commands = Array.from({ length: random.integer(1, 3) }, () => {
-        return ['PUBLISH', channel, `m${++texts}`];
-      });
-      for (const call of await client.pipeline(commands))
-        published.set(call.command[2] ?? '', call);
-    };
+    const publishIn =
+      (forms: typeof allForms): Turn =>
+      async (client) => {
+        const chosen = Array.from({ length: random.integer(1, 4) }, () => random.pick(forms));
+        const connection = await client.connect();
+        // Only a script that is the first to publish may be overtaken, if its outcome is unknown.
+        if (!publishers.has(connection) && chosen[0] === 'script') chosen[0] = 'transaction';
+        publishers.add(connection);
+        await publishing.send(client, chosen);
+      };
     const subscribe: Turn = async (client) => {
       const connection = await client.connect();
       if (heard.has(connection)) return;
       heard.set(connection, []);
-      const { outcome } = await client.send([random.pick(['SUBSCRIBE', 'PSUBSCRIBE']), channel]);
+      const name = random.pick(['SUBSCRIBE', 'PSUBSCRIBE']);
+      const { outcome } = await client.send([name, publishing.channel]);
       if (outcome.kind !== 'reply') client.close();
     };
     const onPush = (items: readonly PlainReply[], connection: Connection): void =>
-      void heard.get(connection)?.push({ text: items.at(-1) as string, atMs: stage.scheduler.now });
-    for (const turn of [publish, publish, subscribe, subscribe]) group.add(turn, { onPush });
+      void heard.get(connection)?.push(items.at(-1) as string);
+    const turns = [publishIn(['plain']), publishIn(allForms), publishIn(allForms)];
+    for (const turn of [...turns, subscribe, subscribe, subscribe]) group.add(turn, { onPush });
 
-    const check = (): Promise<void> => {
-      const { byText, subscribedAt } = stage.messageRoutes;
-      for (const [{ localAddress }, arrivals] of heard) {
-        const texts = withoutLate(published, arrivals, subscribedAt.get(localAddress) ?? []);
-        checkMessages(published, byText, texts);
-      }
-      return Promise.resolve();
+    const check = async (): Promise<void> => {
+      for (const texts of heard.values()) checkMessages(publishing.calls, texts);
+      await untilServing(stage);
+      await stage.scheduler.sleep(calmingMs);
+      await checkCalmDelivery(stage);
     };
     return running(stage, group, { probe: (client, key) => probe(stage, client, key), check });
   },

@@ -1,0 +1,47 @@
+import { keySlot } from '@kiwi/keyspace';
+import { shardOfSlot } from '@kiwi/sharding';
+import type { Session } from '../../session/session.ts';
+
+/** The subscriptions that PUBSUB reports: all, none, or those whose names belong to this shard. */
+export type CountedShare = 'all' | 'none' | number;
+
+/**
+ * Every member knows all subscribers, and a plain client gets them all. A cluster client adds up
+ * the answers of all masters or of all nodes, so exactly one master must report each name.
+ */
+export function countedShareOf(session: Session): CountedShare {
+  const { guest, readOnly, entrance, context } = session;
+  if (guest !== null) return guest.countedShare;
+  if (isRedirected(session)) {
+    const isMaster = marksReplicas(session) ? !readOnly : context.replica.isLeader;
+    return isMaster ? (context.shards?.index ?? 'all') : 'none';
+  }
+  // Without shards, both kinds of client use one port. Only a cluster client sends READONLY, to
+  // the nodes that it takes for replicas.
+  const isReplica = readOnly && entrance === 'main' && context.shards === null;
+  return isReplica && context.node.clustered ? 'none' : 'all';
+}
+
+/** Whether no node would report this one's share, so that a sum would be too low. */
+export function lacksMaster(session: Session): boolean {
+  const { guest, context } = session;
+  if (guest !== null || !isRedirected(session) || marksReplicas(session)) return false;
+  return context.replica.leader === null;
+}
+
+/** Returns the shard that reports a channel. */
+export function shardOfChannel({ context }: Session, channel: string): number {
+  return shardOfSlot(keySlot(channel), context.shards?.count ?? 1);
+}
+
+function isRedirected({ router, mode, context }: Session): boolean {
+  return router === null ? mode === 'redirect' && context.node.clustered : router.redirects;
+}
+
+/**
+ * node-redis asks only the nodes that it takes for masters, and a client that only publishes never
+ * hears of a new leader. It sends READONLY to all other nodes, so its own view can decide.
+ */
+function marksReplicas({ libraryName }: Session): boolean {
+  return libraryName.startsWith('node-redis');
+}

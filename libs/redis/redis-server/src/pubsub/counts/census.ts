@@ -1,0 +1,204 @@
+/**
+ * Every member knows how many subscribers each other member has, so that PUBLISH and PUBSUB count
+ * them without a question. With shards that is all of them: a subscriber is at exactly one member
+ * of each shard, itself or as a guest.
+ *
+ * The changes of one turn are a round. A subscription is confirmed to its client when all peers
+ * that are in step know its round. Members that cannot reach each other do not count each other's
+ * subscribers, and neither do they exchange messages.
+ */
+import { globMatch } from '@kiwi/commands';
+import { NameSet } from '@kiwi/datatypes';
+import { peerMessageKind } from '@kiwi/replica';
+import type { Broadcast } from '../broadcast.ts';
+import type { Member } from '../member.ts';
+import { subscriptionKinds } from '../subscription-kind.ts';
+import type { ByKind, SubscriptionKind } from '../subscription-kind.ts';
+import type { Subscriptions } from '../subscriptions.ts';
+import { decodeReceipt, decodeUpdate, encodeReceipt, encodeUpdate } from './count-codec.ts';
+import type { Receipt } from './count-codec.ts';
+import { CountFeed } from './count-feed.ts';
+import { PeerCounts } from './peer-counts.ts';
+
+export interface CensusHost {
+  readonly member: Member;
+  readonly own: ByKind<Subscriptions<unknown>>;
+  readonly broadcast: Pick<Broadcast, 'sentPosition' | 'heard'>;
+  readonly atEndOfTurn: (task: () => void) => void;
+}
+
+export class Census {
+  /** The changes of this turn belong to this round. */
+  round = 1;
+  readonly #host: CensusHost;
+  readonly #others = new PeerCounts();
+  readonly #feeds = new Map<string, CountFeed>();
+  /** What waits for each round, the oldest first. */
+  readonly #waiting = new Map<number, (() => void)[]>();
+  #lastUpdate = 0;
+  #isFlushDue = false;
+
+  constructor(host: CensusHost) {
+    this.#host = host;
+  }
+
+  get memoryBytes(): number {
+    return this.#others.memoryBytes;
+  }
+
+  /** Whether a change must reach any peer before it is confirmed. */
+  get hasPeers(): boolean {
+    return this.#feeds.size > 0;
+  }
+
+  /** The number of subscribers of a name, at all members. */
+  count(kind: SubscriptionKind, name: string): number {
+    return this.#ownCount(kind, name) + (this.#others.totals[kind].get(name) ?? 0);
+  }
+
+  /** The names that have subscribers at any member. */
+  names(kind: SubscriptionKind): string[] {
+    const names = new NameSet();
+    for (const name of this.#ownNames(kind)) names.add(name);
+    for (const name of this.#others.totals[kind].keys()) names.add(name);
+    return [...names];
+  }
+
+  /** How many copies of a message the other members deliver. */
+  receiversElsewhere(channel: string, isSharded: boolean): number {
+    const { totals } = this.#others;
+    const named = isSharded ? totals.shard : totals.channel;
+    let receivers = named.size === 0 ? 0 : (named.get(channel) ?? 0);
+    if (isSharded || totals.pattern.size === 0) return receivers;
+    for (const [pattern, count] of totals.pattern) {
+      if (globMatch(pattern, channel)) receivers += count;
+    }
+    return receivers;
+  }
+
+  /** This member has gained or lost a subscriber of the name. */
+  changed(kind: SubscriptionKind, name: string): void {
+    if (!this.hasPeers) return;
+    for (const feed of this.#feeds.values()) feed.changed(kind, name);
+    this.#flushSoon();
+  }
+
+  /** Calls back, in the order of these calls, when the peers know the present round. */
+  whenKnown(known: () => void): void {
+    const waiting = this.#waiting.get(this.round);
+    if (waiting === undefined) this.#waiting.set(this.round, [known]);
+    else waiting.push(known);
+    this.#flushSoon();
+  }
+
+  /** Call it when `Member.isServing` has changed. */
+  servingChanged(): void {
+    for (const feed of this.#feeds.values()) if (feed.knownRound < Infinity) feed.startAnew();
+    this.#flushSoon();
+  }
+
+  /** Throws when the payload is no update. */
+  updateReceived(from: string, payload: Uint8Array): void {
+    // A node that is no member gets no messages, so its subscribers do not count.
+    if (!this.#host.member.peers.ids.includes(from)) return;
+    const update = decodeUpdate(payload);
+    const { incarnation, number, position } = update;
+    this.#host.broadcast.heard(from, incarnation, position);
+    this.#answer(from, { incarnation, number, isApplied: this.#others.apply(from, update) });
+  }
+
+  /** Throws when the payload is no receipt. */
+  receiptReceived(from: string, payload: Uint8Array): void {
+    const receipt = decodeReceipt(payload);
+    const { incarnation, peers } = this.#host.member;
+    if (receipt.number > 0 && receipt.incarnation !== incarnation) return;
+    if (peers.ids.includes(from)) this.#feedTo(from).received(receipt);
+    this.#flushSoon();
+  }
+
+  linkChanged(peer: string, isConnected: boolean): void {
+    // The peer is most likely dead. If a third member still reaches it, both start anew below.
+    if (!isConnected) {
+      this.#others.forget(peer);
+      this.#feedTo(peer).stop();
+    }
+    this.#feedTo(peer).probe();
+    if (!this.#others.knows(peer))
+      this.#answer(peer, { incarnation: 0, number: 0, isApplied: false });
+    this.#flushSoon();
+  }
+
+  tick(): void {
+    const { member, own } = this.#host;
+    const { ids } = member.peers;
+    this.#others.tick();
+    for (const peer of this.#feeds.keys()) {
+      if (ids.includes(peer)) continue;
+      this.#feeds.delete(peer);
+      this.#others.forget(peer);
+    }
+    const hasSubscribers = subscriptionKinds.some((kind) => own[kind].size > 0);
+    for (const peer of ids) this.#feedTo(peer).tick(hasSubscribers);
+    this.#confirm();
+  }
+
+  /** The member has left, so nothing waits for its peers any more. */
+  close(): void {
+    this.#feeds.clear();
+    this.#flushSoon();
+  }
+
+  #flushSoon(): void {
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#host.atEndOfTurn(() => {
+      this.#isFlushDue = false;
+      for (const feed of this.#feeds.values()) feed.flush(this.round);
+      this.round++;
+      this.#confirm();
+    });
+  }
+
+  #confirm(): void {
+    const rounds = Array.from(this.#feeds.values(), ({ knownRound }) => knownRound);
+    const knownRound = Math.min(this.round - 1, ...rounds);
+    for (const [round, waiting] of this.#waiting) {
+      if (round > knownRound) return;
+      this.#waiting.delete(round);
+      for (const known of waiting) known();
+    }
+  }
+
+  #answer(peer: string, receipt: Receipt): void {
+    this.#host.member.peers.send(peer, peerMessageKind.countsReceipt, encodeReceipt(receipt));
+  }
+
+  #feedTo(peer: string): CountFeed {
+    const known = this.#feeds.get(peer);
+    if (known !== undefined) return known;
+    const { member, broadcast } = this.#host;
+    const feed = new CountFeed({
+      names: (kind) => this.#ownNames(kind),
+      count: (kind, name) => this.#ownCount(kind, name),
+      send: (previous, counts) => {
+        const [number, position] = [++this.#lastUpdate, broadcast.sentPosition];
+        const update = { incarnation: member.incarnation, number, previous, position, counts };
+        const isSent = member.peers.send(peer, peerMessageKind.counts, encodeUpdate(update));
+        return isSent ? number : null;
+      },
+    });
+    this.#feeds.set(peer, feed);
+    return feed;
+  }
+
+  /** The subscribers of a process that only forwards are counted where their guests are. */
+  #ownCount(kind: SubscriptionKind, name: string): number {
+    const { member, own } = this.#host;
+    return member.isServing() ? (own[kind].of(name)?.size ?? 0) : 0;
+  }
+
+  #ownNames(kind: SubscriptionKind): Iterable<string> {
+    const { member, own } = this.#host;
+    return member.isServing() ? own[kind].names() : [];
+  }
+}

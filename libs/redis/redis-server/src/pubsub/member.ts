@@ -1,0 +1,45 @@
+import type { Replica } from '@kiwi/replica';
+import type { ShardNetwork } from '../shards/shard-network.ts';
+import { logRoute } from './order/stamp.ts';
+import type { Stamp } from './order/stamp.ts';
+import type { PubSubPeers } from './pubsub-peers.ts';
+
+/** The member of a Raft group that runs in this process. With shards, another may succeed it. */
+export interface Member {
+  /** It is 0 without shards. */
+  readonly shard: number;
+  readonly node: number;
+  readonly incarnation: number;
+  readonly peers: PubSubPeers;
+  /** Whether it delivers to the subscribers of its process. Otherwise their guests do. */
+  isServing(): boolean;
+  /** The index up to which all entries have run to their end. */
+  finishedIndex(): number;
+  /** The stamp for the messages of the command that is being applied. */
+  logStamp(): Stamp;
+}
+
+export function memberOf(
+  { node, incarnation, stateMachine }: Replica,
+  peers: PubSubPeers,
+  shards: Pick<ShardNetwork, 'index' | 'isServing'> | null,
+): Member {
+  const { executor } = stateMachine;
+  const { position } = executor;
+  const shard = shards?.index ?? 0;
+  const route = logRoute(shard);
+  return {
+    ...{ shard, node, incarnation, peers },
+    isServing: () => shards?.isServing !== false,
+    finishedIndex() {
+      const isWithinEntry = position.progress !== null || stateMachine.isPaused;
+      return isWithinEntry ? position.index - 1 : stateMachine.appliedIndex;
+    },
+    logStamp() {
+      const { messagesAfter: text } = executor;
+      const space = text.indexOf(' ');
+      const [after, label] = [text.slice(0, Math.max(0, space)), text.slice(space + 1)];
+      return { route, position: position.index, after, label };
+    },
+  };
+}

@@ -1,0 +1,149 @@
+/**
+ * The inbox of a subscriber keeps the order of each publishing connection, and lets no message
+ * through twice. It is in the process of the subscriber's connection, so it outlives every member
+ * that delivers to it.
+ *
+ * Steps:
+ *
+ * 1. Each route has a floor: no message up to that position is accepted any more. It rises with the
+ *    messages of the route.
+ * 2. A message that is after a position on another route waits until the floor there has reached
+ *    it. Later messages of its own route wait behind it.
+ * 3. To raise that floor, the inbox asks the member that delivers the route. It answers once it has
+ *    delivered that far, or has given up.
+ *
+ * Order never depends on time: whoever gives up only raises a floor, so the late message is lost.
+ * Messages cannot wait in a circle, because each waits only for those that were published earlier.
+ */
+import { Queue } from '../../shards/forwarding/queue.ts';
+import { decodePositions, routesMax, shardOfRoute } from './stamp.ts';
+import type { Stamp } from './stamp.ts';
+
+/** With more than this in waiting messages, the inbox gives up those that they wait for. */
+export const heldBytesMax = 32 * 1024 * 1024;
+/** The memory of a waiting message besides its bytes. */
+const overheadBytes = 128;
+
+export interface InboxOwner {
+  /** Takes a message whose turn has come. */
+  release(message: string, hasWaited: boolean): void;
+  /** Asks for a call of `reached`, which may come at once. Returns false if none will come. */
+  ask(route: string, position: number): boolean;
+}
+
+interface Held {
+  readonly stamp: Stamp;
+  readonly after: readonly (readonly [route: string, position: number])[];
+  readonly message: string;
+}
+
+interface Route {
+  floor: number;
+  /** The position of the last message. Further ones may have the same, so the floor is below it. */
+  last: number;
+  isAsked: boolean;
+  held: Queue<Held> | null;
+}
+
+export class Inbox {
+  readonly #owner: InboxOwner;
+  readonly #routes = new Map<string, Route>();
+  /** The queues that are not empty. */
+  readonly #queues = new Set<Queue<Held>>();
+  #heldBytes = 0;
+  #isReleasing = false;
+  #hasLabels = false;
+
+  constructor(owner: InboxOwner) {
+    this.#owner = owner;
+  }
+
+  receive(stamp: Stamp, message: string): void {
+    const route = this.#routeOf(stamp.route);
+    if (stamp.position <= route.floor) return;
+    route.floor = stamp.position - 1;
+    route.last = stamp.position;
+    if (stamp.after === '' && this.#queues.size === 0) return this.#pass(stamp, message, false);
+    route.held ??= new Queue();
+    route.held.push({ stamp, after: decodePositions(stamp.after), message });
+    this.#queues.add(route.held);
+    this.#heldBytes += message.length + overheadBytes;
+    this.#release();
+  }
+
+  /** Answers `ask`. No message up to this position is to be expected any more. */
+  reached(name: string, position: number): void {
+    const route = this.#routeOf(name);
+    route.floor = Math.max(route.floor, position);
+    route.isAsked = false;
+    this.#release();
+  }
+
+  /** Another member delivers the routes of this shard from now on. It may be behind the old one. */
+  memberChanged(shard: number): void {
+    for (const [name, route] of this.#routes) {
+      if (shardOfRoute(name) !== shard) continue;
+      route.floor = Math.max(route.floor, route.last);
+      route.isAsked = false;
+    }
+    this.#release();
+  }
+
+  #release(): void {
+    if (this.#isReleasing) return;
+    this.#isReleasing = true;
+    for (let hasMoved = true; hasMoved;) {
+      hasMoved = false;
+      for (const queue of this.#queues) {
+        while (queue.length > 0 && this.#isDue(queue.at(0) as Held)) {
+          const { stamp, message } = queue.shift();
+          this.#heldBytes -= message.length + overheadBytes;
+          this.#pass(stamp, message, true);
+          hasMoved = true;
+        }
+        if (queue.length === 0) this.#queues.delete(queue);
+      }
+    }
+    this.#isReleasing = false;
+  }
+
+  /** It asks about all routes at once, so that their waits do not add up. */
+  #isDue({ after }: Held): boolean {
+    return after.filter(([name, position]) => !this.#hasPassed(name, position)).length === 0;
+  }
+
+  #hasPassed(name: string, position: number): boolean {
+    const route = this.#routeOf(name);
+    if (route.floor < position && !route.isAsked) {
+      route.isAsked = true;
+      const isLabel = Number.isNaN(shardOfRoute(name));
+      this.#hasLabels ||= isLabel;
+      if (isLabel || !this.#owner.ask(name, position)) this.reached(name, position);
+    }
+    if (this.#heldBytes > heldBytesMax) route.floor = Math.max(route.floor, position);
+    return route.floor >= position && (route.held?.at(0)?.stamp.position ?? Infinity) > position;
+  }
+
+  #pass({ label }: Stamp, message: string, hasWaited: boolean): void {
+    for (const [name, position] of this.#hasLabels ? decodePositions(label) : []) {
+      if (position <= (this.#routes.get(name)?.floor ?? 0)) return;
+    }
+    this.#owner.release(message, hasWaited);
+  }
+
+  #routeOf(name: string): Route {
+    let route = this.#routes.get(name);
+    if (route === undefined) {
+      if (this.#routes.size >= routesMax) this.#forgetOldest();
+      this.#routes.set(name, (route = { floor: 0, last: 0, isAsked: false, held: null }));
+    }
+    return route;
+  }
+
+  /** The routes of the logs are in use for good, so they stay. */
+  #forgetOldest(): void {
+    for (const [name, { held }] of this.#routes) {
+      if (!/^\d+$/.test(name) && (held?.length ?? 0) === 0) return void this.#routes.delete(name);
+    }
+  }
+}

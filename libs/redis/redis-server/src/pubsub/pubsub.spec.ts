@@ -1,0 +1,197 @@
+import { beforeEach, describe, expect, it } from '@jest/globals';
+import { silentLogger } from '@kiwi/kernel';
+import { peerMessageKind } from '@kiwi/replica';
+import { standInMember } from '../testing/stand-in-member.ts';
+import { receiptTicksMax } from './counts/count-feed.ts';
+import { silentTicksMax } from './counts/peer-counts.ts';
+import { patienceTicks } from './order/route-waits.ts';
+import { decodePublished, encodePublished } from './published-codec.ts';
+import type { PubSubPeers } from './pubsub-peers.ts';
+import { PubSub } from './pubsub.ts';
+import type { SubscriptionKind } from './subscription-kind.ts';
+
+interface Packet {
+  readonly from: string;
+  readonly to: string;
+  readonly kind: number;
+  readonly payload: Uint8Array;
+}
+
+let tasks: (() => void)[];
+let packets: Packet[];
+let nodes: Map<string, Node>;
+
+class Node {
+  readonly pubsub: PubSub;
+  readonly heard: string[] = [];
+  isOld = false;
+  receive: Parameters<PubSubPeers['onMessage']>[0] = () => undefined;
+  link: Parameters<PubSubPeers['onLink']>[0] = () => undefined;
+
+  constructor(id: string, incarnation = 1) {
+    const peers: PubSubPeers = {
+      ids: ['1', '2'].filter((other) => other !== id),
+      send: (to, kind, payload) => packets.push({ from: id, to, kind, payload }) > 0,
+      onMessage: (handler) => (this.receive = handler),
+      onLink: (handler) => (this.link = handler),
+      isOfEarlierRelease: (peer) => nodes.get(peer)?.isOld === true,
+    };
+    const member = standInMember(Number(id), { peers, incarnation });
+    this.pubsub = new PubSub(member, (task) => tasks.push(task), silentLogger);
+    nodes.set(id, this);
+  }
+
+  /** Returns a test of whether the subscription is confirmed. */
+  subscribe(name: string, kind: SubscriptionKind = 'channel'): () => boolean {
+    let isConfirmed = false;
+    this.pubsub.subscriptions[kind].add(name, {
+      deliver: (message) => void this.heard.push(message.encoded(2).split('\r\n').at(-2) ?? ''),
+    });
+    this.pubsub.census.changed(kind, name);
+    this.pubsub.census.whenKnown(() => (isConfirmed = true));
+    return () => isConfirmed;
+  }
+
+  publish(message: string): number {
+    return this.pubsub.publish({ isSharded: false, channel: 'news', message }, null);
+  }
+}
+
+/** Ends the turn, and returns what the nodes have sent. */
+function takeSent(): Packet[] {
+  while (tasks.length > 0) tasks.shift()?.();
+  return packets.splice(0);
+}
+
+function deliver(sent: readonly Packet[]): void {
+  for (const { from, to, kind, payload } of sent) nodes.get(to)?.receive(from, kind, payload);
+}
+
+function settle(): void {
+  for (let sent = takeSent(); sent.length > 0; sent = takeSent()) deliver(sent);
+}
+
+function tick(node: Node, times: number, carry: () => unknown = takeSent): void {
+  for (let i = 0; i < times; i++) {
+    node.pubsub.tick();
+    carry();
+  }
+}
+
+let one: Node;
+let two: Node;
+
+beforeEach(() => {
+  [tasks, packets, nodes] = [[], [], new Map<string, Node>()];
+  [one, two] = [new Node('1'), new Node('2')];
+  one.link('2', true);
+  two.link('1', true);
+  settle();
+});
+
+describe('the count of subscribers', () => {
+  it('includes a subscription everywhere before it is confirmed', () => {
+    const isConfirmed = two.subscribe('news');
+    two.subscribe('n*', 'pattern');
+    two.subscribe('news', 'shard');
+    deliver(takeSent());
+    expect([one.publish('m'), isConfirmed()]).toEqual([2, false]);
+    settle();
+    expect(isConfirmed()).toBe(true);
+  });
+
+  it('confirms many subscriptions only after the last update', () => {
+    const confirmed = Array.from({ length: 900 }, (_, i) => two.subscribe(`${i}`.padEnd(1_000)));
+    while (confirmed[0]?.() === false) deliver(takeSent());
+    expect(one.pubsub.census.names('channel')).toHaveLength(900);
+  });
+
+  it('waits once for a silent peer, which learns everything when it returns', () => {
+    const isConfirmed = two.subscribe('news');
+    takeSent();
+    expect(isConfirmed()).toBe(false);
+    tick(two, receiptTicksMax);
+    const isNextConfirmed = two.subscribe('news');
+    takeSent();
+    expect([isConfirmed(), isNextConfirmed()]).toEqual([true, true]);
+    tick(two, 1, settle);
+    expect(one.publish('m')).toBe(2);
+  });
+
+  it('notices a lost update by the next sign of life', () => {
+    const isConfirmed = two.subscribe('news');
+    takeSent();
+    tick(two, 1, settle);
+    expect([one.publish('m'), isConfirmed()]).toEqual([1, true]);
+  });
+
+  it('leaves out a peer that is silent, or whose link has ended', () => {
+    two.subscribe('news');
+    settle();
+    tick(one, silentTicksMax - 1);
+    expect(one.publish('m')).toBe(1);
+    tick(one, 1);
+    expect([one.publish('m'), one.pubsub.memoryBytes]).toEqual([0, 0]);
+    tick(two, 1, settle);
+    expect(one.publish('m')).toBe(1);
+    one.link('2', false);
+    expect(one.publish('m')).toBe(0);
+    // A third member relays.
+    settle();
+    expect(one.publish('m')).toBe(1);
+  });
+
+  it('starts anew with a peer that has restarted', () => {
+    one.subscribe('news');
+    two.subscribe('news');
+    settle();
+    const restarted = new Node('2', 2);
+    restarted.link('1', true);
+    settle();
+    expect([one.publish('m'), restarted.publish('m')]).toEqual([1, 1]);
+  });
+});
+
+describe('the messages of plain PUBLISH', () => {
+  beforeEach(() => {
+    two.subscribe('news');
+    settle();
+  });
+
+  it('are dropped if later ones have overtaken them', () => {
+    one.publish('first');
+    const relayed = takeSent();
+    one.publish('second');
+    one.publish('third');
+    settle();
+    deliver(relayed);
+    expect(two.heard).toEqual(['second', 'third']);
+  });
+
+  it('are awaited while their member is heard, but not for ever', () => {
+    const reached: number[] = [];
+    const wait = (position: number) =>
+      two.pubsub.waits.add('0.1.1', position, (_, at) => void reached.push(at));
+    one.publish('first');
+    wait(1);
+    expect(reached).toEqual([]);
+    settle();
+    wait(2);
+    tick(two, patienceTicks);
+    expect(reached).toEqual([1]);
+    tick(two, 1);
+    wait(3);
+    two.link('1', false);
+    expect(reached).toEqual([1, 2, 3]);
+  });
+
+  it('travel in the old format to and from an earlier release', () => {
+    two.isOld = true;
+    one.publish('to the old one');
+    const [{ kind, payload }] = takeSent() as [Packet];
+    expect(kind).toBe(peerMessageKind.published);
+    expect(decodePublished(payload)).toMatchObject([{ message: 'to the old one' }]);
+    two.receive('1', kind, encodePublished([{ isSharded: false, channel: 'news', message: 'm' }]));
+    expect(two.heard).toEqual(['m']);
+  });
+});

@@ -4,6 +4,7 @@ import { dataMutants } from './catalog/data-mutants.ts';
 import { diskMutants } from './catalog/disk-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
+import { messageMutants } from './catalog/message-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { slownessMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
@@ -28,4 +29,5 @@ export const allMutants: readonly Mutant[] = [
   diskMutants,
   slownessMutants,
   totalsMutants,
+  messageMutants,
 ].flat();

@@ -15,12 +15,12 @@ export interface Stamp {
   readonly after: string;
   /**
    * A position on a route that only its connection has, or empty. The connection goes past it when
-   * the outcome of a command is unknown. If that command publishes too late, its message is dropped.
+   * the outcome of a command is unknown. A message that the command sends too late is dropped.
    */
   readonly label: string;
 }
 
-/** The most routes that a publisher or a subscriber remembers. Each restart of a member adds one. */
+/** The most routes that a subscriber or a member remembers. Each restart of a member adds one. */
 export const routesMax = 2_048;
 
 export function logRoute(shard: number): string {

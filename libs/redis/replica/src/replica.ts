@@ -225,7 +225,13 @@ export class Replica implements LocalBatches {
         const frames = (isFull ? [encodeFull(), own] : [own]).map((one) => ({ db, frame: one }));
         const run = this.#effectOf(client, command, args, db);
         const whileFull: LoggedEffect = (reply) => this.stateMachine.whileFull(() => run(reply));
-        transactions.submitFrames(client, after, frames, [{ command, args }], isFull ? whileFull : run);
+        transactions.submitFrames(
+          client,
+          after,
+          frames,
+          [{ command, args }],
+          isFull ? whileFull : run,
+        );
         return;
       }
     }

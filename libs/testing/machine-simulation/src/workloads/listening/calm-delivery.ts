@@ -1,5 +1,6 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import { checkExactlyOnce } from '../../checks/exactly-once.ts';
+import { checkMessages } from '../../checks/messages.ts';
 import { violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { demanded, SimulatedClient } from '../../clients/simulated-client.ts';
@@ -47,9 +48,21 @@ export async function checkCalmDelivery(stage: Stage): Promise<void> {
   await checkClusterClients(connect, stage.random.pick(addresses), subscribers.length);
 
   const publishing = new Publishing(stage, channel);
-  await Promise.all(askers.map((one) => publishAll(stage, publishing, one, subscribers.length)));
+  let hasSkippedEntries = false;
+  const stopWatching = stage.cluster.onLog(({ event }) => {
+    hasSkippedEntries ||= event === 'checkpoint_installed';
+  });
+  await Promise.all(askers.map((asker) => publishAll(stage, publishing, asker)));
   await stage.scheduler.sleep(deliveryMs);
-  for (const [, texts] of subscribers) checkExactlyOnce(publishing.calls, texts);
+  stopWatching();
+  // With a tiny log, even a healthy member may need a checkpoint, and misses the entries in it.
+  const check = hasSkippedEntries ? checkMessages : checkExactlyOnce;
+  for (const [, texts] of subscribers) check(publishing.calls, texts);
+  for (const call of publishing.calls.values()) {
+    if (hasSkippedEntries && call.outcome.kind !== 'reply') continue;
+    // A script never learns the number, because all members must run it alike.
+    expectCount(call, call.command[0] === 'EVAL' ? 0 : subscribers.length);
+  }
 
   for (const [i, [subscriber]] of subscribers.entries()) {
     await subscriber.demand(['UNSUBSCRIBE', channel]);
@@ -58,18 +71,10 @@ export async function checkCalmDelivery(stage: Stage): Promise<void> {
   for (const client of clients) client.close();
 }
 
-async function publishAll(
-  { random }: Stage,
-  publishing: Publishing,
-  client: SimulatedClient,
-  subscribers: number,
-): Promise<void> {
+async function publishAll({ random }: Stage, publishing: Publishing, client: SimulatedClient) {
   for (let i = 0; i < pipelines; i++) {
     const forms = Array.from({ length: random.integer(1, 5) }, () => random.pick(allForms));
-    for (const call of await publishing.send(client, forms)) {
-      // A script never learns the number, because all members must run it alike.
-      expectCount(call, call.command[0] === 'EVAL' ? 0 : subscribers);
-    }
+    await publishing.send(client, forms);
   }
 }
 

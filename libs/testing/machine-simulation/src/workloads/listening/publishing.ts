@@ -42,15 +42,13 @@ export class Publishing {
    * Sends one pipeline with a message in each form. Its keys are in one shard, because commands for
    * different shards may take effect in any order. The next pipeline may use another one.
    */
-  async send(client: SimulatedClient, chosen: readonly Form[]): Promise<Call[]> {
+  async send(client: SimulatedClient, chosen: readonly Form[]): Promise<void> {
     const key = `${this.channel}:${this.#random.integer(1, 9)}`;
     const texts = chosen.map(() => `m${++this.#texts}`);
     const groups = chosen.map((form, i) => forms[form](this.channel, texts[i] as string, key));
     const calls = await client.pipeline(groups.flat());
-    return groups.map((group, i) => {
-      const call = calls.splice(0, group.length).at(-1) as Call;
-      this.calls.set(texts[i] as string, call);
-      return call;
-    });
+    for (const [i, group] of groups.entries()) {
+      this.calls.set(texts[i] as string, calls.splice(0, group.length).at(-1) as Call);
+    }
   }
 }

@@ -73,6 +73,8 @@ export const eventDescriptions = {
     shard_process_ended: 'The process of a shard has ended. It starts again after `restartInMs`.',
     shard_process_hangs:
       'The process of a shard is killed, because it has stood still (`stopped`) or computed (`endless`) for too long without answering.',
+    pinned_databases_differ:
+      'Another machine has other pinned databases, so the two do not work together.',
     shard_link_down: 'The link to the process of a shard has failed.',
     shard_rebalanced: 'The leader of a shard has added, promoted or removed a member.',
     shard_data_deleted: 'This machine has deleted the data of a former member of the shard.',

@@ -128,6 +128,8 @@ export interface ClusterConfiguration {
   readonly joinsAs: MemberAddress | null;
   /** With more than one, `nodeId`, `members` and `joinsAs` describe machines. */
   readonly shards: number;
+  /** The databases whose keys are all in shard 0, in ascending order. */
+  readonly pinnedDatabases: readonly number[];
   /** How many voters each shard of a new cluster has. */
   readonly replicas: number;
   /** The machines that have a zone. */

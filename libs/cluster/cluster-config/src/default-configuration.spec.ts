@@ -68,6 +68,7 @@ describe('An empty configuration', () => {
       secretFile: '',
       secretRequired: true,
       shards: 1,
+      pinnedDatabases: [],
       replicas: 3,
       zones: [],
     });

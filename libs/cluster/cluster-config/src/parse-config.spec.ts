@@ -145,6 +145,7 @@ describe('The file of a three-node cluster', () => {
       secretFile: '',
       secretRequired: true,
       shards: 1,
+      pinnedDatabases: [],
       replicas: 3,
       zones: [],
     });

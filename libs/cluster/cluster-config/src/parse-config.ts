@@ -25,7 +25,7 @@ import { checkExtraPorts, extraPortsOf } from './validation/extra-ports.ts';
 import { checkListeners } from './validation/listeners.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { Findings } from './validation/findings.ts';
-import { checkShards, zonesOf } from './validation/shards.ts';
+import { checkShards, pinnedOf, zonesOf } from './validation/shards.ts';
 import { checkTls, tlsOf } from './validation/tls.ts';
 import { checkSkipCommands } from './validation/skip-commands.ts';
 
@@ -129,6 +129,7 @@ function configurationOf(
       join: joinsAs === null ? [] : merged.list('cluster.join'),
       joinsAs,
       shards: merged.integer('cluster.shards'),
+      pinnedDatabases: pinnedOf(merged),
       replicas: merged.integer('cluster.replicas'),
       zones: zonesOf(merged),
       dataDir,

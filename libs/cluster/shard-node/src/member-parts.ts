@@ -10,6 +10,8 @@ export interface MemberParts {
   readonly raft: RaftNode;
   readonly replica: Replica;
   readonly redis: RedisServer;
+  /** The id of the member's group, which survives a restart. It is empty until it is known. */
+  readonly transport: { readonly clusterId: string };
   readonly peerWatch: PeerWatch;
   readonly secrets: ClusterSecrets;
   readonly adminView: { ready(): Promise<Condition> };

@@ -6,12 +6,13 @@ import { adoptUsers, answerQuestion, setParameters } from '@kiwi/redis-server';
 import type { Answer, ProcessName, Question, ShardNetwork } from '@kiwi/redis-server';
 import { ShardTransport } from '@kiwi/shard-transport';
 import { allShards, isGone, machineOf, machinesOf, memberIdOn, votersOf } from '@kiwi/sharding';
-import type { ClusterMap, Machine, ShardStream } from '@kiwi/sharding';
+import type { ClusterMap, Machine, PinnedList, ShardStream } from '@kiwi/sharding';
 import { logFeatures } from '@kiwi/state-machine';
 import { handleCall } from './control/shard-calls.ts';
 import type { ShardCalls } from './control/shard-calls.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
+import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf } from './predecessor.ts';
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
 import { ShardLeader } from './shard-leader.ts';
@@ -26,6 +27,7 @@ import { readUsers, UsersCopy } from './users-copy.ts';
 export class ShardNode implements ShardNetwork {
   readonly index: number;
   readonly count: number;
+  readonly pinnedDatabases: PinnedList;
   readonly machine: number;
   readonly requestTimeoutMs: number;
   readonly transport: ShardTransport;
@@ -34,6 +36,8 @@ export class ShardNode implements ShardNetwork {
   readonly admin: MachineAdmin;
   /** Only the process of shard 0 speaks for its machine. */
   readonly machineReadiness: MachineReadiness | null;
+  /** Resolves when the member must stop, because its log has other pinned databases. */
+  readonly failed: Promise<Error>;
   isServing = false;
   /** As of the supervisor's last ping. */
   hangs: Hangs = { hanging: [], replacements: 0 };
@@ -43,6 +47,8 @@ export class ShardNode implements ShardNetwork {
   localShards = 1;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
+  readonly #agreement: PinnedAgreement;
+  #fail: (error: Error) => void = () => undefined;
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #tellSupervisor: (message: ProcessMessage) => void;
@@ -58,6 +64,8 @@ export class ShardNode implements ShardNetwork {
     const { shard, configuration, file } = start;
     this.index = shard;
     this.count = configuration.cluster.shards;
+    this.pinnedDatabases = configuration.cluster.pinnedDatabases;
+    this.failed = new Promise((resolve) => (this.#fail = resolve));
     this.machine = file.machine;
     this.askedMachines = file.map.machines;
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
@@ -72,15 +80,20 @@ export class ShardNode implements ShardNetwork {
       identity: () => ({
         clusterId: this.map.clusterId,
         shardCount: this.count,
+        pinnedDatabases: this.pinnedDatabases,
         shard,
         secrets: this.#parts.secrets.current.accepted,
       }),
       secureContext: () => (configuration.tls.members && this.#parts.certificates?.context) || null,
       onSession: (stream) => this.#parts.redis.shardSessions.admit(stream),
       onCall: (method, request) => handleCall(this.#calls, method, request),
-      onFailure: ({ host, port }, reason) => logger.info('shard_link_down', { host, port, reason }),
+      onFailure: (address, reason) => {
+        logger.info('shard_link_down', { host: address.host, port: address.port, reason });
+        this.#agreement.linkFailed(address, reason);
+      },
     });
     this.peers = new ShardPeers(configuration, file.map, this.transport);
+    this.#agreement = new PinnedAgreement(this.pinnedDatabases, shard, this.peers, logger);
     this.users = new UsersCopy(this.peers, clock);
     this.admin = new MachineAdmin(shard, this.peers);
     this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
@@ -119,7 +132,9 @@ export class ShardNode implements ShardNetwork {
 
   /** Whether Raft may hear from a member. One that has lost its disk must not vote again. */
   listensTo(member: number): boolean {
-    return this.askedMachines.some(({ id }) => id === machineOf(member)) || this.hasData;
+    const machine = machineOf(member);
+    if (!this.askedMachines.some(({ id }) => id === machine) && !this.hasData) return false;
+    return this.#parts.transport.clusterId !== '' || this.#agreement.mayFoundWith(machine);
   }
 
   /** Call it before these parts get any connection. */
@@ -137,7 +152,10 @@ export class ShardNode implements ShardNetwork {
     const wasServing = this.isServing;
     const isVoter = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
     this.#isCatchingUp = own?.role !== 'voter' || (this.#isCatchingUp && !this.#hasCaughtUp);
-    this.isServing = isVoter && !this.#isCatchingUp;
+    const { stateMachine } = replica;
+    this.isServing = isVoter && !this.#isCatchingUp && this.#agreement.isInForce(stateMachine);
+    const fault = this.#agreement.faultOf(stateMachine);
+    if (fault !== null) this.#fail(fault);
     if (this.isServing !== wasServing) redis.shardSessions.servingChanged();
     redis.shardSessions.tick();
     this.#member?.leader.tick();
@@ -192,6 +210,8 @@ export class ShardNode implements ShardNetwork {
     const own = this.map.machines.find(({ id }) => id === this.machine);
     const leaderless = this.map.shards.findIndex(({ leader }) => leader === null);
     const notReady = (reason: string) => ({ ok: false, reason });
+    const { refusal } = this.#agreement;
+    if (refusal !== null && !this.users.areKnown) return notReady(refusal);
     if (own === undefined) return notReady('this machine has not been added to a cluster');
     if (isGone(this.map, own)) return notReady('this machine was removed from its cluster');
     // The shard lacks that voter, so an orchestrator must not stop another machine.
@@ -216,9 +236,14 @@ export class ShardNode implements ShardNetwork {
       await this.#member?.leader.take(step);
       return this.map;
     },
-    readUsers: (digest) => {
+    readUsers: async (digest) => {
       if (!this.isServing) throw new Error('this process does not serve shard 0');
-      return readUsers(this.#parts.replica, digest);
+      const { replica } = this.#parts;
+      const answer = await readUsers(replica, digest);
+      // The member may have applied the list of its cluster during this read.
+      const fault = this.#agreement.faultOf(replica.stateMachine);
+      if (fault !== null) throw fault;
+      return answer;
     },
     adoptUsers: ({ users, replaces }) => {
       if (!this.isServing) throw new Error('this process does not serve shard 0');

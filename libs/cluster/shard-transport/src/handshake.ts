@@ -1,8 +1,13 @@
 import type { Duplex } from 'node:stream';
 import { proofOf, provenSecret } from '@kiwi/kernel';
+import { pinnedText } from '@kiwi/sharding';
+import type { PinnedList } from '@kiwi/sharding';
 
 /** The first bytes of a link. The very first tells it from the other protocols on a port. */
 const linkPreface = '\x01kiwi-shards/1 ';
+
+/** Begins the reason why a process that pins other databases is refused. */
+export const otherPinned = 'it has cluster.pinned_databases = ';
 
 const lineBytesMax = 1024;
 export const nonceBytes = 16;
@@ -11,6 +16,8 @@ export interface LinkIdentity {
   /** The id is empty while it is unknown. */
   readonly clusterId: string;
   readonly shardCount: number;
+  /** Two processes must have the same ones. Default: none. */
+  readonly pinnedDatabases?: PinnedList;
   /** The shard of this process. */
   readonly shard: number;
   /** Two processes must have one in common. */
@@ -31,7 +38,8 @@ export async function shakeHands(
   randomNonce: Buffer,
 ): Promise<void> {
   const nonce = randomNonce.toString('hex');
-  const greeting = `${linkPreface}${nonce} ${own.shard} ${own.shardCount} ${own.clusterId}`;
+  const words = [nonce, own.shard, own.shardCount, own.clusterId, ...(own.pinnedDatabases ?? [])];
+  const greeting = linkPreface + words.join(' ');
   socket.write(`${greeting}\n`, 'latin1');
   const answer = await readLine(socket);
   checkGreeting(answer, own, dialedShard);
@@ -51,7 +59,7 @@ export async function shakeHands(
 
 function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | null): void {
   if (!line.startsWith(linkPreface)) throw new Error('it is not a Kiwi with shards');
-  const [, shard, count, clusterId = ''] = line.slice(linkPreface.length).split(' ');
+  const [, shard, count, clusterId = '', ...pinned] = line.slice(linkPreface.length).split(' ');
   if (Number(count) !== own.shardCount) {
     throw new Error(`it has ${Number(count)} shards, not ${own.shardCount}`);
   }
@@ -61,6 +69,9 @@ function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | nu
   if (clusterId !== '' && own.clusterId !== '' && clusterId !== own.clusterId) {
     throw new Error('it belongs to another cluster');
   }
+  // An earlier release names none, so a cluster with pinned databases does not let it in.
+  const [theirs, ours] = [pinned.map(Number), own.pinnedDatabases ?? []].map(pinnedText);
+  if (theirs !== ours) throw new Error(`${otherPinned}${theirs}, and this machine has ${ours}`);
 }
 
 /** Leaves the socket paused, with everything after the line. */

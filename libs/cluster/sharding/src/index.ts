@@ -11,6 +11,8 @@ export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-ma
 export { hotShards } from './hot-shards.ts';
 export { nextHandOver } from './leaders.ts';
 export { machineIdMax, machineOf, memberIdOn, newestPerMachine } from './member-id.ts';
+export { isSamePinned, parsePinned, pinnedText } from './pinned-databases.ts';
+export type { PinnedList } from './pinned-databases.ts';
 export { foundingMap, plannedMoves, strandedShards } from './placement.ts';
 export type { Move } from './placement.ts';
 export { nextStep, obstacleOf } from './rebalancing.ts';

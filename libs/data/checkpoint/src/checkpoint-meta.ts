@@ -68,6 +68,8 @@ export interface CheckpointMeta {
   readonly users: readonly StoredUser[];
   /** Empty or missing when the cluster has no id. */
   readonly clusterId?: string;
+  /** See `PinnedDatabases.list`. Missing when it is empty. */
+  readonly pinnedDatabases?: readonly number[];
   /** See `EffectStream.stored`. Null or missing when nobody follows. */
   readonly effects?: StoredEffectStream | null;
   /** See `FollowedRedis.state`. Null or missing when the cluster follows no Redis. */
@@ -92,6 +94,7 @@ export function encodeCheckpointMeta({
   scripts,
   users,
   clusterId = '',
+  pinnedDatabases = [],
   effects = null,
   following = null,
   receipts = null,
@@ -120,6 +123,7 @@ export function encodeCheckpointMeta({
     scripts: scripts.map(({ source, kind }) => [source, kind]),
     ...(users.length > 0 && { users }),
     ...(clusterId !== '' && { clusterId }),
+    ...(pinnedDatabases.length > 0 && { pinnedDatabases }),
     ...(effects !== null && { effects }),
     ...(following !== null && { following }),
     ...(receipts !== null && { receipts }),
@@ -184,6 +188,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     scripts: scripts.map(decodeScript),
     users: users.map(decodeUser),
     clusterId,
+    ...('pinnedDatabases' in value && { pinnedDatabases: decodePinned(value['pinnedDatabases']) }),
     skipped,
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
@@ -206,6 +211,12 @@ function decodeFeatures(value: unknown, release: string): LogFeature[] {
       `The checkpoint needs the log feature '${name}', which this release lacks. ${runAnother(release)}`,
     );
   });
+}
+
+function decodePinned(value: unknown): readonly number[] {
+  const isDatabase = (one: unknown): one is number => isIndex(one) && one < databaseCount;
+  if (Array.isArray(value) && value.every(isDatabase)) return value;
+  throw corrupt('has no valid pinned databases');
 }
 
 function decodeReceipts(value: unknown): StoredReceipts {

@@ -51,6 +51,7 @@ export interface CheckpointStoreOptions {
         | 'scripts'
         | 'users'
         | 'cluster'
+        | 'pinned'
         | 'effects'
         | 'restoreEffects'
         | 'followed'
@@ -149,6 +150,7 @@ export class CheckpointStore implements SnapshotStore {
       scripts: stateMachine.scripts?.list() ?? [],
       users: stateMachine.users?.list() ?? [],
       clusterId: stateMachine.cluster?.id ?? '',
+      pinnedDatabases: stateMachine.pinned?.list ?? [],
       effects: stateMachine.effects?.stored() ?? null,
       following: stateMachine.followed?.following.stored() ?? null,
       receipts: stateMachine.receipts?.stored() ?? null,
@@ -366,6 +368,7 @@ export class CheckpointStore implements SnapshotStore {
       users,
     );
     this.#options.stateMachine.cluster?.replaceWith(meta.clusterId ?? '');
+    this.#options.stateMachine.pinned?.replaceWith(meta.pinnedDatabases ?? []);
     this.#options.stateMachine.followed?.following.replaceWith(meta.following ?? null);
     this.#options.stateMachine.restoreEffects?.(meta.effects ?? null);
     this.#options.stateMachine.receipts?.replaceWith(meta.receipts ?? null);

@@ -99,10 +99,13 @@ export {
   commonSlot,
   isSlotOf,
   noSlot,
+  pinnedSlot,
   severalSlots,
   slotOfCall,
   slotsOfCall,
 } from './shards/call-slot.ts';
+export { isPinnedCall, refusalOfCrossing } from './shards/pinned-calls.ts';
+export { encodePin } from './shards/pinned-databases.ts';
 export { onceArguments } from './shards/once-frame.ts';
 export { fenceArguments, fenceFrame, readFence } from './shards/fence-command.ts';
 export type { Fence } from './shards/fence-command.ts';

@@ -45,6 +45,7 @@ import type { Incarnation, StoredWatch } from './sessions/watches.ts';
 import { fenceCommand } from './shards/fence-command.ts';
 import type { Fence } from './shards/fence-command.ts';
 import { onceCommand } from './shards/once-command.ts';
+import { PinnedDatabases } from './shards/pinned-databases.ts';
 import { Receipts } from './shards/receipts.ts';
 
 /**
@@ -106,6 +107,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly users = new Users();
   readonly cluster = new ClusterIdentity();
   readonly features: EnabledFeatures;
+  readonly pinned: PinnedDatabases;
   readonly skips = new SkippedCommands();
   /** The stream of effects that Redis replicas receive. */
   readonly effects = new EffectStream();
@@ -151,12 +153,14 @@ export class KiwiStateMachine implements StateMachine {
   constructor(options: KiwiStateMachineOptions) {
     this.#keyspace = options.keyspace;
     this.features = new EnabledFeatures(options.keyspace);
+    this.pinned = new PinnedDatabases(options.keyspace, this.cluster, this.features);
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args));
     this.scripts = options.scripts ?? null;
     if (options.scripts !== undefined) {
       options.scripts.onPublished = (publication) => this.onPublished(publication);
       options.scripts.users = this.users;
+      options.scripts.pinned = this.pinned;
     }
     this.userCommands = new UserCommands(this.users, this.scripts);
     this.#local = options.local;

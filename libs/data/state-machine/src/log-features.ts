@@ -18,6 +18,7 @@
  * - `reservations`: a wait takes an element only after its home has shown that it is alive
  *   (`sessions/waiter-service.ts`).
  * - `messageOrder`: KIWI.AFTER (`sessions/session-frames.ts`).
+ * - `pinnedDatabases`: the databases that stay in shard 0 (`shards/pinned-databases.ts`).
  */
 export const logFeatures = [
   'clock',
@@ -32,6 +33,7 @@ export const logFeatures = [
   'sizeLimits',
   'reservations',
   'messageOrder',
+  'pinnedDatabases',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -32,6 +32,8 @@ export interface ReplicaOptions {
   readonly isLoading?: () => boolean;
   /** Creates the id of a new cluster. Default: the cluster gets none. */
   readonly newClusterId?: () => string;
+  /** The configured pinned databases, which this node logs as the leader. Default: none. */
+  readonly pinning?: { readonly databases: readonly number[]; readonly hasShards: boolean };
   readonly clock: Clock;
   /** Returns the time in Unix ms. */
   readonly wallClock: () => number;

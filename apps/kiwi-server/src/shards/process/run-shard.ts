@@ -67,6 +67,7 @@ async function serve(
     new Gossip(node.peers, otherAddresses(configuration), logger, world.clock).start();
   const failed = Promise.race([
     loading.exceeded,
+    node.failed,
     watchForLostData(node, nextMember, logger, world),
   ]);
   supervisor.tell({ type: 'listening' });

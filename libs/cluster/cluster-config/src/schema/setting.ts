@@ -69,6 +69,8 @@ export interface ListSetting extends SettingBase {
   readonly default: readonly string[];
   /** Each item has several words, as a line of redis.conf. Line breaks separate the items. */
   readonly hasLines?: true;
+  /** The items are numbers, so TOML needs no quotes around them. */
+  readonly hasNumbers?: true;
 }
 
 /**
@@ -94,7 +96,7 @@ export function allowedText(setting: Setting): string {
     case 'boolean':
       return 'true or false';
     case 'list':
-      return 'a list of strings';
+      return `a list of ${setting.hasNumbers === true ? 'numbers' : 'strings'}`;
   }
 }
 

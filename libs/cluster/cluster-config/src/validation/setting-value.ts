@@ -17,6 +17,8 @@ export function acceptTyped(
     acceptText(setting, String(raw), origin, findings);
   } else if (setting.type === 'list' && isStringList(raw)) {
     acceptItems(setting, raw, origin, findings);
+  } else if (setting.type === 'list' && setting.hasNumbers === true && isNumberList(raw)) {
+    acceptItems(setting, raw.map(String), origin, findings);
   } else {
     refuse(setting, describe(raw), origin, findings);
   }
@@ -131,6 +133,10 @@ function unwrapped(text: string): string {
 
 function isStringList(raw: unknown): raw is readonly string[] {
   return Array.isArray(raw) && raw.every((item) => typeof item === 'string');
+}
+
+function isNumberList(raw: unknown): raw is readonly number[] {
+  return Array.isArray(raw) && raw.every((item) => typeof item === 'number');
 }
 
 const shown = (text: string): string =>

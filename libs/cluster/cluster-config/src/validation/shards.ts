@@ -1,9 +1,9 @@
-import { machineIdMax } from '@kiwi/sharding';
+import { machineIdMax, parsePinned } from '@kiwi/sharding';
 import type { MemberAddress } from '../member-address.ts';
 import type { MergedSettings } from './merged-settings.ts';
 import type { ClusterConfiguration } from '../configuration.ts';
 
-const [shards, zones] = ['cluster.shards', 'cluster.zones'];
+const [shards, zones, pinned] = ['cluster.shards', 'cluster.zones', 'cluster.pinned_databases'];
 const zoneSyntax = /^(\d+):\s*(\S.{0,63})$/;
 const portMax = 65_535;
 
@@ -12,10 +12,17 @@ export function zonesOf(merged: MergedSettings): ClusterConfiguration['zones'] {
   return entries.map(([, id, zone = '']) => ({ id: Number(id), zone }));
 }
 
+export function pinnedOf(merged: MergedSettings): ClusterConfiguration['pinnedDatabases'] {
+  return parsePinned(merged.list(pinned)) ?? [];
+}
+
 /** Checks what a cluster with shards needs. Reports faults to `merged`. */
 export function checkShards(merged: MergedSettings, members: readonly MemberAddress[]): void {
   for (const text of merged.list(zones).filter((one) => !zoneSyntax.test(one))) {
     merged.refuse(zones, '"id:zone", like "1:rack-a"', JSON.stringify(text));
+  }
+  for (const text of merged.list(pinned).filter((one) => parsePinned([one]) === null)) {
+    merged.refuse(pinned, 'numbers of databases, from 0 to 15', JSON.stringify(text));
   }
   if (!merged.sound(shards) || merged.integer(shards) === 1) return;
   const reason = `if ${merged.quote(shards)}`;

@@ -28,6 +28,7 @@ import {
   resyncFrame,
   syncedFrame,
 } from '../following/following-frames.ts';
+import { pinFrame } from '../shards/pinned-databases.ts';
 import { EntryFormatError } from './batch-header.ts';
 
 export const selectFrame = 'SELECT';
@@ -61,6 +62,7 @@ const shapes: ReadonlyMap<string, FrameShape> = new Map([
   [clusterFrame, { arity: 2, numbers: [] }],
   [effectsFrame, { arity: 3, numbers: [2] }],
   [abortFrame, { arity: 4, numbers: [1, 2, 3] }],
+  [pinFrame, { arity: -3, numbers: [2] }],
   [linkFrame, { arity: 3, numbers: [] }],
   [haltFrame, { arity: 3, numbers: [] }],
   [resyncFrame, { arity: 3, numbers: [] }],

@@ -28,6 +28,7 @@ import {
   watchFrame,
 } from '../sessions/session-frames.ts';
 import type { Wait } from '../sessions/session-frames.ts';
+import { pinFrame } from '../shards/pinned-databases.ts';
 import { batchHeaderBytes, EntryFormatError } from './batch-header.ts';
 import type { BatchHeader, BatchOrigin } from './batch-header.ts';
 import { EntryCommands } from './entry-commands.ts';
@@ -242,6 +243,9 @@ export class RemoteBatches {
         return;
       case clusterFrame:
         machine.cluster.name(first);
+        return;
+      case pinFrame:
+        machine.pinned.apply(args);
         return;
       case effectsFrame:
         machine.prolongEffects(first, Number(second));

@@ -11,7 +11,7 @@ import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
-import type { Shard } from '@kiwi/sharding';
+import type { PinnedList, Shard } from '@kiwi/sharding';
 import { readOnlyReplica } from '../following/followed-data.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
@@ -41,6 +41,7 @@ export interface ScriptCommandsOptions {
   readonly commands: CallableCommands;
   /** Null without shards. */
   readonly shard: Shard | null;
+  readonly pinned: PinnedList;
   readonly isReadOnly: boolean;
   /**
    * Whether memory is full. Until its first write, the script may then only call commands that need
@@ -132,7 +133,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   /** The error line if a known command must not run, else null. */
   #refusalOf(command: CallableCommand, args: readonly string[]): string | null {
-    const { isReadOnly, isMemoryFull, isReplica, shard } = this.#options;
+    const { isReadOnly, isMemoryFull, isReplica, shard, pinned } = this.#options;
     const { info, data } = command;
     if (!checkArity(info, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
@@ -149,8 +150,8 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReplica && command.isWrite) return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
-    const misplaced = shard === null ? null : refusalInShard(shard, info, args);
     const { db, keyspace } = this.#context;
+    const misplaced = shard === null ? null : refusalInShard(shard, pinned, db.index, info, args);
     if (misplaced !== null || data === null || !keyspace.hasSizeLimits) return misplaced;
     return refusalOfSizeInScript(db, data, args);
   }

@@ -24,6 +24,7 @@ import { redisVersion } from './script-info.ts';
 import { ScriptStore } from './script-store.ts';
 import { ScriptWork } from './script-work.ts';
 import type { StoredScript } from './script-store.ts';
+import type { PinnedDatabases } from '../shards/pinned-databases.ts';
 import { userDescribedBy } from '../users/described-user.ts';
 
 const badKeyCount = new CommandError('ERR Bad number of keys provided');
@@ -81,6 +82,8 @@ export class ScriptEngine {
   runningMs: () => number = () => 0;
   /** The users whose permissions apply. */
   users: Users | null = null;
+  /** Scripts may use all keys of these databases. */
+  pinned: Pick<PinnedDatabases, 'list'> = { list: [] };
   /** The user whose permissions apply to the running script. Null: no restrictions. */
   #user: User | null = null;
   readonly #publish = (publication: Publication): void => this.onPublished(publication);
@@ -235,6 +238,7 @@ export class ScriptEngine {
       context,
       commands: this.#callable,
       shard: this.#options.shard ?? null,
+      pinned: this.pinned.list,
       isReadOnly: writesNothing,
       isMemoryFull,
       isReplica: this.isReplica,

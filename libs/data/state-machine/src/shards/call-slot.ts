@@ -2,12 +2,15 @@ import { keysOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import { shardOfSlot } from '@kiwi/sharding';
-import type { Shard } from '@kiwi/sharding';
+import type { PinnedList, Shard } from '@kiwi/sharding';
+import { isPinnedCall, refusalOfCrossing } from './pinned-calls.ts';
 
 /** A call names no key. */
 export const noSlot = -1;
 /** The keys of a call are in different slots. */
 export const severalSlots = -2;
+/** All keys of pinned databases count as one slot, which belongs to shard 0. */
+export const pinnedSlot = -3;
 
 /** Commands that read or change whole databases, which are spread over all shards. */
 const wholeDatabaseCommands = new Set([
@@ -56,12 +59,23 @@ export function isSlotOf({ index, count }: Shard, slot: number): boolean {
   return slot >= 0 && shardOfSlot(slot, count) === index;
 }
 
-/** Why a script must not make a call in this shard, as an error line. Null if it may. */
+/**
+ * Why a script must not make a call in this shard, as an error line. Null if it may.
+ * @param db the database that the script has selected
+ */
 export function refusalInShard(
   shard: Shard,
+  pinned: PinnedList,
+  db: number,
   command: CommandInfo,
   args: readonly string[],
 ): string | null {
+  if (pinned.length > 0) {
+    const crossing = refusalOfCrossing(pinned, db, command, args);
+    if (crossing !== null) return crossing;
+    // A script that has begun in another database may run in any shard.
+    if (pinned.includes(db) && isPinnedCall(pinned, db, command, args)) return null;
+  }
   if (wholeDatabaseCommands.has(command.name)) {
     return `CROSSSLOT A script runs in one shard, and '${command.name}' needs all of them`;
   }

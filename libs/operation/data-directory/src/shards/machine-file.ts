@@ -2,13 +2,15 @@ import { join } from 'node:path';
 import { foundingMachines, ownMachine } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { StorageError } from '@kiwi/kernel';
-import { foundingMap, votersOf, withMachine } from '@kiwi/sharding';
-import type { ClusterMap, Machine } from '@kiwi/sharding';
+import { foundingMap, isSamePinned, pinnedText, votersOf, withMachine } from '@kiwi/sharding';
+import type { ClusterMap, Machine, PinnedList } from '@kiwi/sharding';
 import { exists } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles } from '../layout.ts';
 
-const format = 1;
+const plainFormat = 1;
+/** Earlier releases refuse this one, because they would spread the keys of pinned databases. */
+const formatWithPinned = 2;
 
 /** What a machine with shards keeps beside their data. */
 export interface MachineFile {
@@ -16,11 +18,14 @@ export interface MachineFile {
   /** The first voters of each shard. Empty lists on a machine that joined later. */
   readonly founders: readonly (readonly number[])[];
   readonly map: ClusterMap;
+  /** It is missing in the files of earlier releases. */
+  readonly pinnedDatabases?: PinnedList;
 }
 
 /**
  * Reads or creates the file, and enters the present addresses and zone of this machine.
- * @throws StorageError when the directory belongs to another machine or number of shards
+ * @throws StorageError when the directory belongs to another machine, or to a cluster with another
+ *   number of shards or other pinned databases
  */
 export async function openMachineFile(
   configuration: Configuration,
@@ -39,9 +44,22 @@ export async function openMachineFile(
       `${dataDirectory} belongs to node ${stored.machine}, not to node ${cluster.nodeId}.`,
     );
   }
-  const file = { ...stored, map: withOwnMachine(stored.map, ownMachine(configuration)) };
+  checkPinned(configuration, stored);
+  const map = withOwnMachine(stored.map, ownMachine(configuration));
+  const file = { ...stored, map, pinnedDatabases: cluster.pinnedDatabases };
   await writeMachineFile(dataDirectory, file, disk);
   return file;
+}
+
+/** A machine with a wrong list never learns the id of its cluster, so it may correct the list. */
+function checkPinned({ cluster, dataDirectory }: Configuration, stored: MachineFile): void {
+  const { map, pinnedDatabases = [] } = stored;
+  if (map.clusterId === '' || isSamePinned(pinnedDatabases, cluster.pinnedDatabases)) return;
+  throw mismatch(
+    `${dataDirectory} was created with cluster.pinned_databases = ${pinnedText(pinnedDatabases)}, ` +
+      `not ${pinnedText(cluster.pinnedDatabases)}. To change the list, move the data to a new ` +
+      'cluster (docs/shards.md).',
+  );
 }
 
 export function foundingFile(machine: number, map: ClusterMap): MachineFile {
@@ -71,8 +89,11 @@ export async function readMachineFile(
   const path = join(directory, dataFiles.machine);
   if (!(await exists(disk, path))) return null;
   try {
-    const file = JSON.parse(String(await disk.readFile(path))) as MachineFile & { format: unknown };
-    if (file.format !== format) throw new Error(`it has the format ${String(file.format)}`);
+    const text = String(await disk.readFile(path));
+    const { format, ...file } = JSON.parse(text) as MachineFile & { format: unknown };
+    if (format !== plainFormat && format !== formatWithPinned) {
+      throw new Error(`it has the format ${String(format)}`);
+    }
     if (file.founders.length !== file.map.shards.length) throw new Error('it is incomplete');
     return file;
   } catch (cause) {
@@ -90,6 +111,7 @@ export async function writeMachineFile(
     await disk.createDirectory(directory);
     await disk.makePrivate(directory);
   }
+  const format = (file.pinnedDatabases ?? []).length > 0 ? formatWithPinned : plainFormat;
   await disk.replaceFile(
     join(directory, dataFiles.machine),
     `${JSON.stringify({ format, ...file })}\n`,

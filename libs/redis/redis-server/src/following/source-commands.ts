@@ -26,14 +26,14 @@ const ignored = new Set(['ping', 'replconf', 'script']);
 
 /** Turns commands that a Redis replicates into steps for the log. */
 export class SourceCommands {
-  readonly #machine: Pick<KiwiStateMachine, 'commands' | 'followed'>;
+  readonly #machine: Pick<KiwiStateMachine, 'commands' | 'followed' | 'pinned'>;
   readonly #replicated = new CommandTable(replicatedCommands);
   readonly #settings: Pick<ServerSettings, 'skipUnsupported'>;
   readonly #shard: Shard | null;
 
   /** @param shard keeps only what concerns this shard */
   constructor(
-    machine: Pick<KiwiStateMachine, 'commands' | 'followed'>,
+    machine: Pick<KiwiStateMachine, 'commands' | 'followed' | 'pinned'>,
     settings: Pick<ServerSettings, 'skipUnsupported'>,
     shard: Shard | null,
   ) {
@@ -62,7 +62,8 @@ export class SourceCommands {
     if (lacking !== null) return this.stepWithout(lacking, db);
     const command = this.#find(written);
     if (!command.flags.includes('write') && command.isLogged !== true) return null;
-    const share = this.#shard === null ? written : shareOf(this.#shard, command, written);
+    const [shard, pinned] = [this.#shard, this.#machine.pinned.list];
+    const share = shard === null ? written : shareOf(shard, pinned, db, command, written);
     if (share === null) return null;
     this.#checkRevision(command, share);
     const args = command.portableArgs?.(share) ?? share;
@@ -77,13 +78,20 @@ export class SourceCommands {
         `it has ${describeLacking(lacking)}, which Kiwi lacks (see kiwi-skip-unsupported)`,
       );
     }
-    const shard = this.#shard;
-    const keys = lacking.keys.filter((key) => shard === null || isSlotOf(shard, keySlot(key)));
-    const isOwn = lacking.keys.length > 0 ? keys.length > 0 : (shard?.index ?? 0) === 0;
+    const keys = lacking.keys.filter((key) => this.#owns(db, key));
+    const isOwn = lacking.keys.length > 0 ? keys.length > 0 : (this.#shard?.index ?? 0) === 0;
     if (!isOwn) return null;
     const args = leaveOutCall({ what: lacking.what, keys });
     this.#checkRevision(leaveOut, args, `it has ${describeLacking(lacking)}`);
     return { command: leaveOut, args, db, frame: encodeCommand(args) };
+  }
+
+  #owns(db: number, key: string): boolean {
+    const shard = this.#shard;
+    if (shard === null) return true;
+    return this.#machine.pinned.list.includes(db)
+      ? shard.index === 0
+      : isSlotOf(shard, keySlot(key));
   }
 
   #checkRevision(command: DataCommand, args: readonly string[], fact: string | null = null): void {

@@ -398,7 +398,8 @@ export class Session implements ReplicaClient, Caller {
 
   /** Whether this node serves a command itself in mode `redirect`. */
   servedHere(command: RegisteredCommand): boolean {
-    if (this.guest !== null || this.router?.forwardsAll === true) return true;
+    const { guest, router } = this;
+    if (guest !== null || router?.forwardsAll === true || router?.isPlacedAsPinned) return true;
     return this.context.replica.isLeader || (this.readOnly && !command.write);
   }
 

@@ -127,6 +127,6 @@ function publicationOf({ command, args }: QueuedCommand): Publication | null {
 }
 
 /** The database that SELECT chooses. Null for an invalid argument. */
-function selectedDatabase(text: string | undefined): number | null {
+export function selectedDatabase(text: string | undefined): number | null {
   return text !== undefined && /^(?:\d|1[0-5])$/.test(text) ? Number(text) : null;
 }

@@ -1,4 +1,4 @@
-import type { ClusterMap, Shard, ShardStream } from '@kiwi/sharding';
+import type { ClusterMap, PinnedList, Shard, ShardStream } from '@kiwi/sharding';
 import type { ClusterUsers } from '../access/configured-users.ts';
 import type { ProcessName } from './totals/process-name.ts';
 import type { Answer, Question } from './totals/question.ts';
@@ -6,6 +6,8 @@ import type { Answer, Question } from './totals/question.ts';
 /** The shard of this process, and its way to the others. The application implements it. */
 export interface ShardNetwork extends Shard {
   readonly machine: number;
+  /** The process serves no client unless the logs of the shards have the same list. */
+  readonly pinnedDatabases: PinnedList;
   readonly map: ClusterMap;
   /** Whether this process is a voter of its shard and has the data. Otherwise it only forwards. */
   readonly isServing: boolean;

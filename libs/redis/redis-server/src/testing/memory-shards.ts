@@ -21,16 +21,23 @@ export class MemoryShards {
   /** The processes of the cluster, in the order of `#servers`. */
   readonly #names: ProcessName[] = [];
   readonly count: number;
+  readonly #pinned: readonly number[];
 
-  private constructor(count: number) {
+  private constructor(count: number, pinned: readonly number[]) {
     this.count = count;
+    this.#pinned = pinned;
   }
 
-  static async start(count: number, options: MemoryServerOptions = {}): Promise<MemoryShards> {
-    const machine = new MemoryShards(count);
+  static async start(
+    count: number,
+    options: MemoryServerOptions = {},
+    pinned: readonly number[] = [],
+  ): Promise<MemoryShards> {
+    const machine = new MemoryShards(count, pinned);
     for (const index of allShards(count)) {
       const shards = machine.#networkOf({ machine: 1, shard: index });
       machine.#servers.push(await MemoryServer.start({ ...options, shards }));
+      machine.server(index).redis.context.replica.stateMachine.pinned.replaceWith(pinned);
     }
     return machine;
   }
@@ -69,6 +76,7 @@ export class MemoryShards {
     };
     return {
       ...{ index, count: this.count, machine, isServing: machine === 1, users },
+      pinnedDatabases: this.#pinned,
       get otherProcesses() {
         return names.filter((one) => one !== name);
       },

@@ -66,6 +66,18 @@ export const clusterSettings: readonly Setting[] = [
   },
   {
     section: 'cluster',
+    key: 'pinned_databases',
+    type: 'list',
+    default: [],
+    hasNumbers: true,
+    shortFlag: 'pinned-databases',
+    doc:
+      'The databases whose keys all stay in shard 0, such as [1], the same on every machine. Any ' +
+      'of their keys can be used together, as job queues need. A cluster with several shards ' +
+      'keeps the list with which it was founded.',
+  },
+  {
+    section: 'cluster',
     key: 'replicas',
     type: 'integer',
     default: 3,

@@ -1,6 +1,6 @@
 import type { DataCommand } from '@kiwi/commands';
-import type { Shard } from '@kiwi/sharding';
-import { isSlotOf, slotsOfCall } from '@kiwi/state-machine';
+import type { PinnedList, Shard } from '@kiwi/sharding';
+import { isPinnedCall, isSlotOf, refusalOfCrossing, slotsOfCall } from '@kiwi/state-machine';
 import { PermanentError } from '../../following/permanent-error.ts';
 import { divide, isDivisible } from '../division/division.ts';
 
@@ -10,9 +10,17 @@ import { divide, isDivisible } from '../division/division.ts';
  */
 export function shareOf(
   shard: Shard,
+  pinned: PinnedList,
+  db: number,
   command: DataCommand,
   args: readonly string[],
 ): readonly string[] | null {
+  if (refusalOfCrossing(pinned, db, command, args) !== null) {
+    throw new PermanentError(
+      `it sent ${command.name.toUpperCase()} between a pinned database and one that is not pinned`,
+    );
+  }
+  if (isPinnedCall(pinned, db, command, args)) return shard.index === 0 ? args : null;
   const isOwn = slotsOfCall(command, args).map((slot) => isSlotOf(shard, slot));
   if (!isOwn.includes(false)) return args;
   if (!isOwn.includes(true)) return null;

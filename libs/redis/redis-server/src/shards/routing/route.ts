@@ -15,8 +15,10 @@ export const divided = -4;
 
 /** The refusals begin with Redis's text, because clients compare that. */
 const notOneSlot = "CROSSSLOT Keys in request don't hash to the same slot.";
-export const crossSlot = `${notOneSlot} They are used together, so give them the same {hash tag}`;
-export const crossSlotSeries = `${notOneSlot} Give them the same {hash tag}. If such transactions need not be atomic, as in a cache, set server.cross_slot to divide-multi`;
+const orPin = 'or use a database of cluster.pinned_databases';
+export const crossSlot = `${notOneSlot} They are used together, so give them the same {hash tag}, ${orPin}`;
+export const crossPinned = `${notOneSlot} A transaction and its watched keys cannot use a pinned database together with one that is not pinned`;
+export const crossSlotSeries = `${notOneSlot} Give them the same {hash tag}, ${orPin}. If such transactions need not be atomic, as in a cache, set server.cross_slot to divide-multi`;
 /** These two are for commands that could be divided. */
-export const crossSlotInTransaction = `${notOneSlot} Send the command outside MULTI, or give the keys the same {hash tag}`;
-export const crossSlotUndivided = `${notOneSlot} Send one command per slot, or give the keys the same {hash tag}`;
+export const crossSlotInTransaction = `${notOneSlot} Send the command outside MULTI, give the keys the same {hash tag}, ${orPin}`;
+export const crossSlotUndivided = `${notOneSlot} Send one command per slot, give the keys the same {hash tag}, ${orPin}`;

@@ -4,6 +4,7 @@
  * Steps:
  *
  * 1. `place` finds the route: from the slot of the command's keys, or from its name if it has none.
+ *    All keys of pinned databases count as one slot of shard 0, which every port forwards.
  * 2. A command for the shard of this process runs here, as on a node without shards.
  * 3. `send` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
  *    batch of independent keys, such as MGET, becomes one call for each of its shards
@@ -28,7 +29,14 @@ import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand, ReplyEncoder, textOf } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { allShards, shardOfSlot } from '@kiwi/sharding';
-import { noSlot, severalSlots, slotOfCall } from '@kiwi/state-machine';
+import {
+  isPinnedCall,
+  noSlot,
+  pinnedSlot,
+  refusalOfCrossing,
+  severalSlots,
+  slotOfCall,
+} from '@kiwi/state-machine';
 import type { RewindableReply } from '@kiwi/state-machine';
 import type { RegisteredCommand } from '../../commands/command-registry.ts';
 import { ownFrame } from '../../session/command-frame.ts';
@@ -57,12 +65,17 @@ const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
 
+/** A cluster client adds up what all masters answer to these, so only one may show a key. */
+const addedUp = new Set(['dbsize', 'keys', 'scan']);
+
 export class SessionRouter {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
   readonly transactions: TransactionRouter;
   /** CLUSTER FORWARD sets it. Then the client is served as in mode `proxy`. */
   forwardsAll = false;
+  /** Whether the command that was placed last uses pinned databases. */
+  isPlacedAsPinned = false;
   /** The messages that wait for the confirmation of a subscription, or null. */
   heldMessages: string[] | null = null;
   readonly #session: Session;
@@ -81,9 +94,17 @@ export class SessionRouter {
     this.transactions = new TransactionRouter(session, this);
   }
 
-  /** Whether the client finds the shards itself, as with Redis Cluster. */
+  /**
+   * Whether the client finds the shards itself, as with Redis Cluster. That has only database 0, so
+   * a client that selects another pinned database is a plain one.
+   */
   get redirects(): boolean {
-    return this.#session.mode === 'redirect' && !this.forwardsAll;
+    const { mode, db } = this.#session;
+    return mode === 'redirect' && !this.forwardsAll && (db === 0 || !this.isPinned(db));
+  }
+
+  isPinned(db: number): boolean {
+    return this.network.pinnedDatabases.includes(db);
   }
 
   /**
@@ -92,6 +113,7 @@ export class SessionRouter {
    */
   place(command: RegisteredCommand, args: readonly string[]): Placement {
     const session = this.#session;
+    this.isPlacedAsPinned = false;
     const route = this.#routeOf(command, args);
     if (typeof route === 'string') {
       command.rejectedCalls++;
@@ -111,15 +133,33 @@ export class SessionRouter {
   }
 
   #routeOf(command: RegisteredCommand, args: readonly string[]): Route {
-    if (command.data === null || command.info.keys.length === 0) {
-      return this.#routeWithoutKeys(command, args);
-    }
+    if (command.data === null) return this.#routeWithoutKeys(command, args);
+    const pinned =
+      this.network.pinnedDatabases.length > 0 ? this.#routeOfPinned(command, args) : null;
+    if (pinned !== null) return pinned;
     const { info } = command;
+    if (info.keys.length === 0) return this.#routeWithoutKeys(command, args);
     const slot = slotOfCall(info, args);
     if (slot === severalSlots && isDivisible(info.name)) return this.#routeOfBatch(info.name, args);
-    const route = this.routeOfSlot(slot, !command.blocking);
+    return this.#routeOfCall(command, slot);
+  }
+
+  #routeOfCall({ blocking }: RegisteredCommand, slot: number): Route {
+    const route = this.routeOfSlot(slot, !blocking);
     // A command that waits for a key must not have earlier ones waiting behind it.
-    return command.blocking && route !== here ? this.whenAnswered(route) : route;
+    return blocking && route !== here ? this.whenAnswered(route) : route;
+  }
+
+  /** The route of a data command that concerns a pinned database. Null for any other. */
+  #routeOfPinned(command: RegisteredCommand, args: readonly string[]): Route | null {
+    const { transactions, db: selected } = this.#session;
+    const { pinnedDatabases } = this.network;
+    const { info } = command;
+    const db = transactions.queued?.databaseAfter(selected) ?? selected;
+    const refusal = refusalOfCrossing(pinnedDatabases, db, info, args);
+    if (refusal !== null || !isPinnedCall(pinnedDatabases, db, info, args)) return refusal;
+    if (this.redirects && !transactions.isOpen && addedUp.has(info.name)) return null;
+    return this.#routeOfCall(command, pinnedSlot);
   }
 
   /** The route of a divisible command with keys of several slots. */
@@ -152,11 +192,12 @@ export class SessionRouter {
   routeOfSlot(slot: number, mayDetour: boolean): Route {
     if (slot === severalSlots) return crossSlot;
     const session = this.#session;
-    const { index, count, isServing } = this.network;
-    const shard = slot === noSlot ? index : shardOfSlot(slot, count);
+    const { index, isServing } = this.network;
+    const shard = this.shardOf(slot);
+    this.isPlacedAsPinned = slot === pinnedSlot;
     if (shard !== index || !isServing) {
       this.#detoursLeft = detours;
-      if (slot === noSlot || !this.redirects) return shard;
+      if (slot === noSlot || slot === pinnedSlot || !this.redirects) return shard;
       this.#detoursLeft = 0;
       return movedTo(session, this.network.map, slot);
     }
@@ -170,6 +211,12 @@ export class SessionRouter {
       return shard;
     }
     return isNext ? here : later;
+  }
+
+  /** A call without a slot stays in the shard of this process. */
+  shardOf(slot: number): number {
+    if (slot >= 0) return shardOfSlot(slot, this.network.count);
+    return slot === pinnedSlot ? 0 : this.network.index;
   }
 
   /** The route once all earlier commands have their replies. */
@@ -261,7 +308,9 @@ export class SessionRouter {
     if (independent.has(name)) return here;
     // A guest would not know that its client expects a replica.
     if (name === 'role' && this.#session.entrance === 'replica') return this.whenAnswered(here);
-    if (spanningCommandOf(name, this.redirects) !== undefined) {
+    // The scripts of a pinned database run in shard 0, whichever port has loaded them.
+    const isForPinned = name.startsWith('script|') && this.isPinned(this.#session.db);
+    if (spanningCommandOf(name, this.redirects && !isForPinned) !== undefined) {
       if (!isOpen) return this.whenAnswered(spanning);
       if (name === 'info') return here;
       return `CROSSSLOT A transaction runs in one shard, and '${name}' needs all of them. Send it outside MULTI`;

@@ -1,8 +1,15 @@
 import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
-import { shardOfSlot } from '@kiwi/sharding';
-import { commonSlot, noSlot, severalSlots, slotOfCall } from '@kiwi/state-machine';
+import {
+  commonSlot,
+  isPinnedCall,
+  noSlot,
+  pinnedSlot,
+  severalSlots,
+  slotOfCall,
+} from '@kiwi/state-machine';
 import type { Session } from '../../session/session.ts';
+import { selectedDatabase } from '../../session/transaction-queue.ts';
 import type { QueuedCommand, TransactionQueue } from '../../session/transaction-queue.ts';
 import { DividedCall } from '../division/divided-call.ts';
 import { TransactionDivision } from '../division/transaction-division.ts';
@@ -10,7 +17,7 @@ import { kindOfTransaction } from '../division/transaction-kind.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
-import { crossSlot, crossSlotSeries, divided, here } from './route.ts';
+import { crossPinned, crossSlot, crossSlotSeries, divided, here } from './route.ts';
 import type { Route } from './route.ts';
 import type { SessionRouter } from './session-router.ts';
 
@@ -51,11 +58,14 @@ export class TransactionRouter {
   routeOfExec(): Route {
     const queue = this.#session.transactions.queued;
     if (queue === null || queue.failed) return here;
-    const slot = queue.commands
-      .map(({ command, args }) => (command.data === null ? noSlot : slotOfCall(command.info, args)))
-      .reduce(commonSlot, this.#watchedSlot);
-    if (slot === severalSlots) return this.#routeOfSeveralSlots(queue);
+    const slots = [this.#watchedSlot, ...this.#slotsOf(queue)];
+    const slot = slots.reduce(commonSlot);
+    if (slot === severalSlots) {
+      return slots.includes(pinnedSlot) ? crossPinned : this.#routeOfSeveralSlots(queue);
+    }
     const own = queue.commands.filter(({ command }) => command.data === null);
+    const denial = this.#denialOfSelect(own);
+    if (denial !== null) return denial;
     if (own.length === 0 && this.#watchedSlot === noSlot) return this.#routeOf(slot, true);
     const route = this.#router.whenAnswered(this.#routeOf(slot, false));
     if (own.length > 0) this.#router.channels.stateVersion++;
@@ -127,6 +137,32 @@ export class TransactionRouter {
     session.transactions.reset();
   }
 
+  /** The slot of each queued command, in the database that is selected when it runs. */
+  #slotsOf(queue: TransactionQueue): number[] {
+    const { pinnedDatabases } = this.#router.network;
+    let { db } = this.#session;
+    return queue.commands.map(({ command: { data, info }, args }) => {
+      if (info.name === 'select') db = selectedDatabase(args[1]) ?? db;
+      if (data === null) return noSlot;
+      return isPinnedCall(pinnedDatabases, db, info, args) ? pinnedSlot : slotOfCall(info, args);
+    });
+  }
+
+  /**
+   * The user may have lost the permission for a queued SELECT. The commands after it would then run
+   * in another database than the one that has decided their shard.
+   */
+  #denialOfSelect(commands: readonly QueuedCommand[]): string | null {
+    const { access, db } = this.#session;
+    if (access.isFree || this.#router.network.pinnedDatabases.length === 0) return null;
+    for (const { command, args } of commands) {
+      if (command.info.name !== 'select') continue;
+      const denial = access.refusalInTransaction(command, args, db);
+      if (denial !== null) return denial;
+    }
+    return null;
+  }
+
   #routeOfSeveralSlots(queue: TransactionQueue): Route {
     const { context, isMonitor } = this.#session;
     if (this.#router.redirects || isMonitor || this.#watchedSlot !== noSlot) return crossSlot;
@@ -165,6 +201,7 @@ export class TransactionRouter {
   }
 
   #slotWith(keys: readonly string[]): number {
+    if (this.#router.isPinned(this.#session.db)) return commonSlot(this.#watchedSlot, pinnedSlot);
     return keys.map(keySlot).reduce(commonSlot, this.#watchedSlot);
   }
 
@@ -172,7 +209,7 @@ export class TransactionRouter {
   #routeOf(slot: number, mayDetour: boolean): Route {
     const route = this.#router.routeOfSlot(slot, mayDetour);
     if (route !== here || this.#watchEpoch === null) return route;
-    return shardOfSlot(slot, this.#router.network.count);
+    return this.#router.shardOf(slot);
   }
 }
 

@@ -1,0 +1,84 @@
+import { ConfigError } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
+import { otherPinned } from '@kiwi/shard-transport';
+import type { LinkAddress } from '@kiwi/shard-transport';
+import { isSamePinned, pinnedText } from '@kiwi/sharding';
+import type { PinnedList } from '@kiwi/sharding';
+import type { ShardPeers } from './shard-peers.ts';
+
+/** What the log of a shard says. */
+interface LoggedState {
+  readonly cluster: { readonly id: string };
+  readonly pinned: { readonly list: PinnedList };
+}
+
+/**
+ * Keeps a process from routing by other pinned databases than the logs of the shards have.
+ *
+ * - A process routes by its configuration, and has links only to processes with the same list.
+ * - A member serves only while its log has that list, and stops if its log has another.
+ * - No process admits a client before a serving member of shard 0 has told it the users.
+ * - Founders that pin databases elect no founder with another list, so one wrong configuration
+ *   does not decide for the cluster.
+ */
+export class PinnedAgreement {
+  readonly #configured: PinnedList;
+  readonly #shard: number;
+  readonly #peers: Pick<ShardPeers, 'call' | 'addressOf'>;
+  readonly #logger: Logger;
+  /** The machines that were asked, with whether they have answered. */
+  readonly #asked = new Map<number, boolean>();
+  /** Names the last process that was refused for its list. */
+  refusal: string | null = null;
+
+  constructor(
+    configured: PinnedList,
+    shard: number,
+    peers: Pick<ShardPeers, 'call' | 'addressOf'>,
+    logger: Logger,
+  ) {
+    this.#configured = configured;
+    this.#shard = shard;
+    this.#peers = peers;
+    this.#logger = logger;
+  }
+
+  isInForce({ pinned }: LoggedState): boolean {
+    return isSamePinned(pinned.list, this.#configured);
+  }
+
+  /** Why the member must stop, or null. The list of a shard is final once its group has an id. */
+  faultOf(state: LoggedState): Error | null {
+    if (state.cluster.id === '' || this.isInForce(state)) return null;
+    return new ConfigError(
+      'KIWI_SHARDS_MISMATCH',
+      `Shard ${this.#shard} was founded with cluster.pinned_databases = ` +
+        `${pinnedText(state.pinned.list)}, and this machine has ${pinnedText(this.#configured)}. ` +
+        'Start it with the list of its cluster.',
+    );
+  }
+
+  /** Whether a group without an id may hear from a machine. Raft asks again after a refusal. */
+  mayFoundWith(machine: number): boolean {
+    if (this.#configured.length === 0) return true;
+    if (!this.#asked.has(machine)) void this.#ask(machine);
+    return this.#asked.get(machine) === true;
+  }
+
+  linkFailed({ host, port }: LinkAddress, reason: string): void {
+    if (!reason.startsWith(otherPinned)) return;
+    this.refusal = `${host}:${port} cannot be used: ${reason}`;
+    this.#logger.error('pinned_databases_differ', { host, port, reason });
+  }
+
+  /** Any answer will do, because the handshake of the link has compared the lists. */
+  async #ask(machine: number): Promise<void> {
+    this.#asked.set(machine, false);
+    try {
+      await this.#peers.call(this.#peers.addressOf(machine, this.#shard), 'describe', null);
+      this.#asked.set(machine, true);
+    } catch {
+      this.#asked.delete(machine);
+    }
+  }
+}

@@ -25,13 +25,13 @@ let directory: string;
 let cluster: KiwiCluster;
 let kiwi: Connection;
 
-/** Writes to two databases of all shards. A write that is applied twice shows. */
+/** Writes to two databases of all shards, and to the pinned one. A write that is applied twice shows. */
 async function write(client: Connection): Promise<void> {
   const many = Array.from({ length: 1_400 }, (_, i) => `${i}`);
   const commands = many
     .slice(0, 20)
     .flatMap((n) => [
-      ['SELECT', `${Number(n) % 2}`],
+      ['SELECT', `${Number(n) % 3}`],
       ['MULTI'],
       ['INCR', `text:${n}`],
       ['EXPIREAT', `text:${n}`, '4000000000'],
@@ -44,7 +44,7 @@ async function write(client: Connection): Promise<void> {
 
 async function contentOf(client: Connection): Promise<string> {
   const content: unknown[] = [];
-  for (const db of ['1', '0']) {
+  for (const db of ['2', '1', '0']) {
     await client('SELECT', db);
     const keys = ((await client('KEYS', '*')) as string[]).sort();
     const reads = keys.flatMap((key) => [
@@ -65,7 +65,11 @@ async function untilEqual(copy: Connection, original: Connection): Promise<void>
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'kiwi-shards-'));
   await mkdir(join(directory, 'backup'));
-  cluster = await KiwiCluster.start(1, ['--shards=3', `--backup-target=${directory}/backup`]);
+  cluster = await KiwiCluster.start(1, [
+    '--shards=3',
+    '--pinned-databases=2',
+    `--backup-target=${directory}/backup`,
+  ]);
   kiwi = await connections.open(cluster.node(0).port + 1);
   await write(kiwi);
 });
@@ -89,7 +93,10 @@ it.each([1, 2])('a backup undoes FLUSHALL into %i shards', async (shards) => {
   const before = await contentOf(kiwi);
   await kiwi.pipeline(['FLUSHALL'], ['SET', 'text:later', 'v']);
   await operate(cluster.node(0), 'backup');
-  const restored = await KiwiCluster.prepared(1, [`--shards=${shards}`]);
+  const restored = await KiwiCluster.prepared(
+    1,
+    shards === 1 ? [] : [`--shards=${shards}`, '--pinned-databases=2'],
+  );
   const options = ['--before=FLUSHALL', `--shards=${shards}`, `--data-dir=${restored.directory}`];
   expect(await runKiwi('restore', `${directory}/backup`, ...options)).toEqual({
     code: 0,
@@ -100,6 +107,27 @@ it.each([1, 2])('a backup undoes FLUSHALL into %i shards', async (shards) => {
   expect(await ask(restored.node(0), 'ACL', 'USERS')).toEqual(['ann', 'default']);
   await restored.destroy();
 });
+
+it('a restore keeps the pinned databases through one shard, or pins others', async () => {
+  const before = await contentOf(kiwi);
+  await operate(cluster.node(0), 'backup');
+  const restore = async (from: string, to: string, ...flags: string[]) =>
+    (await runKiwi('restore', from, `--data-dir=${to}`, ...flags)).output;
+  const [backup, one] = [join(directory, 'backup'), join(directory, 'one')];
+  await restore(backup, one, '--shards=1');
+  for (const [from, pinned, ...flags] of [
+    [one, '2'],
+    [backup, '1', '--pinned-databases=1'],
+  ] as const) {
+    const restored = await KiwiCluster.prepared(1, ['--shards=2', `--pinned-databases=${pinned}`]);
+    expect(await restore(from, restored.directory, '--shards=2', ...flags)).toContain(
+      `Start it with --shards 2 --pinned-databases ${pinned}.`,
+    );
+    await restored.launch();
+    expect(await contentOf(await connections.open(restored.node(0).port + 1))).toBe(before);
+    await restored.destroy();
+  }
+}, 120_000);
 
 needs(describe, 'redis-server-7.2')('beside redis-server', () => {
   let server: OracleServer;
@@ -116,6 +144,7 @@ needs(describe, 'redis-server-7.2')('beside redis-server', () => {
     await write(kiwi);
     await redis('REPLICAOF', '127.0.0.1', String(cluster.node(0).port));
     await untilEqual(redis, kiwi);
+    await kiwi.pipeline(['SELECT', '2'], ['SET', 'text:flushed', 'v'], ['FLUSHDB']);
     await write(kiwi);
     await untilEqual(redis, kiwi);
     expect(cluster.node(0).output).not.toContain('replica_disconnected');
@@ -132,6 +161,7 @@ needs(describe, 'redis-server-7.2')('beside redis-server', () => {
     await untilEqual(kiwi, redis);
     await write(redis);
     await redis.pipeline(['MSET', a, '1', b, '2', c, '3'], ['DEL', b, c]);
+    await redis.pipeline(['SELECT', '2'], ['SET', b, '4'], ['RENAME', b, c], ['SELECT', '0']);
     await untilEqual(kiwi, redis);
     expect(await kiwi('INFO', 'replication')).toContain('master_link_status:up');
     await redis('RENAME', a, c);

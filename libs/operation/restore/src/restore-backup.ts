@@ -1,6 +1,7 @@
 import type { MemberAddress } from '@kiwi/cluster-config';
 import { operationError } from '@kiwi/kernel';
-import { shardsMax } from '@kiwi/sharding';
+import { parsePinned, shardsMax } from '@kiwi/sharding';
+import type { PinnedList } from '@kiwi/sharding';
 import { withMoment } from './open-moment.ts';
 import type { BackupMoment } from './open-moment.ts';
 import { restoreGroup } from './restore-group.ts';
@@ -20,6 +21,8 @@ export interface RestoreOptions extends BackupMoment {
   readonly members?: readonly MemberAddress[] | undefined;
   /** The default is the number of shards that the backup has. */
   readonly shards?: number | undefined;
+  /** The databases whose keys all stay in shard 0. The default is the list of the backup. */
+  readonly pinnedDatabases?: readonly number[] | undefined;
   /** On how many members each of several shards is. The default is 3. */
   readonly replicas?: number | undefined;
   /**
@@ -48,13 +51,15 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   checkCount('replicas', replicas, replicasMax);
   if (!((options.memoryBytes ?? 0) >= 0)) throw operationError('The memory must not be negative.');
   if (machines.length === 0) throw operationError('The new cluster needs a member.');
+  const pinnedDatabases = checkedPinned(options.pinnedDatabases);
   return withMoment(options, async (located) => {
     const {
       shards = located.length,
       onProgress = () => undefined,
       world = realRestoreWorld,
     } = options;
-    const job = { shards: located, onProgress, world, memoryBytes: options.memoryBytes ?? null };
+    const memoryBytes = options.memoryBytes ?? null;
+    const job = { shards: located, onProgress, world, memoryBytes, pinnedDatabases };
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
     const restored = await (shards === 1
@@ -63,6 +68,13 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
     const sourceRemark = located[0]?.source.remark ?? null;
     return { ...restored, ...restoredMoment(located, restored.timeMs), shards, sourceRemark };
   });
+}
+
+function checkedPinned(databases: readonly number[] | undefined): PinnedList | null {
+  if (databases === undefined) return null;
+  const list = parsePinned(databases.map(String));
+  if (list === null) throw operationError('A pinned database needs a number from 0 to 15.');
+  return list;
 }
 
 function checkCount(name: string, count: number, max: number): void {

@@ -2,12 +2,13 @@ import { join } from 'node:path';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { release } from '@kiwi/kernel';
 import type { NewMember } from '@kiwi/raft-core';
-import { shardOfSlot, slotsOf } from '@kiwi/sharding';
-import type { Shard } from '@kiwi/sharding';
+import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
+import type { PinnedList, Shard } from '@kiwi/sharding';
 import type { LocatedShard } from './locate-shards.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import { RestoredState } from './restored-state.ts';
+import type { SlotsIn } from './restored-state.ts';
 import { formatTime } from './time-text.ts';
 
 export interface Restored {
@@ -17,6 +18,8 @@ export interface Restored {
   /** The last log entry. Null when there are several logs. */
   readonly index: number | null;
   readonly clusterId: string;
+  /** The databases whose keys are all in shard 0 of the new cluster. */
+  readonly pinnedDatabases: PinnedList;
   /** What the data lack of a followed Redis. The new cluster follows none, so it will not tell. */
   readonly loss: string | null;
 }
@@ -27,22 +30,27 @@ export interface RestoreJob {
   readonly world: RestoreWorld;
   /** See `RestoreOptions`. */
   readonly memoryBytes: number | null;
+  /** The databases that the new cluster pins. Null: those of the backup. */
+  readonly pinnedDatabases: PinnedList | null;
   onProgress(text: string): void;
 }
 
-/** Creates the data directory of one Raft group from the shards of a backup that have its slots. */
+/**
+ * Creates the data directory of one Raft group from the shards of a backup that have its keys.
+ * @param pinnedBefore the pinned databases of the new shard 0, which decides for the later ones
+ */
 export async function restoreGroup(
   job: RestoreJob,
   target: Shard,
   path: string,
   members: readonly NewMember[],
+  pinnedBefore: PinnedList = [],
 ): Promise<Restored> {
   const count = job.shards.length;
-  const slots = slotsOf(target);
-  const first = shardOfSlot(slots.first, count);
-  const last = shardOfSlot(slots.last, count);
+  const [first = 0, ...others] = sourcesOf(job, target);
   // Two states are open while slots are copied.
-  const memoryBytes = job.memoryBytes === null ? null : job.memoryBytes / (first === last ? 1 : 2);
+  const memoryBytes =
+    job.memoryBytes === null ? null : job.memoryBytes / (others.length === 0 ? 1 : 2);
   const directory = await NewDataDirectory.create(path, job.world);
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
@@ -52,8 +60,12 @@ export async function restoreGroup(
       directory.checkpointDirectory,
     );
     let { timeMs, loss } = state;
+    const pinnedDatabases =
+      target.index > 0 ? pinnedBefore : (job.pinnedDatabases ?? state.pinnedDatabases);
+    state.pinnedDatabases = pinnedDatabases;
+    const slots = slotsIn(target, pinnedDatabases);
     await state.keepSlots(slots);
-    for (let shard = first + 1; shard <= last; shard++) {
+    for (const shard of others) {
       const folder = join(directory.unfinished, `shard-${shard}`);
       const other = await load({ ...job, memoryBytes }, shard, folder);
       await state.copySlots(other.state, slots);
@@ -66,11 +78,27 @@ export async function restoreGroup(
     const snapshot = await state.saveFor(clusterId, members);
     await files.close();
     await directory.finish(snapshot);
-    return { keys: state.keys, timeMs, index: count === 1 ? state.index : null, clusterId, loss };
+    const index = count === 1 ? state.index : null;
+    return { keys: state.keys, timeMs, index, clusterId, pinnedDatabases, loss };
   } catch (error) {
     await directory.abandon();
     throw error;
   }
+}
+
+/** The shards of the backup that may have keys of a new shard. The first gives the other state. */
+function sourcesOf({ shards: { length }, pinnedDatabases }: RestoreJob, target: Shard): number[] {
+  const { first, last } = slotsOf(target);
+  const all = allShards(length);
+  const bySlot = all.slice(shardOfSlot(first, length), shardOfSlot(last, length) + 1);
+  if (pinnedDatabases === null) return bySlot;
+  // A newly pinned database is in all shards, and one that is no longer pinned is in shard 0.
+  return target.index === 0 ? all : [...new Set([...bySlot, 0])];
+}
+
+function slotsIn(target: Shard, pinned: PinnedList): SlotsIn {
+  const ofPinned = target.index === 0 ? slotsOf({ index: 0, count: 1 }) : { first: 0, last: -1 };
+  return (db) => (pinned.includes(db) ? ofPinned : slotsOf(target));
 }
 
 async function load(job: RestoreJob, index: number, directory: string) {

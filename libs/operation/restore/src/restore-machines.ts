@@ -8,6 +8,7 @@ import {
   writeMachineFile,
 } from '@kiwi/data-directory';
 import { foundingMap, votersOf } from '@kiwi/sharding';
+import type { PinnedList } from '@kiwi/sharding';
 import { copyDirectory } from './copy-files.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import { restoreGroup } from './restore-group.ts';
@@ -35,6 +36,7 @@ export async function restoreMachines(
   const machines = cluster.machines.map((one) => machineAt(one)).sort((a, b) => a.id - b.id);
   const map = foundingMap(machines, cluster.shards, cluster.replicas);
   const total = { keys: 0, timeMs: 0, index: null, clusterId: '', loss: null as string | null };
+  let pinnedDatabases: PinnedList = [];
   try {
     for (const { id } of machines) {
       await disk.createDirectory(folderOf(id));
@@ -50,8 +52,10 @@ export async function restoreMachines(
       const [original = '', ...copies] = voters.map(({ id }) =>
         memberDirectory(folderOf(id), index, id),
       );
-      const restored = await restoreGroup(job, { index, count: cluster.shards }, original, members);
+      const target = { index, count: cluster.shards };
+      const restored = await restoreGroup(job, target, original, members, pinnedDatabases);
       for (const copy of copies) await copyDirectory(disk, original, copy);
+      if (index === 0) pinnedDatabases = restored.pinnedDatabases;
       total.keys += restored.keys;
       total.timeMs = Math.max(total.timeMs, restored.timeMs);
       total.loss ??= restored.loss;
@@ -60,12 +64,12 @@ export async function restoreMachines(
     for (const { id } of machines) {
       await writeMachineFile(
         folderOf(id),
-        foundingFile(id, { ...map, clusterId: total.clusterId }),
+        { ...foundingFile(id, { ...map, clusterId: total.clusterId }), pinnedDatabases },
         disk,
       );
     }
     await directory.moveIntoPlace(await disk.list(directory.unfinished));
-    return total;
+    return { ...total, pinnedDatabases };
   } catch (error) {
     await directory.abandon();
     throw error;

@@ -8,7 +8,7 @@ import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
 import { sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
-import type { Shard, SlotRange } from '@kiwi/sharding';
+import type { PinnedList, Shard, SlotRange } from '@kiwi/sharding';
 import { encodeScriptEntry, KiwiStateMachine, ScriptEngine } from '@kiwi/state-machine';
 import type { Route } from './locate.ts';
 import { readAhead } from './read-ahead.ts';
@@ -19,6 +19,9 @@ import { realRestoreWorld } from './restore-world.ts';
 const defaultBytes = 128 * 1024 * 1024;
 /** Checkpoints on the way are never opened, but each must name a member. */
 const nobody = [{ id: '1', address: '' }];
+
+/** The slots that a new shard has of each database. */
+export type SlotsIn = (db: number) => SlotRange;
 
 /**
  * The state of a backup: a checkpoint, and the entries after it. While its data are on disk, it
@@ -83,6 +86,14 @@ export class RestoredState {
     return this.#stateMachine.followed.state?.loss?.reason ?? null;
   }
 
+  get pinnedDatabases(): PinnedList {
+    return this.#stateMachine.pinned.list;
+  }
+
+  set pinnedDatabases(list: PinnedList) {
+    this.#stateMachine.pinned.replaceWith(list);
+  }
+
   get keys(): number {
     return this.keyspace.databases.reduce((sum, { size }) => sum + size, 0);
   }
@@ -117,8 +128,9 @@ export class RestoredState {
   }
 
   /** Deletes the keys of all other slots. */
-  async keepSlots({ first, last }: SlotRange): Promise<void> {
+  async keepSlots(slotsIn: SlotsIn): Promise<void> {
     for (const database of this.keyspace.databases) {
+      const { first, last } = slotsIn(database.index);
       for (let slot = 0; slot < slotCount; slot++) {
         if ((slot >= first && slot <= last) || database.countInSlot(slot) === 0) continue;
         // A listing from disk continues by position, so it survives the deletions.
@@ -133,7 +145,7 @@ export class RestoredState {
   }
 
   /** Adds the keys that another state has in these slots. */
-  async copySlots(other: RestoredState, { first, last }: SlotRange): Promise<void> {
+  async copySlots(other: RestoredState, slotsIn: SlotsIn): Promise<void> {
     const { keyspace } = this;
     // Data that were on disk may not fit into memory.
     if (other.keyspace.disk !== null && keyspace.diskSettings.memoryBytes === null) {
@@ -141,6 +153,7 @@ export class RestoredState {
     }
     for (const from of other.keyspace.databases) {
       const to = keyspace.databases[from.index] as Database;
+      const { first, last } = slotsIn(from.index);
       for (let slot = first; slot <= last; slot++) {
         if (from.countInSlot(slot) === 0) continue;
         for (const key of from.keysOfSlot(slot)) {

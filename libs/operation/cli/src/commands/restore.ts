@@ -3,7 +3,7 @@ import { parseMember, parseQuantity } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import { formatTime, planRestore, restoreBackup, restorePointOf } from '@kiwi/restore';
 import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
-import { shardsMax } from '@kiwi/sharding';
+import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { CliEnvironment } from '../cli-environment.ts';
 import { CliError } from '../cli-error.ts';
 
@@ -17,6 +17,7 @@ export interface RestoreFlags {
   readonly orEarlier?: boolean;
   readonly members?: string;
   readonly shards?: string;
+  readonly pinnedDatabases?: string;
   readonly replicas: string;
   readonly storageMemoryBytes?: string;
   readonly dryRun?: boolean;
@@ -39,6 +40,7 @@ export async function runRestore(
     directory,
     members: flags.members?.split(',').map(memberOf),
     shards: flags.shards === undefined ? undefined : countOf('--shards', flags.shards, shardsMax),
+    pinnedDatabases: pinnedOf(flags.pinnedDatabases),
     replicas: countOf('--replicas', flags.replicas, 9),
     memoryBytes: budgetOf(flags.storageMemoryBytes ?? environment.env['KIWI_STORAGE_MEMORY_BYTES']),
   };
@@ -60,6 +62,8 @@ async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironme
   const { keys, timeMs, index, clusterId, shards, loss, remarks, sourceRemark } = restored;
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const entry = index === null ? '' : ` (log entry ${index})`;
+  const pinned = restored.pinnedDatabases.join();
+  const pinning = pinned === '' ? '' : ` --pinned-databases ${pinned}`;
   const lines = [
     `Restored ${keys} keys as of ${formatTime(timeMs)}${entry} in ${seconds} s.`,
     ...remarks,
@@ -67,7 +71,7 @@ async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironme
       ? []
       : [`Warning: the cluster lacked data of the Redis it followed: ${loss}`]),
     `${resolve(options.directory)} belongs to the new cluster ${clusterId}.`,
-    ...(shards === 1 ? [] : [`Start it with --shards ${shards}.`]),
+    ...(shards === 1 ? [] : [`Start it with --shards ${shards}${pinning}.`]),
     ...(sourceRemark === null ? [] : [sourceRemark]),
   ];
   stdout.write(`${lines.join('\n')}\n`);
@@ -105,6 +109,13 @@ function memberOf(entry: string): MemberAddress {
   const member = parseMember(entry.trim());
   if (typeof member !== 'string') return member;
   throw new CliError(`--members ${entry}: use id:host:port, such as 1:10.0.0.1:7379.`);
+}
+
+function pinnedOf(text: string | undefined): readonly number[] | undefined {
+  if (text === undefined) return undefined;
+  const list = parsePinned(text.split(/[\s,]+/).filter((one) => one !== ''));
+  if (list !== null) return list;
+  throw new CliError(`--pinned-databases ${text}: use numbers from 0 to 15, such as 1,2.`);
 }
 
 function budgetOf(text = ''): number | undefined {

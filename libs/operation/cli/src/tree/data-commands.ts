@@ -127,6 +127,11 @@ function restoreOptions(command: Command): Command {
       'the shards of the new cluster; default: as many as the backup has. With several, each ' +
         'member needs only its own folder of the directory',
     )
+    .option(
+      '--pinned-databases <list>',
+      'the databases that the new cluster keeps in shard 0: 1,2, or "" for none; default: those ' +
+        'of the backup',
+    )
     .option('--replicas <number>', 'on how many members each of several shards is', '3')
     .option(
       '--storage-memory-bytes <size>',

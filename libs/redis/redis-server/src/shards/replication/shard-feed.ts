@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import { RdbParser } from '@kiwi/rdb';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
-import type { ShardStream } from '@kiwi/sharding';
+import type { PinnedList, ShardStream } from '@kiwi/sharding';
 import { SourceConnection } from '../../following/source-connection.ts';
 import type { Session } from '../../session/session.ts';
 import { stateRequest } from '../forwarding/guest-state.ts';
@@ -20,10 +20,12 @@ export class ShardFeed {
   /** The size of the file's keys. */
   keyBytes = 0;
   readonly #shard: number;
+  readonly #pinned: PinnedList;
   readonly #connection: SourceConnection;
 
-  private constructor(shard: number, connection: SourceConnection) {
+  private constructor(shard: number, pinned: PinnedList, connection: SourceConnection) {
     this.#shard = shard;
+    this.#pinned = pinned;
     this.#connection = connection;
   }
 
@@ -42,8 +44,8 @@ export class ShardFeed {
       // The guest's welcome has two lines.
       if ((await connection.line().catch(() => null)) === null) continue;
       await connection.line();
-      if (session.downstream?.wantsOnlyData) await connection.ask('REPLCONF', 'rdb-only', '1');
-      const feed = new ShardFeed(shard, connection);
+      const feed = new ShardFeed(shard, network.pinnedDatabases, connection);
+      if (session.downstream?.wantsOnlyData) await feed.#prepareExport();
       await feed.#readHead(session.lastCommand === 'sync' ? ['SYNC'] : ['PSYNC', '?', '-1']);
       return feed;
     }
@@ -66,23 +68,40 @@ export class ShardFeed {
     let select = Buffer.from(encodeRequest('SELECT', '0'));
     let frames = [select];
     let isInTransaction = false;
+    let isPinned = this.#pinned.includes(0);
     for (;;) {
       parser.feed(await this.#connection.chunk());
       for (let args = parser.next(); args !== null; args = parser.next()) {
         const name = (args[0] as string).toUpperCase();
+        // No other shard has keys of a pinned database, so its flush keeps its place in shard 0.
+        const flushesPinned = isPinned && name === 'FLUSHDB';
+        if (flushesPinned && this.#shard > 0) continue;
         // On the replica, these would also hit what other shards have written since.
-        if (/^(?:FLUSHALL|FLUSHDB|SWAPDB)$/.test(name)) throw new Error(`${name} needs a new copy`);
+        if (!flushesPinned && /^(?:FLUSHALL|FLUSHDB|SWAPDB)$/.test(name))
+          throw new Error(`${name} needs a new copy`);
         // Every shard has all functions.
         if (name === 'FUNCTION' && this.#shard > 0) continue;
         const frame = Buffer.from(parser.frame.subarray(parser.frameStart, parser.frameEnd));
         frames.push(frame);
-        if (name === 'SELECT') select = frame;
+        if (name === 'SELECT') [select, isPinned] = [frame, this.#pinned.includes(Number(args[1]))];
         if (name === 'MULTI' || name === 'EXEC') isInTransaction = name === 'MULTI';
       }
       if (isInTransaction || frames.length === 1) continue;
       yield Buffer.concat(frames);
       frames = [select];
     }
+  }
+
+  /**
+   * An export sends DBSIZE first, so that the members have applied all acknowledged writes. In a
+   * pinned database, that has reached only shard 0.
+   */
+  async #prepareExport(): Promise<void> {
+    const reply = this.#pinned.length > 0 ? await this.#connection.ask('DBSIZE') : '';
+    // Other programs may ask for the data as a user who may not read.
+    if (/^-(?!NOPERM)/.test(reply))
+      throw new Error(`shard ${this.#shard} answered: ${reply.slice(1)}`);
+    await this.#connection.ask('REPLCONF', 'rdb-only', '1');
   }
 
   async #readHead(request: readonly string[]): Promise<void> {

@@ -136,8 +136,8 @@ export const backupMutants: readonly Mutant[] = [
     edits: [
       {
         file: `${restore}/restore-group.ts`,
-        find: 'shard <= last;',
-        replace: 'shard < last;',
+        find: 'for (const shard of others) {',
+        replace: 'for (const shard of others.slice(0, -1)) {',
       },
     ],
   },

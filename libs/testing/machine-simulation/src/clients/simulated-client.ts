@@ -13,6 +13,8 @@ export interface ClientOptions extends ConnectionListener, Pick<SendOptions, 'pa
   readonly address?: string;
   /** Without it, the client draws one. */
   readonly protocol?: 2 | 3;
+  /** Without it, the client stays in database 0. */
+  readonly database?: number;
   /** Without it, the client logs in as `default`, if the plan has a password. */
   readonly login?: { readonly user: string; readonly password: string };
 }
@@ -64,7 +66,14 @@ export class SimulatedClient {
       patienceMs: greetingPatienceMs,
       ...(this.#options.login !== undefined && { expected: /^WRONGPASS / }),
     });
+    const { database } = this.#options;
     if (outcome.kind !== 'reply') connection.close('the greeting failed');
+    else if (database !== undefined) {
+      const select = await connection.send(['SELECT', String(database)], {
+        patienceMs: greetingPatienceMs,
+      });
+      if (select.outcome.kind !== 'reply') connection.close('SELECT failed');
+    }
     return connection;
   }
 

@@ -5,6 +5,7 @@ import { diskMutants } from './catalog/disk-mutants.ts';
 import { forwardingMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { messageMutants } from './catalog/message-mutants.ts';
+import { pinnedMutants } from './catalog/pinned-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { slownessMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
@@ -18,6 +19,7 @@ import type { Mutant } from './mutant.ts';
 export const allMutants: readonly Mutant[] = [
   sessionMutants,
   forwardingMutants,
+  pinnedMutants,
   waitingMutants,
   backupMutants,
   memberMutants,

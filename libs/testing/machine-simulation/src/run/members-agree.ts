@@ -40,7 +40,7 @@ function compareMembers({ cluster }: Stage, shard: number): string | null {
 }
 
 function stateOf({ keyspace, replica }: NodeParts): Map<string, string> {
-  const { origins, receipts, features } = replica.stateMachine;
+  const { origins, receipts, features, pinned } = replica.stateMachine;
   // The last read has left its own time, which would hide keys that the log has not expired yet.
   keyspace.clock.nowMs = keyspace.clock.appliedMs;
   const deadlines = keyspace.databases.flatMap((database) =>
@@ -52,6 +52,7 @@ function stateOf({ keyspace, replica }: NodeParts): Map<string, string> {
     origins: origins.list(),
     receipts: receipts.stored(),
     features: features.list(),
+    'pinned databases': pinned.list,
   };
   return new Map(Object.entries(state).map(([name, value]) => [name, JSON.stringify(value)]));
 }

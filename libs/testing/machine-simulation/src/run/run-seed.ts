@@ -36,17 +36,22 @@ export interface SeedReport {
 /** Runs one seed. A thread can run only one at a time, because it claims all uncaught errors. */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedReport> {
   const random = new SeededRandom(seed);
-  const plan = drawPlan(random.fork());
+  const drawnPlan = drawPlan(random.fork());
   const some = <T extends Choice>(
     all: readonly T[],
     sizes: number[],
     names?: readonly string[],
   ) => {
-    const drawn = choose(all, plan, random.fork(), sizes);
-    return names === undefined ? drawn : named(all, plan, names);
+    const drawn = choose(all, drawnPlan, random.fork(), sizes);
+    return names === undefined ? drawn : named(all, drawnPlan, names);
   };
   const faults = some(allFaults, [0, 1, 2, 2, 3, 3, 4, 6], options.faults);
   const workloads = some(allWorkloads, [1, 2, 2, 3, 4], options.workloads);
+  const settings = workloads.reduce(
+    (all, one) => ({ ...all, ...one.settings }),
+    drawnPlan.settings,
+  );
+  const plan = { ...drawnPlan, settings };
   const reached: Record<string, number> = {};
   const onReached = (path: string): void => void (reached[path] = (reached[path] ?? 0) + 1);
   const stage = createStage(plan, random, { onLine: options.onLine, onReached });

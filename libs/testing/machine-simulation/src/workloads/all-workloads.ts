@@ -11,6 +11,7 @@ import { largeValues } from './data/large-values.ts';
 import { lateReaders } from './data/late-readers.ts';
 import { lists } from './data/lists.ts';
 import { patientWriters } from './data/patient-writers.ts';
+import { pinnedTransfers } from './data/pinned-transfers.ts';
 import { pipelines } from './data/pipelines.ts';
 import { registers } from './data/registers.ts';
 import { scripts } from './data/scripts.ts';
@@ -44,6 +45,7 @@ export const allWorkloads: readonly Workload[] = [
   lateReaders,
   lists,
   patientWriters,
+  pinnedTransfers,
   pipelines,
   registers,
   restore,

@@ -1,8 +1,11 @@
+import type { Settings } from '../machines/machine.ts';
 import type { Choice } from '../run/choice.ts';
 import type { Stage } from '../run/stage.ts';
 
 /** Clients that use one feature on keys of their own. Each seed enables a random subset. */
 export interface Workload extends Choice {
+  /** What all machines of a run with this workload have, beside the settings of the plan. */
+  readonly settings?: Readonly<Settings>;
   /** Starts the clients. */
   start(stage: Stage): RunningWorkload;
 }

@@ -6,7 +6,7 @@ import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
-import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import type { ClientOptions, SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../run/stage.ts';
 import { running } from '../running.ts';
 import type { Workload } from '../workload.ts';
@@ -31,6 +31,8 @@ export interface DataWorkload<State> {
   readonly slowness?: number;
   /** Without it, a run has two to four. */
   readonly clients?: number;
+  /** The options of the clients that take turns, and of the one that reads the final state. */
+  readonly clientOptions?: Pick<ClientOptions, 'database'>;
   /** Returns what all clients of a run do again and again. It adds their calls to the keys. */
   turn(shared: Shared): Turn;
   /** Runs each kind of command on a key that has no history. */
@@ -41,7 +43,7 @@ export interface DataWorkload<State> {
 }
 
 export function dataWorkload<State>(definition: DataWorkload<State>): Workload {
-  const { name, slowness = 1 } = definition;
+  const { name, slowness = 1, clientOptions = {} } = definition;
   return {
     name,
     start(stage) {
@@ -51,9 +53,9 @@ export function dataWorkload<State>(definition: DataWorkload<State>): Workload {
       const group = new ClientGroup(stage, name);
       const turn = definition.turn({ stage, random, keys, group, unique: () => `v${++values}` });
       const { clients = random.integer(2, 4) } = definition;
-      for (let i = 0; i < clients; i++) group.add(turn, { slowness });
+      for (let i = 0; i < clients; i++) group.add(turn, { ...clientOptions, slowness });
       const check = async (): Promise<void> => {
-        await withClient(stage, `${name}-reader`, {}, async (client) => {
+        await withClient(stage, `${name}-reader`, clientOptions, async (client) => {
           for (const history of keys.all) {
             const last = await definition.readAll(client, history.key);
             history.calls.push(last);

@@ -7,39 +7,58 @@ import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { Violation } from '../../run/violation.ts';
 import { dataWorkload } from './data-workload.ts';
-import type { Shared } from './data-workload.ts';
+import type { DataWorkload, Shared } from './data-workload.ts';
+
+/** Where the accounts are, and how a client reads all of them at once. */
+export interface Bank {
+  accountsOf(key: string): string[];
+  /** The reply is that of MGET. */
+  audit(client: SimulatedClient, accounts: readonly string[], shared: Shared): Promise<Call>;
+}
+
+export const transfers = dataWorkload(
+  transfersIn('transfers', {
+    accountsOf: (tag) => ['a', 'b', 'c'].map((name) => `{${tag}}${name}`),
+    audit: (client, accounts, { random }) =>
+      random.chance(0.5)
+        ? client.send(['MGET', ...accounts])
+        : client.transaction(accounts.map((account) => ['GET', account])),
+  }),
+);
 
 /** Transfers between accounts under WATCH. No update may be lost, and the sum stays zero. */
-export const transfers = dataWorkload({
-  name: 'transfers',
-  model: accountsModel,
-  usesPerKey: 40,
+export function transfersIn(name: string, bank: Bank): DataWorkload<typeof accountsModel.initial> {
+  return {
+    name,
+    model: accountsModel,
+    usesPerKey: 40,
 
-  turn: (shared) => (client) =>
-    (shared.random.chance(0.7) ? transfer : audit)(client, shared.keys.pick(), shared),
+    turn: (shared) => (client) =>
+      (shared.random.chance(0.7) ? transfer : audit)(client, shared.keys.pick(), bank, shared),
 
-  async probe(client, key) {
-    await client.demand(['WATCH', key]);
-    const exec = await client.transaction([['SET', key, 'a']]);
-    if (demanded(exec) === null) throw new Violation('liveness', describeCall(exec));
-  },
+    async probe(client, key) {
+      await client.demand(['WATCH', key]);
+      const exec = await client.transaction([['SET', key, 'a']]);
+      if (demanded(exec) === null) throw new Violation('liveness', describeCall(exec));
+    },
 
-  readAll: (client, tag) => client.insist(['MGET', ...accountsOf(tag)]),
+    readAll: (client, tag) => client.insist(['MGET', ...bank.accountsOf(tag)]),
 
-  check({ calls }) {
-    for (const call of calls) {
-      const values = replyOf(call);
-      if (call.command[0] !== 'MGET' || !Array.isArray(values) || values.length < 3) continue;
-      if (values.map(balanceOf).reduce((sum, balance) => sum + balance) !== 0) {
-        throw new Violation('atomicity', `the sum is not zero: ${describeCall(call)}`);
+    check({ calls }) {
+      for (const call of calls) {
+        const values = replyOf(call);
+        if (call.command[0] !== 'MGET' || !Array.isArray(values) || values.length < 3) continue;
+        if (values.map(balanceOf).reduce((sum, balance) => sum + balance) !== 0) {
+          throw new Violation('atomicity', `the sum is not zero: ${describeCall(call)}`);
+        }
       }
-    }
-  },
-});
+    },
+  };
+}
 
-async function transfer(client: SimulatedClient, history: KeyHistory, shared: Shared) {
+async function transfer(client: SimulatedClient, history: KeyHistory, bank: Bank, shared: Shared) {
   const { stage, random, unique } = shared;
-  const [from = '', to = ''] = random.shuffled(accountsOf(history.key));
+  const [from = '', to = ''] = random.shuffled(bank.accountsOf(history.key));
   const { connection } = client;
   const [watch, read] = (await client.pipeline([
     ['WATCH', from, to],
@@ -68,17 +87,10 @@ async function transfer(client: SimulatedClient, history: KeyHistory, shared: Sh
   history.calls.push({ ...exec, command, outcome });
 }
 
-async function audit(client: SimulatedClient, history: KeyHistory, { random }: Shared) {
-  const accounts = accountsOf(history.key);
-  const command = ['MGET', ...accounts];
-  const call = await (random.chance(0.5)
-    ? client.send(command)
-    : client.transaction(accounts.map((account) => ['GET', account])));
-  history.calls.push({ ...call, command });
-}
-
-function accountsOf(tag: string): string[] {
-  return ['a', 'b', 'c'].map((name) => `{${tag}}${name}`);
+async function audit(client: SimulatedClient, history: KeyHistory, bank: Bank, shared: Shared) {
+  const accounts = bank.accountsOf(history.key);
+  const call = await bank.audit(client, accounts, shared);
+  history.calls.push({ ...call, command: ['MGET', ...accounts] });
 }
 
 /** A value is a balance and a unique text, such as `-7/v12`. */

@@ -19,6 +19,16 @@ it('reads the zones of machines', () => {
 });
 
 it.each([
+  { file: { name: 'kiwi.toml', text: '[cluster]\npinned_databases = [10, 2, 10]' } },
+  { env: { KIWI_CLUSTER_PINNED_DATABASES: '10 2' } },
+  { argv: ['--pinned-databases', '10,2'] },
+])('reads the pinned databases from %j', (source) => {
+  expect(parseConfig({ env: {}, argv: [], ...source }).cluster.pinnedDatabases).toEqual([2, 10]);
+});
+
+it.each([
+  ['--pinned-databases=1,16', 'numbers of databases, from 0 to 15'],
+  ['--shards=1 --pinned-databases=jobs', 'numbers of databases, from 0 to 15'],
   ['--port=0', 'a port from 1 to 65532'],
   ['--server-admin-port=7382', 'a port at least 4 away'],
   ['--cluster-zones=west', '"id:zone"'],

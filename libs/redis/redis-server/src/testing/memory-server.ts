@@ -69,6 +69,7 @@ export class MemoryServer {
     const keyspace = new Keyspace();
     const scripts = new ScriptEngine({
       lua: loadLua,
+      shard: options.shards ?? null,
       commands: () => redis.context.commands.table,
     });
     const replica = new Replica({

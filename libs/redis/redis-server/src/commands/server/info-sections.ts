@@ -65,6 +65,7 @@ function shardFields({ shards }: ServerContext): InfoFields {
     : [
         ['raft_shard', shards.index],
         ['raft_num_shards', shards.count],
+        ['raft_pinned_databases', shards.pinnedDatabases.join()],
       ];
 }
 

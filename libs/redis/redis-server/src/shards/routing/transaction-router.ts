@@ -46,7 +46,10 @@ export class TransactionRouter {
   }
 
   routeOfWatch(args: readonly string[]): Route {
-    return this.#router.whenAnswered(this.#routeOf(this.#slotWith(args.slice(1)), false));
+    const slot = this.#slotWith(args.slice(1));
+    const hasPinned = this.#watchedSlot === pinnedSlot || this.#router.isPinned(this.#session.db);
+    if (slot === severalSlots && hasPinned) return crossPinned;
+    return this.#router.whenAnswered(this.#routeOf(slot, false));
   }
 
   /** Whether the open transaction could be divided with this command, which has several slots. */

@@ -11,7 +11,7 @@ import { largeValues } from './data/large-values.ts';
 import { lateReaders } from './data/late-readers.ts';
 import { lists } from './data/lists.ts';
 import { patientWriters } from './data/patient-writers.ts';
-import { pinnedTransfers } from './data/pinned-transfers.ts';
+import { pinnedDatabase } from './data/pinned-database.ts';
 import { pipelines } from './data/pipelines.ts';
 import { registers } from './data/registers.ts';
 import { scripts } from './data/scripts.ts';
@@ -45,7 +45,7 @@ export const allWorkloads: readonly Workload[] = [
   lateReaders,
   lists,
   patientWriters,
-  pinnedTransfers,
+  pinnedDatabase,
   pipelines,
   registers,
   restore,

@@ -6,6 +6,7 @@ const routing = 'libs/redis/redis-server/src/shards/routing';
 export const pinnedMutants: readonly Mutant[] = [
   {
     name: 'pinned-script-stays',
+    seed: 106,
     mistake: 'A script without declared keys runs in the shard of its port, not in shard 0.',
     edits: [
       {
@@ -18,6 +19,7 @@ export const pinnedMutants: readonly Mutant[] = [
   },
   {
     name: 'pinned-select-ignored',
+    seed: 106,
     mistake: 'A transaction is routed by the database in which it began.',
     edits: [
       {
@@ -29,6 +31,7 @@ export const pinnedMutants: readonly Mutant[] = [
   },
   {
     name: 'pinned-list-not-saved',
+    seed: 106,
     mistake: 'A checkpoint lacks the pinned databases.',
     edits: [
       {

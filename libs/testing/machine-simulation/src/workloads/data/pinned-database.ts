@@ -9,13 +9,13 @@ import { transfersIn } from './transfers.ts';
 const database = 1;
 const readUndeclared = "return redis.call('MGET', unpack(ARGV))";
 
-const definition = transfersIn('pinned-transfers', {
+const definition = transfersIn('pinned-database', {
   accountsOf: (key) => ['a', 'b', 'c'].map((name) => `${key}:${name}`),
   audit,
 });
 
 /** Transfers between keys of any slots in a pinned database, through the ports of all shards. */
-export const pinnedTransfers: Workload = {
+export const pinnedDatabase: Workload = {
   ...dataWorkload({
     ...definition,
     clientOptions: { database },

@@ -25,7 +25,7 @@ let directory: string;
 let cluster: KiwiCluster;
 let kiwi: Connection;
 
-/** Writes to two databases of all shards, and to the pinned one. A write that is applied twice shows. */
+/** Writes to two ordinary databases and the pinned one. A write that is applied twice shows. */
 async function write(client: Connection): Promise<void> {
   const many = Array.from({ length: 1_400 }, (_, i) => `${i}`);
   const commands = many

@@ -25,6 +25,10 @@ const headerBytes = 9;
 /** A `stamp` has the `after` and `label` of the next message. Others have channel and message. */
 const recordKind = { message: 0, shardMessage: 1, stamp: 2 } as const;
 
+/** Up to these lengths, one call into Node.js for each text costs more than the copying. */
+const shortTextMax = 64;
+const shortPayloadMax = 256 * 1024;
+
 export function encodeBatch({ incarnation, position, messages }: Batch): Buffer {
   const bytes = encodeRecords(messages, batchHeaderBytes);
   bytes.writeDoubleLE(incarnation, 0);
@@ -50,6 +54,9 @@ export function encodePublished(messages: readonly Published[]): Buffer {
 /** Throws a RangeError unless the payload consists of whole records. */
 export function decodePublished(payload: Uint8Array): Sent[] {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
+  const whole = bytes.length <= shortPayloadMax ? bytes.toString('latin1') : null;
+  const textOf = (start: number, end: number) =>
+    whole?.slice(start, end) ?? bytes.toString('latin1', start, end);
   const messages: Sent[] = [];
   let after = '';
   let label = '';
@@ -60,8 +67,8 @@ export function decodePublished(payload: Uint8Array): Sent[] {
     const firstEnd = at + headerBytes + bytes.readUInt32LE(at + 1);
     const end = firstEnd + bytes.readUInt32LE(at + 5);
     if (end > bytes.length) throw new RangeError('a published message is cut off');
-    const first = bytes.toString('latin1', at + headerBytes, firstEnd);
-    const second = bytes.toString('latin1', firstEnd, end);
+    const first = textOf(at + headerBytes, firstEnd);
+    const second = textOf(firstEnd, end);
     if (kind === recordKind.stamp) [after, label] = [first, second];
     else {
       const isSharded = kind === recordKind.shardMessage;
@@ -94,6 +101,12 @@ function writeRecord(bytes: Buffer, at: number, kind: number, first: string, sec
   bytes[at] = kind;
   bytes.writeUInt32LE(first.length, at + 1);
   bytes.writeUInt32LE(second.length, at + 5);
-  const firstEnd = at + headerBytes + bytes.write(first, at + headerBytes, 'latin1');
-  return firstEnd + bytes.write(second, firstEnd, 'latin1');
+  return writeText(bytes, writeText(bytes, at + headerBytes, first), second);
+}
+
+/** Returns the end of the text. */
+function writeText(bytes: Buffer, at: number, text: string): number {
+  if (text.length > shortTextMax) return at + bytes.write(text, at, 'latin1');
+  for (let i = 0; i < text.length; i++) bytes[at++] = text.charCodeAt(i);
+  return at;
 }

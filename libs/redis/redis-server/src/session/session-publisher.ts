@@ -17,7 +17,7 @@ export class SessionPublisher extends Publisher {
    * is always known.
    */
   guestLabel = '';
-  /** Whether a transaction or script has ever had to wait for that. */
+  /** Whether a transaction or script has ever had to wait for a plain PUBLISH. */
   #hasWaited = false;
   readonly #session: Session;
 

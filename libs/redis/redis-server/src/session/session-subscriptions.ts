@@ -184,7 +184,7 @@ export class SessionSubscriptions implements Subscriber {
       if (!this.#kinds[kind].names.has(name)) return;
     }
     const type = this.session.reply.protocol === 3 ? '>' : '*';
-    this.session.push(encoded.startsWith(type) ? encoded : type + encoded.slice(1));
+    this.session.push(encoded[0] === type ? encoded : type + encoded.slice(1));
   }
 
   #refusalOfAnother(own: ReadonlyNameSet, name: string): string | null {

@@ -125,10 +125,12 @@ export class Inbox {
   }
 
   #pass({ label }: Stamp, message: string, hasWaited: boolean): void {
-    for (const [name, position] of this.#hasLabels ? decodePositions(label) : []) {
-      if (position <= (this.#routes.get(name)?.floor ?? 0)) return;
-    }
-    this.#owner.release(message, hasWaited);
+    if (!this.#hasLabels || !this.#isGivenUp(label)) this.#owner.release(message, hasWaited);
+  }
+
+  #isGivenUp(label: string): boolean {
+    const floorOf = (name: string) => this.#routes.get(name)?.floor ?? 0;
+    return decodePositions(label).some(([name, position]) => position <= floorOf(name));
   }
 
   #routeOf(name: string): Route {

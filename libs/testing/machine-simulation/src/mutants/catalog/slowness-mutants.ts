@@ -8,11 +8,13 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'stopped-process-stays',
     mistake: 'A supervisor takes a process that stands still for a busy one.',
+    seed: 494,
     edits: [{ file: hangWatch, find: 'this.#stillMs >= hangMs', replace: 'false' }],
   },
   {
     name: 'busy-process-is-killed',
     mistake: 'A supervisor kills a process in the middle of a slow command.',
+    seed: 99,
     edits: [
       { file: hangWatch, find: 'this.#stillMs >= hangMs', replace: 'this.#silentMs >= hangMs' },
     ],
@@ -20,6 +22,7 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'slow-leader-stays',
     mistake: 'A leader with a slow disk does not hand over.',
+    seed: 19,
     edits: [
       {
         file: 'libs/raft/raft-core/src/node/node-run.ts',

@@ -7,6 +7,11 @@ const creditBytesMin = windowBytes / 4;
 
 /** What a stream needs of its link. */
 export interface StreamCarrier {
+  readonly id: number;
+  /** Calls `answered` when the other side has read all frames so far. */
+  probe(answered: () => void): void;
+  /** Works like `probe`, but may wait for others that share its message. */
+  probeLater(answered: () => void): void;
   send(frames: string): void;
   /** Calls `flush` at the end of this turn of the event loop. */
   flushSoon(stream: LinkStream): void;
@@ -23,6 +28,8 @@ export class LinkStream implements ShardStream {
   readonly #unsent: (string | Buffer)[] = [];
   /** Short writes that come after `#unsent`. Usually they are all there is. */
   #tail = '';
+  /** They wait until `#unsent` and `#tail` have gone to the link. */
+  #onRead: (() => void)[] | null = null;
   #listener = nobody;
   #state: 'open' | 'ending' | 'closed' = 'open';
   /** How much this side may still send. */
@@ -36,6 +43,10 @@ export class LinkStream implements ShardStream {
   constructor(id: number, carrier: StreamCarrier) {
     this.#id = id;
     this.#carrier = carrier;
+  }
+
+  get linkId(): number {
+    return this.#carrier.id;
   }
 
   listen(listener: StreamListener): void {
@@ -65,6 +76,16 @@ export class LinkStream implements ShardStream {
     this.#giveCredit();
   }
 
+  probe(answered: () => void): void {
+    this.#carrier.probe(answered);
+  }
+
+  whenRead(read: () => void): void {
+    if (this.#state === 'closed') return;
+    (this.#onRead ??= []).push(read);
+    this.#flushSoon();
+  }
+
   requestEnd(): void {
     this.#signal(frameKind.requestEnd);
   }
@@ -92,6 +113,8 @@ export class LinkStream implements ShardStream {
       this.#carrier.send(frameHeader(frameKind.data, this.#id, body.length) + body);
     }
     if (this.unsentBytes > 0) return;
+    if (this.#onRead !== null) for (const read of this.#onRead) this.#carrier.probeLater(read);
+    this.#onRead = null;
     if (this.#state === 'ending') {
       this.#signal(frameKind.end);
       this.closed(true);
@@ -121,6 +144,7 @@ export class LinkStream implements ShardStream {
     this.#listener = nobody;
     this.#unsent.length = this.unsentBytes = 0;
     this.#tail = '';
+    this.#onRead = null;
     this.#carrier.forget(this.#id);
     listener.closed(isOrderly);
   }

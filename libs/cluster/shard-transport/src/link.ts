@@ -9,15 +9,21 @@ export type StreamPurpose = 'session' | 'call';
 /** More output than this does not wait for the end of the turn. */
 const outputBytesMax = 1024 * 1024;
 const moreTurnsMax = 3;
+/** A probe that is not urgent waits this long for others. */
+const probeDelayMs = 50;
 
 /**
  * Many streams over one connection. What they write in one turn of the event loop leaves in one
  * system call. Only the side that has dialed opens streams.
  */
 export class Link implements StreamCarrier {
+  readonly id: number;
   readonly #streams = new Map<number, LinkStream>();
   readonly #reader: FrameReader;
-  readonly #atEndOfTurn: Clock['atEndOfTurn'];
+  readonly #clock: Clock;
+  /** Who waits for each probe that is on its way, and who for the next one. */
+  readonly #probes: (() => void)[][] = [];
+  #nextProbe: (() => void)[] = [];
   /** It is null until the connection is ready. */
   #write: ((frames: string) => void) | null = null;
   #unflushed: LinkStream[] = [];
@@ -27,13 +33,20 @@ export class Link implements StreamCarrier {
   #lastIdSeen = 0;
   #hasHadSession = false;
 
-  constructor(clock: Clock, onStream: (stream: ShardStream, purpose: StreamPurpose) => void) {
-    this.#atEndOfTurn = clock.atEndOfTurn;
+  constructor(
+    id: number,
+    clock: Clock,
+    onStream: (stream: ShardStream, purpose: StreamPurpose) => void,
+  ) {
+    this.id = id;
+    this.#clock = clock;
     this.#reader = new FrameReader({
       data: (id, bytes) => this.#streams.get(id)?.received(bytes),
       signal: (kind, id, amount) => {
         if (kind === frameKind.openSession) onStream(this.#add(id), 'session');
         else if (kind === frameKind.openCall) onStream(this.#add(id), 'call');
+        else if (kind === frameKind.probe) this.send(frameHeader(frameKind.echo, 0, 0));
+        else if (kind === frameKind.echo) for (const done of this.#probes.shift() ?? []) done();
         else this.#streams.get(id)?.signalled(kind, amount);
       },
     });
@@ -75,6 +88,16 @@ export class Link implements StreamCarrier {
     this.send(frameHeader(frameKind.ping, 0, 0));
   }
 
+  probe(answered: () => void): void {
+    this.#nextProbe.push(answered);
+    this.#sendProbe();
+  }
+
+  probeLater(answered: () => void): void {
+    if (this.#nextProbe.push(answered) === 1)
+      this.#clock.schedule(probeDelayMs, () => this.#sendProbe());
+  }
+
   send(frames: string): void {
     this.#output += frames;
     if (this.#output.length > outputBytesMax) this.#writeOutput();
@@ -90,6 +113,13 @@ export class Link implements StreamCarrier {
     this.#streams.delete(id);
   }
 
+  #sendProbe(): void {
+    if (this.#nextProbe.length === 0) return;
+    this.#probes.push(this.#nextProbe);
+    this.#nextProbe = [];
+    this.send(frameHeader(frameKind.probe, 0, 0));
+  }
+
   #add(id: number): LinkStream {
     const stream = new LinkStream(id, this);
     this.#streams.set(id, stream);
@@ -99,14 +129,14 @@ export class Link implements StreamCarrier {
   #schedule(): void {
     if (this.#isFlushDue || this.#write === null) return;
     this.#isFlushDue = true;
-    this.#atEndOfTurn(() => this.#flush(0, 1));
+    this.#clock.atEndOfTurn(() => this.#flush(0, 1));
   }
 
   /** Waits another turn while more streams join, because a turn is cheaper than a write. */
   #flush(turns: number, streamsBefore: number): void {
     const streams = this.#unflushed.length;
     if (streams > streamsBefore && turns < moreTurnsMax) {
-      this.#atEndOfTurn(() => this.#flush(turns + 1, streams));
+      this.#clock.atEndOfTurn(() => this.#flush(turns + 1, streams));
       return;
     }
     for (const stream of this.#unflushed) stream.flush();

@@ -66,6 +66,17 @@ it('a call returns the result or the error of its handler', async () => {
   await expect(transport.call(address, 'broken', null, 30_000)).rejects.toThrow('broken');
 });
 
+it('a stream learns that the other process is alive, and that it has read everything', async () => {
+  const opened = new Promise<ShardStream>((resolve) => (onSession = resolve));
+  const near = transportOf().open(address);
+  let bytes = 0;
+  near.listen({ data: ({ length }) => (bytes += length), closed: () => undefined });
+  const far = await opened;
+  await new Promise<void>((resolve) => far.probe(resolve));
+  far.write(Buffer.alloc(3_000_000));
+  expect(await new Promise((resolve) => far.whenRead(() => resolve(bytes)))).toBe(3_000_000);
+});
+
 it.each([
   [{ secrets: ['wrong'] }, 'another cluster.secret'],
   [{ secrets: [] }, 'another cluster.secret'],

@@ -64,6 +64,7 @@ export class ShardTransport {
   readonly #links = new Map<string, Link>();
   readonly #failures = new Map<string, { readonly reason: string; readonly atMs: number }>();
   readonly #sockets = new Set<LinkSocket>();
+  #lastLinkId = 0;
 
   constructor(options: ShardTransportOptions) {
     this.#options = options;
@@ -119,7 +120,7 @@ export class ShardTransport {
 
   #newLink(): Link {
     const { clock, onSession, onCall } = this.#options;
-    return new Link(clock, (stream, purpose) => {
+    return new Link(++this.#lastLinkId, clock, (stream, purpose) => {
       if (purpose === 'session') onSession(stream);
       else void answerCall(clock, stream, onCall);
     });

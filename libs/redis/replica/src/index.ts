@@ -1,7 +1,7 @@
 export type { Clocks } from './clock/clocks.ts';
 export type { Difference } from './comparison/differences.ts';
 export type { StateComparison } from './comparison/state-comparison.ts';
-export type { ReadTracker, ReplicaClient } from './operations/client.ts';
+export type { Forwarder, ReadTracker, ReplicaClient } from './operations/client.ts';
 export type { FollowedLog, FollowedStep } from './operations/followed-log.ts';
 export { LogFeatures } from './cluster/log-features.ts';
 export type { LocalAction, Operation } from './operations/operation.ts';

@@ -1,4 +1,4 @@
-import type { Operation, ReplicaClient } from '@kiwi/replica';
+import type { Forwarder, Operation, ReplicaClient } from '@kiwi/replica';
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
 import { SessionAccess } from '../access/session-access.ts';
@@ -154,6 +154,10 @@ export class Session implements ReplicaClient, Caller {
   /** Bytes of output that the client has not received. */
   get outputBufferBytes(): number {
     return this.#output.bytes;
+  }
+
+  get forwarder(): Forwarder | null {
+    return this.guest?.forwarder ?? null;
   }
 
   get closed(): boolean {

@@ -48,7 +48,10 @@ export class ShardSessions {
   /** Call it ten times a second. */
   tick(): void {
     const isServing = this.#context.shards?.isServing === true;
-    for (const guest of this.#guests) if (!isServing || guest.session.isEnding) guest.dismiss();
+    for (const guest of this.#guests) {
+      guest.forwarder?.followReplies();
+      if (!isServing || guest.session.isEnding) guest.dismiss();
+    }
     for (const session of this.#context.sessions) {
       if (!isServing) session.router?.moveBlocked();
       // A slow shard must not hold back the replies that came before its own.

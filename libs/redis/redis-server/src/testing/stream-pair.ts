@@ -2,7 +2,10 @@ import type { ShardStream, StreamListener } from '@kiwi/sharding';
 
 /** One end of a stream between two shards in the same test. */
 export class StreamEnd implements ShardStream {
+  static #count = 0;
   readonly unsentBytes = 0;
+  /** The streams of a test fail one by one, so each counts as a link. */
+  readonly linkId = ++StreamEnd.#count;
   /** While it is set, nothing arrives at this end, whatever its owner asks for. */
   #isHeld = false;
   #isPaused = false;
@@ -46,6 +49,14 @@ export class StreamEnd implements ShardStream {
   resume(): void {
     this.#isPaused = false;
     this.#deliverSoon();
+  }
+
+  probe(answered: () => void): void {
+    this.#tell(() => this.#peer.#tell(answered));
+  }
+
+  whenRead(read: () => void): void {
+    this.#tell(read);
   }
 
   requestEnd(): void {

@@ -20,6 +20,8 @@ export interface Forwarder {
   probe(answered: () => void): void;
   /** Calls `delivered` some time after that process has read the present reply, or never. */
   whenDelivered(delivered: () => void): void;
+  /** Ends the client's wait without a reply. That process sends it again when it can. */
+  dismiss(): void;
 }
 
 /**

@@ -28,6 +28,7 @@ export interface BlockedOperationsHost {
   readonly clock: Clock;
   /** How long after its time-out a client waits at most for the log to confirm the end. */
   readonly graceMs: number;
+  readonly lostNodeMs: number;
   /**
    * Ends a wait through the log. `ending` writes the reply, unless the command was served before.
    */
@@ -148,8 +149,15 @@ export class BlockedOperations implements LocalWaiters {
   reserved(id: number): void {
     if (!this.hasClient(id)) return;
     const forwarder = this.#blocked.get(id)?.client.forwarder;
-    if (forwarder) forwarder.probe(() => this.#host.take(id));
-    else this.#host.take(id);
+    if (!forwarder) return this.#host.take(id);
+    // A silent forwarder must not keep elements from others until its link times out.
+    const cancelTimer = this.#host.clock.schedule(this.#host.lostNodeMs, () => {
+      if (this.hasClient(id)) forwarder.dismiss();
+    });
+    forwarder.probe(() => {
+      cancelTimer();
+      if (this.hasClient(id)) this.#host.take(id);
+    });
   }
 
   lost(id: number): void {

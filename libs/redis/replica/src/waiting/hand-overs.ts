@@ -1,15 +1,18 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { encodeDelivered, encodePutBack } from '@kiwi/state-machine';
 import type { Incarnation, KiwiStateMachine, Taken } from '@kiwi/state-machine';
+import type { LogFeatures } from '../cluster/log-features.ts';
 import type { ReplicaClient } from '../operations/client.ts';
 import type { LogSubmitter } from '../operations/log-submitter.ts';
 
 const namesPerFrameMax = 1_000;
+const notKept = 'ERR A member of this shard runs a release that keeps no taken elements';
 
 export interface HandOversHost {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly stateMachine: KiwiStateMachine;
+  readonly logFeatures: LogFeatures;
   readonly log: LogSubmitter;
 }
 
@@ -56,7 +59,8 @@ export class HandOvers {
 
   /** Returns the elements of a pop for a forwarder that has lost the reply. The client gets OK. */
   putBackFor(client: ReplicaClient, name: string): void {
-    const { log, stateMachine } = this.#host;
+    const { log, logFeatures, stateMachine } = this.#host;
+    if (!logFeatures.isSupported('reservations')) return log.refuse(client, notKept);
     log.submit(client, [{ db: 0, frame: encodePutBack(name) }], (reply) => {
       stateMachine.waits.putBack(name);
       reply?.ok();

@@ -239,7 +239,13 @@ describe('the roll call of a batch', () => {
 describe('a forwarded wait', () => {
   function forwarder(isAlive: boolean): Forwarder {
     const answer = (done: () => void) => void (isAlive && cluster.clock.schedule(1, done));
-    return { id: 7, popName: 'pop', probe: answer, whenDelivered: answer };
+    return {
+      id: 7,
+      popName: 'pop',
+      probe: answer,
+      whenDelivered: answer,
+      dismiss: () => undefined,
+    };
   }
 
   it.each([0, 1])('is served when its forwarder answers, for a push at node %i', async (at) => {

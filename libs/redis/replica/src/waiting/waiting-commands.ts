@@ -72,7 +72,7 @@ export interface WaitingCommandsHost {
   readonly clock: Clock;
   readonly consensus: Consensus;
   readonly logFeatures: LogFeatures;
-  readonly limits: Pick<ReplicaLimits, 'requestTimeoutMs' | 'waitGraceMs'>;
+  readonly limits: Pick<ReplicaLimits, 'requestTimeoutMs' | 'waitGraceMs' | 'lostNodeMs'>;
   readonly stateMachine: KiwiStateMachine;
   readonly log: LogSubmitter;
   readonly answered: AnsweredClients;
@@ -98,6 +98,7 @@ export class WaitingCommands {
     this.blocked = new BlockedOperations({
       clock: host.clock,
       graceMs: this.#graceMs,
+      lostNodeMs: host.limits.lostNodeMs,
       endWait: (id, ending) => this.#end(id, ending),
       timeOut: (id) => this.#timeOut(id),
       take: (id) => this.#take(id),
@@ -252,7 +253,7 @@ export class WaitingCommands {
     const isAtRisk = command.flags.includes('write') && (forwarder !== null || !consensus.isAlone);
     if (!isAtRisk || !logFeatures.isSupported('reservations'))
       return { id, name: '', forwarder: 0, isRepeated: false };
-    const name = forwarder?.popName ?? `${run.node}.${run.incarnation}.${id}`;
+    const name = forwarder?.popName || `${run.node}.${run.incarnation}.${id}`;
     return { id, name, forwarder: forwarder?.id ?? 0, isRepeated };
   }
 

@@ -25,6 +25,8 @@ export class ForwardedCall extends OrderedCall {
   watchEpoch: number | null = null;
   /** The number of its ticket, or 0 without one. */
   sequence = 0;
+  /** The name of a pop at the guest that has it. Empty if that guest knows no names. */
+  popName = '';
   /** Since when no member accepts it, in monotonic ms. */
   strandedSinceMs: number | null = null;
   /** Whether a member was lost that may have executed it. */
@@ -47,6 +49,11 @@ export class ForwardedCall extends OrderedCall {
     this.kind = kind;
     this.request = request;
     this.requestBytes = request.length;
+  }
+
+  /** Whether it is a blocking command that may take elements. */
+  get isPop(): boolean {
+    return this.kind === 'unrepeatable' && this.onWaiting !== null;
   }
 
   /** It waits in its shard. At another member, `request` would wait for the same. */

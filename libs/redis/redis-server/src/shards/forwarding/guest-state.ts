@@ -17,6 +17,7 @@ export function stateRequest(session: Session, listens: boolean): string {
     reportsWaits: true,
     keepsOrder: true,
     countedShare: countedShareOf(session),
+    answersProbes: true,
     isMonitor: listens && session.isMonitor,
     tracking: listens && tracking !== null ? tracking.options : null,
   };

@@ -1,7 +1,7 @@
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
-import type { Incarnation } from '@kiwi/state-machine';
+import type { Fence, Incarnation } from '@kiwi/state-machine';
 import type { Publisher } from '../../pubsub/order/publisher.ts';
 import { decodePositions, splitStamp } from '../../pubsub/order/stamp.ts';
 import { subscriptionKinds } from '../../pubsub/subscription-kind.ts';
@@ -11,6 +11,7 @@ import type { ShardNetwork } from '../shard-network.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { stateRequest } from './guest-state.ts';
+import { putBackLostPop } from './lost-pop.ts';
 import { ReplyOrder } from './reply-order.ts';
 import { ShardChannel } from './shard-channel.ts';
 import type { ChannelOwner } from './shard-channel.ts';
@@ -204,6 +205,10 @@ export class SessionChannels implements ChannelOwner {
     if (isInDoubt) this.publisher.outcomeUnknown();
     if (typeof reply !== 'string' || !reply.startsWith('-') || place === null) return;
     this.#session.context.statistics.countError(reply.slice(1));
+  }
+
+  popLost(shard: number, guest: Fence, name: string): void {
+    putBackLostPop(shard, guest, name, this.#network, this.#session.context);
   }
 
   guestLost(shard: number): void {

@@ -23,7 +23,7 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
   let [listener, written]: [StreamListener | null, string] = [null, ''];
   const stream = {
     ...{
-      unsentBytes: 0,
+      ...{ unsentBytes: 0, linkId: 1, probe: ignore, whenRead: ignore },
       pause: ignore,
       resume: ignore,
       requestEnd: ignore,

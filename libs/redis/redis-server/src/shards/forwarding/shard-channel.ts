@@ -12,7 +12,7 @@
  *    writes in flight are in doubt. Those without a ticket get `-INDETERMINATE`.
  * 5. If the old guest may still hold a write, the next guest first logs its fence.
  * 6. The unanswered calls go out again. A write in doubt has its old ticket, and the count that was
- *    known before its first attempt.
+ *    known before its first attempt. What a pop in doubt has taken is put back (`lost-pop.ts`).
  *
  * Invariants, none of which depends on a clock or on a process not pausing:
  *
@@ -30,6 +30,7 @@ import { byteString, contentOf, ReplySplitter, textOf, typeOf } from '@kiwi/resp
 import type { RawReply } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { retryWindowMs } from '@kiwi/state-machine';
+import type { Fence } from '@kiwi/state-machine';
 import type { ServerEnvironment } from '../../environment/server-environment.ts';
 import type { Publisher } from '../../pubsub/order/publisher.ts';
 import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
@@ -50,11 +51,17 @@ const silencesMax = 3;
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs'>;
 type Environment = Pick<ServerEnvironment, 'clock' | 'random'>;
 
+interface Introduction {
+  readonly serial: number;
+  readonly namesPops: boolean;
+  readonly atMs: number;
+}
+
 /** The client's side of a channel. */
 export interface ChannelOwner {
   /** Increases whenever `stateFor` may have changed. */
   readonly stateVersion: number;
-  readonly publisher: Publisher;
+  readonly publisher?: Publisher;
   /** The request that brings a guest up to date. */
   stateFor(shard: number): string;
   /** The requests that give a new guest the client's subscriptions. */
@@ -66,6 +73,8 @@ export interface ChannelOwner {
   progressed(channel: ShardChannel): void;
   /** A guest is gone, with everything that it watched and tracked. */
   guestLost(shard: number): void;
+  /** The pop with this name may have taken elements at this guest, and its reply is lost. */
+  popLost?(shard: number, guest: Fence, name: string): void;
   /** The channel has answered a call itself, because no guest has. */
   gaveUp(call: ForwardedCall): void;
 }
@@ -91,7 +100,7 @@ export class ShardChannel {
   #isRemote = false;
   #isWelcome = false;
   /** What the present guest has told in its introduction, and when. Null before that. */
-  #introduction: { readonly serial: number; readonly atMs: number } | null = null;
+  #introduction: Introduction | null = null;
   /** Takes the next reply, which belongs to an introduction or a fence. No call is in flight. */
   #onPrepared: ((line: string) => void) | null = null;
   #stateVersion = -1;
@@ -99,6 +108,7 @@ export class ShardChannel {
   #attempt = 0;
   #cancelRetry: (() => void) | null = null;
   #sender = '';
+  #lastPop = 0;
   #lastSequence = 0;
   #answeredSequence = 0;
 
@@ -146,6 +156,7 @@ export class ShardChannel {
       this.#sendState(stream);
       if (call.kind !== 'read') this.#sendPublisher(stream);
       if (hasTicket) stream.write(this.#ticketFor(call));
+      if (call.isPop) this.#namePop(call, stream);
       if (call.isCachingGiven) stream.write(encodeRequest(guestRequest.caching));
       if (call.watchEpoch !== null && call.watchEpoch !== this.epoch) {
         stream.write(encodeRequest(guestRequest.watchLost));
@@ -250,9 +261,13 @@ export class ShardChannel {
   /** A guest of an earlier release answers with an error. */
   #introduced(line: string): void {
     const fields = line[0] === '+' ? line.slice(1).split(' ').map(Number) : [];
-    const [node, incarnation = 0, guest = 0, serial = 0] = fields;
+    const [node, incarnation = 0, guest = 0, serial = 0, namesPops] = fields;
     if (node !== undefined) this.lostWrites.guest = { node, incarnation, guest };
-    this.#introduction = { serial, atMs: this.#environment.clock.now() };
+    this.#introduction = {
+      serial,
+      namesPops: namesPops === 1,
+      atMs: this.#environment.clock.now(),
+    };
   }
 
   /** `-ERR` comes from a shard without fences. After another error, the next call tries again. */
@@ -273,13 +288,23 @@ export class ShardChannel {
   /** A guest that keeps the order has said so before its introduction. */
   #sendPublisher(stream: ShardStream): void {
     const { publisher } = this.#owner;
-    if (this.#publisherVersion === publisher.version || !this.keepsOrder) return;
+    if (publisher === undefined || !this.keepsOrder) return;
+    if (this.#publisherVersion === publisher.version) return;
     this.#publisherVersion = publisher.version;
     stream.write(encodeRequest(guestRequest.publisher, publisher.before(''), publisher.label));
   }
 
+  /** A name for this channel that no other one has. */
+  get #name(): string {
+    return (this.#sender ||= this.#environment.random.bytes(9).toString('base64url'));
+  }
+
+  #namePop(call: ForwardedCall, stream: ShardStream): void {
+    call.popName = this.#introduction?.namesPops === true ? `${this.#name}.${++this.#lastPop}` : '';
+    if (call.popName !== '') stream.write(encodeRequest(guestRequest.pop, call.popName));
+  }
+
   #ticketFor(call: ForwardedCall): string {
-    this.#sender ||= this.#environment.random.bytes(9).toString('base64url');
     call.sequence ||= ++this.#lastSequence;
     if (!call.isInDoubt) {
       call.firstSentMs = this.#environment.clock.now();
@@ -287,7 +312,7 @@ export class ShardChannel {
     }
     const retry = call.isInDoubt ? 1 : 0;
     const numbers = [call.sequence, this.#answeredSequence + 1, retry, call.serialBefore];
-    return encodeRequest(guestRequest.ticket, this.#sender, ...numbers.map(String));
+    return encodeRequest(guestRequest.ticket, this.#name, ...numbers.map(String));
   }
 
   #received(reply: RawReply): void {
@@ -306,14 +331,14 @@ export class ShardChannel {
     if (call.kind === 'read') this.#sentReads--;
     else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
       this.lostWrites.leftWithGuest();
-      this.#owner.publisher.outcomeUnknown();
+      this.#owner.publisher?.outcomeUnknown();
     }
     if (call.sequence === 0) return answer(call, reply);
     this.#answeredSequence = call.sequence;
     if (type === '$') answer(call, contentOf(reply));
     // This member has refused the call, which says nothing about the earlier attempt.
     else answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
-    if (call.isInDoubt && type !== '$') this.#owner.publisher.outcomeUnknown();
+    if (call.isInDoubt && type !== '$') this.#owner.publisher?.outcomeUnknown();
   }
 
   #noticed(notice: string): void {
@@ -332,6 +357,8 @@ export class ShardChannel {
     if (lastChange >= 0) this.lostWrites.leftWithGuest();
     for (const [position, call] of calls.entries()) {
       if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
+      if (call.isInDoubt && call.popName !== '' && this.lostWrites.guest !== null)
+        this.#owner.popLost?.(this.#shard, this.lostWrites.guest, call.popName);
       if (this.#isWelcome || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
       const mayHaveBegun = this.#isWelcome && position < this.#sent;
       if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;

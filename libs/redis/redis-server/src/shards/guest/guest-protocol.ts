@@ -5,7 +5,7 @@ import type { TrackingOptions } from '../../tracking/tracking-options.ts';
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `info`, `introduce` and `fence` have a reply.
+ * them. Only `begin`, `confirm`, `info`, `introduce`, `fence` and `putBack` have a reply.
  */
 export const guestRequest = {
   /** `GuestState` as JSON. */
@@ -24,7 +24,10 @@ export const guestRequest = {
   confirm: '@confirm',
   /** As INFO with these sections. It is a part of the client's INFO, so it counts as no command. */
   info: '@info',
-  /** Answers with the fields of the guest's `Fence` and with `Receipts.serial`, in one line. */
+  /**
+   * Answers in one line with the fields of the guest's `Fence`, with `Receipts.serial`, and with 1
+   * if it knows `pop` and `putBack`.
+   */
   introduce: '@introduce',
   /** The fields of a `Fence`. Answers when it is in the log. */
   fence: '@fence',
@@ -32,6 +35,10 @@ export const guestRequest = {
   publisher: '@publisher',
   /** A route and a position, for which to send `guestNotice.reached`. It needs the same. */
   reach: '@reach',
+  /** A name for the next blocking command. */
+  pop: '@pop',
+  /** The name of a pop whose reply was lost. Answers when its elements are back. */
+  putBack: '@putBack',
 } as const;
 
 /** What a guest takes over from the client's connection. */
@@ -51,6 +58,8 @@ export interface GuestState {
   /** Whether it knows the notices about the order of messages. Earlier releases do not. */
   readonly keepsOrder?: boolean;
   readonly countedShare?: CountedShare;
+  /** Whether it answers `ShardStream.probe`. Earlier releases do not. */
+  readonly answersProbes?: boolean;
 }
 
 /**

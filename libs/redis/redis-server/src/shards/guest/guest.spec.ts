@@ -25,7 +25,7 @@ async function watchingGuest({ replica, keyspace }: MemoryNode) {
   const client = { received: '' };
   const stream: ShardStream = {
     ...{ pause: ignore, resume: ignore, requestEnd: ignore, end: ignore, abort: ignore },
-    unsentBytes: 0,
+    ...{ unsentBytes: 0, linkId: 1, probe: ignore, whenRead: ignore },
     listen: (next) => (listener = next),
     write: (bytes) => (client.received += String(bytes)),
   };

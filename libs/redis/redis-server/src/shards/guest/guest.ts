@@ -9,6 +9,7 @@ import type { SubscriptionKind } from '../../pubsub/subscription-kind.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import { Session } from '../../session/session.ts';
 import { GuestConnection } from './guest-connection.ts';
+import { GuestForwarder } from './guest-forwarder.ts';
 import { GuestMessages } from './guest-messages.ts';
 import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
 import type { GuestState } from './guest-protocol.ts';
@@ -21,6 +22,9 @@ export class Guest {
   countedShare: CountedShare = 'all';
   /** The ticket of the next write. It is null when the sender will never repeat that write. */
   ticket: Ticket | null = null;
+  /** It is null if the client's process runs a release that answers no probes. */
+  forwarder: GuestForwarder | null = null;
+  readonly #stream: ShardStream;
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
   #serialBefore = Infinity;
   #reportsWaits = false;
@@ -28,6 +32,7 @@ export class Guest {
   readonly #watchers: number[] = [];
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
+    this.#stream = stream;
     const connection = new GuestConnection(stream, context.clock, {
       endRequested: () => this.dismiss(),
       closed: onClosed,
@@ -106,6 +111,12 @@ export class Guest {
         this.#fence({ node: Number(first), incarnation, guest });
         return true;
       }
+      case guestRequest.pop:
+        if (this.forwarder !== null) this.forwarder.popName = first;
+        return true;
+      case guestRequest.putBack:
+        session.context.replica.handOvers.putBackFor(session, first);
+        return true;
       default:
         return false;
     }
@@ -154,6 +165,7 @@ export class Guest {
    * fence or a time-out has withdrawn it.
    */
   settled(): void {
+    this.forwarder?.followReplies();
     if (this.#watchers.length === 0 || this.session.pending > 0) return;
     const { replica } = this.session.context;
     for (const watcher of this.#watchers.splice(0)) {
@@ -165,7 +177,7 @@ export class Guest {
     const { session } = this;
     const { fences, stateMachine } = session.context.replica;
     const { node, incarnation, guest } = fences.fenceOf(session);
-    const line = [node, incarnation, guest, stateMachine.receipts.serial].join(' ');
+    const line = [node, incarnation, guest, stateMachine.receipts.serial, 1].join(' ');
     session.answer(() => session.reply.simple(line));
   }
 
@@ -188,6 +200,8 @@ export class Guest {
     this.#reportsWaits = state.reportsWaits === true;
     this.countedShare = state.countedShare ?? 'all';
     if (state.keepsOrder === true) this.messages.beginOrder();
+    if (state.answersProbes === true)
+      this.forwarder ??= new GuestForwarder(session, this.#stream, () => this.dismiss());
     session.reply.protocol = protocol;
     session.access.actAs(userDescribedBy(user) as User);
     if (isMonitor) session.monitor();

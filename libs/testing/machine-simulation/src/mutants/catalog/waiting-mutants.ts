@@ -61,6 +61,28 @@ export const waitingMutants: readonly Mutant[] = [
     ],
   },
   {
+    name: 'wait-of-the-dead-takes',
+    mistake: 'A wait takes an element although its node has not shown that it is alive.',
+    edits: [
+      {
+        file: 'libs/data/state-machine/src/sessions/waiter-service.ts',
+        find: "return this.presence.has(home) || !this.#host.features.has('reservations');",
+        replace: 'return true;',
+      },
+    ],
+  },
+  {
+    name: 'wait-loses-element-in-snapshot',
+    mistake: 'A node does not put back what its pops took in the entries that a snapshot skips.',
+    edits: [
+      {
+        file: 'libs/redis/replica/src/replica.ts',
+        find: 'this.handOvers.stateReplaced();',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'wait-missing-in-checkpoint',
     seed: 145,
     mistake: 'A checkpoint leaves out the waiting commands.',

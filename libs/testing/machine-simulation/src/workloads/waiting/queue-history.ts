@@ -7,8 +7,8 @@ export interface Pop {
   readonly call: Call;
   /** An empty reply says that the queue was empty at this time or later. */
   readonly emptyAtMs: number;
-  /** Whether the docs let it take an element that nobody sees again, if its outcome is unknown. */
-  readonly mayLose: () => boolean;
+  /** The docs let it lose one element whose push was sent before this time. */
+  readonly lossUntilMs: () => number;
 }
 
 /** What went into one queue and what came out. Elements are named `e1`, `e2` and so on. */
@@ -52,11 +52,13 @@ export class QueueHistory {
   }
 
   #checkLosses(found: ReadonlySet<string>): void {
-    const lost = [...this.pushes].filter(([one, push]) => isAcknowledged(push) && !found.has(one));
-    const excuses = this.pops.filter((pop) => pop.call.outcome.kind === 'unknown' && pop.mayLose());
-    if (lost.length <= excuses.length) return;
-    const text = `${lost.length} elements are lost, and only ${excuses.length} pops may have lost one`;
-    throw violationBy('queues', text, ...lost.map(([, push]) => push));
+    const lost = [...this.pushes]
+      .filter(([element, push]) => isAcknowledged(push) && !found.has(element))
+      .map(([, push]) => push)
+      .sort((a, b) => b.sentMs - a.sentMs);
+    const excuses = this.pops.map((pop) => pop.lossUntilMs()).sort((a, b) => b - a || 0);
+    if (lost.every(({ sentMs }, i) => sentMs < (excuses[i] ?? -Infinity))) return;
+    throw violationBy('queues', 'no lost reply explains the loss of all these elements', ...lost);
   }
 
   /**

@@ -1,12 +1,16 @@
+import { keySlot } from '@kiwi/keyspace';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
+import { shardOfSlot } from '@kiwi/sharding';
 import { replyOf, violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
+import type { Connection } from '../../clients/connection.ts';
 import { demanded, withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../run/stage.ts';
 import { running } from '../running.ts';
 import type { Workload } from '../workload.ts';
+import { LostReplies } from './lost-replies.ts';
 import { elementOf, QueueHistory } from './queue-history.ts';
 import { drawWait, earliestTimeOutMs, textsOf } from './waits.ts';
 
@@ -62,17 +66,15 @@ class Queue {
   readonly #kind: Kind;
   readonly #key: string;
   readonly #history = new QueueHistory();
+  readonly #lostReplies: LostReplies;
   #pushes = 0;
-  #lastSnapshotMs = -Infinity;
 
   constructor(stage: Stage, group: ClientGroup) {
     this.#stage = stage;
     this.#group = group;
     this.#kind = stage.random.pick([list, list, sortedSet]);
     this.#key = `{queue-${stage.random.integer(1, 99)}}`;
-    stage.cluster.onLog(({ event }) => {
-      if (event === 'checkpoint_installed') this.#lastSnapshotMs = stage.scheduler.now;
-    });
+    this.#lostReplies = new LostReplies(stage, shardOfSlot(keySlot(this.#key), stage.plan.shards));
   }
 
   async produce(client: SimulatedClient): Promise<void> {
@@ -84,21 +86,18 @@ class Queue {
     const stage = this.#stage;
     const { timeoutMs, sending } = drawWait(stage);
     const command = stage.random.pick(this.#kind.pops(this.#key, String(timeoutMs / 1000)));
-    const pop = () => client.send(command, sending);
-    const { processes } = stage.cluster;
+    const connection = await client.connect();
+    const pop = () => connection.send(command, sending);
+    client.operations++;
     const isInterrupted = stage.random.chance(0.15);
-    const call = await (isInterrupted ? this.#interrupt(client, pop) : pop());
+    const call = await (isInterrupted ? this.#interrupt(connection, pop) : pop());
     if (call === null) return;
     const emptyAtMs = isInterrupted ? call.sentMs : earliestTimeOutMs(stage, call, timeoutMs);
     if (replyOf(call) === null && call.endedMs < emptyAtMs)
       throw violationBy('time-outs', 'a wait ended early', call);
-    const isPutBack = call.outcome.kind === 'unknown' && call.outcome.reason.includes('put back');
-    // Only the memory of one process knows what it must put back.
-    const isForgotten = () =>
-      this.#lastSnapshotMs >= call.sentMs ||
-      processes.some((one) => !stage.cluster.processes.includes(one));
-    const mayLose = () => command[0] !== 'BLMOVE' && (!isPutBack || isForgotten());
-    this.#history.pops.push({ call, emptyAtMs, mayLose });
+    const lossUntilMs = () =>
+      command[0] === 'BLMOVE' ? -Infinity : this.#lostReplies.lossUntilMs(call, connection);
+    this.#history.pops.push({ call, emptyAtMs, lossUntilMs });
   }
 
   async check(): Promise<void> {
@@ -110,10 +109,9 @@ class Queue {
   }
 
   /** Pops while another client sends CLIENT UNBLOCK. Returns null if it does not get that far. */
-  async #interrupt(client: SimulatedClient, pop: () => Promise<Call>): Promise<Call | null> {
-    const waiting = await client.connect();
+  async #interrupt(waiting: Connection, pop: () => Promise<Call>): Promise<Call | null> {
     const options = { address: waiting.address };
-    return withClient(this.#stage, `${client.name}-unblocker`, options, async (unblocker) => {
+    return withClient(this.#stage, `${waiting.name}-unblocker`, options, async (unblocker) => {
       // With this order, the id is one of the process that both connections have reached.
       const connection = await unblocker.connect();
       const id = replyOf(await waiting.send(['CLIENT', 'ID']));

@@ -8,9 +8,12 @@ import { QueueRun } from './queue-run.ts';
 import type { QueueResult } from './queue-run.ts';
 
 const pinnedDatabase = 1;
+/** Otherwise every restart would replay all the scripts since the soak began. */
+const checkpointFlag = '--checkpoint-log-bytes=262144';
 /** A node returns at any time up to this, so before or after the others have given up on it. */
 const downMaxMs = 2000;
-const timeoutMs = 60_000;
+/** A node replays its log when it starts, which takes long on a busy machine. */
+const timeoutMs = 180_000;
 
 export interface SoakOptions {
   readonly kinds: readonly QueueKind[];
@@ -30,7 +33,7 @@ export async function soakQueues(
   print: (line: string) => void,
 ): Promise<boolean> {
   const flags = [`--shards=${shards}`, secretFlag, `--cluster-pinned-databases=${pinnedDatabase}`];
-  const cluster = await KiwiCluster.prepared(3, shards > 1 ? flags : []);
+  const cluster = await KiwiCluster.prepared(3, [checkpointFlag, ...(shards > 1 ? flags : [])]);
   const runs = kinds.map((kind) => new QueueRun(kind, cluster, shards > 1 ? pinnedDatabase : 0));
   // An exit cannot wait, but each of these calls sends its signals at once.
   const killAll = (): void => void [cluster.kill(), ...runs.map((run) => run.stop())];

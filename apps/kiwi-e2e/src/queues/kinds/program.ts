@@ -11,7 +11,7 @@ import type { Place, Reports, Running } from '../queue-kind.ts';
 import { repeat } from './repeat.ts';
 
 const folder = fileURLToPath(new URL('../../../queue-programs', import.meta.url));
-const restartMs = 1000;
+const restartMs = 3000;
 
 export function pathOf(program: Program): string {
   const path = findProgram(program);
@@ -48,39 +48,27 @@ export function runProducer(
 class ProgramRun implements Running {
   readonly ended: Promise<void>;
   readonly #child: RunningProgram;
-  #isStopped = false;
 
   constructor(program: string, args: readonly string[], place: Place, env: NodeJS.ProcessEnv = {}) {
     this.#child = startChild(program, args, {
       cwd: folder,
       env: { ...process.env, ...env, REDIS_URL: urlOf(place), PYTHONDONTWRITEBYTECODE: '1' },
-      // Workers fork. A process group of their own lets one signal end them all.
-      detached: true,
     });
     for (const input of [this.#child.stdout, this.#child.stderr]) {
       createInterface({ input }).on('line', (line) => pass(line, place.reports));
     }
-    this.#child.once('exit', () => {
-      if (!this.#isStopped) place.reports.exited();
-      this.#killGroup();
+    this.ended = new Promise((resolve) => {
+      this.#child.once('close', () => {
+        if (!this.#child.killed) place.reports.exited();
+        resolve();
+      });
     });
-    this.ended = new Promise((resolve) => this.#child.once('close', () => resolve()));
   }
 
+  /** Celery's children end with their parent, and RQ's with their job. */
   stop(): Promise<void> {
-    this.#killGroup();
+    this.#child.kill('SIGKILL');
     return this.ended;
-  }
-
-  #killGroup(): void {
-    const { pid } = this.#child;
-    if (this.#isStopped || pid === undefined) return;
-    this.#isStopped = true;
-    try {
-      process.kill(-pid, 'SIGKILL');
-    } catch {
-      // The group has no process left.
-    }
   }
 }
 

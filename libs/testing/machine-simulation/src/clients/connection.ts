@@ -85,6 +85,11 @@ export class Connection {
     return this.#isOpen;
   }
 
+  /** Whether the node takes the connection for open. Only checks may ask. */
+  get isOpenAtNode(): boolean {
+    return this.#socket.tcp.isPeerOpen;
+  }
+
   /** Writes the commands at once, without waiting for earlier replies. No promise rejects. */
   pipeline(commands: readonly Command[], options: SendOptions = {}): Promise<Call>[] {
     const calls = commands.map((command) => this.#begin(command, options));

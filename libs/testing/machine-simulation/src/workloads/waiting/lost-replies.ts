@@ -3,9 +3,6 @@ import type { Connection } from '../../clients/connection.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../run/stage.ts';
 
-/** A node learns within this time that its client has hung up. */
-const hangUpMs = 50;
-
 interface Death {
   readonly process: SimulatedProcess;
   readonly atMs: number;
@@ -15,8 +12,8 @@ interface Death {
 
 /**
  * Knows when the reply of a pop may get lost with its element: a node dies between the take and the
- * reply, or the client itself hangs up at that moment. Pauses, partitions and snapshots are no
- * reason.
+ * reply, or the client's own connection has broken before its node knows. Pauses, partitions and
+ * snapshots are no reason.
  */
 export class LostReplies {
   readonly #stage: Stage;
@@ -36,20 +33,38 @@ export class LostReplies {
     });
   }
 
-  /** A pop may have lost an element whose push was sent before this time. */
-  lossUntilMs({ sentMs, endedMs, outcome }: Call, { address, localAddress }: Connection): number {
-    if (outcome.kind !== 'unknown') return -Infinity;
-    const hasHungUp = /^(no reply within|the client hung up)/.test(outcome.reason);
-    let untilMs = hasHungUp ? endedMs + hangUpMs : -Infinity;
+  /**
+   * Call it when a pop has ended. The result tells at the end of the run before which time the push
+   * of an element was sent that the pop may have lost.
+   */
+  lossUntilMs(call: Call, connection: Connection): () => number {
+    const { outcome, sentMs } = call;
+    if (outcome.kind !== 'unknown') return () => -Infinity;
+    const { address, localAddress } = connection;
+    const brokenUntilMs = connection.isOpen ? () => -Infinity : this.#whenNodeKnows(connection);
     // The member that runs a forwarded pop puts back by itself while the forwarder reaches it.
     const isLeftToMember = this.#stage.plan.shards > 1 && !/of shard \d+/.test(outcome.reason);
-    for (const { process, atMs, waiting } of this.#deaths) {
-      const isMember = isLeftToMember && process.shard === this.#shard;
-      if (atMs < sentMs || (process.address !== address && !isMember)) continue;
+    return () => {
+      const deaths = this.#deaths.filter(({ atMs }) => atMs >= sentMs);
+      const own = deaths.find(({ process }) => process.address === address);
       // A pop that is still on its way to the log is its own take.
-      untilMs = Math.max(untilMs, waiting.has(localAddress) ? atMs : Infinity);
-    }
-    return untilMs;
+      if (own !== undefined) return own.waiting.has(localAddress) ? own.atMs : Infinity;
+      const isMemberDead =
+        isLeftToMember && deaths.some(({ process }) => process.shard === this.#shard);
+      return isMemberDead ? Infinity : brokenUntilMs();
+    };
+  }
+
+  /** The time at which the node has closed its end too. Until then it is infinite. */
+  #whenNodeKnows(connection: Connection): () => number {
+    const { scheduler } = this.#stage;
+    let knownMs = Infinity;
+    const look = (afterMs: number): void => {
+      if (connection.isOpenAtNode) scheduler.after(afterMs, () => look(2 * afterMs));
+      else knownMs = scheduler.now;
+    };
+    look(1);
+    return () => knownMs;
   }
 
   #watch(process: SimulatedProcess): void {

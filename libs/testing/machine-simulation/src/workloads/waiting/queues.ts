@@ -95,8 +95,8 @@ class Queue {
     const emptyAtMs = isInterrupted ? call.sentMs : earliestTimeOutMs(stage, call, timeoutMs);
     if (replyOf(call) === null && call.endedMs < emptyAtMs)
       throw violationBy('time-outs', 'a wait ended early', call);
-    const lossUntilMs = () =>
-      command[0] === 'BLMOVE' ? -Infinity : this.#lostReplies.lossUntilMs(call, connection);
+    const lossUntilMs =
+      command[0] === 'BLMOVE' ? () => -Infinity : this.#lostReplies.lossUntilMs(call, connection);
     this.#history.pops.push({ call, emptyAtMs, lossUntilMs });
   }
 

@@ -129,14 +129,18 @@ export class QueueRun {
     await new Promise((resolve) => this.#log.end(resolve));
   }
 
+  /** Waits while jobs are queued or running, unless none has run for a long time. */
   async #drain(): Promise<void> {
-    const deadline = performance.now() + patienceMs;
-    let queuedAt = performance.now();
-    while (performance.now() < Math.min(deadline, queuedAt + runMs)) {
+    let openCount = Infinity;
+    let ranAt = performance.now();
+    let queuedAt = ranAt;
+    while (performance.now() < Math.min(ranAt + patienceMs, Math.max(ranAt, queuedAt) + runMs)) {
       const open = [...this.#jobs.values()].filter(
         (job) => job.acceptedAt !== undefined && job.runs === 0,
       );
       if (open.length === 0) return;
+      if (open.length < openCount) ranAt = performance.now();
+      openCount = open.length;
       const queued = await this.#read(this.#kind.queues);
       if (open.some((job) => queued.has(job.name))) queuedAt = performance.now();
       await sleep(200);

@@ -1,12 +1,12 @@
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '@kiwi/test-needs';
 import type { Program } from '@kiwi/test-needs';
 import { startChild } from '../../harness/child-process.ts';
 import type { RunningProgram } from '../../harness/child-process.ts';
-import { sleep } from '../../harness/wait-until.ts';
 import type { Place, Reports, Running } from '../queue-kind.ts';
 import { repeat } from './repeat.ts';
 
@@ -31,7 +31,8 @@ export function runWorker(program: string, args: readonly string[], place: Place
   const step = async (): Promise<void> => {
     run = new ProgramRun(program, args, place);
     await run.ended;
-    await sleep(restartMs);
+    // After the last run, this pause must not keep the process alive.
+    await setTimeout(restartMs, undefined, { ref: false });
   };
   return repeat(step, async () => run?.stop());
 }

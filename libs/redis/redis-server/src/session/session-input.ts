@@ -96,8 +96,11 @@ export class SessionInput {
     if (heldBy === null) {
       this.#resume();
       if (this.#ended) this.#session.end();
-    } else if (heldBy !== 'closing' && !this.#readsOnWhileWaiting()) this.#pause();
+    } else if (this.#readsOnWhileWaiting()) this.#resume();
+    else if (heldBy !== 'closing') this.#pause();
     this.#output.flush();
+    // The command was held until after the client had left, as on a node that catches up.
+    if (this.#ended && this.#session.isBlocked) this.#session.destroy();
   }
 
   /** Returns false when there is no complete command. */

@@ -6,6 +6,7 @@ import { memberView } from '../testing/member-view.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import type { MemoryServerOptions } from '../testing/memory-server.ts';
 import { until } from '../testing/until.ts';
+import type { Session } from './session.ts';
 
 let server: MemoryServer;
 const clients: RespClient[] = [];
@@ -136,6 +137,26 @@ describe('a session', () => {
     socket.end(Buffer.concat([encodeCommand(['SET', 'a', '1']), encodeCommand(['GET', 'a'])]));
     await new Promise((resolve) => socket.on('close', resolve));
     expect(text).toBe('+OK\r\n$1\r\n1\r\n');
+  });
+
+  it('takes no element for a client that ended its side while its pop was held', async () => {
+    const client = await start();
+    const { connect: dial } = await import('node:net');
+    const socket = dial({ port: server.port, allowHalfOpen: true });
+    socket.on('error', () => undefined).resume();
+    const { sessions } = server.redis.context;
+    socket.write('PING\r\n');
+    await until(() => sessions.size === 2);
+    const session = [...sessions].at(-1) as Session;
+    // A node that has restarted holds commands in this way, until it has caught up.
+    session.barrier = 'laterReply';
+    socket.end(encodeCommand(['BRPOP', 'q', '0']));
+    await until(() => session.queryBufferBytes > 0);
+    await client.command('PING');
+    session.resume();
+    await until(() => sessions.size === 1);
+    await client.command('RPUSH', 'q', 'job');
+    expect(plainReply(await client.command('BRPOP', 'q', '5'))).toEqual(['q', 'job']);
   });
 
   it('runs everything that a client sent before it ended its side, even if it had to wait', async () => {

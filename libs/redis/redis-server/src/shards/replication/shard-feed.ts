@@ -40,7 +40,7 @@ export class ShardFeed {
       const stream = network.open(shard, attempt)?.stream;
       if (stream === undefined) break;
       const connection = new SourceConnection(duplexOf(stream, signal));
-      stream.write(stateRequest(session, false));
+      stream.write(stateRequest(session, false, false));
       // The guest's welcome has two lines.
       if ((await connection.line().catch(() => null)) === null) continue;
       await connection.line();

@@ -209,10 +209,7 @@ export class Session implements ReplicaClient, Caller {
     if (this.router !== null) this.router.channels.stateVersion++;
   }
 
-  /**
-   * Runs RESET. The name and version of the client library are kept, because the library stays the
-   * same.
-   */
+  /** Runs RESET. The client library stays the same, so its name and version are kept. */
   reset(): void {
     this.db = 0;
     this.name = '';

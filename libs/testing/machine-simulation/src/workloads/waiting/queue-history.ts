@@ -7,6 +7,8 @@ export interface Pop {
   readonly call: Call;
   /** An empty reply says that the queue was empty at this time or later. */
   readonly emptyAtMs: number;
+  /** Whether a fault had begun by its end, so that a node may have left a reservation untaken. */
+  readonly hadFaults: boolean;
   /** The docs let it lose one element whose push was sent before this time. */
   readonly lossUntilMs: () => number;
 }
@@ -63,10 +65,11 @@ export class QueueHistory {
 
   /**
    * A pop must not pass over an element that was there before its own, or before it found nothing.
-   * But each pop with an unknown outcome may have held one element for a while.
+   * But each pop with an unknown outcome may have held one element for a while. And an empty reply
+   * says nothing about an element that was reserved for a pop which was waiting at that time.
    */
   #checkTurn(
-    { call, emptyAtMs }: Pop,
+    { call, emptyAtMs, hadFaults }: Pop,
     takers: ReadonlyMap<string, Call>,
     left: ReadonlySet<string>,
   ): void {
@@ -78,8 +81,11 @@ export class QueueHistory {
         push.endedMs < (own?.sentMs ?? emptyAtMs) &&
         (left.has(element) || (takers.get(element)?.sentMs ?? 0) > call.endedMs),
     );
+    const mayReserve = (other: Call) =>
+      hadFaults && own === undefined && other !== call && other.endedMs > emptyAtMs;
     const holders = this.pops.filter(
-      (other) => other.call.outcome.kind === 'unknown' && other.call.sentMs < call.endedMs,
+      ({ call: other }) =>
+        other.sentMs < call.endedMs && (other.outcome.kind === 'unknown' || mayReserve(other)),
     );
     if (passed.length <= holders.length) return;
     const text = `${describeCall(call)} passed over these elements`;

@@ -97,7 +97,8 @@ class Queue {
       throw violationBy('time-outs', 'a wait ended early', call);
     const lossUntilMs =
       command[0] === 'BLMOVE' ? () => -Infinity : this.#lostReplies.lossUntilMs(call, connection);
-    this.#history.pops.push({ call, emptyAtMs, lossUntilMs });
+    const hadFaults = stage.faults.begun > 0;
+    this.#history.pops.push({ call, emptyAtMs, hadFaults, lossUntilMs });
   }
 
   async check(): Promise<void> {

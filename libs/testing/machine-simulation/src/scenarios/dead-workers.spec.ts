@@ -95,6 +95,26 @@ describe.each(Object.keys(places))('workers that wait at a %s', (name) => {
 });
 
 describe('a job whose reply does not reach a living node', () => {
+  it('returns to its queue if its client leaves the forwarder before the reply is there', async () => {
+    const place = places['forwarder'] as Place;
+    await runScenario(place, async (stage) => {
+      const { process, producer } = await workersAt(stage, place, 0);
+      const worker = clientOf(stage, process);
+      await worker.demand(['BRPOP', queue, '0.01']);
+      await producer.demand(['LPUSH', queue, 'job']);
+      const { host } = process.machine;
+      const affects = (from: string, to: string) => to === host && from.startsWith('10.0.0.');
+      const heal = stage.network.links.impair({ affects, isCut: true });
+      void worker.send(['BRPOP', queue, '20']);
+      await stage.scheduler.sleep(200);
+      expect(await producer.demand(['LLEN', queue])).toBe(0);
+      worker.close();
+      await stage.scheduler.sleep(200);
+      heal();
+      expect(await producer.demand(['BRPOP', queue, '30'])).toEqual([queue, 'job']);
+    });
+  }, 120_000);
+
   it.each(['follower', 'forwarder'])(
     'returns to its queue after a %s was cut off',
     async (name) => {

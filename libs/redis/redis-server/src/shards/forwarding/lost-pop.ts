@@ -16,19 +16,19 @@ const nobody: ChannelOwner = {
 };
 
 /**
- * Returns what a forwarded pop has taken, after its reply was lost with its guest. Only this
- * process knows that the client never got it. The fence comes first, so the pop takes nothing
- * later. It has a channel of its own, because it must go on when the client leaves.
+ * Returns what a forwarded pop has taken, after its guest was lost or its client has left. Only
+ * this process knows that the client never got the reply. A lost guest is fenced first, so the pop
+ * takes nothing later. It has a channel of its own, because it must go on without the client.
  */
 export function putBackLostPop(
   shard: number,
-  guest: Fence,
+  guest: Fence | null,
   name: string,
   network: ShardNetwork,
   environment: Pick<ServerEnvironment, 'clock' | 'random'>,
 ): void {
   const channel = new ShardChannel(shard, network, nobody, environment);
-  channel.lostWrites.add(guest);
+  if (guest !== null) channel.lostWrites.add(guest);
   const ask = (): void => {
     // It may be repeated like a read, because only the first one finds the elements.
     const call = new ForwardedCall('read', encodeRequest(guestRequest.putBack, name));

@@ -207,7 +207,7 @@ export class SessionChannels implements ChannelOwner {
     this.#session.context.statistics.countError(reply.slice(1));
   }
 
-  popLost(shard: number, guest: Fence, name: string): void {
+  popLost(shard: number, guest: Fence | null, name: string): void {
     putBackLostPop(shard, guest, name, this.#network, this.#session.context);
   }
 

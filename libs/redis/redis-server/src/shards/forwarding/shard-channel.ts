@@ -73,8 +73,8 @@ export interface ChannelOwner {
   progressed(channel: ShardChannel): void;
   /** A guest is gone, with everything that it watched and tracked. */
   guestLost(shard: number): void;
-  /** The pop with this name may have taken elements at this guest, and its reply is lost. */
-  popLost?(shard: number, guest: Fence, name: string): void;
+  /** The pop with this name may have taken elements. `guest` is null if it is not lost itself. */
+  popLost?(shard: number, guest: Fence | null, name: string): void;
   /** The channel has answered a call itself, because no guest has. */
   gaveUp(call: ForwardedCall): void;
 }
@@ -210,6 +210,10 @@ export class ShardChannel {
     const inFlight = calls.slice(0, this.#sent);
     if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithGuest();
     this.#dropGuest();
+    // The guest puts back what it takes from now on, but a reply may be on its way.
+    for (const { popName } of inFlight) {
+      if (popName !== '') this.#owner.popLost?.(this.#shard, null, popName);
+    }
   }
 
   #hasShorterPath(): boolean {

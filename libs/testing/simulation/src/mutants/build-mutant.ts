@@ -40,7 +40,8 @@ export function buildMutant(mutant: Mutant, folder: string): URL {
  * @throws Error if an edit does not match exactly one place in the source
  */
 export function mutatedFiles(mutant: Mutant): ReadonlyMap<string, string> {
-  return editedFiles(join(raftCore, 'src/core'), mutant);
+  const { name, also = [] } = mutant;
+  return editedFiles(join(raftCore, 'src/core'), { name, edits: [mutant, ...also] });
 }
 
 function compile(folder: string): void {

@@ -36,7 +36,8 @@ describe('the simulation', () => {
   });
 
   it('finds nothing in the same build without a bug', async () => {
-    const healthy: Mutant = { name: 'healthy', origin: 'none', edits: [] };
+    const sound = named('vote-not-written');
+    const healthy: Mutant = { ...sound, name: 'healthy', replace: sound.find };
     const module = buildMutant(healthy, folder(healthy));
     const result = await huntBySeeds(module, { ...hunt, seedsMax: 4 });
     expect(result.seedsNeeded).toEqual([]);
@@ -55,7 +56,7 @@ describe('each mutant', () => {
 
   it('that does not match is refused', () => {
     const edit = { file: 'election.ts', find: 'no such text', replace: '' };
-    const misfit: Mutant = { name: 'misfit', origin: 'none', edits: [edit] };
+    const misfit: Mutant = { name: 'misfit', origin: 'none', ...edit };
     expect(() => mutatedFiles(misfit)).toThrow('0 times');
   });
 });

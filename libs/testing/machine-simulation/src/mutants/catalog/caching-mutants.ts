@@ -11,12 +11,10 @@ export const cachingMutants: readonly Mutant[] = [
     name: 'cache-survives-snapshot',
     mistake: 'Clients keep their caches when a snapshot replaces the state.',
     scenario: cachedKeyChangesInSnapshot,
-    edits: [
-      {
-        file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
-        find: 'keysReplaced(): void {\n    this.invalidateAll();',
-        replace: 'keysReplaced(): void {',
-      },
+    file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
+    find: 'keysReplaced(): void {\n    this.invalidateAll();',
+    replace: 'keysReplaced(): void {',
+    also: [
       {
         file: 'libs/redis/redis-server/src/redis-server.ts',
         find: 'options.coordinator.onLeaderLost(() => tracking.invalidateAll());',
@@ -28,24 +26,16 @@ export const cachingMutants: readonly Mutant[] = [
     name: 'cache-survives-lost-guest',
     mistake: 'A client keeps its cache when the member that tracks its keys is lost.',
     scenario: trackingProcessDies,
-    edits: [
-      {
-        file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
-        find: 'if (this.#session.tracking !== null) this.#invalidate(null);',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
+    find: 'if (this.#session.tracking !== null) this.#invalidate(null);',
+    replace: '',
   },
   {
     name: 'cache-survives-expiry',
     mistake: 'A key that expires stays in the caches.',
     scenario: cachedKeyExpires,
-    edits: [
-      {
-        file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
-        find: '    this.keyChanged(db, key);\n',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
+    find: '    this.keyChanged(db, key);\n',
+    replace: '',
   },
 ];

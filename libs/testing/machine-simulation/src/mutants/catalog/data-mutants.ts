@@ -1,4 +1,5 @@
 import { valuesInCheckpoint } from '../../scenarios/stories/checkpoints.ts';
+import { scriptEndsInSnapshot } from '../../scenarios/stories/scripts.ts';
 import { dependentJsonPaths } from '../../scenarios/stories/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
@@ -8,48 +9,44 @@ export const dataMutants: readonly Mutant[] = [
     name: 'data-checkpoint-misses-json-change',
     mistake: 'A change of a JSON document does not tell the next checkpoint about its key.',
     scenario: valuesInCheckpoint,
-    edits: [
-      {
-        file: 'libs/data/commands/src/json/json-at.ts',
-        find: 'db.lookupForWrite(key)',
-        replace: 'db.peek(key)',
-      },
-    ],
+    file: 'libs/data/commands/src/json/json-at.ts',
+    find: 'db.lookupForWrite(key)',
+    replace: 'db.peek(key)',
   },
   {
     name: 'data-json-mset-skips-paths',
     mistake: "A client's JSON.MSET has the rules for a followed Redis, which skip some paths.",
     scenario: dependentJsonPaths,
-    edits: [
-      {
-        file: 'libs/data/commands/src/json/json-mset.ts',
-        find: 'context.isRepeating === true',
-        replace: 'true',
-      },
-    ],
+    file: 'libs/data/commands/src/json/json-mset.ts',
+    find: 'context.isRepeating === true',
+    replace: 'true',
   },
   {
     name: 'data-bloom-filter-loads-empty',
     mistake: 'A Bloom filter comes out of a checkpoint without its bits.',
     scenario: valuesInCheckpoint,
-    edits: [
-      {
-        file: 'libs/data/keyspace/src/types/bloom-codec.ts',
-        find: 'filter.write(content[0], content[1])',
-        replace: "filter.write(content[0], '\\0'.repeat(content[1].length))",
-      },
-    ],
+    file: 'libs/data/keyspace/src/types/bloom-codec.ts',
+    find: 'filter.write(content[0], content[1])',
+    replace: "filter.write(content[0], '\\0'.repeat(content[1].length))",
   },
   {
     name: 'data-stream-forgets-messages',
     mistake: 'The retry of an idempotent XADD adds a second entry.',
     scenario: valuesInCheckpoint,
-    edits: [
-      {
-        file: 'libs/data/commands/src/stream/xadd.ts',
-        find: 'if (!isReplicated(keyspace)) return known;',
-        replace: 'if (!isReplicated(keyspace)) return null;',
-      },
-    ],
+    file: 'libs/data/commands/src/stream/xadd.ts',
+    find: 'if (!isReplicated(keyspace)) return known;',
+    replace: 'if (!isReplicated(keyspace)) return null;',
+  },
+];
+
+/** Mistakes of scripts that pause. */
+export const scriptMutants: readonly Mutant[] = [
+  {
+    name: 'script-outlives-snapshot',
+    mistake: 'A node stays busy after a checkpoint has replaced a paused script.',
+    scenario: scriptEndsInSnapshot,
+    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+    find: 'if (wasPaused) this.onPause();',
+    replace: '',
   },
 ];

@@ -1,3 +1,4 @@
+import { uploadOutlivesCheckpoints } from '../../scenarios/stories/checkpoints.ts';
 import {
   deletedKeyOnDisk,
   expiryOnDisk,
@@ -14,60 +15,69 @@ export const diskMutants: readonly Mutant[] = [
     mistake:
       'A write whose key cannot be read gets an error reply, while the other members run it.',
     scenario: writeToUnreadableKey,
-    edits: [
-      {
-        file: 'libs/data/state-machine/src/executor.ts',
-        find: 'if (this.isLogged) throw error;\n      return unreadableLine(error);',
-        replace: 'return unreadableLine(error);',
-      },
-    ],
+    file: 'libs/data/state-machine/src/executor.ts',
+    find: 'if (this.isLogged) throw error;\n      return unreadableLine(error);',
+    replace: 'return unreadableLine(error);',
   },
   {
     name: 'disk-block-not-verified',
     mistake: 'A lookup trusts a block without its checksum.',
     scenario: flippedBitInValue,
-    edits: [
-      {
-        file: 'libs/data/runs/src/format/summary.ts',
-        find: 'if (isSealed(bytes, at, end, seedOf(this.page.number, block))) return end;',
-        replace: 'return end;',
-      },
-    ],
+    file: 'libs/data/runs/src/format/summary.ts',
+    find: 'if (isSealed(bytes, at, end, seedOf(this.page.number, block))) return end;',
+    replace: 'return end;',
   },
   {
     name: 'disk-tombstone-lost',
     mistake: 'A deleted key leaves memory, but its record stays.',
     scenario: deletedKeyOnDisk,
-    edits: [
-      {
-        file: 'libs/data/keyspace/src/disk/changed-keys.ts',
-        find: 'this.#keys.delete(keyPlace(slotIndex, key), key);',
-        replace: ';',
-      },
-    ],
+    file: 'libs/data/keyspace/src/disk/changed-keys.ts',
+    find: 'this.#keys.delete(keyPlace(slotIndex, key), key);',
+    replace: ';',
   },
   {
     name: 'disk-deadline-not-rewound',
     mistake:
       'A key that leaves memory is behind the cursor of the first deadlines, so it never expires there.',
     scenario: expiryOnDisk,
-    edits: [
-      {
-        file: 'libs/data/keyspace/src/disk/stored-deadlines.ts',
-        find: 'if (this.#isBeforeNext(firstDeadlineMs, name))',
-        replace: 'if (false)',
-      },
-    ],
+    file: 'libs/data/keyspace/src/disk/stored-deadlines.ts',
+    find: 'if (this.#isBeforeNext(firstDeadlineMs, name))',
+    replace: 'if (false)',
   },
   {
     name: 'disk-failed-node-waits-for-replies',
     mistake: 'A node whose Raft has failed waits ten seconds for replies.',
     scenario: failureWithWaitingClient,
-    edits: [
+    file: 'apps/kiwi-server/src/assembly/kiwi-server.ts',
+    find: 'hasFailed ? failedDrainTimeoutMs : drainTimeoutMs',
+    replace: 'drainTimeoutMs',
+  },
+];
+
+const uploadPages = 'libs/data/checkpoint/src/upload-pages.ts';
+
+/** Mistakes that make a checkpoint differ from its metadata. */
+export const checkpointMutants: readonly Mutant[] = [
+  {
+    name: 'upload-page-forgotten',
+    mistake: 'A page that waits to be rewritten is not dropped when its upload ends.',
+    scenario: uploadOutlivesCheckpoints,
+    file: uploadPages,
+    find: 'this.#written.set(key, null);',
+    replace: 'this.#written.delete(key);',
+  },
+  {
+    name: 'upload-page-lost-unnoticed',
+    mistake: 'A checkpoint drops the pages of an unfinished upload, and is committed all the same.',
+    scenario: uploadOutlivesCheckpoints,
+    file: uploadPages,
+    find: '.filter((key) => !kept.has(key))',
+    replace: '',
+    also: [
       {
-        file: 'apps/kiwi-server/src/assembly/kiwi-server.ts',
-        find: 'hasFailed ? failedDrainTimeoutMs : drainTimeoutMs',
-        replace: 'drainTimeoutMs',
+        file: 'libs/data/checkpoint/src/checkpoint-store.ts',
+        find: 'missing.length > 0',
+        replace: 'false',
       },
     ],
   },

@@ -4,6 +4,7 @@ import {
   forwardedWatch,
   neighbourDies,
   neighbourHoldsWrite,
+  pinnedDatabase,
   pipelineOfTwoShards,
   readerIsNotAnswered,
   receiptIsDropped,
@@ -26,13 +27,11 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'retry-outlives-receipt',
     mistake: 'A forwarded write is repeated after its receipt has been dropped.',
     scenario: receiptIsDropped,
-    edits: [
-      {
-        file: channel,
-        find: "if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;",
-        replace:
-          "if (position < inFlight && call.kind !== 'read') {\nif (!call.isInDoubt) call.firstSentMs = nowMs;\ncall.isInDoubt = true;\n}",
-      },
+    file: channel,
+    find: "if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;",
+    replace:
+      "if (position < inFlight && call.kind !== 'read') {\nif (!call.isInDoubt) call.firstSentMs = nowMs;\ncall.isInDoubt = true;\n}",
+    also: [
       {
         file: receipts,
         find: 'return serial <= serialSeen && !(isRetry && serial > 0 && nowMs - timeMs < keptMs);',
@@ -44,146 +43,106 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'late-write',
     mistake: 'No fence stops a write that was given up, so it can follow a later one.',
     scenario: neighbourHoldsWrite,
-    edits: [
-      {
-        file: channel,
-        find: 'if (lastChange >= 0) this.lostWrites.leftWithGuest();',
-        replace: '',
-      },
-    ],
+    file: channel,
+    find: 'if (lastChange >= 0) this.lostWrites.leftWithGuest();',
+    replace: '',
   },
   {
     name: 'fence-ignored',
     mistake: 'A fenced member sends the writes of the fenced guest again.',
     scenario: neighbourHoldsWrite,
-    edits: [
-      {
-        file: fences,
-        find: "else if (operation.kind === 'write' && this.covers(operation.client)) {",
-        replace: 'else if (false) {',
-      },
-    ],
+    file: fences,
+    find: "else if (operation.kind === 'write' && this.covers(operation.client)) {",
+    replace: 'else if (false) {',
   },
   {
     name: 'ticket-runs-twice',
     mistake: 'A shard runs the latest write of a sender again when it is repeated.',
     scenario: forwardedReplyIsLost,
-    edits: [
-      {
-        file: receipts,
-        find: 'return sequence > last[0];',
-        replace: 'return sequence >= last[0];',
-      },
-    ],
+    file: receipts,
+    find: 'return sequence > last[0];',
+    replace: 'return sequence >= last[0];',
   },
   {
     name: 'retry-with-new-ticket',
     mistake: 'A repeated write gets a new ticket.',
     scenario: forwardedReplyIsLost,
-    edits: [
-      {
-        file: channel,
-        find: 'call.sequence ||= ++this.#lastSequence;',
-        replace: 'call.sequence = ++this.#lastSequence;',
-      },
-    ],
+    file: channel,
+    find: 'call.sequence ||= ++this.#lastSequence;',
+    replace: 'call.sequence = ++this.#lastSequence;',
   },
   {
     name: 'retry-without-ticket',
     mistake: 'A write within one machine is repeated, although it has no ticket.',
     scenario: neighbourDies,
-    edits: [
-      {
-        file: channel,
-        find: 'const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;',
-        replace: 'const mayRetry = !isLate;',
-      },
-    ],
+    file: channel,
+    find: 'const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;',
+    replace: 'const mayRetry = !isLate;',
   },
   {
     name: 'doubt-reported-as-refusal',
     mistake: 'A forwarded write that may have run is reported as not executed.',
     scenario: neighbourDies,
-    edits: [
-      {
-        file: channel,
-        find: 'return mayRetry ? null : outcomeUnknown(this.#shard);',
-        replace: 'return mayRetry ? null : notExecuted(this.#shard);',
-      },
-    ],
+    file: channel,
+    find: 'return mayRetry ? null : outcomeUnknown(this.#shard);',
+    replace: 'return mayRetry ? null : notExecuted(this.#shard);',
   },
   {
     name: 'forwarded-watch-ignored',
     mistake: 'A transaction from another machine runs although a watched key has changed.',
     scenario: forwardedWatch,
-    edits: [
-      {
-        file: once,
-        find: 'if (isUnchanged) run(',
-        replace: 'if (true) run(',
-      },
-    ],
+    file: once,
+    find: 'if (isUnchanged) run(',
+    replace: 'if (true) run(',
   },
   {
     name: 'own-shard-overtakes-detour',
     mistake: 'A command runs in its own process before earlier ones that were forwarded.',
     scenario: pipelineOfTwoShards,
-    edits: [
-      {
-        file: router,
-        find: 'return isNext ? here : later;',
-        replace: 'return here;',
-      },
-    ],
+    file: router,
+    find: 'return isNext ? here : later;',
+    replace: 'return here;',
   },
   {
     name: 'divided-write-partly-refused',
     mistake: 'A divided write counts as not executed although one shard has run its part.',
     scenario: dividedWrites,
-    edits: [{ file: joinedReply, find: 'replies.every(isError)', replace: 'true' }],
+    file: joinedReply,
+    find: 'replies.every(isError)',
+    replace: 'true',
   },
   {
     name: 'divided-write-partly-confirmed',
     mistake: 'A divided write is confirmed although only its first shard has run its part.',
     scenario: dividedWrites,
-    edits: [
-      {
-        file: joinedReply,
-        find: 'const failure = replies.find(isError);',
-        replace: "const failure = replies[0] === '+OK\\r\\n' ? undefined : replies.find(isError);",
-      },
-    ],
+    file: joinedReply,
+    find: 'const failure = replies.find(isError);',
+    replace: "const failure = replies[0] === '+OK\\r\\n' ? undefined : replies.find(isError);",
   },
   {
     name: 'divided-exec-partly-refused',
     mistake: 'A divided transaction counts as not executed although one shard has run its part.',
     scenario: dividedWrites,
-    edits: [
-      {
-        file: transactionDivision,
-        find: 'isWrite ? failureOfWrite',
-        replace: 'false ? failureOfWrite',
-      },
-    ],
+    file: transactionDivision,
+    find: 'isWrite ? failureOfWrite',
+    replace: 'false ? failureOfWrite',
   },
   {
     name: 'divided-exec-mixes-replies',
     mistake: 'The reply to a divided transaction has the order of its shards, not of its commands.',
     scenario: dividedWrites,
-    edits: [
-      {
-        file: transactionDivision,
-        find: 'inOrderOfKeys(this.#partOfCommand, values)',
-        replace: 'inOrderOfKeys(this.#partOfCommand.toSorted(), values)',
-      },
-    ],
+    file: transactionDivision,
+    find: 'inOrderOfKeys(this.#partOfCommand, values)',
+    replace: 'inOrderOfKeys(this.#partOfCommand.toSorted(), values)',
   },
   {
     name: 'unblock-times-out-unsent-pop',
     mistake: 'CLIENT UNBLOCK times out a pop that has never reached its shard.',
     scenario: unblockBeforeWait,
-    edits: [
-      { file: channel, find: ' || (isUnsent && !call.hasWaited)', replace: '' },
+    file: channel,
+    find: ' || (isUnsent && !call.hasWaited)',
+    replace: '',
+    also: [
       {
         file: channel,
         find: 'if (!call.hasWaited && !hasWaitedSilently) cancelWithdrawal(call);',
@@ -195,14 +154,47 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'unblock-answers-before-shard',
     mistake: 'CLIENT UNBLOCK answers 1 for a forwarded wait that then gets an element.',
     scenario: unblockAfterPop,
-    edits: [{ file: channel, find: 'return ended;', replace: 'return Promise.resolve(true);' }],
+    file: channel,
+    find: 'return ended;',
+    replace: 'return Promise.resolve(true);',
   },
   {
     name: 'dollar-sent-before-acceptance',
     mistake: 'XREAD with $ begins again after a member that was never heard has begun it.',
     scenario: readerIsNotAnswered,
-    edits: [
-      { file: channel, find: 'if (call.dependsOnStart && !this.#isAccepted) return;', replace: '' },
-    ],
+    file: channel,
+    find: 'if (call.dependsOnStart && !this.#isAccepted) return;',
+    replace: '',
+  },
+];
+
+const routing = 'libs/redis/redis-shards/src/routing';
+
+/** Mistakes of pinned databases. */
+export const pinnedMutants: readonly Mutant[] = [
+  {
+    name: 'pinned-script-stays',
+    mistake: 'A script without declared keys runs in the shard of its port, not in shard 0.',
+    scenario: pinnedDatabase,
+    file: `${routing}/session-router.ts`,
+    find: 'return this.#routeOfCall(command, pinnedSlot);',
+    replace:
+      'return this.#routeOfCall(command, slotOfCall(info, args) === noSlot ? noSlot : pinnedSlot);',
+  },
+  {
+    name: 'pinned-select-ignored',
+    mistake: 'A transaction is routed by the database in which it began.',
+    scenario: pinnedDatabase,
+    file: `${routing}/transaction-router.ts`,
+    find: "if (info.name === 'select') db = selectedDatabase(args[1]) ?? db;",
+    replace: '',
+  },
+  {
+    name: 'pinned-list-not-saved',
+    mistake: 'A checkpoint lacks the pinned databases.',
+    scenario: pinnedDatabase,
+    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+    find: 'pinnedDatabases: this.pinned.list,',
+    replace: 'pinnedDatabases: [],',
   },
 ];

@@ -19,103 +19,73 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-learner-must-never-pause',
     mistake: 'A rebalance waits without end for a learner whose machine pauses now and then.',
     scenario: learnerPauses,
-    edits: [
-      {
-        file: 'libs/cluster/shard-node/src/shard-leader.ts',
-        find: '(!isVoter || nowMs - health.sinceMs >= steadyMs)',
-        replace: 'nowMs - health.sinceMs >= steadyMs',
-      },
-    ],
+    file: 'libs/cluster/shard-node/src/shard-leader.ts',
+    find: '(!isVoter || nowMs - health.sinceMs >= steadyMs)',
+    replace: 'nowMs - health.sinceMs >= steadyMs',
   },
   {
     name: 'members-from-edited-configuration',
     mistake: 'A node takes the members from its configuration at every start.',
     scenario: editedMembers,
-    edits: [
-      {
-        file: 'libs/operation/data-directory/src/files/first-members.ts',
-        find: 'isNew ? [] : parse(text, path)',
-        replace: '[]',
-      },
-    ],
+    file: 'libs/operation/data-directory/src/files/first-members.ts',
+    find: 'isNew ? [] : parse(text, path)',
+    replace: '[]',
   },
   {
     name: 'members-gossip-asks-no-seeds',
     mistake: 'Machines that have all moved never look for each other at their new addresses.',
     scenario: allMachinesMove,
-    edits: [{ file: gossip, find: 'void this.#askSeeds()', replace: 'undefined' }],
+    file: gossip,
+    find: 'void this.#askSeeds()',
+    replace: 'undefined',
   },
   {
     name: 'members-gossip-ends-after-failure',
     mistake: 'A machine never gossips again with one that has once failed to answer.',
     scenario: removalAfterPartition,
-    edits: [
-      {
-        file: gossip,
-        find: '.catch(() => void this.#askSeeds())\n        .then(() => this.#asked.delete(id));',
-        replace: '.then(() => this.#asked.delete(id), () => void this.#askSeeds());',
-      },
-    ],
+    file: gossip,
+    find: '.catch(() => void this.#askSeeds())\n        .then(() => this.#asked.delete(id));',
+    replace: '.then(() => this.#asked.delete(id), () => void this.#askSeeds());',
   },
   {
     name: 'members-map-ignores-machine-version',
     mistake: 'Of two records of a machine, the map may keep the older one.',
     scenario: allMachinesMove,
-    edits: [
-      {
-        file: clusterMap,
-        find: 'if (one.version !== other.version) return one.version > other.version;',
-        replace: 'if (one.version !== other.version) return one.version < other.version;',
-      },
-    ],
+    file: clusterMap,
+    find: 'if (one.version !== other.version) return one.version > other.version;',
+    replace: 'if (one.version !== other.version) return one.version < other.version;',
   },
   {
     name: 'members-map-reuses-member-id',
     mistake: 'A shard that returns to a machine gets the id of its removed member again.',
     scenario: shardReturns,
-    edits: [
-      {
-        file: 'libs/cluster/sharding/src/member-id.ts',
-        find: 'return Math.max(machine, ...later);',
-        replace: 'return machine;',
-      },
-    ],
+    file: 'libs/cluster/sharding/src/member-id.ts',
+    find: 'return Math.max(machine, ...later);',
+    replace: 'return machine;',
   },
   {
     name: 'members-rebuilt-keeps-incarnation',
     mistake: 'The log ignores a rebuilt member whose last run had a later clock.',
     scenario: rebuiltWithEarlierClock,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/housekeeping.ts',
-        find: 'if (known > run.incarnation) onSuperseded?.(known);',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/housekeeping.ts',
+    find: 'if (known > run.incarnation) onSuperseded?.(known);',
+    replace: '',
   },
   {
     name: 'members-addresses-from-checkpoint',
     mistake: 'A checkpoint brings back the addresses from before a move.',
     scenario: checkpointBeforeMove,
-    edits: [
-      {
-        file: 'libs/raft/raft-core/src/core/membership/membership-history.ts',
-        find: 'given?.address ?? member.address',
-        replace: 'member.address',
-      },
-    ],
+    file: 'libs/raft/raft-core/src/core/membership/membership-history.ts',
+    find: 'given?.address ?? member.address',
+    replace: 'member.address',
   },
   {
     name: 'members-joiner-trusts-first-log',
     mistake: 'A node stops asking to join once it has a log, although its addition may be lost.',
     scenario: additionIsLost,
-    edits: [
-      {
-        file: 'libs/cluster/membership/src/joining/cluster-joiner.ts',
-        find: 'const id = String(this.#self.id);',
-        replace:
-          'if (membership.members.length > 0) return true;\n    const id = String(this.#self.id);',
-      },
-    ],
+    file: 'libs/cluster/membership/src/joining/cluster-joiner.ts',
+    find: 'const id = String(this.#self.id);',
+    replace:
+      'if (membership.members.length > 0) return true;\n    const id = String(this.#self.id);',
   },
 ];

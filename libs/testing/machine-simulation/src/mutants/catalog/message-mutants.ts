@@ -20,62 +20,58 @@ export const messageMutants: readonly Mutant[] = [
     name: 'subscription-confirmed-early',
     mistake: 'A subscription is confirmed before the other members count it.',
     scenario: distantSubscriber,
-    edits: [{ file: census, find: 'if (round > knownRound) return;', replace: '' }],
+    file: census,
+    find: 'if (round > knownRound) return;',
+    replace: '',
   },
   {
     name: 'forwarder-counts-subscribers',
     mistake: 'A subscriber counts in a process without data, and also as a guest.',
     scenario: subscriberAtLearner,
-    edits: [
-      {
-        file: census,
-        find: 'member.isServing() ? (own[kind].of(name)?.size ?? 0) : 0',
-        replace: 'own[kind].of(name)?.size ?? 0',
-      },
-    ],
+    file: census,
+    find: 'member.isServing() ? (own[kind].of(name)?.size ?? 0) : 0',
+    replace: 'own[kind].of(name)?.size ?? 0',
   },
   {
     name: 'every-master-reports-subscribers',
     mistake: 'Each master reports the subscribers of all slots.',
     scenario: subscribersOfShards,
-    edits: [
-      {
-        file: `${server}/commands/pubsub/counted-share.ts`,
-        find: "(context.shards?.index ?? 'all')",
-        replace: "'all'",
-      },
-    ],
+    file: `${server}/commands/pubsub/counted-share.ts`,
+    find: "(context.shards?.index ?? 'all')",
+    replace: "'all'",
   },
   {
     name: 'message-passes-other-route',
     mistake: 'A message does not wait for those of its connection on another route.',
     scenario: slowPlainMessage,
-    edits: [{ file: inbox, find: ' && this.#isDue(queue.at(0) as Held)', replace: '' }],
+    file: inbox,
+    find: ' && this.#isDue(queue.at(0) as Held)',
+    replace: '',
   },
   {
     name: 'message-gives-up-at-once',
     mistake: 'A message drops those of its connection that are still on their way.',
     scenario: slowPlainMessage,
-    edits: [{ file: inbox, find: 'isLabel || !this.#owner.ask(name, position)', replace: 'true' }],
+    file: inbox,
+    find: 'isLabel || !this.#owner.ask(name, position)',
+    replace: 'true',
   },
   {
     name: 'script-passes-due-publish',
     mistake: 'A script does not wait for the plain PUBLISH before it in a pipeline.',
     scenario: plainMessageInPipeline,
-    edits: [
-      {
-        file: `${server}/session/session-publisher.ts`,
-        find: '!this.isPlainDue || !this.#mayPublishInLog(command)',
-        replace: 'true',
-      },
-    ],
+    file: `${server}/session/session-publisher.ts`,
+    find: '!this.isPlainDue || !this.#mayPublishInLog(command)',
+    replace: 'true',
   },
   {
     name: 'late-message-delivered',
     mistake: 'A subscriber gets a message that comes after later ones, or again.',
     scenario: givenUpMessage,
-    edits: [
-      { file: inbox, find: 'if (stamp.position <= route.floor) return;', replace: '' },
+    file: inbox,
+    find: 'if (stamp.position <= route.floor) return;',
+    replace: '',
+    also: [
       {
         file: `${server}/pubsub/broadcast.ts`,
         find: 'if (next <= (this.#positions.get(route) ?? 0)) return;',
@@ -87,12 +83,8 @@ export const messageMutants: readonly Mutant[] = [
     name: 'unknown-outcome-keeps-label',
     mistake: 'A command with an unknown outcome may still publish after later ones.',
     scenario: messageInDoubt,
-    edits: [
-      {
-        file: publisher,
-        find: "if (this.#labelRoute !== '') this.published",
-        replace: 'if (false) this.published',
-      },
-    ],
+    file: publisher,
+    find: "if (this.#labelRoute !== '') this.published",
+    replace: 'if (false) this.published',
   },
 ];

@@ -27,145 +27,97 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'features-forgotten',
     mistake: 'A restarted node refuses scripts while a member is dead.',
     scenario: restartWithoutMember,
-    edits: [
-      {
-        file: features,
-        find: 'if (this.#host.isEnabled(feature)) return true;',
-        replace: '',
-      },
-    ],
+    file: features,
+    find: 'if (this.#host.isEnabled(feature)) return true;',
+    replace: '',
   },
   {
     name: 'stuck-follower',
     mistake: 'A leader waits for a batch that an entry of an earlier term has brought.',
     scenario: refusedBatchIsCommitted,
-    edits: [
-      {
-        file: intake,
-        find: 'if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));',
-        replace: '',
-      },
-    ],
+    file: intake,
+    find: 'if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));',
+    replace: '',
   },
   {
     name: 'batch-applied-twice',
     mistake: 'The other nodes apply a batch again that its node has sent twice.',
     scenario: resentBatch,
-    edits: [
-      {
-        file: machine,
-        find: "} else if (verdict === 'gap' && own) {",
-        replace:
-          "} else if (verdict === 'duplicate' && !own) {\nrest = this.#remote.execute(data, header);\n} else if (verdict === 'gap' && own) {",
-      },
-    ],
+    file: machine,
+    find: "} else if (verdict === 'gap' && own) {",
+    replace:
+      "} else if (verdict === 'duplicate' && !own) {\nrest = this.#remote.execute(data, header);\n} else if (verdict === 'gap' && own) {",
   },
   {
     name: 'origins-not-restored',
     mistake: 'A node forgets the last batch of each node when it loads a checkpoint.',
     scenario: clientsInCheckpoint,
-    edits: [
-      {
-        file: machine,
-        find: 'this.origins.replaceWith(state.origins)',
-        replace: 'undefined',
-      },
-    ],
+    file: machine,
+    find: 'this.origins.replaceWith(state.origins)',
+    replace: 'undefined',
   },
   {
     name: 'watches-not-restored',
     mistake: 'A node forgets the watched keys when it loads a checkpoint.',
     scenario: clientsInCheckpoint,
-    edits: [
-      {
-        file: machine,
-        find: 'this.watches.replaceWith(state.watches)',
-        replace: 'this.watches.replaceWith([])',
-      },
-    ],
+    file: machine,
+    find: 'this.watches.replaceWith(state.watches)',
+    replace: 'this.watches.replaceWith([])',
   },
   {
     name: 'sent-write-refused',
     mistake: 'A write that times out after it was sent is reported as not executed.',
     scenario: lateCommit,
-    edits: [
-      {
-        file: timeOuts,
-        find: 'mayTakeEffect ? outcomeUnknown : refusal',
-        replace: 'refusal',
-      },
-    ],
+    file: timeOuts,
+    find: 'mayTakeEffect ? outcomeUnknown : refusal',
+    replace: 'refusal',
   },
   {
     name: 'refused-write-kept',
     mistake: 'A write that times out before it was sent stays in its batch.',
     scenario: writeWithoutLeader,
-    edits: [
-      {
-        file: timeOuts,
-        find: 'if (wasSent) batch.operations[position] = unheard(operation);',
-        replace: 'if (true) batch.operations[position] = unheard(operation);',
-      },
-    ],
+    file: timeOuts,
+    find: 'if (wasSent) batch.operations[position] = unheard(operation);',
+    replace: 'if (true) batch.operations[position] = unheard(operation);',
   },
   {
     name: 'skipped-write-refused',
     mistake: 'A write that took effect through a snapshot is reported as not executed.',
     scenario: writeInSnapshot,
-    edits: [
-      {
-        file: timeOuts,
-        find: "operation.kind === 'write' ? replyLost : tooSlow",
-        replace: 'tooSlow',
-      },
-    ],
+    file: timeOuts,
+    find: "operation.kind === 'write' ? replyLost : tooSlow",
+    replace: 'tooSlow',
   },
   {
     name: 'read-overtakes-write',
     mistake: 'A read does not wait for the earlier writes of its connection.',
     scenario: readAfterWrite,
-    edits: [
-      {
-        file: batches,
-        find: 'this.#reads.add(batch.operations, batch.formedMs, this.#writes.last);',
-        replace: 'this.#reads.add(batch.operations, batch.formedMs, null);',
-      },
-    ],
+    file: batches,
+    find: 'this.#reads.add(batch.operations, batch.formedMs, this.#writes.last);',
+    replace: 'this.#reads.add(batch.operations, batch.formedMs, null);',
   },
   {
     name: 'write-overtakes-read',
     mistake: 'A batch does not answer the reads before it first.',
     scenario: readBeforeWrite,
-    edits: [
-      {
-        file: coordinator,
-        find: 'reads.runBefore(batch.readsBefore);',
-        replace: '',
-      },
-    ],
+    file: coordinator,
+    find: 'reads.runBefore(batch.readsBefore);',
+    replace: '',
   },
   {
     name: 'read-without-read-point',
     mistake: 'A read that got no read point is answered from the state of its node.',
     scenario: readWhileCutOff,
-    edits: [
-      {
-        file: reads,
-        find: 'if (this.#waiting.length > 0) this.#ask(this.#lastId, true);',
-        replace: 'this.#readyThrough = this.#lastId;\nthis.drain();',
-      },
-    ],
+    file: reads,
+    find: 'if (this.#waiting.length > 0) this.#ask(this.#lastId, true);',
+    replace: 'this.#readyThrough = this.#lastId;\nthis.drain();',
   },
   {
     name: 'cluster-port-lists-all',
     mistake: 'The port for cluster clients shows the keys of all shards.',
     scenario: keysOfShards,
-    edits: [
-      {
-        file: 'libs/redis/redis-server/src/session/session.ts',
-        find: "return this.portKind === 'cluster' ? 'redirect' : 'proxy';",
-        replace: "return 'proxy';",
-      },
-    ],
+    file: 'libs/redis/redis-server/src/session/session.ts',
+    find: "return this.portKind === 'cluster' ? 'redirect' : 'proxy';",
+    replace: "return 'proxy';",
   },
 ];

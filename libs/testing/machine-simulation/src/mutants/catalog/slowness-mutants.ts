@@ -1,7 +1,8 @@
 import {
+  silentProcess,
+  slowestOfSlowDisks,
   slowFollowerServes,
   slowLeaderHandsOver,
-  slowestOfSlowDisks,
   stoppedAndBusyProcess,
 } from '../../scenarios/stories/slowness.ts';
 import type { Mutant } from '../mutant.ts';
@@ -15,44 +16,52 @@ export const slownessMutants: readonly Mutant[] = [
     name: 'stopped-process-stays',
     mistake: 'A supervisor takes a process that stands still for a busy one.',
     scenario: stoppedAndBusyProcess,
-    edits: [{ file: hangWatch, find: 'this.#stillMs >= hangMs', replace: 'false' }],
+    file: hangWatch,
+    find: 'this.#stillMs >= hangMs',
+    replace: 'false',
   },
   {
     name: 'busy-process-is-killed',
     mistake: 'A supervisor kills a process in the middle of a slow command.',
     scenario: stoppedAndBusyProcess,
-    edits: [
-      { file: hangWatch, find: 'this.#stillMs >= hangMs', replace: 'this.#silentMs >= hangMs' },
-    ],
+    file: hangWatch,
+    find: 'this.#stillMs >= hangMs',
+    replace: 'this.#silentMs >= hangMs',
   },
   {
     name: 'slow-leader-stays',
     mistake: 'A leader with a slow disk does not hand over.',
     scenario: slowLeaderHandsOver,
-    edits: [
-      {
-        file: 'libs/raft/raft-core/src/node/node-run.ts',
-        find: 'host.leadsSlowly();',
-        replace: ';',
-      },
-    ],
+    file: 'libs/raft/raft-core/src/node/node-run.ts',
+    find: 'host.leadsSlowly();',
+    replace: ';',
   },
   {
     name: 'slow-member-sends-no-receipts',
     mistake: 'The clients of a member with a slow disk wait for that disk.',
     scenario: slowFollowerServes,
-    edits: [
-      {
-        file: 'libs/raft/raft-core/src/core/log-receiver.ts',
-        find: 'this.#sendReceipt(to, index);',
-        replace: ';',
-      },
-    ],
+    file: 'libs/raft/raft-core/src/core/log-receiver.ts',
+    find: 'this.#sendReceipt(to, index);',
+    replace: ';',
   },
   {
     name: 'slow-among-equals',
     mistake: 'A member blames its disk although those of the others are as slow.',
     scenario: slowestOfSlowDisks,
-    edits: [{ file: diskPace, find: 'const lateFactor = 5;', replace: 'const lateFactor = 0;' }],
+    file: diskPace,
+    find: 'const lateFactor = 5;',
+    replace: 'const lateFactor = 0;',
+  },
+];
+
+/** Mistakes of the commands that cover all processes. */
+export const totalsMutants: readonly Mutant[] = [
+  {
+    name: 'silent-process-ignored',
+    mistake: 'CLIENT LIST and CLIENT KILL succeed although a process has not answered.',
+    scenario: silentProcess,
+    file: 'libs/redis/redis-shards/src/totals/question.ts',
+    find: 'if (failure === undefined) return { rows, gap: null };',
+    replace: 'if (failure === undefined || rows.length >= 0) return { rows, gap: null };',
   },
 ];

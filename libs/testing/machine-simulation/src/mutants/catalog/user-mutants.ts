@@ -12,48 +12,32 @@ export const userMutants: readonly Mutant[] = [
     name: 'users-missing-in-snapshot',
     mistake: 'A node keeps its own users when a checkpoint replaces the state.',
     scenario: userInSnapshot,
-    edits: [
-      {
-        file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-        find: 'this.users.replaceWith(state.users)',
-        replace: 'undefined',
-      },
-    ],
+    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+    find: 'this.users.replaceWith(state.users)',
+    replace: 'undefined',
   },
   {
     name: 'users-change-not-announced',
     mistake: 'A change of users is acknowledged before the other shards have heard of it.',
     scenario: rightIsRemoved,
-    edits: [
-      {
-        file: 'libs/redis/redis-shards/src/spanning/changes.ts',
-        find: 'if (!isError(reply)) await router.network.users.refreshEverywhere();',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/redis-shards/src/spanning/changes.ts',
+    find: 'if (!isError(reply)) await router.network.users.refreshEverywhere();',
+    replace: '',
   },
   {
     name: 'users-login-does-not-catch-up',
     mistake: 'A node that lags refuses a user whom another node has confirmed.',
     scenario: loginAtLaggingMember,
-    edits: [
-      {
-        file: 'libs/redis/redis-server/src/commands/connection/auth.ts',
-        find: 'const isSure = user !== null && (',
-        replace: 'const isSure = user === null || (',
-      },
-    ],
+    file: 'libs/redis/redis-server/src/commands/connection/auth.ts',
+    find: 'const isSure = user !== null && (',
+    replace: 'const isSure = user === null || (',
   },
   {
     name: 'users-early-login-stays',
     mistake: 'A login with a revoked password outlasts the catching up of a restarted node.',
     scenario: loginBeforeCatchingUp,
-    edits: [
-      {
-        file: 'libs/redis/redis-server/src/session/session-access.ts',
-        find: 'if (password === null || !this.#hasLoggedIn) return;',
-        replace: 'return;',
-      },
-    ],
+    file: 'libs/redis/redis-server/src/session/session-access.ts',
+    find: 'if (password === null || !this.#hasLoggedIn) return;',
+    replace: 'return;',
   },
 ];

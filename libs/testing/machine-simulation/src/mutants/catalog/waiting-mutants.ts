@@ -16,109 +16,73 @@ export const waitingMutants: readonly Mutant[] = [
     name: 'wait-resolves-dollar-again',
     mistake: 'XREAD BLOCK with $ skips entries when its node submits the wait again.',
     scenario: readerIsGivenUp,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
-        find: 'outcome.waiter.args',
-        replace: 'args',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
+    find: 'outcome.waiter.args',
+    replace: 'args',
   },
   {
     name: 'wait-outlives-a-late-unblock',
     mistake: 'A CLIENT UNBLOCK that has timed out ends the wait only on the other members.',
     scenario: lateUnblock,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
-        find: 'const hasEnded = this.#ended(id, ending);',
-        replace: 'const hasEnded = reply !== null && this.#ended(id, ending);',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
+    find: 'const hasEnded = this.#ended(id, ending);',
+    replace: 'const hasEnded = reply !== null && this.#ended(id, ending);',
   },
   {
     name: 'wait-given-up-is-forgotten',
     mistake: 'A node does not submit the waits again that the leader has given up.',
     scenario: readerIsGivenUp,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
-        find: 'else this.#host.submitAgain(blocked);',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
+    find: 'else this.#host.submitAgain(blocked);',
+    replace: '',
   },
   {
     name: 'wait-ends-without-the-log',
     mistake: 'A client hears of its time-out before the log has ended the wait.',
     scenario: jobBeforeTimeOut,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
-        find: 'this.#host.timeOut(blocked.id);',
-        replace:
-          'blocked.client.reply.nullArray(); this.answered(blocked.id); this.#host.endWait(blocked.id, () => undefined);',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
+    find: 'this.#host.timeOut(blocked.id);',
+    replace:
+      'blocked.client.reply.nullArray(); this.answered(blocked.id); this.#host.endWait(blocked.id, () => undefined);',
   },
   {
     name: 'wait-keeps-unclaimed-element',
     mistake: 'An element that a pop takes after its client was answered is not put back.',
     scenario: workerLeaves,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/waiting/hand-overs.ts',
-        find: 'if (client.closed === true) this.#putBack(taken);',
-        replace: 'if (client.closed === true) return;',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/waiting/hand-overs.ts',
+    find: 'if (client.closed === true) this.#putBack(taken);',
+    replace: 'if (client.closed === true) return;',
   },
   {
     name: 'wait-of-the-dead-takes',
     mistake: 'A wait takes an element although its node has not shown that it is alive.',
     scenario: deadWorker,
-    edits: [
-      {
-        file: 'libs/data/state-machine/src/sessions/waiter-service.ts',
-        find: "return this.presence.has(home) || !this.#host.features.has('reservations');",
-        replace: 'return true;',
-      },
-    ],
+    file: 'libs/data/state-machine/src/sessions/waiter-service.ts',
+    find: "return this.presence.has(home) || !this.#host.features.has('reservations');",
+    replace: 'return true;',
   },
   {
     name: 'wait-loses-element-in-snapshot',
     mistake: 'A node does not put back what its pops took in the entries that a snapshot skips.',
     scenario: popInSnapshot,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/coordinator.ts',
-        find: 'this.handOvers.stateReplaced();',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/coordinator.ts',
+    find: 'this.handOvers.stateReplaced();',
+    replace: '',
   },
   {
     name: 'wait-missing-in-checkpoint',
     mistake: 'A checkpoint leaves out the waiting commands.',
     scenario: clientsInCheckpoint,
-    edits: [
-      {
-        file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-        find: 'waiters: this.waiters.list(),',
-        replace: 'waiters: [],',
-      },
-    ],
+    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+    find: 'waiters: this.waiters.list(),',
+    replace: 'waiters: [],',
   },
   {
     name: 'wait-outlives-snapshot',
     mistake: 'A client goes on waiting although a snapshot says that it was served.',
     scenario: waitEndsInSnapshot,
-    edits: [
-      {
-        file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
-        find: 'this.blocked.keepOnly((id) => waiters.find(run, id) !== undefined, line);',
-        replace: '',
-      },
-    ],
+    file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
+    find: 'this.blocked.keepOnly((id) => waiters.find(run, id) !== undefined, line);',
+    replace: '',
   },
 ];

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { build, context } from 'esbuild';
 import type { BuildContext, BuildOptions, Plugin } from 'esbuild';
 import { allMutants } from '../all-mutants.ts';
-import { mutatedSources, workspace } from '../mutant.ts';
+import { editsOf, mutatedSources, workspace } from '../mutant.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Some modules look for files beside themselves. */
@@ -77,7 +77,5 @@ function canBeRequired(name: string): boolean {
 async function editedFiles(): Promise<string[]> {
   const { metafile } = await build({ ...options, metafile: true });
   const located = Object.keys(metafile.inputs).filter((file) => read(file).includes(ownUrl));
-  return [
-    ...new Set([...located, ...allMutants.flatMap(({ edits }) => edits.map(({ file }) => file))]),
-  ];
+  return [...new Set([...located, ...allMutants.flatMap(editsOf).map(({ file }) => file)])];
 }

@@ -1,0 +1,41 @@
+import { clockWasAhead, expiryBeforePowerLoss, idleExpiry } from '../../scenarios/stories/time.ts';
+import type { Mutant } from '../mutant.ts';
+
+/** Mistakes of keys with a time to live. */
+export const expiryMutants: readonly Mutant[] = [
+  {
+    name: 'expiry-seen-before-the-log',
+    mistake: 'A read hides a key that the log has not expired, so another clock brings it back.',
+    scenario: expiryBeforePowerLoss,
+    file: 'libs/data/state-machine/src/executor.ts',
+    find: 'return this.#keyspace.clock.tickWanted;',
+    replace: 'return false;',
+  },
+  {
+    name: 'expiry-by-the-last-entry',
+    mistake: 'A read takes the time of the last entry, and an idle leader appends none.',
+    scenario: idleExpiry,
+    file: 'libs/data/state-machine/src/executor.ts',
+    find: 'clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs',
+    replace: 'clock.appliedMs',
+    also: [
+      {
+        file: 'libs/redis/coordinator/src/housekeeping.ts',
+        find: '    this.#tickWhenDue();\n',
+        replace: '',
+      },
+    ],
+  },
+];
+
+/** Mistakes of the log's clock. */
+export const clockMutants: readonly Mutant[] = [
+  {
+    name: 'log-clock-stays-ahead',
+    mistake: 'Keys expire late after a leader with a clock that was ahead.',
+    scenario: clockWasAhead,
+    file: 'libs/redis/coordinator/src/clock/log-clock.ts',
+    find: 'this.aheadMs <= clockLeadMaxMs',
+    replace: 'true',
+  },
+];

@@ -13,10 +13,12 @@ export type { LogFields, Logger } from './logger.ts';
 export { release } from './release.ts';
 export { proofOf, provenSecret } from './secret-proof.ts';
 export { sumOf } from './sum.ts';
-export { realClock, watchBeats } from './world/real-clock.ts';
-export { nextBeat, onBeat, untilBeatMs } from './world/beat.ts';
+export { realClock, watchSharedTimer } from './world/real-clock.ts';
 export { pause, repeat, stoppableClock, withTimeout } from './world/clock.ts';
 export type { Cancel, Clock, StoppableClock, Timers } from './world/clock.ts';
 export { randomUuid, realRandomness } from './world/randomness.ts';
 export type { Randomness } from './world/randomness.ts';
 export type { ScratchFile } from './scratch-file.ts';
+
+export { nextSharedTimer, onSharedTimer, untilSharedTimerMs } from './world/shared-timer.ts';
+export { nextBeat, onBeat, untilBeatMs, watchBeats } from './world/deprecated.ts';

@@ -1,5 +1,5 @@
 import { memberOn } from '@kiwi/cluster-config';
-import { messageOf, onBeat } from '@kiwi/kernel';
+import { messageOf, onSharedTimer } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { machinesOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
@@ -47,8 +47,8 @@ export class Gossip {
       if (!this.#isDue) this.#clock.schedule(gatherMs, () => this.#round());
       this.#isDue = true;
     });
-    // On the beat, the map leaves together with a link's ping.
-    onBeat(this.#clock, intervalMs, () => this.#round());
+    // On the shared timer, the map leaves together with a link's ping.
+    onSharedTimer(this.#clock, intervalMs, () => this.#round());
     this.#round();
     void this.#join();
   }

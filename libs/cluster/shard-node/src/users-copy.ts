@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { User, Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
-import { pause, untilBeatMs } from '@kiwi/kernel';
+import { pause, untilSharedTimerMs } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
 import type { SharedUsers } from '@kiwi/redis-server';
@@ -38,7 +38,7 @@ export class UsersCopy implements SharedUsers {
     for (;;) {
       await this.refresh();
       // By the wall clock, all processes ask together, so shard 0 wakes up once for all of them.
-      const waitMs = untilBeatMs(this.#clock.wallClock(), refreshMs);
+      const waitMs = untilSharedTimerMs(this.#clock.wallClock(), refreshMs);
       await pause(this.#clock, this.areKnown ? waitMs : firstRefreshMs);
     }
   }

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { SecureContext } from 'node:tls';
-import { messageOf, onBeat } from '@kiwi/kernel';
+import { messageOf, onSharedTimer } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import { answerCall, makeCall } from './calls.ts';
@@ -169,13 +169,13 @@ export class ShardTransport {
     const isLocal = dialed?.isLocal ?? hasOneAddress();
     const pingsMax = isLocal ? silentLocalPingsMax : silentPingsMax;
     let silentPings = 0;
-    let beats = 0;
-    const stopPings = onBeat(clock, pingIntervalMs, () => {
+    let intervals = 0;
+    const stopPings = onSharedTimer(clock, pingIntervalMs, () => {
       // The two sides may disagree on whether the link is local. The side that has dialed knows
       // both opinions, and the other one keeps pace with it.
       const isPatient = isLocal && (dialed === null ? silentPings > 0 : hasOneAddress());
       if (++silentPings > pingsMax) socket.destroy(new Error('it does not answer'));
-      else if (!isPatient || (dialed !== null && ++beats % localPingSpacing === 0)) link.ping();
+      else if (!isPatient || (dialed !== null && ++intervals % localPingSpacing === 0)) link.ping();
     });
     try {
       await shakeHands(socket, identity(), dialed?.shard ?? null, random.bytes(nonceBytes));

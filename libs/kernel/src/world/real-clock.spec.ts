@@ -1,22 +1,22 @@
 import { describe, expect, it } from '@jest/globals';
-import { afterBeat, atBeat, beatAt } from './real-clock.ts';
+import { afterMoment, atMoment, momentAt } from './real-clock.ts';
 
 const livingTimers = () =>
   process.getActiveResourcesInfo().filter((one) => one === 'Timeout').length;
-const beatAfter = (ms: number) => 100 * Math.ceil((performance.now() + ms) / 100);
+const mapAfter = (ms: number) => 100 * Math.ceil((performance.now() + ms) / 100);
 
-describe('the timers that are due at one beat', () => {
+describe('the timers that are due at one moment', () => {
   it('are those of its first moments', () => {
-    expect([199.9, 200, 201.2, 202].map(beatAt)).toEqual([null, 200, 200, null]);
+    expect([199.9, 200, 201.2, 202].map(momentAt)).toEqual([null, 200, 200, null]);
   });
 
   it('share one timer, which keeps the process alive only for those who ask for it', () => {
-    const atMs = beatAfter(3_600_000);
+    const atMs = mapAfter(3_600_000);
     const before = livingTimers();
     const counts: number[] = [];
     const count = () => counts.push(livingTimers() - before);
     const cancels = [false, true, true].map((keepsAlive) => {
-      const cancel = atBeat(atMs, keepsAlive, () => undefined);
+      const cancel = atMoment(atMs, keepsAlive, () => undefined);
       count();
       return cancel;
     });
@@ -29,9 +29,9 @@ describe('the timers that are due at one beat', () => {
   });
 
   it('run in order, each with its promises, and can still cancel each other', async () => {
-    const atMs = beatAfter(50);
+    const atMs = mapAfter(50);
     const calls: string[] = [];
-    const schedule = (callback: () => void) => afterBeat(atMs, callback);
+    const schedule = (callback: () => void) => afterMoment(atMs, callback);
     const first = new Promise<void>(schedule).then(() => {
       calls.push('first');
       cancelSecond();

@@ -1,65 +1,67 @@
 import type { Cancel, Clock } from './clock.ts';
 
-/** Periodic work happens at the multiples of this interval; see `onBeat`. */
-const beatMs = 100;
-/** Those who aim at a beat round their delay up, so they are due a little after it. */
+/** Periodic work happens at the multiples of this interval; see `onSharedTimer`. */
+const intervalMs = 100;
+/** Those who aim at a shared moment round their delay up, so they are due a little after it. */
 const widthMs = 1.5;
 /** A timer of Node.js may fire this much too early. */
 const earlyMs = 1;
 
-interface BeatTimer {
+interface MomentTimer {
   readonly callbacks: Set<() => void>;
   readonly timer: NodeJS.Timeout;
   /** How many of the callbacks keep the process alive. */
   holders: number;
 }
 
-/** By the time of the beat. */
-const timers = new Map<number, BeatTimer>();
+/** By the time  of the moment. */
+const timers = new Map<number, MomentTimer>();
 
-/** The beat to which a time of `performance.now()` belongs, or null. */
-export function beatAt(timeMs: number): number | null {
-  const pastMs = timeMs % beatMs;
+/** The shared moment to which a time of `performance.now()` belongs, or null. */
+export function momentAt(timeMs: number): number | null {
+  const pastMs = timeMs % intervalMs;
   return pastMs < widthMs ? Math.round(timeMs - pastMs) : null;
 }
 
 /**
- * Calls back at a beat, from one timer for all callers. Node.js rounds each timer by itself, so
- * separate ones for the same moment would wake the process two or three times.
+ * Calls back at a shared moment, from one timer for all callers. Node.js rounds each timer by
+ * itself, so separate ones for the same moment would wake the process two or three times.
  */
-export function atBeat(atMs: number, keepsAlive: boolean, callback: () => void): Cancel {
-  const beat = timers.get(atMs) ?? startTimer(atMs);
+export function atMoment(atMs: number, keepsAlive: boolean, callback: () => void): Cancel {
+  const shared = timers.get(atMs) ?? startTimer(atMs);
   const own = (): void => callback();
-  beat.callbacks.add(own);
-  if (keepsAlive && beat.holders++ === 0) beat.timer.ref();
+  shared.callbacks.add(own);
+  if (keepsAlive && shared.holders++ === 0) shared.timer.ref();
   return () => {
-    if (!beat.callbacks.delete(own)) return;
-    if (keepsAlive && --beat.holders === 0) beat.timer.unref();
-    if (beat.callbacks.size > 0 || timers.get(atMs) !== beat) return;
-    clearTimeout(beat.timer);
+    if (!shared.callbacks.delete(own)) return;
+    if (keepsAlive && --shared.holders === 0) shared.timer.unref();
+    if (shared.callbacks.size > 0 || timers.get(atMs) !== shared) return;
+    clearTimeout(shared.timer);
     timers.delete(atMs);
   };
 }
 
-/** Tells at each beat how late the event loop is, in ms. It does not keep the process alive. */
-export function watchBeats(listener: (lateMs: number) => void): void {
-  const atMs = (Math.floor((performance.now() + widthMs) / beatMs) + 1) * beatMs;
-  atBeat(atMs, false, () => {
+/**
+ * Tells ten times a second how late the event loop is, in ms. It does not keep the process alive.
+ */
+export function watchSharedTimer(listener: (lateMs: number) => void): void {
+  const atMs = (Math.floor((performance.now() + widthMs) / intervalMs) + 1) * intervalMs;
+  atMoment(atMs, false, () => {
     listener(Math.max(0, performance.now() - atMs - earlyMs));
-    watchBeats(listener);
+    watchSharedTimer(listener);
   });
 }
 
-function startTimer(atMs: number): BeatTimer {
+function startTimer(atMs: number): MomentTimer {
   const callbacks = new Set<() => void>();
   const fire = (): void => {
     timers.delete(atMs);
     for (const callback of callbacks) callback();
   };
   const timer = setTimeout(fire, Math.ceil(atMs - performance.now()) + earlyMs).unref();
-  const beat = { callbacks, timer, holders: 0 };
-  timers.set(atMs, beat);
-  return beat;
+  const shared = { callbacks, timer, holders: 0 };
+  timers.set(atMs, shared);
+  return shared;
 }
 
 /** A timer that fires later than this first waits for pending I/O. */
@@ -87,8 +89,8 @@ function afterIo(callback: () => void): Cancel {
 }
 
 /** Each callback gets a task of its own, so promises settle between them as between timers. */
-export function afterBeat(atMs: number, callback: () => void): Cancel {
-  let cancel = atBeat(atMs, true, () => {
+export function afterMoment(atMs: number, callback: () => void): Cancel {
+  let cancel = atMoment(atMs, true, () => {
     cancel = afterIo(callback);
   });
   return () => cancel();
@@ -97,8 +99,8 @@ export function afterBeat(atMs: number, callback: () => void): Cancel {
 function after(delayMs: number, callback: () => void): Cancel {
   let cancelLate: Cancel | undefined;
   const dueMs = performance.now() + delayMs;
-  const beatMs = delayMs < sharedMinMs ? null : beatAt(dueMs);
-  if (beatMs !== null) return afterBeat(beatMs, callback);
+  const momentMs = delayMs < sharedMinMs ? null : momentAt(dueMs);
+  if (momentMs !== null) return afterMoment(momentMs, callback);
   const timer = setTimeout(() => {
     if (performance.now() - dueMs < lateMs) callback();
     else cancelLate = afterIo(callback);

@@ -1,6 +1,6 @@
 import { parseBasic } from '@kiwi/admin-api';
 import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi/admin-api';
-import { onBeat } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import { requestBytesMax } from './browser/console-data.ts';
 import type { ConsoleSession } from './browser/console-data.ts';
@@ -54,7 +54,7 @@ export class Console {
         ? new ClusterWatch({ nodeId, own: this.#own, peers, cluster, wallClock })
         : new ShardsWatch(shards, wallClock);
     this.#streams = new LiveStreams(watch, clock);
-    this.#stopMeasuring = onBeat(clock, measureEveryMs, () => {
+    this.#stopMeasuring = onSharedTimer(clock, measureEveryMs, () => {
       this.#own.measure();
       this.#streams.tick();
     });

@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@kiwi/admin-api';
 import type { CheckpointStatus } from '@kiwi/checkpoint';
 import type { CheckpointStorage, CheckpointVerifier } from '@kiwi/checkpoint-storage';
-import { onBeat } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { SelfRepair } from '@kiwi/membership';
@@ -61,7 +61,7 @@ export class DiskWatch {
 
   start(): void {
     this.#look();
-    this.#cancel = onBeat(this.#options.clock, lookMs, () => this.#look());
+    this.#cancel = onSharedTimer(this.#options.clock, lookMs, () => this.#look());
   }
 
   async stop(): Promise<void> {

@@ -1,4 +1,4 @@
-import { onBeat } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { CoordinatorComponents } from './coordinator-components.ts';
@@ -16,7 +16,7 @@ export class Housekeeping {
 
   start(): void {
     // The coordinator shares this clock with the rest of the node, so that they wake up together.
-    this.#cancel = onBeat(this.#host.outerClock, housekeepingMs, () => {
+    this.#cancel = onSharedTimer(this.#host.outerClock, housekeepingMs, () => {
       this.#run();
       if (this.#host.consensus.isStopped) this.stop();
     });

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls';
-import { onBeat, pause, randomUuid } from '@kiwi/kernel';
+import { onSharedTimer, pause, randomUuid } from '@kiwi/kernel';
 import type { Cancel, Randomness } from '@kiwi/kernel';
 import type { Follower } from '@kiwi/redis-server';
 import type { Coordinator } from '@kiwi/coordinator';
@@ -44,7 +44,7 @@ export class UpstreamLink implements Follower {
   }
 
   start(): void {
-    this.#stopLooking = onBeat(this.#options.clock, lookMs, () => this.#look());
+    this.#stopLooking = onSharedTimer(this.#options.clock, lookMs, () => this.#look());
   }
 
   stop(): void {

@@ -1,5 +1,5 @@
 import { dataCommands } from '@kiwi/commands';
-import { onBeat, pause, stoppableClock } from '@kiwi/kernel';
+import { onSharedTimer, pause, stoppableClock } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
@@ -220,7 +220,7 @@ export class RedisServer {
   start(): void {
     const { coordinator, logger } = this.context;
     const memoryReport = new MemoryReport(coordinator.memory, logger);
-    this.#cancelSweep = onBeat(this.context.clock, idleSweepMs, () => {
+    this.#cancelSweep = onSharedTimer(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
       this.context.memory.refreshBudget();
       this.context.process.shrinkAtRest();

@@ -7,7 +7,7 @@ import {
   writeMachineFile,
 } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
-import { ConfigError, onBeat } from '@kiwi/kernel';
+import { ConfigError, onSharedTimer } from '@kiwi/kernel';
 import type { Logger, Randomness } from '@kiwi/kernel';
 import { reportClusterPorts, startupLines } from '@kiwi/node-status';
 import type { ProcessMessage } from '@kiwi/shard-node';
@@ -71,7 +71,7 @@ export class Supervisor {
       const onMessage = (message: ProcessMessage) => this.#received(shard, message);
       return new SupervisedProcess(shard, this.#world, this.#logger, watch, onMessage);
     });
-    const stopLooking = onBeat(this.#world.clock, lookMs, () => this.#look());
+    const stopLooking = onSharedTimer(this.#world.clock, lookMs, () => this.#look());
     try {
       await Promise.race([stopped, this.#started()]);
       this.#logger.info('stopping', { reason: await stopped });

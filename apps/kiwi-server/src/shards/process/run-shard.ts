@@ -1,7 +1,7 @@
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
-import { nextBeat, onBeat, pause } from '@kiwi/kernel';
+import { nextSharedTimer, onSharedTimer, pause } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { assertNoDataLost } from '@kiwi/membership';
 import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
@@ -61,7 +61,7 @@ async function serve(
   const first = await Promise.race([signal, loading.exceeded, starting]);
   if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
   void first.loaded.then(() => loading.stop());
-  onBeat(world.clock, tickMs, () => node.tick());
+  onSharedTimer(world.clock, tickMs, () => node.tick());
   void node.users.keepFresh();
   if (shard === 0)
     new Gossip(node.peers, otherAddresses(configuration), logger, world.clock).start();
@@ -108,22 +108,22 @@ async function watchForLostData(
       if (!node.hasData) return error as Error;
     }
     node.askedMachines = machines;
-    await beatAfter(map, node, world);
+    await mapAfter(map, node, world);
   }
 }
 
 /** Resolves when the member is removed, and its clients have moved on or had the time for it. */
 async function removal(node: ShardNode, world: World): Promise<null> {
-  while (!node.isRemoved) await beatAfter(node.map, node, world);
+  while (!node.isRemoved) await mapAfter(node.map, node, world);
   for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
     await pause(world.clock, tickMs);
   return null;
 }
 
-/** Resolves at the first beat at which the map is another than `known`. */
-async function beatAfter(known: ShardNode['map'], node: ShardNode, world: World): Promise<void> {
+/** Resolves at the shared timer, once the map is another than `known`. */
+async function mapAfter(known: ShardNode['map'], node: ShardNode, world: World): Promise<void> {
   await node.peers.mapAfter(known);
-  await nextBeat(world.clock, tickMs);
+  await nextSharedTimer(world.clock, tickMs);
 }
 
 async function deleteFormerMembers(

@@ -1,6 +1,6 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import { PeerHealthMonitor, healthThresholds } from '@kiwi/discovery';
-import { onBeat } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -37,7 +37,7 @@ export function watchPeers(options: {
   // The check runs after pending I/O, because messages of peers may be waiting there if this
   // process was paused.
   const check = () => clock.atEndOfTurn(() => monitor.check());
-  return { monitor, stop: onBeat(clock, cluster.heartbeatIntervalMs, check) };
+  return { monitor, stop: onSharedTimer(clock, cluster.heartbeatIntervalMs, check) };
 }
 
 /**

@@ -2,7 +2,7 @@ import { createHistogram } from 'node:perf_hooks';
 import type { Histogram } from 'node:perf_hooks';
 import { collectDefaultMetrics } from 'prom-client';
 import type { Gauge, Registry } from 'prom-client';
-import { watchBeats } from '@kiwi/kernel';
+import { watchSharedTimer } from '@kiwi/kernel';
 
 const neverMs = 2 ** 31 - 1;
 
@@ -19,13 +19,13 @@ const lagFigures: Readonly<Record<string, (lags: Histogram) => number>> = {
 
 /**
  * Registers prom-client's metrics of this process. Its monitor of the event loop would wake the
- * process a hundred times a second. So the delays come from a timer on the beat, when the process
+ * process a hundred times a second. So the delays come from the shared timer, when the process
  * wakes up anyway.
  */
 export function registerProcessMetrics(registry: Registry): void {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: neverMs });
   const lags = createHistogram();
-  watchBeats((lateMs) => lags.record(Math.max(1, Math.round(1000 * lateMs))));
+  watchSharedTimer((lateMs) => lags.record(Math.max(1, Math.round(1000 * lateMs))));
   const gauge = (name: string) => registry.getSingleMetric(`nodejs_eventloop_${name}`) as Gauge;
   // prom-client sets all these gauges when a scrape collects the first one.
   const first: Gauge & { collect?: () => void } = gauge('lag_seconds');

@@ -58,8 +58,8 @@ export class Ticker {
     const now = this.#clock.now();
     this.#isResting = !this.#isActive && this.#heartbeatMs > this.#shortMs && this.#host.isAtRest();
     this.#isActive = false;
-    const beat = Math.floor((now + earlyMs) / this.#heartbeatMs) + 1;
-    const delayMs = this.#isResting ? Math.ceil(beat * this.#heartbeatMs - now) : this.#shortMs;
+    const interval = Math.floor((now + earlyMs) / this.#heartbeatMs) + 1;
+    const delayMs = this.#isResting ? Math.ceil(interval * this.#heartbeatMs - now) : this.#shortMs;
     this.#cancel = this.#clock.schedule(delayMs, () => this.#tick());
     const aheadMs = delayMs - this.#shortMs;
     this.#host.tick(aheadMs > 0 ? { type: 'tick', now, aheadMs } : { type: 'tick', now });

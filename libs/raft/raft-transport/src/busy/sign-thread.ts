@@ -9,7 +9,7 @@ import { StallWatch } from './stall-watch.ts';
 
 export interface SignThreadData {
   /** Its only element counts up once per interval while the main thread's event loop runs. */
-  readonly beats: Int32Array;
+  readonly pulses: Int32Array;
   readonly intervalMs: number;
   readonly busyTimeoutMs: number;
   /** The path of the gRPC method. */
@@ -32,7 +32,7 @@ interface Connection {
   unanswered: number;
 }
 
-const { beats, intervalMs, busyTimeoutMs, path } = workerData as SignThreadData;
+const { pulses, intervalMs, busyTimeoutMs, path } = workerData as SignThreadData;
 const watch = new StallWatch(busyTimeoutMs);
 /** Each address has a connection in advance, because a busy machine shakes hands too slowly. */
 const connections = new Map<string, Connection>();
@@ -41,7 +41,7 @@ let order: SignThreadOrder = { targets: [], certificate: null };
 parentPort?.on('message', follow);
 // A peer closes a connection that has been idle for a minute.
 setInterval(() => follow(order), reconnectMs);
-// Between two looks, a running event loop beats at least once.
+// Between two looks, a running event loop pulses at least once.
 setInterval(look, 1.5 * intervalMs);
 
 function follow(next: SignThreadOrder): void {
@@ -54,7 +54,7 @@ function follow(next: SignThreadOrder): void {
 function look(): void {
   const { user, system } = process.cpuUsage();
   const sample = { nowMs: performance.now(), cpuMs: (user + system) / 1000 };
-  if (watch.observe({ ...sample, beats: Atomics.load(beats, 0) }) !== 'busy') return;
+  if (watch.observe({ ...sample, pulses: Atomics.load(pulses, 0) }) !== 'busy') return;
   for (const target of order.targets) sendSign(target);
 }
 

@@ -6,7 +6,7 @@ export interface StallSample {
   /** The processor time that the process has used so far. */
   readonly cpuMs: number;
   /** Changes whenever the watched event loop runs. */
-  readonly beats: number;
+  readonly pulses: number;
 }
 
 /**
@@ -29,7 +29,7 @@ export class StallWatch {
   observe(sample: StallSample): LoopState {
     const last = this.#last;
     this.#last = sample;
-    if (last?.beats !== sample.beats) {
+    if (last?.pulses !== sample.pulses) {
       this.#runningMs = sample.nowMs;
       return 'running';
     }

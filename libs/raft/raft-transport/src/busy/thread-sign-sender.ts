@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { onBeat, realClock } from '@kiwi/kernel';
+import { onSharedTimer, realClock } from '@kiwi/kernel';
 import type { Cancel } from '@kiwi/kernel';
 import type { SignSender, SignSenderOptions, SignTarget } from '../network/grpc-network.ts';
 import type { SignThreadData, SignThreadOrder } from './sign-thread.ts';
@@ -12,20 +12,20 @@ const program = new URL(`./sign-thread.${extension}`, import.meta.url);
 export class ThreadSignSender implements SignSender {
   readonly #certificate: SignSenderOptions['certificate'];
   /** It counts up while the event loop runs. */
-  readonly #beats = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #pulses = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #thread: Worker;
-  readonly #stopBeats: Cancel;
+  readonly #stopPulses: Cancel;
   #order: SignThreadOrder = { targets: [], certificate: null };
 
   constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: SignSenderOptions) {
     this.#certificate = certificate;
-    const workerData: SignThreadData = { beats: this.#beats, intervalMs, busyTimeoutMs, path };
+    const workerData: SignThreadData = { pulses: this.#pulses, intervalMs, busyTimeoutMs, path };
     const resourceLimits = { maxYoungGenerationSizeMb: 1 };
     this.#thread = new Worker(program, { workerData, resourceLimits });
     // Without the thread, a long computation looks like a failure, which is safe.
     this.#thread.on('error', (error) => logger.error('busy_signs_failed', { error }));
     this.#thread.unref();
-    this.#stopBeats = onBeat(realClock, intervalMs, () => this.#beat());
+    this.#stopPulses = onSharedTimer(realClock, intervalMs, () => this.#pulse());
   }
 
   setTargets(targets: readonly SignTarget[]): void {
@@ -34,12 +34,12 @@ export class ThreadSignSender implements SignSender {
   }
 
   async stop(): Promise<void> {
-    this.#stopBeats();
+    this.#stopPulses();
     await this.#thread.terminate();
   }
 
-  #beat(): void {
-    Atomics.add(this.#beats, 0, 1);
+  #pulse(): void {
+    Atomics.add(this.#pulses, 0, 1);
     if (this.#order.certificate !== this.#certificate()) this.setTargets(this.#order.targets);
   }
 }

@@ -1,4 +1,4 @@
-import { onBeat } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/raft-core';
 import type { TransportTiming } from '../transport-options.ts';
 
@@ -45,7 +45,7 @@ export class ControlPings {
   }
 
   start(): void {
-    this.#cancelTimer = onBeat(this.#clock, this.#intervalMs, () => this.#tick());
+    this.#cancelTimer = onSharedTimer(this.#clock, this.#intervalMs, () => this.#tick());
     this.#tick();
   }
 

@@ -1,4 +1,4 @@
-import { onBeat } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
 import { areaCount, digestStep, startOf } from '@kiwi/state-machine';
@@ -70,7 +70,7 @@ export class StateComparison {
   /** The timer ends with the coordinator's clock. */
   start(): void {
     if (this.#intervalMs === 0) return;
-    onBeat(this.#host.clock, this.#intervalMs, () => this.#ask());
+    onSharedTimer(this.#host.clock, this.#intervalMs, () => this.#ask());
   }
 
   /** Call it ten times a second. */

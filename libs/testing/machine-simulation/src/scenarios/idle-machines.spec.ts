@@ -17,7 +17,8 @@ function wakeUpsPerSecond(shards: number): Promise<number[]> {
   });
 }
 
-// Each wake-up costs about 0.03 % of a core. Periodic work belongs on the beat (`onBeat`).
+// Each wake-up costs about 0.03 % of a core. Periodic work belongs on the shared timer
+// (`onSharedTimer`).
 describe('an idle member', () => {
   it.each([
     { shards: 1, limit: 30 },

@@ -10,7 +10,7 @@ import type { Coordinator } from '@kiwi/coordinator';
 import { diskShortage } from './disk-shortage.ts';
 
 const lookMs = 500;
-/** The scan reads 29 GB in an hour, and then rests for an hour. */
+/** The scan reads 29 GB in an hour, and then idles for an hour. */
 const scannedBytesPerSecond = 8_000_000;
 
 export interface DiskWatchOptions {

@@ -223,7 +223,7 @@ export class RedisServer {
     this.#cancelSweep = onSharedTimer(this.context.clock, idleSweepMs, () => {
       memoryReport.look();
       this.context.memory.refreshBudget();
-      this.context.process.shrinkAtRest();
+      this.context.process.shrinkWhenIdle();
       this.context.statistics.rates.sample();
       this.context.pubsub.tick();
       this.context.sentinelMaster.lookAtMembers();

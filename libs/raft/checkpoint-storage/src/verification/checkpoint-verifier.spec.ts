@@ -7,7 +7,7 @@ import { SimulatedDisk } from '../testing/simulated-disk.ts';
 import type { DiskFault, DiskOperation } from '../testing/simulated-disk.ts';
 
 const firstSegment = '/c/segment-000000000001.seg';
-const restMs = 60_000;
+const idleMs = 60_000;
 /** With its frame and a key of two letters, a page has 10,000 bytes and fills a segment. */
 const page = 'x'.repeat(9988);
 const tenPages = Object.fromEntries(Array.from({ length: 10 }, (_, i) => [`p${i}`, page]));
@@ -26,19 +26,19 @@ async function scanning(pages: Record<string, string>, readBytes = 5000) {
   const errors: StorageError[] = [];
   const verifier = storage.verify({
     bytesPerSecond: 10_000,
-    restMs,
+    idleMs,
     clock: { schedule: (ms, task) => clock.schedule(ms, task), wallClock: () => clock.now() },
     onDamage: (error) => errors.push(error),
   });
   const pass = () => {
     const { passes } = verifier.progress;
-    return clock.until(() => verifier.progress.passes > passes, 3 * restMs);
+    return clock.until(() => verifier.progress.passes > passes, 3 * idleMs);
   };
   return { disk, faults, storage, clock, errors, verifier, pass };
 }
 
 describe('The background scan', () => {
-  it('reads at its rate, rests, and begins again', async () => {
+  it('reads at its rate, idles, and begins again', async () => {
     const { clock, verifier, errors, pass } = await scanning(tenPages);
     await clock.advance(5000);
     expect(verifier.progress).toMatchObject({
@@ -49,7 +49,7 @@ describe('The background scan', () => {
     await pass();
     expect(verifier.progress).toMatchObject({ bytesVerified: 100_000, lastPassAtMs: 10_000 });
     await pass();
-    expect(verifier.progress).toMatchObject({ passes: 2, lastPassAtMs: restMs + 20_000 });
+    expect(verifier.progress).toMatchObject({ passes: 2, lastPassAtMs: idleMs + 20_000 });
     expect(errors).toEqual([]);
   });
 
@@ -95,7 +95,7 @@ describe('The background scan', () => {
   it('does not count a pass that could not read a file for another reason', async () => {
     const { faults, clock, verifier, errors } = await scanning(tenPages);
     faults.of = ({ path }) => (path === firstSegment ? { kind: 'fail', code: 'ENOSPC' } : null);
-    await clock.advance(restMs);
+    await clock.advance(idleMs);
     expect(verifier.progress).toMatchObject({ bytesVerified: 90_000, passes: 0 });
     expect(errors).toEqual([]);
   });

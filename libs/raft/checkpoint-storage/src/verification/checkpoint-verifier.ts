@@ -19,6 +19,8 @@ export interface VerifyOptions {
   /** The most that the scan reads. */
   readonly bytesPerSecond: number;
   /** The pause between two passes. Default: one hour. */
+  readonly idleMs?: number;
+  /** @deprecated Use `idleMs`. */
   readonly restMs?: number;
   /** Default: the clock of the process. */
   readonly clock?: Pick<Clock, 'schedule' | 'wallClock'>;
@@ -42,7 +44,7 @@ export interface VerifyProgress {
   readonly damageReports: number;
 }
 
-const restMsDefault = 3_600_000;
+const idleMsDefault = 3_600_000;
 /** The checksum of this many bytes blocks the event loop for a fraction of a millisecond. */
 const readBytesMax = 256 * 1024;
 /** A smaller read costs the disk as much as one of this size. */
@@ -76,16 +78,22 @@ export class CheckpointVerifier {
     options: VerifyOptions,
     onEnd: () => void,
   ) {
-    const { bytesPerSecond, restMs = restMsDefault, clock = realClock, onDamage } = options;
+    const {
+      bytesPerSecond,
+      restMs = idleMsDefault,
+      idleMs = restMs,
+      clock = realClock,
+      onDamage,
+    } = options;
     if (!(bytesPerSecond >= 1)) {
       throw new RangeError(`bytesPerSecond must be at least 1, but is ${bytesPerSecond}.`);
     }
-    if (!(restMs >= 0 && restMs <= delayMsMax)) {
-      throw new RangeError(`restMs must be from 0 to ${delayMsMax}, but is ${restMs}.`);
+    if (!(idleMs >= 0 && idleMs <= delayMsMax)) {
+      throw new RangeError(`idleMs must be from 0 to ${delayMsMax}, but is ${idleMs}.`);
     }
     this.#core = core;
     this.#state = state;
-    this.#options = { bytesPerSecond, restMs, clock, onDamage };
+    this.#options = { bytesPerSecond, idleMs, clock, onDamage };
     this.#ended = this.#run().finally(onEnd);
   }
 
@@ -107,7 +115,7 @@ export class CheckpointVerifier {
     while (!this.#isStopped) {
       // A pass without pages reads nothing, and must not spin.
       const restMsMin = this.#costMs(0);
-      if (await this.#pass()) await this.#pause(Math.max(this.#options.restMs, restMsMin));
+      if (await this.#pass()) await this.#pause(Math.max(this.#options.idleMs, restMsMin));
     }
   }
 

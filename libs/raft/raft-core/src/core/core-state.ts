@@ -84,7 +84,7 @@ export class CoreState {
     this.#peers = this.#peersOf(this.membership);
     this.#mayCampaign = this.#findMayCampaign();
     invariant(this.log.lastTerm <= this.#term, 'the stored log holds a term above the stored term');
-    this.role = this.restingRole;
+    this.role = this.passiveRole;
   }
 
   get id(): NodeId {
@@ -153,7 +153,7 @@ export class CoreState {
   }
 
   /** The role of a node that neither leads nor campaigns. */
-  get restingRole(): Role {
+  get passiveRole(): Role {
     return this.#mayCampaign ? 'follower' : 'learner';
   }
 
@@ -287,7 +287,7 @@ export class CoreState {
 
   #settleRole(): void {
     this.#mayCampaign = this.#findMayCampaign();
-    if (this.role === 'follower' || this.role === 'learner') this.setRole(this.restingRole);
+    if (this.role === 'follower' || this.role === 'learner') this.setRole(this.passiveRole);
   }
 
   #findMayCampaign(): boolean {

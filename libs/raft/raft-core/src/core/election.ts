@@ -43,7 +43,7 @@ export class Election {
   }
 
   /** Whether the leader's heartbeats arrive on time, or this node never campaigns. */
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     const { role, leader, now, config } = this.#state;
     if (role === 'learner') return true;
     return leader !== null && now - this.#leaderHeardAt < overdueMs(config);

@@ -18,7 +18,7 @@ import type {
 export type RaftEvent =
   /**
    * Time has passed. This is the only source of time, and `now` never goes back. A driver that
-   * rests (see `RaftCore.isAtRest`) says in `aheadMs` for how long. A leader then keeps to the idle
+   * idles (see `RaftCore.isIdle`) says in `aheadMs` for how long. A leader then keeps to the idle
    * interval, and sends the heartbeats that would become due meanwhile.
    */
   | { readonly type: 'tick'; readonly now: MonotonicMs; readonly aheadMs?: number }

@@ -64,7 +64,7 @@ export class ForwardedReads {
     if (this.#question === null && this.#waiting.length > 0) this.#ask([]);
   }
 
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     return this.#question === null;
   }
 

@@ -46,7 +46,7 @@ export class Heartbeats {
    * Whether no round awaits its answers, no news is held back, and each peer either answers or has
    * been silent for so long that nobody waits for it any more.
    */
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     const { now, config } = this.#state;
     if (this.#smallRound !== null && !this.isConfirmed(this.#smallRound.round)) return false;
     for (const { held, lastContact, busyAt } of this.#replication.peers()) {
@@ -57,7 +57,7 @@ export class Heartbeats {
     return true;
   }
 
-  /** @param aheadMs above 0 if the driver rests after this tick */
+  /** @param aheadMs above 0 if the driver idles after this tick */
   tick(aheadMs: number): void {
     const { now, config } = this.#state;
     // A leader that wants to hand over must see that its peers answer without pauses.

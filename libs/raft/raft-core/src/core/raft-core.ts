@@ -136,13 +136,18 @@ export class RaftCore {
    * Whether nothing but heartbeats depends on the time for the next heartbeat interval. Then one
    * tick per interval is enough, if the driver also sends one before each other event.
    */
-  get isAtRest(): boolean {
+  get isIdle(): boolean {
     const { role, config } = this.#state;
     // With a shorter time-out, one late heartbeat would bring it within the next interval.
     if (config.electionTimeoutMinMs < idleIntervalMs(config) + 2 * config.heartbeatIntervalMs)
       return false;
-    if (role === 'leader') return this.#heartbeats.isAtRest && !this.#transfer.underWay;
-    return this.#election.isAtRest && this.#forwardedReads.isAtRest;
+    if (role === 'leader') return this.#heartbeats.isIdle && !this.#transfer.underWay;
+    return this.#election.isIdle && this.#forwardedReads.isIdle;
+  }
+
+  /** @deprecated Use `isIdle`. */
+  get isAtRest(): boolean {
+    return this.isIdle;
   }
 
   /** The members in force. */
@@ -393,10 +398,10 @@ export class RaftCore {
   }
 
   #hearLeader(from: NodeId): void {
-    const { role, leader, restingRole, term } = this.#state;
+    const { role, leader, passiveRole, term } = this.#state;
     invariant(role !== 'leader', `${from} claims to lead in this leader's own term`);
     invariant(leader === null || leader === from, `${leader} and ${from} lead in one term`);
-    if (role !== restingRole) this.#becomeFollower(term, from);
+    if (role !== passiveRole) this.#becomeFollower(term, from);
     this.#state.setLeader(from);
     this.#election.leaderHeard();
   }
@@ -461,11 +466,11 @@ export class RaftCore {
 
   #becomeFollower(term: Term, leader: NodeId | null): void {
     const state = this.#state;
-    const { role, restingRole } = state;
+    const { role, passiveRole } = state;
     if (term > state.term) state.setTermAndVote(term, null);
-    state.setRole(restingRole);
+    state.setRole(passiveRole);
     state.setLeader(leader);
-    if (role !== restingRole) this.#election.restartTimer();
+    if (role !== passiveRole) this.#election.restartTimer();
     if (role !== 'leader') return;
     this.#leaderReads.fail();
     this.#transfer.leadershipLost();

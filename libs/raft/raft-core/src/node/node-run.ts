@@ -81,7 +81,7 @@ export class NodeRun {
     this.#applier = this.#newApplier(found);
     this.snapshots = this.#nodeSnapshots(found);
     this.#ticker = new Ticker(settings.clock, settings.config.heartbeatIntervalMs, {
-      isAtRest: () => this.core.isAtRest,
+      isIdle: () => this.core.isIdle,
       tick: (event) => {
         this.step(event);
         this.snapshots?.tick(event.now);
@@ -132,7 +132,7 @@ export class NodeRun {
     if (!this.#active) return [];
     let effects: readonly RaftEffect[];
     try {
-      if (this.#ticker.isResting && event.type !== 'tick') {
+      if (this.#ticker.isIdle && event.type !== 'tick') {
         this.#stepCore({ type: 'tick', now: this.#settings.clock.now() });
       }
       effects = this.#stepCore(event);

@@ -80,7 +80,7 @@ describe('an idle node', () => {
     expect(clock.now() - lastMs).toBeLessThanOrEqual(1_055);
   });
 
-  it('reports the silence of a peer to within a short tick, and rests again without it', async () => {
+  it('reports the silence of a peer to within a short tick, and idles again without it', async () => {
     const { cluster, clock, leader, heardAt, count } = await idleCluster();
     cluster.network.isolate('c');
     await clock.advance(777);
@@ -99,7 +99,7 @@ describe('an idle node', () => {
     expect(clock.now() - closedMs).toBeLessThanOrEqual(30);
   });
 
-  it('rests again after a write', async () => {
+  it('idles again after a write', async () => {
     const { cluster, clock, leader, count } = await idleCluster();
     await cluster.wait(leader.propose(Uint8Array.of(1)));
     await clock.advance(233);

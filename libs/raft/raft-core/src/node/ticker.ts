@@ -5,8 +5,8 @@ import type { Clock } from '../ports/clock.ts';
 const earlyMs = 2;
 
 export interface TickerHost {
-  /** See `RaftCore.isAtRest`. */
-  isAtRest(): boolean;
+  /** See `RaftCore.isIdle`. */
+  isIdle(): boolean;
   tick(event: Extract<RaftEvent, { type: 'tick' }>): void;
 }
 
@@ -21,7 +21,7 @@ export class Ticker {
   readonly #shortMs: number;
   readonly #host: TickerHost;
   #cancel: (() => void) | null = null;
-  #isResting = false;
+  #isIdle = false;
   /** Whether more than heartbeats has happened since the last timer. */
   #isActive = true;
 
@@ -33,8 +33,8 @@ export class Ticker {
   }
 
   /** Whether the core's time may be a whole interval old, so that an event needs a tick first. */
-  get isResting(): boolean {
-    return this.#isResting;
+  get isIdle(): boolean {
+    return this.#isIdle;
   }
 
   start(): void {
@@ -42,24 +42,24 @@ export class Ticker {
   }
 
   stop(): void {
-    this.#isResting = false;
+    this.#isIdle = false;
     this.#cancel?.();
   }
 
   /** Call it after every step of the core. */
   stepped(event: RaftEvent): void {
     if (!isRoutine(event)) this.#isActive = true;
-    if (!this.#isResting || (!this.#isActive && this.#host.isAtRest())) return;
+    if (!this.#isIdle || (!this.#isActive && this.#host.isIdle())) return;
     this.stop();
     this.#cancel = this.#clock.schedule(this.#shortMs, () => this.#tick());
   }
 
   #tick(): void {
     const now = this.#clock.now();
-    this.#isResting = !this.#isActive && this.#heartbeatMs > this.#shortMs && this.#host.isAtRest();
+    this.#isIdle = !this.#isActive && this.#heartbeatMs > this.#shortMs && this.#host.isIdle();
     this.#isActive = false;
     const interval = Math.floor((now + earlyMs) / this.#heartbeatMs) + 1;
-    const delayMs = this.#isResting ? Math.ceil(interval * this.#heartbeatMs - now) : this.#shortMs;
+    const delayMs = this.#isIdle ? Math.ceil(interval * this.#heartbeatMs - now) : this.#shortMs;
     this.#cancel = this.#clock.schedule(delayMs, () => this.#tick());
     const aheadMs = delayMs - this.#shortMs;
     this.#host.tick(aheadMs > 0 ? { type: 'tick', now, aheadMs } : { type: 'tick', now });

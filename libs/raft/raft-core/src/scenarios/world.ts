@@ -134,7 +134,7 @@ export class World {
       else if (envelope !== undefined) this.deliver(envelope);
       else return;
     }
-    throw new Error('the cluster does not come to rest');
+    throw new Error('the cluster does not become idle');
   }
 
   /** Advances time for some nodes. Only `between` causes other events in the meantime. */

@@ -204,8 +204,8 @@ export class BlockedOperations implements LocalWaiters {
   #setTimer(blocked: Blocked): void {
     if (blocked.untilMs === Infinity) return;
     const { clock } = this.#host;
-    const restMs = blocked.untilMs - clock.now();
-    blocked.cancelTimer = clock.schedule(Math.min(Math.max(0, restMs), timerMsMax), () => {
+    const remainingMs = blocked.untilMs - clock.now();
+    blocked.cancelTimer = clock.schedule(Math.min(Math.max(0, remainingMs), timerMsMax), () => {
       if (clock.now() < blocked.untilMs) return this.#setTimer(blocked);
       this.#expectEnd(blocked);
       this.#host.timeOut(blocked.id);

@@ -23,8 +23,8 @@ export interface ProcessView {
   collectGarbage(): void;
   /** From now on, the heap holds little garbage, at the cost of more collections. */
   keepHeapTight(): void;
-  /** Returns unused memory to the system while the process rests. Call it once a second. */
-  shrinkAtRest(): void;
+  /** Returns unused memory to the system while the process idles. Call it once a second. */
+  shrinkWhenIdle(): void;
   /** How often the event loop has turned since the start, and how long it was busy. */
   eventLoop(): { readonly cycles: number; readonly busyMs: number };
   /** The IP addresses of this machine. Protected mode admits clients from them. */
@@ -64,7 +64,7 @@ export const realProcess: ProcessView = {
     if (process.execArgv.some((flag) => /^--heap[-_]growing/.test(flag))) return;
     setFlagsFromString('--heap-growing-percent=25');
   },
-  shrinkAtRest: () => youngGeneration.shrinkAtRest(),
+  shrinkWhenIdle: () => youngGeneration.shrinkWhenIdle(),
   eventLoop: () => ({
     cycles: performance.nodeTiming.uvMetricsInfo.loopCount,
     busyMs: performance.eventLoopUtilization().active,

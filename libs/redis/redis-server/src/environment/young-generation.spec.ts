@@ -9,11 +9,11 @@ function collections(mebibytes: number, busyShare: number): number {
     times: () => ({ nowMs, busyMs: nowMs * busyShare }),
     collect: () => void count++,
   });
-  for (; nowMs <= 20_000; nowMs += 1_000) young.shrinkAtRest();
+  for (; nowMs <= 20_000; nowMs += 1_000) young.shrinkWhenIdle();
   return count;
 }
 
-it('collects a large young generation every five seconds while the process rests', () => {
+it('collects a large young generation every five seconds while the process idles', () => {
   expect(collections(32, 0.01)).toBe(4);
 });
 

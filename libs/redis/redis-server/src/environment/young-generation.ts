@@ -2,8 +2,8 @@
 const smallBytes = 4 * 1024 * 1024;
 /** V8 judges by the allocations between its last collections, over about this time. */
 const intervalMs = 5_000;
-/** The event loop of a resting process is busy for less than this share of the time. */
-const restingShare = 0.05;
+/** The event loop of an idle process is busy for less than this share of the time. */
+const idleShare = 0.05;
 
 export interface YoungGenerationHost {
   /** The memory that the young generation occupies. */
@@ -14,8 +14,8 @@ export interface YoungGenerationHost {
 }
 
 /**
- * Load makes V8's young generation grow to 32 MiB. V8 shrinks it only in a collection, and a
- * resting process allocates too little to cause one.
+ * Load makes V8's young generation grow to 32 MiB. V8 shrinks it only in a collection, and an
+ * idle process allocates too little to cause one.
  */
 export class YoungGeneration {
   readonly #host: YoungGenerationHost;
@@ -26,12 +26,12 @@ export class YoungGeneration {
   }
 
   /** Call it about once a second. */
-  shrinkAtRest(): void {
+  shrinkWhenIdle(): void {
     const [last, times] = [this.#last, this.#host.times()];
     const elapsedMs = times.nowMs - last.nowMs;
     if (elapsedMs < intervalMs) return;
     this.#last = times;
-    const isResting = times.busyMs - last.busyMs < elapsedMs * restingShare;
-    if (isResting && this.#host.bytes() > smallBytes) this.#host.collect();
+    const isIdle = times.busyMs - last.busyMs < elapsedMs * idleShare;
+    if (isIdle && this.#host.bytes() > smallBytes) this.#host.collect();
   }
 }

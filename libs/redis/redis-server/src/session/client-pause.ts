@@ -60,11 +60,13 @@ export class ClientPause {
    */
   #schedule(): void {
     this.#cancelTimer?.();
-    const restMs = this.#untilMs - this.#clock.wallClock();
-    if (restMs <= 0) {
+    const remainingMs = this.#untilMs - this.#clock.wallClock();
+    if (remainingMs <= 0) {
       this.unpause();
       return;
     }
-    this.#cancelTimer = this.#clock.schedule(Math.min(restMs, 2 ** 31 - 1), () => this.#schedule());
+    this.#cancelTimer = this.#clock.schedule(Math.min(remainingMs, 2 ** 31 - 1), () =>
+      this.#schedule(),
+    );
   }
 }

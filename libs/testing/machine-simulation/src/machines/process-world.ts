@@ -77,7 +77,7 @@ function processView(host: string): ProcessView {
     heapReport: () => [],
     collectGarbage: () => undefined,
     keepHeapTight: () => undefined,
-    shrinkAtRest: () => undefined,
+    shrinkWhenIdle: () => undefined,
     eventLoop: () => ({ cycles: 0, busyMs: 0 }),
     ownAddresses: () => ['127.0.0.1', host],
   };

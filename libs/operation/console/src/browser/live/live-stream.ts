@@ -5,7 +5,7 @@ const retryMs = 1_000;
 const silenceMsMax = 4_000;
 
 /**
- * The live stream of the node. It connects again after every loss, and rests while nobody sees the
+ * The live stream of the node. It connects again after every loss, and idles while nobody sees the
  * page.
  */
 export class LiveStream {

@@ -41,7 +41,7 @@ export const flippedBits: Fault = {
           stage.note(machine.name, `has a flipped bit at ${bit.offset} of ${bit.path}`);
       }
       await stage.scheduler.sleep(stage.drawDuration());
-      // The scan rests for an hour, but a start begins a pass.
+      // The scan idles for an hour, but a start begins a pass.
       await operator.untilFree([machine]);
       await reserving([machine], async () => {
         machine.kill();

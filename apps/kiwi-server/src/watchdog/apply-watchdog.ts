@@ -31,7 +31,7 @@ export class ApplyWatchdog {
   /** Only the first call counts. */
   start(startThread: (file: URL, options: WorkerOptions) => Worker): void {
     if (this.#thread !== null) return;
-    this.#reportLastRun();
+    this.#reportLastIncarnation();
     const workerData: WatchdogData = { memory: this.#position.memory, noteFile: this.#noteFile };
     const url = new URL('./watchdog-thread.js', import.meta.url);
     this.#thread = startThread(url, { workerData, execArgv: [], env: {} });
@@ -44,7 +44,7 @@ export class ApplyWatchdog {
     if (this.#thread !== null) this.#takeNote();
   }
 
-  #reportLastRun(): void {
+  #reportLastIncarnation(): void {
     const note = this.#takeNote();
     if (note === '') return;
     const advice = `The last run of this node ended while it was applying ${note}`;

@@ -4,7 +4,7 @@ import type { BatchOrigin } from './entry/batch-header.ts';
  * - `next`: the batch follows the last one of its origin and is applied.
  * - `duplicate`: it has been applied before. Its origin sent it again after a change of leader.
  * - `gap`: an earlier batch is missing. Its origin will send both again.
- * - `stale`: it comes from an earlier run of the node's process, whose clients are gone.
+ * - `stale`: it comes from an earlier incarnation of the node's process, whose clients are gone.
  */
 export type Verdict = 'next' | 'duplicate' | 'gap' | 'stale';
 

@@ -396,7 +396,7 @@ export class KiwiStateMachine implements StateMachine {
     }
   }
 
-  /** Drops what the earlier runs of a node have left. */
+  /** Drops what the earlier incarnations of a node have left. */
   incarnationBegan(run: Incarnation): void {
     this.watches.incarnationBegan(run);
     this.waiters.incarnationBegan(run);

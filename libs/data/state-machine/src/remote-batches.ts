@@ -37,7 +37,7 @@ import type { Wait } from './sessions/session-frames.ts';
 import { pinFrame } from './shards/pinned-databases.ts';
 
 /** The frames of a batch or an upload, and how far they have run. */
-interface FramesRun {
+interface FramesProgress {
   readonly header: BatchHeader;
   readonly commands: EntryCommands;
   /** The database of the last SELECT. */
@@ -65,7 +65,7 @@ export class RemoteBatches {
    */
   execute(entry: Buffer, header: BatchHeader): Continuation {
     const commands = new EntryCommands(entry.subarray(batchHeaderBytes), this.#machine.executor);
-    const run: FramesRun = { header, commands, db: 0, commandCount: 0 };
+    const run: FramesProgress = { header, commands, db: 0, commandCount: 0 };
     return whenDone(this.#runFrames(run), () => {
       if (run.commandCount === header.commandCount) return null;
       throw new EntryFormatError(
@@ -75,7 +75,7 @@ export class RemoteBatches {
   }
 
   /** Runs frames from their beginning, or from where they paused. */
-  #runFrames(run: FramesRun): Continuation {
+  #runFrames(run: FramesProgress): Continuation {
     const { header, commands } = run;
     const { executor, followed, uploads, waiters, waits } = this.#machine;
     let { db, commandCount } = run;
@@ -158,7 +158,12 @@ export class RemoteBatches {
   }
 
   /** What is left of frames that have paused: `first`, then those that have not run. */
-  #restOf(run: FramesRun, db: number, commandCount: number, first: Continuation): Continuation {
+  #restOf(
+    run: FramesProgress,
+    db: number,
+    commandCount: number,
+    first: Continuation,
+  ): Continuation {
     run.db = db;
     run.commandCount = commandCount;
     return whenDone(first, () => this.#runFrames(run));

@@ -11,7 +11,7 @@ export const dataFiles = {
   /** The damaged one, for the moment of that exchange. */
   replacedCheckpoint: 'checkpoint-replaced',
   clusterId: 'cluster-id',
-  /** The address for peers that the node had in its last run. */
+  /** The address for peers that the node had in its last incarnation. */
   address: 'address',
   /** The members with which the cluster began. */
   firstMembers: 'first-members',

@@ -39,7 +39,7 @@ export class FullSyncFiles {
     this.#directory = join(options.dataDirectory, dataFiles.fullSync);
   }
 
-  /** Removes what an earlier run of the node may have left. */
+  /** Removes what an earlier incarnation of the node may have left. */
   static async open(options: FullSyncFilesOptions): Promise<FullSyncFiles> {
     const files = new FullSyncFiles(options);
     await files.#clear();

@@ -8,7 +8,7 @@ import type { PeerChannel } from './cluster/peer-channel.ts';
 export interface CoordinatorOptions {
   /** This node's id in log entries: 1..2^32-1. */
   readonly node: number;
-  /** Higher than in any earlier run of this node; see `AppliedSequences`. */
+  /** Higher than in any earlier incarnation of this node; see `AppliedSequences`. */
   readonly incarnation: number;
   /**
    * It is called again and again while the log knows a run of this node with a higher incarnation.

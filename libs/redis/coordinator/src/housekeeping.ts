@@ -69,7 +69,7 @@ export class Housekeeping {
   #endWaitsOfTheDead(): void {
     const { consensus, stateMachine, waitingCommands, openBatches, limits } = this.#host;
     if (stateMachine.waiters.size === 0 || consensus.leader === null) return;
-    if (this.#isLogIdle && waitingCommands.hasEarlierRun) openBatches.requestTick(0);
+    if (this.#isLogIdle && waitingCommands.hasEarlierIncarnation) openBatches.requestTick(0);
     if (!consensus.isLeader) return;
     waitingCommands.giveUpLostNodes(consensus.raft.status.peers, limits.lostNodeMs);
   }

@@ -313,7 +313,7 @@ export class RedisServer {
     if (threshold > 0 && ms >= threshold) statistics.latency.note('log-fsync', ms);
   }
 
-  /** Returns what the next run needs as `savedBacklog`, or null if there is no stream. */
+  /** Returns what the next incarnation needs as `savedBacklog`, or null if there is no stream. */
   saveBacklog(): SavedBacklog | null {
     return this.context.downstreamReplicas.save();
   }

@@ -19,7 +19,7 @@ import type { Incarnation } from './watches.ts';
  *     KIWI.TAKE    <id>                   the wait takes the elements that are reserved for it
  *     KIWI.DELIVERED <name>...            the clients of these pops have their replies
  *     KIWI.PUTBACK <name>                 the client of this pop never gets its reply
- *     KIWI.GONE    <node> <incarnation>   the clients of this run of a node are gone
+ *     KIWI.GONE    <node> <incarnation>   the clients of this incarnation of a node are gone
  *     KIWI.FULL                           memory was full when the next command was submitted
  *     KIWI.EVICT   <any or volatile> <key>...   deletes these keys to free memory
  *     KIWI.PART    <upload> <total> <offset> <bytes>   see `Uploads`

@@ -59,7 +59,9 @@ export class TakenElements {
     return taken;
   }
 
-  /** Nobody knows whether the earlier runs of a node have replied. But a forwarder knows. */
+  /**
+   * Nobody knows whether the earlier incarnations of a node have replied. But a forwarder knows.
+   */
   incarnationBegan({ node, incarnation }: Incarnation): void {
     for (const taken of this.#pops.values()) {
       const isEarlier = taken.node === node && taken.incarnation < incarnation;

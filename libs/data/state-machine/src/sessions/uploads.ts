@@ -31,9 +31,9 @@ interface OfIncarnation {
 /**
  * Large commands that are being uploaded to the log, part of the replicated state. A node uploads
  * the frames of a large command in parts. Each part has its own log entry, so that other entries
- * fit in between. A last, small entry then runs the command.
+ * fit in between. A last, small entry then incarnations the command.
  *
- * An upload ends when it is taken or aborted, or when its node begins a new run.
+ * An upload ends when it is taken or aborted, or when its node begins a new incarnation.
  */
 export class Uploads {
   readonly #incarnations = new Map<number, OfIncarnation>();
@@ -51,29 +51,38 @@ export class Uploads {
    * Adds a part. A part that does not continue its upload ends it, because nobody will complete it.
    */
   add(
-    run: Incarnation,
+    incarnation: Incarnation,
     upload: number,
     totalBytes: number,
     offset: number,
     part: Uint8Array,
   ): void {
-    const known = this.#extend(run, upload, { totalBytes, offset, partBytes: part.length }, () =>
-      Buffer.allocUnsafeSlow(totalBytes),
+    const known = this.#extend(
+      incarnation,
+      upload,
+      { totalBytes, offset, partBytes: part.length },
+      () => Buffer.allocUnsafeSlow(totalBytes),
     );
     known?.bytes.set(part, offset);
   }
 
   /** As `add`, on the node that already holds the complete upload: nothing is copied. */
-  addOwn(run: Incarnation, upload: number, bytes: Buffer, offset: number, partBytes: number): void {
-    this.#extend(run, upload, { totalBytes: bytes.length, offset, partBytes }, () => bytes);
+  addOwn(
+    incarnation: Incarnation,
+    upload: number,
+    bytes: Buffer,
+    offset: number,
+    partBytes: number,
+  ): void {
+    this.#extend(incarnation, upload, { totalBytes: bytes.length, offset, partBytes }, () => bytes);
   }
 
   /**
    * Ends a complete upload and returns its frames. Returns null when it is incomplete or was
    * dropped.
    */
-  take(run: Incarnation, upload: number): Buffer | null {
-    const uploads = this.#uploadsOf(run);
+  take(incarnation: Incarnation, upload: number): Buffer | null {
+    const uploads = this.#uploadsOf(incarnation);
     const known = uploads.get(upload);
     uploads.delete(upload);
     return known?.receivedBytes === known?.bytes.length ? (known?.bytes ?? null) : null;
@@ -84,7 +93,7 @@ export class Uploads {
     if (known?.incarnation === incarnation) known.uploads.delete(upload);
   }
 
-  /** Drops the uploads of earlier runs of the node, because nobody will complete them. */
+  /** Drops the uploads of earlier incarnations of the node, because nobody will complete them. */
   incarnationBegan({ node, incarnation }: Incarnation): void {
     const known = this.#incarnations.get(node);
     if (known !== undefined && known.incarnation < incarnation) this.#incarnations.delete(node);
@@ -92,8 +101,8 @@ export class Uploads {
 
   /** All uploads, sorted by node. Part of a checkpoint. */
   list(): readonly StoredUpload[] {
-    const runs = [...this.#incarnations].sort(([a], [b]) => a - b);
-    return runs.flatMap(([node, { incarnation, uploads }]) =>
+    const incarnations = [...this.#incarnations].sort(([a], [b]) => a - b);
+    return incarnations.flatMap(([node, { incarnation, uploads }]) =>
       Array.from(uploads, ([upload, { bytes, receivedBytes }]) => ({
         ...{ node, incarnation, upload, bytes, receivedBytes },
       })),
@@ -106,19 +115,19 @@ export class Uploads {
    */
   replaceWith(stored: readonly StoredUpload[]): void {
     this.#incarnations.clear();
-    for (const { upload, bytes, receivedBytes, ...run } of stored) {
-      this.#uploadsOf(run).set(upload, { bytes, receivedBytes });
+    for (const { upload, bytes, receivedBytes, ...incarnation } of stored) {
+      this.#uploadsOf(incarnation).set(upload, { bytes, receivedBytes });
     }
   }
 
   /** Returns null when the part does not continue the upload. */
   #extend(
-    run: Incarnation,
+    incarnation: Incarnation,
     upload: number,
     { totalBytes, offset, partBytes }: PartPlace,
     bytesOfNew: () => Buffer,
   ): Upload | null {
-    const uploads = this.#uploadsOf(run);
+    const uploads = this.#uploadsOf(incarnation);
     let known = uploads.get(upload);
     if (known === undefined && offset === 0 && totalBytes <= uploadBytesMax) {
       uploads.set(upload, (known = { bytes: bytesOfNew(), receivedBytes: 0 }));
@@ -132,12 +141,12 @@ export class Uploads {
     return known;
   }
 
-  #uploadsOf(run: Incarnation): Map<number, Upload> {
-    this.incarnationBegan(run);
-    let known = this.#incarnations.get(run.node);
+  #uploadsOf(incarnation: Incarnation): Map<number, Upload> {
+    this.incarnationBegan(incarnation);
+    let known = this.#incarnations.get(incarnation.node);
     if (known === undefined) {
-      known = { incarnation: run.incarnation, uploads: new Map() };
-      this.#incarnations.set(run.node, known);
+      known = { incarnation: incarnation.incarnation, uploads: new Map() };
+      this.#incarnations.set(incarnation.node, known);
     }
     return known.uploads;
   }

@@ -103,7 +103,7 @@ export class WaiterService {
     return this.#waiters.find(run, id)?.reservation === undefined && this.unblock(run, id);
   }
 
-  /** Removes all waiting commands of this run of a node. */
+  /** Removes all waiting commands of this incarnation of a node. */
   giveUp(run: Incarnation): void {
     for (const waiter of this.#waiters.incarnationEnded(run))
       this.#localOf(waiter)?.lost(waiter.id);

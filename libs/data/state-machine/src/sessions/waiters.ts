@@ -168,7 +168,7 @@ export class Waiters implements KeyObserver {
     return this.#incarnations.get(waiter.node)?.waiters.get(waiter.id) === waiter;
   }
 
-  /** Removes the waiters of earlier runs of the node, whose clients are gone. */
+  /** Removes the waiters of earlier incarnations of the node, whose clients are gone. */
   incarnationBegan({ node, incarnation }: Incarnation): void {
     const run = this.#incarnations.get(node);
     if (run !== undefined && run.incarnation < incarnation) this.#drop(node, run);

@@ -66,7 +66,7 @@ export class Watches implements KeyObserver {
   /**
    * Adds keys to a watcher: the keys that a connection watches from its first WATCH until EXEC,
    * UNWATCH or its end.
-   * @param watcher a number that is never reused in this run of the node
+   * @param watcher a number that is never reused in this incarnation of the node
    */
   watch(run: Incarnation, watcher: number, db: number, keys: readonly string[]): void {
     const set = this.#setOf(run, watcher);
@@ -93,7 +93,7 @@ export class Watches implements KeyObserver {
     return intact;
   }
 
-  /** Removes the watchers of earlier runs of the node, whose connections are gone. */
+  /** Removes the watchers of earlier incarnations of the node, whose connections are gone. */
   incarnationBegan({ node, incarnation }: Incarnation): void {
     const known = this.#incarnations.get(node);
     if (known === undefined || known.incarnation >= incarnation) return;

@@ -5,8 +5,8 @@ import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles } from '../layout.ts';
 
 /**
- * The address for peers that this node had in its last run, stored in a file next to the log. It
- * shows whether the node has moved.
+ * The address for peers that this node had in its last incarnation, stored in a file next to the
+ * log. It shows whether the node has moved.
  */
 export class LastAddress {
   readonly #disk: Disk;

@@ -1,9 +1,9 @@
 import type { Logger, Randomness } from '@kiwi/kernel';
 
 export interface Incarnation {
-  /** The number of this run of the node's process. */
+  /** The number of this incarnation of the node's process. */
   readonly incarnation: number;
-  /** Makes the numbers of all later runs higher than this one. */
+  /** Makes the numbers of all later incarnations higher than this one. */
   readonly raiseIncarnation: (above: number) => Promise<unknown>;
 }
 
@@ -11,9 +11,9 @@ export interface Incarnation {
 const leapMax = 2 ** 24;
 
 /**
- * A node that has lost its data takes its incarnation from the wall clock. If an earlier run had a
- * later clock, the log ignores all writes of this run. The node then needs a higher incarnation and
- * a restart.
+ * A node that has lost its data takes its incarnation from the wall clock. If an earlier
+ * incarnation had a later clock, the log ignores all writes of this incarnation. The node then
+ * needs a higher incarnation and a restart.
  */
 export class IncarnationRepair {
   /** Resolves when the node must be started again. */
@@ -28,7 +28,7 @@ export class IncarnationRepair {
         // Entries that are not applied yet may have the next numbers, or that of an earlier repair.
         // The node would take them for its own.
         const leap = Math.floor(random.next() * leapMax);
-        // After a failure, the next run finds the same and tries again.
+        // After a failure, the next incarnation finds the same and tries again.
         const failure = await data.raiseIncarnation(known + leap).then(
           () => null,
           (error: unknown) => ({ error }),

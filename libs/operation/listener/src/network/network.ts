@@ -38,7 +38,7 @@ export interface Network {
 export type ListenPlace =
   /** With port 0, the system chooses one. */
   | { readonly host: string; readonly port: number; readonly ipv6Only: boolean }
-  /** A Unix socket replaces that of an earlier run, but no other file. */
+  /** A Unix socket replaces that of an earlier incarnation, but no other file. */
   | { readonly path: string; readonly mode: number };
 
 export interface OpenPort {

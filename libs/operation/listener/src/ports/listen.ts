@@ -8,7 +8,7 @@ export interface Listener extends OpenPort {
   cut(): void;
 }
 
-/** Listens on a Unix socket. Replaces the socket of an earlier run, but no other file. */
+/** Listens on a Unix socket. Replaces the socket of an earlier incarnation, but no other file. */
 export function listenUnix(
   network: Network,
   path: string,

@@ -81,9 +81,10 @@ export class NodeIdentityStore {
   }
 
   /**
-   * Returns a number for this run of the node, higher than for all earlier runs. It is durable when
-   * it is returned. It is about the Unix time in milliseconds, so that it increases even after the
-   * directory was lost. It also exceeds `above`, the number of a run that others remember.
+   * Returns a number for this incarnation of the node, higher than for all earlier incarnations. It
+   * is durable when it is returned. It is about the Unix time in milliseconds, so that it increases
+   * even after the directory was lost. It also exceeds `above`, the number of a run that others
+   * remember.
    */
   async bumpIncarnation(above = 0): Promise<number> {
     this.#incarnation = Math.max(this.#incarnation + 1, above + 1, this.#wallClock());

@@ -1,5 +1,5 @@
 import { StorageError } from '@kiwi/kernel';
-import type { Entry, HardState, LogIndex, StoredMembership, Term, TermRun } from '@kiwi/raft-core';
+import type { Entry, HardState, LogIndex, StoredMembership, Term, TermSpan } from '@kiwi/raft-core';
 import { decodeEntry } from './entry-value.ts';
 import { entryRange, isEntryKey, kindOfRecord, numberOfKey, recordKey } from './keys.ts';
 import type { RecordName } from './keys.ts';
@@ -28,7 +28,7 @@ export interface StoredRecords {
    * behind.
    */
   readonly firstEntryIndex: LogIndex;
-  readonly runs: readonly TermRun[];
+  readonly runs: readonly TermSpan[];
   readonly memberships: readonly StoredMembership[];
   readonly identity: StoredIdentity;
   /** The newest segment with frames, if the log is kept in segments; 0 if there is none. */
@@ -119,7 +119,7 @@ async function checkFormat(
 
 interface Records {
   single<T>(name: RecordName): T | null;
-  readonly runs: readonly TermRun[];
+  readonly runs: readonly TermSpan[];
   readonly memberships: readonly StoredMembership[];
 }
 
@@ -129,7 +129,7 @@ interface Records {
  */
 async function readRecords(database: RecordDatabase, directory: string): Promise<Records> {
   const singles = new Map<string, unknown>();
-  const runs: TermRun[] = [];
+  const runs: TermSpan[] = [];
   const memberships: StoredMembership[] = [];
   let unknown: Buffer | null = null;
   for await (const [key, stored] of database.iterator({ lt: entryRange.gte })) {

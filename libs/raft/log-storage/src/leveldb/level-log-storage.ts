@@ -1,6 +1,6 @@
 import { KiwiError, release as ownRelease, silentLogger } from '@kiwi/kernel';
 import type { Logger, StorageError } from '@kiwi/kernel';
-import { RaftError, TermRuns } from '@kiwi/raft-core';
+import { RaftError, TermSpans } from '@kiwi/raft-core';
 import type {
   Entry,
   HardState,
@@ -79,7 +79,7 @@ export class LevelLogStorage implements LogStorage {
   readonly #encoder = new EntryEncoder();
   readonly #cache: EntryCache;
   #opened: Opened | null = null;
-  #runs = new TermRuns();
+  #runs = new TermSpans();
   #memberships = new MembershipRecords();
   #hardState: HardState = { term: 0, votedFor: null, commitIndex: 0 };
   #compactedIndex: LogIndex = 0;
@@ -140,7 +140,7 @@ export class LevelLogStorage implements LogStorage {
     this.#compactedIndex = compacted.index;
     this.#compactedTerm = compacted.term;
     this.#lastIndex = Math.max(compacted.index, stored.lastEntryIndex);
-    this.#runs = new TermRuns(stored.runs);
+    this.#runs = new TermSpans(stored.runs);
     this.#runs.compact(compacted.index, this.#lastIndex);
     this.#memberships = new MembershipRecords(stored.memberships);
     this.#memberships.compact(compacted.index);

@@ -1,4 +1,4 @@
-import { TermRuns } from '@kiwi/raft-core';
+import { TermSpans } from '@kiwi/raft-core';
 import type { HardState, LogIndex, LogWrite, StoredLog, Term } from '@kiwi/raft-core';
 import type { LogPosition } from '../database/log-mark.ts';
 import { MembershipRecords } from '../log/membership-records.ts';
@@ -13,7 +13,7 @@ export class LogState {
   #compactedIndex: LogIndex = 0;
   #compactedTerm: Term = 0;
   #lastIndex: LogIndex = 0;
-  #runs = new TermRuns();
+  #runs = new TermSpans();
   #memberships = new MembershipRecords();
 
   copy(): LogState {
@@ -22,7 +22,7 @@ export class LogState {
     copy.#compactedIndex = this.#compactedIndex;
     copy.#compactedTerm = this.#compactedTerm;
     copy.#lastIndex = this.#lastIndex;
-    copy.#runs = new TermRuns(this.#runs.list(0));
+    copy.#runs = new TermSpans(this.#runs.list(0));
     copy.#memberships = new MembershipRecords(this.#memberships.list());
     return copy;
   }

@@ -279,7 +279,7 @@ export class Election {
   /**
    * Whether there is, or recently was, an active leader, so that no other node needs a vote. With
    * leases this is a promise: it outlives the connection, the knowledge of the leader and the term.
-   * A node that has just started may have given it in its last run.
+   * A node that has just started may have given it in its last incarnation.
    */
   #hearsLeader(): boolean {
     const { role, leader, now, config } = this.#state;

@@ -27,7 +27,8 @@ export class ForwardedReads {
 
   constructor(state: CoreState) {
     this.#state = state;
-    // Starts at a random number, so that an answer to an earlier run of this node never matches.
+    // Starts at a random number, so that an answer to an earlier incarnation of this node never
+    // matches.
     this.#lastId = Math.floor(state.random.next() * 2 ** 48);
   }
 

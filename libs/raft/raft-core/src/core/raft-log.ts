@@ -1,6 +1,6 @@
 import { invariant } from '../errors.ts';
 import type { StoredState } from './stored-state.ts';
-import { TermRuns } from './term-runs.ts';
+import { TermSpans } from './term-spans.ts';
 import type { Entry, LogIndex, SnapshotMeta, Term } from './types.ts';
 
 /** Memory of an entry besides its data. */
@@ -17,7 +17,7 @@ export class RaftLog {
   readonly #memoryBytesMax: number;
   #firstIndex: LogIndex;
   #compactedTerm: Term;
-  readonly #terms: TermRuns;
+  readonly #terms: TermSpans;
   /** `#entries[#head]` is the entry at `#memoryFirst`. Entries before `#head` have been dropped. */
   #entries: (Entry | undefined)[] = [];
   #head = 0;
@@ -40,7 +40,7 @@ export class RaftLog {
     this.#memoryBytesMax = memoryBytesMax;
     this.#firstIndex = firstIndex;
     this.#compactedTerm = compactedTerm;
-    this.#terms = new TermRuns(stored.terms);
+    this.#terms = new TermSpans(stored.terms);
     invariant(this.#terms.isRising, 'term runs must rise');
     this.#memoryFirst = lastIndex + 1;
     this.#lastIndex = lastIndex;

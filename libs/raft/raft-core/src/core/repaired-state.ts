@@ -1,6 +1,6 @@
 import { invariant } from '../errors.ts';
 import type { StoredState } from './stored-state.ts';
-import { TermRuns } from './term-runs.ts';
+import { TermSpans } from './term-spans.ts';
 import type { SnapshotMeta, Term } from './types.ts';
 
 export interface RepairedState {
@@ -43,5 +43,5 @@ function storedTermAt(stored: StoredState, index: number): Term | null {
   const { firstIndex, lastIndex, compactedTerm, terms } = stored;
   if (index === firstIndex - 1) return compactedTerm;
   if (index < firstIndex || index > lastIndex) return null;
-  return new TermRuns(terms).termOf(index);
+  return new TermSpans(terms).termOf(index);
 }

@@ -18,7 +18,8 @@ export class MemorySnapshotStore implements SnapshotStore {
   #newest: StoredSnapshot | null;
 
   /**
-   * @param before the store of the same node's last run, whose content remains, as on a disk after
+   * @param before the store of the same node's last incarnation, whose content remains, as on a
+   * disk after
    *   a restart
    */
   constructor(stateMachine: SnapshottingStateMachine, before?: MemorySnapshotStore) {

@@ -18,8 +18,8 @@ import { abortableChange, abortableRead } from './abortable.ts';
 import type { Abortable } from './abortable.ts';
 import { Listeners } from './listeners.ts';
 import type { NodeNotification, NotificationOf, NotificationType } from './listeners.ts';
-import { NodeRun } from './node-run.ts';
-import type { FoundState } from './node-run.ts';
+import { CoreDriver } from './core-driver.ts';
+import type { FoundState } from './core-driver.ts';
 import { nodeSettings } from './raft-node-options.ts';
 import type { NodeSettings, RaftNodeOptions } from './raft-node-options.ts';
 import type { Outcome, ReadPoint } from './requests.ts';
@@ -55,7 +55,7 @@ export class RaftNode {
   readonly #listeners: Listeners;
   readonly #peers: TransportPeers;
   readonly #successor: Successor;
-  #run: NodeRun | null = null;
+  #driver: CoreDriver | null = null;
   #phase: Phase = 'new';
   readonly #pause: RecoveryPause;
   #recovery: StorageRecovery | null = null;
@@ -95,15 +95,15 @@ export class RaftNode {
   async #start(): Promise<void> {
     const { storage, transport, snapshots } = this.#settings.options;
     const stored = await storage.open();
-    let run: NodeRun;
+    let driver: CoreDriver;
     try {
       const snapshot = (await snapshots?.store.open()) ?? null;
-      run = this.#newRun({ stored, snapshot, state: null });
+      driver = this.#newDriver({ stored, snapshot, state: null });
       await transport.start({
-        message: (from, message) => this.#run?.receive(from, message),
-        peerUnreachable: (peer) => this.#run?.step({ type: 'peerUnreachable', peer }),
-        peerClosed: (peer) => this.#run?.step({ type: 'peerClosed', peer }),
-        peerBusy: (peer) => this.#run?.step({ type: 'peerBusy', peer }),
+        message: (from, message) => this.#driver?.receive(from, message),
+        peerUnreachable: (peer) => this.#driver?.step({ type: 'peerUnreachable', peer }),
+        peerClosed: (peer) => this.#driver?.step({ type: 'peerClosed', peer }),
+        peerBusy: (peer) => this.#driver?.step({ type: 'peerBusy', peer }),
       });
       this.#peers.follow(this.membership);
     } catch (error) {
@@ -113,7 +113,7 @@ export class RaftNode {
       throw error;
     }
     this.#phase = 'running';
-    run.begin();
+    driver.begin();
   }
 
   /**
@@ -122,14 +122,14 @@ export class RaftNode {
    * deposed, isolated leader is settled when this node receives the new leader's entries.
    */
   propose(data: Uint8Array, { signal }: Abortable = {}): Promise<Outcome> {
-    const run = this.#activeRun();
-    if (run === null) {
+    const driver = this.#activeDriver();
+    if (driver === null) {
       return Promise.resolve({ type: 'rejected', reason: this.#notRunning().message });
     }
     if (signal?.aborted === true) {
       return Promise.resolve({ type: 'rejected', reason: 'aborted before it was proposed' });
     }
-    return run.requests.propose(data, signal);
+    return driver.requests.propose(data, signal);
   }
 
   /**
@@ -138,9 +138,9 @@ export class RaftNode {
    * within this call.
    */
   offer(data: readonly Uint8Array[]): 'accepted' | 'notLeader' | 'overloaded' {
-    const run = this.#activeRun();
-    if (run?.core.role !== 'leader' || data.length === 0) return 'notLeader';
-    return run.requests.offer(data);
+    const driver = this.#activeDriver();
+    if (driver?.core.role !== 'leader' || data.length === 0) return 'notLeader';
+    return driver.requests.offer(data);
   }
 
   /**
@@ -151,7 +151,7 @@ export class RaftNode {
    */
   peerAwaits(peer: NodeId): void {
     if (!this.#settings.config.trailingPeers) return;
-    this.#activeRun()?.step({ type: 'peerAwaits', peer });
+    this.#activeDriver()?.step({ type: 'peerAwaits', peer });
   }
 
   /**
@@ -167,11 +167,11 @@ export class RaftNode {
   }
 
   #readIndex(): Promise<ReadPoint> {
-    const run = this.#activeRun();
-    if (run !== null) return run.requests.readIndex();
+    const driver = this.#activeDriver();
+    if (driver !== null) return driver.requests.readIndex();
     if (this.#phase !== 'suspended' || !this.#isOnlyVoter)
       return Promise.reject(this.#notRunning());
-    return Promise.resolve({ index: this.#run?.stateIndex ?? 0, stamp: 0 });
+    return Promise.resolve({ index: this.#driver?.stateIndex ?? 0, stamp: 0 });
   }
 
   /**
@@ -256,22 +256,22 @@ export class RaftNode {
    * @throws RaftError `RAFT_REJECTED`, `RAFT_STOPPED` or `RAFT_FAILED`, and errors of the store
    */
   snapshot({ evenIfCurrent = false } = {}): Promise<LogIndex> {
-    const run = this.#activeRun();
-    if (run === null) return Promise.reject(this.#notRunning());
-    if (run.snapshots !== null) return run.snapshots.save(evenIfCurrent);
+    const driver = this.#activeDriver();
+    if (driver === null) return Promise.reject(this.#notRunning());
+    if (driver.snapshots !== null) return driver.snapshots.save(evenIfCurrent);
     const text = 'this node has no snapshot store (option snapshots)';
     return Promise.reject(new RaftError('RAFT_REJECTED', text));
   }
 
   get role(): Role {
-    return this.#run?.core.role ?? 'follower';
+    return this.#driver?.core.role ?? 'follower';
   }
   get term(): Term {
-    return this.#run?.core.term ?? 0;
+    return this.#driver?.core.term ?? 0;
   }
   /** The leader of the current term, if this node knows it. */
   get leader(): NodeId | null {
-    return this.#run?.core.leader ?? null;
+    return this.#driver?.core.leader ?? null;
   }
 
   /**
@@ -279,13 +279,13 @@ export class RaftNode {
    * entries that are not durable yet.
    */
   get logMemoryBytes(): number {
-    return this.#run?.core.logMemoryBytes ?? 0;
+    return this.#driver?.core.logMemoryBytes ?? 0;
   }
 
   /** The members in force here; see the `membership` notification for changes. */
   get membership(): Membership {
     const { members } = this.#settings.options;
-    return this.#run?.core.membership ?? { members, outgoing: [] };
+    return this.#driver?.core.membership ?? { members, outgoing: [] };
   }
 
   /**
@@ -293,7 +293,7 @@ export class RaftNode {
    * members do. Applications can ask before they accept a connection or a message of their own.
    */
   listensTo(peer: NodeId): boolean {
-    return this.#run?.guard.listensTo(peer) ?? true;
+    return this.#driver?.guard.listensTo(peer) ?? true;
   }
 
   /**
@@ -301,7 +301,7 @@ export class RaftNode {
    * same term at an index are equal up to there.
    */
   termAt(index: LogIndex): Term | null {
-    return this.#run?.core.termAt(index) ?? null;
+    return this.#driver?.core.termAt(index) ?? null;
   }
 
   /**
@@ -309,7 +309,7 @@ export class RaftNode {
    * hot paths.
    */
   get status(): NodeStatus {
-    const core = this.#run?.core ?? this.#blankCore();
+    const core = this.#driver?.core ?? this.#blankCore();
     // The core's status is a new object, and copying it would cost more than making it.
     return Object.assign(core.status, { suspended: this.#suspension, failed: this.#failure });
   }
@@ -338,15 +338,15 @@ export class RaftNode {
     return this.stop();
   }
 
-  #newRun(found: FoundState): NodeRun {
-    const run = new NodeRun(this.#settings, found, {
+  #newDriver(found: FoundState): CoreDriver {
+    const driver = new CoreDriver(this.#settings, found, {
       notify: (notification) => this.#notify(notification),
       leadsSlowly: () => this.#seekRelief(),
       writeFailed: (cause) => this.#writeFailed(cause),
       failed: (cause, what) => this.#fail(cause, what),
     });
-    this.#run = run;
-    return run;
+    this.#driver = driver;
+    return driver;
   }
 
   /** A transfer that fails leaves this node the leader, so it is tried again. */
@@ -355,8 +355,8 @@ export class RaftNode {
     if (target !== null) this.transferLeadership(target).catch(() => undefined);
   }
 
-  #activeRun(): NodeRun | null {
-    return this.#phase === 'running' ? this.#run : null;
+  #activeDriver(): CoreDriver | null {
+    return this.#phase === 'running' ? this.#driver : null;
   }
 
   #blankCore(): RaftCore {
@@ -374,9 +374,9 @@ export class RaftNode {
 
   /** Sends a request that is answered with `done`. */
   #do(event: (id: RequestId) => RaftEvent, signal: AbortSignal | undefined): Promise<void> {
-    const run = this.#activeRun();
-    if (run === null) return Promise.reject(this.#notRunning());
-    return abortableChange(() => run.requests.do(event), signal);
+    const driver = this.#activeDriver();
+    if (driver === null) return Promise.reject(this.#notRunning());
+    return abortableChange(() => driver.requests.do(event), signal);
   }
 
   get #isOnlyVoter(): boolean {
@@ -389,8 +389,8 @@ export class RaftNode {
 
   #writeFailed(cause: unknown): void {
     const what = 'the storage refused a write';
-    const run = this.#activeRun();
-    if (run === null) return;
+    const driver = this.#activeDriver();
+    if (driver === null) return;
     const { clock, options } = this.#settings;
     const { storage } = options;
     if (isPermanent(storage, cause)) {
@@ -400,23 +400,23 @@ export class RaftNode {
     const error = new RaftError('RAFT_FAILED', `${what}: ${messageOf(cause)}`, { cause });
     this.#phase = 'suspended';
     this.#suspension = error;
-    run.end(error);
+    driver.end(error);
     this.#recovery = new StorageRecovery({
       storage,
       clock,
       retryMs: this.#pause.failed(clock.now()),
-      idle: () => run.idle(),
-      recovered: (stored) => this.#resume(run, stored),
+      idle: () => driver.idle(),
+      recovered: (stored) => this.#resume(driver, stored),
       failed: (failure) => this.#fail(failure, 'the storage cannot be opened again'),
     });
     this.#listeners.notify({ type: 'suspended', error });
   }
 
   /** Continues with a new core and the current state machine. */
-  #resume(ended: NodeRun, stored: StoredLog): void {
-    let run: NodeRun;
+  #resume(ended: CoreDriver, stored: StoredLog): void {
+    let driver: CoreDriver;
     try {
-      run = this.#newRun(ended.leave(stored));
+      driver = this.#newDriver(ended.leave(stored));
     } catch (error) {
       this.#fail(error, 'what the storage holds contradicts itself');
       return;
@@ -426,7 +426,7 @@ export class RaftNode {
     this.#suspension = null;
     this.#recovery = null;
     this.#listeners.notify({ type: 'resumed' });
-    run.begin();
+    driver.begin();
   }
 
   #fail(cause: unknown, what: string): void {
@@ -441,12 +441,12 @@ export class RaftNode {
 
   async #stop(): Promise<void> {
     await this.#starting?.catch(() => undefined);
-    const opened = this.#run !== null && (this.#phase !== 'stopped' || this.#failure !== null);
+    const opened = this.#driver !== null && (this.#phase !== 'stopped' || this.#failure !== null);
     this.#quiesce(new RaftError('RAFT_STOPPED', 'the node was stopped'));
     if (!opened) return;
     const { transport, storage, snapshots } = this.#settings.options;
     await transport.stop();
-    const idle = Promise.all([this.#recovery?.stop(), this.#run?.idle()]);
+    const idle = Promise.all([this.#recovery?.stop(), this.#driver?.idle()]);
     // Close the store first, so that nothing waits for the end of a long snapshot. The log contains
     // everything.
     await snapshots?.store.close();
@@ -458,7 +458,7 @@ export class RaftNode {
   #quiesce(error: RaftError): void {
     this.#phase = 'stopped';
     this.#peers.stop();
-    this.#run?.end(error);
+    this.#driver?.end(error);
   }
 
   #notRunning(): RaftError {

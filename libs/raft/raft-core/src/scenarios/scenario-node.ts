@@ -32,7 +32,7 @@ export class ScenarioNode {
   disk: Disk;
   /** Messages that wait for a disk write. */
   outbox: readonly Send[] = [];
-  /** What the state machine has applied in this run. */
+  /** What the state machine has applied in this incarnation. */
   appliedIndex: LogIndex = 0;
   state: readonly string[] = [];
   durableTicket: WriteTicket = 0;

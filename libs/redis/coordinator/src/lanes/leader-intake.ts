@@ -17,7 +17,7 @@ export interface LeaderClock {
 }
 
 /** The batches of one origin that this term has appended or found applied: `first` to `last`. */
-interface AppendedRun {
+interface AppendedBatches {
   readonly incarnation: number;
   readonly first: number;
   last: number;
@@ -34,7 +34,7 @@ export class LeaderIntake {
   readonly #clock: LeaderClock;
   readonly #random: () => number;
   readonly #applied: Pick<AppliedSequences, 'lastSequence'>;
-  readonly #appended = new Map<number, AppendedRun>();
+  readonly #appended = new Map<number, AppendedBatches>();
 
   constructor(
     clock: LeaderClock,

@@ -7,8 +7,8 @@
  * An answer counts only for the batch that caused the question. Nothing else is needed for safety:
  * a question that is left out or not answered only leads to a reservation.
  *
- * The leader is asked once per term, which tells its run. After that it answers by appending the
- * batch, because answers count only in an entry of their term.
+ * The leader is asked once per term, which tells its incarnation. After that it answers by
+ * appending the batch, because answers count only in an entry of their term.
  */
 import type { NodeId } from '@kiwi/raft-core';
 import { fedKeys, homeName, readHomeName } from '@kiwi/state-machine';

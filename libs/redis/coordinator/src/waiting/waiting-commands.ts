@@ -24,7 +24,7 @@
  * - A client gets one reply. What an heir takes, or a command whose reply a snapshot has skipped,
  *   returns to its key (`HandOvers`). Only a crash between a take and its reply loses an element.
  * - No wait outlives its client for long: the end is submitted until the log has it, and the first
- *   batch of a node's next run ends the waits of the earlier one.
+ *   batch of a node's next incarnation ends the waits of the earlier one.
  */
 import { waitTimeoutOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
@@ -160,10 +160,10 @@ export class WaitingCommands {
   }
 
   /**
-   * Whether commands wait for clients of an earlier run of this node. They must not remove any
-   * data, so the first batch of this run ends them.
+   * Whether commands wait for clients of an earlier incarnation of this node. They must not remove
+   * any data, so the first batch of this incarnation ends them.
    */
-  get hasEarlierRun(): boolean {
+  get hasEarlierIncarnation(): boolean {
     const { run, stateMachine } = this.#host;
     const { origins, waiters } = stateMachine;
     if (waiters.size === 0 || origins.lastSequence(run.node, run.incarnation) > 0) return false;

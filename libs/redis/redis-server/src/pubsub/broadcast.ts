@@ -11,8 +11,8 @@ import type { Sent } from './published-codec.ts';
 const unsentBytesMax = 1024 * 1024;
 
 /**
- * Carries the messages of plain PUBLISH between the members. Each run of a member is a route; see
- * `Stamp`. A batch that another one has overtaken is dropped.
+ * Carries the messages of plain PUBLISH between the members. Each incarnation of a member is a
+ * route; see `Stamp`. A batch that another one has overtaken is dropped.
  */
 export class Broadcast {
   /** The route of this member. */

@@ -1,6 +1,6 @@
 /**
  * The end of the stream when a node stopped. The bytes of a stream never change, so they are valid
- * in any later run.
+ * in any later incarnation.
  */
 export interface SavedBacklog {
   /** The replication id. */

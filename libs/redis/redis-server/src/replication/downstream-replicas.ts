@@ -30,7 +30,7 @@ export interface DownstreamReplicasOptions {
   readonly logger: Logger;
   /** It is null when this server keeps no checkpoints. */
   readonly fullSync: FullSyncSource | null;
-  /** The backlog that the last run of this node has saved. */
+  /** The backlog that the last incarnation of this node has saved. */
   readonly savedBacklog: SavedBacklog | null;
 }
 
@@ -66,7 +66,7 @@ export class DownstreamReplicas {
     return [...this.#replicas].filter(({ position }) => position !== null);
   }
 
-  /** What the next run of this node should know. Null when there is no stream. */
+  /** What the next incarnation of this node should know. Null when there is no stream. */
   save(): SavedBacklog | null {
     const { id } = this.#options.coordinator.stateMachine.effects;
     return id === '' ? null : { id, start: this.backlog.start, bytes: this.backlog.content() };

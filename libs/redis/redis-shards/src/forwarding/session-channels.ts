@@ -37,7 +37,7 @@ export class SessionChannels implements ChannelOwner {
   readonly #channels: ShardChannel[] = [];
   readonly #paused = new Set<ShardChannel>();
   /** The member that ran in this process when it ceased to serve. Null while it serves. */
-  #formerRun: Incarnation | null = null;
+  #formerIncarnation: Incarnation | null = null;
   /** The error of the last `fenceOwnShard`, until a command is refused with it. */
   #fenceRefusal: string | null = null;
 
@@ -142,7 +142,7 @@ export class SessionChannels implements ChannelOwner {
     const { index, isServing } = this.network;
     const { node, incarnation } = this.#session.context.coordinator;
     this.#noteOwnLostWrites();
-    this.#formerRun = isServing ? null : { node, incarnation };
+    this.#formerIncarnation = isServing ? null : { node, incarnation };
     this.#session.subscriptions.memberChanged(index);
     this.#channels[index]?.replaceGuest();
     if (this.needsGuest(index)) this.to(index).connect();
@@ -218,7 +218,7 @@ export class SessionChannels implements ChannelOwner {
     const { reply, context } = this.#session;
     if (!reply.hasUnknownOutcome) return;
     reply.hasUnknownOutcome = false;
-    const { node, incarnation } = this.#formerRun ?? context.coordinator;
+    const { node, incarnation } = this.#formerIncarnation ?? context.coordinator;
     this.to(this.network.index).lostWrites.add({ node, incarnation, guest: 0 });
   }
 

@@ -3,7 +3,8 @@
  *
  * - The log of a shard carries those of transactions and scripts, and keyspace notifications. Their
  *   position is the index of their entry.
- * - Each run of a member sends those of plain PUBLISH straight to the others, and counts them.
+ * - Each incarnation of a member sends those of plain PUBLISH straight to the others, and counts
+ *   them.
  *
  * A message also names the positions that its connection has reached on other routes. The `Inbox`
  * of a subscriber lets it wait for them.

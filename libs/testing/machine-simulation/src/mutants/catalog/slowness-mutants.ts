@@ -32,7 +32,7 @@ export const slownessMutants: readonly Mutant[] = [
     name: 'slow-leader-stays',
     mistake: 'A leader with a slow disk does not hand over.',
     scenario: slowLeaderHandsOver,
-    file: 'libs/raft/raft-core/src/node/node-run.ts',
+    file: 'libs/raft/raft-core/src/node/core-driver.ts',
     find: 'host.leadsSlowly();',
     replace: ';',
   },

@@ -16,16 +16,16 @@ import { Ticker } from './ticker.ts';
 
 const noTime = {};
 
-/** The state from which a run starts. */
+/** The state from which a driver starts. */
 export interface FoundState {
   readonly stored: StoredLog;
   /** The newest snapshot, from which the state machine was loaded, or null. */
   readonly snapshot: SnapshotMeta | null;
-  /** The state machine's progress in an earlier run, or null at the start of the node. */
+  /** The state machine's progress in an earlier driver, or null at the start of the node. */
   readonly state: RetainedState | null;
 }
 
-/** What remains of a run that ended because its storage failed. */
+/** What remains of a driver that ended because its storage failed. */
 interface RetainedState {
   /**
    * Index up to which the state machine has applied the log. It may be beyond the end of the stored
@@ -36,28 +36,28 @@ interface RetainedState {
   readonly bytesSinceSnapshot: number;
 }
 
-/** Receives the reports of a run. */
-export interface NodeRunHost {
+/** Receives the reports of a driver. */
+export interface DriverHost {
   notify(notification: NodeNotification): void;
   /** Called at each tick while this node leads with a slow disk. */
   leadsSlowly(): void;
   /** A storage write failed. The core has resigned. */
   writeFailed(cause: unknown): void;
-  /** The run cannot continue. `what` describes the problem. */
+  /** The driver cannot continue. `what` describes the problem. */
   failed(cause: unknown, what: string): void;
 }
 
 /**
  * One period of a node's participation, from opening the storage to its end: the core, and
- * everything that executes its effects. An ended run neither sends nor accepts anything.
+ * everything that executes its effects. An ended driver neither sends nor accepts anything.
  */
-export class NodeRun {
+export class CoreDriver {
   readonly core: RaftCore;
   readonly requests: ClientRequests;
   readonly snapshots: NodeSnapshots | null;
   readonly guard: MessageGuard;
   readonly #settings: NodeSettings;
-  readonly #host: NodeRunHost;
+  readonly #host: DriverHost;
   readonly #applier: Applier;
   readonly #disk: DiskWriter;
   readonly #held: HeldMessages;
@@ -67,7 +67,7 @@ export class NodeRun {
   #draining = false;
 
   /** @throws InvariantViolation when the stored state contradicts itself */
-  constructor(settings: NodeSettings, found: FoundState, host: NodeRunHost) {
+  constructor(settings: NodeSettings, found: FoundState, host: DriverHost) {
     this.#settings = settings;
     this.#host = host;
     this.core = this.#restoredCore(found);
@@ -106,8 +106,8 @@ export class NodeRun {
   }
 
   /**
-   * The state from which the next run starts, with the storage's content at that time. Call it when
-   * this run is `idle`.
+   * The state from which the next driver starts, with the storage's content at that time. Call it
+   * when this driver is `idle`.
    */
   leave(stored: StoredLog): FoundState {
     const bytesSinceSnapshot = this.snapshots?.bytesSinceSnapshot ?? 0;
@@ -172,7 +172,7 @@ export class NodeRun {
     this.requests.abandonAll(error);
   }
 
-  /** Resolves when an ended run no longer writes anything. */
+  /** Resolves when an ended driver no longer writes anything. */
   async idle(): Promise<void> {
     await this.snapshots?.stop();
     await this.#disk.idle();
@@ -308,7 +308,7 @@ export class NodeRun {
       this.snapshots?.store(effect);
       return;
     }
-    // When the last run failed, the stored log ended before this state, and the leader has
+    // When the last driver failed, the stored log ended before this state, and the leader has
     // compacted the entries in between.
     const text = `the snapshot of ${effect.from} ends with entry ${index}, the state is that after ${this.stateIndex}`;
     this.#host.failed(
@@ -370,7 +370,7 @@ export class NodeRun {
 }
 
 /**
- * Index up to which the stored log certainly matches the state left by an earlier run: the part
+ * Index up to which the stored log certainly matches the state left by an earlier driver: the part
  * that the storage itself knows to be committed. Later entries may be from a deposed leader.
  */
 function agreedIndex({ stored, snapshot, state }: FoundState): LogIndex {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { TermRuns } from './term-runs.ts';
+import { TermSpans } from './term-spans.ts';
 
-function runsOf(...terms: readonly number[]): TermRuns {
-  const runs = new TermRuns();
+function runsOf(...terms: readonly number[]): TermSpans {
+  const runs = new TermSpans();
   terms.forEach((term, i) => runs.append(i + 1, term));
   return runs;
 }

@@ -13,7 +13,7 @@ import type { RedisComponents } from './steps/redis.ts';
 import { assembleTransport } from './steps/transport.ts';
 import type { TransportComponents } from './steps/transport.ts';
 
-/** The parts of a node. */
+/** The components of a node. */
 export interface NodeComponents
   extends
     TransportComponents,
@@ -27,8 +27,8 @@ export interface NodeComponents
 }
 
 /**
- * Creates and connects the parts of a node, without starting them. Each step builds on the earlier
- * ones. Its callbacks lead to later steps, and nothing calls them before the node starts.
+ * Creates and connects the components of a node, without starting them. Each step builds on the
+ * earlier ones. Its callbacks lead to later steps, and nothing calls them before the node starts.
  */
 export async function assemble(input: NodeInput): Promise<NodeComponents> {
   const node = nodeContext(input);
@@ -42,7 +42,7 @@ export async function assemble(input: NodeInput): Promise<NodeComponents> {
   const password = (): string => clients.redis.context.settings.requirepass;
   const membership = await assembleMembership(node, transport, consensus, password);
   const clients: RedisComponents = await assembleRedis(node, transport, consensus, membership);
-  const parts = { ...transport, ...consensus, ...membership, ...clients };
-  const administration = await assembleAdministration(node, parts);
-  return { ...parts, ...administration, audit: node.audit, shard: node.shard };
+  const components = { ...transport, ...consensus, ...membership, ...clients };
+  const administration = await assembleAdministration(node, components);
+  return { ...components, ...administration, audit: node.audit, shard: node.shard };
 }

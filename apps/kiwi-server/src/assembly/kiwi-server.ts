@@ -52,7 +52,7 @@ export class KiwiServer {
   readonly shutdown: Promise<string>;
   readonly #configuration: Configuration;
   readonly #world: OwnWorld;
-  readonly #parts: NodeComponents;
+  readonly #components: NodeComponents;
   readonly #logger: Logger;
   readonly #ports: NodePorts;
   readonly #watchdog: ApplyWatchdog;
@@ -61,22 +61,22 @@ export class KiwiServer {
 
   private constructor(
     { configuration, world, logger, founding }: NodeInput & { readonly world: OwnWorld },
-    parts: NodeComponents,
-    ports = new NodePorts(configuration, parts, logger.child({ component: 'ports' }), world),
+    components: NodeComponents,
+    ports = new NodePorts(configuration, components, logger.child({ component: 'ports' }), world),
   ) {
     this.#configuration = configuration;
     this.#world = world;
-    this.#parts = parts;
+    this.#components = components;
     this.#ports = ports;
     this.#logger = logger;
-    const { position } = parts.coordinator.stateMachine.executor;
+    const { position } = components.coordinator.stateMachine.executor;
     this.#watchdog = new ApplyWatchdog(position, configuration.dataDirectory, logger);
     this.founded = founding.requested;
-    const repairs = [parts.diskWatch.repair, parts.incarnationRepair];
+    const repairs = [components.diskWatch.repair, components.incarnationRepair];
     this.repaired = Promise.race(repairs.map(({ restartDue }) => restartDue));
-    this.shutdown = parts.shutdown.requested;
+    this.shutdown = components.shutdown.requested;
     this.failed = new Promise((resolve) => {
-      parts.raft.on('failed', ({ error }) => resolve(error));
+      components.raft.on('failed', ({ error }) => resolve(error));
     });
   }
 
@@ -120,9 +120,9 @@ export class KiwiServer {
         shard === null ? await withExtraPorts(configured, data.isNew, world.disk) : configured;
       const founding = await Founding.open(configuration.dataDirectory, world);
       const input = { configuration, world, logger, data, founding, shard, predecessor: null };
-      const parts = await assemble(input);
-      shard?.use(parts);
-      server = new KiwiServer(input, parts);
+      const components = await assemble(input);
+      shard?.use(components);
+      server = new KiwiServer(input, components);
       await server.#start(data.isBeginningAnew);
       return server;
     } catch (error) {
@@ -141,17 +141,17 @@ export class KiwiServer {
 
   /** The role, term and position of this node, as `kiwi status` shows them. */
   get status(): NodeStatus {
-    return this.#parts.adminView.status();
+    return this.#components.adminView.status();
   }
 
   /** What the node consists of, for a simulator that compares members. */
-  get parts(): NodeComponents {
-    return this.#parts;
+  get components(): NodeComponents {
+    return this.#components;
   }
 
   /** Whether the node can serve clients, as `/readyz` answers. */
   ready(): Promise<Condition> {
-    return this.#parts.adminView.ready();
+    return this.#components.adminView.ready();
   }
 
   /**
@@ -159,7 +159,7 @@ export class KiwiServer {
    * clients' connections stay open.
    */
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
-    const [old, world, logger] = [this.#parts, this.#world, this.#logger];
+    const [old, world, logger] = [this.#components, this.#world, this.#logger];
     const data = await openData(configuration, world, logger, () =>
       assertNoDataLost(configuration, logger, world),
     );
@@ -173,14 +173,14 @@ export class KiwiServer {
       shard: old.shard,
       predecessor: old,
     };
-    const parts = await assemble(input);
-    const successor = new KiwiServer(input, parts, this.#ports);
+    const components = await assemble(input);
+    const successor = new KiwiServer(input, components, this.#ports);
     successor.#port = this.#port;
     await successor.#startParts();
     await successor.loaded;
-    old.redis.handOver(parts.redis);
-    parts.shard?.use(parts);
-    this.#ports.serve(parts);
+    old.redis.handOver(components.redis);
+    components.shard?.use(components);
+    this.#ports.serve(components);
     await this.#stopServices(0);
     await this.#stopConsensus();
     // What the two share may still refer to the old data. FLUSHALL would read the closed files.
@@ -203,7 +203,7 @@ export class KiwiServer {
   }
 
   async #kill(): Promise<void> {
-    const { raft, transport, shard } = this.#parts;
+    const { raft, transport, shard } = this.#components;
     const closed = this.#ports.close();
     this.#ports.cut();
     shard?.transport.stop();
@@ -213,10 +213,10 @@ export class KiwiServer {
   }
 
   async #stop(reason: string): Promise<void> {
-    const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#parts;
+    const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#components;
     this.#logger.info('stopping', { reason });
     const closed = this.#ports.close();
-    const hasFailed = this.#parts.raft.status.failed !== null;
+    const hasFailed = this.#components.raft.status.failed !== null;
     const drainMs = hasFailed ? failedDrainTimeoutMs : drainTimeoutMs;
     await redis.stop(drainMs);
     await this.#stopServices(drainMs);
@@ -237,19 +237,19 @@ export class KiwiServer {
   }
 
   async #stopServices(drainMs: number): Promise<void> {
-    const { coordinator, console, admin, peerWatch, joiner, returning } = this.#parts;
+    const { coordinator, console, admin, peerWatch, joiner, returning } = this.#components;
     await coordinator.stop(drainMs);
     console.stop();
     await admin.close();
     peerWatch.stop();
     joiner.stop();
     returning.stop();
-    await this.#parts.diskWatch.stop();
+    await this.#components.diskWatch.stop();
     await this.#completeBackup();
   }
 
   async #stopConsensus(): Promise<void> {
-    const { persistence, fullSyncs, raft, transport, secrets } = this.#parts;
+    const { persistence, fullSyncs, raft, transport, secrets } = this.#components;
     fullSyncs.stop();
     persistence.stop();
     await raft.stop();
@@ -260,7 +260,7 @@ export class KiwiServer {
 
   /** The next leader continues the backup, but a standalone node has none. */
   async #completeBackup(): Promise<void> {
-    const { backup } = this.#parts;
+    const { backup } = this.#components;
     if (backup === null) return;
     await withTimeout(this.#world.clock, backupTimeoutMs, backup.stop()).catch((error: unknown) =>
       this.#logger.warn('backup_incomplete', { error }),
@@ -269,7 +269,7 @@ export class KiwiServer {
 
   /** Transfers leadership, so that the others need not wait for an election time-out. */
   async #handOver(): Promise<void> {
-    const { raft } = this.#parts;
+    const { raft } = this.#components;
     const others = raft.membership.members.filter(({ role }) => role === 'voter').length - 1;
     if (raft.role !== 'leader' || others === 0) return;
     await withTimeout(this.#world.clock, handOverTimeoutMs, raft.transferLeadership()).catch(
@@ -278,16 +278,18 @@ export class KiwiServer {
   }
 
   async #checkpoint(): Promise<void> {
-    await withTimeout(this.#world.clock, checkpointTimeoutMs, this.#parts.raft.snapshot()).catch(
-      (error: unknown) => this.#logger.warn('checkpoint_skipped', { error }),
-    );
+    await withTimeout(
+      this.#world.clock,
+      checkpointTimeoutMs,
+      this.#components.raft.snapshot(),
+    ).catch((error: unknown) => this.#logger.warn('checkpoint_skipped', { error }));
   }
 
   /** Stops everything except Raft at once, after a failed start or a kill. */
   async #abandon(): Promise<void> {
-    const { redis, coordinator, admin, console, transport } = this.#parts;
-    const { peerWatch, persistence, certificates, secrets } = this.#parts;
-    const { joiner, returning, fullSyncs, backup } = this.#parts;
+    const { redis, coordinator, admin, console, transport } = this.#components;
+    const { peerWatch, persistence, certificates, secrets } = this.#components;
+    const { joiner, returning, fullSyncs, backup } = this.#components;
     backup?.abandon();
     joiner.stop();
     returning.stop();
@@ -299,7 +301,7 @@ export class KiwiServer {
     await coordinator.stop(0);
     console.stop();
     await admin.close();
-    await this.#parts.diskWatch.stop();
+    await this.#components.diskWatch.stop();
     peerWatch.stop();
     await transport.stop();
     certificates?.stop();
@@ -309,7 +311,7 @@ export class KiwiServer {
   }
 
   async #start(isBeginningAnew: boolean): Promise<void> {
-    const { redis, coordinator, joiner, audit, shard } = this.#parts;
+    const { redis, coordinator, joiner, audit, shard } = this.#components;
     const { server, cluster } = this.#configuration;
     const { maxclients, storageMemoryBytes } = redis.context.settings;
     const memory = coordinator.memory.capacity;
@@ -331,11 +333,11 @@ export class KiwiServer {
   }
 
   async #startParts(): Promise<void> {
-    const { redis, raft, backup, persistence, returning } = this.#parts;
+    const { redis, raft, backup, persistence, returning } = this.#components;
     redis.start();
     this.#startWatchdog();
     await raft.start();
-    this.#parts.diskWatch.start();
+    this.#components.diskWatch.start();
     backup?.start();
     this.loaded = persistence.started();
     if (this.#configuration.cluster.enabled) returning.start();
@@ -344,7 +346,7 @@ export class KiwiServer {
   /** A process that only forwards applies nothing, so it saves the memory of the thread. */
   #startWatchdog(): void {
     const { startThread } = this.#world;
-    const { raft, shard } = this.#parts;
+    const { raft, shard } = this.#components;
     if (startThread === null) return;
     const start = () => this.#watchdog.start(startThread);
     if (shard === null) return start();

@@ -21,7 +21,7 @@ export interface NodeInput {
   readonly founding: Founding;
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
-  /** The parts whose clients the new ones take over, or null. */
+  /** The components whose clients the new ones take over, or null. */
   readonly predecessor: Predecessor | null;
 }
 

@@ -5,7 +5,7 @@ import type { RaftNode } from '@kiwi/raft-core';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { Coordinator } from '@kiwi/coordinator';
 
-/** The parts of the member of a shard that this process runs. */
+/** The components of the member of a shard that this process runs. */
 export interface MemberComponents {
   readonly raft: RaftNode;
   readonly coordinator: Coordinator;

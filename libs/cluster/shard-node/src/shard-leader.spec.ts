@@ -35,7 +35,7 @@ beforeEach(() => {
   raft = new LeadingRaft();
   failed = [];
   peers = machines.start(1);
-  const parts = {
+  const components = {
     raft,
     peerWatch: {
       monitor: {
@@ -46,7 +46,7 @@ beforeEach(() => {
   };
   leader = new ShardLeader(
     0,
-    parts as unknown as LeaderComponents,
+    components as unknown as LeaderComponents,
     peers,
     silentLogger,
     machines.clock,

@@ -20,7 +20,7 @@ export type LeaderComponents = Pick<MemberComponents, 'raft' | 'peerWatch' | 'co
 /** What a member does for the cluster while it leads its shard. */
 export class ShardLeader {
   readonly #shard: number;
-  readonly #parts: LeaderComponents;
+  readonly #components: LeaderComponents;
   readonly #peers: ShardPeers;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -33,13 +33,13 @@ export class ShardLeader {
 
   constructor(
     shard: number,
-    parts: LeaderComponents,
+    components: LeaderComponents,
     peers: ShardPeers,
     logger: Logger,
     clock: Clock,
   ) {
     this.#shard = shard;
-    this.#parts = parts;
+    this.#components = components;
     this.#peers = peers;
     this.#logger = logger;
     this.#clock = clock;
@@ -52,7 +52,7 @@ export class ShardLeader {
 
   /** @throws Error that says why the step has to wait */
   async take(step: RebalancingStep): Promise<void> {
-    const { raft } = this.#parts;
+    const { raft } = this.#components;
     const id = String(step.member);
     await this.#checkProcess(step);
     if (!this.#publish()) throw new Error('its leader or its members are changing');
@@ -84,7 +84,7 @@ export class ShardLeader {
     if (lost.health !== 'down' || !peers.machine(machineOf(lost.id)).isLeaving) {
       throw new Error(`machine ${machine} ${predecessorAdvice(lost)}`);
     }
-    await this.#parts.raft.remove(String(lost.id));
+    await this.#components.raft.remove(String(lost.id));
     this.#logger.info('shard_rebalanced', { step: 'remove', member: lost.id });
     throw new Error('its members have just changed');
   }
@@ -98,7 +98,7 @@ export class ShardLeader {
     if (type === 'add' && answer?.memberId !== member) {
       throw new Error(`machine ${machine} ${answer === null ? 'does not answer' : 'is not ready'}`);
     }
-    const enabled = this.#parts.coordinator.stateMachine.features.list();
+    const enabled = this.#components.coordinator.stateMachine.features.list();
     if (type === 'add' && !enabled.every((feature) => answer?.logFeatures?.includes(feature))) {
       throw new Error(`machine ${machine} runs an earlier release`);
     }
@@ -113,7 +113,7 @@ export class ShardLeader {
    * committed: a machine deletes its data when the map says that it was removed.
    */
   #publish(): boolean {
-    const { raft, coordinator } = this.#parts;
+    const { raft, coordinator } = this.#components;
     if (raft.role !== 'leader') return false;
     const { status } = raft;
     const { id, term, membership, lastIndex, commitIndex } = status;
@@ -142,7 +142,7 @@ export class ShardLeader {
     }
     const healthOf = (id: string, isVoter: boolean): ShardMember['health'] => {
       if (id === status.id) return 'steady';
-      const health = this.#parts.peerWatch.monitor.health(id);
+      const health = this.#components.peerWatch.monitor.health(id);
       if (health?.state === 'failed') return 'down';
       const { matchIndex = 0, isDiskSlow } = status.peers.find((peer) => peer.id === id) ?? {};
       if (isVoter && isDiskSlow === true) return 'up';
@@ -173,7 +173,7 @@ export class ShardLeader {
     const isOwn = handOver?.shard === this.#shard;
     this.#stableFromMs = nowMs + (isOwn ? handOverRetryMs : stableMs);
     if (!isOwn) return;
-    this.#parts.raft
+    this.#components.raft
       .transferLeadership(String(handOver.to))
       .catch((error: unknown) => this.#logger.info('hand_over_failed', { error }));
   }

@@ -22,8 +22,8 @@ import { ShardPeers } from './shard-peers.ts';
 import { readUsers, UsersCopy } from './users-copy.ts';
 
 /**
- * What the process of a shard has in addition to an ordinary node. It outlives the node's parts,
- * which are replaced when the shard moves away.
+ * What the process of a shard has in addition to an ordinary node. It outlives the node's
+ * components, which are replaced when the shard moves away.
  */
 export class ShardNode implements ShardNetwork {
   readonly index: number;
@@ -55,7 +55,7 @@ export class ShardNode implements ShardNetwork {
   readonly #clock: Clock;
   readonly #tellSupervisor: (message: ProcessMessage) => void;
   #firstParameters: readonly string[];
-  #member: { readonly parts: MemberComponents; readonly leader: ShardLeader } | null = null;
+  #member: { readonly components: MemberComponents; readonly leader: ShardLeader } | null = null;
 
   constructor(
     start: StartMessage,
@@ -84,9 +84,10 @@ export class ShardNode implements ShardNetwork {
         shardCount: this.count,
         pinnedDatabases: this.pinnedDatabases,
         shard,
-        secrets: this.#parts.secrets.current.accepted,
+        secrets: this.#components.secrets.current.accepted,
       }),
-      secureContext: () => (configuration.tls.members && this.#parts.certificates?.context) || null,
+      secureContext: () =>
+        (configuration.tls.members && this.#components.certificates?.context) || null,
       onSession: (stream) => this.routing.admit(stream),
       onCall: (method, request) => handleCall(this.#calls, method, request),
       onFailure: (address, reason) => {
@@ -120,7 +121,7 @@ export class ShardNode implements ShardNetwork {
 
   /** Whether the present member has left its shard for good. */
   get isRemoved(): boolean {
-    return this.#parts.coordinator.node < this.dueMemberId;
+    return this.#components.coordinator.node < this.dueMemberId;
   }
 
   /** Whether no client depends on the present member. */
@@ -129,28 +130,28 @@ export class ShardNode implements ShardNetwork {
   }
 
   get hasData(): boolean {
-    return this.#parts.raft.status.lastIndex > 0;
+    return this.#components.raft.status.lastIndex > 0;
   }
 
   /** Whether Raft may hear from a member. One that has lost its disk must not vote again. */
   listensTo(member: number): boolean {
     const machine = machineOf(member);
     if (!this.askedMachines.some(({ id }) => id === machine) && !this.hasData) return false;
-    return this.#parts.transport.clusterId !== '' || this.#agreement.mayFoundWith(machine);
+    return this.#components.transport.clusterId !== '' || this.#agreement.mayFoundWith(machine);
   }
 
-  /** Call it before these parts get any connection. */
-  use(parts: MemberComponents): void {
-    const leader = new ShardLeader(this.index, parts, this.peers, this.#logger, this.#clock);
-    this.#member = { parts, leader };
-    this.routing.serve(parts.redis.context);
-    setParameters(parts.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
+  /** Call it before these components get any connection. */
+  use(components: MemberComponents): void {
+    const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
+    this.#member = { components, leader };
+    this.routing.serve(components.redis.context);
+    setParameters(components.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
     this.#firstParameters = [];
   }
 
   /** Call it ten times a second, once the node has started. */
   tick(): void {
-    const { raft, coordinator, persistence } = this.#parts;
+    const { raft, coordinator, persistence } = this.#components;
     const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
     const wasServing = this.isServing;
     const isVoter = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
@@ -169,7 +170,7 @@ export class ShardNode implements ShardNetwork {
    * another member, and would get them twice.
    */
   get #hasCaughtUp(): boolean {
-    const { raft, coordinator } = this.#parts;
+    const { raft, coordinator } = this.#components;
     const { appliedIndex, commitIndex } = raft.status;
     return appliedIndex >= commitIndex && !coordinator.stateMachine.isPaused;
   }
@@ -237,7 +238,7 @@ export class ShardNode implements ShardNetwork {
         map,
         isIdle,
         logFeatures,
-        memberId: this.#parts.coordinator.node,
+        memberId: this.#components.coordinator.node,
       };
     },
     addMachine: (address) => this.admin.add(address),
@@ -247,7 +248,7 @@ export class ShardNode implements ShardNetwork {
     },
     readUsers: async (digest) => {
       if (!this.isServing) throw new Error('this process does not serve shard 0');
-      const { coordinator } = this.#parts;
+      const { coordinator } = this.#components;
       const answer = await readUsers(coordinator, digest);
       // The member may have applied the list of its cluster during this read.
       const fault = this.#agreement.faultOf(coordinator.stateMachine);
@@ -256,25 +257,25 @@ export class ShardNode implements ShardNetwork {
     },
     adoptUsers: ({ users, replaces }) => {
       if (!this.isServing) throw new Error('this process does not serve shard 0');
-      return adoptUsers(this.#parts.coordinator, users, replaces);
+      return adoptUsers(this.#components.coordinator, users, replaces);
     },
     refreshUsers: () => this.users.refresh(),
     checkReadiness: async () => {
-      const { ok, reason } = await this.#parts.adminView.ready();
+      const { ok, reason } = await this.#components.adminView.ready();
       return ok ? null : (reason ?? '');
     },
-    observe: (question) => this.#parts.console.answer(question),
-    ask: (question) => answerQuestion(this.#parts.redis.context, question),
+    observe: (question) => this.#components.console.answer(question),
+    ask: (question) => answerQuestion(this.#components.redis.context, question),
     setParameters: (args) => {
-      const refusal = setParameters(this.#parts.redis.context, args);
+      const refusal = setParameters(this.#components.redis.context, args);
       if (refusal !== null) throw new Error(refusal);
       this.#tellSupervisor({ type: 'parameters', parameters: args.slice(2) });
     },
   };
 
-  get #parts(): MemberComponents {
+  get #components(): MemberComponents {
     if (this.#member === null) throw new Error('the node is not assembled yet');
-    return this.#member.parts;
+    return this.#member.components;
   }
 
   #countLocalShards(): void {

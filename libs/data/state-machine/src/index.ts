@@ -19,7 +19,7 @@ export {
   encodeSkipEntry,
 } from './entry/control-entries.ts';
 export { batchBefore, batchContent, uploadedCommands } from './batches/batch-commands.ts';
-export type { BatchCommand, UploadPart } from './batches/batch-commands.ts';
+export type { BatchCommand, UploadChunk } from './batches/batch-commands.ts';
 export type { Continuation } from './entry/entry-queue.ts';
 export type { ScriptOrder } from './entry/control-entries.ts';
 export type { ApplyPosition } from './faults/apply-position.ts';
@@ -49,7 +49,7 @@ export {
   encodeEvict,
   encodeFull,
   encodeGone,
-  encodePart,
+  encodeChunk,
   encodePresent,
   encodePublish,
   encodePutBack,

@@ -20,7 +20,7 @@ import {
   fullFrame,
   goneFrame,
   isSessionFrame,
-  partFrame,
+  chunkFrame,
   presentFrame,
   publishFrame,
   putBackFrame,
@@ -110,7 +110,7 @@ export class RemoteBatches {
         if (isFollowed) followed.beginCommands();
         continue;
       } else if (name === blockFrame) wait = readBlock(args);
-      else if (name === partFrame) {
+      else if (name === chunkFrame) {
         const [upload = 0, totalBytes = 0, offset = 0] = args.slice(1).map(Number);
         uploads.add(header, upload, totalBytes, offset, commands.part);
       } else if (name === afterFrame) {

@@ -36,7 +36,7 @@ import type { ShardNode } from '@kiwi/shard-node';
 import type { DiskWatch } from './disk-watch.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
-/** The parts that provide figures for a scrape. */
+/** The components that provide figures for a scrape. */
 export interface MeasuredComponents {
   readonly raft: RaftNode;
   readonly server: RedisServer;
@@ -52,7 +52,7 @@ export interface MeasuredComponents {
 }
 
 /**
- * Collects the figures of the hot path, and returns them with those of the other parts for a
+ * Collects the figures of the hot path, and returns them with those of the other components for a
  * scrape.
  */
 export class ServerMetrics implements MetricsSource, CoordinatorObserver {
@@ -65,13 +65,13 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   readonly #entryBytes = new FastHistogram(bytesBounds);
   #elections = 0;
   #leaderChanges = 0;
-  #parts: MeasuredComponents | null = null;
+  #components: MeasuredComponents | null = null;
 
-  /** Sets the parts to read from. */
-  attach(parts: MeasuredComponents): void {
-    this.#parts = parts;
-    parts.raft.on('election', () => this.#elections++);
-    parts.raft.on('leader', ({ leader }) => {
+  /** Sets the components to read from. */
+  attach(components: MeasuredComponents): void {
+    this.#components = components;
+    components.raft.on('election', () => this.#elections++);
+    components.raft.on('leader', ({ leader }) => {
       if (leader !== null) this.#leaderChanges++;
     });
   }
@@ -235,7 +235,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   }
 
   #attached(): MeasuredComponents {
-    if (this.#parts === null) throw new Error('the metrics are not attached to a server yet');
-    return this.#parts;
+    if (this.#components === null) throw new Error('the metrics are not attached to a server yet');
+    return this.#components;
   }
 }

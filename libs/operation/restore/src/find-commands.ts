@@ -8,7 +8,7 @@ import {
   retryWindowMs,
   uploadedCommands,
 } from '@kiwi/state-machine';
-import type { BatchCommand, BatchOrigin, UploadPart } from '@kiwi/state-machine';
+import type { BatchCommand, BatchOrigin, UploadChunk } from '@kiwi/state-machine';
 import { bufferOf } from './buffer-of.ts';
 import { writesBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
@@ -133,7 +133,7 @@ export async function* findCommands(
   pieces: readonly StoredLogPiece[],
   matches: (command: BatchCommand) => boolean,
 ): AsyncGenerator<FoundCommand, void, undefined> {
-  const uploads = new UploadParts();
+  const uploads = new UploadChunks();
   // They wait here until the commands of all later uploads are known.
   const found: FoundCommand[] = [];
   for await (const { index, data } of entriesBackwards(source, pieces)) {
@@ -144,28 +144,28 @@ export async function* findCommands(
         found.push({ ...command, index, timeMs: timestampMs, batch });
       }
     };
-    const { commands, uploadParts, uploadEnds } = batchContent(bufferOf(data));
+    const { commands, uploadChunks, uploadEnds } = batchContent(bufferOf(data));
     add(commands);
     for (const end of uploadEnds) {
       uploads.whenJoined(end.upload, (frames) => add(uploadedCommands(frames, end)));
     }
-    for (const part of uploadParts.reverse()) uploads.add(part);
+    for (const chunk of uploadChunks.reverse()) uploads.add(chunk);
     if (found.length > 0 && !uploads.isWaiting) yield* found.splice(0).sort(newestFirst);
   }
-  await joinEarlierParts(source, pieces[0]?.firstIndex ?? 0, uploads);
+  await joinEarlierChunks(source, pieces[0]?.firstIndex ?? 0, uploads);
   yield* found.sort(newestFirst);
 }
 
 /** An upload may have begun before the searched pieces. */
-async function joinEarlierParts(
+async function joinEarlierChunks(
   source: RestoreSource,
   index: number,
-  uploads: UploadParts,
+  uploads: UploadChunks,
 ): Promise<void> {
   if (!uploads.isWaiting) return;
   const earlier = source.catalog.log.filter(({ firstIndex }) => firstIndex < index);
   for await (const { data } of entriesBackwards(source, earlier)) {
-    for (const part of batchContent(bufferOf(data)).uploadParts.reverse()) uploads.add(part);
+    for (const chunk of batchContent(bufferOf(data)).uploadChunks.reverse()) uploads.add(chunk);
     if (!uploads.isWaiting) return;
   }
 }
@@ -191,34 +191,34 @@ function newestFirst(a: FoundCommand, b: FoundCommand): number {
 }
 
 interface AwaitedUpload {
-  /** The parts are stored by offset, because the log may have an entry twice. */
-  readonly parts: Map<number, Buffer>;
+  /** The chunks are stored by offset, because the log may have an entry twice. */
+  readonly chunks: Map<number, Buffer>;
   readonly listeners: ((frames: Buffer) => void)[];
 }
 
-/** Joins the parts of large commands while a log is read backwards. */
-class UploadParts {
+/** Joins the chunks of large commands while a log is read backwards. */
+class UploadChunks {
   readonly #awaited = new Map<string, AwaitedUpload>();
 
   get isWaiting(): boolean {
     return this.#awaited.size > 0;
   }
 
-  /** Calls the listener once all parts have been added. An incomplete upload never ran. */
+  /** Calls the listener once all chunks have been added. An incomplete upload never ran. */
   whenJoined(upload: string, listener: (frames: Buffer) => void): void {
     const awaited = this.#awaited.get(upload);
     if (awaited) awaited.listeners.push(listener);
-    else this.#awaited.set(upload, { parts: new Map(), listeners: [listener] });
+    else this.#awaited.set(upload, { chunks: new Map(), listeners: [listener] });
   }
 
-  add({ upload, offset, totalBytes, bytes }: UploadPart): void {
+  add({ upload, offset, totalBytes, bytes }: UploadChunk): void {
     const awaited = this.#awaited.get(upload);
     if (awaited === undefined) return;
-    awaited.parts.set(offset, bytes);
+    awaited.chunks.set(offset, bytes);
     if (offset > 0) return;
     this.#awaited.delete(upload);
-    const parts = [...awaited.parts].sort(([a], [b]) => a - b);
-    const frames = Buffer.concat(parts.map(([, part]) => part));
+    const chunks = [...awaited.chunks].sort(([a], [b]) => a - b);
+    const frames = Buffer.concat(chunks.map(([, chunk]) => chunk));
     if (frames.length === totalBytes) for (const listener of awaited.listeners) listener(frames);
   }
 }

@@ -5,7 +5,7 @@ import {
   BatchBuilder,
   encodeClockEntry,
   onceArguments,
-  encodePart,
+  encodeChunk,
   encodeUploaded,
   stampBatch,
 } from '@kiwi/state-machine';
@@ -216,12 +216,12 @@ it('--before finds a script that ran with the permissions of a user', async () =
 it.each(['DEL', '14:0'])('--before %s finds a command in parts where it ran', async (before) => {
   const large = encodeCommand(['DEL', 'large']);
   const frames = [
-    encodePart(1, large, 0, 6),
+    encodeChunk(1, large, 0, 6),
     encodeCommand(['DEL', 'small']),
-    encodePart(1, large, 6, 100),
+    encodeChunk(1, large, 6, 100),
     encodeUploaded(1),
     // This one lacks a part, so it never ran.
-    encodePart(2, large, 0, 6),
+    encodeChunk(2, large, 0, 6),
     encodeUploaded(2),
   ];
   expect(await undoneIndex(sourceWith(frames.map((frame, i) => [i + 1, frame])), before)).toBe(14);

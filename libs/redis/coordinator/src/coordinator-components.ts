@@ -36,13 +36,14 @@ import { HandOvers } from './waiting/hand-overs.ts';
 import { TimeOuts } from './waiting/time-outs.ts';
 import { WaitingCommands } from './waiting/waiting-commands.ts';
 
-/** What all parts may use. */
+/** What all components may use. */
 type Foundation = ReturnType<typeof foundationOf>;
 
 export type CoordinatorComponents = ReturnType<typeof partsOf>;
 
 /**
- * Builds the parts of a coordinator from the bottom up: each one gets the parts that it uses.
+ * Builds the components of a coordinator from the bottom up: each one gets the components that it
+ * uses.
  *
  * @param local answers this node's batches when they are applied
  * @param endOfTurn runs at the end of each turn of the event loop in which there was work
@@ -109,7 +110,7 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   return { ...shared, progress, clocks, flow };
 }
 
-/** The timers of the parts end when the coordinator stops. */
+/** The timers of the components end when the coordinator stops. */
 function ownClockOf({ clock, wallClock, atEndOfTurn }: CoordinatorOptions) {
   const [now, schedule] = [clock.now.bind(clock), clock.schedule.bind(clock)];
   return stoppableClock({ now, schedule, wallClock, atEndOfTurn });
@@ -123,15 +124,15 @@ function lanesOf(foundation: Foundation) {
   return { link, rollCall, writes, reads };
 }
 
-function memoryOf(parts: Foundation & { readonly log: LogSubmitter }): MemoryGuard {
-  const { keyspace, random, clock, consensus, stateMachine } = parts;
+function memoryOf(components: Foundation & { readonly log: LogSubmitter }): MemoryGuard {
+  const { keyspace, random, clock, consensus, stateMachine } = components;
   return new MemoryGuard({
     keyspace,
     random,
     now: () => clock.now(),
     isLeader: () => consensus.isLeader,
     isFollowing: () => stateMachine.followed.isFollowing,
-    evict: (keys, isVolatile, done) => evictThroughLog(parts, keys, isVolatile, done),
-    announce: (report) => sendMemoryReport(parts, report),
+    evict: (keys, isVolatile, done) => evictThroughLog(components, keys, isVolatile, done),
+    announce: (report) => sendMemoryReport(components, report),
   });
 }

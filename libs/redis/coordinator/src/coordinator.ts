@@ -66,7 +66,7 @@ export class Coordinator implements LocalBatches {
   /** Keeps writes to the pace of the members' disks. */
   readonly flow: FlowControl;
   readonly longScripts: LongScripts;
-  readonly #parts: CoordinatorComponents;
+  readonly #components: CoordinatorComponents;
   readonly #housekeeping: Housekeeping;
   /** The operations that are left of a batch that has paused. */
   #unfinished: Operation[] = [];
@@ -75,33 +75,33 @@ export class Coordinator implements LocalBatches {
   constructor(options: CoordinatorOptions) {
     this.node = options.node;
     this.incarnation = options.incarnation;
-    const parts = partsOf(options, this, () => this.#endOfTurn());
-    this.#parts = parts;
-    this.#housekeeping = new Housekeeping(parts);
-    this.stateMachine = parts.stateMachine;
-    this.statistics = parts.statistics;
-    this.progress = parts.progress;
-    this.logFeatures = parts.logFeatures;
-    this.clocks = parts.clocks;
-    this.comparison = parts.comparison;
-    this.waiting = parts.waitingCommands.blocked;
-    this.handOvers = parts.handOvers;
-    this.followed = parts.followed;
-    this.fences = parts.fences;
-    this.memory = parts.memory;
-    this.flow = parts.flow;
-    this.longScripts = parts.longScripts;
-    parts.longReads.write = (client, command, { args, db }, frame) =>
+    const components = partsOf(options, this, () => this.#endOfTurn());
+    this.#components = components;
+    this.#housekeeping = new Housekeeping(components);
+    this.stateMachine = components.stateMachine;
+    this.statistics = components.statistics;
+    this.progress = components.progress;
+    this.logFeatures = components.logFeatures;
+    this.clocks = components.clocks;
+    this.comparison = components.comparison;
+    this.waiting = components.waitingCommands.blocked;
+    this.handOvers = components.handOvers;
+    this.followed = components.followed;
+    this.fences = components.fences;
+    this.memory = components.memory;
+    this.flow = components.flow;
+    this.longScripts = components.longScripts;
+    components.longReads.write = (client, command, { args, db }, frame) =>
       this.write(client, command, args, db, frame, 0, frame.length);
     options.peers.onMessage((from, kind, payload) =>
-      receivePeerMessage(parts, from, kind, payload),
+      receivePeerMessage(components, from, kind, payload),
     );
     options.peers.onConnected((peer) => this.#peerConnected(peer));
   }
 
   /** Memory used by the newest entries of the log, in bytes. */
   get logMemoryBytes(): number {
-    return this.#parts.consensus.logMemoryBytes;
+    return this.#components.consensus.logMemoryBytes;
   }
 
   /**
@@ -109,7 +109,7 @@ export class Coordinator implements LocalBatches {
    * `raft.start()`.
    */
   start(raft: RaftNode): void {
-    this.#parts.consensus.connect(raft);
+    this.#components.consensus.connect(raft);
     raft.on('leader', ({ leader }) => this.#leaderChanged(leader));
     this.#housekeeping.start();
     this.comparison.start();
@@ -135,7 +135,7 @@ export class Coordinator implements LocalBatches {
    * and cancels all its timers.
    */
   async stop(timeoutMs: number): Promise<void> {
-    const { clock, outerClock, consensus } = this.#parts;
+    const { clock, outerClock, consensus } = this.#components;
     const deadline = clock.now() + timeoutMs;
     while (!this.#isIdle && clock.now() < deadline) {
       await new Promise<void>((resolve) => outerClock.schedule(5, resolve));
@@ -147,31 +147,31 @@ export class Coordinator implements LocalBatches {
 
   /** The leader known to this node. */
   get leader(): NodeId | null {
-    return this.#parts.consensus.leader;
+    return this.#components.consensus.leader;
   }
 
   get isLeader(): boolean {
-    return this.#parts.consensus.isLeader;
+    return this.#components.consensus.isLeader;
   }
 
   /** The client whose operation is currently running. */
   get running(): CoordinatorClient | null {
-    return this.#parts.runner.running;
+    return this.#components.runner.running;
   }
 
   /** Whether everything applied here is also durable on this node's own disk. */
   get isAppliedDurable(): boolean {
-    return this.#parts.consensus.raft.status.persistedIndex >= this.stateMachine.appliedIndex;
+    return this.#components.consensus.raft.status.persistedIndex >= this.stateMachine.appliedIndex;
   }
 
   /** The clock for read points that this node confirms as leader, in Unix ms. */
   readStamp(): number {
-    return this.#parts.consensus.isFrozen ? 0 : this.clocks.now();
+    return this.#components.consensus.isFrozen ? 0 : this.clocks.now();
   }
 
   /** Sets the known damage of the data on disk, or null. A node without peers then only reads. */
   setDamage(error: Error | null): void {
-    this.#parts.consensus.setDamage(error);
+    this.#components.consensus.setDamage(error);
   }
 
   /**
@@ -179,18 +179,18 @@ export class Coordinator implements LocalBatches {
    * later.
    */
   get overloaded(): boolean {
-    const { writes, limits } = this.#parts;
+    const { writes, limits } = this.#components;
     return this.memory.isOverloaded || writes.unsentBytes > limits.unsentBytesMax;
   }
 
   /** Whether this node knows a leader, and yet its writes have stood still for seconds. */
   get areWritesStuck(): boolean {
-    return this.#parts.timeOuts.timeoutPolicy.areWritesStuck;
+    return this.#components.timeOuts.timeoutPolicy.areWritesStuck;
   }
 
   /** Why writes are rejected: this node's disk does not accept them. Null when it does. */
   get suspension(): Suspension | null {
-    return this.#parts.consensus.suspension;
+    return this.#components.consensus.suspension;
   }
 
   /**
@@ -214,7 +214,7 @@ export class Coordinator implements LocalBatches {
     start: number,
     end: number,
   ): void {
-    const { consensus, largeCommands, log, openBatches, transactions } = this.#parts;
+    const { consensus, largeCommands, log, openBatches, transactions } = this.#components;
     if (consensus.suspension !== null) {
       log.refuse(client, consensus.suspension.writeRefusal);
       return;
@@ -252,12 +252,12 @@ export class Coordinator implements LocalBatches {
     args: readonly string[],
     db: number,
   ): LoggedEffect {
-    return this.#parts.runner.effectOf(client, command, args, db, this.stateMachine.executor);
+    return this.#components.runner.effectOf(client, command, args, db, this.stateMachine.executor);
   }
 
   /** Submits a transaction. It is logged unless it only reads and has no watched keys. */
   transaction(client: CoordinatorClient, transaction: Transaction): void {
-    this.#parts.transactions.submit(client, transaction);
+    this.#components.transactions.submit(client, transaction);
   }
 
   /**
@@ -271,7 +271,7 @@ export class Coordinator implements LocalBatches {
     db: number,
     frame: Buffer,
   ): void {
-    this.#parts.waitingCommands.submit(client, command, args, db, frame);
+    this.#components.waitingCommands.submit(client, command, args, db, frame);
   }
 
   /**
@@ -283,7 +283,7 @@ export class Coordinator implements LocalBatches {
     blocked: CoordinatorClient,
     ending: (reply: RewindableReply) => void,
   ): void {
-    this.#parts.waitingCommands.unblockFor(client, blocked, ending);
+    this.#components.waitingCommands.unblockFor(client, blocked, ending);
   }
 
   /**
@@ -299,17 +299,17 @@ export class Coordinator implements LocalBatches {
    * `Watches`.
    */
   nextWatcher(): number {
-    return this.#parts.transactions.nextWatcher();
+    return this.#components.transactions.nextWatcher();
   }
 
   /** Submits WATCH. Changes of these keys count from its position in the log on. */
   watch(client: CoordinatorClient, watcher: number, db: number, keys: readonly string[]): void {
-    this.#parts.transactions.watch(client, watcher, db, keys);
+    this.#components.transactions.watch(client, watcher, db, keys);
   }
 
   /** Removes all watched keys of a watcher eventually. There is no reply. */
   unwatch(watcher: number): void {
-    this.#parts.transactions.unwatch(watcher);
+    this.#components.transactions.unwatch(watcher);
   }
 
   /**
@@ -317,7 +317,9 @@ export class Coordinator implements LocalBatches {
    * otherwise it gets a read point.
    */
   read(client: CoordinatorClient, command: DataCommand, args: readonly string[], db: number): void {
-    this.#parts.openBatches.addUnlogged(new Operation('read', client, command, args, db, null));
+    this.#components.openBatches.addUnlogged(
+      new Operation('read', client, command, args, db, null),
+    );
   }
 
   /**
@@ -332,18 +334,18 @@ export class Coordinator implements LocalBatches {
     maxAgeMs: number,
   ): void {
     const operation = new Operation('read', client, command, args, db, null);
-    if (client.pending === 0 && this.#parts.reads.answerNow(operation, maxAgeMs)) return;
-    this.#parts.openBatches.addUnlogged(operation);
+    if (client.pending === 0 && this.#components.reads.answerNow(operation, maxAgeMs)) return;
+    this.#components.openBatches.addUnlogged(operation);
   }
 
   /** Submits an operation that accesses no data but must be answered in order. */
   local(client: CoordinatorClient, action: LocalAction): void {
-    this.#parts.openBatches.addUnlogged(new Operation('local', client, null, [], 0, action));
+    this.#components.openBatches.addUnlogged(new Operation('local', client, null, [], 0, action));
   }
 
   /** Lets a client's deferred reads go on, unless they wait for the disk. */
   takePostponed(client: CoordinatorClient): void {
-    this.#parts.reads.postponed.resume(client);
+    this.#components.reads.postponed.resume(client);
   }
 
   /**
@@ -351,13 +353,13 @@ export class Coordinator implements LocalBatches {
    * is applied here.
    */
   prolongEffects(id: string, durationMs: number): Promise<void> {
-    const { log, stateMachine } = this.#parts;
+    const { log, stateMachine } = this.#components;
     const applied = () => stateMachine.prolongEffects(id, durationMs);
     return log.commitOwn(encodeEffects(id, durationMs), applied);
   }
 
   execute(sequence: number, executor: Executor): Continuation {
-    const { reads, writes } = this.#parts;
+    const { reads, writes } = this.#components;
     const batch = writes.applied(sequence);
     reads.runBefore(batch.readsBefore);
     if (batch.answers !== null) this.stateMachine.waits.presence.answered(batch.answers);
@@ -365,7 +367,7 @@ export class Coordinator implements LocalBatches {
   }
 
   #executeFrom(batch: WriteBatch, start: number, executor: Executor): Continuation {
-    const { clock, observer, runner, turn, writes } = this.#parts;
+    const { clock, observer, runner, turn, writes } = this.#components;
     const { operations } = batch;
     for (let i = start; i < operations.length; i++) {
       warmKeys(operations, i, executor);
@@ -391,7 +393,7 @@ export class Coordinator implements LocalBatches {
   }
 
   gap(): void {
-    this.#parts.writes.sendAgain();
+    this.#components.writes.sendAgain();
   }
 
   /**
@@ -399,7 +401,7 @@ export class Coordinator implements LocalBatches {
    * snapshot contains were executed elsewhere. The others are sent again.
    */
   stateReplaced(): void {
-    const { timeOuts, waitingCommands, writes } = this.#parts;
+    const { timeOuts, waitingCommands, writes } = this.#components;
     const skipped = this.fences.stateReplaced();
     timeOuts.failOperations(this.#unfinished.splice(0));
     timeOuts.failSkipped(skipped);
@@ -409,10 +411,10 @@ export class Coordinator implements LocalBatches {
   }
 
   #leaderChanged(leader: NodeId | null): void {
-    const { consensus, link, writes } = this.#parts;
+    const { consensus, link, writes } = this.#components;
     consensus.leader = leader;
     link.leaderChanged();
-    this.#parts.enabling.leaderChanged();
+    this.#components.enabling.leaderChanged();
     this.memory.leaderChanged();
     if (leader !== null) writes.sendAgain();
     for (const listener of this.#leaderListeners) listener(leader);
@@ -420,13 +422,13 @@ export class Coordinator implements LocalBatches {
 
   /** A connection has been established or restored. Messages of the last one may be lost. */
   #peerConnected(peer: NodeId): void {
-    this.#parts.skipping.peerConnected(peer);
-    const { consensus, writes } = this.#parts;
+    this.#components.skipping.peerConnected(peer);
+    const { consensus, writes } = this.#components;
     if (peer === consensus.leader) writes.sendAgain();
   }
 
   get #isIdle(): boolean {
-    const { answered, largeCommands, openBatches, reads, writes } = this.#parts;
+    const { answered, largeCommands, openBatches, reads, writes } = this.#components;
     return (
       this.#unfinished.length === 0 &&
       writes.idle &&
@@ -439,7 +441,7 @@ export class Coordinator implements LocalBatches {
   }
 
   #endOfTurn(): void {
-    const { answered, openBatches, reads, writes } = this.#parts;
+    const { answered, openBatches, reads, writes } = this.#components;
     this.memory.check();
     this.stateMachine.scripts?.work.turnBegins();
     this.longScripts.resume();

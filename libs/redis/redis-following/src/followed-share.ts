@@ -32,6 +32,6 @@ export function shareOf(
       `it sent ${command.name.toUpperCase()} with keys of different shards; they need a {hash tag}`,
     );
   }
-  const { parts } = divide(division, args, shard.count);
-  return parts.find((part) => part.shard === shard.index)?.args ?? null;
+  const { subcalls } = divide(division, args, shard.count);
+  return subcalls.find((subcall) => subcall.shard === shard.index)?.args ?? null;
 }

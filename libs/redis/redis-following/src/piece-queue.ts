@@ -6,7 +6,7 @@ import { FailedCommand } from './permanent-error.ts';
 /** Pieces on their way into the log. More would only fill memory. */
 const bytesMax = 8 * 1024 * 1024;
 const piecesMax = 64;
-/** A larger piece is uploaded in parts, and must not be overtaken. */
+/** A larger piece is uploaded in chunks, and must not be overtaken. */
 const sharedBytesMax = 512 * 1024;
 const roomCheckMs = 50;
 

@@ -27,13 +27,13 @@ type EarlierParts = TransportComponents &
 /** Creates what operators use: metrics, the admin service over gRPC and HTTP, and the console. */
 export async function assembleAdministration(
   node: NodeContext,
-  parts: EarlierParts,
+  components: EarlierParts,
 ): Promise<AdministrationComponents> {
   const { configuration, world, logger, shard, self, audit, metrics } = node;
   const { cluster, server } = configuration;
-  const { transport, secrets, adminMethods, clusterAdmin, redis } = parts;
-  attachMetrics(node, parts);
-  const adminView = createAdminView(node, parts);
+  const { transport, secrets, adminMethods, clusterAdmin, redis } = components;
+  attachMetrics(node, components);
+  const adminView = createAdminView(node, components);
   transport.server.followReadiness(async () => (await adminView.ready()).ok);
   const access = new UserAccess({
     context: redis.context,
@@ -47,7 +47,7 @@ export async function assembleAdministration(
       port: adminView,
       access,
       logFeatures,
-      checkpoint: parts.donor,
+      checkpoint: components.donor,
       clusterId: () => transport.clusterId,
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),
@@ -83,15 +83,15 @@ export async function assembleAdministration(
 
 function attachMetrics(
   { configuration, world, shard, metrics }: NodeContext,
-  parts: EarlierParts,
+  components: EarlierParts,
 ): void {
-  const { raft, coordinator, redis, peerWatch, persistence, secrets, certificates } = parts;
+  const { raft, coordinator, redis, peerWatch, persistence, secrets, certificates } = components;
   metrics.attach({
     raft,
     server: redis,
     health: peerWatch.monitor,
     persistence,
-    diskWatch: parts.diskWatch,
+    diskWatch: components.diskWatch,
     clocks: coordinator.clocks,
     exposure: new Exposure(configuration, redis.context, secrets, certificates),
     clock: world.clock,
@@ -102,10 +102,10 @@ function attachMetrics(
 
 function createAdminView(
   { configuration, world, shard, metrics }: NodeContext,
-  parts: EarlierParts,
+  components: EarlierParts,
 ): AdminView {
   const { cluster } = configuration;
-  const { raft, coordinator, view, control, peerWatch, persistence, backup, joiner } = parts;
+  const { raft, coordinator, view, control, peerWatch, persistence, backup, joiner } = components;
   return new AdminView({
     nodeId: cluster.nodeId,
     clustered: cluster.enabled,
@@ -115,7 +115,7 @@ function createAdminView(
     shard,
     health: peerWatch.monitor,
     persistence,
-    diskWatch: parts.diskWatch,
+    diskWatch: components.diskWatch,
     backup,
     metrics: new KiwiMetrics({
       source: metrics,

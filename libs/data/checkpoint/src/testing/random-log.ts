@@ -5,7 +5,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import {
   encodeBlock,
   encodeGone,
-  encodePart,
+  encodeChunk,
   encodeUnblock,
   encodeUploaded,
   encodeWatch,
@@ -174,7 +174,7 @@ export class FrameWriter {
       this.#uploads.set(node, upload);
     }
     const { id, frames, sentBytes } = upload;
-    const frame = encodePart(id, frames, sentBytes, partBytes);
+    const frame = encodeChunk(id, frames, sentBytes, partBytes);
     upload.sentBytes += partBytes;
     if (upload.sentBytes < frames.length) return [{ db, frame }];
     this.#uploads.delete(node);

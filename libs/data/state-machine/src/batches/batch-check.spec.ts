@@ -4,7 +4,7 @@ import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchCheck } from './batch-check.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { encodePart, encodeUploaded, transactionFrames } from '../sessions/session-frames.ts';
+import { encodeChunk, encodeUploaded, transactionFrames } from '../sessions/session-frames.ts';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { batchHeaderBytes, stampBatch } from '../entry/batch-header.ts';
 import { encodeClockEntry } from '../entry/control-entries.ts';
@@ -97,7 +97,7 @@ describe('a batch of another node', () => {
 describe('an upload of another node', () => {
   const unknown = Buffer.concat([frame('SET', 'a', 'x'.repeat(50)), frame('FROB', 'a')]);
   const known = Buffer.concat([frame('SET', 'a', 'x'.repeat(50)), frame('SET', 'b', 'c')]);
-  const part = (frames: Buffer, from: number): Buffer => encodePart(7, frames, from, 40);
+  const part = (frames: Buffer, from: number): Buffer => encodeChunk(7, frames, from, 40);
 
   it('runs when all its commands are known', () => {
     const leader = new Leader();
@@ -131,7 +131,7 @@ describe('an upload of another node', () => {
 
   it('does not run when an earlier leader let an unknown command in', () => {
     const leader = new Leader();
-    const entry = batch(1, [encodePart(7, unknown, 0, unknown.length)]);
+    const entry = batch(1, [encodeChunk(7, unknown, 0, unknown.length)]);
     stampBatch(entry, 1_000, 1);
     leader.machine.apply([{ index: 1, term: 1, kind: 'command', data: entry }]);
     expect(() => leader.take(batch(2, [encodeUploaded(7)]))).toThrow(/'FROB'/);

@@ -7,7 +7,7 @@ import {
   execFrame,
   fullFrame,
   isSessionFrame,
-  partFrame,
+  chunkFrame,
   uploadedFrame,
 } from '../sessions/session-frames.ts';
 import { onceFrame, readOnce } from '../shards/once-frame.ts';
@@ -38,7 +38,7 @@ export interface BatchPosition {
 }
 
 /** A part of a large command or transaction; see `Uploads`. */
-export interface UploadPart {
+export interface UploadChunk {
   /** Unique in the log. */
   readonly upload: string;
   readonly totalBytes: number;
@@ -47,12 +47,12 @@ export interface UploadPart {
 }
 
 /** Where the commands of an upload run. */
-export type UploadEnd = Pick<UploadPart, 'upload'> & Pick<BatchCommand, 'db' | 'position'>;
+export type UploadEnd = Pick<UploadChunk, 'upload'> & Pick<BatchCommand, 'db' | 'position'>;
 
 export interface BatchContent {
   /** Without those that are logged in parts. */
   readonly commands: BatchCommand[];
-  readonly uploadParts: UploadPart[];
+  readonly uploadChunks: UploadChunk[];
   readonly uploadEnds: UploadEnd[];
 }
 
@@ -75,7 +75,7 @@ export function uploadedCommands(frames: Buffer, { db, position }: UploadEnd): B
 }
 
 function noContent(): BatchContent {
-  return { commands: [], uploadParts: [], uploadEnds: [] };
+  return { commands: [], uploadChunks: [], uploadEnds: [] };
 }
 
 function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
@@ -88,7 +88,7 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
     needsArguments: () => true,
     command: (args, argumentCount, end) => {
       const [name = ''] = args;
-      const rawBytes = name === partFrame ? Number(args[4]) : 0;
+      const rawBytes = name === chunkFrame ? Number(args[4]) : 0;
       const isSelect = name === selectFrame;
       const begin = groupPosition ?? position;
       if (isSelect) db = Number(args[1]);
@@ -103,8 +103,8 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
           }
         } else if (name === uploadedFrame) {
           found.uploadEnds.push({ upload: `${origin}/${args[1]}`, db, position: begin });
-        } else if (name === partFrame) {
-          found.uploadParts.push({
+        } else if (name === chunkFrame) {
+          found.uploadChunks.push({
             upload: `${origin}/${args[1]}`,
             totalBytes: Number(args[2]),
             offset: Number(args[3]),

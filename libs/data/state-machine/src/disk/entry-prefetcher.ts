@@ -7,7 +7,7 @@ import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import { selectFrame } from '../batches/frame-check.ts';
 import { batchHeaderBytes, isBatchEntry } from '../entry/batch-header.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
-import { evictFrame, partFrame, watchFrame } from '../sessions/session-frames.ts';
+import { evictFrame, chunkFrame, watchFrame } from '../sessions/session-frames.ts';
 import { onceFrame, readOnce } from '../shards/once-frame.ts';
 import { calledAsUser } from '../users/user-commands.ts';
 
@@ -24,7 +24,7 @@ function* entryCalls(entry: Buffer): Generator<EntryCall, void, undefined> {
   const parser = new RequestParser(replayRequestLimits);
   parser.feed(entry.subarray(batchHeaderBytes));
   let db = 0;
-  for (let args = parser.next(); args !== null && args[0] !== partFrame; args = parser.next()) {
+  for (let args = parser.next(); args !== null && args[0] !== chunkFrame; args = parser.next()) {
     const [name] = args;
     if (name === selectFrame) db = Number(args[1]);
     else if (name === evictFrame || name === watchFrame)

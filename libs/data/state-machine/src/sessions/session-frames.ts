@@ -49,7 +49,7 @@ export const putBackFrame = 'KIWI.PUTBACK';
 export const goneFrame = 'KIWI.GONE';
 export const fullFrame = 'KIWI.FULL';
 export const evictFrame = 'KIWI.EVICT';
-export const partFrame = 'KIWI.PART';
+export const chunkFrame = 'KIWI.PART';
 export const uploadedFrame = 'KIWI.UPLOADED';
 export const abortFrame = 'KIWI.ABORT';
 export const clusterFrame = 'KIWI.CLUSTER';
@@ -145,15 +145,15 @@ export function encodeEvict(isVolatile: boolean, keys: readonly string[]): Buffe
 }
 
 /** Encodes the part of `frames` that begins at `offset`. */
-export function encodePart(
+export function encodeChunk(
   upload: number,
   frames: Buffer,
   offset: number,
-  partBytes: number,
+  chunkBytes: number,
 ): Buffer {
-  const part = frames.subarray(offset, offset + partBytes);
+  const part = frames.subarray(offset, offset + chunkBytes);
   const numbers = [upload, frames.length, offset, part.length];
-  return Buffer.concat([encodeCommand([partFrame, ...numbers.map(String)]), part]);
+  return Buffer.concat([encodeCommand([chunkFrame, ...numbers.map(String)]), part]);
 }
 
 export function encodeUploaded(upload: number): Buffer {

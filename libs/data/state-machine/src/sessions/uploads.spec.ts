@@ -5,7 +5,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { encodeAbort, encodePart, encodeUploaded } from './session-frames.ts';
+import { encodeAbort, encodeChunk, encodeUploaded } from './session-frames.ts';
 import { uploadBytesMax } from './uploads.ts';
 
 /** A state machine that applies the batches of other nodes. */
@@ -32,10 +32,10 @@ class Member {
   }
 }
 
-function partsOf(upload: number, frames: Buffer, partBytes: number): Buffer[] {
+function partsOf(upload: number, frames: Buffer, chunkBytes: number): Buffer[] {
   const parts: Buffer[] = [];
-  for (let at = 0; at < frames.length; at += partBytes) {
-    parts.push(encodePart(upload, frames, at, partBytes));
+  for (let at = 0; at < frames.length; at += chunkBytes) {
+    parts.push(encodeChunk(upload, frames, at, chunkBytes));
   }
   return parts;
 }

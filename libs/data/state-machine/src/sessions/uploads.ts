@@ -16,11 +16,11 @@ interface Upload {
   receivedBytes: number;
 }
 
-/** The position of a part in its upload. */
-interface PartPlace {
+/** The position of a chunk in its upload. */
+interface ChunkPlace {
   readonly totalBytes: number;
   readonly offset: number;
-  readonly partBytes: number;
+  readonly chunkBytes: number;
 }
 
 interface OfIncarnation {
@@ -30,7 +30,7 @@ interface OfIncarnation {
 
 /**
  * Large commands that are being uploaded to the log, part of the replicated state. A node uploads
- * the frames of a large command in parts. Each part has its own log entry, so that other entries
+ * the frames of a large command in chunks. Each chunk has its own log entry, so that other entries
  * fit in between. A last, small entry then incarnations the command.
  *
  * An upload ends when it is taken or aborted, or when its node begins a new incarnation.
@@ -38,7 +38,7 @@ interface OfIncarnation {
 export class Uploads {
   readonly #incarnations = new Map<number, OfIncarnation>();
 
-  /** Total size of all uploads, including the parts still to come. */
+  /** Total size of all uploads, including the chunks still to come. */
   get totalBytes(): number {
     let total = 0;
     for (const { uploads } of this.#incarnations.values()) {
@@ -48,22 +48,23 @@ export class Uploads {
   }
 
   /**
-   * Adds a part. A part that does not continue its upload ends it, because nobody will complete it.
+   * Adds a chunk. A chunk that does not continue its upload ends it, because nobody will complete
+   * it.
    */
   add(
     incarnation: Incarnation,
     upload: number,
     totalBytes: number,
     offset: number,
-    part: Uint8Array,
+    chunk: Uint8Array,
   ): void {
     const known = this.#extend(
       incarnation,
       upload,
-      { totalBytes, offset, partBytes: part.length },
+      { totalBytes, offset, chunkBytes: chunk.length },
       () => Buffer.allocUnsafeSlow(totalBytes),
     );
-    known?.bytes.set(part, offset);
+    known?.bytes.set(chunk, offset);
   }
 
   /** As `add`, on the node that already holds the complete upload: nothing is copied. */
@@ -72,9 +73,14 @@ export class Uploads {
     upload: number,
     bytes: Buffer,
     offset: number,
-    partBytes: number,
+    chunkBytes: number,
   ): void {
-    this.#extend(incarnation, upload, { totalBytes: bytes.length, offset, partBytes }, () => bytes);
+    this.#extend(
+      incarnation,
+      upload,
+      { totalBytes: bytes.length, offset, chunkBytes },
+      () => bytes,
+    );
   }
 
   /**
@@ -120,11 +126,11 @@ export class Uploads {
     }
   }
 
-  /** Returns null when the part does not continue the upload. */
+  /** Returns null when the chunk does not continue the upload. */
   #extend(
     incarnation: Incarnation,
     upload: number,
-    { totalBytes, offset, partBytes }: PartPlace,
+    { totalBytes, offset, chunkBytes }: ChunkPlace,
     bytesOfNew: () => Buffer,
   ): Upload | null {
     const uploads = this.#uploadsOf(incarnation);
@@ -133,11 +139,11 @@ export class Uploads {
       uploads.set(upload, (known = { bytes: bytesOfNew(), receivedBytes: 0 }));
     }
     if (known === undefined) return null;
-    if (offset !== known.receivedBytes || offset + partBytes > known.bytes.length) {
+    if (offset !== known.receivedBytes || offset + chunkBytes > known.bytes.length) {
       uploads.delete(upload);
       return null;
     }
-    known.receivedBytes += partBytes;
+    known.receivedBytes += chunkBytes;
     return known;
   }
 

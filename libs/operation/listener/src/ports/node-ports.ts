@@ -23,7 +23,7 @@ import { listenOnAll, listenUnix } from './listen.ts';
 import type { Listener } from './listen.ts';
 import { refuseGrpc, refuseHttp, refuseResp } from './refusals.ts';
 
-/** The parts that serve connections. */
+/** The components that serve connections. */
 export interface ServedComponents {
   readonly redis: RedisServer;
   readonly transport: GrpcTransport;
@@ -45,7 +45,7 @@ type Handlers = Readonly<Record<Protocol, Handler>>;
 /** The ports of a node, and which protocols each of them serves. */
 export class NodePorts {
   readonly #configuration: Configuration;
-  #parts: ServedComponents;
+  #components: ServedComponents;
   readonly #logger: Logger;
   readonly #world: NodeWorld;
   readonly #listeners: Listener[] = [];
@@ -54,12 +54,12 @@ export class NodePorts {
 
   constructor(
     configuration: Configuration,
-    parts: ServedComponents,
+    components: ServedComponents,
     logger: Logger,
     world: NodeWorld,
   ) {
     this.#configuration = configuration;
-    this.#parts = parts;
+    this.#components = components;
     this.#logger = logger;
     this.#world = world;
   }
@@ -72,9 +72,9 @@ export class NodePorts {
     const { server, tls } = this.#configuration;
     const { raftPort, adminPort, unixSocket, unixSocketPermissions } = server;
     const { network, clock } = this.#world;
-    const resp: Handler = (socket) => this.#parts.redis.attach(socket);
-    const grpc: Handler = (socket) => this.#parts.transport.server.attach(socket);
-    const http: Handler = (socket) => this.#parts.admin.attach(socket);
+    const resp: Handler = (socket) => this.#components.redis.attach(socket);
+    const grpc: Handler = (socket) => this.#components.transport.server.attach(socket);
+    const http: Handler = (socket) => this.#components.admin.attach(socket);
     const handlers: Handlers = {
       resp,
       grpc: this.#hasOwnGrpcPort ? refuseGrpc : grpc,
@@ -82,14 +82,14 @@ export class NodePorts {
         adminPort === 0 ? http : this.#probesOnly('HTTP has a port of its own: server.admin_port.'),
     };
     // The replica port comes first, because a member may ask for it once the others are open.
-    this.#parts.announcements.replicaPort = await this.#openReplicaPort();
+    this.#components.announcements.replicaPort = await this.#openReplicaPort();
     const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
-    this.#parts.redis.context.settings.port = port;
+    this.#components.redis.context.settings.port = port;
     // With shards, the first process serves it for the whole machine.
-    if (tls.port !== 0 && (this.#parts.shard?.index ?? 0) === 0)
+    if (tls.port !== 0 && (this.#components.shard?.index ?? 0) === 0)
       await this.#listen('', tls.port, { ...handlers, grpc: refuseGrpc }, 'required');
     if (unixSocket !== '') {
-      const accept = this.#limited((socket) => this.#parts.redis.attach(socket, unixSocket));
+      const accept = this.#limited((socket) => this.#components.redis.attach(socket, unixSocket));
       this.#listeners.push(await listenUnix(network, unixSocket, unixSocketPermissions, accept));
     }
     if (raftPort !== 0) {
@@ -118,9 +118,9 @@ export class NodePorts {
     await Promise.all(this.#listeners.map((listener) => listener.close()));
   }
 
-  /** New connections go to these parts from now on. */
-  serve(parts: ServedComponents): void {
-    this.#parts = parts;
+  /** New connections go to these components from now on. */
+  serve(components: ServedComponents): void {
+    this.#components = components;
   }
 
   /** Closes the remaining connections. */
@@ -155,7 +155,7 @@ export class NodePorts {
   /** Opens a port that serves one kind of Redis client, and nothing else. */
   async #listenFor(portKind: Exclude<PortKind, 'main'>, port: number): Promise<number> {
     const handlers: Handlers = {
-      resp: (socket) => this.#parts.redis.attach(socket, null, portKind),
+      resp: (socket) => this.#components.redis.attach(socket, null, portKind),
       grpc: refuseGrpc,
       http: refuseHttp(this.#world.clock, 'This port serves Redis clients only.'),
     };
@@ -178,7 +178,7 @@ export class NodePorts {
     const { binding, extraBindings } = this.#configuration.server;
     const multiplexer = new PortMultiplexer(
       this.#withLinks(this.#plain(handlers, clients)),
-      this.#parts.redis.context.pendingConnections,
+      this.#components.redis.context.pendingConnections,
       this.#tls(handlers, clients),
     );
     const accept = this.#limited((socket) => multiplexer.accept(socket));
@@ -190,14 +190,14 @@ export class NodePorts {
 
   /** The processes of other shards connect where members do. */
   #withLinks(handlers: Handlers): PortHandlers<ClientSocket> {
-    const { shard } = this.#parts;
+    const { shard } = this.#components;
     if (shard === null || handlers.grpc === refuseGrpc) return handlers;
     return { ...handlers, link: (socket) => shard.transport.attach(socket) };
   }
 
   /** Probes of Kubernetes and load balancers come in plain HTTP to the port of the clients. */
   #probesOnly(refusal: string): Handler {
-    return (socket) => this.#parts.admin.attachProbe(socket, refusal);
+    return (socket) => this.#components.admin.attachProbe(socket, refusal);
   }
 
   /** Returns the handlers for connections without TLS. */
@@ -212,7 +212,7 @@ export class NodePorts {
   }
 
   #tls(handlers: Handlers, clients: TlsConfiguration['clients']): Handler | null {
-    const { certificates, redis } = this.#parts;
+    const { certificates, redis } = this.#components;
     const { clientCertificates } = this.#configuration.tls;
     if (certificates === null) return null;
     const served: Handlers =
@@ -231,7 +231,7 @@ export class NodePorts {
 
   /** Closes connections that would use up the file descriptors needed by the node itself. */
   #limited(accept: Handler): (socket: ClientSocket) => void {
-    const { pendingConnections, settings } = this.#parts.redis.context;
+    const { pendingConnections, settings } = this.#components.redis.context;
     return (socket) => {
       if (this.#connections >= settings.maxclients + spareConnections) {
         pendingConnections.cut(socket);

@@ -6,7 +6,7 @@ import type { Clock, Logger } from '@kiwi/kernel';
 import type { Shard } from '@kiwi/sharding';
 import { NodeSource } from './node-source.ts';
 
-/** The parts of the outside world that a backup uses. */
+/** The components of the outside world that a backup uses. */
 interface BackupWorld {
   readonly clock: Clock;
   readonly env: Parameters<typeof openTarget>[2];
@@ -20,7 +20,7 @@ interface BackupWorld {
  */
 export function nodeBackup(
   configuration: BackupConfiguration,
-  parts: ConstructorParameters<typeof NodeSource>[0],
+  components: ConstructorParameters<typeof NodeSource>[0],
   shard: Shard | null,
   logger: Logger,
   world: BackupWorld,
@@ -28,7 +28,7 @@ export function nodeBackup(
   const { target, intervalMs, keepDays } = configuration;
   if (target === '') return null;
   return new Backup({
-    source: new NodeSource(parts, world.clock),
+    source: new NodeSource(components, world.clock),
     target: shardTarget(
       world.openTarget(target, configuration, world.env),
       shard?.index ?? 0,

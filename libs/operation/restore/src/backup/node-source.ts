@@ -21,7 +21,7 @@ export class NodeSource implements BackupSource {
   readonly #onDamage: (error: unknown) => void;
 
   constructor(
-    parts: {
+    components: {
       readonly raft: RaftNode;
       readonly log: LogStorage;
       readonly checkpoints: CheckpointStorage;
@@ -32,11 +32,11 @@ export class NodeSource implements BackupSource {
     clock = realClock,
   ) {
     this.#clock = clock;
-    this.#raft = parts.raft;
-    this.#log = parts.log;
-    this.#checkpoints = parts.checkpoints;
-    this.#cluster = parts.cluster;
-    this.#onDamage = parts.onDamage ?? (() => undefined);
+    this.#raft = components.raft;
+    this.#log = components.log;
+    this.#checkpoints = components.checkpoints;
+    this.#cluster = components.cluster;
+    this.#onDamage = components.onDamage ?? (() => undefined);
   }
 
   get clusterId(): string {

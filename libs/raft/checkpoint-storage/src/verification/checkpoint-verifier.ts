@@ -60,7 +60,7 @@ const delayMsMax = 2 ** 31 - 1;
 export class CheckpointVerifier {
   readonly #core: StorageCore;
   readonly #state: CheckpointState;
-  readonly #options: Required<VerifyOptions>;
+  readonly #options: Required<Omit<VerifyOptions, 'restMs'>>;
   readonly #scratch = new ScratchBuffer();
   readonly #stopping = new AbortController();
   readonly #ended: Promise<void>;

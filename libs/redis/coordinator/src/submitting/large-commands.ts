@@ -3,7 +3,7 @@ import {
   BatchBuilder,
   batchHeaderBytes,
   encodeAbort,
-  encodePart,
+  encodeChunk,
   encodeUploaded,
 } from '@kiwi/state-machine';
 import type { Incarnation, KiwiStateMachine, SessionFrame } from '@kiwi/state-machine';
@@ -18,13 +18,13 @@ import type { LogSubmitter } from './log-submitter.ts';
  * normal batch may be as large.
  */
 export const largeFrameBytesMin = 1024 * 1024;
-/** Each part delays other commands only while its entry is processed: a few milliseconds. */
-const partBytes = 512 * 1024;
+/** Each chunk delays other commands only while its entry is processed: a few milliseconds. */
+const chunkBytes = 512 * 1024;
 /**
- * The maximum number of this node's parts in flight: while one is applied, the next one is being
+ * The maximum number of this node's chunks in flight: while one is applied, the next one is being
  * written.
  */
-const partsUnderWayMax = 2;
+const chunksUnderWayMax = 2;
 /** After this long without a message from a node, its uploads are aborted. */
 export const lostUploadMs = 60_000;
 
@@ -48,14 +48,14 @@ interface LargeCommand {
   readonly calls: readonly LoggedCall[];
   readonly submitted: () => void;
   submittedBytes: number;
-  /** The last part was applied at this time, in monotonic ms. */
+  /** The last chunk was applied at this time, in monotonic ms. */
   progressMs: number;
   isOver: boolean;
 }
 
 /**
  * Large commands of this node's clients that are being uploaded to the log. Their frames are
- * uploaded in parts, so that small commands of other clients fit in between; see `Uploads` in
+ * uploaded in chunks, so that small commands of other clients fit in between; see `Uploads` in
  * `@kiwi/state-machine`. Several large commands take turns.
  *
  * The client may submit nothing else until its command is in the log; see
@@ -63,9 +63,9 @@ interface LargeCommand {
  */
 export class LargeCommands {
   readonly #host: LargeCommandsHost;
-  /** Commands with parts still to submit. The first one is next. */
+  /** Commands with chunks still to submit. The first one is next. */
   #waiting: LargeCommand[] = [];
-  #partsUnderWay = 0;
+  #chunksUnderWay = 0;
   #lastUpload = 0;
 
   constructor(host: LargeCommandsHost) {
@@ -101,7 +101,7 @@ export class LargeCommands {
       ...{ upload: ++this.#lastUpload, client, db, frame, effect, calls, submitted },
       ...{ submittedBytes: 0, progressMs: this.#host.clock.now(), isOver: false },
     });
-    this.#submitParts();
+    this.#submitChunks();
   }
 
   /** Answers the clients whose commands have made no progress after `latestMs` with an error. */
@@ -123,45 +123,45 @@ export class LargeCommands {
     }
   }
 
-  #submitParts(): void {
-    while (this.#partsUnderWay < partsUnderWayMax) {
+  #submitChunks(): void {
+    while (this.#chunksUnderWay < chunksUnderWayMax) {
       const command = this.#waiting.shift();
       if (command === undefined) return;
-      this.#submitPart(command);
+      this.#submitChunk(command);
       if (command.isOver) continue;
       if (command.submittedBytes < command.frame.length) this.#waiting.push(command);
       else this.#complete(command);
     }
   }
 
-  #submitPart(command: LargeCommand): void {
+  #submitChunk(command: LargeCommand): void {
     const { run, clock, stateMachine, log } = this.#host;
     const { upload, frame } = command;
     const offset = command.submittedBytes;
-    const bytes = Math.min(partBytes, frame.length - offset);
+    const bytes = Math.min(chunkBytes, frame.length - offset);
     command.submittedBytes += bytes;
     const applied = () => {
-      this.#partsUnderWay--;
+      this.#chunksUnderWay--;
       command.progressMs = clock.now();
-      this.#submitParts();
+      this.#submitChunks();
     };
     const lost = (line: string) => {
-      // The part took effect through a snapshot, which contains the upload so far.
+      // The chunk took effect through a snapshot, which contains the upload so far.
       if (line.startsWith('INDETERMINATE')) applied();
       else {
-        this.#partsUnderWay--;
+        this.#chunksUnderWay--;
         this.#fail(command, line);
       }
     };
-    this.#partsUnderWay++;
+    this.#chunksUnderWay++;
     const add = () => {
       stateMachine.uploads.addOwn(run, upload, frame, offset, bytes);
       applied();
     };
-    log.submitOwn([{ db: 0, frame: encodePart(upload, frame, offset, bytes) }], add, lost);
+    log.submitOwn([{ db: 0, frame: encodeChunk(upload, frame, offset, bytes) }], add, lost);
   }
 
-  /** All parts are in the log. Now submit the command itself. */
+  /** All chunks are in the log. Now submit the command itself. */
   #complete(command: LargeCommand): void {
     const { run, stateMachine, log } = this.#host;
     const { client, db, upload, effect, calls } = command;

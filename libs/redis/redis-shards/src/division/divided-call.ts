@@ -8,30 +8,30 @@ import type { Division } from './division.ts';
 import { joinedReply } from './joined-reply.ts';
 
 /** What one shard gets: the call, and the commands in it. */
-interface PartCall {
+interface ShardCall {
   readonly shard: number;
   readonly commands: readonly (readonly string[])[];
   readonly call: ForwardedCall;
 }
 
 /**
- * A command or transaction whose parts are on their way to several shards. Each part is an ordinary
- * forwarded call, also that for the shard of this process. So it runs exactly once and in the
- * client's order, and later commands need not wait for it. Together, the parts take one place among
- * the replies.
+ * A command or transaction whose subcalls are on their way to several shards. Each subcall is an
+ * ordinary forwarded call, also that for the shard of this process. So it runs exactly once and in
+ * the client's order, and later commands need not wait for it. Together, the subcalls take one
+ * place among the replies.
  */
 export class DividedCall extends OrderedCall {
   /** They are dropped once sent, so that the garbage collector need not copy their keys. */
-  #unsent: readonly PartCall[];
-  readonly #partCount: number;
+  #unsent: readonly ShardCall[];
+  readonly #subcallCount: number;
   #unanswered: number;
 
-  /** @param join makes the client's reply from those of the parts, in their order */
-  constructor(parts: readonly PartCall[], join: (replies: readonly RawReply[]) => RawReply) {
+  /** @param join makes the client's reply from those of the subcalls, in their order */
+  constructor(subcalls: readonly ShardCall[], join: (replies: readonly RawReply[]) => RawReply) {
     super();
-    this.#unsent = parts;
-    this.#unanswered = this.#partCount = parts.length;
-    const calls = parts.map(({ call }) => call);
+    this.#unsent = subcalls;
+    this.#unanswered = this.#subcallCount = subcalls.length;
+    const calls = subcalls.map(({ call }) => call);
     const onReply = () => {
       if (--this.#unanswered > 0) return;
       this.reply = join(calls.map((call) => call.reply as RawReply));
@@ -44,20 +44,20 @@ export class DividedCall extends OrderedCall {
   }
 
   static ofCommand(division: Division, isWrite: boolean): DividedCall {
-    const parts = division.parts.map(({ shard, args }) => ({
+    const subcalls = division.subcalls.map(({ shard, args }) => ({
       shard,
       commands: [args],
       call: new ForwardedCall(isWrite ? 'write' : 'read', encodeCommand(args)),
     }));
-    const plan = { ...division, parts: parts.map(({ shard }) => ({ shard })) };
-    return new DividedCall(parts, (replies) => joinedReply(plan, replies, isWrite));
+    const plan = { ...division, subcalls: subcalls.map(({ shard }) => ({ shard })) };
+    return new DividedCall(subcalls, (replies) => joinedReply(plan, replies, isWrite));
   }
 
   override get hasReceived(): boolean {
-    return this.#unanswered < this.#partCount;
+    return this.#unanswered < this.#subcallCount;
   }
 
-  /** @param command the first one. If it only reads, the parts contain no other. */
+  /** @param command the first one. If it only reads, the subcalls contain no other. */
   send(session: Session, channels: SessionChannels, command: RegisteredCommand): void {
     const { tracking } = session;
     const { network } = channels;

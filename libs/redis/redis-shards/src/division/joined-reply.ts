@@ -7,13 +7,13 @@ import type { Division } from './division.ts';
 const joinedBytesMax = 256 * 1024;
 
 /** What the reply needs of a `Division`. */
-export interface ReplyPlan extends Pick<Division, 'partOfKey' | 'replyKind'> {
-  readonly parts: readonly { readonly shard: number }[];
+export interface ReplyPlan extends Pick<Division, 'subcallOfKey' | 'replyKind'> {
+  readonly subcalls: readonly { readonly shard: number }[];
 }
 
 /**
  * The reply to a divided command.
- * @param replies those of its parts, in the order of `division.parts`
+ * @param replies those of its subcalls, in the order of `division.subcalls`
  */
 export function joinedReply(
   division: ReplyPlan,
@@ -29,13 +29,13 @@ export function joinedReply(
     case 'count':
       return `:${replies.reduce((sum, one) => sum + Number.parseInt(textOf(one).slice(1)), 0)}\r\n`;
     case 'values':
-      return inOrderOfKeys(division.partOfKey, replies.map(valuesOf));
+      return inOrderOfKeys(division.subcallOfKey, replies.map(valuesOf));
   }
 }
 
-/** A write has failed only if every shard has refused its part. */
+/** A write has failed only if every shard has refused its subcall. */
 export function failureOfWrite(
-  { parts }: Pick<ReplyPlan, 'parts'>,
+  { subcalls }: Pick<ReplyPlan, 'subcalls'>,
   replies: readonly string[],
 ): string {
   const find = (code: string) => replies.find((reply) => reply.startsWith(code));
@@ -43,7 +43,7 @@ export function failureOfWrite(
   // An error that invites a retry must not hide one that will come again.
   const error = unknown ?? find('-ERR') ?? (find('-') as string);
   if (unknown === undefined && replies.every(isError)) return error;
-  const cause = `shard ${parts[replies.indexOf(error)]?.shard} answered: ${error.slice(1)}`;
+  const cause = `shard ${subcalls[replies.indexOf(error)]?.shard} answered: ${error.slice(1)}`;
   return `-INDETERMINATE The command may have taken effect in only some shards; ${cause}`;
 }
 
@@ -58,10 +58,13 @@ export function valuesOf(array: RawReply): RawReply[] {
 }
 
 /** A long reply stays in pieces, because together they may exceed the length of a string. */
-export function inOrderOfKeys(partOfKey: readonly number[], valuesOfParts: RawReply[][]): RawReply {
-  const pieces = [`*${partOfKey.length}\r\n`];
-  for (const part of partOfKey) {
-    const value = valuesOfParts[part]?.pop() as RawReply;
+export function inOrderOfKeys(
+  subcallOfKey: readonly number[],
+  valuesOfSubcalls: RawReply[][],
+): RawReply {
+  const pieces = [`*${subcallOfKey.length}\r\n`];
+  for (const subcall of subcallOfKey) {
+    const value = valuesOfSubcalls[subcall]?.pop() as RawReply;
     if (typeof value === 'string') pieces.push(value);
     else for (const piece of value) pieces.push(piece);
   }

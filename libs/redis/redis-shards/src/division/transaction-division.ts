@@ -12,7 +12,7 @@ import { failureOfWrite, inOrderOfKeys, valuesOf } from './joined-reply.ts';
  * do not say so. So the commands of a transaction decide whether it may be divided among shards.
  *
  * - `mset`: one MSET, alone or with an expiry for each of its keys. It asks for no more than MSET
- *   does, except that a key gets its value and its deadline together. Every part keeps that.
+ *   does, except that a key gets its value and its deadline together. Every subcall keeps that.
  * - `series`: only unconditional SETs, only deletions, or only EXISTS. A cache sends these, but so
  *   does a program that needs all or nothing. Only the operator knows which it is.
  * - `atomic`: any other. It is never divided.
@@ -51,51 +51,51 @@ function isUnconditionalSet(args: Args): boolean {
 }
 
 /** The commands of a transaction that one shard runs, as a transaction of their own. */
-export interface TransactionPart {
+export interface TransactionSubcall {
   readonly shard: number;
   readonly commands: (readonly string[])[];
 }
 
-/** A transaction as one part for each shard that has any of its keys. */
+/** A transaction as one subcall for each shard that has any of its keys. */
 export class TransactionDivision {
-  readonly parts: TransactionPart[] = [];
-  /** For each command, the position in `parts` of the part whose reply to it counts. */
-  readonly #partOfCommand: number[] = [];
+  readonly subcalls: TransactionSubcall[] = [];
+  /** For each command, the position in `subcalls` of the subcall whose reply to it counts. */
+  readonly #subcallOfCommand: number[] = [];
   readonly #beginsWithMset: boolean;
 
   /** @param commands those of a transaction whose `TransactionKind` is not `atomic` */
   constructor(commands: readonly (readonly string[])[], shardCount: number) {
     const [first = []] = commands;
     this.#beginsWithMset = first[0]?.toLowerCase() === 'mset';
-    const partOfShard: number[] = [];
+    const subcallOfShard: number[] = [];
     const add = (shard: number, args: readonly string[]): number => {
-      const position = (partOfShard[shard] ??= this.parts.push({ shard, commands: [] }) - 1);
-      this.parts[position]?.commands.push(args);
+      const position = (subcallOfShard[shard] ??= this.subcalls.push({ shard, commands: [] }) - 1);
+      this.subcalls[position]?.commands.push(args);
       return position;
     };
     if (this.#beginsWithMset) {
-      for (const { shard, args } of divide(keysWithValues, first, shardCount).parts)
+      for (const { shard, args } of divide(keysWithValues, first, shardCount).subcalls)
         add(shard, args);
-      this.#partOfCommand.push(0);
+      this.#subcallOfCommand.push(0);
     }
-    for (const args of commands.slice(this.#partOfCommand.length)) {
-      this.#partOfCommand.push(add(shardOfSlot(keySlot(args[1] as string), shardCount), args));
+    for (const args of commands.slice(this.#subcallOfCommand.length)) {
+      this.#subcallOfCommand.push(add(shardOfSlot(keySlot(args[1] as string), shardCount), args));
     }
   }
 
   /**
    * The reply to EXEC.
-   * @param replies those of each part's EXEC, in the order of `parts`
+   * @param replies those of each subcall's EXEC, in the order of `subcalls`
    */
   joinedReply(replies: readonly RawReply[], isWrite: boolean): RawReply {
     const failure = replies.find(isError);
     if (failure !== undefined) return isWrite ? failureOfWrite(this, replies.map(textOf)) : failure;
     const values = replies.map(valuesOf);
     if (this.#beginsWithMset) {
-      // Every part has a reply to the MSET, and the client gets one for all of them.
-      const statuses = values.map((ofPart) => textOf(ofPart.pop() as RawReply));
+      // Every subcall has a reply to the MSET, and the client gets one for all of them.
+      const statuses = values.map((ofSubcall) => textOf(ofSubcall.pop() as RawReply));
       values[0]?.push(statuses.some(isError) ? failureOfWrite(this, statuses) : '+OK\r\n');
     }
-    return inOrderOfKeys(this.#partOfCommand, values);
+    return inOrderOfKeys(this.#subcallOfCommand, values);
   }
 }

@@ -7,7 +7,7 @@ export const here = -1;
 export const later = -2;
 /** It concerns several shards; see `spanningCommandOf`. */
 export const spanning = -3;
-/** Its keys are in several shards, and each gets a part; see `divide`. */
+/** Its keys are in several shards, and each gets a subcall; see `divide`. */
 export const divided = -4;
 
 /** The refusals begin with Redis's text, because clients compare that. */

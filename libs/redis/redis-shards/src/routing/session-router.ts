@@ -90,7 +90,7 @@ export class SessionRouter implements Router {
   #scripts: SentScripts | null = null;
   /** The route of the command that was placed last. */
   #route = here;
-  /** The parts of that command, until they are sent. */
+  /** The subcalls of that command, until they are sent. */
   #division: Division | null = null;
   #detoursLeft = 0;
   #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
@@ -185,17 +185,17 @@ export class SessionRouter implements Router {
     // It is only queued. EXEC decides with the rest of the transaction.
     if (transactions.isOpen) return divided;
     const division = divide(divisible, args, this.network.count);
-    if (division.parts.length === 1) return this.routeOfSlot(keySlot(args[1] as string), true);
+    if (division.subcalls.length === 1) return this.routeOfSlot(keySlot(args[1] as string), true);
     const route = this.routeOfDivision(division);
     if (route === divided) this.#division = division;
     return route;
   }
 
-  /** No part may overtake the commands that run in this process. */
+  /** No subcall may overtake the commands that run in this process. */
   routeOfDivision(division: Division | TransactionDivision): Route {
     const { pending } = this.#session;
     const { index } = this.network;
-    if (pending > 0 && division.parts.some(({ shard }) => shard === index)) return later;
+    if (pending > 0 && division.subcalls.some(({ shard }) => shard === index)) return later;
     this.#detoursLeft = detours;
     return divided;
   }

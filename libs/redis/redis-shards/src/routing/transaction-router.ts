@@ -115,7 +115,7 @@ export class TransactionRouter {
    * @param shard its index, or `divided`
    */
   forward(shard: number): void {
-    if (shard === divided) return this.#forwardSubcommands();
+    if (shard === divided) return this.#forwardSubcalls();
     const session = this.#session;
     const { channels } = this.#router;
     const queue = session.transactions.queued as TransactionQueue;
@@ -178,18 +178,20 @@ export class TransactionRouter {
     return route;
   }
 
-  #forwardSubcommands(): void {
+  #forwardSubcalls(): void {
     const session = this.#session;
     const queue = session.transactions.queued as TransactionQueue;
     const { command } = queue.commands[0] as QueuedCommand;
     const kind = this.#kindOf(queue.commands);
     const division = this.#division as TransactionDivision;
     this.#division = null;
-    const parts = division.parts.map((part) => ({
-      ...part,
-      call: transactionCall(kind, part.commands.map(encodeCommand)),
+    const subcalls = division.subcalls.map((subcall) => ({
+      ...subcall,
+      call: transactionCall(kind, subcall.commands.map(encodeCommand)),
     }));
-    const call = new DividedCall(parts, (replies) => division.joinedReply(replies, command.write));
+    const call = new DividedCall(subcalls, (replies) =>
+      division.joinedReply(replies, command.write),
+    );
     call.send(session, this.#router.channels, command);
     session.transactions.reset();
   }

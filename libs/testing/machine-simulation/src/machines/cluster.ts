@@ -66,9 +66,9 @@ export class Cluster {
 
   /** The process that takes itself for the leader of the shard in the highest term, or null. */
   leaderOf(shard: number): SimulatedProcess | null {
-    const termOf = ({ server }: SimulatedProcess) => server?.parts.raft.status.term ?? 0;
+    const termOf = ({ server }: SimulatedProcess) => server?.components.raft.status.term ?? 0;
     const leaders = this.processes.filter(
-      (process) => process.shard === shard && process.server?.parts.raft.role === 'leader',
+      (process) => process.shard === shard && process.server?.components.raft.role === 'leader',
     );
     return leaders.sort((a, b) => termOf(b) - termOf(a))[0] ?? null;
   }

@@ -42,7 +42,7 @@ export function processWorld(
     onServing: (server) => {
       process.server = server;
       // The HTTP server of Node.js has a real timer, which would keep the dead node in memory.
-      loop.onEnd(() => void server.parts.admin.close());
+      loop.onEnd(() => void server.components.admin.close());
       serving(server);
     },
     exit: (status) => process.exit(new ForcedExit(status)),

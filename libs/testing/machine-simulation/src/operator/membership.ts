@@ -7,7 +7,7 @@ import type { Stage } from '../stage/stage.ts';
 export function isMember({ cluster, plan }: Stage, { id }: Machine): boolean | null {
   let isFound = false;
   for (let shard = 0; shard < plan.shards; shard++) {
-    const members = cluster.leaderOf(shard)?.server?.parts.raft.membership.members;
+    const members = cluster.leaderOf(shard)?.server?.components.raft.membership.members;
     if (members === undefined) return null;
     isFound ||= members.some((member) => machineOf(Number(member.id)) === id);
   }
@@ -27,7 +27,7 @@ export function unsettled(stage: Stage, machines: readonly Machine[]): string | 
 }
 
 function unsettledShard(stage: Stage, machines: readonly Machine[], shard: number): string | null {
-  const leader = stage.cluster.leaderOf(shard)?.server?.parts.raft;
+  const leader = stage.cluster.leaderOf(shard)?.server?.components.raft;
   if (leader === undefined) return `shard ${shard} has no leader`;
   const { members, outgoing } = leader.membership;
   if (outgoing.length > 0) return `the members of shard ${shard} are changing`;
@@ -41,7 +41,7 @@ function unsettledShard(stage: Stage, machines: readonly Machine[], shard: numbe
       return `${member} has stored nothing`;
   }
   for (const { id, name, processes } of machines) {
-    const parts = processes.find((process) => process.shard === shard)?.server?.parts;
+    const parts = processes.find((process) => process.shard === shard)?.server?.components;
     if (parts === undefined) return `${name} does not run shard ${shard}`;
     const isIn = members.some((member) => machineOf(Number(member.id)) === id);
     if (isIn && JSON.stringify(parts.raft.membership.members) !== JSON.stringify(members))

@@ -134,7 +134,7 @@ export class Operator {
   #isKnown(machine: Machine): boolean | null {
     const stage = this.#stage;
     if (stage.plan.shards === 1) return hasCommittedAll(stage) ? isMember(stage, machine) : null;
-    const map = stage.cluster.leaderOf(0)?.server?.parts.shard?.map;
+    const map = stage.cluster.leaderOf(0)?.server?.components.shard?.map;
     return map?.machines.some(({ id, isLeaving }) => id === machine.id && !isLeaving) ?? null;
   }
 
@@ -157,6 +157,6 @@ export class Operator {
 }
 
 function hasCommittedAll({ cluster }: Stage): boolean {
-  const status = cluster.leaderOf(0)?.server?.parts.raft.status;
+  const status = cluster.leaderOf(0)?.server?.components.raft.status;
   return status !== undefined && status.commitIndex === status.lastIndex;
 }

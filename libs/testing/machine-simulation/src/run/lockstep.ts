@@ -15,19 +15,19 @@ export class Lockstep {
     this.#onViolation = onViolation;
   }
 
-  watch({ parts }: KiwiServer): void {
-    const { stateMachine } = parts.coordinator;
+  watch({ components }: KiwiServer): void {
+    const { stateMachine } = components.coordinator;
     const apply = stateMachine.apply.bind(stateMachine);
     stateMachine.apply = (entries) => {
       apply(entries);
-      if (!stateMachine.isPaused) this.#compare(parts);
+      if (!stateMachine.isPaused) this.#compare(components);
     };
   }
 
-  #compare(parts: NodeComponents): void {
-    const { node, stateMachine } = parts.coordinator;
-    const place = `entry ${stateMachine.appliedIndex} of shard ${parts.shard?.index ?? 0}`;
-    const counts = countsOf(parts);
+  #compare(components: NodeComponents): void {
+    const { node, stateMachine } = components.coordinator;
+    const place = `entry ${stateMachine.appliedIndex} of shard ${components.shard?.index ?? 0}`;
+    const counts = countsOf(components);
     const first = this.#seen.get(place);
     if (first === undefined) this.#seen.set(place, { node, counts });
     else if (first.counts !== counts) {

@@ -15,22 +15,22 @@ export async function checkMembersAgree(stage: Stage): Promise<void> {
 function compareMembers({ cluster }: Stage, shard: number): string | null {
   const leader = cluster.leaderOf(shard);
   if (leader?.server == null) return `shard ${shard} has no leader`;
-  const { raft } = leader.server.parts;
+  const { raft } = leader.server.components;
   const members: [SimulatedProcess, NodeComponents][] = [];
   for (const { id } of raft.membership.members) {
     const process = cluster.processes.find(
-      (one) => one.shard === shard && one.server?.parts.coordinator.node === Number(id),
+      (one) => one.shard === shard && one.server?.components.coordinator.node === Number(id),
     );
     if (process?.server == null) return `member ${id} of shard ${shard} does not run`;
-    const { parts } = process.server;
-    const { appliedIndex } = parts.raft.status;
-    if (appliedIndex !== raft.status.lastIndex || parts.coordinator.stateMachine.isPaused)
+    const { components } = process.server;
+    const { appliedIndex } = components.raft.status;
+    if (appliedIndex !== raft.status.lastIndex || components.coordinator.stateMachine.isPaused)
       return `${process.name} has applied ${appliedIndex} of ${raft.status.lastIndex} entries`;
-    members.push([process, parts]);
+    members.push([process, components]);
   }
-  const expected = stateOf(leader.server.parts);
-  for (const [process, parts] of members) {
-    for (const [name, text] of stateOf(parts)) {
+  const expected = stateOf(leader.server.components);
+  for (const [process, components] of members) {
+    for (const [name, text] of stateOf(components)) {
       if (text === expected.get(name)) continue;
       const evidence = `${leader.name} has ${expected.get(name)}, and ${process.name} has ${text}`;
       throw new Violation('members agree', `their ${name} differ: ${evidence}`);

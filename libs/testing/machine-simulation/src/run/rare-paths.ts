@@ -19,7 +19,7 @@ export function pathOf({ event }: LogRecord): string | null {
 
 /** Counts the decisions of a state machine that no log record reports. It changes none. */
 export function watchDecisions(server: KiwiServer, reached: (path: string) => void): void {
-  const { origins, receipts } = server.parts.coordinator.stateMachine;
+  const { origins, receipts } = server.components.coordinator.stateMachine;
   watchColdReads(server, reached);
   const admit = origins.admit.bind(origins);
   origins.admit = (origin) => {
@@ -42,7 +42,7 @@ export function watchDecisions(server: KiwiServer, reached: (path: string) => vo
 
 /** Counts the log entries before which a member has read from its runs. */
 function watchColdReads(
-  { parts: { keyspace } }: KiwiServer,
+  { components: { keyspace } }: KiwiServer,
   reached: (path: string) => void,
 ): void {
   const settle = keyspace.settle.bind(keyspace);

@@ -34,7 +34,7 @@ export async function castOf(stage: Stage): Promise<Cast> {
 }
 
 export function isForwarder({ shard, server }: SimulatedProcess): boolean {
-  return shard === 0 && server?.parts.redis.context.shards?.isServing === false;
+  return shard === 0 && server?.components.redis.context.shards?.isServing === false;
 }
 
 /** The process of shard 1 on the same machine. */
@@ -102,7 +102,7 @@ export function stallDisks({ cluster }: Stage, durationMs: number): void {
 }
 
 export async function checkpoint({ server }: SimulatedProcess): Promise<void> {
-  await server?.parts.raft.snapshot({ evenIfCurrent: true });
+  await server?.components.raft.snapshot({ evenIfCurrent: true });
 }
 
 /** Kills the machine just after a checkpoint of all that it has applied, and starts it again. */

@@ -37,9 +37,9 @@ interface Place {
 }
 
 const hasQueue = ({ server, shard }: SimulatedProcess) =>
-  shard === 0 && server?.parts.redis.context.shards?.isServing !== false;
+  shard === 0 && server?.components.redis.context.shards?.isServing !== false;
 const isFollower = (process: SimulatedProcess) =>
-  hasQueue(process) && process.server?.parts.raft.role === 'follower';
+  hasQueue(process) && process.server?.components.raft.role === 'follower';
 
 const places: Record<string, Place> = {
   leader: { shards: 1, machines: 3, pick: ({ cluster }) => cluster.leaderOf(0) ?? undefined },

@@ -13,11 +13,14 @@ describe('a node that cannot apply an entry', () => {
       victim.tolerateExits(() => true);
       await withClient(stage, 'writer', { address: victim.address }, async (client) => {
         await client.demand(['SET', 'key', '1']);
-        Object.assign(victim.processes[0]?.server?.parts.coordinator.stateMachine.origins ?? {}, {
-          admit: () => {
-            throw new Error('The disk cannot be read.');
+        Object.assign(
+          victim.processes[0]?.server?.components.coordinator.stateMachine.origins ?? {},
+          {
+            admit: () => {
+              throw new Error('The disk cannot be read.');
+            },
           },
-        });
+        );
         await client.send(['INCR', 'key']);
       });
       await scheduler.sleep(15_000);

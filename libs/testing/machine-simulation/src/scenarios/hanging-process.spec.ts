@@ -30,7 +30,7 @@ describe('a supervisor', () => {
   it('replaces a stopped process, while /healthz names it and then a metric', async () => {
     const reasons = await kills(async (scene) => {
       const { scheduler, processOf } = scene;
-      const viewOf = (shard: number) => processOf(shard).server?.parts.adminView;
+      const viewOf = (shard: number) => processOf(shard).server?.components.adminView;
       processOf(1).loop.pause();
       await scheduler.sleep(10_000);
       const reason = 'the process of shard 1 on this machine hangs';
@@ -61,7 +61,7 @@ describe('a supervisor', () => {
         const { loop } = processOf(1);
         loop.pause('computing');
         await scheduler.sleep(limitMs - 1_000);
-        expect(processOf(0).server?.parts.adminView.health().ok).toBe(true);
+        expect(processOf(0).server?.components.adminView.health().ok).toBe(true);
         expect(loop.state).toBe('paused');
         await scheduler.sleep(6_000);
         expect(loop.state).toBe('ended');

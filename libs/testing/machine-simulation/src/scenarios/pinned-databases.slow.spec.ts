@@ -27,7 +27,9 @@ async function takesWrites(stage: Stage, { addresses }: Machine): Promise<boolea
 
 /** The number of keys in database 1 of each shard. */
 function keysByShard({ cluster }: Stage): unknown[] {
-  return [0, 1].map((shard) => cluster.leaderOf(shard)?.server?.parts.keyspace.databases[1]?.size);
+  return [0, 1].map(
+    (shard) => cluster.leaderOf(shard)?.server?.components.keyspace.databases[1]?.size,
+  );
 }
 
 /** Collects the reasons for which the machine is refused or ends. */

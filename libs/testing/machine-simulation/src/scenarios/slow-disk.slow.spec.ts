@@ -28,7 +28,7 @@ describe('a member with a slow disk', () => {
       await stage.scheduler.sleep(1_000);
       await slowLeader.inflict(stage);
       expect(stage.cluster.leaderOf(0)).not.toBe(before);
-      const metrics = await before?.server?.parts.adminView.metrics();
+      const metrics = await before?.server?.components.adminView.metrics();
       expect(metrics?.text).toMatch(/^kiwi_disk_slow 1$/m);
     });
   }, 120_000);

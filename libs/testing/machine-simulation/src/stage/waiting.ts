@@ -37,7 +37,7 @@ export function untilServing(stage: Stage): Promise<void> {
     for (const { name, processes } of cluster.machines.filter(({ isUp }) => isUp)) {
       const servers = processes.flatMap(({ server }) => server ?? []);
       if (servers.length < plan.shards) return `${name} does not listen`;
-      if (servers.some(({ parts }) => parts.shard?.readiness()?.ok === false))
+      if (servers.some(({ components }) => components.shard?.readiness()?.ok === false))
         return `${name} is not ready`;
     }
     for (let shard = 0; shard < plan.shards; shard++)

@@ -41,7 +41,9 @@ export const damagedMember: Fault = {
   inflict: (stage) =>
     withVictim(stage, async (operator, machine) => {
       const members = machine.processes.flatMap(({ shard, server }) =>
-        server?.parts.raft.status.lastIndex ? [{ shard, id: server.parts.coordinator.node }] : [],
+        server?.components.raft.status.lastIndex
+          ? [{ shard, id: server.components.coordinator.node }]
+          : [],
       );
       if (members.length === 0) return;
       const { shard, id } = stage.random.pick(members);

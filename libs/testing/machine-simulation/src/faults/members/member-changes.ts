@@ -56,7 +56,7 @@ export const leaderTransfer: Fault = {
     operate(stage, async (operator) => {
       const { cluster, plan, random } = stage;
       const shard = random.below(plan.shards);
-      const members = cluster.leaderOf(shard)?.server?.parts.raft.membership.members ?? [];
+      const members = cluster.leaderOf(shard)?.server?.components.raft.membership.members ?? [];
       const voters = cluster.machines.filter(({ id }) =>
         members.some((member) => machineOf(Number(member.id)) === id),
       );

@@ -34,6 +34,6 @@ export function drawMinority(stage: Stage): Machine[] {
 
 /** The machines of the voters. Without a leader, they are not known. */
 function votersOf({ cluster }: Stage, shard: number): number[] {
-  const members = cluster.leaderOf(shard)?.server?.parts.raft.membership.members ?? [];
+  const members = cluster.leaderOf(shard)?.server?.components.raft.membership.members ?? [];
   return members.filter(({ role }) => role === 'voter').map(({ id }) => machineOf(Number(id)));
 }

@@ -44,7 +44,8 @@ export async function abandonUpload(stage: Stage, machine: Machine): Promise<boo
   const hasBegun = () =>
     cluster.processes.some(
       (one) =>
-        one.machine !== machine && one.server?.parts.coordinator.stateMachine.uploads.totalBytes,
+        one.machine !== machine &&
+        one.server?.components.coordinator.stateMachine.uploads.totalBytes,
     );
   for (const end = scheduler.now + beginsWithinMs; scheduler.now < end && !hasBegun();) {
     await scheduler.sleep(5);
@@ -66,7 +67,7 @@ export async function outliveCheckpoints(stage: Stage, count: number): Promise<v
       await client.send(['SET', filler, 'f'.repeat(fillerBytes), 'PX', '5000']);
     for (let i = 0; i <= count; i++) {
       for (const { loop, server } of stage.cluster.processes) {
-        const raft = server?.parts.raft;
+        const raft = server?.components.raft;
         loop.after(0, () => void raft?.snapshot({ evenIfCurrent: true }).catch(() => undefined));
       }
       await stage.scheduler.sleep(500);

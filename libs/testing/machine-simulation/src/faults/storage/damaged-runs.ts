@@ -67,7 +67,7 @@ function damaging(
 }
 
 function membersOf({ processes }: Machine) {
-  return processes.flatMap(({ server }) => server?.parts ?? []);
+  return processes.flatMap(({ server }) => server?.components ?? []);
 }
 
 function unsound({ plan }: Stage, machine: Machine): string | null {

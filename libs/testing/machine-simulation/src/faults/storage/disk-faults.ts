@@ -116,7 +116,7 @@ function tolerateDiskErrors({ plan }: Stage, machine: Machine): void {
   const isOfNewMember = (error: unknown): boolean => {
     const [, shard, member] = /shard-(\d+)\/member-(\d+)/.exec(String(error)) ?? [];
     const process = machine.processes.find((one) => String(one.shard) === shard);
-    return Number(member) > (process?.server?.parts.coordinator.node ?? Infinity);
+    return Number(member) > (process?.server?.components.coordinator.node ?? Infinity);
   };
   machine.tolerateExits((error) => isDiskError(error) && (!isServing() || isOfNewMember(error)));
   // docs/recovery.md names this exception.

@@ -89,8 +89,9 @@ function absentKeyOf(shard: number, shards: number): string {
  */
 function watchOtherFaults({ cluster, plan, faults }: Stage): () => boolean {
   const isSound = ({ processes }: Machine): boolean =>
-    processes.filter(({ server }) => server?.parts.raft.leader != null).length === plan.shards &&
-    processes.every(({ server }) => server?.parts.raft.status.isDiskSlow !== true);
+    processes.filter(({ server }) => server?.components.raft.leader != null).length ===
+      plan.shards &&
+    processes.every(({ server }) => server?.components.raft.status.isDiskSlow !== true);
   const { begun } = faults;
   const wasAlone = faults.underWay <= 1 && cluster.machines.every(isSound);
   return () => wasAlone && faults.begun === begun;

@@ -132,8 +132,8 @@ export const forwardingMutants: readonly Mutant[] = [
     mistake: 'The reply to a divided transaction has the order of its shards, not of its commands.',
     scenario: dividedWrites,
     file: transactionDivision,
-    find: 'inOrderOfKeys(this.#partOfCommand, values)',
-    replace: 'inOrderOfKeys(this.#partOfCommand.toSorted(), values)',
+    find: 'inOrderOfKeys(this.#subcallOfCommand, values)',
+    replace: 'inOrderOfKeys(this.#subcallOfCommand.toSorted(), values)',
   },
   {
     name: 'unblock-times-out-unsent-pop',

@@ -14,7 +14,7 @@ export const uploadOutlivesCheckpoints: Scenario = {
     follower.machine.start();
     await untilServing(stage);
     await expectReply(await clientAt(stage, follower), 'INCR runs', 1);
-    assert.equal(leader.server?.parts.coordinator.stateMachine.uploads.totalBytes, 0);
+    assert.equal(leader.server?.components.coordinator.stateMachine.uploads.totalBytes, 0);
     await checkpoint(leader);
     await restartFromCheckpoint(stage, third);
     await checkMembersAgree(stage);

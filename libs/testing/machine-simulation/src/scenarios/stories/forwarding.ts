@@ -224,7 +224,7 @@ export const readerIsNotAnswered: Scenario = {
     stage.scheduler.after(5_000, cut(stage, all, forwarder));
     const read = reader.send(['XREAD', 'BLOCK', '20000', 'STREAMS', key, '$']);
     await stage.scheduler.sleep(200);
-    const hasBegun = leader.server?.parts.coordinator.stateMachine.waiters.size === 1;
+    const hasBegun = leader.server?.components.coordinator.stateMachine.waiters.size === 1;
     await expectReply(writer, `XADD ${key} 1-1 a b`, '1-1');
     await stage.scheduler.sleep(9_000);
     await expectReply(writer, `XADD ${key} 2-1 a b`, '2-1');

@@ -105,7 +105,7 @@ export const subscriberAtLearner: Scenario = {
     const operator = new Operator(stage);
     const machine = await operator.add();
     const isLearner = ({ server }: SimulatedProcess) =>
-      server?.parts.raft.membership.members.some(
+      server?.components.raft.membership.members.some(
         ({ id, role }) => id === String(machine.id) && role === 'learner',
       );
     const admin = new AdminClient(stage);
@@ -151,7 +151,7 @@ export const checkpointBeforeMove: Scenario = {
     await (await clientAt(stage, leader)).demand(['SET', 'filler', 'x'.repeat(100_000)]);
     for (const member of [leader, third]) await checkpoint(member);
     await move(stage, stage.cluster.machines);
-    const term = stage.cluster.leaderOf(0)?.server?.parts.raft.status.term ?? Infinity;
+    const term = stage.cluster.leaderOf(0)?.server?.components.raft.status.term ?? Infinity;
     assert.ok(term < 10, `the members need ${term} terms to agree on their addresses`);
   },
 };

@@ -18,7 +18,7 @@ export const scriptEndsInSnapshot: Scenario = {
     // A pause lasts until an entry ends it.
     const mends = stage.cluster.machines.map(({ disk }) => disk.delaySyncs(200));
     const script = (await clientAt(stage, leader)).demand(longScript);
-    while (!follower.server?.parts.coordinator.stateMachine.isPaused)
+    while (!follower.server?.components.coordinator.stateMachine.isPaused)
       await stage.scheduler.sleep(5);
     const heal = isolate(stage, follower);
     for (const mend of mends) mend();

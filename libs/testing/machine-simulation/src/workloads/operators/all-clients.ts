@@ -57,7 +57,7 @@ export const allClients: Workload = {
 function isKnownEverywhere({ cluster }: Stage, address: string): boolean {
   const machine = cluster.machines.find(({ addresses }) => addresses.includes(address));
   return cluster.processes.every(({ server }) => {
-    const map = server?.parts.shard?.map;
+    const map = server?.components.shard?.map;
     return map === undefined || machinesOf(map).some(({ id }) => id === machine?.id);
   });
 }

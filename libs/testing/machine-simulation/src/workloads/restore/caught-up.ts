@@ -27,7 +27,7 @@ export async function untilBackupCatchesUp(stage: Stage): Promise<CompleteBackup
   const { scheduler, backupStore, cluster, plan, random } = stage;
   const timeMs = startOfRun + scheduler.now;
   const indexes = allShards(plan.shards).map(
-    (shard) => cluster.leaderOf(shard)?.server?.parts.raft.status.appliedIndex ?? 0,
+    (shard) => cluster.leaderOf(shard)?.server?.components.raft.status.appliedIndex ?? 0,
   );
   const end = Math.max(scheduler.now, backupStore.calmAt) + catchUpMs;
   for (; ; await scheduler.sleep(pollMs)) {

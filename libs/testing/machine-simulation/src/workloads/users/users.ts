@@ -101,7 +101,7 @@ class Accounts {
   #isOutsider({ address }: Connection): boolean {
     const { cluster, plan } = this.#stage;
     const machine = cluster.machines.find(({ addresses }) => addresses.includes(address));
-    const node = machine?.processes[0]?.server?.parts.redis.context.node;
+    const node = machine?.processes[0]?.server?.components.redis.context.node;
     return plan.shards === 1 && node?.isMember === false;
   }
 

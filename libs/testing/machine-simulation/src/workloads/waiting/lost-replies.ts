@@ -74,7 +74,7 @@ export class LostReplies {
   }
 
   #died(process: SimulatedProcess): void {
-    const sessions = [...(process.server?.parts.redis.context.sessions ?? [])];
+    const sessions = [...(process.server?.components.redis.context.sessions ?? [])];
     const waiting = sessions.filter((one) => one.blocked?.hasBegun === true);
     const atMs = this.#stage.scheduler.now;
     this.#deaths.push({ process, atMs, waiting: new Set(waiting.map((one) => one.address)) });

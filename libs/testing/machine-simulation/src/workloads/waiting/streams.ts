@@ -68,7 +68,7 @@ export const streams: Workload = {
 /** No reply tells a client that its wait has begun, so this looks into the members. */
 function waitingArguments({ cluster }: Stage): string[] {
   return cluster.processes
-    .flatMap(({ server }) => server?.parts.coordinator.stateMachine.waiters.list() ?? [])
+    .flatMap(({ server }) => server?.components.coordinator.stateMachine.waiters.list() ?? [])
     .flatMap(({ args }) => args);
 }
 

@@ -5,7 +5,7 @@ import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
 import { startOneNode, startRedis } from '../common/servers.mjs';
 import { median } from '../common/statistics.mjs';
-import { runProgram, say } from '../operation/program.mjs';
+import { runProgram, say } from '../common/program.mjs';
 import { Jobs } from './jobs.mjs';
 
 const definition = {

@@ -1,4 +1,4 @@
-import { say } from '../operation/program.mjs';
+import { say } from './program.mjs';
 
 /**
  * A table of figures beside their targets. It prints each line at once, because a run is long and

@@ -1,5 +1,5 @@
-import { pause } from '../operation/program.mjs';
-import { infoField } from '../operation/request.mjs';
+import { pause } from './program.mjs';
+import { infoField } from './request.mjs';
 import { after, runCommands } from './command-load.mjs';
 import { processorSeconds } from './processor-time.mjs';
 import { median } from './statistics.mjs';

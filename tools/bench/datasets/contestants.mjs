@@ -1,6 +1,6 @@
 import { newestRedis } from '../common/environment.mjs';
 import { profilingVariables } from '../common/profile.mjs';
-import { Server } from '../operation/server.mjs';
+import { Server } from '../common/server.mjs';
 
 const durable = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
 

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.mjs';
-import { grouped, runProgram, say } from '../operation/program.mjs';
+import { grouped, runProgram, say } from '../common/program.mjs';
 import { Comparison } from './comparison.mjs';
 import { contestantsOf } from './contestants.mjs';
 import { measureRow, measurements } from './measure-row.mjs';

@@ -2,8 +2,8 @@ import { after } from '../common/command-load.mjs';
 import { recordProfile } from '../common/profile.mjs';
 import { atLeast, atMost, microseconds, milliseconds, ratio } from '../common/scorecard.mjs';
 import { measure, medianOf, settle, takeTurns } from '../common/turns.mjs';
-import { grouped, megabytes, pause, seconds } from '../operation/program.mjs';
-import { timedRestart } from '../operation/timed-restart.mjs';
+import { grouped, megabytes, pause, seconds } from '../common/program.mjs';
+import { timedRestart } from '../common/timed-restart.mjs';
 
 const clients = 50;
 /** By measurement: the depth of its pipelines, and the least ratio of its rate to Redis's. */

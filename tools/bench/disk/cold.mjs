@@ -1,6 +1,6 @@
 import { atLeast, atMost, milliseconds, ratio } from '../common/scorecard.mjs';
 import { medianOf, ratioOf, settle, takeTurns } from '../common/turns.mjs';
-import { grouped } from '../operation/program.mjs';
+import { grouped } from '../common/program.mjs';
 import { bareReads, blockBytes, measureReads } from './device.mjs';
 import { withoutPageCache } from './page-cache.mjs';
 

@@ -3,7 +3,7 @@ import { fill, repeating } from '../common/command-load.mjs';
 import { frame, randomBelow, valueOf } from '../common/commands.mjs';
 import { atLeast, atMost, milliseconds, ratio } from '../common/scorecard.mjs';
 import { settle } from '../common/turns.mjs';
-import { grouped } from '../operation/program.mjs';
+import { grouped } from '../common/program.mjs';
 import { measureReads } from './device.mjs';
 import { withoutPageCache } from './page-cache.mjs';
 import { peaksDuring } from './peak.mjs';

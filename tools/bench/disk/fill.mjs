@@ -3,7 +3,7 @@ import { frame, keyOf, valueOf } from '../common/commands.mjs';
 import { bytesIn } from '../common/directory-size.mjs';
 import { atMost, ratio } from '../common/scorecard.mjs';
 import { settle } from '../common/turns.mjs';
-import { grouped, megabytes } from '../operation/program.mjs';
+import { grouped, megabytes } from '../common/program.mjs';
 import { valueBytes } from './keys.mjs';
 import { peaksDuring } from './peak.mjs';
 

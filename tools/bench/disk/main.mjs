@@ -1,5 +1,5 @@
 // Measures a node whose data is larger than its memory, beside Kvrocks: npm run bench -- disk.
-import { grouped, megabytes, runProgram, say } from '../operation/program.mjs';
+import { grouped, megabytes, runProgram, say } from '../common/program.mjs';
 import { measureColdReads, measureColdWrites } from './cold.mjs';
 import { measureCollections } from './collections.mjs';
 import { measureCheckpoint, measureExport, measureRestore, measureTransfer } from './copies.mjs';

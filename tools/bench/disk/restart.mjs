@@ -1,7 +1,7 @@
 import { atMost } from '../common/scorecard.mjs';
 import { measure } from '../common/turns.mjs';
-import { grouped, seconds } from '../operation/program.mjs';
-import { timedRestart } from '../operation/timed-restart.mjs';
+import { grouped, seconds } from '../common/program.mjs';
+import { timedRestart } from '../common/timed-restart.mjs';
 import { coldLoad } from './cold.mjs';
 import { withoutPageCache } from './page-cache.mjs';
 

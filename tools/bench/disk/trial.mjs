@@ -5,8 +5,8 @@ import { versionOf } from '../common/environment.mjs';
 import { Scorecard, atLeast, atMost, ratio } from '../common/scorecard.mjs';
 import { kvrocksSyncFlags } from '../common/servers.mjs';
 import { medianOf, ratioOf } from '../common/turns.mjs';
-import { grouped, megabytes, say } from '../operation/program.mjs';
-import { Server } from '../operation/server.mjs';
+import { grouped, megabytes, say } from '../common/program.mjs';
+import { Server } from '../common/server.mjs';
 import { Keys } from './keys.mjs';
 
 const mebibyte = 1024 ** 2;

@@ -5,7 +5,7 @@ import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
 import { startKvrocks, startOneNode } from '../common/servers.mjs';
 import { median } from '../common/statistics.mjs';
-import { grouped, runProgram, say } from '../operation/program.mjs';
+import { grouped, runProgram, say } from '../common/program.mjs';
 import { runLoad } from '../shards/load.mjs';
 import { fillings, pipelinesOf, requests } from './requests.mjs';
 

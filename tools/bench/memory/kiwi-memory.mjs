@@ -8,7 +8,7 @@ import {
   replayRequestLimits,
 } from '../../../libs/redis/resp-protocol/dist/index.js';
 import { Executor } from '../../../libs/data/state-machine/dist/index.js';
-import { encode } from '../operation/request.mjs';
+import { encode } from '../common/request.mjs';
 import { benchCases } from './cases.mjs';
 
 const warmUpCommands = 5000;

@@ -3,9 +3,9 @@ import { connect } from 'node:net';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { renderTable } from '../common/report.mjs';
-import { grouped, megabytes, pause, runProgram, say } from '../operation/program.mjs';
-import { encode, infoField, request } from '../operation/request.mjs';
-import { Server } from '../operation/server.mjs';
+import { grouped, megabytes, pause, runProgram, say } from '../common/program.mjs';
+import { encode, infoField, request } from '../common/request.mjs';
+import { Server } from '../common/server.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 
 const definition = {

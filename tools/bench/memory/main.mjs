@@ -4,9 +4,9 @@ import { fork } from 'node:child_process';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { renderTable } from '../common/report.mjs';
-import { grouped, pause, runProgram, say } from '../operation/program.mjs';
-import { encode, infoField, request } from '../operation/request.mjs';
-import { Server } from '../operation/server.mjs';
+import { grouped, pause, runProgram, say } from '../common/program.mjs';
+import { encode, infoField, request } from '../common/request.mjs';
+import { Server } from '../common/server.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { benchCases } from './cases.mjs';
 

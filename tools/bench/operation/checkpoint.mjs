@@ -7,9 +7,9 @@ import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { checkpointsAsConfigured, checkpointsOff } from './checkpoint-flags.mjs';
 import { Probe } from './probe.mjs';
-import { grouped, pause, runProgram, say } from './program.mjs';
-import { infoField, request } from './request.mjs';
-import { Server } from './server.mjs';
+import { grouped, pause, runProgram, say } from '../common/program.mjs';
+import { infoField, request } from '../common/request.mjs';
+import { Server } from '../common/server.mjs';
 
 const clients = 50;
 const depth = 16;

@@ -5,8 +5,8 @@ import { preload } from '../common/preload.mjs';
 import { renderTable } from '../common/report.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { checkpointsAsConfigured } from './checkpoint-flags.mjs';
-import { grouped, megabytes, pause, runProgram, say } from './program.mjs';
-import { Server } from './server.mjs';
+import { grouped, megabytes, pause, runProgram, say } from '../common/program.mjs';
+import { Server } from '../common/server.mjs';
 import { SetLoad } from './set-load.mjs';
 
 const keyBytes = 16;

@@ -6,9 +6,9 @@ import { preload } from '../common/preload.mjs';
 import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { serverMain } from '../../cluster/kiwi-node.mjs';
-import { grouped, runProgram, say } from './program.mjs';
-import { request } from './request.mjs';
-import { Server } from './server.mjs';
+import { grouped, runProgram, say } from '../common/program.mjs';
+import { request } from '../common/request.mjs';
+import { Server } from '../common/server.mjs';
 
 const definition = {
   command: 'bench -- import',

@@ -8,8 +8,8 @@ import { localMembers, memberFlags } from '../../cluster/kiwi-node.mjs';
 import { findLeader } from '../../cluster/leader-watch.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { caughtUp, joinFlags, leave } from './membership.mjs';
-import { grouped, pause, runProgram, say } from './program.mjs';
-import { Server } from './server.mjs';
+import { grouped, pause, runProgram, say } from '../common/program.mjs';
+import { Server } from '../common/server.mjs';
 import { SetLoad } from './set-load.mjs';
 
 const valueBytes = 100;

@@ -1,5 +1,5 @@
 import { clusterStatus } from '../../cluster/leader-watch.mjs';
-import { pause } from './program.mjs';
+import { pause } from '../common/program.mjs';
 
 const joinTimeoutMs = 600_000;
 

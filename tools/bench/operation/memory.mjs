@@ -4,8 +4,8 @@ import { preload } from '../common/preload.mjs';
 import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
-import { megabytes, pause, runProgram, say } from './program.mjs';
-import { Server } from './server.mjs';
+import { megabytes, pause, runProgram, say } from '../common/program.mjs';
+import { Server } from '../common/server.mjs';
 
 const valueBytes = 100;
 

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { setPriority } from 'node:os';
-import { encode } from './request.mjs';
+import { encode } from '../common/request.mjs';
 
 const intervalMs = 2;
 

@@ -6,8 +6,8 @@ import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { checkpointsOff } from './checkpoint-flags.mjs';
-import { grouped, megabytes, pause, runProgram, say, seconds } from './program.mjs';
-import { Server } from './server.mjs';
+import { grouped, megabytes, pause, runProgram, say, seconds } from '../common/program.mjs';
+import { Server } from '../common/server.mjs';
 import { SetLoad } from './set-load.mjs';
 
 const valueBytes = 100;

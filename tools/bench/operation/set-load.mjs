@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { pause } from './program.mjs';
+import { pause } from '../common/program.mjs';
 
 const okBytes = '+OK\r\n'.length;
 

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import { frame } from '../common/commands.mjs';
+import { frame } from './commands.mjs';
 
 /** The first line of the reply to one command on a new connection. Null without a reply. */
 export function request(port, command, timeoutMs = 2_000) {

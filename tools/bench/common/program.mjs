@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { describeEnvironment } from '../common/environment.mjs';
-import { stopBenchmark } from '../common/redis-benchmark.mjs';
+import { describeEnvironment } from './environment.mjs';
+import { stopBenchmark } from './redis-benchmark.mjs';
 import { buildServer } from '../../cluster/kiwi-node.mjs';
 import { parseOptions } from './options.mjs';
 

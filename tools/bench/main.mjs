@@ -2,24 +2,21 @@
 
 /** By name: the program and what it measures. Each program explains its options with --help. */
 const benchmarks = {
-  throughput: ['throughput/main.mjs', 'requests per second, beside redis-server (default)'],
+  sustained: ['sustained/main.mjs', 'lasting loads, beside Redis and other builds (default)'],
+  gate: ['sustained/gate.mjs', 'fails if a load costs a tenth more than in the previous release'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
-  'one-client': ['one-client/main.mjs', 'latency of one client on three nodes'],
   'large-values': ['large-values/main.mjs', 'how long large values delay other clients'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
   idle: ['idle/main.mjs', 'processor time and memory of processes that have nothing to do'],
   json: ['json/main.mjs', 'one field of a JSON document, beside a hash and Kvrocks'],
-  bullmq: ['bullmq/main.mjs', 'processor time per job of BullMQ, beside redis-server'],
-  datasets: ['datasets/main.mjs', 'memory, writes and restart with real data, beside redis-server'],
+  datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   restart: ['operation/restart.mjs', 'how long a node takes to serve again'],
   join: ['operation/join.mjs', 'how long a new node takes to join a loaded cluster'],
-  checkpoint: ['operation/checkpoint.mjs', 'the cost of checkpoints under full load'],
   import: ['operation/import.mjs', 'how fast a node loads an RDB file'],
   export: ['operation/export.mjs', 'the cost of an export and a full sync under full load'],
   disk: ['disk/main.mjs', 'data larger than memory, beside Kvrocks'],
   'disk-usage': ['operation/disk-usage.mjs', 'disk usage of a node whose data is overwritten'],
-  memory: ['operation/memory.mjs', 'memory of a loaded node, beside redis-server'],
   elements: ['memory/main.mjs', 'memory per element of each type, beside redis-server'],
   connections: ['memory/limits.mjs', 'memory that idle, slow and greedy clients take'],
   micro: ['micro/main.mjs', "each part of a command's path in isolation"],
@@ -28,7 +25,7 @@ const benchmarks = {
 
 const [first] = process.argv.slice(2);
 const isNamed = first !== undefined && !first.startsWith('-');
-const name = isNamed ? first : 'throughput';
+const name = isNamed ? first : 'sustained';
 const benchmark = Object.hasOwn(benchmarks, name) ? benchmarks[name] : null;
 
 if (!isNamed && process.argv.includes('--help')) {

@@ -7,7 +7,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 /** The compiled server. */
 export const serverMain = serverMainOf(root);
 
-function serverMainOf(checkout) {
+export function serverMainOf(checkout) {
   return resolve(checkout, 'apps/kiwi-server/dist/main.js');
 }
 

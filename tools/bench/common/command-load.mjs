@@ -1,5 +1,5 @@
-import { build } from 'hdr-histogram-js';
 import { connect } from 'node:net';
+import { Recorder } from './recorder.mjs';
 import { ReplyCounter } from './reply-counter.mjs';
 
 const fillClients = 4;
@@ -14,11 +14,11 @@ const silenceMsMax = 120_000;
  * or an empty array, because the figures of such a run are meaningless.
  *
  * @param load `commandsOf(client)` returns an iterator of the frames that one client sends
- * @returns the number of commands, their rate, and the latencies of whole pipelines
+ * @returns the figures of a `Recorder`, with the latencies of whole pipelines
  */
 export async function runCommands(load) {
   const { port, commandsOf, clients, depth, count = Infinity, isOver = () => false } = load;
-  const histogram = build({ numberOfSignificantValueDigits: 3 });
+  const recorder = new Recorder();
   let sent = 0;
   const nextPipeline = (commands) => {
     const pipeline = { text: '', length: 0 };
@@ -32,19 +32,13 @@ export async function runCommands(load) {
     }
     return pipeline;
   };
-  const beginMs = performance.now();
   await Promise.all(
     Array.from({ length: clients }, (_, client) => {
       const commands = commandsOf(client);
-      return runClient(port, () => nextPipeline(commands), histogram);
+      return runClient(port, () => nextPipeline(commands), recorder);
     }),
   );
-  return {
-    count: sent,
-    rate: (1000 * sent) / (performance.now() - beginMs),
-    p50Ms: histogram.getValueAtPercentile(50) / 1000,
-    p99Ms: histogram.getValueAtPercentile(99) / 1000,
-  };
+  return recorder.figures();
 }
 
 /** Sends the frames that `framesOf(n)` returns for each n of a range, in deep pipelines. */
@@ -68,15 +62,15 @@ export function after(seconds) {
   return () => performance.now() > endMs;
 }
 
-function runClient(port, nextPipeline, histogram) {
+function runClient(port, nextPipeline, recorder) {
   return new Promise((resolve, reject) => {
     const replies = new ReplyCounter();
-    let sentAtMs = 0;
+    let [sentAtMs, inFlight] = [0, 0];
     const fail = (text) => socket.destroy(new Error(`Port ${port} ${text}`));
     const send = () => {
       const { text, length } = nextPipeline();
       if (length === 0) return resolve(void socket.destroy());
-      replies.missing = length;
+      replies.missing = inFlight = length;
       sentAtMs = performance.now();
       socket.write(text, 'latin1');
     };
@@ -84,7 +78,7 @@ function runClient(port, nextPipeline, histogram) {
       const problem = replies.read(bytes, length);
       if (problem !== null) return void fail(`answered with ${problem}`);
       if (replies.missing > 0) return;
-      histogram.recordValue(Math.max(1, Math.round((performance.now() - sentAtMs) * 1000)));
+      recorder.record(sentAtMs, inFlight);
       send();
     };
     const onread = { buffer: Buffer.alloc(64 * 1024), callback };

@@ -1,6 +1,7 @@
 import { withClient } from './client.mjs';
 import { fill, repeating } from './command-load.mjs';
 import { frame, keyOf, randomBelow } from './commands.mjs';
+import { combine } from './recorder.mjs';
 
 const sampleSize = 1_000;
 const keysPerDeletion = 100;
@@ -26,10 +27,13 @@ export class Dataset {
 
   /** Creates the keys, except those of a smaller set that the server has already. */
   async fill(port, present = null) {
+    const runs = [];
     for (const [i, [kind, to]] of this.#parts.entries()) {
       const from = present === null ? 0 : present.#parts[i][1];
-      await fill({ port, from, to, framesOf: (n) => kind.create(keyOf(n, kind.prefix), n) });
+      const framesOf = (n) => kind.create(keyOf(n, kind.prefix), n);
+      runs.push(await fill({ port, from, to, framesOf }));
     }
+    return combine(runs);
   }
 
   /** A `commandsOf` that writes to random keys, equally often to each kind. */

@@ -37,7 +37,6 @@ export function describeEnvironment() {
     commit: versionOf('git', ['rev-parse', 'HEAD']),
     uncommittedChanges: versionOf('git', ['status', '--porcelain']) !== '',
     node: process.version,
-    redisServer: versionOf('redis-server'),
     redisBenchmark: versionOf('redis-benchmark'),
     cpu: cpus()[0]?.model ?? 'unknown',
     cores: cpus().length,

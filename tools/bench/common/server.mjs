@@ -3,15 +3,14 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endProcess, isRunning } from '../../cluster/end-process.mjs';
 import { startNode } from '../../cluster/kiwi-node.mjs';
-import { residentMemory } from './process-memory.mjs';
-import { request } from './request.mjs';
+import { newestRedis } from './environment.mjs';
+import { processorSecondsOf, residentMemory } from './processes.mjs';
+import { infoField, request } from './request.mjs';
 
 /** A restart may replay hundreds of megabytes. */
 const startTimeoutMs = 300_000;
 /** Time limit for a stop, which writes a checkpoint. */
 const stopTimeoutMs = 120_000;
-/** The unit of times in /proc. */
-const ticksPerSecond = 100;
 
 /**
  * A server process that writes its output to a file, because reading pipes would cost time during a
@@ -60,6 +59,18 @@ export class Server {
   /** Creates a redis-server that keeps its data only in memory. */
   static redis(port, directory) {
     return Server.program('redis-server', port, directory, ['--save', '', '--appendonly', 'no']);
+  }
+
+  /** Creates the newest redis-server, which like Kiwi has every write on disk before it replies. */
+  static durableRedis(port, directory) {
+    const flags = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
+    return Server.program(newestRedis().program, port, directory, flags);
+  }
+
+  /** Creates a Kvrocks that also has every write on disk before it replies. */
+  static kvrocks(port, directory, flags = []) {
+    const durable = ['--rocksdb.write_options.sync', 'yes'];
+    return Server.program('kvrocks', port, directory, [...durable, ...flags]);
   }
 
   /** Creates a server that takes the flags of redis-server for its address and directory. */
@@ -127,15 +138,19 @@ export class Server {
 
   /** The processor time of all threads so far, and the bytes that passed the page cache. */
   usage() {
-    const read = (name) => readFileSync(`/proc/${this.#child.pid}/${name}`, 'utf8');
-    const [user, system] = read('stat').split(') ').at(-1).split(' ').slice(11).map(Number);
-    const io = read('io');
+    const io = readFileSync(`/proc/${this.pid}/io`, 'utf8');
     const field = (name) => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(io)[1]);
     return {
-      processorSeconds: (user + system) / ticksPerSecond,
+      processorSeconds: processorSecondsOf([this.pid]),
       readBytes: field('read_bytes'),
       writtenBytes: field('write_bytes'),
     };
+  }
+
+  /** Whether the server writes a checkpoint or rewrites its log. */
+  async isSaving() {
+    const names = ['rdb_bgsave_in_progress', 'aof_rewrite_in_progress'];
+    return (await Promise.all(names.map((name) => infoField(this.port, name)))).includes('1');
   }
 
   lastLines() {

@@ -1,8 +1,6 @@
 import { pause } from './program.mjs';
-import { infoField } from './request.mjs';
 import { after, runCommands } from './command-load.mjs';
-import { processorSeconds } from './processor-time.mjs';
-import { median } from './statistics.mjs';
+import { inTurn, median } from './statistics.mjs';
 
 /** A slow machine needs as many requests as a fast one until V8 has compiled their path. */
 const warmingPipelines = 5_000;
@@ -30,8 +28,7 @@ export async function takeTurns(loads, { rounds, seconds }) {
   );
   const runs = loads.map(() => []);
   for (let round = 0; round < rounds; round++) {
-    const turns = [...loads.entries()];
-    for (const [i, load] of round % 2 === 0 ? turns : turns.reverse()) {
+    for (const [i, load] of inTurn(round, [...loads.entries()])) {
       await settle(servers);
       runs[i].push(await measure({ ...load, count }));
     }
@@ -44,18 +41,17 @@ export async function takeTurns(loads, { rounds, seconds }) {
  * meanwhile.
  */
 export async function measure({ server, beside = null, ...load }) {
-  const usage = () => ({ ...server.usage(), exactSeconds: processorSeconds([server]) });
-  const before = usage();
+  const before = server.usage();
   let isOver = false;
   const [run] = await Promise.all([
     runCommands({ port: server.port, ...load }).finally(() => (isOver = true)),
     beside && runCommands({ port: server.port, ...beside, isOver: () => isOver }),
   ]);
-  const now = usage();
+  const now = server.usage();
   const perCommand = (name) => (now[name] - before[name]) / run.count;
   return {
     ...run,
-    microseconds: 1e6 * perCommand('exactSeconds'),
+    microseconds: 1e6 * perCommand('processorSeconds'),
     readBytes: perCommand('readBytes'),
   };
 }
@@ -71,13 +67,9 @@ export async function settle(servers, patienceMs = 2_000) {
     const before = used();
     await pause(100);
     const isBusy = used() - before > 0.025 && performance.now() < endMs;
-    if (!isBusy && !(await Promise.all(servers.map(isSaving))).includes(true)) return;
+    if (!isBusy && !(await Promise.all(servers.map((server) => server.isSaving()))).includes(true))
+      return;
   }
-}
-
-async function isSaving({ port }) {
-  const names = ['rdb_bgsave_in_progress', 'aof_rewrite_in_progress'];
-  return (await Promise.all(names.map((name) => infoField(port, name)))).includes('1');
 }
 
 export function medianOf(runs, figure) {

@@ -1,5 +1,4 @@
 import { Scorecard, ratio } from '../common/scorecard.mjs';
-import { medianOf, ratioOf } from '../common/turns.mjs';
 
 /** Prints a figure of each contestant, and the ratio of Kiwi's figure to each other one. */
 export class Comparison extends Scorecard {
@@ -12,17 +11,11 @@ export class Comparison extends Scorecard {
   }
 
   /** @param targetOf gets Kiwi's ratio to Redis, Kiwi's value and Redis's value */
-  compare(name, values, format, targetOf, ratios = values.map((value) => values[0] / value)) {
+  compare(name, values, format, targetOf) {
+    const ratios = values.map((value) => values[0] / value);
     const redis = this.#redis;
     const cells = values.map((value, i) => format(value) + (i > 0 ? ` (${ratio(ratios[i])})` : ''));
     const target = redis < 0 ? null : targetOf?.(ratios[redis], values[0], values[redis]);
     this.add([name, ...cells], target);
-  }
-
-  /** Compares one figure of the result of `takeTurns`. */
-  compareRuns(name, runs, figure, format, targetOf) {
-    const values = runs.map((own) => medianOf(own, figure));
-    const ratios = runs.map((own) => ratioOf(runs[0], own, figure));
-    this.compare(name, values, format, targetOf, ratios);
   }
 }

@@ -2,9 +2,11 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.mjs';
+import { buildHelp, buildOf } from '../common/builds.mjs';
+import { newestRedis } from '../common/environment.mjs';
 import { grouped, runProgram, say } from '../common/program.mjs';
+import { Server } from '../common/server.mjs';
 import { Comparison } from './comparison.mjs';
-import { contestantsOf } from './contestants.mjs';
 import { measureRow, measurements } from './measure-row.mjs';
 import { rows } from './rows.mjs';
 
@@ -12,30 +14,22 @@ const definition = {
   command: 'bench -- datasets',
   summary:
     'Fills one Kiwi node and the newest redis-server on the PATH (appendfsync always) with the same\n' +
-    'data. Compares their memory, their writes to random keys from 50 clients, and their restart.\n' +
-    'At full size, each server needs up to 4 GB of memory.',
+    `data. Compares their memory and their restart. Each server needs up to 4 GB.\n${buildHelp}`,
   numbers: {
     scale: [1, 0.001, 10, 'multiplies the number of keys'],
-    rounds: [3, 1, 100, 'rounds of each rate, after one that warms the servers up'],
-    seconds: [1, 0.1, 600, 'duration of an average run'],
     'idle-seconds': [10, 0, 3600, 'how long the memory may settle after the fill'],
   },
   lists: {
     rows: [Object.keys(rows), 'data sets'],
     only: [measurements, 'measurements'],
   },
-  paths: { against: 'also measure the Kiwi of another checkout, which is built' },
-  switches: {
-    'without-redis': 'leave Redis out, and with it most targets',
-    tuned: 'start Kiwi with the flags for Node.js from docs/performance.md',
-    profile: "also write CPU profiles of Kiwi's writes to bench-results",
-  },
+  texts: { against: [null, 'another build to compare with'] },
+  switches: { 'without-redis': 'leave Redis out, and with it most targets' },
 };
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
   const contestants = contestantsOf(options);
   const card = new Comparison(contestants);
-  say(`Rates, p99 and processor times are medians of ${options.rounds} rounds.`);
   say("In parentheses: Kiwi's figure divided by this one. Targets refer to Redis.");
   const startAll = async (name) => {
     const ports = await freePorts(contestants.length);
@@ -59,3 +53,14 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   }
   card.summarize();
 });
+
+/** The servers to compare, this Kiwi first. Each has a name and creates its `Server`. */
+function contestantsOf({ against, nodeFlags, 'without-redis': withoutRedis }) {
+  const kiwis = ['.', ...(against === null ? [] : [against])].map(buildOf).map((build) => ({
+    name: build.name,
+    create: (port, directory) => Server.kiwi(port, directory, nodeFlags, build),
+  }));
+  if (withoutRedis) return kiwis;
+  const name = `Redis ${newestRedis().version}`;
+  return [...kiwis, { name, isRedis: true, create: Server.durableRedis }];
+}

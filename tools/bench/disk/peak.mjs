@@ -1,4 +1,4 @@
-import { memoryOfDescendants, residentMemory } from '../common/process-memory.mjs';
+import { memoryOfDescendants, residentMemory } from '../common/processes.mjs';
 
 const sampleMs = 200;
 

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { versionOf } from '../common/environment.mjs';
 import { Scorecard, atLeast, atMost, ratio } from '../common/scorecard.mjs';
-import { kvrocksSyncFlags } from '../common/servers.mjs';
 import { medianOf, ratioOf } from '../common/turns.mjs';
 import { grouped, megabytes, say } from '../common/program.mjs';
 import { Server } from '../common/server.mjs';
@@ -66,9 +65,7 @@ export class Trial {
     say(version ?? 'Kvrocks is not on the PATH, so the comparisons with it are left out.');
     if (version === null) return;
     const cache = ['--rocksdb.block_cache_size', `${Math.ceil(this.budget / mebibyte)}`];
-    this.kvrocks = await this.add('kvrocks', (port, path) =>
-      Server.program('kvrocks', port, path, [...kvrocksSyncFlags, ...cache]),
-    );
+    this.kvrocks = await this.add('kvrocks', (port, path) => Server.kvrocks(port, path, cache));
     await this.kvrocks.start();
   }
 

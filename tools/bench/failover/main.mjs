@@ -1,11 +1,10 @@
 // Measures how long writes pause when the leader dies: npm run bench -- failover.
-// See options.mjs for the options.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { median } from '../common/statistics.mjs';
-import { buildServer } from '../../cluster/kiwi-node.mjs';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildHelp, buildOf } from '../common/builds.mjs';
+import { pause, runProgram, say } from '../common/program.mjs';
+import { inTurn, median } from '../common/statistics.mjs';
 import { Nodes } from './nodes.mjs';
-import { help, parseOptions } from './options.mjs';
 import { Writer } from './writer.mjs';
 
 /** Duration of writes before the kill, so that it hits an active cluster. */
@@ -13,30 +12,42 @@ const warmUpMs = 300;
 /** A round fails without a success after this time. */
 const roundTimeoutMs = 30_000;
 
-/** Clean-up functions, also run on Ctrl-C; last in, first out. */
-const cleanups = [];
+const definition = {
+  command: 'bench -- failover',
+  summary:
+    'Kills the leader of three nodes with kill -9 while a program writes all the time, and measures\n' +
+    `how long it takes until writes succeed again.\n${buildHelp}`,
+  numbers: {
+    rounds: [20, 1, 10_000, 'leaders to kill'],
+    'interval-ms': [2, 1, 1_000, 'each surviving node gets a write this often'],
+    'aim-ms': [500, 1, 60_000, 'exit with 1 when the median is not below this'],
+  },
+  texts: { against: [null, 'other builds, separated by commas, whose clusters take turns'] },
+};
 
-async function main() {
-  const options = parseOptions(process.argv.slice(2));
-  if (options.help) return void process.stdout.write(help);
-  if (options.build) buildServer();
-  // In the repository and not in /tmp, which may be in memory, because fsync is part of the
-  // measurement.
-  mkdirSync('bench-results', { recursive: true });
-  const directory = mkdtempSync(resolve('bench-results', 'tmp-'));
-  cleanups.push(() => rmSync(directory, { recursive: true, force: true }));
-  const nodes = await Nodes.start(directory, options.nodeFlags);
-  cleanups.push(() => nodes.stop());
-
-  const rounds = [];
-  for (let round = 1; round <= options.rounds; round++) {
-    const result = await measure(nodes, round, options.intervalMs);
-    rounds.push(result);
-    say(`round ${round}: ${describe(result)}`);
-    nodes.launch(result.killed);
+await runProgram(definition, async ({ options, directory, cleanup }) => {
+  const clusters = [];
+  for (const build of ['.', ...(options.against?.split(',') ?? [])].map(buildOf)) {
+    const nodes = await Nodes.start(
+      mkdtempSync(join(directory, 'data-')),
+      options.nodeFlags,
+      build,
+    );
+    cleanup(() => nodes.stop());
+    clusters.push({ name: build.name, nodes, rounds: [] });
   }
-  report(rounds, options);
-}
+  for (let round = 1; round <= options.rounds; round++) {
+    for (const { name, nodes, rounds } of inTurn(round, clusters)) {
+      // A node that starts would take the processor from the election of another cluster.
+      for (const cluster of clusters) await cluster.nodes.settled();
+      const result = await measure(nodes, round, options['interval-ms']);
+      rounds.push(result);
+      say(`round ${round}, ${name}: ${describe(result)}`);
+      nodes.launch(result.killed);
+    }
+  }
+  for (const cluster of clusters) report(cluster, options['aim-ms']);
+});
 
 async function measure(nodes, round, intervalMs) {
   const killed = await nodes.settled();
@@ -77,7 +88,7 @@ function watchElections(nodes) {
   return seen;
 }
 
-function report(rounds, { aimMs, json }) {
+function report({ name: build, rounds }, aimMs) {
   const line = (name, figure) => {
     const values = rounds.map((round) => round[figure]).filter((value) => value !== null);
     if (values.length === 0) return `${name.padEnd(44)}unknown`;
@@ -85,7 +96,7 @@ function report(rounds, { aimMs, json }) {
     return `${name.padEnd(44)}min ${ms(min)}  median ${ms(mid)}  max ${ms(max)}`;
   };
   const faults = rounds.flatMap((round) => round.faults);
-  say('\nFrom kill -9 to ...');
+  say(`\n${build}, from kill -9 to ...`);
   say(line('a survivor looks for a new leader', 'noticedMs'));
   say(line('a survivor leads', 'leaderMs'));
   say(line('the first write through a survivor succeeds', 'firstMs'));
@@ -95,7 +106,6 @@ function report(rounds, { aimMs, json }) {
     `Rounds with more than one ballot: ${again}. Errors, lost or doubled writes: ${faults.length}.`,
   );
   for (const fault of faults.slice(0, 10)) say(`  ${fault}`);
-  if (json !== null) writeFileSync(json, `${JSON.stringify(rounds, null, 2)}\n`);
   const middle = median(rounds.map((round) => round.firstMs));
   const good = middle < aimMs && faults.length === 0;
   say(
@@ -117,14 +127,6 @@ function ms(value) {
   return value === null ? '?' : `${value.toFixed(0)} ms`;
 }
 
-function say(text) {
-  process.stdout.write(`${text}\n`);
-}
-
-function pause(milliseconds) {
-  return new Promise((resume) => setTimeout(resume, milliseconds));
-}
-
 function withTimeout(promise) {
   let timer;
   const timeout = new Promise((_, reject) => {
@@ -134,24 +136,4 @@ function withTimeout(promise) {
     );
   });
   return Promise.race([promise, timeout]).finally(() => clearTimeout(timer));
-}
-
-async function cleanUp() {
-  while (cleanups.length > 0) await cleanups.pop()();
-}
-
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.on(signal, async () => {
-    await cleanUp();
-    process.exit(1);
-  });
-}
-
-try {
-  await main();
-} catch (error) {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-} finally {
-  await cleanUp();
 }

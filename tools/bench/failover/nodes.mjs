@@ -10,12 +10,14 @@ const startTimeoutMs = 30_000;
 export class Nodes {
   ports;
   #flags;
+  #build;
   #children = new Map();
   #output = [];
   #onLine = () => undefined;
 
-  static async start(directory, nodeFlags) {
+  static async start(directory, nodeFlags, build = {}) {
     const nodes = new Nodes();
+    nodes.#build = build;
     nodes.ports = await freePorts(3);
     const members = localMembers(nodes.ports);
     nodes.#flags = (id) => [
@@ -29,7 +31,7 @@ export class Nodes {
 
   launch(id) {
     const env = Object.entries(process.env).filter(([name]) => !name.startsWith('KIWI_'));
-    const child = startNode(this.#flags(id), { env: Object.fromEntries(env) });
+    const child = startNode(this.#flags(id), { ...this.#build, env: Object.fromEntries(env) });
     for (const stream of [child.stdout, child.stderr]) {
       createInterface({ input: stream }).on('line', (line) => {
         this.#output.push(`node ${id} | ${line}`);

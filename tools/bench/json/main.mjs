@@ -1,10 +1,11 @@
 // One field of a JSON document, beside one of a hash: npm run bench -- json.
 import { join } from 'node:path';
+import { freePorts } from '../../cluster/free-ports.mjs';
 import { versionOf } from '../common/environment.mjs';
 import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
-import { startKvrocks, startOneNode } from '../common/servers.mjs';
-import { median } from '../common/statistics.mjs';
+import { Server } from '../common/server.mjs';
+import { inTurn, median } from '../common/statistics.mjs';
 import { grouped, runProgram, say } from '../common/program.mjs';
 import { runLoad } from '../shards/load.mjs';
 import { fillings, pipelinesOf, requests } from './requests.mjs';
@@ -27,18 +28,18 @@ const pairs = [
 ];
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
-  if (options.nodeFlags.length > 0) throw new Error('This benchmark takes no flags for the node.');
-  const filled = async (server) => {
-    cleanup(server.stop);
-    await server.ready();
-    const [port] = await server.targets[server.name]();
+  const filled = async (name, flags) => {
+    const [port] = await freePorts(1);
+    const server = Server[name](port, join(directory, name), flags);
+    cleanup(() => server.kill());
+    await server.start();
     for (const kind of fillings)
       await runLoad([{ port, ...pipelinesOf(kind, options.keys, 1) }], 0);
     return port;
   };
   const version = versionOf('kvrocks');
-  const kiwi = await filled(await startOneNode(join(directory, 'kiwi')));
-  const kvrocks = version && (await filled(await startKvrocks(join(directory, 'kvrocks'))));
+  const kiwi = await filled('kiwi', options.nodeFlags);
+  const kvrocks = version && (await filled('kvrocks'));
 
   const rows = [['Command, pipeline', 'JSON', 'Hash', ...(kvrocks ? ['JSON in Kvrocks'] : [])]];
   for (const [json, hash] of pairs) {
@@ -69,8 +70,7 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
 async function takeTurns(loads, depth, { rounds, seconds }) {
   const runs = loads.map(() => []);
   for (let round = 0; round <= rounds; round++) {
-    const turns = [...loads.entries()];
-    for (const [i, load] of round % 2 === 0 ? turns : turns.reverse()) {
+    for (const [i, load] of inTurn(round, [...loads.entries()])) {
       const [before, startMs] = [processorSeconds([load]), performance.now()];
       const commands = depth * (await runLoad([load], seconds));
       const rate = (1000 * commands) / (performance.now() - startMs);

@@ -1,70 +1,56 @@
-// Measures latency at a fixed rate: npm run bench -- latency. See options.mjs for the options.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { describeEnvironment } from '../common/environment.mjs';
+// Measures latency at a fixed rate: npm run bench -- latency.
+import { join } from 'node:path';
+import { Deployment } from '../common/deployment.mjs';
 import { preload } from '../common/preload.mjs';
+import { runProgram, say } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
-import { startOneNode, startRedis, startThreeNodes } from '../common/servers.mjs';
 import { median } from '../common/statistics.mjs';
-import { buildServer } from '../../cluster/kiwi-node.mjs';
 import { runOpenLoad } from './open-load.mjs';
-import { help, parseOptions } from './options.mjs';
 
 const percentiles = [50, 99, 99.9];
 /** Before the first round, so that the code is compiled. */
 const warmUpSeconds = 3;
+const deployments = {
+  redis: (folder) => Deployment.redis(folder),
+  one: (folder, flags) => Deployment.kiwi(folder, 1, flags),
+  three: (folder, flags) => Deployment.kiwi(folder, 3, flags),
+};
 
-/** Clean-up functions, also run on Ctrl-C; last in, first out. */
-const cleanups = [];
+const definition = {
+  command: 'bench -- latency',
+  summary: 'Sends SETs at a fixed rate. The time of a request counts from when it was due.',
+  numbers: {
+    rate: [5000, 1, 1e6, 'SETs per second'],
+    seconds: [10, 1, 3600, 'length of a round'],
+    rounds: [5, 1, 1000, 'rounds; medians are taken over them'],
+    clients: [50, 1, 10_000, 'connections'],
+    'value-bytes': [100, 1, 1e8, 'size of a value'],
+    keys: [100_000, 1, 1e9, 'keys, which are written before'],
+  },
+  lists: { only: [Object.keys(deployments), 'servers', ['three']] },
+};
 
-async function main() {
-  const options = parseOptions(process.argv.slice(2));
-  if (options.help) return void process.stdout.write(help);
-  if (options.build && options.servers.some((name) => name !== 'redis')) buildServer();
-  // In the repository and not in /tmp, which may be in memory, because the disk is half of the
-  // measurement.
-  mkdirSync('bench-results', { recursive: true });
-  const directory = mkdtempSync(resolve('bench-results', 'tmp-'));
-  cleanups.push(() => rmSync(directory, { recursive: true, force: true }));
-  const targets = await startServers(directory, options);
+await runProgram(definition, async ({ options, directory, cleanup }) => {
   const rounds = [];
-  for (let round = 1; round <= options.rounds; round += 1) {
-    for (const [target, portsOf] of Object.entries(targets)) {
-      const [port] = await portsOf();
-      const figures = await measure({ ...options, port });
-      rounds.push({ round, target, ...figures });
-      say(`round ${round}  ${target.padEnd(15)} ${describe(figures)}`);
+  for (const target of options.only) {
+    const deployment = await deployments[target](join(directory, target), options.nodeFlags);
+    cleanup(() => deployment.kill());
+    await deployment.start();
+    const { port } = await deployment.leader();
+    const load = { ...options, port, valueBytes: options['value-bytes'] };
+    await preload(load);
+    await measure({ ...load, seconds: warmUpSeconds });
+    for (let round = 1; round <= options.rounds; round++) {
+      const figures = await measure(load);
+      rounds.push({ target, ...figures });
+      say(`round ${round}  ${target.padEnd(6)} ${describe(figures)}`);
     }
+    await deployment.kill();
   }
-  const rows = Object.keys(targets).map((target) => [target, ...mediansOf(target, rounds)]);
+  const rows = options.only.map((target) => [target, ...mediansOf(target, rounds)]);
   const head = ['', ...percentiles.map((percentile) => `p${percentile} ms`), 'longest ms'];
-  say(`\nSET at ${options.rate}/s, ${options.clients} clients, ${options.valueBytes}-byte values.`);
-  say(renderTable([head, ...rows]));
-  if (options.json === null) return;
-  const content = { environment: describeEnvironment(), options, rounds };
-  writeFileSync(options.json, `${JSON.stringify(content, null, 2)}\n`);
-}
-
-async function startServers(directory, options) {
-  const start = {
-    redis: (path) => startRedis(path),
-    one: (path) => startOneNode(path),
-    three: (path) => startThreeNodes(path, ['leader']),
-  };
-  const targets = {};
-  for (const name of options.servers) {
-    const path = join(directory, name);
-    mkdirSync(path);
-    const server = await start[name](path);
-    cleanups.push(() => server.stop());
-    await server.ready();
-    const [port] = await Object.values(server.targets)[0]();
-    await preload({ port, keys: options.keys, valueBytes: options.valueBytes });
-    await measure({ ...options, port, seconds: warmUpSeconds });
-    Object.assign(targets, server.targets);
-  }
-  return targets;
-}
+  say(`\nSET at ${options.rate}/s, ${options.clients} clients.\n${renderTable([head, ...rows])}`);
+});
 
 async function measure(options) {
   const { histogram } = await runOpenLoad(options);
@@ -81,34 +67,4 @@ function mediansOf(target, rounds) {
 function describe({ ms, maxMs }) {
   const texts = percentiles.map((percentile, i) => `p${percentile} ${ms[i].toFixed(2)}`);
   return `${texts.join('  ')}  longest ${maxMs.toFixed(1)} ms`;
-}
-
-function say(text) {
-  process.stdout.write(`${text}\n`);
-}
-
-let cleaning = null;
-
-function cleanUp() {
-  cleaning ??= (async () => {
-    for (const undo of cleanups.splice(0).reverse()) await undo();
-  })();
-  return cleaning;
-}
-
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.on(signal, async () => {
-    say('\nInterrupted; stopping the servers.');
-    await cleanUp();
-    process.exit(130);
-  });
-}
-
-try {
-  await main();
-} catch (error) {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-} finally {
-  await cleanUp();
 }

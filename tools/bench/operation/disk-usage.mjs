@@ -4,7 +4,6 @@ import { bytesIn } from '../common/directory-size.mjs';
 import { preload } from '../common/preload.mjs';
 import { renderTable } from '../common/report.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
-import { checkpointsAsConfigured } from './checkpoint-flags.mjs';
 import { grouped, megabytes, pause, runProgram, say } from '../common/program.mjs';
 import { Server } from '../common/server.mjs';
 import { SetLoad } from './set-load.mjs';
@@ -25,8 +24,7 @@ const definition = {
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
   const [port] = await freePorts(1);
-  const flags = [...checkpointsAsConfigured, ...options.nodeFlags];
-  const server = Server.kiwi(port, directory, flags);
+  const server = Server.kiwi(port, directory, options.nodeFlags);
   cleanup(() => server.kill());
   await server.start();
   await preload({ port, keys: options.keys, valueBytes });

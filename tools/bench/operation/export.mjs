@@ -9,7 +9,7 @@ import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
 import { serverMain } from '../../cluster/kiwi-node.mjs';
-import { memoryOfDescendants } from '../common/process-memory.mjs';
+import { memoryOfDescendants } from '../common/processes.mjs';
 import { grouped, megabytes, pause, runProgram, say } from '../common/program.mjs';
 import { encode, infoField } from '../common/request.mjs';
 import { Server } from '../common/server.mjs';

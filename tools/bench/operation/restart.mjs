@@ -5,7 +5,6 @@ import { preload } from '../common/preload.mjs';
 import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
 import { freePorts } from '../../cluster/free-ports.mjs';
-import { checkpointsOff } from './checkpoint-flags.mjs';
 import { grouped, megabytes, pause, runProgram, say, seconds } from '../common/program.mjs';
 import { Server } from '../common/server.mjs';
 import { SetLoad } from './set-load.mjs';
@@ -13,6 +12,9 @@ import { SetLoad } from './set-load.mjs';
 const valueBytes = 100;
 /** Reads the last key that is loaded, which exists only when everything is loaded. */
 const question = (keys) => ['GET', `key:${String(keys - 1).padStart(12, '0')}`];
+
+/** The first checkpoint comes after 64 GiB of log. SAVE and a clean stop still write one. */
+const checkpointsOff = [`--checkpoint-log-bytes=${64 * 1024 ** 3}`, '--checkpoint-interval-ms=0'];
 
 const definition = {
   command: 'bench -- restart',

@@ -3,11 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { freePorts } from '../../cluster/free-ports.mjs';
 import { buildServer } from '../../cluster/kiwi-node.mjs';
 import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
-import { startOneNode } from '../common/servers.mjs';
-import { median } from '../common/statistics.mjs';
+import { Server } from '../common/server.mjs';
+import { inTurn, median } from '../common/statistics.mjs';
 import { batchesOf, requestsOf, runLoad } from './load.mjs';
 
 const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [--depths 1,16] [--batch 100]
@@ -50,10 +51,11 @@ try {
   const ports = [];
   const separateNodes = depths.length > 0 ? allShards(shards).fill(1) : [];
   for (const [i, count] of [shards, ...separateNodes].entries()) {
-    const server = await startOneNode(join(directory, `server-${i}`), count);
+    const [port] = await freePorts(1, count);
+    const server = Server.kiwi(port, join(directory, `server-${i}`), [`--shards=${count}`]);
     servers.push(server);
-    await server.ready();
-    ports.push(...(await server.targets.one()));
+    await server.start();
+    ports.push(port);
   }
   const [first, ...separate] = ports;
   const spread = (isOwn) =>
@@ -107,8 +109,7 @@ function loadsOf(way, command, depth) {
 async function compare(loads, depth) {
   const costs = loads.map(() => []);
   for (let round = -2; round <= rounds; round++) {
-    const turns = [...loads.entries()];
-    for (const [i, load] of round % 2 === 0 ? turns : turns.reverse()) {
+    for (const [i, load] of inTurn(round, [...loads.entries()])) {
       const before = processorSeconds(load);
       const commands = depth * (await runLoad(load, seconds));
       if (round > 0) costs[i].push((1e6 * (processorSeconds(load) - before)) / commands);

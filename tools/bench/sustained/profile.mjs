@@ -1,6 +1,6 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { pause, say } from './program.mjs';
+import { pause, say } from '../common/program.mjs';
 
 const hook = new URL('profile-hook.mjs', import.meta.url);
 

@@ -1,0 +1,74 @@
+import { runCommands } from '../common/command-load.mjs';
+import { preload } from '../common/preload.mjs';
+import { grouped } from '../common/program.mjs';
+import { runBenchmark } from '../common/redis-benchmark.mjs';
+import { rows } from '../datasets/rows.mjs';
+
+const million = 1_000_000;
+const valueBytes = 100;
+const pipelined = 16;
+
+/**
+ * The loads by name. Each gets the `port`, the number of `clients`, the `scale` of its keys and
+ * requests, and two functions: `phase(name, run)` measures a part, and `rest()` waits until the
+ * server has finished what came before.
+ */
+export const loads = {
+  async set(trial) {
+    const requests = grouped(million * trial.scale);
+    for (const which of ['first', 'second', 'third']) {
+      await builtIn(trial, 'set', million, { name: `${which} ${requests}` });
+    }
+  },
+  'set-no-pipeline': (trial) => builtIn(trial, 'set', million, { depth: 1 }),
+  async get(trial) {
+    await preload({ port: trial.port, keys: Math.ceil(million * trial.scale), valueBytes });
+    await trial.rest();
+    await builtIn(trial, 'get', 5 * million);
+  },
+  /** Random fields of one hash. The mixed load has many small hashes. */
+  hset: (trial) => builtIn(trial, 'hset', 2 * million),
+  async queue(trial) {
+    await builtIn(trial, 'lpush', 2 * million);
+    await builtIn(trial, 'rpop', 2 * million);
+  },
+  zadd: (trial) => builtIn(trial, 'zadd', 2 * million),
+  mixed: (trial) => mixed(trial, 3 * million, pipelined),
+  'mixed-no-pipeline': (trial) => mixed(trial, million / 2, 1),
+  async bullmq({ port, scale, phase }) {
+    // Only this load pays for loading the package.
+    const { Jobs } = await import('./jobs.mjs');
+    const jobs = new Jobs(port);
+    const count = Math.ceil(4_000 * scale);
+    try {
+      await phase('first 400 jobs', () => jobs.run(400));
+      await phase(`next ${grouped(count)}`, () => jobs.run(count));
+      await phase(`warm ${grouped(count)}`, () => jobs.run(count));
+    } finally {
+      await jobs.close();
+    }
+  },
+  /** Every trial measures the start, so this one has nothing more to do. */
+  start: () => undefined,
+};
+
+/** Runs a test that redis-benchmark knows by name, on a million random keys or elements. */
+function builtIn({ port, clients, scale, phase }, command, count, how = {}) {
+  const { name = command.toUpperCase(), depth = pipelined } = how;
+  const keys = Math.ceil(million * scale);
+  // redis-benchmark sends only whole pipelines.
+  const requests = depth * Math.ceil((count * scale) / depth);
+  return phase(name, () =>
+    runBenchmark({ port, command, depth, requests, clients, valueBytes, keys }),
+  );
+}
+
+/** Sessions, counters, queues and leaderboards. */
+async function mixed({ port, clients, scale, phase }, writes, depth) {
+  const dataset = rows.mixed[1].scaled(scale);
+  const count = Math.ceil(writes * scale);
+  await phase('fill', () => dataset.fill(port));
+  await phase('writes', () =>
+    runCommands({ port, commandsOf: dataset.writes, clients, depth, count }),
+  );
+}

@@ -3,20 +3,20 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { root } from './workspace.mjs';
 
-const embedded = join(root, 'apps/kiwi-server/dist/embedded');
+export const server = join(root, 'apps/kiwi-server/dist');
+const embedded = join(server, 'embedded');
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 export const otherProjects = Object.keys(manifest.dependencies);
 
-/** The program, and the threads that it starts from files beside it. */
-export const entryPoints = {
-  kiwi: join(root, 'apps/kiwi-server/dist/main.js'),
-  'watchdog-thread': join(root, 'apps/kiwi-server/dist/watchdog/watchdog-thread.js'),
+/** A node starts these threads from files beside its code. */
+export const threads = {
+  'watchdog-thread': join(server, 'watchdog/watchdog-thread.js'),
   'sign-thread': join(root, 'libs/raft/raft-transport/dist/busy/sign-thread.js'),
 };
 
 /** Libraries read their version from their own package.json, which is not in the package. */
-export const inlineVersions = {
+const inlineVersions = {
   name: 'inline-versions',
   setup(bundler) {
     bundler.onLoad({ filter: /[/\\]dist[/\\](.*[/\\])?(own-)?release\.js$/ }, ({ path }) => ({
@@ -26,6 +26,16 @@ export const inlineVersions = {
       ),
     }));
   },
+};
+
+export const commonOptions = {
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node20',
+  external: otherProjects,
+  plugins: [inlineVersions],
+  logLevel: 'warning',
 };
 
 /** The files of the web console are for browsers, so they are only copied. */
@@ -59,19 +69,14 @@ export async function bundleServer(folder) {
   copyConsole(folder);
   completeIndex(folder);
   await build({
+    ...commonOptions,
     entryPoints: {
-      ...entryPoints,
+      ...threads,
+      kiwi: join(server, 'main.js'),
       index: join(embedded, 'index.js'),
       'nodes-thread': join(embedded, 'thread/nodes-thread.js'),
     },
     outdir: folder,
-    bundle: true,
     splitting: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20',
-    external: otherProjects,
-    plugins: [inlineVersions],
-    logLevel: 'warning',
   });
 }

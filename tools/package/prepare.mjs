@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { bundleServer } from './bundle.mjs';
 import { missingDependencies } from './missing-dependencies.mjs';
 import { compile } from './programs.mjs';
+import { buildScript } from './script.mjs';
 import { root } from './workspace.mjs';
 
 const output = join(root, 'dist');
@@ -22,6 +23,7 @@ async function main() {
     if (file.isFile() && file.name.endsWith('.js')) rmSync(join(output, file.name));
   }
   await bundleServer(output);
+  await buildScript(join(output, 'script'));
 }
 
 await main();

@@ -1,12 +1,17 @@
 import { runCommand } from '@kiwi/cli';
-import { replaceEngineFlags } from '@kiwi/process-limits';
+import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
 import { stopSignal } from './signals.ts';
 
 /**
  * Runs a command line in this process, and ends the process. Only `serve` and the processes of
  * shards load the server, so that the other commands start at once.
+ *
+ * @param onServing learns that a node in this process has started
  */
-export async function runCli(argv: readonly string[]): Promise<void> {
+export async function runCli(
+  argv: readonly string[],
+  onServing = (): void => undefined,
+): Promise<void> {
   const { env, stdout, stderr } = process;
   // Without a listener, a closed pipe would end the process: `kiwi --help | head -1`.
   for (const stream of [stdout, stderr]) stream.on('error', () => undefined);
@@ -21,11 +26,11 @@ export async function runCli(argv: readonly string[]): Promise<void> {
     parameterRules: async () => (await import('./assembly/server-settings.ts')).parameterRules,
     async serve(request) {
       isNode = true;
-      await (await import('./serve.ts')).serve(request);
+      await (await import('./serve.ts')).serve(request, onServing);
     },
     async serveShard() {
       isNode = true;
-      await (await import('./serve.ts')).serveShard();
+      await (await import('./serve.ts')).serveShard(onServing);
     },
   }).catch((error: unknown) => {
     stderr.write(`kiwi: ${error instanceof Error ? error.stack : String(error)}\n`);

@@ -1,4 +1,16 @@
 #!/usr/bin/env node
-import { runCli } from './cli.ts';
+import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
+import type * as Cli from './cli.ts';
+import { isCurrent, loadScript } from './load-script.ts';
 
-await runCli(process.argv.slice(2));
+const argv = process.argv.slice(2);
+// The process of a node may start anew with other flags, so that comes before anything is loaded.
+if (/^(serve$|-)/.test(argv[0] ?? 'serve')) replaceEngineFlags();
+
+// One script with V8's code cache starts several times as fast as the modules that it consists of.
+const script = new URL('./script/kiwi.cjs', import.meta.url);
+const { exports, storeCode } =
+  !process.sourceMapsEnabled && isCurrent(script)
+    ? loadScript<typeof Cli>(script)
+    : { exports: await import('./cli.ts'), storeCode: undefined };
+await exports.runCli(argv, storeCode);

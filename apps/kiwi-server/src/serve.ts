@@ -8,7 +8,7 @@ import { Supervisor } from './shards/machine/supervisor.ts';
 import { onHangUp, stopSignal } from './signals.ts';
 
 /** Runs a node in this process, or with shards the supervisor of their processes. */
-export async function serve(request: ServeRequest): Promise<void> {
+export async function serve(request: ServeRequest, onServing: () => void): Promise<void> {
   const { configuration } = request;
   checkPlatform(process.platform);
   // All data files are for the owner only.
@@ -18,16 +18,16 @@ export async function serve(request: ServeRequest): Promise<void> {
   const supervisor =
     configuration.cluster.shards > 1 ? await Supervisor.open(configuration, logger) : null;
   onHangUp(() => void reloadLogSettings(logger, supervisor, request));
-  await (supervisor?.run() ?? run(configuration, logger)).finally(() => logger.close());
+  await (supervisor?.run() ?? run(configuration, logger, onServing)).finally(() => logger.close());
 }
 
 /** Runs the shard that the supervisor has started this process for. */
-export async function serveShard(): Promise<void> {
+export async function serveShard(onServing: () => void): Promise<void> {
   if (process.send === undefined) {
     throw new ConfigError('KIWI_CONFIG_INVALID', 'shard-process is for nodes only. Use --shards.');
   }
   const { serveSupervisor } = await import('./shards/process/serve-supervisor.ts');
-  await serveSupervisor();
+  await serveSupervisor(onServing);
 }
 
 /** Process lists show the flags of every process, so a password among them has to go. */
@@ -36,12 +36,16 @@ function hidePassword({ settings }: Configuration): void {
   if (isShown) process.title = 'kiwi-server';
 }
 
-async function run(configuration: Configuration, logger: RootLogger): Promise<void> {
+async function run(
+  configuration: Configuration,
+  logger: RootLogger,
+  onServing: () => void,
+): Promise<void> {
   const signal = stopSignal();
   // A supervisor starts sooner without the code of a node.
   const { realProcessWorld } = await import('./node-process/process-world.ts');
   const { runNode } = await import('./node-process/run-node.ts');
-  await runNode(configuration, logger, realProcessWorld(signal));
+  await runNode(configuration, logger, realProcessWorld(signal, onServing));
 }
 
 /**

@@ -3,7 +3,7 @@ import type { ChildProcessByStdio, SpawnOptions } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
-/** The server as Jest's global setup bundled it, otherwise as it was compiled. */
+/** The server as it was built, or that of another release. */
 export const serverProgram =
   process.env['E2E_SERVER'] ??
   fileURLToPath(new URL('../../../kiwi-server/dist/main.js', import.meta.url));

@@ -66,7 +66,7 @@ export class KiwiProcess {
       throw new Error(`${serverProgram} is missing: run "npm run build" first`);
     const flags = [...this.#flags, ...extra];
     const heap = heapMebibytes === undefined ? [] : [`--max-old-space-size=${heapMebibytes}`];
-    const command = [process.execPath, ...heap, '--enable-source-maps', serverProgram, ...flags];
+    const command = [process.execPath, ...heap, serverProgram, ...flags];
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
     const child = startChild(command[0] as string, command.slice(1), {
       // Node.js would parse the certificates of this machine at every start.

@@ -20,13 +20,13 @@ export interface ProcessWorld extends World {
 }
 
 /** This process and its machine. */
-export function realProcessWorld(stopSignal: Promise<string>): ProcessWorld {
+export function realProcessWorld(stopSignal: Promise<string>, onServing: () => void): ProcessWorld {
   return {
     ...realWorld(),
     stopSignal,
     watchLoading: () => new LoadingWatch(),
     reportReady,
-    onServing: () => undefined,
+    onServing,
     exit: (status) => process.exit(status),
   };
 }

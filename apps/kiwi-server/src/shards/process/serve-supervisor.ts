@@ -11,21 +11,21 @@ const parent: SupervisorLink = {
 };
 
 /** Asks the parent of this process which shard to run, and runs it. */
-export async function serveSupervisor(): Promise<void> {
+export async function serveSupervisor(onServing: () => void): Promise<void> {
   // Nobody could stop this process without its supervisor. Acknowledged data is on the disk.
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
   onHangUp(() => undefined);
   parent.tell({ type: 'hello' });
   await new Promise((resolve) => {
-    process.once('message', (start: StartMessage) => resolve(runAs(start)));
+    process.once('message', (start: StartMessage) => resolve(runAs(start, onServing)));
   });
 }
 
-async function runAs(start: StartMessage): Promise<void> {
+async function runAs(start: StartMessage, onServing: () => void): Promise<void> {
   // CONFIG REWRITE checks its result together with the flags.
   process.argv.splice(2, Infinity, ...start.argv);
   const logger = createLogger(start.configuration.log);
   parent.onMessage((message) => message.type === 'log' && Object.assign(logger, message.log));
-  const world = realProcessWorld(stopSignal());
+  const world = realProcessWorld(stopSignal(), onServing);
   await runShard(start, parent, logger, world).finally(() => logger.close());
 }

@@ -40,6 +40,26 @@ const keepFolders = {
 };
 
 /**
+ * The bundler assigns the constants of a lazily imported module in a function. V8 then takes them
+ * for variables, which makes commands a sixth slower. So Kiwi's own modules all run at the start.
+ */
+const importAtOnce = {
+  name: 'import-at-once',
+  setup(bundler) {
+    bundler.onLoad({ filter: /[/\\](?:apps|libs)[/\\].*\.js$/ }, ({ path }) => {
+      if (packagePattern.test(relative(root, path))) return undefined;
+      const imports = [];
+      const code = readFileSync(path, 'utf8').replace(/\bimport\(('[^']+')\)/g, (_, module) => {
+        const name = `imported${imports.length}`;
+        imports.push(`import * as ${name} from ${module};`);
+        return `Promise.resolve(${name})`;
+      });
+      return { contents: [code, ...imports].join('\n') };
+    });
+  },
+};
+
+/**
  * Writes the script into `folder`, with the threads and the console that it looks for beside it.
  * It counts as current while none of the `inputs` changes.
  */
@@ -61,7 +81,7 @@ export async function buildScript(folder, inputs = []) {
     banner: { js: opening },
     footer: { js: '})' },
     legalComments: 'none',
-    plugins: [...commonOptions.plugins, keepFolders],
+    plugins: [...commonOptions.plugins, keepFolders, importAtOnce],
     metafile: true,
     write: false,
   });

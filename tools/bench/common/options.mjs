@@ -3,29 +3,27 @@ import { parseArgs } from 'node:util';
 /**
  * Parses the command line of a program: `--name value` for every number in `numbers` ({ name:
  * [default, lowest, highest, description] }), `--no-build`, `--help`, and flags for every Kiwi node
- * after `--`. A program may also have `paths` and `switches` ({ name: description }), `texts`
+ * after `--`. A program may also have `switches` ({ name: description }), `texts`
  * ({ name: [default, description] }) and `lists` ({ name: [choices, description, default] }).
  *
  * @returns the values by name, `build`, `help` (its text, or null) and `nodeFlags`
  * @throws Error with a sentence for the user
  */
 export function parseOptions(argv, definition) {
-  const { numbers, paths = {}, texts = {}, lists = {}, switches = {} } = definition;
+  const { numbers, texts = {}, lists = {}, switches = {} } = definition;
   const split = argv.indexOf('--');
   const flag = { type: 'boolean', default: false };
   const options = { 'no-build': flag, help: flag };
   for (const [name, [initial]] of Object.entries(numbers)) {
     options[name] = { type: 'string', default: String(initial) };
   }
-  for (const name of Object.keys({ ...paths, ...texts, ...lists }))
-    options[name] = { type: 'string' };
+  for (const name of Object.keys({ ...texts, ...lists })) options[name] = { type: 'string' };
   for (const name of Object.keys(switches)) options[name] = flag;
   const { values } = parseArgs({ args: split < 0 ? argv : argv.slice(0, split), options });
   const each = (kind, valueOf) =>
     Object.entries(kind).map(([name, about]) => [name, valueOf(name, about)]);
   const chosen = [
     ...each(numbers, (name, [, lowest, highest]) => number(name, values[name], lowest, highest)),
-    ...each(paths, (name) => values[name] ?? null),
     ...each(texts, (name, [initial]) => values[name] ?? initial),
     ...each(lists, (name, [all, , initial = all]) => choices(name, values[name], all, initial)),
     ...each(switches, (name) => values[name]),
@@ -38,11 +36,10 @@ export function parseOptions(argv, definition) {
   };
 }
 
-function helpText({ command, summary, numbers, paths = {}, texts = {}, lists = {}, switches }) {
+function helpText({ command, summary, numbers, texts = {}, lists = {}, switches }) {
   const others = { ...switches, 'no-build': 'do not compile first', help: 'this text' };
   const lines = [
     ...Object.entries(numbers).map(([name, [initial, , , what]]) => [`${name} N`, what, initial]),
-    ...Object.entries(paths).map(([name, what]) => [`${name} PATH`, what]),
     ...Object.entries(texts).map(([name, [initial, what]]) => [`${name} TEXT`, what, initial]),
     ...Object.entries(lists).map(([name, [all, what, initial]]) => [
       `${name} LIST`,

@@ -4,7 +4,7 @@ import { Dataset } from '../common/dataset.mjs';
 import { strings } from '../common/kinds.mjs';
 
 export const valueBytes = 100;
-export const recordBytes = keyOf(0).length + valueBytes;
+const recordBytes = keyOf(0).length + valueBytes;
 const hotShare = 0.03;
 /** The keys that were written last may still be in memory. */
 const recentShare = 0.2;

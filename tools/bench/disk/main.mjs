@@ -29,8 +29,10 @@ const definition = {
     rounds: [3, 1, 100, 'rounds of each rate, after one that warms the servers up'],
     seconds: [1, 0.1, 600, 'duration of an average run'],
   },
-  texts: { memory: ['512mb', 'the budget; none starts the node without one'] },
-  paths: { against: 'compare a node without a budget with another checkout, which is built' },
+  texts: {
+    memory: ['512mb', 'the budget; none starts the node without one'],
+    against: [null, 'compare a node without a budget with another checkout, which is built'],
+  },
   lists: {
     only: [['fill', ...Object.keys(loads), 'restart', 'collections'], 'measurements'],
     with: [Object.keys(copies), 'long measurements to add, or all', []],

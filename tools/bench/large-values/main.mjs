@@ -1,14 +1,9 @@
 // Measures how long large values delay all other clients: npm run bench -- large-values.
-// See options.mjs for the options.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { Nodes } from '../failover/nodes.mjs';
-import { describeEnvironment } from '../common/environment.mjs';
+import { pause, runProgram, say } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
 import { median } from '../common/statistics.mjs';
-import { buildServer } from '../../cluster/kiwi-node.mjs';
+import { Nodes } from '../failover/nodes.mjs';
 import { LargeClient } from './large-client.mjs';
-import { help, parseOptions } from './options.mjs';
 import { SmallClient } from './small-client.mjs';
 
 const megabyte = 1_000_000;
@@ -16,20 +11,23 @@ const key = 'large';
 /** Includes later effects of a command, such as a checkpoint or garbage collection. */
 const aftermathMs = 500;
 
-/** Clean-up functions, also run on Ctrl-C; last in, first out. */
-const cleanups = [];
+const definition = {
+  command: 'bench -- large-values',
+  summary:
+    'One client writes and reads a large value on three nodes. Meanwhile, other clients increment\n' +
+    'counters through all three at fixed intervals. Measures how long these are delayed.',
+  numbers: {
+    rounds: [3, 1, 1000, 'per size; the table shows the median of the longest delays'],
+    'interval-ms': [10, 1, 10_000, 'time between two increments through each node'],
+    'aim-ms': [2000, 1, 600_000, 'exit with 1 when an increment takes longer than this'],
+  },
+  lists: { megabytes: [['1', '20', '100', '500'], 'sizes of the values'] },
+  switches: { follower: 'send the large values to a follower instead of the leader' },
+};
 
-async function main() {
-  const options = parseOptions(process.argv.slice(2));
-  if (options.help) return void process.stdout.write(help);
-  if (options.build) buildServer();
-  // In the repository and not in /tmp, which may be in memory, because the disk is part of the
-  // measurement.
-  mkdirSync('bench-results', { recursive: true });
-  const directory = mkdtempSync(resolve('bench-results', 'tmp-'));
-  cleanups.push(() => rmSync(directory, { recursive: true, force: true }));
+await runProgram(definition, async ({ options, directory, cleanup }) => {
   const nodes = await Nodes.start(directory, options.nodeFlags);
-  cleanups.push(() => nodes.stop());
+  cleanup(() => nodes.stop());
   const rounds = [];
   for (const megabytes of options.megabytes) {
     for (let round = 1; round <= options.rounds; round += 1) {
@@ -39,12 +37,12 @@ async function main() {
     }
   }
   report(rounds, options);
-}
+});
 
-async function measure(nodes, bytes, { via, intervalMs }) {
+async function measure(nodes, bytes, { follower, 'interval-ms': intervalMs }) {
   const leader = await nodes.settled();
   const elections = countElections(nodes);
-  const port = nodes.ports[(via === 'leader' ? leader - 1 : leader) % nodes.ports.length];
+  const port = nodes.ports[(follower ? leader : leader - 1) % nodes.ports.length];
   const others = nodes.ports.map(
     (small, i) => new SmallClient(small, `small:${Date.now()}:${i}`, intervalMs),
   );
@@ -83,7 +81,8 @@ function countElections(nodes) {
   return seen;
 }
 
-function report(rounds, { megabytes, via, intervalMs, aimMs, json }) {
+function report(rounds, { megabytes, follower, 'interval-ms': intervalMs, 'aim-ms': aimMs }) {
+  const via = follower ? 'follower' : 'leader';
   say(`\nLongest delay of an INCR, one every ${intervalMs} ms through each node, while a client`);
   say(`writes and reads a large value through a ${via}; medians in ms (in brackets: the longest).`);
   const rows = megabytes.map((size) => {
@@ -107,10 +106,6 @@ function report(rounds, { megabytes, via, intervalMs, aimMs, json }) {
     'elections',
   ];
   say(renderTable([head, ...rows]));
-  if (json !== null) {
-    const content = { environment: describeEnvironment(), rounds };
-    writeFileSync(json, `${JSON.stringify(content, null, 2)}\n`);
-  }
   const longestMs = Math.max(...rounds.flatMap(({ set, get }) => [set.delayMs, get.delayMs]));
   const faults = rounds.flatMap((round) => round.faults);
   const elections = rounds.reduce((sum, round) => sum + round.elections, 0);
@@ -128,32 +123,4 @@ function describe({ megabytes, round, set, get, elections, faults }) {
     ...[...new Set(faults)].slice(0, 3),
   ];
   return `${megabytes} MB, round ${round}: SET ${text(set)}; GET ${text(get)}  ${problems.join(', ')}`;
-}
-
-function say(text) {
-  process.stdout.write(`${text}\n`);
-}
-
-function pause(milliseconds) {
-  return new Promise((resume) => setTimeout(resume, milliseconds));
-}
-
-async function cleanUp() {
-  while (cleanups.length > 0) await cleanups.pop()();
-}
-
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.on(signal, async () => {
-    await cleanUp();
-    process.exit(1);
-  });
-}
-
-try {
-  await main();
-} catch (error) {
-  process.stderr.write(`${error.message}\n`);
-  process.exitCode = 1;
-} finally {
-  await cleanUp();
 }

@@ -1,13 +1,12 @@
 // Fails if Kiwi has become slower since the previous release: npm run bench:gate.
 import { buildHelp, buildOf } from '../common/builds.mjs';
 import { runProgram, say } from '../common/program.mjs';
-import { renderTable } from '../common/report.mjs';
+import { microseconds, ratio } from '../common/scorecard.mjs';
 import { inTurn, median } from '../common/statistics.mjs';
 import { titleOf } from './results.mjs';
 import { runTrial } from './trial.mjs';
 import { ratioMax, verdictOf } from './verdict.mjs';
 
-/** Every release sets this to its own commit, once that exists. */
 const previousRelease = 'a0638ac';
 
 /** Each takes a few seconds. */
@@ -27,8 +26,8 @@ const shortForms = [
 const definition = {
   command: 'bench:gate --',
   summary:
-    'Runs short forms of the main benchmark on two builds in turn. Fails if the processor time per\n' +
-    `request of a load is more than ${ratioMax} times the older one. Close cases get more rounds.\n${buildHelp}`,
+    'Runs short forms of the main benchmark on two builds in turn. Fails at the first load whose\n' +
+    `processor time per request is more than ${ratioMax} times that of the older build.\n${buildHelp}`,
   numbers: {},
   lists: { loads: [[...new Set(shortForms.map(({ load }) => load))], 'loads'] },
   texts: {
@@ -40,35 +39,21 @@ const definition = {
 await runProgram(definition, async (program) => {
   const { kiwi, against, loads } = program.options;
   const builds = [kiwi, against].map(buildOf);
-  const cases = shortForms
-    .filter(({ load }) => loads.includes(load))
-    .map((form) => ({ ...form, costs: [[], []], ratios: [], verdict: null }));
-  // The rounds of a load lie far apart, so that a busy minute of the machine spoils only one.
-  for (let round = 0; cases.some(({ verdict }) => verdict === null); round++) {
-    for (const [place, each] of cases.entries()) {
-      if (each.verdict !== null) continue;
-      for (const i of inTurn(round + place, [0, 1])) {
-        const phases = await runTrial({ ...each, clients: 50, build: builds[i] }, program);
-        each.costs[i].push(phases.at(-1).microseconds);
+  say(`Processor time per request of ${builds[0].name}, against ${builds[1].name}:`);
+  for (const [place, form] of shortForms.entries()) {
+    if (!loads.includes(form.load)) continue;
+    const ratios = [];
+    while (ratios.length === 0 || verdictOf(ratios) === null) {
+      const costs = [];
+      for (const i of inTurn(place + ratios.length, [0, 1])) {
+        const phases = await runTrial({ ...form, clients: 50, build: builds[i] }, program);
+        costs[i] = phases.at(-1).microseconds;
       }
-      each.ratios.push(each.costs[0][round] / each.costs[1][round]);
-      each.verdict = verdictOf(each.ratios);
-      say(`round ${round + 1}, ${titleOf(each)}: ${each.ratios[round].toFixed(2)}`);
+      ratios.push(costs[0] / costs[1]);
+      say(`  ${costs.map(microseconds).join(' against ')} (${ratio(ratios.at(-1))})`);
     }
+    say(`${titleOf(form)}: ${ratio(median(ratios))}, ${verdictOf(ratios)}`);
+    if (verdictOf(ratios) === 'failed') throw new Error('The gate has failed.');
   }
-  report(cases, builds);
+  say('The gate has passed.');
 });
-
-function report(cases, builds) {
-  const head = ['µs per request', ...builds.map(({ name }) => name), 'ratio', 'rounds', ''];
-  const rows = cases.map((each) => [
-    titleOf(each),
-    ...[...each.costs, each.ratios].map((values) => median(values).toFixed(2)),
-    `${each.ratios.length}`,
-    each.verdict,
-  ]);
-  say(`\n${renderTable([head, ...rows])}`);
-  const failed = cases.filter(({ verdict }) => verdict === 'failed');
-  if (failed.length === 0) return say('The gate is passed.');
-  throw new Error(`The gate fails for: ${failed.map(titleOf).join('; ')}.`);
-}

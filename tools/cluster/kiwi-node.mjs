@@ -22,16 +22,13 @@ const engineFlags = ['--max-semi-space-size=8'];
  */
 const engineEnvironment = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 
-/** Compiles the server and its dependencies. Does almost nothing when everything is up to date. */
+/** Builds the server as users get it. Does almost nothing when everything is up to date. */
 export function buildServer() {
-  // Without npx, which takes longer than the compiler when there is nothing to do.
-  const compiler = fileURLToPath(new URL('../../node_modules/.bin/tsc', import.meta.url));
-  const result = spawnSync(compiler, ['--build', 'apps/kiwi-server/tsconfig.lib.json'], {
+  const { status } = spawnSync('npm', ['run', '--silent', 'build'], {
     cwd: root,
     stdio: 'inherit',
   });
-  if (result.error !== undefined) throw new Error('The compiler is missing: run npm ci first.');
-  if (result.status !== 0) throw new Error('Kiwi does not compile (tsc --build failed).');
+  if (status !== 0) throw new Error('Kiwi does not build. Has npm ci run?');
 }
 
 /** The members of a cluster on this machine, in the format of the configuration. */

@@ -34,7 +34,7 @@ function checkoutOf(revision) {
     execFileSync('tar', ['-x'], { cwd, input });
     const npm = (...args) => execFileSync('npm', args, { cwd, stdio: ['ignore', 2, 2] });
     npm('ci', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline');
-    npm('run', '--silent', 'build', '--', 'apps/kiwi-server/tsconfig.lib.json');
+    npm('run', '--silent', 'build');
     renameSync(cwd, checkout);
   } finally {
     rmSync(cwd, { recursive: true, force: true });

@@ -1,3 +1,5 @@
+// eslint-disable-next-line no-restricted-imports -- a checksum is a pure function
+import { crc32 } from 'node:zlib';
 import { insertCode, onlyPositionOf } from '../wasm/insert-code.ts';
 import type { Insertion } from '../wasm/insert-code.ts';
 import { constant, finish, get, getGlobal, isEqual, subtract, when } from '../wasm/instructions.ts';
@@ -68,20 +70,6 @@ export function compileLua(file: Uint8Array): WasmModule {
   bytes[onlyPositionOf(sampledHash, bytes) + shiftOffset] = fullHashShift;
   const insertions = [...metering, ...readOnlyChecks, ...corrections, ...jumpTables];
   return new webAssembly.Module(insertCode(bytes, importedFunctions, insertions));
-}
-
-/** It runs once, in V8's interpreter, while the first script waits. So it takes a step per byte. */
-function crc32(bytes: Uint8Array): number {
-  const table = Int32Array.from({ length: 256 }, (_, byte) => {
-    let crc = byte;
-    for (let i = 0; i < 8; i++) crc = (crc >>> 1) ^ ((crc & 1) === 0 ? 0 : 0xedb88320);
-    return crc;
-  });
-  let crc = -1;
-  for (let i = 0, { length } = bytes; i < length; i++) {
-    crc = (crc >>> 8) ^ (table[(crc ^ (bytes[i] as number)) & 255] as number);
-  }
-  return ~crc >>> 0;
 }
 
 function hex(value: number): string {

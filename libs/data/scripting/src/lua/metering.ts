@@ -70,6 +70,14 @@ const byteLoops: readonly number[] = [
   ...[luaFunctions.str_lower, luaFunctions.str_reverse, luaFunctions.str_upper],
 ];
 
+const chargeRound = (cost: number): number[] =>
+  takeCredit(
+    constant(cost),
+    [...constant(loopCreditUsed), ...call(luaFunctions.exit)],
+    loopCreditAddress,
+  );
+const [byteRound, otherRound] = [chargeRound(1), chargeRound(4)];
+
 /**
  * Every other loop of the module pays for each round: those of the compiler, the collector, the
  * libraries and the hash tables. So no choice of data makes Lua work without a limit.
@@ -77,11 +85,7 @@ const byteLoops: readonly number[] = [
 const byRound = Array.from({ length: functionCount }, (_, into): Insertion => ({
   into,
   at: { loopsFrom: paidLoops.get(into) ?? 0 },
-  code: takeCredit(
-    constant(byteLoops.includes(into) ? 1 : 4),
-    [...constant(loopCreditUsed), ...call(luaFunctions.exit)],
-    loopCreditAddress,
-  ),
+  code: byteLoops.includes(into) ? byteRound : otherRound,
 }));
 
 export const metering: readonly Insertion[] = [...bySize, ...byRound];

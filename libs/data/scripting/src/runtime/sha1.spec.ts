@@ -9,3 +9,7 @@ it('equals the SHA-1 of Node.js for every length of the padding', () => {
     expect(sha1(text)).toBe(expected);
   }
 });
+
+it('hashes each character as one byte', () => {
+  expect(sha1('\xff')).toBe('85e53271e14006f0265921d02d4d736cdc580b0b');
+});

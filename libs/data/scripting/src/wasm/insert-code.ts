@@ -70,7 +70,7 @@ export function insertCode(
     const end = size.next + size.value;
     if (module[at] === codeSection) {
       const code = changeBodies(module.subarray(size.next, end), importedFunctions, insertions);
-      return Uint8Array.from(
+      return new Uint8Array(
         Buffer.concat([
           module.subarray(0, at),
           Uint8Array.from([codeSection, ...unsigned(code.length)]),

@@ -8,6 +8,7 @@ export {
   StorageError,
 } from './errors.ts';
 export type { KiwiErrorKind } from './errors.ts';
+export { evictionPolicies } from './eviction-policies.ts';
 export { silentLogger } from './logger.ts';
 export type { LogFields, Logger } from './logger.ts';
 export { release } from './release.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { accessKindOf, EvictionCandidates, evictionPolicies, isVolatile } from './eviction.ts';
+import { evictionPolicies } from '@kiwi/kernel';
+import { accessKindOf, EvictionCandidates, isVolatile } from './eviction.ts';
 import type { EvictionPolicy } from './eviction.ts';
 import { Keyspace } from './keyspace.ts';
 

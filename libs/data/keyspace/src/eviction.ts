@@ -1,18 +1,7 @@
+import type { evictionPolicies } from '@kiwi/kernel';
 import type { AccessKind } from './access/access-table.ts';
 import type { Database } from './database.ts';
 import type { Keyspace } from './keyspace.ts';
-
-/** Values of Redis's `maxmemory-policy`, in its order. */
-export const evictionPolicies = [
-  'volatile-lru',
-  'volatile-lfu',
-  'volatile-random',
-  'volatile-ttl',
-  'allkeys-lru',
-  'allkeys-lfu',
-  'allkeys-random',
-  'noeviction',
-] as const;
 
 /** Which keys may be evicted at the memory limit: all, or only those with a deadline. */
 export type EvictionPolicy = (typeof evictionPolicies)[number];

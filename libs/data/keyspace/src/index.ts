@@ -11,7 +11,7 @@ export { hasDueOnDisk, prefetchDue, prefetchPage, prefetchWithValue } from './pr
 export { allOf } from './disk/prefetch-scan.ts';
 export type { Prefetch } from './disk/prefetch-scan.ts';
 export type { RunsCut } from './disk/runs-cut.ts';
-export { EvictionCandidates, accessKindOf, evictionPolicies, isVolatile } from './eviction.ts';
+export { EvictionCandidates, accessKindOf, isVolatile } from './eviction.ts';
 export type { EvictionCandidate, EvictionPolicy } from './eviction.ts';
 export type { KeyEventClass, KeyEventListener, KeyObserver } from './key-observer.ts';
 export { keySlot, slotCount } from './key-slot.ts';

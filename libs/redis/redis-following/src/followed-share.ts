@@ -1,4 +1,3 @@
-import { keysWithValues } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { divide } from '@kiwi/redis-shards';
 import type { PinnedList, Shard } from '@kiwi/sharding';
@@ -25,8 +24,7 @@ export function shareOf(
   const isOwn = slotsOfCall(command, args).map((slot) => isSlotOf(shard, slot));
   if (!isOwn.includes(false)) return args;
   if (!isOwn.includes(true)) return null;
-  // Redis sends only an MSETNX that has succeeded, so its keys no longer depend on each other.
-  const division = command.name === 'msetnx' ? keysWithValues : command.division;
+  const division = command.followedDivision ?? command.division;
   if (division === undefined) {
     throw new PermanentError(
       `it sent ${command.name.toUpperCase()} with keys of different shards; they need a {hash tag}`,

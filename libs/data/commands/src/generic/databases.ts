@@ -51,6 +51,7 @@ export const dbsize: DataCommand = {
   tips: ['request_policy:all_shards', 'response_policy:agg_sum'],
   work: 'constant',
   wholeDatabases: 'selected',
+  isAddedUp: true,
   handler: ({ db }, _args, reply) => reply.integer(db.size),
 };
 

@@ -46,6 +46,7 @@ export const mset = stringCommand({
   work: 'constant',
   division: keysWithValues,
   prefetch: 'withoutValues',
+  transactionRole: () => 'mset',
   handler: (context, args, reply) => {
     checkPairs(args, 'mset');
     setPairs(context, args);
@@ -63,6 +64,8 @@ export const msetnx = stringCommand({
   summary: 'Sets several keys to strings at once, or none of them if any exists.',
   complexity: 'O(N) where N is the number of keys',
   work: 'constant',
+  // Redis sends only a call that has succeeded, so its keys no longer depend on each other.
+  followedDivision: keysWithValues,
   handler: (context, args, reply) => {
     checkPairs(args, 'msetnx');
     for (let i = 1; i < args.length; i += 2) {

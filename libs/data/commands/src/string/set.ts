@@ -47,6 +47,8 @@ export const set = stringCommand({
   work: digestWork,
   prefetch: 'withoutValues',
   setOptionsAt: () => 3,
+  transactionRole: ({ length, 3: option = '' }) =>
+    length === 3 || (length === 5 && /^[ep]x(?:at)?$/i.test(option)) ? 'set' : null,
   handler: (context, args, reply) => {
     if (args.length > 3) return setWithOptions(context, args, reply);
     const key = args[1] as string;
@@ -149,6 +151,7 @@ export const setex = stringCommand({
   complexity: 'O(1)',
   work: 'constant',
   prefetch: 'withoutValues',
+  transactionRole: () => 'set',
   handler: ({ db, nowMs, effects }, args, reply) => {
     const key = args[1] as string;
     const deadlineMs = deadlineArgument(args[2] as string, 'EX', nowMs, 'setex');
@@ -171,6 +174,7 @@ export const psetex = stringCommand({
   complexity: 'O(1)',
   work: 'constant',
   prefetch: 'withoutValues',
+  transactionRole: () => 'set',
   handler: ({ db, nowMs, effects }, args, reply) => {
     const key = args[1] as string;
     const deadlineMs = deadlineArgument(args[2] as string, 'PX', nowMs, 'psetex');

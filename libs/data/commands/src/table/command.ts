@@ -132,6 +132,9 @@ export interface Divisible {
   readonly reply: 'values' | 'count' | 'status';
 }
 
+/** A call is an MSET, or it has one key and no condition. */
+type TransactionRole = 'mset' | 'expiry' | 'set' | 'deletion' | 'existence';
+
 /** The metadata of a command. COMMAND, arity errors, key extraction and routing use it. */
 export interface CommandInfo {
   /** The name is in lower case. The name of a subcommand is `container|sub`. */
@@ -151,6 +154,12 @@ export interface CommandInfo {
   readonly wholeDatabases?: 'selected' | 'named' | 'all';
   /** Without it, all keys of a call must be in one shard. */
   readonly division?: Divisible;
+  /** The division of a call that a followed Redis has executed, if it is another. */
+  readonly followedDivision?: Divisible;
+  /** What a call is to a transaction that spans shards. Any other call keeps that in one piece. */
+  readonly transactionRole?: (args: readonly string[]) => TransactionRole | null;
+  /** Whether a cluster client adds up the answers of all masters, so only one may show a key. */
+  readonly isAddedUp?: boolean;
   /**
    * The arguments after the name, in the notation of `parseSyntax`. Undefined for a container and
    * for a command without arguments.

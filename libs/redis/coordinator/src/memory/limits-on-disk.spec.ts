@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { evictionPolicies, inMemory } from '@kiwi/keyspace';
+import { evictionPolicies } from '@kiwi/kernel';
+import { inMemory } from '@kiwi/keyspace';
 import { MemoryRuns } from '@kiwi/keyspace/testing';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';

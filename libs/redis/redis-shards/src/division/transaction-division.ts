@@ -1,5 +1,6 @@
 import { keysWithValues } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
+import type { QueuedCommand } from '@kiwi/redis-server';
 import { textOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import { shardOfSlot } from '@kiwi/sharding';
@@ -19,35 +20,25 @@ import { failureOfWrite, inOrderOfKeys, valuesOf } from './joined-reply.ts';
  */
 export type TransactionKind = 'mset' | 'series' | 'atomic';
 
-type Args = readonly string[];
+export type RoutedCall = Pick<QueuedCommand, 'command' | 'args'>;
 
-const nameOf = (args: Args): string => (args[0] as string).toLowerCase();
+export const roleOf = ({ command, args }: RoutedCall) =>
+  command.info.transactionRole?.(args) ?? null;
 
-/** A series consists of commands that all pass the same one of these tests. */
-const seriesTests: readonly ((args: Args) => boolean)[] = [
-  isUnconditionalSet,
-  (args) => /^(?:del|unlink)$/.test(nameOf(args)) && args.length === 2,
-  (args) => nameOf(args) === 'exists' && args.length === 2,
-];
-
-export function kindOfTransaction(commands: readonly Args[]): TransactionKind {
-  const [first = [''], ...rest] = commands;
-  if (nameOf(first) === 'mset') return isMsetWithExpiries(first, rest) ? 'mset' : 'atomic';
-  return seriesTests.some((test) => commands.every(test)) ? 'series' : 'atomic';
+export function kindOfTransaction([first, ...rest]: readonly RoutedCall[]): TransactionKind {
+  const role = first === undefined ? null : roleOf(first);
+  if (first === undefined || role === null || role === 'expiry') return 'atomic';
+  if (role === 'mset') return isMsetWithExpiries(first.args, rest) ? 'mset' : 'atomic';
+  return rest.every((call) => roleOf(call) === role) ? 'series' : 'atomic';
 }
 
-function isMsetWithExpiries(mset: Args, rest: readonly Args[]): boolean {
+function isMsetWithExpiries(mset: readonly string[], rest: readonly RoutedCall[]): boolean {
   if (mset.length % 2 === 0) return false;
   if (rest.length === 0) return true;
   const keys = new Set(mset.filter((_, at) => at % 2 === 1));
-  const expiresAnother = (args: Args) =>
-    /^p?expire(?:at)?$/.test(nameOf(args)) && args.length === 3 && keys.delete(args[1] as string);
+  const expiresAnother = (call: RoutedCall) =>
+    roleOf(call) === 'expiry' && keys.delete(call.args[1] as string);
   return rest.every(expiresAnother) && keys.size === 0;
-}
-
-function isUnconditionalSet(args: Args): boolean {
-  if (nameOf(args) !== 'set') return /^p?setex$/.test(nameOf(args));
-  return args.length === 3 || (args.length === 5 && /^[ep]x(?:at)?$/i.test(args[3] as string));
 }
 
 /** The commands of a transaction that one shard runs, as a transaction of their own. */
@@ -64,9 +55,9 @@ export class TransactionDivision {
   readonly #beginsWithMset: boolean;
 
   /** @param commands those of a transaction whose `TransactionKind` is not `atomic` */
-  constructor(commands: readonly (readonly string[])[], shardCount: number) {
-    const [first = []] = commands;
-    this.#beginsWithMset = first[0]?.toLowerCase() === 'mset';
+  constructor(commands: readonly RoutedCall[], shardCount: number) {
+    const first = commands[0] as RoutedCall;
+    this.#beginsWithMset = roleOf(first) === 'mset';
     const subcallOfShard: number[] = [];
     const add = (shard: number, args: readonly string[]): number => {
       const position = (subcallOfShard[shard] ??= this.subcalls.push({ shard, commands: [] }) - 1);
@@ -74,11 +65,11 @@ export class TransactionDivision {
       return position;
     };
     if (this.#beginsWithMset) {
-      for (const { shard, args } of divide(keysWithValues, first, shardCount).subcalls)
+      for (const { shard, args } of divide(keysWithValues, first.args, shardCount).subcalls)
         add(shard, args);
       this.#subcallOfCommand.push(0);
     }
-    for (const args of commands.slice(this.#subcallOfCommand.length)) {
+    for (const { args } of commands.slice(this.#subcallOfCommand.length)) {
       this.#subcallOfCommand.push(add(shardOfSlot(keySlot(args[1] as string), shardCount), args));
     }
   }

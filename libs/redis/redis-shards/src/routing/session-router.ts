@@ -44,7 +44,7 @@ import type { RewindableReply } from '@kiwi/state-machine';
 import { DividedCall } from '../division/divided-call.ts';
 import { divide } from '../division/division.ts';
 import type { Division } from '../division/division.ts';
-import type { TransactionDivision } from '../division/transaction-division.ts';
+import type { RoutedCall, TransactionDivision } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { ReplyOrder } from '../forwarding/reply-order.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
@@ -73,9 +73,6 @@ const detours = 64;
 const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
-
-/** A cluster client adds up what all masters answer to these, so only one may show a key. */
-const addedUp = new Set(['dbsize', 'keys', 'scan']);
 
 export class SessionRouter implements Router {
   readonly network: ShardNetwork;
@@ -151,7 +148,7 @@ export class SessionRouter implements Router {
     if (info.keys.length === 0) return this.#routeWithoutKeys(command, args);
     const slot = slotOfCall(info, args);
     if (slot === severalSlots && info.division !== undefined) {
-      return this.#routeOfBatch(info.name, info.division, args);
+      return this.#routeOfBatch(info.division, { command, args });
     }
     return this.#routeOfCall(command, slot);
   }
@@ -170,15 +167,16 @@ export class SessionRouter implements Router {
     const db = transactions.queued?.databaseAfter(selected) ?? selected;
     const refusal = refusalOfCrossing(pinnedDatabases, db, info, args);
     if (refusal !== null || !isPinnedCall(pinnedDatabases, db, info, args)) return refusal;
-    if (this.redirects && !transactions.isOpen && addedUp.has(info.name)) return null;
+    if (this.redirects && !transactions.isOpen && info.isAddedUp === true) return null;
     return this.#routeOfCall(command, pinnedSlot);
   }
 
   /** The route of a divisible command with keys of several slots. */
-  #routeOfBatch(name: string, divisible: Divisible, args: readonly string[]): Route {
+  #routeOfBatch(divisible: Divisible, call: RoutedCall): Route {
+    const { args } = call;
     const { context, transactions, isMonitor } = this.#session;
     if (this.redirects || context.settings.crossSlot === 'refuse') return crossSlotUndivided;
-    if (transactions.isOpen && !this.transactions.mayQueueDivided(name))
+    if (transactions.isOpen && !this.transactions.mayQueueDivided(call))
       return crossSlotInTransaction;
     // A monitor may not use keys, but a guest in this process would not know that it is one.
     if (isMonitor) return this.whenAnswered(here);

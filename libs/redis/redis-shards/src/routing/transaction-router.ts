@@ -11,7 +11,12 @@ import {
   slotOfCall,
 } from '@kiwi/state-machine';
 import { DividedCall } from '../division/divided-call.ts';
-import { kindOfTransaction, TransactionDivision } from '../division/transaction-division.ts';
+import {
+  kindOfTransaction,
+  roleOf,
+  TransactionDivision,
+} from '../division/transaction-division.ts';
+import type { RoutedCall } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
@@ -51,9 +56,9 @@ export class TransactionRouter {
   }
 
   /** Whether the open transaction could be divided with this command, which has several slots. */
-  mayQueueDivided(name: string): boolean {
+  mayQueueDivided(call: RoutedCall): boolean {
     const isFirst = this.#session.transactions.length === 0;
-    return name === 'mset' && isFirst && this.#watchedSlot === noSlot;
+    return roleOf(call) === 'mset' && isFirst && this.#watchedSlot === noSlot;
   }
 
   routeOfExec(): Route {
@@ -168,11 +173,10 @@ export class TransactionRouter {
     const { context, isMonitor } = this.#session;
     if (this.#router.redirects || isMonitor || this.#watchedSlot !== noSlot) return crossSlot;
     const setting = context.settings.crossSlot;
-    const commands = queue.commands.map(({ args }) => args);
-    const kind = kindOfTransaction(commands);
+    const kind = kindOfTransaction(queue.commands);
     if (setting === 'refuse' || kind === 'atomic') return crossSlot;
     if (kind === 'series' && setting !== 'divide-multi') return crossSlotSeries;
-    const division = new TransactionDivision(commands, this.#router.network.count);
+    const division = new TransactionDivision(queue.commands, this.#router.network.count);
     const route = this.#router.routeOfDivision(division);
     if (route === divided) this.#division = division;
     return route;

@@ -1,3 +1,4 @@
+import { evictionPolicies } from '@kiwi/kernel';
 import { hostForm, optionalHostPattern } from '../../member-address.ts';
 import {
   boolean,
@@ -272,16 +273,7 @@ export const server = {
   }),
   maxmemoryPolicy: choice({
     default: 'noeviction',
-    choices: [
-      'volatile-lru',
-      'volatile-lfu',
-      'volatile-random',
-      'volatile-ttl',
-      'allkeys-lru',
-      'allkeys-lfu',
-      'allkeys-random',
-      'noeviction',
-    ],
+    choices: evictionPolicies,
     redisName: 'maxmemory-policy',
     config: 'set',
     doc:

@@ -120,6 +120,7 @@ export const expire = genericCommand({
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
   since: '1.0.0',
   summary: 'Sets the time to live of a key in seconds.',
+  transactionRole: (args) => (args.length === 3 ? 'expiry' : null),
   handler: expireHandler('expire', { unitMs: 1000, relative: true }),
 });
 
@@ -130,6 +131,7 @@ export const pexpire = genericCommand({
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
   since: '2.6.0',
   summary: 'Sets the time to live of a key in milliseconds.',
+  transactionRole: (args) => (args.length === 3 ? 'expiry' : null),
   handler: expireHandler('pexpire', { unitMs: 1, relative: true }),
 });
 
@@ -140,6 +142,7 @@ export const expireat = genericCommand({
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
   since: '1.2.0',
   summary: 'Sets the Unix time in seconds at which a key expires.',
+  transactionRole: (args) => (args.length === 3 ? 'expiry' : null),
   handler: expireHandler('expireat', { unitMs: 1000, relative: false }),
 });
 
@@ -150,6 +153,7 @@ export const pexpireat = genericCommand({
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
   since: '2.6.0',
   summary: 'Sets the Unix time in milliseconds at which a key expires.',
+  transactionRole: (args) => (args.length === 3 ? 'expiry' : null),
   handler: expireHandler('pexpireat', { unitMs: 1, relative: false }),
 });
 

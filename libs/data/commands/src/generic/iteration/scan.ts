@@ -23,6 +23,7 @@ export const scan = genericCommand({
   work: perPage,
   prefetch: (db, args) => prefetchPage(db, Number(args[1]), countOf(args)),
   wholeDatabases: 'selected',
+  isAddedUp: true,
   handler: ({ db }, args, reply) => {
     const cursor = scanCursor(args[1] as string);
     const { count, matches, type } = scanOptions(args, 2, true);
@@ -59,6 +60,7 @@ export const keys = genericCommand({
   tips: ['request_policy:all_shards', 'nondeterministic_output_order'],
   work: ({ db }) => (unitsPerKey / 2) * db.size,
   wholeDatabases: 'selected',
+  isAddedUp: true,
   handler: (context, args, reply) => {
     const pattern = args[1] as string;
     const found: string[] = [];

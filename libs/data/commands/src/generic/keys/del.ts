@@ -38,6 +38,7 @@ export const del = genericCommand({
   work: 'constant',
   division: { width: 1, reply: 'count' },
   prefetch: 'withoutValues',
+  transactionRole: (args) => (args.length === 2 ? 'deletion' : null),
   handler: deletion({ isLazy: false }),
 });
 
@@ -58,5 +59,6 @@ export const unlink = genericCommand({
   work: 'constant',
   division: { width: 1, reply: 'count' },
   prefetch: 'withoutValues',
+  transactionRole: (args) => (args.length === 2 ? 'deletion' : null),
   handler: deletion({ isLazy: true }),
 });

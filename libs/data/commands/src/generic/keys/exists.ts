@@ -33,6 +33,7 @@ export const exists = genericCommand({
   tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
   work: 'constant',
   division: { width: 1, reply: 'count' },
+  transactionRole: (args) => (args.length === 2 ? 'existence' : null),
   handler: countKeys,
 });
 

@@ -1,9 +1,9 @@
 import { Gauge, Registry } from 'prom-client';
+import { registerSourced } from './sourced-metric.ts';
 import { metricTable } from './table/metric-table.ts';
 import type { MetricsSample } from './table/metric-definition.ts';
 import type { MetricsSource } from './metrics-source.ts';
 import { registerProcessMetrics } from './process-metrics.ts';
-import { registerCounter, registerGauge, registerHistogram } from './sourced-metric.ts';
 
 export interface KiwiMetricsOptions {
   readonly source: MetricsSource;
@@ -33,17 +33,7 @@ export class KiwiMetrics {
     this.#source = options.source;
     this.#registry.setDefaultLabels(options.labels ?? {});
     for (const definition of metricTable) {
-      switch (definition.type) {
-        case 'gauge':
-          registerGauge(definition, this.#registry, () => definition.read(this.#current()));
-          break;
-        case 'counter':
-          registerCounter(definition, this.#registry, () => definition.read(this.#current()));
-          break;
-        case 'histogram':
-          registerHistogram(definition, this.#registry, () => definition.read(this.#current()));
-          break;
-      }
+      registerSourced(definition, this.#registry, () => this.#current());
     }
     new Gauge({
       name: 'kiwi_build_info',
@@ -78,15 +68,15 @@ export class KiwiMetrics {
       clients: this.#source.clients(),
       commands: this.#source.commands(),
       log: this.#source.log(),
-      persistence: this.#source.persistence?.() ?? null,
-      backup: this.#source.backup?.() ?? null,
-      following: this.#source.following?.() ?? null,
-      clocks: this.#source.clocks?.() ?? null,
-      comparison: this.#source.comparison?.() ?? null,
-      access: this.#source.access?.() ?? null,
-      data: this.#source.data?.() ?? null,
-      storage: this.#source.storage?.() ?? null,
-      shards: this.#source.shards?.() ?? null,
+      persistence: this.#source.persistence?.(),
+      backup: this.#source.backup?.(),
+      following: this.#source.following?.(),
+      clocks: this.#source.clocks?.(),
+      comparison: this.#source.comparison?.(),
+      access: this.#source.access?.(),
+      data: this.#source.data?.(),
+      storage: this.#source.storage?.(),
+      shards: this.#source.shards?.(),
     };
   }
 }

@@ -1,73 +1,44 @@
 import { Counter, Gauge, Histogram } from 'prom-client';
 import type { MetricObjectWithValues, MetricValueWithName, Registry } from 'prom-client';
 import type { HistogramSource } from './histogram.ts';
-import type { MetricDefinition, Series } from './table/metric-definition.ts';
+import type { MetricDefinition, MetricsSample, Series } from './table/metric-definition.ts';
 
-type Definition<Type extends MetricDefinition['type']> = Extract<MetricDefinition, { type: Type }>;
+type HistogramDefinition = Extract<MetricDefinition, { type: 'histogram' }>;
 
-/** Registers a gauge whose series are read at each scrape. */
-export function registerGauge(
-  definition: Definition<'gauge'>,
+/** Registers a metric that is kept elsewhere. Each scrape replaces prom-client's own values. */
+export function registerSourced(
+  definition: MetricDefinition,
   registry: Registry,
-  read: () => Series<number>,
+  sample: () => MetricsSample,
 ): void {
-  new Gauge({
-    name: definition.name,
-    help: definition.help,
-    labelNames: definition.labels,
-    registers: [registry],
-    collect() {
-      clear(this, definition.labels);
-      for (const [values, value] of read()) this.set(labelled(definition.labels, values), value);
-    },
-  });
-}
-
-/** Registers a counter that is kept elsewhere. Each scrape replaces prom-client's own count. */
-export function registerCounter(
-  definition: Definition<'counter'>,
-  registry: Registry,
-  read: () => Series<number>,
-): void {
-  new Counter({
-    name: definition.name,
-    help: definition.help,
-    labelNames: definition.labels,
-    registers: [registry],
-    collect() {
-      clear(this, definition.labels);
-      for (const [values, value] of read()) this.inc(labelled(definition.labels, values), value);
-    },
-  });
-}
-
-/** `reset` alone would leave a zero for a metric without labels. */
-function clear(metric: Counter | Gauge, labels: readonly string[]): void {
-  metric.reset();
-  if (labels.length === 0) metric.remove();
-}
-
-/** Registers a histogram that is kept elsewhere. */
-export function registerHistogram(
-  definition: Definition<'histogram'>,
-  registry: Registry,
-  read: () => Series<HistogramSource>,
-): void {
-  registry.registerMetric(new SourcedHistogram(definition, read));
+  if (definition.type === 'histogram') {
+    return registry.registerMetric(
+      new SourcedHistogram(definition, () => definition.read(sample())),
+    );
+  }
+  const { name, help, labels, read } = definition;
+  const collect = (): void => {
+    metric.reset();
+    // `reset` alone would leave a zero for a metric without labels.
+    if (labels.length === 0) metric.remove();
+    for (const [values, value] of read(sample())) {
+      if (metric instanceof Gauge) metric.set(labelled(labels, values), value);
+      else metric.inc(labelled(labels, values), value);
+    }
+  };
+  const options = { name, help, labelNames: labels, registers: [registry], collect };
+  const metric: Gauge | Counter =
+    definition.type === 'gauge' ? new Gauge(options) : new Counter(options);
 }
 
 /** prom-client can only observe single values, so complete counts are added when it renders. */
 class SourcedHistogram extends Histogram {
-  readonly #definition: Definition<'histogram'>;
+  readonly #definition: HistogramDefinition;
   readonly #read: () => Series<HistogramSource>;
 
-  constructor(definition: Definition<'histogram'>, read: () => Series<HistogramSource>) {
-    super({
-      name: definition.name,
-      help: definition.help,
-      labelNames: definition.labels,
-      registers: [],
-    });
+  constructor(definition: HistogramDefinition, read: () => Series<HistogramSource>) {
+    const { name, help, labels } = definition;
+    super({ name, help, labelNames: labels, registers: [] });
     this.#definition = definition;
     this.#read = read;
   }

@@ -1,45 +1,10 @@
 import type { HistogramSource } from '../histogram.ts';
-import type {
-  AccessSample,
-  BackupSample,
-  ClientSample,
-  ClockSample,
-  CommandSample,
-  ComparisonSample,
-  DataSample,
-  FollowingSample,
-  LogSample,
-  PersistenceSample,
-  RaftSample,
-  ShardsSample,
-  StorageSample,
-} from '../metrics-source.ts';
+import type { MetricsSource } from '../metrics-source.ts';
 
 /** Everything a scrape reports, taken at one moment so that indexes are consistent. */
-export interface MetricsSample {
-  readonly raft: RaftSample;
-  readonly clients: ClientSample;
-  readonly commands: CommandSample;
-  readonly log: LogSample;
-  /** null if the node keeps no checkpoints. */
-  readonly persistence: PersistenceSample | null;
-  /** Null without a backup. */
-  readonly backup: BackupSample | null;
-  /** Null while the cluster follows no Redis. */
-  readonly following: FollowingSample | null;
-  /** Null when clocks are not compared. */
-  readonly clocks: ClockSample | null;
-  /** Null when members are not compared. */
-  readonly comparison: ComparisonSample | null;
-  /** Null when access is not controlled. */
-  readonly access: AccessSample | null;
-  /** Null if the source has no data. */
-  readonly data: DataSample | null;
-  /** Null or omitted if all data stay in memory. */
-  readonly storage?: StorageSample | null;
-  /** Null or omitted without shards. */
-  readonly shards?: ShardsSample | null;
-}
+export type MetricsSample = {
+  readonly [Topic in keyof MetricsSource]: ReturnType<NonNullable<MetricsSource[Topic]>>;
+};
 
 /** One time series: the values of the labels in the order of `labels`, and the number. */
 export type Series<Value> = readonly (readonly [labels: readonly string[], value: Value])[];
@@ -58,32 +23,35 @@ export type MetricDefinition =
   | MetricBase<'counter', number>
   | MetricBase<'histogram', HistogramSource>;
 
-type NumberType = 'gauge' | 'counter';
+type Figure = number | boolean | null | undefined;
+
+/** A field of a topic, or a function of it. A field whose name ends in `Ms` is shown in seconds. */
+type Reader<Topic> =
+  | { [Field in keyof Topic]-?: Topic[Field] extends Figure ? Field & string : never }[keyof Topic]
+  | ((topic: Topic) => Figure);
 
 /**
- * Defines numbers of a part that some nodes lack. Without the part, or where `read` returns null,
- * there is no series.
+ * Defines numbers without labels, by their names. A name that ends in `_total` is that of a
+ * counter. A node that lacks the topic or the figure has no series.
  */
-export function singleOf<Part>(partOf: (sample: MetricsSample) => Part | null) {
-  return (
-    name: string,
-    type: NumberType,
-    help: string,
-    read: (part: Part) => number | null,
-  ): MetricDefinition => ({
-    name,
-    type,
-    help,
-    labels: [],
-    read: (sample) => {
-      const part = partOf(sample);
-      const value = part === null ? null : read(part);
-      return value === null ? [] : [[[], value]];
-    },
-  });
+export function numbersOf<Topic>(topicOf: (sample: MetricsSample) => Topic | null | undefined) {
+  return (table: Record<string, [reader: Reader<Topic>, help: string]>): MetricDefinition[] =>
+    Object.entries(table).map(([name, [reader, help]]) => ({
+      name,
+      type: name.endsWith('_total') ? 'counter' : 'gauge',
+      help,
+      labels: [],
+      read: (sample: MetricsSample): Series<number> => {
+        const topic = topicOf(sample);
+        if (topic === null || topic === undefined) return [];
+        const isField = typeof reader === 'string';
+        const figure = isField ? topic[reader as keyof Topic] : reader(topic);
+        if (figure === null || figure === undefined) return [];
+        return [[[], Number(figure) / (isField && reader.endsWith('Ms') ? 1000 : 1)]];
+      },
+    }));
 }
 
-/** Defines a number without labels. */
-export const single = singleOf((sample) => sample);
+export const ofRaft = numbersOf(({ raft }) => raft);
 
 export const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000);

@@ -1,6 +1,6 @@
 import type { HistogramSource } from '../histogram.ts';
 import type { PeerSample } from '../metrics-source.ts';
-import { seconds, single } from './metric-definition.ts';
+import { ofRaft, seconds } from './metric-definition.ts';
 import type { MetricDefinition, MetricsSample } from './metric-definition.ts';
 
 function perPeer(
@@ -40,19 +40,12 @@ export const raftMetrics: readonly MetricDefinition[] = [
     labels: ['role'],
     read: ({ raft }) => roles.map((role) => [[role], role === raft.role ? 1 : 0]),
   },
-  single('kiwi_raft_term', 'gauge', 'Current term.', ({ raft }) => raft.term),
-  single('kiwi_raft_has_leader', 'gauge', '1 while this node knows a leader.', ({ raft }) =>
-    raft.leader === null ? 0 : 1,
-  ),
-  single(
-    'kiwi_raft_voters',
-    'gauge',
-    'Voters of the cluster, or of this shard, running or not.',
-    ({ raft }) => raft.voters,
-  ),
-  single('kiwi_raft_is_voter', 'gauge', '1 while this node is one of the voters.', ({ raft }) =>
-    raft.isVoter ? 1 : 0,
-  ),
+  ...ofRaft({
+    kiwi_raft_term: ['term', 'Current term.'],
+    kiwi_raft_has_leader: [({ leader }) => leader !== null, '1 while this node knows a leader.'],
+    kiwi_raft_voters: ['voters', 'Voters of the cluster, or of this shard, running or not.'],
+    kiwi_raft_is_voter: ['isVoter', '1 while this node is one of the voters.'],
+  }),
   {
     name: 'kiwi_raft_leader',
     type: 'gauge',
@@ -60,43 +53,21 @@ export const raftMetrics: readonly MetricDefinition[] = [
     labels: ['leader'],
     read: ({ raft }) => (raft.leader === null ? [] : [[[raft.leader], 1]]),
   },
-  single(
-    'kiwi_raft_commit_index',
-    'gauge',
-    'Highest log index known to be committed.',
-    ({ raft }) => raft.commitIndex,
-  ),
-  single(
-    'kiwi_raft_applied_index',
-    'gauge',
-    'Highest log index applied to the state machine.',
-    ({ raft }) => raft.appliedIndex,
-  ),
-  single('kiwi_raft_last_index', 'gauge', 'Last index of the log.', ({ raft }) => raft.lastIndex),
-  single(
-    'kiwi_raft_suspended',
-    'gauge',
-    '1 while this node does not take part in consensus because its disk refuses writes.',
-    ({ raft }) => (raft.suspended ? 1 : 0),
-  ),
-  single(
-    'kiwi_disk_slow',
-    'gauge',
-    '1 while the disk of this node hangs, or is much slower than those of a majority.',
-    ({ raft }) => (raft.isDiskSlow === true ? 1 : 0),
-  ),
-  single(
-    'kiwi_raft_elections_total',
-    'counter',
-    'Elections started by this node.',
-    ({ raft }) => raft.electionsStarted,
-  ),
-  single(
-    'kiwi_raft_leader_changes_total',
-    'counter',
-    'Leader changes seen by this node.',
-    ({ raft }) => raft.leaderChanges,
-  ),
+  ...ofRaft({
+    kiwi_raft_commit_index: ['commitIndex', 'Highest log index known to be committed.'],
+    kiwi_raft_applied_index: ['appliedIndex', 'Highest log index applied to the state machine.'],
+    kiwi_raft_last_index: ['lastIndex', 'Last index of the log.'],
+    kiwi_raft_suspended: [
+      'suspended',
+      '1 while this node does not take part in consensus because its disk refuses writes.',
+    ],
+    kiwi_disk_slow: [
+      (raft) => raft.isDiskSlow === true,
+      '1 while the disk of this node hangs, or is much slower than those of a majority.',
+    ],
+    kiwi_raft_elections_total: ['electionsStarted', 'Elections started by this node.'],
+    kiwi_raft_leader_changes_total: ['leaderChanges', 'Leader changes seen by this node.'],
+  }),
   perPeer(
     'kiwi_raft_peer_match_index',
     'Highest log index a peer is known to hold (on the leader).',

@@ -2,26 +2,16 @@ import { EventEmitter } from 'node:events';
 import type { HealthThresholds, PeerHealth, PeerState, PeerTransition } from './peer-health.ts';
 import { roundTripWeight } from './peer-health.ts';
 
-/** Names and arguments of the monitor's events. */
-export interface PeerHealthEvents {
-  readonly transition: [PeerTransition];
-}
-
 export interface PeerHealthMonitorOptions {
   readonly thresholds: HealthThresholds;
   /** The monotonic clock in milliseconds that callers also use for `contact` and `lost`. */
   readonly now: () => number;
 }
 
-interface Peer {
-  state: PeerState;
-  sinceMs: number;
+type Peer = { -readonly [Field in keyof PeerHealth]: PeerHealth[Field] } & {
   /** The start of the silence: the last contact, or the time when the peer was added. */
   silentSinceMs: number;
-  lastContactMs: number | null;
-  roundTripMs: number | null;
-  consecutiveFailures: number;
-}
+};
 
 /**
  * Tracks the health of peers from the events of the control stream. Callers report `contact` and
@@ -40,10 +30,7 @@ export class PeerHealthMonitor {
   }
 
   /** Adds a listener for changes of state. Returns a function that removes it. */
-  on<Name extends keyof PeerHealthEvents>(
-    name: Name,
-    listener: (...args: PeerHealthEvents[Name]) => void,
-  ): () => void {
+  on(name: 'transition', listener: (transition: PeerTransition) => void): () => void {
     this.#events.on(name, listener);
     return () => this.#events.off(name, listener);
   }
@@ -58,6 +45,7 @@ export class PeerHealthMonitor {
     for (const peer of peers) {
       if (this.#peers.has(peer)) continue;
       this.#peers.set(peer, {
+        peer,
         state: 'suspected',
         sinceMs: now,
         silentSinceMs: now,
@@ -79,7 +67,7 @@ export class PeerHealthMonitor {
     known.silentSinceMs = Math.max(known.silentSinceMs, nowMs);
     known.consecutiveFailures = 0;
     if (roundTripMs !== undefined) known.roundTripMs = smoothed(known.roundTripMs, roundTripMs);
-    this.#enter(peer, known, 'healthy', nowMs, 'contact');
+    this.#enter(known, 'healthy', nowMs, 'contact');
   }
 
   /**
@@ -90,17 +78,17 @@ export class PeerHealthMonitor {
     const known = this.#peers.get(peer);
     if (known === undefined) return;
     known.consecutiveFailures++;
-    if (known.state === 'healthy') this.#enter(peer, known, 'suspected', nowMs, 'connection lost');
+    if (known.state === 'healthy') this.#enter(known, 'suspected', nowMs, 'connection lost');
   }
 
   /** Detects peers that have been silent for too long. */
   check(nowMs: number = this.#now()): void {
-    for (const [peer, known] of this.#peers) {
+    for (const known of this.#peers.values()) {
       const silentMs = nowMs - known.silentSinceMs;
       if (silentMs >= this.#thresholds.failedAfterMs) {
-        this.#enter(peer, known, 'failed', nowMs, 'silence');
+        this.#enter(known, 'failed', nowMs, 'silence');
       } else if (silentMs >= this.#thresholds.suspectedAfterMs && known.state === 'healthy') {
-        this.#enter(peer, known, 'suspected', nowMs, 'silence');
+        this.#enter(known, 'suspected', nowMs, 'silence');
       }
     }
   }
@@ -108,39 +96,26 @@ export class PeerHealthMonitor {
   /** The health of this peer after the last event. Null when it is not monitored. */
   health(peer: string): PeerHealth | null {
     const known = this.#peers.get(peer);
-    return known === undefined ? null : healthOf(peer, known);
+    return known === undefined ? null : healthOf(known);
   }
 
   /** All monitored peers, in the order in which they were added. */
   all(): readonly PeerHealth[] {
-    return [...this.#peers].map(([peer, known]) => healthOf(peer, known));
+    return [...this.#peers.values()].map(healthOf);
   }
 
-  #enter(
-    peer: string,
-    known: Peer,
-    to: PeerState,
-    atMs: number,
-    reason: PeerTransition['reason'],
-  ): void {
-    const from = known.state;
+  #enter(known: Peer, to: PeerState, atMs: number, reason: PeerTransition['reason']): void {
+    const { peer, state: from } = known;
     if (from === to) return;
     known.state = to;
     known.sinceMs = atMs;
-    const transition: PeerTransition = {
-      peer,
-      from,
-      to,
-      atMs,
-      reason,
-      health: healthOf(peer, known),
-    };
+    const transition: PeerTransition = { peer, from, to, atMs, reason, health: healthOf(known) };
     this.#events.emit('transition', transition);
   }
 }
 
-function healthOf(peer: string, known: Peer): PeerHealth {
-  const { state, lastContactMs, roundTripMs, consecutiveFailures, sinceMs } = known;
+function healthOf(known: Peer): PeerHealth {
+  const { peer, state, lastContactMs, roundTripMs, consecutiveFailures, sinceMs } = known;
   return { peer, state, lastContactMs, roundTripMs, consecutiveFailures, sinceMs };
 }
 

@@ -9,20 +9,13 @@ export interface DiscoveredMember {
   readonly address: string;
 }
 
-/** Finds the initial members of a cluster. */
-interface Discovery {
-  /** This node. */
-  readonly self: DiscoveredMember;
-  /** All members including this node, in ascending order of the configured id. */
-  members(): Promise<readonly DiscoveredMember[]>;
-}
-
 /**
  * The members listed in the configuration. A standalone node is its own only member. The list
  * matters only when the cluster starts for the first time. Afterwards the log contains the
  * membership.
  */
-export class StaticDiscovery implements Discovery {
+export class StaticDiscovery {
+  /** This node. */
   readonly self: DiscoveredMember;
   readonly #members: readonly DiscoveredMember[];
 
@@ -44,6 +37,7 @@ export class StaticDiscovery implements Discovery {
     this.self = self;
   }
 
+  /** All members including this node, in ascending order of the configured id. */
   members(): Promise<readonly DiscoveredMember[]> {
     return Promise.resolve(this.#members);
   }

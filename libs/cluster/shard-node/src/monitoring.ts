@@ -30,9 +30,6 @@ export function targetsRoute(peers: ShardPeers, adminPort: number): AdminRoute {
     path: '/metrics/targets',
     purpose: 'metrics',
     summary: 'The processes of all shards and machines, for the HTTP discovery of Prometheus.',
-    handle: () => ({
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify([{ targets: scrapeTargets(peers.map, adminPort) }]),
-    }),
+    handle: () => json([{ targets: scrapeTargets(peers.map, adminPort) }]),
   };
 }

@@ -27,7 +27,7 @@ export function shardRoutes(peers: ShardPeers): readonly AdminRoute[] {
   ];
 }
 
-function json(value: unknown): AdminResponse {
+export function json(value: unknown): AdminResponse {
   return { headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
 }
 

@@ -1,19 +1,9 @@
 import type { ClusterErrorReason } from './cluster/cluster-error.ts';
 
 /** The `code` of an error response. It is stable, for programs. */
-type ApiErrorCode =
-  | 'bad_request'
-  | 'not_found'
-  | 'method_not_allowed'
-  | 'request_timeout'
-  | 'payload_too_large'
-  | 'unsupported_media_type'
-  | 'header_too_large'
-  | 'internal'
-  | 'shutting_down'
-  | ClusterErrorReason;
+type ApiErrorCode = (typeof codes)[keyof typeof codes] | 'internal' | ClusterErrorReason;
 
-const codes: Readonly<Record<number, ApiErrorCode>> = {
+const codes = {
   400: 'bad_request',
   404: 'not_found',
   405: 'method_not_allowed',
@@ -22,7 +12,7 @@ const codes: Readonly<Record<number, ApiErrorCode>> = {
   415: 'unsupported_media_type',
   431: 'header_too_large',
   503: 'shutting_down',
-};
+} as const;
 
 /** The body of every error response. */
 export interface ApiErrorBody {
@@ -32,7 +22,7 @@ export interface ApiErrorBody {
 /** `message` is one sentence for people. */
 export function apiError(statusCode: number, message: string): ApiErrorBody {
   const fallback = statusCode >= 500 ? 'internal' : 'bad_request';
-  return { error: { code: codes[statusCode] ?? fallback, message } };
+  return { error: { code: codes[statusCode as keyof typeof codes] ?? fallback, message } };
 }
 
 /** The response body for a failed cluster request. */

@@ -20,18 +20,13 @@ export function statusJson(
   status: NodeStatus,
   members: readonly MemberStatus[],
 ): Record<string, unknown> {
+  const { shard } = status;
   return {
     node_id: status.nodeId,
     address: status.address,
     version: status.version,
     mode: status.mode,
-    ...(status.shard && {
-      shard: {
-        index: status.shard.index,
-        count: status.shard.count,
-        machine: status.shard.machine,
-      },
-    }),
+    ...(shard && { shard: { index: shard.index, count: shard.count, machine: shard.machine } }),
     role: snakeCase(status.role),
     term: status.term,
     leader_id: status.leaderId,

@@ -1,6 +1,6 @@
 export { copyCheckpoint, removeCopies } from './checkpoint-copy.ts';
 export { isCheckpointDamage, isDamage } from './damage.ts';
-export { exists, readText } from './disk/disk.ts';
+export { createPrivate, ensurePrivate, exists, readText } from './disk/disk.ts';
 export type { Disk, DiskSpace, LogOptions, NodeLog } from './disk/disk.ts';
 export { memoryDisk } from './disk/memory-disk.ts';
 export { realDisk } from './disk/real-disk.ts';

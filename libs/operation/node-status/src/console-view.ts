@@ -96,15 +96,11 @@ export class ConsoleView implements ConsolePort {
   cluster(): ClusterKnowledge {
     const { admin } = this.#options;
     const { term, leaderId, mode } = admin.status();
-    const members = admin.members().map((member) => ({
-      id: member.nodeId,
-      address: member.address,
-      role: member.role,
-      health: member.health,
-      isLeader: member.isLeader,
-      isSelf: member.isSelf,
-      roundTripMs: member.roundTripMs,
-    }));
+    const members = admin
+      .members()
+      .map(({ nodeId: id, address, role, health, isLeader, isSelf, roundTripMs }) => {
+        return { id, address, role, health, isLeader, isSelf, roundTripMs };
+      });
     return { term, leaderId, mode, members };
   }
 

@@ -30,14 +30,7 @@ export interface PersistenceReportOptions {
 
 /** The state of checkpoints and log, for INFO, SAVE, metrics and the readiness check. */
 export class PersistenceReport implements PersistenceView {
-  readonly #raft: RaftNode;
-  readonly #keyspace: Keyspace;
-  readonly #store: CheckpointStore;
-  readonly #files: CheckpointStorage;
-  readonly #measureLog: () => Promise<number>;
-  readonly #clock: Clock;
-  readonly #backup: Backup | null;
-  readonly #logger: Logger;
+  readonly #options: PersistenceReportOptions;
   readonly #startedAtMs: number;
   #isLoading = true;
   #checkpointLoaded = false;
@@ -47,15 +40,8 @@ export class PersistenceReport implements PersistenceView {
   readonly #stopped = new AbortController();
 
   constructor(options: PersistenceReportOptions) {
-    this.#raft = options.raft;
-    this.#keyspace = options.keyspace;
-    this.#store = options.store;
-    this.#files = options.files;
-    this.#measureLog = options.measureLog;
-    this.#clock = options.clock;
+    this.#options = options;
     this.#startedAtMs = options.clock.wallClock();
-    this.#backup = options.backup;
-    this.#logger = options.logger;
     options.raft.on('snapshot', ({ action }) => {
       if (action === 'sent') this.#snapshotsSent++;
     });
@@ -67,22 +53,23 @@ export class PersistenceReport implements PersistenceView {
    * the log is replayed, or after `stop`.
    */
   async started(): Promise<void> {
+    const { keyspace, raft, clock, logger } = this.#options;
     this.#checkpointLoaded = true;
-    for (const { size } of this.#keyspace.databases) this.#loadedKeys += size;
-    const { commitIndex, appliedIndex } = this.#raft.status;
-    const startedMs = this.#clock.wallClock();
+    for (const { size } of keyspace.databases) this.#loadedKeys += size;
+    const { commitIndex, appliedIndex } = raft.status;
+    const startedMs = clock.wallClock();
     let toldMs = startedMs;
-    while (this.#raft.status.appliedIndex < commitIndex && this.#raft.status.failed === null) {
-      await pause(this.#clock, replayMs, this.#stopped.signal);
+    while (raft.status.appliedIndex < commitIndex && raft.status.failed === null) {
+      await pause(clock, replayMs, this.#stopped.signal);
       if (this.#stopped.signal.aborted) return;
-      if (this.#clock.wallClock() - toldMs < progressMs) continue;
-      toldMs = this.#clock.wallClock();
-      this.#logger.info('log_replaying', { at: this.#raft.status.appliedIndex, to: commitIndex });
+      if (clock.wallClock() - toldMs < progressMs) continue;
+      toldMs = clock.wallClock();
+      logger.info('log_replaying', { at: raft.status.appliedIndex, to: commitIndex });
     }
     this.#isLoading = false;
-    const durationMs = this.#clock.wallClock() - startedMs;
+    const durationMs = clock.wallClock() - startedMs;
     if (appliedIndex < commitIndex) {
-      this.#logger.info('log_replayed', { from: appliedIndex + 1, to: commitIndex, durationMs });
+      logger.info('log_replayed', { from: appliedIndex + 1, to: commitIndex, durationMs });
     }
   }
 
@@ -91,7 +78,7 @@ export class PersistenceReport implements PersistenceView {
   }
 
   get loading(): LoadingProgress | null {
-    const { loading } = this.#store.status;
+    const { loading } = this.#options.store.status;
     // Loading may also happen later, when there is no room for a peer's state in addition to the
     // current one.
     if (loading !== null || !this.#isLoading) return loading;
@@ -102,49 +89,49 @@ export class PersistenceReport implements PersistenceView {
   }
 
   get savingSinceMs(): number | null {
-    return this.#store.status.savingSinceMs;
+    return this.#options.store.status.savingSinceMs;
   }
   get lastSaveMs(): number {
-    return this.#store.status.lastSaveMs;
+    return this.#options.store.status.lastSaveMs;
   }
   get lastSaveDurationMs(): number | null {
-    return this.#store.status.lastSaveDurationMs;
+    return this.#options.store.status.lastSaveDurationMs;
   }
   get lastSaveFailed(): string | null {
-    return this.#store.status.lastSaveFailed;
+    return this.#options.store.status.lastSaveFailed;
   }
   get saves(): number {
-    return this.#store.status.saves;
+    return this.#options.store.status.saves;
   }
   get changesSinceSave(): number {
-    return this.#keyspace.changesSinceCut;
+    return this.#options.keyspace.changesSinceCut;
   }
   get loadedKeys(): number {
     return this.#loadedKeys;
   }
   get checkpointBytes(): number {
-    return this.#files.current?.bytes ?? 0;
+    return this.#options.files.current?.bytes ?? 0;
   }
   get logBytes(): number {
     return this.#logBytes;
   }
   get snapshotIndex(): number {
-    return this.#raft.status.snapshotIndex;
+    return this.#options.raft.status.snapshotIndex;
   }
   get firstIndex(): number {
-    return this.#raft.status.firstIndex;
+    return this.#options.raft.status.firstIndex;
   }
 
   get backup(): BackupStatus | null {
-    return this.#backup?.status ?? null;
+    return this.#options.backup?.status ?? null;
   }
 
   async save(): Promise<void> {
-    await this.#raft.snapshot();
+    await this.#options.raft.snapshot();
   }
 
   sample(): PersistenceSample {
-    const { status } = this.#store;
+    const { status } = this.#options.store;
     return {
       loading: this.#isLoading,
       checkpointInProgress: status.savingSinceMs !== null,
@@ -164,8 +151,8 @@ export class PersistenceReport implements PersistenceView {
   async #measure(): Promise<void> {
     const { signal } = this.#stopped;
     while (!signal.aborted) {
-      this.#logBytes = await this.#measureLog();
-      await pause(this.#clock, measureMs, signal);
+      this.#logBytes = await this.#options.measureLog();
+      await pause(this.#options.clock, measureMs, signal);
     }
   }
 }

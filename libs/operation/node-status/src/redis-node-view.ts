@@ -7,6 +7,21 @@ import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { ClusterControl, MemberView, NodeView } from '@kiwi/redis-server';
 
+interface RedisNodeViewOptions {
+  readonly nodeId: string;
+  readonly clock: Clock;
+  readonly random: Randomness;
+  readonly raft: RaftNode;
+  readonly view: ClusterView;
+  readonly cluster: ClusterControl;
+  readonly raftParameters: Readonly<Record<string, string>>;
+  readonly health: PeerHealthMonitor;
+  /** The address of this node for clients. */
+  readonly announced: Announced;
+  readonly announcements: Announcements;
+  readonly transport: GrpcTransport;
+}
+
 /** The information for INFO, HELLO and CLUSTER, read from Raft on request. */
 export class RedisNodeView implements NodeView {
   readonly runId: string;
@@ -14,84 +29,59 @@ export class RedisNodeView implements NodeView {
   readonly nodeId: string;
   readonly cluster: ClusterControl;
   readonly raftParameters: Readonly<Record<string, string>>;
-  readonly #clock: Clock;
-  readonly #raft: RaftNode;
-  readonly #view: ClusterView;
-  readonly #health: PeerHealthMonitor;
-  readonly #announced: Announced;
-  readonly #announcements: Announcements;
-  readonly #transport: GrpcTransport;
+  readonly #options: RedisNodeViewOptions;
 
-  constructor(options: {
-    nodeId: string;
-    clock: Clock;
-    random: Randomness;
-    raft: RaftNode;
-    view: ClusterView;
-    cluster: ClusterControl;
-    raftParameters: Readonly<Record<string, string>>;
-    health: PeerHealthMonitor;
-    /** The address of this node for clients. */
-    announced: Announced;
-    announcements: Announcements;
-    transport: GrpcTransport;
-  }) {
+  constructor(options: RedisNodeViewOptions) {
     this.runId = options.random.bytes(20).toString('hex');
-    this.#clock = options.clock;
+    this.#options = options;
     this.nodeId = options.nodeId;
-    this.#raft = options.raft;
-    this.#view = options.view;
     this.cluster = options.cluster;
     this.raftParameters = options.raftParameters;
-    this.#health = options.health;
-    this.#announced = options.announced;
-    this.#announcements = options.announcements;
-    this.#transport = options.transport;
   }
 
   get isMember(): boolean {
-    return this.#view.isMember;
+    return this.#options.view.isMember;
   }
 
   get clustered(): boolean {
-    return this.#view.members.length > 1;
+    return this.#options.view.members.length > 1;
   }
 
   get role(): string {
-    return this.#raft.role;
+    return this.#options.raft.role;
   }
 
   get term(): number {
-    return this.#raft.term;
+    return this.#options.raft.term;
   }
 
   get leader(): string | null {
-    return this.#raft.leader;
+    return this.#options.raft.leader;
   }
 
   get commitIndex(): number {
-    return this.#raft.status.commitIndex;
+    return this.#options.raft.status.commitIndex;
   }
 
   get appliedIndex(): number {
-    return this.#raft.status.appliedIndex;
+    return this.#options.raft.status.appliedIndex;
   }
 
   get lastIndex(): number {
-    return this.#raft.status.lastIndex;
+    return this.#options.raft.status.lastIndex;
   }
 
   get members(): readonly MemberView[] {
-    const [nowMs, wallMs] = [this.#clock.now(), this.#clock.wallClock()];
-    const acked = new Map(this.#raft.status.peers.map((peer) => [peer.id, peer.matchIndex]));
-    const links = new Map(this.#transport.status.peers.map((peer) => [peer.id, peer]));
-    const announcements = this.#announcements;
-    return this.#view.members.map((member) => {
+    const { clock, raft, transport, view, announced } = this.#options;
+    const [nowMs, wallMs] = [clock.now(), clock.wallClock()];
+    const acked = new Map(raft.status.peers.map((peer) => [peer.id, peer.matchIndex]));
+    const links = new Map(transport.status.peers.map((peer) => [peer.id, peer]));
+    return view.members.map((member) => {
       const id = String(member.id);
       const isSelf = id === this.nodeId;
-      const { host, port } = isSelf ? this.#announced : (announcements.of(id) ?? member);
-      const health = this.#health.health(id);
-      const silence = silenceMs(this.#health, id, nowMs);
+      const { host, port } = isSelf ? announced : (announcements.of(id) ?? member);
+      const health = this.#options.health.health(id);
+      const silence = silenceMs(this.#options.health, id, nowMs);
       return {
         id,
         host,
@@ -108,9 +98,10 @@ export class RedisNodeView implements NodeView {
   }
 
   get leaderAddress(): Announced | null {
+    const { announced, announcements, view } = this.#options;
     const id = this.leader;
     if (id === null) return null;
-    if (id === this.nodeId) return this.#announced;
-    return this.#announcements.of(id) ?? this.#view.find(id);
+    if (id === this.nodeId) return announced;
+    return announcements.of(id) ?? view.find(id);
   }
 }

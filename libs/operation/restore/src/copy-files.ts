@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { Disk } from '@kiwi/data-directory';
+import { createPrivate } from '@kiwi/data-directory';
 
 const chunkBytes = 1024 * 1024;
 
 /** Copies a directory with its content. The copy is durable, and only its owner may read it. */
 export async function copyDirectory(disk: Disk, from: string, to: string): Promise<void> {
-  await disk.createDirectory(to);
-  await disk.makePrivate(to);
+  await createPrivate(disk, to);
   for (const name of await disk.list(from)) {
     const { isFile } = await disk.status(join(from, name));
     await (isFile ? copyFile : copyDirectory)(disk, join(from, name), join(to, name));

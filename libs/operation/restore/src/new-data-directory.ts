@@ -1,8 +1,9 @@
 import { join, resolve } from 'node:path';
 import {
   ClusterIdFile,
+  createPrivate,
   dataFiles,
-  exists,
+  ensurePrivate,
   markExtraPorts,
   markProtected,
 } from '@kiwi/data-directory';
@@ -43,7 +44,7 @@ export class NewDataDirectory {
     const { path } = created;
     try {
       // A directory that was mounted may belong to another user.
-      if (!(await exists(disk, path))) await createPrivate(world, path);
+      await ensurePrivate(disk, path);
       const names = (await disk.list(path)).filter(
         (name) => !['lost+found', unfinished].includes(name),
       );
@@ -51,7 +52,7 @@ export class NewDataDirectory {
         throw operationError(`${path} is not empty. Restore into a new directory.`);
       }
       await created.abandon();
-      await createPrivate(world, created.unfinished);
+      await createPrivate(disk, created.unfinished);
     } catch (error) {
       if (error instanceof KiwiError) throw error;
       throw operationError(`${path} cannot be used: ${messageOf(error)}`, error);
@@ -105,9 +106,4 @@ export class NewDataDirectory {
   async abandon(): Promise<void> {
     await this.#world.disk.removeAll(this.unfinished);
   }
-}
-
-async function createPrivate({ disk }: RestoreWorld, directory: string): Promise<void> {
-  await disk.createDirectory(directory);
-  await disk.makePrivate(directory);
 }

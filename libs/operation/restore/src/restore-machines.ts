@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { machineAt, memberOn } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import {
+  createPrivate,
   foundingFile,
   markExtraPorts,
   memberDirectory,
@@ -39,8 +40,7 @@ export async function restoreMachines(
   let pinnedDatabases: PinnedList = [];
   try {
     for (const { id } of machines) {
-      await disk.createDirectory(folderOf(id));
-      await disk.makePrivate(folderOf(id));
+      await createPrivate(disk, folderOf(id));
       await markExtraPorts(folderOf(id), disk);
     }
     for (const [index, record] of map.shards.entries()) {

@@ -18,11 +18,8 @@ export type RestorePoint =
     };
 
 /** @throws KiwiError when the options do not name one moment */
-export function restorePointOf({
-  to,
-  at,
-  before,
-}: Partial<Record<'to' | 'at' | 'before', string>>): RestorePoint {
+export function restorePointOf(flags: { to?: string; at?: string; before?: string }): RestorePoint {
+  const { to, at, before } = flags;
   if ([to, at, before].filter((option) => option !== undefined).length > 1) {
     throw operationError('--to, --at and --before exclude each other.');
   }

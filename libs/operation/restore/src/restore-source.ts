@@ -45,15 +45,12 @@ export async function openSources(
   access: StoreAccess,
   world: RestoreWorld,
 ): Promise<RestoreSource[]> {
-  const isThere = (path: string) =>
-    world.disk.status(path).then(
+  const hasFolder = (name: string) =>
+    world.disk.status(join(text, name)).then(
       ({ isFile }) => !isFile,
       () => false,
     );
-  if (
-    (await isThere(join(text, dataFiles.checkpoint))) &&
-    (await isThere(join(text, dataFiles.log)))
-  ) {
+  if ((await hasFolder(dataFiles.checkpoint)) && (await hasFolder(dataFiles.log))) {
     return [await NodeDataReader.open(text, world)];
   }
   const machine = await readMachineFile(text, world.disk);

@@ -18,6 +18,7 @@ const pieceBytes = 256 * 1024;
 /** A Redis replica acknowledges this often, too. That also keeps the connection alive. */
 const acknowledgeMs = 1_000;
 
+/** `port`: where this node can be reached, for the INFO of the Redis. */
 type UpstreamSettings = Pick<
   ServerSettings,
   'port' | 'masteruser' | 'masterauth' | 'tlsReplication' | 'skipUnsupported'
@@ -141,9 +142,6 @@ export class UpstreamReader {
 /** The release of Valkey whose RDB files Kiwi reads. */
 const valkeyVersion = '9.0.0';
 
-/** `port`: where this node can be reached, for the INFO of the Redis. */
-type HandshakeSettings = Pick<ServerSettings, 'port' | 'masteruser' | 'masterauth'>;
-
 /** How a Redis continues. `isFull`: all its data follow first. */
 export interface Continuation {
   readonly isFull: boolean;
@@ -154,7 +152,7 @@ export interface Continuation {
 /** Logs in as a replica and asks for what comes after a position (null: for everything). */
 async function startReplication(
   connection: SourceConnection,
-  settings: HandshakeSettings,
+  settings: UpstreamSettings,
   position: StreamPosition | null,
 ): Promise<Continuation> {
   await logInAsReplica(connection, settings);
@@ -170,7 +168,7 @@ async function startReplication(
 /** Its errors name the setting that the operator must change. */
 async function logInAsReplica(
   connection: SourceConnection,
-  { masteruser, masterauth }: HandshakeSettings,
+  { masteruser, masterauth }: UpstreamSettings,
 ): Promise<void> {
   const credentials = { user: masteruser || null, password: masterauth || null };
   try {

@@ -12,48 +12,43 @@ interface Consensus {
   readonly status: Pick<RaftNode['status'], 'membership' | 'isMembershipPending'>;
 }
 
+interface ClusterJoinerOptions {
+  readonly raft: Consensus;
+  readonly remote: Pick<GrpcRemoteNodes, 'ask'>;
+  readonly self: MemberAddress;
+  readonly logger: Logger;
+  readonly clock: Timers;
+}
+
 /**
  * Adds this node to a cluster while it is not a member of any. A leader sends the log before the
  * addition is committed, and the next leader may undo it. So the node asks until it is sure.
  */
 export class ClusterJoiner {
-  readonly #raft: Consensus;
-  readonly #remote: Pick<GrpcRemoteNodes, 'ask'>;
-  readonly #self: MemberAddress;
-  readonly #logger: Logger;
-  readonly #clock: Timers;
+  readonly #options: ClusterJoinerOptions;
   #cancelRetry: Cancel | null = null;
   #stopped = false;
   /** Why the last attempt failed, or null. */
   refusal: string | null = null;
 
-  constructor(options: {
-    raft: Consensus;
-    remote: Pick<GrpcRemoteNodes, 'ask'>;
-    self: MemberAddress;
-    logger: Logger;
-    clock: Timers;
-  }) {
-    this.#raft = options.raft;
-    this.#remote = options.remote;
-    this.#self = options.self;
-    this.#logger = options.logger;
-    this.#clock = options.clock;
+  constructor(options: ClusterJoinerOptions) {
+    this.#options = options;
   }
 
   /** Asks repeatedly until this node is a member. Logs each rejection. */
   start(seeds: readonly string[], retryMs = retryMinMs): void {
+    const { logger, self, clock, raft } = this.#options;
     if (this.#stopped || seeds.length === 0 || this.#hasJoined()) return;
     this.join(seeds).then(
-      () => this.#logger.info('joined', { address: this.#self.address }),
+      () => logger.info('joined', { address: self.address }),
       (error: Error) => {
         const next = Math.min(2 * retryMs, retryMaxMs);
-        this.#cancelRetry = this.#clock.schedule(retryMs, () => this.start(seeds, next));
+        this.#cancelRetry = clock.schedule(retryMs, () => this.start(seeds, next));
         // A node that has some of the log and is listed already only has to catch up.
         const isListed = error instanceof ClusterError && error.reason === 'already_member';
-        if (isListed && this.#raft.status.membership.members.length > 0) return;
+        if (isListed && raft.status.membership.members.length > 0) return;
         this.refusal = error.message;
-        this.#logger.warn('join_failed', { reason: error.message });
+        logger.warn('join_failed', { reason: error.message });
       },
     );
   }
@@ -68,14 +63,15 @@ export class ClusterJoiner {
    * @throws ClusterError of the last one
    */
   async join(addresses: readonly string[]): Promise<void> {
+    const { self, remote } = this.#options;
     if (this.#hasJoined()) {
-      throw new ClusterError('already_member', `node ${this.#self.id} is in a cluster already`);
+      throw new ClusterError('already_member', `node ${self.id} is in a cluster already`);
     }
-    const { id: nodeId, address } = this.#self;
+    const { id: nodeId, address } = self;
     let last: unknown = new ClusterError('invalid_request', 'no address was given');
     for (const seed of addresses) {
       try {
-        await this.#remote.ask(seed, { type: 'addMember', nodeId, address, promote: true });
+        await remote.ask(seed, { type: 'addMember', nodeId, address, promote: true });
         return;
       } catch (error) {
         last = error;
@@ -86,8 +82,8 @@ export class ClusterJoiner {
 
   /** Whether a cluster has taken this node in for good. It may have removed it since. */
   #hasJoined(): boolean {
-    const { membership, isMembershipPending = false } = this.#raft.status;
-    const id = String(this.#self.id);
+    const { membership, isMembershipPending = false } = this.#options.raft.status;
+    const id = String(this.#options.self.id);
     const own = membership.members.find((member) => member.id === id);
     if (own === undefined) return membership.removed?.includes(id) === true;
     return own.role === 'voter' || !isMembershipPending;

@@ -59,14 +59,7 @@ const aboutMembers: readonly string[] = ['already_member', 'unknown_member'];
  */
 export class ClusterAdmin {
   readonly #consensus: ConsensusNode;
-  readonly #remote: RemoteNodes;
-  readonly #found: () => Promise<void>;
-  readonly #enabledFeatures: () => readonly string[];
-  readonly #clusterId: () => string;
-  readonly #firstMembers: Cluster['firstMembers'];
-  readonly #timeoutMs: number;
-  readonly #retryMs: number;
-  readonly #clock: Clock;
+  readonly #options: ClusterAdminOptions;
   /**
    * Changes run one after another, because the validation of the next one must see the result of
    * this one.
@@ -75,21 +68,15 @@ export class ClusterAdmin {
 
   constructor(options: ClusterAdminOptions) {
     this.#consensus = options.consensus;
-    this.#remote = options.remote;
-    this.#found = options.found;
-    this.#enabledFeatures = options.enabledFeatures ?? (() => []);
-    this.#clusterId = options.clusterId ?? (() => '');
-    this.#firstMembers = options.firstMembers ?? [];
-    this.#timeoutMs = options.timeoutMs ?? 10_000;
-    this.#retryMs = options.retryMs ?? 50;
-    this.#clock = options.clock ?? realClock;
+    this.#options = options;
   }
 
   /** @throws ClusterError */
   async execute(request: ClusterRequest): Promise<ClusterAnswer> {
     checkShape(request);
     if (request.type === 'initialize') return this.#initialize();
-    const deadline = this.#clock.now() + this.#timeoutMs;
+    const { clock = realClock, timeoutMs = 10_000, retryMs = 50 } = this.#options;
+    const deadline = clock.now() + timeoutMs;
     // Set when an attempt may have succeeded without an answer. From then on, a request whose work
     // is already done counts as successful.
     let mayBeDone = false;
@@ -100,9 +87,9 @@ export class ClusterAdmin {
         if (!(error instanceof ClusterError)) throw error;
         if (mayBeDone && this.#isDone(request, error)) return this.#added(request);
         mayBeDone ||= error.reason === 'indeterminate';
-        if (!passing.includes(error.reason) || this.#clock.now() >= deadline)
+        if (!passing.includes(error.reason) || clock.now() >= deadline)
           throw mayBeDone ? inDoubt(error) : error;
-        await pause(this.#clock, this.#retryMs);
+        await pause(clock, retryMs);
       }
     }
   }
@@ -128,12 +115,8 @@ export class ClusterAdmin {
   }
 
   get #cluster(): Cluster {
-    return {
-      consensus: this.#consensus,
-      remote: this.#remote,
-      clusterId: this.#clusterId(),
-      firstMembers: this.#firstMembers,
-    };
+    const { consensus, remote, clusterId, firstMembers = [] } = this.#options;
+    return { consensus, remote, clusterId: clusterId?.() ?? '', firstMembers };
   }
 
   /** Callers take some refusals to mean that their work is done, which only a commit can tell. */
@@ -149,7 +132,7 @@ export class ClusterAdmin {
     if (membership.members.length > 0) {
       throw new ClusterError('already_member', `node ${id} is in a cluster already`);
     }
-    await this.#found();
+    await this.#options.found();
     return null;
   }
 
@@ -168,7 +151,7 @@ export class ClusterAdmin {
         `the address of the leader, node ${leader}, is not known`,
       );
     }
-    return this.#remote.execute(address, request);
+    return this.#options.remote.execute(address, request);
   }
 
   async #carryOut(
@@ -228,8 +211,8 @@ export class ClusterAdmin {
   }
 
   async #identify(address: string): Promise<NodeIdentity> {
-    const identity = await this.#remote.identify(address);
-    checkRelease(identity, this.#enabledFeatures(), address);
+    const identity = await this.#options.remote.identify(address);
+    checkRelease(identity, this.#options.enabledFeatures?.() ?? [], address);
     return identity;
   }
 

@@ -67,6 +67,16 @@ export async function exists(disk: Pick<Disk, 'size'>, path: string): Promise<bo
   return (await disk.size(path)) !== null;
 }
 
+/** Creates a directory that only its owner may read. One that exists may be mounted, and stays. */
+export async function ensurePrivate(disk: Disk, directory: string): Promise<void> {
+  if (!(await exists(disk, directory))) await createPrivate(disk, directory);
+}
+
+export async function createPrivate(disk: Disk, directory: string): Promise<void> {
+  await disk.createDirectory(directory);
+  await disk.makePrivate(directory);
+}
+
 /** The text of a file, or null if it does not exist. */
 export async function readText(disk: Pick<Disk, 'readFile'>, path: string): Promise<string | null> {
   try {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { withoutAutomaticPorts } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { exists } from '../disk/disk.ts';
+import { ensurePrivate, exists } from '../disk/disk.ts';
 import type { Disk } from '../disk/disk.ts';
 import { dataFiles } from '../layout.ts';
 
@@ -27,9 +27,6 @@ export async function withExtraPorts(
 
 /** Marks a new data directory, and creates it if necessary. */
 export async function markExtraPorts(directory: string, disk: Disk): Promise<void> {
-  if (!(await exists(disk, directory))) {
-    await disk.createDirectory(directory);
-    await disk.makePrivate(directory);
-  }
+  await ensurePrivate(disk, directory);
   await disk.replaceFile(join(directory, dataFiles.extraPorts), markText);
 }

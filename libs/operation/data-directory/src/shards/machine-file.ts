@@ -4,7 +4,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import { messageOf, StorageError } from '@kiwi/kernel';
 import { foundingMap, isSamePinned, pinnedText, votersOf, withMachine } from '@kiwi/sharding';
 import type { ClusterMap, Machine, PinnedList } from '@kiwi/sharding';
-import { exists } from '../disk/disk.ts';
+import { ensurePrivate, exists } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles } from '../layout.ts';
 
@@ -107,10 +107,7 @@ export async function writeMachineFile(
   file: MachineFile,
   disk = realDisk,
 ): Promise<void> {
-  if (!(await exists(disk, directory))) {
-    await disk.createDirectory(directory);
-    await disk.makePrivate(directory);
-  }
+  await ensurePrivate(disk, directory);
   const format = (file.pinnedDatabases ?? []).length > 0 ? formatWithPinned : plainFormat;
   await disk.replaceFile(
     join(directory, dataFiles.machine),

@@ -5,11 +5,8 @@ import { folderPrefixes } from '../layout.ts';
 
 /** The data of a shard's member. A shard that returns to a machine gets a new directory. */
 export function memberDirectory(dataDirectory: string, shard: number, memberId: number): string {
-  return join(
-    dataDirectory,
-    `${folderPrefixes.shard}${shard}`,
-    `${folderPrefixes.member}${memberId}`,
-  );
+  const { shard: ofShard, member: ofMember } = folderPrefixes;
+  return join(dataDirectory, `${ofShard}${shard}`, `${ofMember}${memberId}`);
 }
 
 /** The ids of the members of a shard that have a directory. Only the highest one is in use. */

@@ -20,7 +20,7 @@ interface BackupWorld {
  */
 export function nodeBackup(
   configuration: BackupConfiguration,
-  components: ConstructorParameters<typeof NodeSource>[0],
+  components: BackedUpComponents,
   shard: Shard | null,
   logger: Logger,
   world: BackupWorld,

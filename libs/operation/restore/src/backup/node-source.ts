@@ -11,56 +11,47 @@ import type { ClusterIdentity } from '@kiwi/state-machine';
 /** A majority answers sooner. Without one, the log is copied nevertheless. */
 const confirmTimeoutMs = 500;
 
+export interface BackedUpComponents {
+  readonly raft: RaftNode;
+  readonly log: LogStorage;
+  readonly checkpoints: CheckpointStorage;
+  readonly cluster: ClusterIdentity;
+  /** Called when a file of the checkpoint fails its check. */
+  readonly onDamage?: (error: unknown) => void;
+}
+
 /** This node as the source of a backup. */
 export class NodeSource implements BackupSource {
   readonly #clock: Clock;
-  readonly #raft: RaftNode;
-  readonly #log: LogStorage;
-  readonly #checkpoints: CheckpointStorage;
-  readonly #cluster: ClusterIdentity;
-  readonly #onDamage: (error: unknown) => void;
+  readonly #components: BackedUpComponents;
 
-  constructor(
-    components: {
-      readonly raft: RaftNode;
-      readonly log: LogStorage;
-      readonly checkpoints: CheckpointStorage;
-      readonly cluster: ClusterIdentity;
-      /** Called when a file of the checkpoint fails its check. */
-      readonly onDamage?: (error: unknown) => void;
-    },
-    clock = realClock,
-  ) {
+  constructor(components: BackedUpComponents, clock = realClock) {
     this.#clock = clock;
-    this.#raft = components.raft;
-    this.#log = components.log;
-    this.#checkpoints = components.checkpoints;
-    this.#cluster = components.cluster;
-    this.#onDamage = components.onDamage ?? (() => undefined);
+    this.#components = components;
   }
 
   get clusterId(): string {
-    return this.#cluster.id;
+    return this.#components.cluster.id;
   }
   get isLeader(): boolean {
-    return this.#raft.role === 'leader';
+    return this.#components.raft.role === 'leader';
   }
   get appliedIndex(): number {
-    return this.#raft.status.appliedIndex;
+    return this.#components.raft.status.appliedIndex;
   }
   get firstIndex(): number {
-    return this.#raft.status.firstIndex;
+    return this.#components.raft.status.firstIndex;
   }
   get lastIndex(): number {
-    return this.#raft.status.lastIndex;
+    return this.#components.raft.status.lastIndex;
   }
 
   termAt(index: number): number | null {
-    return this.#raft.termAt(index);
+    return this.#components.raft.termAt(index);
   }
 
   read(from: number, to: number, bytesMax: number): Promise<readonly Entry[]> {
-    return this.#log.read(from, to, bytesMax);
+    return this.#components.log.read(from, to, bytesMax);
   }
 
   timeOf({ kind, data }: Entry): number | null {
@@ -71,7 +62,9 @@ export class NodeSource implements BackupSource {
     const beganMs = this.#clock.now();
     const timeout = new AbortController();
     const cancel = this.#clock.schedule(confirmTimeoutMs, () => timeout.abort());
-    const point = await this.#raft.readIndex({ signal: timeout.signal }).catch(() => null);
+    const point = await this.#components.raft
+      .readIndex({ signal: timeout.signal })
+      .catch(() => null);
     cancel();
     if (point === null || point.stamp === 0) return null;
     // The index may have been chosen before the stamp, but not before the question.
@@ -79,7 +72,7 @@ export class NodeSource implements BackupSource {
   }
 
   checkpoint(): HeldCheckpoint | null {
-    const held = this.#checkpoints.hold();
+    const held = this.#components.checkpoints.hold();
     if (held === null) return null;
     const { index, term } = decodeCheckpointMeta(held.meta).snapshot;
     const timeMs = describeCheckpoint(held.header).appliedMs;
@@ -87,7 +80,7 @@ export class NodeSource implements BackupSource {
       ...file,
       verify: () =>
         file.verify().catch((error: unknown) => {
-          this.#onDamage(error);
+          this.#components.onDamage?.(error);
           throw error;
         }),
     }));
@@ -95,6 +88,6 @@ export class NodeSource implements BackupSource {
   }
 
   async save(): Promise<void> {
-    await this.#raft.snapshot();
+    await this.#components.raft.snapshot();
   }
 }

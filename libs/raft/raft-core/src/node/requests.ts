@@ -90,5 +90,3 @@ export function errorOf(response: RaftResponse): RaftError {
       return new RaftError('RAFT_REJECTED', `unexpected answer ${response.type}`);
   }
 }
-
-/** The message of any thrown value. */

@@ -1,5 +1,6 @@
 import type { RaftFrame, WireEntry } from './frames.ts';
 import type { ProtoReader } from './proto-reader.ts';
+import { noBytes } from './proto-reader.ts';
 import { varintBytes } from './proto-writer.ts';
 import type { ProtoWriter } from './proto-writer.ts';
 
@@ -23,30 +24,18 @@ export function writeAppendFrame(writer: ProtoWriter, append: Append): void {
   const bodyBytes = appendBytes(append);
   const frameBytes = 1 + varintBytes(bodyBytes) + bodyBytes;
   writer.reserve(frameBytes + numberFieldBytesMax);
-  writer.tag(batchFrameTag);
-  writer.varint(frameBytes);
-  writer.tag(frameTag.append);
-  writer.varint(bodyBytes);
-  writer.tag(appendTag.term);
-  writer.varint(append.term);
-  writer.tag(appendTag.prevIndex);
-  writer.varint(append.prevLogIndex);
-  writer.tag(appendTag.prevTerm);
-  writer.varint(append.prevLogTerm);
-  writer.tag(appendTag.commit);
-  writer.varint(append.commitIndex);
+  writer.number(batchFrameTag, frameBytes);
+  writer.number(frameTag.append, bodyBytes);
+  writer.number(appendTag.term, append.term);
+  writer.number(appendTag.prevIndex, append.prevLogIndex);
+  writer.number(appendTag.prevTerm, append.prevLogTerm);
+  writer.number(appendTag.commit, append.commitIndex);
   for (const entry of append.entries) {
-    writer.tag(appendTag.entry);
-    writer.varint(entryBytes(entry));
-    writer.tag(entryTag.index);
-    writer.varint(entry.index);
-    writer.tag(entryTag.term);
-    writer.varint(entry.term);
-    writer.tag(entryTag.kind);
-    writer.varint(entry.kind);
-    writer.tag(entryTag.data);
-    writer.varint(entry.data.length);
-    writer.raw(entry.data);
+    writer.number(appendTag.entry, entryBytes(entry));
+    writer.number(entryTag.index, entry.index);
+    writer.number(entryTag.term, entry.term);
+    writer.number(entryTag.kind, entry.kind);
+    writer.bytes(entryTag.data, entry.data);
   }
 }
 
@@ -71,20 +60,13 @@ export function writeAppendAnswerFrame(writer: ProtoWriter, answer: AppendAnswer
   const numbers = varintBytes(term) + varintBytes(index);
   const bodyBytes = 6 + numbers + varintBytes(hintIndex) + varintBytes(hintTerm);
   writer.reserve(bodyBytes + 2 * numberFieldBytesMax);
-  writer.tag(batchFrameTag);
-  writer.varint(1 + varintBytes(bodyBytes) + bodyBytes);
-  writer.tag(frameTag.appendResponse);
-  writer.varint(bodyBytes);
-  writer.tag(answerTag.term);
-  writer.varint(term);
-  writer.tag(answerTag.success);
-  writer.varint(success ? 1 : 0);
-  writer.tag(answerTag.index);
-  writer.varint(index);
-  writer.tag(answerTag.hintIndex);
-  writer.varint(hintIndex);
-  writer.tag(answerTag.hintTerm);
-  writer.varint(hintTerm);
+  writer.number(batchFrameTag, 1 + varintBytes(bodyBytes) + bodyBytes);
+  writer.number(frameTag.appendResponse, bodyBytes);
+  writer.number(answerTag.term, term);
+  writer.number(answerTag.success, success ? 1 : 0);
+  writer.number(answerTag.index, index);
+  writer.number(answerTag.hintIndex, hintIndex);
+  writer.number(answerTag.hintTerm, hintTerm);
 }
 
 /** Reads an `AppendRequest` after its tag. The data of entries are views. */
@@ -135,5 +117,3 @@ export function readAppendAnswer(reader: ProtoReader): AppendAnswer {
   }
   return { term, success, index, hintIndex, hintTerm };
 }
-
-const noBytes: Uint8Array = Buffer.alloc(0);

@@ -8,7 +8,7 @@ import {
   writeAppendFrame,
 } from './append-codec.ts';
 import type { FrameBatch, PeerFrame, RaftFrame } from './frames.ts';
-import { ProtoReader } from './proto-reader.ts';
+import { noBytes, ProtoReader } from './proto-reader.ts';
 import { ProtoWriter, varintBytes } from './proto-writer.ts';
 import { readSnapshot, snapshotFrameTag, writeSnapshotFrame } from './snapshot-codec.ts';
 
@@ -115,15 +115,10 @@ function writePeerFrame(writer: ProtoWriter, frame: PeerFrame): boolean {
   const bodyBytes = 2 + varintBytes(kind) + varintBytes(payload.length) + payload.length;
   const frameBytes = 1 + varintBytes(bodyBytes) + bodyBytes;
   writer.reserve(1 + varintBytes(frameBytes) + frameBytes);
-  writer.tag(batchFrameTag);
-  writer.varint(frameBytes);
-  writer.tag(peerMessageTag);
-  writer.varint(bodyBytes);
-  writer.tag(messageTag.kind);
-  writer.varint(kind);
-  writer.tag(messageTag.payload);
-  writer.varint(payload.length);
-  writer.raw(payload);
+  writer.number(batchFrameTag, frameBytes);
+  writer.number(peerMessageTag, bodyBytes);
+  writer.number(messageTag.kind, kind);
+  writer.bytes(messageTag.payload, payload);
   return true;
 }
 
@@ -140,5 +135,3 @@ function readPeerFrame(reader: ProtoReader, frameEnd: number): PeerFrame | null 
   }
   return { message: { kind, payload } };
 }
-
-const noBytes: Uint8Array = Buffer.alloc(0);

@@ -1,16 +1,18 @@
 import { NetworkError } from '@kiwi/kernel';
 
+/** The value of a missing field of bytes. */
+export const noBytes: Uint8Array = Buffer.alloc(0);
+
 /**
  * Reads protobuf from a buffer. Throws NetworkError `KIWI_FRAME_UNREADABLE` when the buffer is
  * truncated or invalid.
  */
 export class ProtoReader {
   readonly #buffer: Buffer;
-  #position: number;
+  #position = 0;
 
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
-    this.#position = 0;
   }
 
   get position(): number {

@@ -42,9 +42,18 @@ export class ProtoWriter {
     this.#buffer = grown;
   }
 
-  /** A field key below 128: number and wire type. */
-  tag(tag: number): void {
+  /**
+   * Writes a field with a number, or the length with which a nested message begins.
+   * @param tag a field key below 128: number and wire type
+   */
+  number(tag: number, value: number): void {
     this.#buffer[this.#position++] = tag;
+    this.varint(value);
+  }
+
+  bytes(tag: number, bytes: Uint8Array): void {
+    this.number(tag, bytes.length);
+    this.raw(bytes);
   }
 
   varint(value: number): void {

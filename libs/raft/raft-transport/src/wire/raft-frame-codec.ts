@@ -7,6 +7,21 @@ export const frameOverheadBytes = 64;
 const entryOverheadBytes = 24;
 const snapshotOverheadBytes = 28;
 
+/** These messages have the same fields in a frame. */
+const plainTypes = [
+  'readIndex',
+  'heartbeat',
+  'snapshotResponse',
+  'preVote',
+  'preVoteResponse',
+  'vote',
+  'voteResponse',
+  'timeoutNow',
+] as const;
+const entryKinds = new Map<number, string>(
+  Object.entries(wireKindOf).map(([kind, n]) => [n, kind]),
+);
+
 /** Size of a message in a queue and, within a few per cent, on the wire. */
 export function messageBytes(message: RaftMessage): number {
   if (message.type === 'snapshot') {
@@ -28,28 +43,12 @@ export function frameOfMessage(message: RaftMessage): RaftFrame {
       return { appendResponse: message };
     case 'snapshot':
       return { snapshot: wireSnapshotOf(message) };
-    case 'snapshotResponse':
-      return { snapshotResponse: message };
-    case 'heartbeat':
-      return { heartbeat: message };
-    case 'heartbeatResponse':
-      return { heartbeatResponse: message };
-    case 'preVote':
-      return { preVote: message };
-    case 'preVoteResponse':
-      return { preVoteResponse: message };
-    case 'vote':
-      return { vote: message };
-    case 'voteResponse':
-      return { voteResponse: message };
-    case 'readIndex':
-      return { readIndex: message };
     case 'readIndexResponse': {
       const { index, ...rest } = message;
       return { readIndexResponse: index === null ? rest : { ...rest, index } };
     }
-    case 'timeoutNow':
-      return { timeoutNow: message };
+    default:
+      return { [message.type]: message };
   }
 }
 
@@ -72,32 +71,17 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
     return { type: 'appendResponse', ...frame.appendResponse };
   }
   if (frame.snapshot !== undefined) return snapshotMessageOf(frame.snapshot);
-  if (frame.snapshotResponse !== undefined) {
-    return { type: 'snapshotResponse', ...frame.snapshotResponse };
-  }
-  if (frame.heartbeat !== undefined) return { type: 'heartbeat', ...frame.heartbeat };
   if (frame.heartbeatResponse !== undefined) {
     const { term, round, priority } = frame.heartbeatResponse;
     const answer = { type: 'heartbeatResponse', term, round } as const;
     return priority === undefined ? answer : { ...answer, priority };
   }
-  if (frame.readIndex !== undefined) return { type: 'readIndex', ...frame.readIndex };
   if (frame.readIndexResponse !== undefined) {
     const { term, id, index, stamp } = frame.readIndexResponse;
     return { type: 'readIndexResponse', term, id, index: index ?? null, stamp };
   }
-  return electionMessageOfFrame(frame);
-}
-
-function electionMessageOfFrame(frame: RaftFrame): RaftMessage | null {
-  if (frame.preVote !== undefined) return { type: 'preVote', ...frame.preVote };
-  if (frame.preVoteResponse !== undefined) {
-    return { type: 'preVoteResponse', ...frame.preVoteResponse };
-  }
-  if (frame.vote !== undefined) return { type: 'vote', ...frame.vote };
-  if (frame.voteResponse !== undefined) return { type: 'voteResponse', ...frame.voteResponse };
-  if (frame.timeoutNow !== undefined) return { type: 'timeoutNow', ...frame.timeoutNow };
-  return null;
+  const type = plainTypes.find((one) => frame[one] !== undefined);
+  return type === undefined ? null : ({ type, ...frame[type] } as RaftMessage);
 }
 
 function wireSnapshotOf(message: SnapshotRequest): WireSnapshot {
@@ -132,22 +116,9 @@ function wireEntryOf(entry: Entry): WireEntry {
 function entriesOfWire(wireEntries: readonly WireEntry[]): Entry[] | null {
   const entries: Entry[] = [];
   for (const { index, term, kind: wireKind, data } of wireEntries) {
-    const kind = entryKindOf(wireKind);
-    if (kind === null) return null;
+    const kind = entryKinds.get(wireKind) as EntryKind | undefined;
+    if (kind === undefined) return null;
     entries.push({ index, term, kind, data });
   }
   return entries;
-}
-
-function entryKindOf(wireKind: number): EntryKind | null {
-  switch (wireKind) {
-    case wireKindOf.command:
-      return 'command';
-    case wireKindOf.noop:
-      return 'noop';
-    case wireKindOf.membership:
-      return 'membership';
-    default:
-      return null;
-  }
 }

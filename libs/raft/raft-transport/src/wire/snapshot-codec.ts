@@ -2,6 +2,7 @@ import type { SnapshotChunk } from '@kiwi/raft-core';
 import { batchFrameTag, numberFieldBytesMax } from './append-codec.ts';
 import type { WireSnapshot, WireSnapshotMeta } from './frames.ts';
 import type { ProtoReader } from './proto-reader.ts';
+import { noBytes } from './proto-reader.ts';
 import { varintBytes } from './proto-writer.ts';
 import type { ProtoWriter } from './proto-writer.ts';
 
@@ -21,24 +22,18 @@ export function writeSnapshotFrame(writer: ProtoWriter, request: WireSnapshot): 
   if (chunk !== null) bodyBytes += 1 + varintBytes(chunkBytes) + chunkBytes;
   const frameBytes = 2 + varintBytes(bodyBytes) + bodyBytes;
   writer.reserve(frameBytes + numberFieldBytesMax);
-  writer.tag(batchFrameTag);
-  writer.varint(frameBytes);
+  writer.number(batchFrameTag, frameBytes);
   writer.varint(snapshotFrameTag);
   writer.varint(bodyBytes);
-  writer.tag(snapshotTag.term);
-  writer.varint(term);
-  writer.tag(snapshotTag.transfer);
-  writer.varint(transfer);
-  writer.tag(snapshotTag.sequence);
-  writer.varint(sequence);
+  writer.number(snapshotTag.term, term);
+  writer.number(snapshotTag.transfer, transfer);
+  writer.number(snapshotTag.sequence, sequence);
   if (snapshot !== null) {
-    writer.tag(snapshotTag.snapshot);
-    writer.varint(metaBytes);
+    writer.number(snapshotTag.snapshot, metaBytes);
     writeMeta(writer, snapshot);
   }
   if (chunk !== null) {
-    writer.tag(snapshotTag.chunk);
-    writer.varint(chunkBytes);
+    writer.number(snapshotTag.chunk, chunkBytes);
     writeChunk(writer, chunk);
   }
 }
@@ -49,15 +44,10 @@ function sizeOfMeta({ index, term, membershipIndex, membership }: WireSnapshotMe
 }
 
 function writeMeta(writer: ProtoWriter, meta: WireSnapshotMeta): void {
-  writer.tag(metaTag.index);
-  writer.varint(meta.index);
-  writer.tag(metaTag.term);
-  writer.varint(meta.term);
-  writer.tag(metaTag.membershipIndex);
-  writer.varint(meta.membershipIndex);
-  writer.tag(metaTag.membership);
-  writer.varint(meta.membership.length);
-  writer.raw(meta.membership);
+  writer.number(metaTag.index, meta.index);
+  writer.number(metaTag.term, meta.term);
+  writer.number(metaTag.membershipIndex, meta.membershipIndex);
+  writer.bytes(metaTag.membership, meta.membership);
 }
 
 function sizeOfChunk({ data, checksum }: SnapshotChunk): number {
@@ -65,13 +55,9 @@ function sizeOfChunk({ data, checksum }: SnapshotChunk): number {
 }
 
 function writeChunk(writer: ProtoWriter, { data, checksum, last }: SnapshotChunk): void {
-  writer.tag(chunkTag.data);
-  writer.varint(data.length);
-  writer.raw(data);
-  writer.tag(chunkTag.checksum);
-  writer.varint(checksum);
-  writer.tag(chunkTag.last);
-  writer.varint(last ? 1 : 0);
+  writer.bytes(chunkTag.data, data);
+  writer.number(chunkTag.checksum, checksum);
+  writer.number(chunkTag.last, last ? 1 : 0);
 }
 
 /** Reads a `SnapshotRequest` after its tag. Data and membership are views. */
@@ -121,5 +107,3 @@ function readChunk(reader: ProtoReader): SnapshotChunk {
   }
   return { data, checksum, last };
 }
-
-const noBytes: Uint8Array = Buffer.alloc(0);

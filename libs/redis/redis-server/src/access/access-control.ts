@@ -37,15 +37,8 @@ export class AccessControl {
   #default: { readonly user: User; readonly from: User; readonly requirepass: string } | null =
     null;
 
-  constructor({
-    users,
-    commands,
-    settings,
-    log,
-    catchUp,
-    userFile,
-    process,
-  }: AccessControlOptions) {
+  constructor(options: AccessControlOptions) {
+    const { users, commands, settings, log, catchUp, userFile, process } = options;
     this.configured = users;
     this.#settings = settings;
     this.#process = process;

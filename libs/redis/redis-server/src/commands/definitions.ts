@@ -20,6 +20,13 @@ export const administrative = {
   categories: ['admin', 'slow', 'dangerous'],
 } as const;
 
+/** The same for quick commands about a connection. */
+export const fastConnection = {
+  ...ordinary,
+  group: 'connection',
+  categories: ['fast', 'connection'],
+} as const;
+
 /** A command that only holds subcommands. Its arity lets no call without one through. */
 export function container<Sender extends Client>(
   info: Pick<SessionCommand<Sender>, 'name' | 'since' | 'summary' | 'subcommands'> & Details,

@@ -16,7 +16,7 @@ import { isError } from '../replies.ts';
 import { slowCallIn, slowRowsOf } from '../totals/answer-question.ts';
 import { askProcesses } from '../totals/question.ts';
 import type { Answers, Topic } from '../totals/question.ts';
-import { runHere } from './spanning-call.ts';
+import { numberOf, runHere } from './spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
 
 export const clientList = allowingGaps('CLIENT LIST', async (call) => {
@@ -42,9 +42,9 @@ export const clientKill: SpanningCommand = async (call) => {
   const own = runHere({ ...call, args: [...args.slice(0, 2), ...filters] });
   if (isError(own)) return own;
   // An address has one client, so it does not matter what other processes would say.
-  if (isOldForm && numberIn(own) > 0) return '+OK\r\n';
+  if (isOldForm && numberOf(own) > 0) return '+OK\r\n';
   const { rows, gap } = await askOthers(call, 'kill', filters, idsIn(filters));
-  const killed = numberIn(own) + sumOf(rows, ([count]) => Number(count));
+  const killed = numberOf(own) + sumOf(rows, ([count]) => Number(count));
   if (isOldForm && killed > 0) return '+OK\r\n';
   if (gap === null) return isOldForm ? failure(call, 'ERR No such client') : `:${killed}\r\n`;
   return failure(call, `INDETERMINATE ${gap}. The others have killed ${killed}`);
@@ -73,7 +73,7 @@ export const slowCount: SpanningCommand = async (call) => {
   if (isError(own)) return own;
   const { rows, gap } = await askOthers(call, 'slowCount');
   return gap === null
-    ? `:${numberIn(own) + sumOf(rows, ([count]) => Number(count))}\r\n`
+    ? `:${numberOf(own) + sumOf(rows, ([count]) => Number(count))}\r\n`
     : failure(call, `CLUSTERDOWN ${gap}`);
 };
 
@@ -125,8 +125,4 @@ function inOrder(ids: readonly string[], text: string): string {
 function failure({ session, command }: SpanningCall, line: string): string {
   session.context.statistics.countError(line, command);
   return encodedReply(session.reply.protocol, (reply) => reply.error(line));
-}
-
-function numberIn(reply: string): number {
-  return Number.parseInt(reply.slice(1));
 }

@@ -2,11 +2,8 @@ import { sumOf } from '@kiwi/kernel';
 import { slotOfScanCursor } from '@kiwi/keyspace';
 import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import { isError } from '../replies.ts';
-import { askAll } from './spanning-call.ts';
+import { askAll, numberOf } from './spanning-call.ts';
 import type { SpanningCommand } from './spanning-call.ts';
-
-/** Returns the value of an encoded integer, or the length of an encoded array. */
-const numberOf = (reply: string): number => Number.parseInt(reply.slice(1, 24));
 
 function joinArrays(arrays: readonly string[]): string {
   const items = arrays.map((array) => array.slice(array.indexOf('\n') + 1));

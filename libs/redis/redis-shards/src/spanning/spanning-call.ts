@@ -49,3 +49,6 @@ export function unlessLate(session: Session, reply: Promise<string>): Promise<st
     reply.then(resolve, reject).finally(cancel);
   });
 }
+
+/** Returns the value of an encoded integer, or the length of an encoded array. */
+export const numberOf = (reply: string): number => Number.parseInt(reply.slice(1, 24));

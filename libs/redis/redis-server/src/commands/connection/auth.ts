@@ -1,15 +1,14 @@
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
+import { fastConnection } from '../definitions.ts';
 
 export const auth: SessionCommand = {
+  ...fastConnection,
   name: 'auth',
   syntax: '[username@6.0.0] password',
   history: [['6.0.0', 'Accepts a user name.']],
   arity: -2,
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
-  group: 'connection',
-  categories: ['fast', 'connection'],
-  keys: [],
   since: '1.0.0',
   summary: 'Authenticates the connection.',
   complexity: 'O(N) where N is the number of passwords defined for the user',

@@ -79,14 +79,10 @@ export const clientKill: SessionCommand = {
 };
 
 function killByAddress(session: Session, address: string): void {
-  for (const candidate of session.context.sessions) {
-    if (candidate.address === address) {
-      session.reply.ok();
-      kill(candidate, session);
-      return;
-    }
-  }
-  session.reply.error('ERR No such client');
+  const victim = [...session.context.sessions].find((one) => one.address === address);
+  if (victim === undefined) return session.reply.error('ERR No such client');
+  session.reply.ok();
+  kill(victim, session);
 }
 
 /** A client does not kill itself unless SKIPME is `no`. */

@@ -63,8 +63,7 @@ const setInfo: SessionCommand = {
     const attribute = (args[2] as string).toLowerCase();
     const value = args[3] as string;
     if (attribute !== 'lib-name' && attribute !== 'lib-ver') {
-      session.reply.error(`ERR Unrecognized option '${args[2]}'`);
-      return;
+      return session.reply.error(`ERR Unrecognized option '${args[2]}'`);
     }
     const refusal = isValidClientName(value)
       ? refusalOfLongName(attribute, value)

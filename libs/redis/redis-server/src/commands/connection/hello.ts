@@ -1,6 +1,7 @@
 import { announcementOf } from '../../compatibility.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
+import { fastConnection } from '../definitions.ts';
 import { writeMap } from '../reply-fields.ts';
 import { writeModules } from '../server/module.ts';
 import { actsAsReplica } from '../server/replicas.ts';
@@ -9,17 +10,14 @@ import { logIn } from './auth.ts';
 import { refusalOfClientName } from './client-command.ts';
 
 export const hello: SessionCommand = {
+  ...fastConnection,
   name: 'hello',
   syntax: '[arguments{protover:integer [AUTH auth{username password}] [SETNAME clientname]}]',
   history: [['6.2.0', 'Describes the connection when called without a version.']],
   arity: -1,
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
-  group: 'connection',
-  categories: ['fast', 'connection'],
-  keys: [],
   since: '6.0.0',
   summary: 'Selects the protocol version and returns information about the server.',
-  complexity: 'O(1)',
   barrier: true,
   run(session, args) {
     const { reply } = session;

@@ -1,11 +1,5 @@
 import type { SessionCommand } from '../../session/session-command.ts';
-
-const fastConnection = {
-  group: 'connection',
-  categories: ['fast', 'connection'],
-  keys: [],
-  complexity: 'O(1)',
-} as const;
+import { fastConnection } from '../definitions.ts';
 
 export const select: SessionCommand = {
   ...fastConnection,
@@ -20,13 +14,11 @@ export const select: SessionCommand = {
   run(session, args) {
     const text = args[1] as string;
     if (!/^(0|-?[1-9]\d{0,17})$/.test(text)) {
-      session.reply.error('ERR value is not an integer or out of range');
-      return;
+      return session.reply.error('ERR value is not an integer or out of range');
     }
     const db = Number(text);
     if (db < 0 || db >= session.context.keyspace.databases.length) {
-      session.reply.error('ERR DB index is out of range');
-      return;
+      return session.reply.error('ERR DB index is out of range');
     }
     session.attributes.db = db;
     session.reply.ok();
@@ -71,35 +63,28 @@ export const reset: SessionCommand = {
  * connection's reads itself instead of redirecting it to the leader. The reads are linearizable
  * unless `readonlyMaxAgeMs` allows older state.
  */
-export const readonly: SessionCommand = {
-  ...fastConnection,
-  name: 'readonly',
-  group: 'cluster',
-  arity: 1,
-  flags: ['loading', 'stale', 'fast'],
-  since: '3.0.0',
-  summary: 'Allows this connection to read from a follower without redirection.',
-  barrier: true,
-  run(session) {
-    session.attributes.readOnly = true;
-    session.reply.ok();
-  },
-};
+function readMode(name: 'readonly' | 'readwrite', summary: string): SessionCommand {
+  return {
+    ...fastConnection,
+    name,
+    group: 'cluster',
+    arity: 1,
+    flags: ['loading', 'stale', 'fast'],
+    since: '3.0.0',
+    summary,
+    barrier: true,
+    run(session) {
+      session.attributes.readOnly = name === 'readonly';
+      session.reply.ok();
+    },
+  };
+}
 
-export const readwrite: SessionCommand = {
-  ...fastConnection,
-  name: 'readwrite',
-  group: 'cluster',
-  arity: 1,
-  flags: ['loading', 'stale', 'fast'],
-  since: '3.0.0',
-  summary: 'Undoes READONLY.',
-  barrier: true,
-  run(session) {
-    session.attributes.readOnly = false;
-    session.reply.ok();
-  },
-};
+export const readonly = readMode(
+  'readonly',
+  'Allows this connection to read from a follower without redirection.',
+);
+export const readwrite = readMode('readwrite', 'Undoes READONLY.');
 
 /**
  * Cluster clients send it after -ASK. Kiwi never replies with -ASK, because slots do not migrate.

@@ -131,8 +131,7 @@ function look(client: Session, read: DataCommand, args: readonly string[]): void
 function sleep({ reply }: Client, text: string): void {
   const seconds = Number(text);
   if (!(seconds >= 0 && seconds <= sleepSecondsMax)) {
-    reply.error(`ERR the seconds must be a number from 0 to ${sleepSecondsMax}`);
-    return;
+    return reply.error(`ERR the seconds must be a number from 0 to ${sleepSecondsMax}`);
   }
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, seconds * 1000);
   reply.ok();
@@ -145,8 +144,7 @@ function fill(client: Client, args: readonly string[]): void {
     /^\d{1,9}$/.test(text) ? Number(text) : NaN,
   ) as [number, number];
   if (!(count <= populatedKeysMax && valueBytes <= context.settings.protoMaxBulkBytes)) {
-    reply.error('ERR value is out of range');
-    return;
+    return reply.error('ERR value is out of range');
   }
   const population = { db: client.db, count, prefix: args[1] ?? 'key', valueBytes };
   client.replyLater(

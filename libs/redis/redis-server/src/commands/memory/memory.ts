@@ -4,21 +4,23 @@ import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { container, helpCommand, ordinary } from '../definitions.ts';
 
+const common = {
+  ...ordinary,
+  arity: 2,
+  flags: [],
+  since: '4.0.0',
+  tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
+} as const;
+
 const emptyBytes = 5 * 1024 * 1024;
 const clientBytesMax = 200 * 1024;
 
 /** MEMORY DOCTOR, in our own words. */
 const memoryDoctor: ServerCommand = {
-  ...ordinary,
+  ...common,
   name: 'memory|doctor',
-  arity: 2,
-  flags: [],
-  since: '4.0.0',
   summary: 'Reports memory problems with advice.',
-  tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run(client) {
-    client.reply.verbatim('txt', adviceOf(client.context));
-  },
+  run: ({ reply, context }) => reply.verbatim('txt', adviceOf(context)),
 };
 
 function adviceOf(context: ServerContext): string {
@@ -71,29 +73,20 @@ type Statistic = readonly [name: string, value: number | string | readonly Stati
 
 /** Runs MEMORY STATS. Numbers become integers, strings become doubles, and lists become maps. */
 const memoryStats: ServerCommand = {
-  ...ordinary,
+  ...common,
   name: 'memory|stats',
-  arity: 2,
-  flags: [],
-  since: '4.0.0',
   summary: 'Returns the memory usage by category.',
-  tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-  run(client) {
-    write(client, statisticsOf(client));
-  },
+  run: (client) => write(client.reply, statisticsOf(client)),
 };
 
-function write({ reply }: Client, statistics: readonly Statistic[]): void {
-  const writeAll = (list: readonly Statistic[]): void => {
-    reply.map(list.length);
-    for (const [name, value] of list) {
-      reply.bulk(name);
-      if (typeof value === 'number') reply.integer(Math.round(value));
-      else if (typeof value === 'string') reply.double(value);
-      else writeAll(value);
-    }
-  };
-  writeAll(statistics);
+function write(reply: Client['reply'], statistics: readonly Statistic[]): void {
+  reply.map(statistics.length);
+  for (const [name, value] of statistics) {
+    reply.bulk(name);
+    if (typeof value === 'number') reply.integer(Math.round(value));
+    else if (typeof value === 'string') reply.double(value);
+    else write(reply, value);
+  }
 }
 
 function statisticsOf({ context }: Client): readonly Statistic[] {
@@ -147,19 +140,11 @@ function text(value: number): string {
   return String(Number(value.toFixed(4)));
 }
 
-const common = {
-  ...ordinary,
-  arity: 2,
-  flags: [],
-  since: '4.0.0',
-} as const;
-
 const mallocStats: ServerCommand = {
   ...common,
   name: 'memory|malloc-stats',
   summary: 'Returns the heap statistics of V8.',
   complexity: 'O(N) where N is the number of spaces of the heap.',
-  tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
   run({ reply, context }) {
     reply.verbatim('txt', `${context.process.heapReport().join('\n')}\n`);
   },

@@ -49,7 +49,6 @@ export const lastSave: ServerCommand = {
   categories: ['admin', 'fast', 'dangerous'],
   barrier: false,
   summary: 'Returns the time of the last checkpoint in Unix seconds.',
-  complexity: 'O(1)',
   tips: ['nondeterministic_output'],
   run(client) {
     client.reply.integer(Math.floor(client.context.persistence.lastSaveMs / 1000));
@@ -57,8 +56,7 @@ export const lastSave: ServerCommand = {
 };
 
 function oneLine(error: unknown): string {
-  const text = messageOf(error);
-  return text.replaceAll(/[\r\n]+/g, ' ');
+  return messageOf(error).replaceAll(/[\r\n]+/g, ' ');
 }
 
 /**
@@ -73,7 +71,6 @@ export const backgroundSave: ServerCommand = {
   history: [['3.2.2', 'Accepts SCHEDULE.']],
   arity: -1,
   summary: 'Starts a checkpoint. With SCHEDULE, it starts after one that is in progress.',
-  complexity: 'O(1)',
   run(client, args) {
     const schedule = args[1]?.toLowerCase() === 'schedule';
     if (args.length === 2 && args[1]?.toLowerCase() === 'cancel') {
@@ -98,7 +95,6 @@ export const rewriteAppendOnlyFile: ServerCommand = {
   name: 'bgrewriteaof',
   arity: 1,
   summary: 'Starts a checkpoint, which shortens the log.',
-  complexity: 'O(1)',
   run(client) {
     const begins = client.context.persistence.savingSinceMs === null;
     saveInBackground(client);

@@ -30,22 +30,12 @@ export const shutdown: SessionCommand = {
   },
 };
 
-function isWord(text: string): text is Word {
-  return (knownWords as readonly string[]).includes(text);
-}
-
 function parseWords(args: readonly string[]): ReadonlySet<Word> {
-  const words = new Set<Word>();
-  for (const arg of args) {
-    const word = arg.toLowerCase();
-    if (!isWord(word)) throw new CommandError('ERR syntax error');
-    words.add(word);
-  }
-  const contradictory = words.has('save') && words.has('nosave');
-  if (contradictory || (words.has('abort') && words.size > 1)) {
-    throw new CommandError('ERR syntax error');
-  }
-  return words;
+  const words = new Set(args.map((arg) => knownWords.find((word) => word === arg.toLowerCase())));
+  const isContradictory =
+    (words.has('save') && words.has('nosave')) || (words.has('abort') && words.size > 1);
+  if (words.has(undefined) || isContradictory) throw new CommandError('ERR syntax error');
+  return words as Set<Word>;
 }
 
 function abort({ context, reply }: Client): void {
@@ -73,8 +63,7 @@ function checkSafety({ node, shards }: ServerContext): void {
 function stop(client: Session, words: ReadonlySet<Word>): void {
   const { context } = client;
   if (!context.shutdown.possible) {
-    client.reply.error('ERR This server cannot be stopped by a command');
-    return;
+    return client.reply.error('ERR This server cannot be stopped by a command');
   }
   if (words.has('safe') && !words.has('force')) checkSafety(context);
   context.logger.info('shutdown_requested', { client: client.address, options: [...words] });

@@ -15,54 +15,30 @@ const nameOf = { channel: 'channel', pattern: 'pattern:pattern', shard: 'shardch
 
 const shardKeys = [{ type: 'range', first: 1, last: -1, step: 1, flags: ['not_key'] }] as const;
 
-function subscribing(
-  name: string,
-  kind: SubscriptionKind,
-  since: string,
-  summary: string,
-): SessionCommand {
+function command(name: string, kind: SubscriptionKind, summary: string): SessionCommand {
+  const action = name.endsWith('unsubscribe') ? 'unsubscribe' : 'subscribe';
   return {
     ...subscription,
     name,
-    syntax: kind === 'pattern' ? 'pattern:pattern...' : `${nameOf[kind]}...`,
-    arity: -2,
+    syntax: action === 'subscribe' ? `${nameOf[kind]}...` : `[${nameOf[kind]}...]`,
+    arity: action === 'subscribe' ? -2 : -1,
     keys: kind === 'shard' ? shardKeys : [],
-    since,
+    since: kind === 'shard' ? '7.0.0' : '2.0.0',
     summary,
     complexity: 'O(N) where N is the number of names.',
-    run: (session, args) => session.subscriptions.subscribe(kind, args.slice(1)),
-  };
-}
-
-function unsubscribing(
-  name: string,
-  kind: SubscriptionKind,
-  since: string,
-  summary: string,
-): SessionCommand {
-  return {
-    ...subscription,
-    name,
-    syntax: `[${nameOf[kind]}...]`,
-    arity: -1,
-    keys: kind === 'shard' ? shardKeys : [],
-    since,
-    summary,
-    complexity: 'O(N) where N is the number of names.',
-    run: (session, args) => session.subscriptions.unsubscribe(kind, args.slice(1)),
+    run: (session, args) => session.subscriptions[action](kind, args.slice(1)),
   };
 }
 
 export const subscribeCommands: readonly SessionCommand[] = [
-  subscribing('subscribe', 'channel', '2.0.0', 'Subscribes this connection to channels.'),
-  unsubscribing('unsubscribe', 'channel', '2.0.0', 'Ends subscriptions to channels.'),
-  subscribing(
+  command('subscribe', 'channel', 'Subscribes this connection to channels.'),
+  command('unsubscribe', 'channel', 'Ends subscriptions to channels.'),
+  command(
     'psubscribe',
     'pattern',
-    '2.0.0',
     'Subscribes this connection to all channels that match patterns.',
   ),
-  unsubscribing('punsubscribe', 'pattern', '2.0.0', 'Ends subscriptions to patterns.'),
-  subscribing('ssubscribe', 'shard', '7.0.0', 'Subscribes this connection to shard channels.'),
-  unsubscribing('sunsubscribe', 'shard', '7.0.0', 'Ends subscriptions to shard channels.'),
+  command('punsubscribe', 'pattern', 'Ends subscriptions to patterns.'),
+  command('ssubscribe', 'shard', 'Subscribes this connection to shard channels.'),
+  command('sunsubscribe', 'shard', 'Ends subscriptions to shard channels.'),
 ];

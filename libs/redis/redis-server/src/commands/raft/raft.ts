@@ -35,7 +35,7 @@ function parseNodeId(text: string): number {
 export function answerFromCluster<T>(
   client: Client,
   ask: (cluster: ClusterControl) => Promise<T>,
-  write: (reply: ReplyEncoder, answer: T) => void,
+  write: (reply: ReplyEncoder, answer: T) => void = (reply) => reply.ok(),
 ): void {
   const asked = ask(client.context.node.cluster);
   client.replyLater(
@@ -67,12 +67,7 @@ const init: ServerCommand = {
   name: 'raft.cluster|init',
   arity: 2,
   summary: 'Makes this node, which must be new, the first member of a new cluster.',
-  run: (client) =>
-    answerFromCluster(
-      client,
-      (cluster) => cluster.initialize(),
-      (reply) => reply.ok(),
-    ),
+  run: (client) => answerFromCluster(client, (cluster) => cluster.initialize()),
 };
 
 const joinCluster: ServerCommand = {
@@ -82,12 +77,7 @@ const joinCluster: ServerCommand = {
   syntax: 'address...',
   summary: 'Joins this node, which must be new, to the cluster of the first address that responds.',
   complexity: 'O(N) where N is the number of addresses',
-  run: (client, args) =>
-    answerFromCluster(
-      client,
-      (cluster) => cluster.join(args.slice(2)),
-      (reply) => reply.ok(),
-    ),
+  run: (client, args) => answerFromCluster(client, (cluster) => cluster.join(args.slice(2))),
 };
 
 const clusterHelp = helpCommand({ name: 'raft.cluster', group: 'cluster' }, [
@@ -136,11 +126,7 @@ const remove: ServerCommand = {
   summary: 'Removes a node. A leader first hands over leadership.',
   run(client, args) {
     const id = parseNodeId(args[2] as string);
-    answerFromCluster(
-      client,
-      (cluster) => cluster.removeNode(id),
-      (reply) => reply.ok(),
-    );
+    answerFromCluster(client, (cluster) => cluster.removeNode(id));
   },
 };
 
@@ -169,10 +155,6 @@ export const raftTransferLeader: ServerCommand = {
   run(client, args) {
     if (args.length > 2) return client.reply.error('ERR syntax error');
     const target = args[1] === undefined ? null : parseNodeId(args[1]);
-    answerFromCluster(
-      client,
-      (cluster) => cluster.transferLeader(target),
-      (reply) => reply.ok(),
-    );
+    answerFromCluster(client, (cluster) => cluster.transferLeader(target));
   },
 };

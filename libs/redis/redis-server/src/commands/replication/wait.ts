@@ -1,6 +1,4 @@
 import { pause } from '@kiwi/kernel';
-import type { Clock } from '@kiwi/kernel';
-import type { Coordinator } from '@kiwi/coordinator';
 import { waitAofArguments, waitArguments } from '@kiwi/state-machine';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { SessionReply } from '../../session/session-reply.ts';
@@ -9,48 +7,6 @@ import { unblockedError } from '../connection/client-unblock.ts';
 
 /** Interval for asking the leader again. */
 const askEveryMs = 20;
-
-/** Waits until the entries currently applied here are durable on other nodes. */
-class ReplicationWait {
-  readonly #coordinator: Coordinator;
-  readonly #clock: Clock;
-  readonly #index: number;
-
-  constructor(coordinator: Coordinator, clock: Clock) {
-    this.#clock = clock;
-    this.#coordinator = coordinator;
-    this.#index = coordinator.stateMachine.appliedIndex;
-  }
-
-  /** The number of other nodes that have them, as far as this node knows. */
-  known(): number {
-    return this.#coordinator.progress.known(this.#index);
-  }
-
-  /**
-   * Resolves with the number of other nodes that have them, once it reaches `wanted`, after
-   * `timeoutMs` (0: never), when the client stops waiting, or when `signal` aborts. Never rejects.
-   */
-  async until(
-    wanted: number,
-    timeoutMs: number,
-    isOver: () => boolean,
-    signal: AbortSignal,
-  ): Promise<number> {
-    const { progress } = this.#coordinator;
-    const clock = this.#clock;
-    const deadline = timeoutMs === 0 ? Infinity : clock.now() + timeoutMs;
-    let count = this.known();
-    while (count < wanted && !isOver() && !signal.aborted && clock.now() < deadline) {
-      const question = progress.ask(this.#index, (answer) => (count = Math.max(count, answer)));
-      const pauseMs = Math.min(askEveryMs, Math.max(0, deadline - clock.now()));
-      await pause(clock, pauseMs, signal);
-      question.forget();
-      count = Math.max(count, this.known());
-    }
-    return count;
-  }
-}
 
 const common = {
   group: 'generic',
@@ -64,7 +20,8 @@ const common = {
 
 /**
  * Everything acknowledged to this connection is applied here when the command runs, and is
- * therefore on the disks of a majority.
+ * therefore on the disks of a majority. It waits until `wanted` other nodes have these entries, or
+ * for `timeoutMs` (0: for ever).
  */
 function waitFor(
   session: Session,
@@ -72,19 +29,27 @@ function waitFor(
   timeoutMs: number,
   write: (reply: SessionReply, count: number) => void,
 ): void {
-  const wait = new ReplicationWait(session.context.coordinator, session.context.clock);
-  const known = wait.known();
-  if (known >= wanted || session.transactions.isRunning) {
-    write(session.reply, known);
-    return;
-  }
+  const { coordinator, clock } = session.context;
+  const { progress } = coordinator;
+  const index = coordinator.stateMachine.appliedIndex;
+  let count = progress.known(index);
+  if (count >= wanted || session.transactions.isRunning) return write(session.reply, count);
   const end = new AbortController();
   let unblocked: UnblockReason | null = null;
-  const count = wait.until(wanted, timeoutMs, () => session.closed, end.signal);
+  const deadline = timeoutMs === 0 ? Infinity : clock.now() + timeoutMs;
+  // It ends when enough other nodes have the entries, at the deadline, or when nobody waits any more.
+  const poll = async (): Promise<void> => {
+    while (count < wanted && !session.closed && !end.signal.aborted && clock.now() < deadline) {
+      const question = progress.ask(index, (answer) => (count = Math.max(count, answer)));
+      await pause(clock, Math.min(askEveryMs, Math.max(0, deadline - clock.now())), end.signal);
+      question.forget();
+      count = Math.max(count, progress.known(index));
+    }
+  };
   session.replyLater(
-    count.then((reached) => (reply) => {
+    poll().then(() => (reply) => {
       if (unblocked === 'error') reply.error(unblockedError);
-      else write(reply, reached);
+      else write(reply, count);
     }),
     {
       unblock: (reason) => {

@@ -3,9 +3,8 @@ import { asReplica } from '../../sentinel/sentinel-master.ts';
 import type { Client } from '../../session/client.ts';
 import { reachableBy } from '../../session/cluster-view.ts';
 import { clusterNodeId } from '../cluster/topology.ts';
+import type { InfoFields } from '../reply-fields.ts';
 import { replicationOffset } from '../server/replicas.ts';
-
-type Fields = readonly (readonly [name: string, value: string | number])[];
 
 /** The members that vote, and how many of them make a majority. */
 export function votersOf({ context }: Client): { voters: MemberView[]; majority: number } {
@@ -14,7 +13,7 @@ export function votersOf({ context }: Client): { voters: MemberView[]; majority:
 }
 
 /** The leader as the master with this name. */
-export function masterFields(client: Client, leader: MemberView, name: string): Fields {
+export function masterFields(client: Client, leader: MemberView, name: string): InfoFields {
   const { node } = client.context;
   const others = node.members.length - 1;
   return [
@@ -34,7 +33,7 @@ export function replicaFields(
   client: Client,
   member: MemberView,
   leader: MemberView | undefined,
-): Fields {
+): InfoFields {
   const replica = asReplica(member, client.context.node.members);
   const { host, port } = reachableBy(client, replica);
   const master = leader && reachableBy(client, leader);
@@ -53,7 +52,7 @@ export function replicaFields(
 }
 
 /** Another member as a Sentinel, which each of them is to clients. */
-export function sentinelFields(client: Client, member: MemberView): Fields {
+export function sentinelFields(client: Client, member: MemberView): InfoFields {
   return [
     ...instanceFields(client, member, clusterNodeId(member.id), 'sentinel'),
     ['last-hello-message', silence(client, member)],
@@ -62,7 +61,7 @@ export function sentinelFields(client: Client, member: MemberView): Fields {
   ];
 }
 
-export function writeFields({ reply }: Client, fields: Fields): void {
+export function writeFields({ reply }: Client, fields: InfoFields): void {
   reply.map(fields.length);
   for (const [name, value] of fields) {
     reply.bulk(name);
@@ -76,7 +75,7 @@ function instanceFields(
   member: MemberView,
   name: string,
   kind: 'master' | 'slave' | 'sentinel',
-): Fields {
+): InfoFields {
   const { host, port } = reachableBy(client, member);
   const silentMs = silence(client, member);
   const { reachable } = member;
@@ -96,7 +95,7 @@ function instanceFields(
   ];
 }
 
-function roleFields(client: Client, member: MemberView, role: 'master' | 'slave'): Fields {
+function roleFields(client: Client, member: MemberView, role: 'master' | 'slave'): InfoFields {
   return [
     ['info-refresh', silence(client, member)],
     ['role-reported', role],

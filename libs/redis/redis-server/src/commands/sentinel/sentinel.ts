@@ -3,6 +3,7 @@ import { reachableBy } from '../../session/cluster-view.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { clusterNodeId } from '../cluster/topology.ts';
 import { container, helpCommand, ordinary } from '../definitions.ts';
+import { writeTexts } from '../reply-fields.ts';
 import {
   masterFields,
   replicaFields,
@@ -56,14 +57,9 @@ const getMasterAddress = masterCommand(
   },
   (client) => {
     const leader = leaderOf(client);
-    if (leader === undefined) {
-      client.reply.nullArray();
-      return;
-    }
+    if (leader === undefined) return client.reply.nullArray();
     const { host, port } = reachableBy(client, leader);
-    client.reply.array(2);
-    client.reply.bulk(host);
-    client.reply.bulk(String(port));
+    writeTexts(client.reply, [host, String(port)]);
   },
 );
 

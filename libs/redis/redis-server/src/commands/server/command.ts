@@ -8,16 +8,10 @@ import {
 } from '@kiwi/commands';
 import type { CommandFlag } from '@kiwi/commands';
 import type { ServerCommand } from '../../session/session-command.ts';
-import { helpCommand } from '../definitions.ts';
+import { helpCommand, ordinary } from '../definitions.ts';
 
 const flags: readonly CommandFlag[] = ['loading', 'stale'];
-const common = {
-  flags,
-  group: 'server',
-  categories: ['slow', 'connection'],
-  keys: [],
-  since: '2.8.13',
-} as const;
+const common = { ...ordinary, flags, categories: ['slow', 'connection'], since: '2.8.13' } as const;
 const unordered = ['nondeterministic_output_order'];
 const perLookup = 'O(N) where N is the number of commands to look up';
 const perCommand = 'O(N) where N is the total number of Redis commands';
@@ -36,8 +30,7 @@ const count: ServerCommand = {
   name: 'command|count',
   arity: 2,
   summary: 'Returns the number of commands.',
-  complexity: 'O(1)',
-  run: (client) => writeCommandCount(client.context.commands.table, client.reply),
+  run: ({ context, reply }) => writeCommandCount(context.commands.table, reply),
 };
 
 const docs: ServerCommand = {
@@ -49,8 +42,7 @@ const docs: ServerCommand = {
   summary: 'Returns documentation for commands.',
   complexity: perLookup,
   tips: unordered,
-  run: (client, args) =>
-    writeCommandDocs(client.context.commands.table, namesIn(args), client.reply),
+  run: ({ context, reply }, args) => writeCommandDocs(context.commands.table, namesIn(args), reply),
 };
 
 const getKeys: ServerCommand = {
@@ -60,8 +52,8 @@ const getKeys: ServerCommand = {
   arity: -3,
   summary: 'Returns the keys of a command call.',
   complexity: perArgument,
-  run: (client, args) =>
-    writeCommandKeys(client.context.commands.table, args.slice(2), false, client.reply),
+  run: ({ context, reply }, args) =>
+    writeCommandKeys(context.commands.table, args.slice(2), false, reply),
 };
 
 const getKeysAndFlags: ServerCommand = {
@@ -72,8 +64,8 @@ const getKeysAndFlags: ServerCommand = {
   since: '7.0.0',
   summary: 'Returns the keys of a command call with their access flags.',
   complexity: perArgument,
-  run: (client, args) =>
-    writeCommandKeys(client.context.commands.table, args.slice(2), true, client.reply),
+  run: ({ context, reply }, args) =>
+    writeCommandKeys(context.commands.table, args.slice(2), true, reply),
 };
 
 const info: ServerCommand = {
@@ -85,8 +77,7 @@ const info: ServerCommand = {
   summary: 'Returns command details for programs.',
   complexity: perLookup,
   tips: unordered,
-  run: (client, args) =>
-    writeCommandInfo(client.context.commands.table, namesIn(args), client.reply),
+  run: ({ context, reply }, args) => writeCommandInfo(context.commands.table, namesIn(args), reply),
 };
 
 const list: ServerCommand = {
@@ -98,8 +89,7 @@ const list: ServerCommand = {
   summary: 'Returns the names of the commands.',
   complexity: perCommand,
   tips: unordered,
-  run: (client, args) =>
-    writeCommandList(client.context.commands.table, args.slice(2), client.reply),
+  run: ({ context, reply }, args) => writeCommandList(context.commands.table, args.slice(2), reply),
 };
 
 const help = helpCommand({ name: 'command', categories: common.categories }, [
@@ -127,5 +117,5 @@ export const command: ServerCommand = {
   complexity: perCommand,
   tips: unordered,
   subcommands: [count, docs, getKeys, getKeysAndFlags, help, info, list],
-  run: (client) => writeCommandInfo(client.context.commands.table, [], client.reply),
+  run: ({ context, reply }) => writeCommandInfo(context.commands.table, [], reply),
 };

@@ -1,4 +1,5 @@
 import { globMatch } from '@kiwi/commands';
+import { messageOf } from '@kiwi/kernel';
 import { secretParameters } from '../../parameters/stored-parameters.ts';
 import type { Client } from '../../session/client.ts';
 import type { ServerContext } from '../../session/server-context.ts';
@@ -8,15 +9,10 @@ import type { ConfigChange } from '../../settings.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
 import { immutableInRedis, parametersOf } from './config-parameters.ts';
 
-/** What the subcommands of CONFIG have in common. */
-const configAdmin = {
-  ...administrative,
-} as const;
-
 const perParameter = 'O(N) when N is the number of configuration parameters provided';
 
 const get: ServerCommand = {
-  ...configAdmin,
+  ...administrative,
   name: 'config|get',
   syntax: 'parameter...',
   history: [['7.0.0', 'Accepts several patterns.']],
@@ -38,7 +34,7 @@ const get: ServerCommand = {
 };
 
 const set: ServerCommand = {
-  ...configAdmin,
+  ...administrative,
   name: 'config|set',
   syntax: 'data{parameter value}...',
   history: [['7.0.0', 'Accepts several parameters.']],
@@ -115,21 +111,19 @@ function logChange({ context, address }: Client, args: readonly string[]): void 
 }
 
 const rewrite: ServerCommand = {
-  ...configAdmin,
+  ...administrative,
   name: 'config|rewrite',
   arity: 2,
   since: '2.8.0',
   summary:
     'Writes the parameters changed by CONFIG SET to the configuration file and keeps its comments.',
-  complexity: 'O(1)',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   barrier: true,
   run(session) {
     const { context, reply } = session;
     const { settings, configFile, setParameters, logger } = context;
     if (settings.configFile === '' || configFile === null) {
-      reply.error('ERR The server is running without a config file');
-      return;
+      return reply.error('ERR The server is running without a config file');
     }
     const names = [...setParameters];
     session.replyLater(
@@ -140,10 +134,8 @@ const rewrite: ServerCommand = {
           to.ok();
         },
         (error: unknown) => (to) => {
-          const { message } = error as { message?: unknown };
-          to.error(
-            `ERR Rewriting config file: ${String(message).replaceAll(/\s*[\r\n]+\s*/g, ' ')}`,
-          );
+          const reason = messageOf(error).replaceAll(/\s*[\r\n]+\s*/g, ' ');
+          to.error(`ERR Rewriting config file: ${reason}`);
         },
       ),
     );
@@ -157,12 +149,8 @@ function changeOf(context: ServerContext, name: string): ConfigChange {
   return { name, value };
 }
 
-export function resetStatistics({
-  statistics,
-  commands,
-  keyspace,
-  coordinator,
-}: ServerContext): void {
+export function resetStatistics(context: ServerContext): void {
+  const { statistics, commands, keyspace, coordinator } = context;
   statistics.reset();
   commands.resetStatistics();
   keyspace.lookups.reset();
@@ -172,12 +160,11 @@ export function resetStatistics({
 }
 
 const resetStat: ServerCommand = {
-  ...configAdmin,
+  ...administrative,
   name: 'config|resetstat',
   arity: 2,
   since: '2.0.0',
   summary: 'Sets the counters of INFO to zero.',
-  complexity: 'O(1)',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run(session) {
     resetStatistics(session.context);

@@ -19,11 +19,7 @@ export const failover: ServerCommand = {
   run(client, args) {
     const target = targetOf(client, args.slice(1));
     if (typeof target === 'string') return client.reply.error(target);
-    answerFromCluster(
-      client,
-      (cluster) => cluster.transferLeader(target),
-      (reply) => reply.ok(),
-    );
+    answerFromCluster(client, (cluster) => cluster.transferLeader(target));
   },
 };
 

@@ -1,4 +1,5 @@
 import type { ServerCommand } from '../../session/session-command.ts';
+import { ordinary } from '../definitions.ts';
 
 const columnsDefault = 40;
 const columnsMax = 200;
@@ -33,13 +34,12 @@ function partAt(distance: number, angle: number): string {
 }
 
 export const lolwut: ServerCommand = {
+  ...ordinary,
   name: 'lolwut',
   syntax: '[VERSION version:integer]',
   arity: -1,
   flags: ['readonly', 'fast'],
-  group: 'server',
   categories: ['read', 'fast'],
-  keys: [],
   since: '5.0.0',
   summary: 'Draws a kiwi of the given width and shows the version.',
   complexity: 'O(N) where N is the number of characters drawn',
@@ -47,8 +47,7 @@ export const lolwut: ServerCommand = {
     const rest = (args[1] ?? '').toLowerCase() === 'version' ? args.slice(3) : args.slice(1);
     const asked = rest[0] ?? String(columnsDefault);
     if (!/^-?\d{1,9}$/.test(asked)) {
-      client.reply.error('ERR value is not an integer or out of range');
-      return;
+      return client.reply.error('ERR value is not an integer or out of range');
     }
     const columns = Math.min(Math.max(Number(asked), 8), columnsMax);
     const { kiwiVersion } = client.context.node;

@@ -9,12 +9,7 @@ export function writeModules({ context, reply }: Client): void {
   const { modules } = announcementOf(context.coordinator);
   reply.array(modules.length);
   for (const { name, version } of modules) {
-    writeMap(reply, {
-      name: name,
-      ver: version,
-      path: '',
-      args: () => reply.array(0),
-    });
+    writeMap(reply, { name, ver: version, path: '', args: () => reply.array(0) });
   }
 }
 

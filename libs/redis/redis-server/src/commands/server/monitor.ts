@@ -10,8 +10,7 @@ export const monitor: SessionCommand = {
   barrier: true,
   run(session) {
     if (session.transactions.isRunning) {
-      session.reply.error("ERR MONITOR isn't allowed for DENY BLOCKING client");
-      return;
+      return session.reply.error("ERR MONITOR isn't allowed for DENY BLOCKING client");
     }
     // As in Redis, a second MONITOR has no reply.
     if (session.isMonitor) return;

@@ -2,6 +2,7 @@ import type { Client } from '../../session/client.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
+import { writeTexts } from '../reply-fields.ts';
 import { redisMode } from './server-info.ts';
 
 /** Another server that receives the changes of this one. */
@@ -71,26 +72,28 @@ export const role: ServerCommand = {
     const { reply, context } = client;
     const { node, coordinator } = context;
     const leader = node.members.find(({ id }) => id === node.leader);
-    if (actsAsReplica(client)) {
+    const writeReplica = (
+      master: { host: string; port: number },
+      state: string,
+      offset: number,
+    ) => {
       reply.array(5);
       reply.bulk('slave');
-      reply.bulk(leader?.host ?? '');
-      reply.integer(leader?.port ?? 0);
-      reply.bulk(leader === undefined ? 'connect' : 'connected');
-      reply.integer(node.appliedIndex);
-      return;
+      reply.bulk(master.host);
+      reply.integer(master.port);
+      reply.bulk(state);
+      reply.integer(offset);
+    };
+    if (actsAsReplica(client)) {
+      const state = leader === undefined ? 'connect' : 'connected';
+      return writeReplica(leader ?? { host: '', port: 0 }, state, node.appliedIndex);
     }
     const followed = coordinator.stateMachine.followed.state;
     if (followed !== null) {
-      const { host, port, data, isLinked, offset } = followed;
+      const { data, isLinked, offset } = followed;
       const isLoading = data === 'partial';
-      reply.array(5);
-      reply.bulk('slave');
-      reply.bulk(host);
-      reply.integer(port);
-      reply.bulk(isLinked ? 'connected' : isLoading ? 'sync' : 'connect');
-      reply.integer(isLoading || data === 'none' ? -1 : offset);
-      return;
+      const state = isLinked ? 'connected' : isLoading ? 'sync' : 'connect';
+      return writeReplica(followed, state, isLoading || data === 'none' ? -1 : offset);
     }
     const replicas = replicasOf(context).filter(({ isOnline }) => isOnline);
     reply.array(3);
@@ -98,10 +101,7 @@ export const role: ServerCommand = {
     reply.integer(replicationOffset(context));
     reply.array(replicas.length);
     for (const { host, port, offset } of replicas) {
-      reply.array(3);
-      reply.bulk(host);
-      reply.bulk(String(port));
-      reply.bulk(String(offset));
+      writeTexts(reply, [host, String(port), String(offset)]);
     }
   },
 };

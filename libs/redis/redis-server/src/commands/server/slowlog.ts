@@ -55,7 +55,6 @@ const slowlogLen: ServerCommand = {
   name: 'slowlog|len',
   arity: 2,
   summary: 'Returns the number of slow commands in the log.',
-  complexity: 'O(1)',
   tips: ['request_policy:all_nodes', 'response_policy:agg_sum', 'nondeterministic_output'],
   run: ({ reply, context }) => reply.integer(context.statistics.slowLog.length),
 };

@@ -1,5 +1,6 @@
 import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
+import { writeTexts } from '../reply-fields.ts';
 
 export const time: ServerCommand = {
   ...ordinary,
@@ -13,8 +14,7 @@ export const time: ServerCommand = {
   run(client) {
     const nowMs = client.context.clock.wallClock();
     const seconds = Math.floor(nowMs / 1000);
-    client.reply.array(2);
-    client.reply.bulk(String(seconds));
-    client.reply.bulk(String(Math.floor((nowMs - seconds * 1000) * 1000)));
+    const microseconds = Math.floor((nowMs - seconds * 1000) * 1000);
+    writeTexts(client.reply, [String(seconds), String(microseconds)]);
   },
 };

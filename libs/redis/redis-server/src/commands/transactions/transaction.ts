@@ -5,6 +5,7 @@ const transactionCommand = {
   group: 'transactions',
   arity: 1,
   keys: [],
+  complexity: 'O(1)',
   atOnce: true,
 } as const;
 
@@ -19,7 +20,6 @@ const multi: SessionCommand = {
   name: 'multi',
   since: '1.2.0',
   summary: 'Starts a transaction. The following commands are queued until EXEC.',
-  complexity: 'O(1)',
   runsInTransaction: true,
   run: (session) => session.transactions.begin(),
 };
@@ -64,7 +64,6 @@ const unwatch: SessionCommand = {
   name: 'unwatch',
   since: '2.2.0',
   summary: 'Stops watching all keys.',
-  complexity: 'O(1)',
   run: (session) => session.transactions.unwatch(),
 };
 

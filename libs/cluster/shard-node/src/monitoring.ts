@@ -3,6 +3,7 @@ import { memberOn } from '@kiwi/cluster-config';
 import { allShards, machinesOf, nextStep, plannedMoves } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import type { ShardPeers } from './shard-peers.ts';
+import { json } from './shard-routes.ts';
 
 /** How many moves `kiwi rebalance` would make or finish. */
 export function pendingMoves(map: ClusterMap): number {

@@ -72,7 +72,7 @@ export class RedisNodeView implements NodeView {
   }
 
   get members(): readonly MemberView[] {
-    const { clock, raft, transport, view, announced } = this.#options;
+    const { announcements, clock, raft, transport, view, announced } = this.#options;
     const [nowMs, wallMs] = [clock.now(), clock.wallClock()];
     const acked = new Map(raft.status.peers.map((peer) => [peer.id, peer.matchIndex]));
     const links = new Map(transport.status.peers.map((peer) => [peer.id, peer]));

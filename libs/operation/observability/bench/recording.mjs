@@ -1,5 +1,5 @@
 // Measures the cost of recording one command. Run by `npm run bench -- library observability`.
-import { CommandStats, ErrorCounter, FastHistogram, commandSecondsBounds } from '../dist/index.js';
+import { ErrorCounter, FastHistogram, commandSecondsBounds } from '../dist/index.js';
 import { Counter, Histogram, Registry } from 'prom-client';
 
 const names = Array.from({ length: 240 }, (_, i) => `command${i}`);
@@ -13,10 +13,6 @@ function measure(label, operation, operations = 20_000_000) {
   console.log(`${label.padEnd(52)} ${ns.toFixed(1).padStart(8)} ns`);
 }
 
-const stats = new CommandStats(names);
-measure('CommandStats.called', (n) => {
-  for (let i = 0; i < n; i += 1) stats.called(i % 240);
-});
 const histogram = new FastHistogram(commandSecondsBounds);
 measure('FastHistogram.observe (0.1-3.7 ms)', (n) => {
   for (let i = 0; i < n; i += 1) histogram.observe(latencies[i & 1023]);

@@ -1,17 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import {
-  AuditLog,
-  CommandStats,
-  createLogger,
-  ErrorCounter,
-  FastHistogram,
-  KiwiMetrics,
-} from './index.ts';
+import { AuditLog, createLogger, ErrorCounter, FastHistogram, KiwiMetrics } from './index.ts';
 import type { MetricsSource } from './index.ts';
 
 function exampleSource(): MetricsSource {
-  const stats = new CommandStats(['get', 'set']);
   const histogram = new FastHistogram([1, 2, 4]);
   return {
     raft: () => ({
@@ -37,8 +29,8 @@ function exampleSource(): MetricsSource {
       bytesOut: 0,
     }),
     commands: () => ({
-      totals: stats.totals(),
-      latencySeconds: stats.latency,
+      totals: [],
+      latencySeconds: { read: histogram, write: histogram, local: histogram },
       errors: new ErrorCounter().totals(),
     }),
     log: () => ({

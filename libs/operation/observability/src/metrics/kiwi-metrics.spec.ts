@@ -1,21 +1,30 @@
 import { describe, expect, test } from '@jest/globals';
-import { CommandStats } from './command-stats.ts';
+import type {
+  CommandKind,
+  CommandTotals,
+  MetricsSource,
+  PersistenceSample,
+  RaftSample,
+} from './metrics-source.ts';
 import { ErrorCounter } from './error-counter.ts';
-import { FastHistogram } from './histogram.ts';
+import { commandSecondsBounds, FastHistogram } from './histogram.ts';
 import { KiwiMetrics } from './kiwi-metrics.ts';
 import { metricTable } from './table/metric-table.ts';
-import type { MetricsSource, PersistenceSample, RaftSample } from './metrics-source.ts';
 
 function setUp(): {
   metrics: KiwiMetrics;
-  stats: CommandStats;
+  stats: { totals: CommandTotals[]; latency: Record<CommandKind, FastHistogram> };
   errors: ErrorCounter;
   fsync: FastHistogram;
   raft: { now: RaftSample };
   persistence: { now: PersistenceSample };
   source: MetricsSource;
 } {
-  const stats = new CommandStats(['get', 'set', 'ping']);
+  const latencies = () => new FastHistogram(commandSecondsBounds);
+  const stats = {
+    totals: [],
+    latency: { read: latencies(), write: latencies(), local: latencies() },
+  };
   const errors = new ErrorCounter();
   const fsync = new FastHistogram([0.001, 0.01]);
   const counts = new FastHistogram([1, 10]);
@@ -65,7 +74,7 @@ function setUp(): {
       bytesOut: 2000,
     }),
     commands: () => ({
-      totals: stats.totals(),
+      totals: stats.totals,
       latencySeconds: stats.latency,
       errors: errors.totals(),
     }),
@@ -195,9 +204,7 @@ describe('the metrics', () => {
 
   test('count commands by name, with failures, latencies by kind and error prefixes', async () => {
     const { metrics, stats, errors } = setUp();
-    stats.called(1);
-    stats.called(1);
-    stats.failed(1);
+    stats.totals = [{ name: 'set', calls: 2, failures: 1 }];
     stats.latency.write.observe(0.002, 2);
     errors.count('ERR nope');
     const samples = await scrape(metrics);
@@ -224,9 +231,9 @@ describe('the metrics', () => {
 
   test('read the source once per scrape', async () => {
     const { metrics, stats } = setUp();
-    stats.called(0);
+    stats.totals = [{ name: 'get', calls: 1, failures: 0 }];
     expect((await scrape(metrics)).get('kiwi_commands_total{command="get"}')).toBe(1);
-    stats.called(0);
+    stats.totals = [{ name: 'get', calls: 2, failures: 0 }];
     expect((await scrape(metrics)).get('kiwi_commands_total{command="get"}')).toBe(2);
     // The value is not 3, because a counter that is read, not incremented, must not add up over
     // scrapes.

@@ -1,5 +1,19 @@
-import type { CommandKind, CommandTotals } from './command-stats.ts';
 import type { HistogramSource } from './histogram.ts';
+
+/**
+ * `local`: answered without the keyspace (PING, CLIENT). `read` and `write` go through consensus.
+ */
+export type CommandKind = 'read' | 'write' | 'local';
+
+export const commandKinds: readonly CommandKind[] = ['read', 'write', 'local'];
+
+/** Totals of one command since the process started. */
+export interface CommandTotals {
+  readonly name: string;
+  readonly calls: number;
+  /** Calls answered with an error. */
+  readonly failures: number;
+}
 
 /** Consensus as this node sees it. */
 export interface RaftSample {

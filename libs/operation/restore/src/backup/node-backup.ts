@@ -5,6 +5,7 @@ import { release } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { Shard } from '@kiwi/sharding';
 import { NodeSource } from './node-source.ts';
+import type { BackedUpComponents } from './node-source.ts';
 
 /** The components of the outside world that a backup uses. */
 interface BackupWorld {

@@ -1,9 +1,11 @@
 import type { HistogramSource } from '../histogram.ts';
 import type { MetricsSource } from '../metrics-source.ts';
 
+type SampleOf<Read> = Read extends () => infer Sample ? Sample : undefined;
+
 /** Everything a scrape reports, taken at one moment so that indexes are consistent. */
 export type MetricsSample = {
-  readonly [Topic in keyof MetricsSource]: ReturnType<NonNullable<MetricsSource[Topic]>>;
+  readonly [Topic in keyof Required<MetricsSource>]: SampleOf<MetricsSource[Topic]>;
 };
 
 /** One time series: the values of the labels in the order of `labels`, and the number. */

@@ -1,5 +1,5 @@
-import { commandKinds } from '../command-stats.ts';
-import { numbersOf, seconds } from './metric-definition.ts';
+import { commandKinds } from '../metrics-source.ts';
+import { numbersOf } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 
 const ofFollowing = numbersOf(({ following }) => following);

@@ -1,6 +1,8 @@
 /** The kinds of operating errors; see `docs/errors.md` for every code. */
 export type KiwiErrorKind = 'config' | 'network' | 'storage' | 'raft';
 
+type ErrorOptions = { cause?: unknown; details?: Readonly<Record<string, unknown>> };
+
 /**
  * The base of all errors that Kiwi's libraries throw on purpose. Check `code`, not the message or
  * `instanceof`.
@@ -11,12 +13,7 @@ export class KiwiError extends Error {
   readonly kind: KiwiErrorKind;
   readonly details: Readonly<Record<string, unknown>>;
 
-  constructor(
-    kind: KiwiErrorKind,
-    code: string,
-    message: string,
-    options: { cause?: unknown; details?: Readonly<Record<string, unknown>> } = {},
-  ) {
+  constructor(kind: KiwiErrorKind, code: string, message: string, options: ErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = new.target.name;
     this.kind = kind;
@@ -24,8 +21,6 @@ export class KiwiError extends Error {
     this.details = options.details ?? {};
   }
 }
-
-type ErrorOptions = { cause?: unknown; details?: Readonly<Record<string, unknown>> };
 
 /** The configuration is wrong; the process does not start. */
 export class ConfigError extends KiwiError {

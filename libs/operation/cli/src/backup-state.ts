@@ -17,12 +17,10 @@ export function backupStateOf({ members }: ClusterView): BackupState {
   const successes = configured.flatMap(
     (metrics) => metrics.get('kiwi_backup_last_success_timestamp_seconds') ?? [],
   );
+  const withoutBackup = known.length === 0 ? 'unknown' : 'none';
   return {
-    state: copying ? 'copying' : configured.length > 0 ? 'stopped' : stateWithoutBackup(known),
+    state: copying ? 'copying' : configured.length > 0 ? 'stopped' : withoutBackup,
     lagSeconds: copying?.get('kiwi_backup_lag_seconds') ?? null,
     lastSuccessSeconds: successes.length === 0 ? null : Math.max(...successes),
   };
 }
-
-const stateWithoutBackup = (known: readonly unknown[]): 'none' | 'unknown' =>
-  known.length === 0 ? 'unknown' : 'none';

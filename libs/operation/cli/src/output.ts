@@ -4,13 +4,11 @@ export interface Output {
 }
 
 /** Prints a result as JSON for programs, or as text for people. */
-export function print(
-  output: Output,
-  isJson: boolean,
-  value: unknown,
-  describe: () => string,
-): void {
-  output.write(isJson ? `${JSON.stringify(value, null, 2)}\n` : `${describe()}\n`);
+export type Print = (value: unknown, describe: () => string) => void;
+
+export function printer(output: Output, { json = false }: { readonly json?: boolean }): Print {
+  return (value, describe) =>
+    output.write(`${json ? JSON.stringify(value, null, 2) : describe()}\n`);
 }
 
 /** Aligns columns. The first row is the heading. */
@@ -18,12 +16,6 @@ export function table(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, i) =>
     Math.max(...rows.map((row) => (row[i] ?? '').length)),
   );
-  return rows
-    .map((row) =>
-      row
-        .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
+  const padded = (cell: string, i: number) => cell.padEnd(widths[i] ?? 0);
+  return rows.map((row) => row.map(padded).join('  ').trimEnd()).join('\n');
 }

@@ -32,7 +32,7 @@ export class FullSyncFiles {
   readonly #options: FullSyncFilesOptions;
   readonly #directory: string;
   readonly #stopped = new AbortController();
-  #writing: Promise<SharedFile> | null = null;
+  #writing: Promise<() => FullSync> | null = null;
 
   private constructor(options: FullSyncFilesOptions) {
     this.#options = options;
@@ -49,7 +49,7 @@ export class FullSyncFiles {
 
   async create(isUrgent: () => boolean): Promise<FullSync> {
     this.#writing ??= this.#write(isUrgent).finally(() => (this.#writing = null));
-    return (await this.#writing).use();
+    return (await this.#writing)();
   }
 
   /** Ends the process that writes a file, if there is one. */
@@ -57,7 +57,7 @@ export class FullSyncFiles {
     this.#stopped.abort();
   }
 
-  async #write(isUrgent: () => boolean): Promise<SharedFile> {
+  async #write(isUrgent: () => boolean): Promise<() => FullSync> {
     const { disk, program, save } = this.#options;
     if (program === null) throw new Error('this node cannot write an RDB file for a replica');
     await save();
@@ -65,9 +65,9 @@ export class FullSyncFiles {
     try {
       const path = join(this.#directory, 'dump.rdb');
       const job = { program, path, isUrgent, signal: this.#stopped.signal };
-      const { position, bytes } = await convert(this.#options, job);
+      const written = await convert(this.#options, job);
       // The open file stays readable without its name.
-      return new SharedFile(await disk.open(path), bytes, position);
+      return share(await disk.open(path), written);
     } finally {
       await this.#clear();
     }
@@ -78,40 +78,25 @@ export class FullSyncFiles {
   }
 }
 
-/** A file that is closed when its last reader has released it. */
-class SharedFile {
-  readonly #file: ReadableFile;
-  readonly #bytes: number;
-  readonly #position: FullSync['position'];
-  #readers = 0;
-
-  constructor(file: ReadableFile, bytes: number, position: FullSync['position']) {
-    this.#file = file;
-    this.#bytes = bytes;
-    this.#position = position;
-  }
-
-  use(): FullSync {
-    this.#readers++;
-    return {
-      position: this.#position,
-      bytes: this.#bytes,
-      read: () => this.#read(),
-      release: () => {
-        if (--this.#readers === 0) void this.#file.close();
-      },
-    };
-  }
-
-  async *#read(): AsyncGenerator<Buffer> {
-    for (let at = 0; at < this.#bytes;) {
-      const piece = Buffer.allocUnsafe(Math.min(pieceBytes, this.#bytes - at));
-      const bytesRead = await this.#file.read(piece, at);
+/** Returns a function that adds a reader. The file is closed when the last one has released it. */
+function share(file: ReadableFile, { bytes, position }: WrittenFullSync): () => FullSync {
+  let readers = 0;
+  async function* read(): AsyncGenerator<Buffer> {
+    for (let at = 0; at < bytes;) {
+      const piece = Buffer.allocUnsafe(Math.min(pieceBytes, bytes - at));
+      const bytesRead = await file.read(piece, at);
       if (bytesRead === 0) throw new Error('the RDB file ended early');
       at += bytesRead;
       yield piece.subarray(0, bytesRead);
     }
   }
+  const release = (): void => {
+    if (--readers === 0) void file.close();
+  };
+  return () => {
+    readers++;
+    return { position, bytes, read, release };
+  };
 }
 
 interface Conversion {

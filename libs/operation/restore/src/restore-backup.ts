@@ -53,11 +53,8 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   if (machines.length === 0) throw operationError('The new cluster needs a member.');
   const pinnedDatabases = checkedPinned(options.pinnedDatabases);
   return withMoment(options, async (located) => {
-    const {
-      shards = located.length,
-      onProgress = () => undefined,
-      world = realRestoreWorld,
-    } = options;
+    const { shards = located.length, onProgress = () => undefined } = options;
+    const world = options.world ?? realRestoreWorld;
     const memoryBytes = options.memoryBytes ?? null;
     const job = { shards: located, onProgress, world, memoryBytes, pinnedDatabases };
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));

@@ -51,14 +51,11 @@ export async function restoreGroup(
   // Two states are open while slots are copied.
   const memoryBytes =
     job.memoryBytes === null ? null : job.memoryBytes / (others.length === 0 ? 1 : 2);
+  const withBudget = { ...job, memoryBytes };
   const directory = await NewDataDirectory.create(path, job.world);
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
-    const { state, files } = await load(
-      { ...job, memoryBytes },
-      first,
-      directory.checkpointDirectory,
-    );
+    const { state, files } = await load(withBudget, first, directory.checkpointDirectory);
     let { timeMs, loss } = state;
     const pinnedDatabases =
       target.index > 0 ? pinnedBefore : (job.pinnedDatabases ?? state.pinnedDatabases);
@@ -67,7 +64,7 @@ export async function restoreGroup(
     await state.keepSlots(slots);
     for (const shard of others) {
       const folder = join(directory.unfinished, `shard-${shard}`);
-      const other = await load({ ...job, memoryBytes }, shard, folder);
+      const other = await load(withBudget, shard, folder);
       await state.copySlots(other.state, slots);
       timeMs = Math.max(timeMs, other.state.timeMs);
       loss ??= other.state.loss;

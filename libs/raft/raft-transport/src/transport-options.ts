@@ -119,23 +119,15 @@ export interface GrpcTransportOptions {
 }
 
 /** The options with all defaults. */
-export interface TransportSettings {
-  readonly id: NodeId;
+export interface TransportSettings extends Required<
+  Omit<GrpcTransportOptions, 'listen' | 'reflection' | 'busySigns'>
+> {
   /** The id may become known while the node runs. */
   clusterId: string;
-  readonly address: string;
-  readonly credentials: () => ChannelCredentials;
-  readonly secrets: () => MemberSecrets;
-  readonly accepts: (peer: NodeId) => boolean;
   /** Null without signs. */
   readonly busySigns: BusySignOptions | null;
   readonly limits: TransportLimits;
   readonly timing: TransportTiming;
-  readonly logger: Logger;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly randomBytes: (count: number) => Buffer;
-  readonly grpc: GrpcNetwork;
 }
 
 export const defaultLimits: TransportLimits = {

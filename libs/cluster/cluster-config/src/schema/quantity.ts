@@ -46,9 +46,7 @@ export function parseQuantity(text: string, unit?: Unit): number | null {
   const [, digits = '', suffix = ''] = /^([\d._]+) ?([a-z]+)$/i.exec(text) ?? [];
   const amount = parseAmount(digits);
   const factors = unit === 'bytes' ? sizes : durations;
-  const factor = Object.hasOwn(factors, suffix.toLowerCase())
-    ? factors[suffix.toLowerCase()]
-    : undefined;
+  const factor = new Map(Object.entries(factors)).get(suffix.toLowerCase());
   if (amount === null || factor === undefined) return null;
   return whole((amount * factor) / (unit === 'bytes' ? 1 : millisecondsPer[unit]));
 }

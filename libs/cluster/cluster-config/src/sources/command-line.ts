@@ -3,15 +3,10 @@ import type { Setting } from '../schema/settings.ts';
 import type { Findings } from './findings.ts';
 import { configFileVariable } from './environment.ts';
 import { acceptNamed } from './named-value.ts';
+import { booleanWord } from './setting-value.ts';
 
 /** The requested action. Default: `run`. */
-export type CommandLineAction =
-  | 'run'
-  | 'help'
-  | 'version'
-  | 'print-config'
-  | 'sample-config'
-  | 'check-config';
+export type CommandLineAction = 'run' | (typeof actionFlags)[number]['action'];
 
 export interface CommandLine {
   readonly action: CommandLineAction;
@@ -23,14 +18,13 @@ export interface CommandLine {
 }
 
 /** The flags that request an action other than `run`, with their descriptions. */
-export const actionFlags: readonly { readonly action: CommandLineAction; readonly doc: string }[] =
-  [
-    { action: 'help', doc: 'Prints this text.' },
-    { action: 'version', doc: 'Prints the release.' },
-    { action: 'check-config', doc: 'Says what is wrong with the configuration.' },
-    { action: 'print-config', doc: 'Prints the values in force and their sources.' },
-    { action: 'sample-config', doc: 'Prints a configuration file that explains every setting.' },
-  ];
+export const actionFlags = [
+  { action: 'help', doc: 'Prints this text.' },
+  { action: 'version', doc: 'Prints the release.' },
+  { action: 'check-config', doc: 'Says what is wrong with the configuration.' },
+  { action: 'print-config', doc: 'Prints the values in force and their sources.' },
+  { action: 'sample-config', doc: 'Prints a configuration file that explains every setting.' },
+] as const;
 
 const actions: ReadonlySet<string> = new Set(actionFlags.map(({ action }) => action));
 
@@ -114,8 +108,6 @@ function parseArguments(argv: readonly string[]): readonly Argument[] {
   }
   return found;
 }
-
-const booleanWord = /^(?:true|false|yes|no|on|off|0|1)$/i;
 
 /** Whether a word after a flag is its value. A boolean flag may have none. */
 function accepts(name: string, text: string): boolean {

@@ -2,11 +2,11 @@ import { ConfigError } from '@kiwi/kernel';
 import type { Setting, SettingValue } from '../schema/settings.ts';
 
 /** The sources of settings, weakest first. */
-type OriginKind = 'default' | 'file' | 'environment' | 'flag' | 'member';
+const originKinds = ['default', 'file', 'environment', 'flag', 'member'] as const;
 
 /** Where a value came from. `member`: derived from the node's own entry in `cluster.members`. */
 export interface Origin {
-  readonly kind: OriginKind;
+  readonly kind: (typeof originKinds)[number];
   /** The name of the origin in messages: `default`, `kiwi.toml:7`, `KIWI_SERVER_PORT`, `--port`. */
   readonly label: string;
 }
@@ -26,17 +26,9 @@ export interface EffectiveSetting extends SourcedValue {
 
 export const defaultOrigin: Origin = { kind: 'default', label: 'default' };
 
-const strength: Readonly<Record<OriginKind, number>> = {
-  default: 0,
-  file: 1,
-  environment: 2,
-  flag: 3,
-  member: 4,
-};
-
 /** Whether `b` overrides `a`. */
 export function isWeaker(a: Origin, b: Origin): boolean {
-  return strength[a.kind] < strength[b.kind];
+  return originKinds.indexOf(a.kind) < originKinds.indexOf(b.kind);
 }
 
 /** A fault, reported on one line of a message. */

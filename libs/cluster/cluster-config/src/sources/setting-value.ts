@@ -5,6 +5,8 @@ import type { Findings, Origin } from './findings.ts';
 import { unquoted, withPlainSpaces } from '../typography.ts';
 import { valueFault } from './findings.ts';
 
+export const booleanWord = /^(?:true|false|yes|no|on|off|0|1)$/i;
+
 /** Checks a value from TOML. A string means the same as in the environment. */
 export function acceptTyped(
   setting: Setting,
@@ -99,7 +101,7 @@ function valueOf(setting: Exclude<Setting, { type: 'list' }>, text: string): Set
       return value !== null && value >= min && value <= max ? value : null;
     }
     case 'boolean':
-      return booleans.get(plain.toLowerCase()) ?? null;
+      return booleanWord.test(plain) ? /^(?:true|yes|on|1)$/i.test(plain) : null;
     case 'choice': {
       const word = plain.toLowerCase();
       return setting.choices.includes(word) ? word : (setting.redisChoices?.[word] ?? null);
@@ -111,17 +113,6 @@ function valueOf(setting: Exclude<Setting, { type: 'list' }>, text: string): Set
     }
   }
 }
-
-const booleans = new Map([
-  ['true', true],
-  ['yes', true],
-  ['on', true],
-  ['1', true],
-  ['false', false],
-  ['no', false],
-  ['off', false],
-  ['0', false],
-]);
 
 /**
  * Removes surrounding blanks and quotes, which shells and `docker --env-file` leave, and replaces

@@ -56,13 +56,9 @@ function readParameters(
       const found = `found ${describe(value)}; allowed: a string or a number`;
       findings.refuse(origin.label, path, found);
     } else if (!acceptNamed(name.toLowerCase(), [String(value)], origin, findings)) {
+      const text = `unknown parameter${suggestion(name, findings.parameterNames)}`;
       if (findings.rules === null) findings.parameters.set(name, { value: String(value), origin });
-      else
-        findings.refuse(
-          origin.label,
-          path,
-          `unknown parameter${suggestion(name, findings.parameterNames)}`,
-        );
+      else findings.refuse(origin.label, path, text);
     }
   }
 }
@@ -104,11 +100,8 @@ function keyHint(key: string, section: string | null): string {
     );
     return `; did you mean ${names.join(' or ')}?`;
   }
-  const known = settingsOf(section);
-  return suggestion(
-    key,
-    known.map((setting) => setting.key),
-  );
+  const known = settingsOf(section).map((setting) => setting.key);
+  return suggestion(key, known);
 }
 
 function unknownTopLevel(name: string, content: unknown): string {

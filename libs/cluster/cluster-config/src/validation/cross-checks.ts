@@ -55,11 +55,8 @@ export function checkSecret(merged: MergedSettings): void {
  * `cluster.node_id`: for example the file's port when `--node-id` names another member.
  */
 export function checkOwnPort(merged: MergedSettings, own: MemberAddress): void {
-  const [port, raftPort, announcePort] = [
-    'server.port',
-    'server.raft_port',
-    'cluster.announce_port',
-  ] as const;
+  const [port, raftPort] = ['server.port', 'server.raft_port'];
+  const announcePort = 'cluster.announce_port';
   if (!merged.sound(port, raftPort, announcePort)) return;
   const listensOn = [port, raftPort, announcePort].map((path) => merged.integer(path));
   if (listensOn.includes(own.port) && merged.integer(raftPort) === 0) return;

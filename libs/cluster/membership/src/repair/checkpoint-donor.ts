@@ -24,7 +24,7 @@ interface Transfer {
   /** The piece that was asked for last, and its number. */
   piece: Promise<Uint8Array | null>;
   sequence: number;
-  cancelEnd: Cancel;
+  cancelEnd?: Cancel;
 }
 
 /** Sends this node's checkpoint to members whose own is damaged. It verifies what it reads. */
@@ -71,26 +71,21 @@ export class CheckpointDonor implements CheckpointOffer {
     const reader = files.read();
     if (reader === null) throw new ClusterError('refused', 'it has no checkpoint');
     const id = newId();
-    const transfer = {
-      reader,
-      piece: Promise.resolve(null),
-      sequence: -1,
-      cancelEnd: () => undefined,
-    };
+    const transfer: Transfer = { reader, piece: Promise.resolve(null), sequence: -1 };
     this.#transfers.set(id, transfer);
     this.#awaitNext(id, transfer);
     return id;
   }
 
   #awaitNext(id: string, transfer: Transfer): void {
-    transfer.cancelEnd();
+    transfer.cancelEnd?.();
     transfer.cancelEnd = this.#options.clock.schedule(silenceMsMax, () => this.#end(id));
   }
 
   #end(id: string): void {
     const transfer = this.#transfers.get(id);
     this.#transfers.delete(id);
-    transfer?.cancelEnd();
+    transfer?.cancelEnd?.();
     void transfer?.reader.close();
   }
 }

@@ -38,7 +38,7 @@ export interface SessionComponents {
 
 /** One backup run. It starts by listing the target and ends at the first error. */
 export class BackupSession {
-  readonly #parts: SessionComponents;
+  readonly #components: SessionComponents;
   readonly #log: LogCopier;
   readonly #ended = new AbortController();
   /** The newest checkpoint from which the log reaches up to now. Null before the first check. */
@@ -47,14 +47,14 @@ export class BackupSession {
   #checkedMs = -Infinity;
   #copying: Promise<unknown> = Promise.resolve();
 
-  private constructor(parts: SessionComponents, log: LogCopier) {
-    this.#parts = parts;
+  private constructor(components: SessionComponents, log: LogCopier) {
+    this.#components = components;
     this.#log = log;
   }
 
   /** @throws StorageError `KIWI_BACKUP_FOREIGN`, `KIWI_BACKUP_TARGET`, `KIWI_BACKUP_DAMAGED` */
-  static async begin(parts: SessionComponents): Promise<BackupSession> {
-    const { source, target, inventory, release, wallClock, logger } = parts;
+  static async begin(components: SessionComponents): Promise<BackupSession> {
+    const { source, target, inventory, release, wallClock, logger } = components;
     const { clusterId } = source;
     await claimTarget(target, { clusterId, release });
     const { checkpoints, log: stored } = await readCatalog(target);
@@ -62,7 +62,7 @@ export class BackupSession {
       ...{ source, target, stored, wallClock },
       copied: (piece, bytes) => {
         inventory.expectLog(piece);
-        parts.copied(bytes);
+        components.copied(bytes);
       },
     });
     for (const checkpoint of checkpoints) inventory.expectCheckpoint(checkpoint);
@@ -71,7 +71,7 @@ export class BackupSession {
     if (lastIndex > 0 && log.nextIndex > lastIndex + 1) {
       logger.warn('backup_gap', { from: lastIndex + 1, to: log.nextIndex - 1 });
     }
-    return new BackupSession(parts, log);
+    return new BackupSession(components, log);
   }
 
   /** Without one, nothing can be restored. */
@@ -90,13 +90,13 @@ export class BackupSession {
 
   /** Whether the target still has this cluster's claim. It may have been emptied or replaced. */
   async isClaimed(): Promise<boolean> {
-    const { source, target } = this.#parts;
+    const { source, target } = this.#components;
     return (await readClaim(target))?.clusterId === source.clusterId;
   }
 
   /** Copies the log, and records up to which moment the backup is complete. */
   async copyLog(): Promise<void> {
-    const { source, target } = this.#parts;
+    const { source, target } = this.#components;
     const progress = await source.confirmProgress();
     await this.#log.copy();
     if (progress !== null) await writeProgress(target, source.clusterId, progress);
@@ -126,16 +126,16 @@ export class BackupSession {
   get #isOutdated(): boolean {
     const last = this.#checkpoint;
     if (last === null) return true;
-    return this.#isLongAgo(last.timeMs) && this.#parts.source.appliedIndex > last.index;
+    return this.#isLongAgo(last.timeMs) && this.#components.source.appliedIndex > last.index;
   }
 
   /** A time in the future counts too, because it comes from a clock that was ahead. */
   #isLongAgo(timeMs: number): boolean {
-    return Math.abs(this.#parts.wallClock() - timeMs) >= checkpointMs;
+    return Math.abs(this.#components.wallClock() - timeMs) >= checkpointMs;
   }
 
   async #copyCheckpoint(isWanted: boolean): Promise<boolean> {
-    const { source, target, inventory, retention, release, wallClock } = this.#parts;
+    const { source, target, inventory, retention, release, wallClock } = this.#components;
     const { clusterId } = source;
     // Nothing before the first checkpoint can be restored, so it waits for no check.
     if (inventory.checkpoints.length === 0) {
@@ -165,14 +165,14 @@ export class BackupSession {
     await this.#check();
     if (this.hasCheckpoint) return;
     // The log after the node's last checkpoint is among what is lost.
-    await this.#parts.source.save();
+    await this.#components.source.save();
     await this.#copyHeld();
     const [path = claimPath] = await this.#check();
     if (!this.hasCheckpoint) throw damagedError(path, 'is missing or archived');
   }
 
   async #check(): Promise<readonly string[]> {
-    const { source, inventory, retention, wallClock, checked } = this.#parts;
+    const { source, inventory, retention, wallClock, checked } = this.#components;
     const nowMs = wallClock();
     const { restorable, lost } = await inventory.take(source.clusterId, this.nextIndex, (all) =>
       retention.oldestIndexOf(all, nowMs),
@@ -184,7 +184,7 @@ export class BackupSession {
   }
 
   async #copyHeld(): Promise<boolean> {
-    const { source, checkpoints, inventory } = this.#parts;
+    const { source, checkpoints, inventory } = this.#components;
     let held = source.checkpoint();
     if (held === null) {
       await source.save();

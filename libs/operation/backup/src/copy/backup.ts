@@ -83,9 +83,7 @@ export class Backup {
     this.#options = options;
     this.#logger = options.logger ?? silentLogger;
     this.#clock = options.clock ?? realClock;
-    this.#checkpoints = new CheckpointCopier(options.target, this.#clock, (bytes) =>
-      this.#copied(bytes),
-    );
+    this.#checkpoints = new CheckpointCopier(options.target, this.#clock, this.#copied);
     this.#inventory = new Inventory(options.target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
     this.#monotonicClock = options.monotonicClock ?? (() => performance.now());
@@ -258,7 +256,7 @@ export class Backup {
       checkpoints: this.#checkpoints,
       retention: this.#retention,
       inventory: this.#inventory,
-      copied: (bytes) => this.#copied(bytes),
+      copied: this.#copied,
       checked: (lost) => this.#checked(lost),
       logger: this.#logger,
     });
@@ -286,9 +284,7 @@ export class Backup {
     this.#session = null;
   }
 
-  #copied(bytes: number): void {
-    this.#copiedBytes += bytes;
-  }
+  readonly #copied = (bytes: number): void => void (this.#copiedBytes += bytes);
 
   #checked(lost: readonly string[]): void {
     if (lost.length > this.#lostFiles) {

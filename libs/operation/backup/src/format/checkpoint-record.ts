@@ -1,5 +1,5 @@
 import { damagedError } from '../errors.ts';
-import { checkFormat, formatVersion, parseObject } from './claim.ts';
+import { encodeObject, parseOwn } from './claim.ts';
 import { checkpointPath } from './names.ts';
 import type { StoredCheckpoint } from './names.ts';
 
@@ -17,9 +17,7 @@ export interface CheckpointRecord {
   readonly files: readonly RecordedFile[];
 }
 
-export function encodeCheckpointRecord(record: CheckpointRecord): Buffer {
-  return Buffer.from(`${JSON.stringify({ format: formatVersion, ...record })}\n`);
-}
+export const encodeCheckpointRecord: (record: CheckpointRecord) => Buffer = encodeObject;
 
 /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
 export function decodeCheckpointRecord(
@@ -28,10 +26,7 @@ export function decodeCheckpointRecord(
   bytes: Buffer,
 ): CheckpointRecord {
   const path = checkpointPath(checkpoint);
-  const record = parseObject(path, bytes);
-  checkFormat(path, record['format']);
-  if (record['clusterId'] !== clusterId) throw damagedError(path, 'belongs to another cluster');
-  const { files } = record;
+  const { files } = parseOwn(path, bytes, clusterId);
   if (!Array.isArray(files) || !files.every(isFile)) throw damagedError(path, 'names no files');
   return { clusterId, files };
 }

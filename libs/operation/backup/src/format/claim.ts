@@ -3,7 +3,7 @@ import type { BackupTarget } from '../backup-target.ts';
 import { checkpointFolder, checkpointPath, claimPath, parseCheckpointName } from './names.ts';
 
 /** The version of all files of a backup. */
-export const formatVersion = 1;
+const formatVersion = 1;
 
 /** Whose backup this is. */
 export interface BackupClaim {
@@ -52,8 +52,7 @@ export async function claimTarget(target: BackupTarget, claim: BackupClaim): Pro
   const stored = await readClaim(target);
   const before = stored?.clusterId ?? (await ownerOfCheckpoints(target)) ?? claim.clusterId;
   checkOwner(target, before, claim);
-  const text = JSON.stringify({ format: formatVersion, ...(stored ?? claim) });
-  await target.write(claimPath, Buffer.from(`${text}\n`));
+  await target.write(claimPath, encodeObject(stored ?? claim));
   // Another cluster may have claimed the place at the same time.
   checkOwner(target, (await readClaim(target))?.clusterId ?? '(unknown)', claim);
 }
@@ -83,4 +82,17 @@ export function checkFormat(path: string, format: unknown, release = '(unknown)'
     path,
     `has the format ${String(format)}, which this release cannot read; Kiwi ${release} wrote it`,
   );
+}
+
+/** Reads a file of this cluster's backup. @throws StorageError `KIWI_BACKUP_DAMAGED` */
+export function parseOwn(path: string, bytes: Buffer, clusterId: string): Record<string, unknown> {
+  const fields = parseObject(path, bytes);
+  checkFormat(path, fields['format']);
+  if (fields['clusterId'] !== clusterId) throw damagedError(path, 'belongs to another cluster');
+  return fields;
+}
+
+/** A line of JSON that names the format first. */
+export function encodeObject(fields: object): Buffer {
+  return Buffer.from(`${JSON.stringify({ format: formatVersion, ...fields })}\n`);
 }

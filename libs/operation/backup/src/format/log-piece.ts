@@ -2,7 +2,7 @@ import { constants } from 'node:zlib';
 import { messageOf } from '@kiwi/kernel';
 import type { Entry } from '@kiwi/raft-core';
 import { damagedError } from '../errors.ts';
-import { checkFormat, formatVersion, parseObject } from './claim.ts';
+import { encodeObject, parseOwn } from './claim.ts';
 import { gzipInThreadPool } from '../backup-target.ts';
 import { logPath } from './names.ts';
 import type { StoredLogPiece } from './names.ts';
@@ -27,14 +27,8 @@ export async function encodeLogPiece(
   { compress } = gzipInThreadPool,
 ): Promise<Buffer> {
   const commands = entries.filter(({ kind }) => kind === 'command');
-  const about = {
-    format: formatVersion,
-    clusterId,
-    firstIndex,
-    lastIndex,
-    entries: commands.length,
-  };
-  const parts: Uint8Array[] = [Buffer.from(`${JSON.stringify(about)}\n`)];
+  const about = { clusterId, firstIndex, lastIndex, entries: commands.length };
+  const parts: Uint8Array[] = [encodeObject(about)];
   for (const { index, term, data } of commands) {
     const head = Buffer.allocUnsafe(headBytes);
     head.writeUInt32BE(data.length, 0);
@@ -63,9 +57,7 @@ export async function decodeLogPiece(
     },
   );
   const lineEnd = bytes.indexOf(newline);
-  const about = parseObject(path, bytes.subarray(0, Math.max(0, lineEnd)));
-  checkFormat(path, about['format']);
-  if (about['clusterId'] !== clusterId) throw damagedError(path, 'belongs to another cluster');
+  const about = parseOwn(path, bytes.subarray(0, Math.max(0, lineEnd)), clusterId);
   if (about['firstIndex'] !== piece.firstIndex || about['lastIndex'] !== piece.lastIndex) {
     throw damagedError(path, 'has the name of another one');
   }

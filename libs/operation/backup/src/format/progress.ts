@@ -1,7 +1,7 @@
 import type { LogIndex } from '@kiwi/raft-core';
 import { damagedError } from '../errors.ts';
 import type { BackupTarget } from '../backup-target.ts';
-import { checkFormat, formatVersion, parseObject } from './claim.ts';
+import { encodeObject, parseOwn } from './claim.ts';
 import { progressPath } from './names.ts';
 
 /**
@@ -19,8 +19,7 @@ export function writeProgress(
   clusterId: string,
   { index, timeMs }: Progress,
 ): Promise<void> {
-  const text = JSON.stringify({ format: formatVersion, clusterId, index, timeMs });
-  return target.write(progressPath, Buffer.from(`${text}\n`));
+  return target.write(progressPath, encodeObject({ clusterId, index, timeMs }));
 }
 
 /** Null when the backup does not say. @throws StorageError `KIWI_BACKUP_DAMAGED` */
@@ -30,9 +29,7 @@ export async function readProgress(
 ): Promise<Progress | null> {
   const bytes = await target.read(progressPath);
   if (bytes === null) return null;
-  const { format, index, timeMs, clusterId: owner } = parseObject(progressPath, bytes);
-  checkFormat(progressPath, format);
-  if (owner !== clusterId) throw damagedError(progressPath, 'belongs to another cluster');
+  const { index, timeMs } = parseOwn(progressPath, bytes, clusterId);
   if (typeof index === 'number' && typeof timeMs === 'number') return { index, timeMs };
   throw damagedError(progressPath, 'does not say how far the backup reaches');
 }

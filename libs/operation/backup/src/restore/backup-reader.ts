@@ -119,12 +119,8 @@ export class BackupReader {
 
   /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
   async entriesOf(piece: StoredLogPiece): Promise<readonly Entry[]> {
-    return decodeLogPiece(
-      this.clusterId,
-      piece,
-      await this.#read(logPath(piece)),
-      this.target.gzip,
-    );
+    const stored = await this.#read(logPath(piece));
+    return decodeLogPiece(this.clusterId, piece, stored, this.target.gzip);
   }
 
   /**

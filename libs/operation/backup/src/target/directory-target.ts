@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { messageOf, StorageError } from '@kiwi/kernel';
+import { errorCode, messageOf, StorageError } from '@kiwi/kernel';
 import { syncDirectory, withFile } from '@kiwi/kernel/files';
 import { targetError } from '../errors.ts';
 import type { BackupTarget } from '../backup-target.ts';
@@ -86,7 +86,7 @@ export class DirectoryTarget implements BackupTarget {
 
   async #checkIsThere(): Promise<void> {
     const found = await stat(this.name).catch((error: unknown) => {
-      const isAbsent = isMissing(error);
+      const isAbsent = errorCode(error) === 'ENOENT';
       throw isAbsent
         ? targetError(this.name, 'cannot be used: there is no such directory. Create or mount it')
         : this.#error('cannot be used', error);
@@ -99,12 +99,8 @@ export class DirectoryTarget implements BackupTarget {
   }
 }
 
-function isMissing(error: unknown): boolean {
-  return (error as NodeJS.ErrnoException).code === 'ENOENT';
-}
-
 function nullIfMissing(error: unknown): null {
-  if (isMissing(error)) return null;
+  if (errorCode(error) === 'ENOENT') return null;
   throw error;
 }
 

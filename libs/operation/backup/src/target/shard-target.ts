@@ -1,5 +1,5 @@
 import { damagedError, foreignError } from '../errors.ts';
-import { checkFormat, formatVersion, parseObject, readClaim } from '../format/claim.ts';
+import { checkFormat, encodeObject, parseObject, readClaim } from '../format/claim.ts';
 import { claimPath } from '../format/names.ts';
 import type { BackupTarget } from '../backup-target.ts';
 
@@ -46,6 +46,5 @@ async function claimShardCount(target: BackupTarget, shards: number): Promise<vo
   }
   if (shards === 1) return;
   // It is renewed with each claim, for the same reason.
-  const text = JSON.stringify({ format: formatVersion, shards });
-  await target.write(countPath, Buffer.from(`${text}\n`));
+  await target.write(countPath, encodeObject({ shards }));
 }

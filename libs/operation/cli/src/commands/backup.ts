@@ -1,8 +1,7 @@
 import { AdminClient } from '../node/admin-client.ts';
 import { findLeader } from '../node/member-targets.ts';
 import type { Target } from '../node/target.ts';
-import { print } from '../output.ts';
-import type { Output } from '../output.ts';
+import type { Print } from '../output.ts';
 import { findShards, findVoter } from '../shards/shard-layout.ts';
 
 /** The first backup copies all data. */
@@ -16,7 +15,7 @@ interface MadeBackup {
 }
 
 /** Completes the backup of the cluster. The leader of each shard makes it. */
-export async function makeBackup(target: Target, isJson: boolean, output: Output): Promise<void> {
+export async function makeBackup(target: Target, print: Print): Promise<void> {
   const sharded = await findShards(target);
   const made = await Promise.all(
     sharded?.layout.shards.map(({ shard }) => findVoter(sharded, shard).then(complete)) ?? [
@@ -24,7 +23,7 @@ export async function makeBackup(target: Target, isJson: boolean, output: Output
     ],
   );
   const lines = made.flatMap(linesOf);
-  print(output, isJson, sharded === null ? made[0] : { shards: made }, () => lines.join('\n'));
+  print(sharded === null ? made[0] : { shards: made }, () => lines.join('\n'));
 }
 
 function linesOf({ target, index, lostFiles = 0 }: MadeBackup): string[] {

@@ -7,7 +7,7 @@ import { CliError } from '../cli-error.ts';
 import type { NodeOptions } from '../node/named-node.ts';
 import { kiwiPassword } from '../node/password.ts';
 import { redisAddress } from '../node/redis-address.ts';
-import { print } from '../output.ts';
+import { printer } from '../output.ts';
 
 export interface BenchFlags extends NodeOptions {
   readonly seconds: string;
@@ -47,7 +47,7 @@ export async function runBench(flags: BenchFlags, environment: CliEnvironment): 
   } finally {
     for (const connection of connections) connection.close();
   }
-  print(environment.stdout, flags.json === true, figures, () => table(figures));
+  printer(environment.stdout, flags)(figures, () => table(figures));
 }
 
 /** The options have limits, so that a typing error does not exhaust the machine. */

@@ -1,7 +1,6 @@
 import { AdminClient } from '../node/admin-client.ts';
 import { CliError } from '../cli-error.ts';
-import { print } from '../output.ts';
-import type { Output } from '../output.ts';
+import type { Print } from '../output.ts';
 import type { Target } from '../node/target.ts';
 
 /** The server waits up to 10 s for elections and other changes. */
@@ -14,30 +13,20 @@ interface Change {
 }
 
 /** Adds the node at an address. It votes once it has the log. */
-export async function addMember(
-  target: Target,
-  address: string,
-  isJson: boolean,
-  output: Output,
-): Promise<void> {
+export async function addMember(target: Target, address: string, print: Print): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
   const added = await client.post<Change>('/cluster/join', { address });
   const text =
     added.next === 'rebalance'
       ? `Machine ${added.node_id} (${address}) was added. "kiwi rebalance" moves shards to it.`
       : `Member ${added.node_id} (${address}) was added. It votes once it has the log.`;
-  print(output, isJson, added, () => text);
+  print(added, () => text);
 }
 
-export async function removeMember(
-  target: Target,
-  id: string,
-  isJson: boolean,
-  output: Output,
-): Promise<void> {
+export async function removeMember(target: Target, id: string, print: Print): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
   const removed = await client.post<Change>('/cluster/leave', { node_id: nodeIdOf(id) });
-  print(output, isJson, removed, () =>
+  print(removed, () =>
     removed.next === 'rebalance'
       ? `Machine ${id} is leaving. Keep it running until "kiwi rebalance" has emptied it.`
       : `Member ${id} was removed. You can stop it now.`,
@@ -48,14 +37,13 @@ export async function removeMember(
 export async function transferLeadership(
   target: Target,
   id: string | undefined,
-  isJson: boolean,
-  output: Output,
+  print: Print,
 ): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
   const body = id === undefined ? {} : { node_id: nodeIdOf(id) };
   await client.post('/cluster/transfer', body);
   const leader_id = await nextLeader(client);
-  print(output, isJson, { leader_id }, () => `The leader is now member ${leader_id ?? 'unknown'}.`);
+  print({ leader_id }, () => `The leader is now member ${leader_id ?? 'unknown'}.`);
 }
 
 /** The node that was asked may hear of the new leader a moment later. */

@@ -1,21 +1,20 @@
 import { viewCluster } from '../cluster-view.ts';
 import { examine } from '../doctor/examine.ts';
 import type { Finding } from '../doctor/finding.ts';
-import { print } from '../output.ts';
-import type { Output } from '../output.ts';
+import type { Print } from '../output.ts';
 import type { Target } from '../node/target.ts';
 import { examineShards } from '../doctor/shard-rules.ts';
 import { findShards } from '../shards/shard-layout.ts';
 import { viewShards } from '../shards/shard-views.ts';
 
 /** Says what is wrong with a cluster. Returns the exit code: 0 when nothing is. */
-export async function runDoctor(target: Target, isJson: boolean, output: Output): Promise<number> {
+export async function runDoctor(target: Target, print: Print): Promise<number> {
   const sharded = await findShards(target);
   const findings =
     sharded === null
       ? examine(await viewCluster(target), Date.now())
       : examineShards(sharded.layout, await viewShards(sharded), Date.now());
-  print(output, isJson, findings, () =>
+  print(findings, () =>
     findings.length === 0 ? 'Nothing is wrong.' : findings.map(describe).join('\n\n'),
   );
   return findings.length === 0 ? 0 : 1;

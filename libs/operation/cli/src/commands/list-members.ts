@@ -1,8 +1,8 @@
 import { isLeader, viewCluster } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
-import { print, table } from '../output.ts';
-import type { Output } from '../output.ts';
+import { table } from '../output.ts';
+import type { Print } from '../output.ts';
 import { findShards, machineTable } from '../shards/shard-layout.ts';
 
 interface ListedMember {
@@ -14,9 +14,9 @@ interface ListedMember {
   readonly version: string | null;
 }
 
-export async function listMembers(target: Target, isJson: boolean, output: Output): Promise<void> {
+export async function listMembers(target: Target, print: Print): Promise<void> {
   const layout = (await findShards(target))?.layout;
-  if (layout !== undefined) return print(output, isJson, layout, () => machineTable(layout));
+  if (layout !== undefined) return print(layout, () => machineTable(layout));
   const view = await viewCluster(target);
   const members = view.members.map((one) => listed(view, one));
   const rows = members.map(({ node_id, address, role, voter, version }) => [
@@ -26,9 +26,7 @@ export async function listMembers(target: Target, isJson: boolean, output: Outpu
     voter ? 'yes' : 'no',
     version ?? '-',
   ]);
-  print(output, isJson, members, () =>
-    table([['ID', 'ADDRESS', 'ROLE', 'VOTER', 'VERSION'], ...rows]),
-  );
+  print(members, () => table([['ID', 'ADDRESS', 'ROLE', 'VOTER', 'VERSION'], ...rows]));
 }
 
 function listed(view: ClusterView, one: MemberView): ListedMember {

@@ -2,8 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { CliError, UnreachableError } from '../cli-error.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
-import { print } from '../output.ts';
-import type { Output } from '../output.ts';
+import type { Output, Print } from '../output.ts';
 import { findShards } from '../shards/shard-layout.ts';
 import type { ShardMove } from '../shards/shard-layout.ts';
 
@@ -27,15 +26,16 @@ type Progress =
 /** Moves members of shards, one at a time, until each machine has its share. */
 export async function rebalance(
   target: Target,
-  { isDryRun, isJson }: { readonly isDryRun: boolean; readonly isJson: boolean },
-  { stdout, stderr }: { readonly stdout: Output; readonly stderr: Output },
+  isDryRun: boolean,
+  print: Print,
+  stderr: Output,
 ): Promise<void> {
   const cluster = await findShards(target);
   if (cluster === null) {
     throw new CliError('This cluster has one shard, so every member has all data already.');
   }
   const moves = isDryRun ? cluster.layout.moves : await takeSteps(target, stderr);
-  print(stdout, isJson, { moves }, () => {
+  print({ moves }, () => {
     if (isDryRun) return moves.map(describe).join('\n') || 'Nothing would move.';
     const emptied = cluster.layout.machines.filter(({ is_leaving }) => is_leaving);
     const lines = emptied.map(({ id }) => `Machine ${id} was removed. You can stop it now.`);

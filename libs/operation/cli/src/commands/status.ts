@@ -11,8 +11,8 @@ import {
 } from '../cluster-view.ts';
 import type { ClusterView, MemberView, Metrics } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
-import { print, table } from '../output.ts';
-import type { Output } from '../output.ts';
+import { table } from '../output.ts';
+import type { Print } from '../output.ts';
 import { findShards, machineTable } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
 import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
@@ -22,17 +22,17 @@ import { storageStateOf, storageTable } from '../storage-state.ts';
 const mebibyte = 1024 * 1024;
 
 /** Shows the cluster at a glance. */
-export async function showStatus(target: Target, isJson: boolean, output: Output): Promise<void> {
+export async function showStatus(target: Target, print: Print): Promise<void> {
   const sharded = await findShards(target);
-  if (sharded !== null) return showShards(sharded, isJson, output);
+  if (sharded !== null) return showShards(sharded, print);
   const view = await viewCluster(target);
   const backup = backupStateOf(view);
-  print(output, isJson, statusJson(view, backup), () =>
+  print(statusJson(view, backup), () =>
     [headline(view), '', memberTables(view), '', `Backup: ${backupText(backup)}`].join('\n'),
   );
 }
 
-async function showShards(cluster: ShardedCluster, isJson: boolean, output: Output): Promise<void> {
+async function showShards(cluster: ShardedCluster, print: Print): Promise<void> {
   const { layout } = cluster;
   const views = await viewShards(cluster);
   const summary = summarize(layout, views);
@@ -43,7 +43,7 @@ async function showShards(cluster: ShardedCluster, isJson: boolean, output: Outp
     if (!view) return `${title}: no voter answers`;
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;
   });
-  print(output, isJson, { machines: layout.machines, ...summaryJson(summary), shards }, () =>
+  print({ machines: layout.machines, ...summaryJson(summary), shards }, () =>
     [
       summaryLines(summary).join('\n'),
       summaryTable(summary),

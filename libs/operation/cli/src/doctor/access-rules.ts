@@ -7,11 +7,11 @@ const dayMs = 24 * 3_600_000;
 const certificateDaysMin = 14;
 
 /** Whether the right people can use the cluster, and only they. */
-export function accessFindings({ members }: ClusterView, nowMs: number): readonly Finding[] {
+export function accessFindings({ members }: ClusterView, nowMs: number): (Finding | null)[] {
   return [
     ...openFindings(members),
-    ...members.flatMap((one) => certificateFindings(one, nowMs)),
-    ...refusalFindings(members),
+    ...members.map((one) => certificateFinding(one, nowMs)),
+    refusalFinding(members),
   ];
 }
 
@@ -42,35 +42,31 @@ function openFindings(members: readonly MemberView[]): Finding[] {
   return findings;
 }
 
-function certificateFindings(one: MemberView, nowMs: number): Finding[] {
+function certificateFinding(one: MemberView, nowMs: number): Finding | null {
   const expirySeconds = one.metrics?.get('kiwi_certificate_expiry_timestamp_seconds');
-  if (expirySeconds === undefined) return [];
+  if (expirySeconds === undefined) return null;
   const days = (expirySeconds * 1000 - nowMs) / dayMs;
-  if (days > certificateDaysMin) return [];
+  if (days > certificateDaysMin) return null;
   const isExpired = days <= 0;
   const date = new Date(expirySeconds * 1000).toISOString().slice(0, 10);
-  return [
-    {
-      code: isExpired ? 'certificate_expired' : 'certificate_expires',
-      severity: isExpired ? 'critical' : 'warning',
-      what: `The certificate of ${nameOf(one)} ${isExpired ? 'expired' : 'expires'} on ${date}.`,
-      why: `Clients and members ${isExpired ? '' : 'then '}refuse to connect to it by TLS.`,
-      advice: 'Replace the files. The node reads them within seconds, without a restart.',
-    },
-  ];
+  return {
+    code: isExpired ? 'certificate_expired' : 'certificate_expires',
+    severity: isExpired ? 'critical' : 'warning',
+    what: `The certificate of ${nameOf(one)} ${isExpired ? 'expired' : 'expires'} on ${date}.`,
+    why: `Clients and members ${isExpired ? '' : 'then '}refuse to connect to it by TLS.`,
+    advice: 'Replace the files. The node reads them within seconds, without a restart.',
+  };
 }
 
-function refusalFindings(members: readonly MemberView[]): Finding[] {
+function refusalFinding(members: readonly MemberView[]): Finding | null {
   const refusing = members.filter(({ refusal }) => refusal !== null);
   const reason = refusing[0]?.refusal;
-  if (!reason) return [];
-  return [
-    {
-      code: 'not_examined',
-      severity: 'warning',
-      what: `${namesOf(refusing)} did not show everything: ${reason}`,
-      why: 'Problems with disk, memory, clocks, backup or access may be hidden.',
-      advice: 'Use a name and password that all members accept, or run kiwi on their machines.',
-    },
-  ];
+  if (!reason) return null;
+  return {
+    code: 'not_examined',
+    severity: 'warning',
+    what: `${namesOf(refusing)} did not show everything: ${reason}`,
+    why: 'Problems with disk, memory, clocks, backup or access may be hidden.',
+    advice: 'Use a name and password that all members accept, or run kiwi on their machines.',
+  };
 }

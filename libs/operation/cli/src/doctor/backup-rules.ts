@@ -1,7 +1,7 @@
 import { backupStateOf } from '../backup-state.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from './finding.ts';
-import { nameOf, namesOf } from './finding.ts';
+import { nameOf, namesOf, warning } from './finding.ts';
 
 const lagSecondsMax = 300;
 
@@ -54,11 +54,3 @@ export function backupFindings(view: ClusterView): readonly Finding[] {
   }
   return findings;
 }
-
-const warning = (code: string, what: string, why: string, advice: string): Finding => ({
-  code,
-  severity: 'warning',
-  what,
-  why,
-  advice,
-});

@@ -3,88 +3,75 @@ import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from './finding.ts';
 
 /** Whether the members can agree, also after the next failure. */
-export function consensusFindings(view: ClusterView): readonly Finding[] {
-  return [...majorityFindings(view), ...votersFindings(view), ...releaseFindings(view)];
+export function consensusFindings(view: ClusterView): (Finding | null)[] {
+  return [majorityFinding(view), votersFinding(view), releaseFinding(view)];
 }
 
-function majorityFindings({ status, members }: ClusterView): Finding[] {
+function majorityFinding({ status, members }: ClusterView): Finding | null {
   const voters = members.filter(({ member }) => member.role === 'voter');
   const alive = voters.filter(isAlive);
   const needed = Math.floor(voters.length / 2) + 1;
   if (alive.length < needed) {
-    return [
-      {
-        code: 'no_majority',
-        severity: 'critical',
-        what: `Only ${alive.length} of ${voters.length} voters answer, and ${needed} are needed.`,
-        why: 'The cluster accepts no writes.',
-        advice:
-          'Start the missing members with their data. If they run at new addresses, name the new address of another member in their cluster.join or cluster.members.',
-      },
-    ];
+    return {
+      code: 'no_majority',
+      severity: 'critical',
+      what: `Only ${alive.length} of ${voters.length} voters answer, and ${needed} are needed.`,
+      why: 'The cluster accepts no writes.',
+      advice:
+        'Start the missing members with their data. If they run at new addresses, name the new address of another member in their cluster.join or cluster.members.',
+    };
   }
   if (status.leader_id === null) {
-    return [
-      {
-        code: 'no_leader',
-        severity: 'critical',
-        what: 'The cluster has no leader.',
-        why: 'It accepts no writes.',
-        advice:
-          'An election takes a few seconds. If this stays, check the network between members.',
-      },
-    ];
+    return {
+      code: 'no_leader',
+      severity: 'critical',
+      what: 'The cluster has no leader.',
+      why: 'It accepts no writes.',
+      advice: 'An election takes a few seconds. If this stays, check the network between members.',
+    };
   }
   if (voters.length > 2 && alive.length === needed) {
-    return [
-      {
-        code: 'no_spare_member',
-        severity: 'warning',
-        what: `${alive.length} of ${voters.length} voters answer.`,
-        why: 'If one more fails, the cluster stops.',
-        advice: 'Start the missing members, or remove and replace them.',
-      },
-    ];
+    return {
+      code: 'no_spare_member',
+      severity: 'warning',
+      what: `${alive.length} of ${voters.length} voters answer.`,
+      why: 'If one more fails, the cluster stops.',
+      advice: 'Start the missing members, or remove and replace them.',
+    };
   }
-  return [];
+  return null;
 }
 
-function votersFindings({ status, members }: ClusterView): Finding[] {
+function votersFinding({ status, members }: ClusterView): Finding | null {
   const voters = members.filter(({ member }) => member.role === 'voter').length;
-  if (status.mode === 'standalone') return [];
+  if (status.mode === 'standalone') return null;
   if (voters === 1) {
-    return [
-      {
-        code: 'single_voter',
-        severity: 'warning',
-        what: 'The cluster has one voter.',
-        why: 'It tolerates no failure.',
-        advice: 'Add two members: kiwi add <host:port>.',
-      },
-    ];
-  }
-  if (voters % 2 === 1) return [];
-  return [
-    {
-      code: 'even_voters',
+    return {
+      code: 'single_voter',
       severity: 'warning',
-      what: `The cluster has ${voters} voters, an even number.`,
-      why: `It tolerates no more failures than ${voters - 1} would.`,
-      advice: 'Add one member, or remove one.',
-    },
-  ];
+      what: 'The cluster has one voter.',
+      why: 'It tolerates no failure.',
+      advice: 'Add two members: kiwi add <host:port>.',
+    };
+  }
+  if (voters % 2 === 1) return null;
+  return {
+    code: 'even_voters',
+    severity: 'warning',
+    what: `The cluster has ${voters} voters, an even number.`,
+    why: `It tolerates no more failures than ${voters - 1} would.`,
+    advice: 'Add one member, or remove one.',
+  };
 }
 
-function releaseFindings({ members }: ClusterView): Finding[] {
+function releaseFinding({ members }: ClusterView): Finding | null {
   const releases = new Set(members.flatMap(({ status }) => (status ? [status.version] : [])));
-  if (releases.size < 2) return [];
-  return [
-    {
-      code: 'different_releases',
-      severity: 'warning',
-      what: `The members run different releases: ${[...releases].sort().join(', ')}.`,
-      why: 'New features wait for the oldest member.',
-      advice: 'Complete the upgrade.',
-    },
-  ];
+  if (releases.size < 2) return null;
+  return {
+    code: 'different_releases',
+    severity: 'warning',
+    what: `The members run different releases: ${[...releases].sort().join(', ')}.`,
+    why: 'New features wait for the oldest member.',
+    advice: 'Complete the upgrade.',
+  };
 }

@@ -20,7 +20,7 @@ export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
     ...backupFindings(view),
     ...accessFindings(view, nowMs),
   ];
-  return findings.sort((a, b) => rank(a) - rank(b));
+  return findings.filter((finding) => finding !== null).sort((a, b) => rank(a) - rank(b));
 }
 
 const rank = ({ severity }: Finding): number => (severity === 'critical' ? 0 : 1);

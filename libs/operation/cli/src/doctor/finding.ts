@@ -20,3 +20,7 @@ export function namesOf(members: readonly MemberView[]): string {
   const list = new Intl.ListFormat('en').format(ids);
   return `${ids.length === 1 ? 'Member' : 'Members'} ${list}`;
 }
+
+export function warning(code: string, what: string, why: string, advice: string): Finding {
+  return { code, severity: 'warning', what, why, advice };
+}

@@ -6,6 +6,7 @@ import { nameOf } from './finding.ts';
 /** A member this far behind needs longer than a moment to catch up. */
 const lagEntriesMax = 10_000;
 const clockOffsetSecondsMax = 0.5;
+const usedShareMax = 0.9;
 
 type Warn = (code: string, what: string, why: string, advice: string) => void;
 
@@ -46,9 +47,9 @@ export function memberFindings(view: ClusterView, one: MemberView): readonly Fin
     const why = 'Keys may expire late.';
     warn('clock_wrong', what, why, 'Synchronise the clocks of all members by NTP.');
   }
-  for (const { code, used, limit, share, what, why, advice } of resources) {
+  for (const { code, used, limit, what, why, advice } of resources) {
     const [part, whole] = [one.metrics?.get(used), one.metrics?.get(limit)];
-    if (part === undefined || !whole || part / whole < share) continue;
+    if (part === undefined || !whole || part / whole < usedShareMax) continue;
     warn(code, what(Math.round((100 * part) / whole)), why, advice);
   }
   return findings;
@@ -71,7 +72,6 @@ const resources = [
     code: 'disk_nearly_full',
     used: 'kiwi_disk_used_bytes',
     limit: 'kiwi_disk_bytes',
-    share: 0.9,
     what: (percent: number) => `has a disk that is ${percent} % full.`,
     why: 'A member with a full disk stops to take part.',
     advice: 'Free or add space on the volume of its data directory.',
@@ -80,7 +80,6 @@ const resources = [
     code: 'memory_nearly_full',
     used: 'kiwi_keyspace_bytes',
     limit: 'kiwi_keyspace_max_bytes',
-    share: 0.9,
     what: (percent: number) => `uses ${percent} % of the memory for data.`,
     why: 'When it is full, the cluster refuses writes or evicts keys.',
     advice:
@@ -90,7 +89,6 @@ const resources = [
     code: 'descriptors_nearly_used',
     used: 'process_open_fds',
     limit: 'process_max_fds',
-    share: 0.9,
     what: (percent: number) => `uses ${percent} % of its file descriptors.`,
     why: 'Without free ones, it refuses clients.',
     advice: 'Raise the limit (ulimit -n, LimitNOFILE), or lower maxclients.',

@@ -50,38 +50,34 @@ export function storageFindings(one: MemberView): readonly Finding[] {
 }
 
 /** Whether the members that keep their data on disk can read it, and have room for more. */
-export function damageFindings(view: ClusterView): readonly Finding[] {
-  return view.members.flatMap((member) => [...damageOf(member), ...shortageOf(member)]);
+export function damageFindings(view: ClusterView): (Finding | null)[] {
+  return view.members.flatMap((member) => [damageOf(member), shortageOf(member)]);
 }
 
-function damageOf(member: MemberView): readonly Finding[] {
+function damageOf(member: MemberView): Finding | null {
   const damage = member.status?.damage;
-  if (damage === undefined) return [];
+  if (damage === undefined) return null;
   const { error, obstacle } = damage;
-  return [
-    {
-      code: 'disk_damaged',
-      severity: obstacle === null ? 'warning' : 'critical',
-      what: `${nameOf(member)} has damaged data on its disk: ${error}`,
-      why:
-        obstacle === null
-          ? 'Some reads fail there until it has repaired itself.'
-          : `It cannot repair itself: ${obstacle}.`,
-      advice: 'Check the disk. See "Damage on a running node" in docs/recovery.md.',
-    },
-  ];
+  return {
+    code: 'disk_damaged',
+    severity: obstacle === null ? 'warning' : 'critical',
+    what: `${nameOf(member)} has damaged data on its disk: ${error}`,
+    why:
+      obstacle === null
+        ? 'Some reads fail there until it has repaired itself.'
+        : `It cannot repair itself: ${obstacle}.`,
+    advice: 'Check the disk. See "Damage on a running node" in docs/recovery.md.',
+  };
 }
 
-function shortageOf(member: MemberView): readonly Finding[] {
+function shortageOf(member: MemberView): Finding | null {
   const shortage = member.status?.disk_shortage;
-  if (shortage === undefined) return [];
-  return [
-    {
-      code: 'disk_takes_no_data',
-      severity: 'critical',
-      what: `The disk of ${nameOf(member)} can take no more data (${shortage}).`,
-      why: 'All members refuse commands that add data.',
-      advice: 'Add space, or delete keys. Writes then continue by themselves.',
-    },
-  ];
+  if (shortage === undefined) return null;
+  return {
+    code: 'disk_takes_no_data',
+    severity: 'critical',
+    what: `The disk of ${nameOf(member)} can take no more data (${shortage}).`,
+    why: 'All members refuse commands that add data.',
+    advice: 'Add space, or delete keys. Writes then continue by themselves.',
+  };
 }

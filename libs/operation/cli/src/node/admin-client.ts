@@ -1,7 +1,8 @@
 import { request as requestHttp } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import { text as textOf } from 'node:stream/consumers';
 import { messageOf } from '@kiwi/kernel';
-import type { TlsFiles } from '@kiwi/redis-client';
 import { CliError, UnreachableError } from '../cli-error.ts';
 import type { Target } from './target.ts';
 
@@ -93,6 +94,7 @@ export class AdminClient {
     return acceptedJson<T>(await this.#send(path, body));
   }
 
+  /** Sends one request. Unlike `fetch`, it accepts every port. */
   async #send(path: string, body?: Readonly<Record<string, unknown>>): Promise<HttpAnswer> {
     const { origin, user, password, tls } = this.#target;
     const headers: Record<string, string> = {};
@@ -101,16 +103,21 @@ export class AdminClient {
       const credentials = Buffer.from(`${user}:${password}`).toString('base64');
       headers['authorization'] = `Basic ${credentials}`;
     }
+    const request = origin.startsWith('https:') ? requestHttps : requestHttp;
+    const method = body === undefined ? 'GET' : 'POST';
+    const signal = AbortSignal.timeout(this.#timeoutMs);
     try {
-      return await send(new URL(path, origin), {
-        method: body === undefined ? 'GET' : 'POST',
-        headers,
-        body: body === undefined ? undefined : JSON.stringify(body),
-        timeoutMs: this.#timeoutMs,
-        tls,
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        request(new URL(path, origin), { ...tls, method, headers, signal, agent: false }, resolve)
+          .on('error', reject)
+          .end(JSON.stringify(body));
       });
+      return { status: response.statusCode ?? 0, text: await textOf(response) };
     } catch (error) {
-      throw new UnreachableError(`No Kiwi node answers at ${origin}: ${messageOf(error)}`);
+      const reason = signal.aborted
+        ? `no answer within ${this.#timeoutMs / 1000} s`
+        : messageOf(error);
+      throw new UnreachableError(`No Kiwi node answers at ${origin}: ${reason}`);
     }
   }
 }
@@ -133,38 +140,9 @@ function refusalOf({ status, text }: HttpAnswer): string {
   }
 }
 
-interface HttpRequest {
-  readonly method: 'GET' | 'POST';
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body?: string | undefined;
-  readonly timeoutMs: number;
-  readonly tls?: TlsFiles | undefined;
-}
-
-export interface HttpAnswer {
+interface HttpAnswer {
   readonly status: number;
   readonly text: string;
-}
-
-/** Sends one request. Unlike `fetch`, it accepts every port. */
-function send(url: URL, options: HttpRequest): Promise<HttpAnswer> {
-  const { method, headers, body, timeoutMs, tls } = options;
-  const request = url.protocol === 'https:' ? requestHttps : requestHttp;
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(timeoutMs);
-    const onError = (error: Error): void =>
-      reject(signal.aborted ? new Error(`no answer within ${timeoutMs / 1000} s`) : error);
-    const sent = request(url, { ...tls, method, headers, signal, agent: false }, (response) => {
-      const pieces: Buffer[] = [];
-      response.on('data', (piece: Buffer) => pieces.push(piece));
-      response.on('error', onError);
-      response.on('end', () =>
-        resolve({ status: response.statusCode ?? 0, text: Buffer.concat(pieces).toString() }),
-      );
-    });
-    sent.on('error', onError);
-    sent.end(body);
-  });
 }
 
 const answerMs = 2_000;

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { CliEnvironment } from '../cli-environment.ts';
 import type { NodeOptions } from '../node/named-node.ts';
+import { printer } from '../output.ts';
 import { withNodeOptions } from './node-options.ts';
 
 interface Options extends NodeOptions {
@@ -27,46 +28,46 @@ export function addClusterCommands(
   command('status', 'Shows a cluster at a glance: roles, lag, memory, disk, backup.').action(
     async (options: Options) => {
       const { showStatus } = await import('../commands/status.ts');
-      await showStatus(await target(options), options.json === true, stdout);
+      await showStatus(await target(options), printer(stdout, options));
     },
   );
   command('members', 'Lists the members of a cluster.').action(async (options: Options) => {
     const { listMembers } = await import('../commands/list-members.ts');
-    await listMembers(await target(options), options.json === true, stdout);
+    await listMembers(await target(options), printer(stdout, options));
   });
   command('doctor', 'Finds problems of a cluster and says how to solve them.').action(
     async (options: Options) => {
       const { runDoctor } = await import('../commands/doctor.ts');
-      setExitCode(await runDoctor(await target(options), options.json === true, stdout));
+      setExitCode(await runDoctor(await target(options), printer(stdout, options)));
     },
   );
   command('add', 'Adds a node to a cluster.')
     .argument('<host:port>', 'where the other members reach the new node')
     .action(async (address: string, options: Options) => {
       const { addMember } = await import('../commands/change-members.ts');
-      await addMember(await target(options), address, options.json === true, stdout);
+      await addMember(await target(options), address, printer(stdout, options));
     });
   command('remove', 'Removes a member from a cluster.')
     .argument('<id>', 'the id of the member')
     .action(async (id: string, options: Options) => {
       const { removeMember } = await import('../commands/change-members.ts');
-      await removeMember(await target(options), id, options.json === true, stdout);
+      await removeMember(await target(options), id, printer(stdout, options));
     });
   command('rebalance', 'Spreads the shards over the machines of a cluster.')
     .option('--dry-run', 'move nothing; show what would move')
     .action(async (options: Options) => {
       const { rebalance } = await import('../commands/rebalance.ts');
-      const how = { isDryRun: options.dryRun === true, isJson: options.json === true };
-      await rebalance(await target(options), how, environment);
+      const print = printer(stdout, options);
+      await rebalance(await target(options), options.dryRun === true, print, environment.stderr);
     });
   command('transfer', 'Hands leadership to another member.')
     .argument('[id]', 'the id of the new leader; default: the most up-to-date voter')
     .action(async (id: string | undefined, options: Options) => {
       const { transferLeadership } = await import('../commands/change-members.ts');
-      await transferLeadership(await target(options), id, options.json === true, stdout);
+      await transferLeadership(await target(options), id, printer(stdout, options));
     });
   command('backup', 'Completes the backup of a cluster.').action(async (options: Options) => {
     const { makeBackup } = await import('../commands/backup.ts');
-    await makeBackup(await target(options), options.json === true, stdout);
+    await makeBackup(await target(options), printer(stdout, options));
   });
 }

@@ -134,12 +134,8 @@ function space(directory: string): DiskSpace | null {
   }
 }
 
-async function logStorage({
-  directory,
-  engine: configured,
-  logger,
-  wallClock,
-}: LogOptions): Promise<NodeLog> {
+async function logStorage(wanted: LogOptions): Promise<NodeLog> {
+  const { directory, engine: configured, logger, wallClock } = wanted;
   const engine = (await storedLogEngine(directory)) ?? configured;
   if (engine !== configured) logger.warn('log_engine_kept', { directory, engine, configured });
   const options = { directory, wallClock, logger: logger.child({ component: 'storage' }) };

@@ -1,4 +1,4 @@
-import type { LogWrite, StoredLog } from '@kiwi/raft-core';
+import type { LogStorage, LogWrite, StoredLog } from '@kiwi/raft-core';
 import { OpenedStorage } from '../opened-storage.ts';
 import type { RebuiltMark } from './rebuilt-mark.ts';
 
@@ -12,11 +12,7 @@ export class RebuiltStorage extends OpenedStorage {
   /** Null until the first members arrive. */
   #unmarked: Promise<void> | null = null;
 
-  constructor(
-    storage: ConstructorParameters<typeof OpenedStorage>[0],
-    stored: StoredLog,
-    mark: Pick<RebuiltMark, 'remove'>,
-  ) {
+  constructor(storage: LogStorage, stored: StoredLog, mark: Pick<RebuiltMark, 'remove'>) {
     super(storage, stored);
     this.#mark = mark;
   }

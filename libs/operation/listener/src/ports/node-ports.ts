@@ -93,11 +93,10 @@ export class NodePorts {
       this.#listeners.push(await listenUnix(network, unixSocket, unixSocketPermissions, accept));
     }
     if (raftPort !== 0) {
-      const elsewhere = refuseHttp(clock, 'This port serves gRPC only.');
       await this.#listen(server.raftBinding, raftPort, {
         resp: refuseResp(clock, 'This port serves gRPC only'),
         grpc,
-        http: elsewhere,
+        http: refuseHttp(clock, 'This port serves gRPC only.'),
       });
     }
     // The HTTP server itself explains to others what is wrong.

@@ -62,13 +62,8 @@ export class Certificates {
   ): Promise<Certificates> {
     try {
       const version = await versionOf(world.disk, configuration);
-      return new Certificates(
-        configuration,
-        logger,
-        world,
-        await read(world, configuration),
-        version,
-      );
+      const options = await read(world, configuration);
+      return new Certificates(configuration, logger, world, options, version);
     } catch (cause) {
       const { message } = cause as Error;
       const files = pathsOf(configuration).join(', ');

@@ -4,8 +4,8 @@ import { operationError } from '@kiwi/kernel';
 import { hostAndPort, RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { downloadRdb } from './download-rdb.ts';
-import type { ModuleKeys } from './module-keys.ts';
 import { writeRdbFile } from './write-rdb-file.ts';
+import type { WrittenFile } from './write-rdb-file.ts';
 
 export interface ExportOptions {
   /** A node on this machine. With shards, it may be any node of the cluster. */
@@ -21,14 +21,9 @@ export interface ExportOptions {
   readonly onProgress?: (keys: number) => void;
 }
 
-export interface ExportResult {
-  readonly keys: number;
-  readonly bytes: number;
+export interface ExportResult extends Omit<WrittenFile, 'index'> {
   /** The last log entry that the file includes. It is absent with shards, which share no log. */
   readonly index?: number;
-  /** The keys of the streams that lack what Redis 7 cannot hold. */
-  readonly incompleteStreams: readonly string[];
-  readonly moduleKeys: ModuleKeys;
 }
 
 /** Writes all data of a running Kiwi to an RDB file. The file appears when it is complete. */

@@ -8,7 +8,7 @@ const windowMs = 200;
 /** More than one, because at full speed the work pushes others aside and hides their need. */
 const spareCoresMin = 1.25;
 /** Long enough for the share, and short enough to notice `hurry`. */
-const restMsMax = 300;
+const sleepMsMax = 300;
 
 /** Times in ms since any start. */
 export interface MachineTimes {
@@ -65,6 +65,6 @@ export class Pace {
       this.#window = { startMs: machine.now(), spareMs };
     }
     if (!this.#isMachineBusy || this.#isUrgent) return;
-    await machine.sleep(Math.min(restMsMax, workedMs / shareWhileBusy - workedMs));
+    await machine.sleep(Math.min(sleepMsMax, workedMs / shareWhileBusy - workedMs));
   }
 }

@@ -60,13 +60,8 @@ export async function writeRdbFile(
     const { size } = await file.stat();
     await file.close();
     await rename(unfinished, path);
-    return {
-      keys,
-      bytes: size,
-      index: snapshot.index,
-      incompleteStreams: writer.incompleteStreams,
-      moduleKeys,
-    };
+    const { incompleteStreams } = writer;
+    return { keys, bytes: size, index: snapshot.index, incompleteStreams, moduleKeys };
   } catch (error) {
     await file.close();
     await rm(unfinished, { force: true });

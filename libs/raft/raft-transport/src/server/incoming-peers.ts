@@ -1,6 +1,5 @@
-import type { Logger } from '@kiwi/kernel';
 import { isControlMessage } from '@kiwi/raft-core';
-import type { Clock, NodeId, RaftMessage } from '@kiwi/raft-core';
+import type { NodeId, RaftMessage } from '@kiwi/raft-core';
 import { AcceptingHandshake } from '../handshake/handshake.ts';
 import { grpcSlackBytes } from '../transport-options.ts';
 import type { TransportSettings } from '../transport-options.ts';
@@ -18,6 +17,10 @@ import type {
   IncomingStreamEvents,
   IncomingStreamLimits,
 } from './incoming-stream.ts';
+
+/** Minimum time between two lines about refusals, and between two equal ones. */
+const everyMs = 1_000;
+const sameEveryMs = 60_000;
 
 export interface IncomingPeersEvents {
   /** A control stream of this peer was accepted, so its process is alive. */
@@ -55,14 +58,13 @@ export class IncomingPeers {
   readonly #events: IncomingPeersEvents;
   readonly #peers = new Map<NodeId, IncomingPeer>();
   readonly #pending: PendingHandshakes;
-  readonly #refusals: RefusalLog;
+  #lastRefusal = { atMs: -Infinity, text: '' };
   #isStopped = false;
 
   constructor(settings: TransportSettings, events: IncomingPeersEvents) {
     this.#settings = settings;
     this.#events = events;
     this.#pending = new PendingHandshakes(settings.clock, settings.timing.silenceMaxMs);
-    this.#refusals = new RefusalLog(settings.logger, settings.clock);
   }
 
   addressOf(id: NodeId): string | null {
@@ -172,7 +174,7 @@ export class IncomingPeers {
     const handshake = new AcceptingHandshake(this.#settings);
     const stream = new IncomingStream<F>(call, this.#limits(isControl), handshake, this.#pending, {
       ...events,
-      refused: (hello, objection) => this.#refusals.refused(hello, objection),
+      refused: (hello, objection) => this.#refused(hello, objection),
     });
     if (this.#isStopped) stream.refuse(`node ${this.#settings.id} is stopping`);
     return stream;
@@ -207,30 +209,14 @@ export class IncomingPeers {
       grpcBytesMax: messageBytesMax + grpcSlackBytes,
     };
   }
-}
 
-/** Minimum time between two lines, and between two equal ones. */
-const everyMs = 1_000;
-const sameEveryMs = 60_000;
-
-/** Logs refused streams. Anybody can cause them, so they must not fill the disk. */
-class RefusalLog {
-  readonly #logger: Logger;
-  readonly #clock: Clock;
-  #lastMs = Number.NEGATIVE_INFINITY;
-  #lastText = '';
-
-  constructor(logger: Logger, clock: Clock) {
-    this.#logger = logger;
-    this.#clock = clock;
-  }
-
-  refused(hello: HelloFrame | null, objection: string): void {
-    const nowMs = this.#clock.now();
+  /** Logs a refused stream. Anybody can cause them, so they must not fill the disk. */
+  #refused(hello: HelloFrame | null, objection: string): void {
+    const { clock, logger } = this.#settings;
     const { fromId = '', address = '' } = hello ?? {};
-    const text = `${fromId} ${address} ${objection}`;
-    if (nowMs - this.#lastMs < (text === this.#lastText ? sameEveryMs : everyMs)) return;
-    [this.#lastMs, this.#lastText] = [nowMs, text];
-    this.#logger.warn('stream_refused', { fromId, address, objection });
+    const [last, text] = [this.#lastRefusal, `${fromId} ${address} ${objection}`];
+    if (clock.now() - last.atMs < (text === last.text ? sameEveryMs : everyMs)) return;
+    this.#lastRefusal = { atMs: clock.now(), text };
+    logger.warn('stream_refused', { fromId, address, objection });
   }
 }

@@ -17,7 +17,7 @@ type Append = NonNullable<RaftFrame['append']>;
 type AppendAnswer = NonNullable<RaftFrame['appendResponse']>;
 
 /** Maximum size of a tag with its number. */
-export const numberFieldBytesMax = 10;
+const numberFieldBytesMax = 10;
 
 /** Writes `frames: { append }` of a batch. */
 export function writeAppendFrame(writer: ProtoWriter, append: Append): void {

@@ -10,12 +10,11 @@ import {
 import type { FrameBatch, PeerFrame, RaftFrame } from './frames.ts';
 import { noBytes, ProtoReader } from './proto-reader.ts';
 import { ProtoWriter, varintBytes } from './proto-writer.ts';
-import { readSnapshot, snapshotFrameTag, writeSnapshotFrame } from './snapshot-codec.ts';
 
 /**
  * Converts batches of frames to bytes and back, according to the `.proto` files.
  *
- * The most frequent and largest frames (append, its answer, snapshot, application messages) have
+ * The most frequent frames (append, its answer, application messages) have
  * hand-written codecs; proto-loader handles all others. Compared with proto-loader for everything
  * (two processes, both sides of a round trip), this saves a quarter of the CPU time per 7 kB
  * message, and almost half on the sender of 100 kB messages, because it creates no intermediate
@@ -95,7 +94,6 @@ function batchCodec<F>(
 function writeRaftFrame(writer: ProtoWriter, frame: RaftFrame): boolean {
   if (frame.append !== undefined) writeAppendFrame(writer, frame.append);
   else if (frame.appendResponse !== undefined) writeAppendAnswerFrame(writer, frame.appendResponse);
-  else if (frame.snapshot !== undefined) writeSnapshotFrame(writer, frame.snapshot);
   else return false;
   return true;
 }
@@ -105,7 +103,6 @@ function readRaftFrame(reader: ProtoReader, end: number): RaftFrame | null {
   const tag = reader.varint();
   if (tag === frameTag.append) return { append: readAppend(reader) };
   if (tag === frameTag.appendResponse) return { appendResponse: readAppendAnswer(reader) };
-  if (tag === snapshotFrameTag) return { snapshot: readSnapshot(reader) };
   return null;
 }
 

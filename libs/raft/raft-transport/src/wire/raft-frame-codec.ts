@@ -85,13 +85,13 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
 }
 
 function wireSnapshotOf(message: SnapshotRequest): WireSnapshot {
-  const { term, transfer, sequence, chunk } = message;
-  const { index, term: snapshotTerm, membership } = message.snapshot;
+  const { term, transfer, sequence, chunk, snapshot: meta } = message;
+  const { index: membershipIndex, data: membership } = meta.membership;
   const snapshot: WireSnapshotMeta = {
-    index,
-    term: snapshotTerm,
-    membershipIndex: membership.index,
-    membership: membership.data,
+    index: meta.index,
+    term: meta.term,
+    membershipIndex,
+    membership,
   };
   return { term, transfer, sequence, snapshot, chunk };
 }
@@ -99,12 +99,8 @@ function wireSnapshotOf(message: SnapshotRequest): WireSnapshot {
 function snapshotMessageOf(wire: WireSnapshot): RaftMessage | null {
   const { term, transfer, sequence, snapshot, chunk } = wire;
   if (snapshot === null || chunk === null) return null;
-  const { index, term: snapshotTerm, membershipIndex, membership } = snapshot;
-  const meta: SnapshotMeta = {
-    index,
-    term: snapshotTerm,
-    membership: { index: membershipIndex, data: membership },
-  };
+  const membership = { index: snapshot.membershipIndex, data: snapshot.membership };
+  const meta: SnapshotMeta = { index: snapshot.index, term: snapshot.term, membership };
   return { type: 'snapshot', term, transfer, snapshot: meta, sequence, chunk };
 }
 

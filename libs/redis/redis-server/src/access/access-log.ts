@@ -70,16 +70,8 @@ export class AccessLog {
       this.#entries = [known, ...this.#entries.filter((entry) => entry !== known)];
       return;
     }
-    const times = { createdMs: nowMs, updatedMs: nowMs };
-    this.#entries.unshift({
-      ...denial,
-      object,
-      userName,
-      id: this.#nextId++,
-      ...times,
-      count: 1,
-      client,
-    });
+    const first = { id: this.#nextId++, createdMs: nowMs, updatedMs: nowMs, count: 1, client };
+    this.#entries.unshift({ ...denial, object, userName, ...first });
     this.#entries.length = Math.min(this.#entries.length, this.#lengthMax());
   }
 

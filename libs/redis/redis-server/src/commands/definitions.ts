@@ -41,14 +41,15 @@ export function container<Sender extends Client>(
   };
 }
 
-/**
- * Creates the HELP subcommand of a container, with our own lines: either `NAME <arguments>` or an
- * indented description.
- */
+/** Creates the HELP subcommand of a container from each usage and the lines that explain it. */
 export function helpCommand(
   { name, ...info }: Pick<CommandInfo, 'name'> & Details,
-  lines: readonly string[],
+  usages: Readonly<Record<string, string | readonly string[]>>,
 ): ServerCommand {
+  const lines = Object.entries(usages).flatMap(([usage, text]) => [
+    usage,
+    ...[text].flat().map((line) => `    ${line}`),
+  ]);
   const all = helpLines(name.toUpperCase(), lines);
   return {
     ...ordinary,

@@ -1,5 +1,5 @@
 import { CommandError } from '@kiwi/commands';
-import { ordinary } from '../definitions.ts';
+import { administrative, ordinary } from '../definitions.ts';
 
 /** Common properties of the ACL subcommands that every user may run. */
 export const forAll = {
@@ -9,11 +9,7 @@ export const forAll = {
 } as const;
 
 /** Common properties of the ACL subcommands about all users. */
-export const forAdmins = {
-  ...forAll,
-  flags: ['admin', 'noscript', 'loading', 'stale'],
-  categories: ['admin', 'slow', 'dangerous'],
-} as const;
+export const forAdmins = { ...forAll, ...administrative } as const;
 
 /** The tips of subcommands that change something on every node. */
 export const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] as const;

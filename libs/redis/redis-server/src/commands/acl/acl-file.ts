@@ -18,30 +18,22 @@ export const aclLoad: ServerCommand = {
   summary: 'Replaces the users of the cluster with those of the ACL file.',
   complexity: 'O(N) where N is the number of users',
   barrier: true,
-  logged({ context }) {
-    if (context.access.userFile === null) return null;
-    const { users, faults } = readUserFile(
-      context.access.userFile,
-      context.settings,
-      context.access.checkRule,
-    );
+  logged({ context: { access, settings, coordinator } }) {
+    if (access.userFile === null) return null;
+    const { users, faults } = readUserFile(access.userFile, settings, access.checkRule);
     if (faults.length > 0) return null;
     const isNewer = users.some((user) => user.limitsDatabases);
-    if (isNewer && !context.coordinator.logFeatures.isSupported('secondRevision')) return null;
-    context.access.configured.fileHas(users);
+    if (isNewer && !coordinator.logFeatures.isSupported('secondRevision')) return null;
+    access.configured.fileHas(users);
     const stored = JSON.stringify(users.map((user) => user.store()));
     const call = ['ACL', 'REPLACE', stored];
-    const { replaceUsers } = context.coordinator.stateMachine.userCommands;
+    const { replaceUsers } = coordinator.stateMachine.userCommands;
     return { command: replaceUsers, args: call, frame: encodeCommand(call) };
   },
   /** Reports the faults of the file, or that some member could not apply it. */
-  run({ context }) {
-    if (context.access.userFile === null) throw noFile;
-    const { faults } = readUserFile(
-      context.access.userFile,
-      context.settings,
-      context.access.checkRule,
-    );
+  run({ context: { access, settings } }) {
+    if (access.userFile === null) throw noFile;
+    const { faults } = readUserFile(access.userFile, settings, access.checkRule);
     if (faults.length === 0) throw databasesTooEarly;
     throw new CommandError(
       `ERR ${faults.join('')}WARNING: ACL errors detected, no change to the previously active ACL rules was performed`,

@@ -8,6 +8,7 @@ import type { Selector, User } from '@kiwi/access-control';
 import { checkArity, CommandError, wrongArity } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import type { Client } from '../../session/client.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { writeTexts } from '../reply-fields.ts';
 import { allNodes, databasesTooEarly, forAdmins, forAll } from './acl-command.ts';
@@ -28,11 +29,7 @@ export const aclUsers: ServerCommand = {
   arity: 2,
   summary: 'Returns the names of all users.',
   complexity: perUser,
-  run: ({ reply, context }) =>
-    writeTexts(
-      reply,
-      context.access.users.map(({ name }) => name),
-    ),
+  run: (client) => writeUsers(client, ({ name }) => name),
 };
 
 export const aclList: ServerCommand = {
@@ -41,11 +38,7 @@ export const aclList: ServerCommand = {
   arity: 2,
   summary: 'Returns all users in the format of an ACL file.',
   complexity: perUser,
-  run: ({ reply, context }) =>
-    writeTexts(
-      reply,
-      context.access.users.map((user) => user.describe()),
-    ),
+  run: (client) => writeUsers(client, (user) => user.describe()),
 };
 
 export const aclGetUser: ServerCommand = {
@@ -86,6 +79,10 @@ export const aclDryRun: ServerCommand = {
     else reply.bulk(detailedDenialText(denial, user, command));
   },
 };
+
+function writeUsers({ reply, context }: Client, show: (user: User) => string): void {
+  writeTexts(reply, context.access.users.map(show));
+}
 
 function writeUser(user: User, reply: ReplySink): void {
   const [first, ...more] = user.selectors;

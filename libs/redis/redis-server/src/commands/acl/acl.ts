@@ -63,32 +63,25 @@ const genPass: ServerCommand = {
   },
 };
 
-const help = helpCommand({ name: 'acl', since: '6.0.0' }, [
-  'CAT [<category>]',
-  '    Lists the command categories, or the commands of one category.',
-  'DELUSER <username> [<username> ...]',
-  '    Deletes users on every node, and closes their connections.',
-  'DRYRUN <username> <command> [<arg> ...]',
-  '    Checks whether a user may run a command, without running it.',
-  'GENPASS [<bits>]',
-  '    Returns a random password.',
-  'GETUSER <username>',
-  '    Shows the permissions of a user.',
-  'LIST',
-  '    Shows all users in the format of an ACL file.',
-  'LOAD',
-  '    Replaces the users of the cluster with those of the ACL file.',
-  'LOG [<count> | RESET]',
-  '    Shows recent access denials on this node, or clears them.',
-  'SAVE',
-  '    Saves the users of the cluster to the ACL file of this node.',
-  'SETUSER <username> <rule> [<rule> ...]',
-  '    Creates or changes a user, on every node.',
-  'USERS',
-  '    Lists the names of all users.',
-  'WHOAMI',
-  "    Shows the name of this connection's user.",
-]);
+const help = helpCommand(
+  { name: 'acl', since: '6.0.0' },
+  {
+    'CAT [<category>]': 'Lists the command categories, or the commands of one category.',
+    'DELUSER <username> [<username> ...]':
+      'Deletes users on every node, and closes their connections.',
+    'DRYRUN <username> <command> [<arg> ...]':
+      'Checks whether a user may run a command, without running it.',
+    'GENPASS [<bits>]': 'Returns a random password.',
+    'GETUSER <username>': 'Shows the permissions of a user.',
+    LIST: 'Shows all users in the format of an ACL file.',
+    LOAD: 'Replaces the users of the cluster with those of the ACL file.',
+    'LOG [<count> | RESET]': 'Shows recent access denials on this node, or clears them.',
+    SAVE: 'Saves the users of the cluster to the ACL file of this node.',
+    'SETUSER <username> <rule> [<rule> ...]': 'Creates or changes a user, on every node.',
+    USERS: 'Lists the names of all users.',
+    WHOAMI: "Shows the name of this connection's user.",
+  },
+);
 
 export const acl: ServerCommand = container({
   name: 'acl',

@@ -105,34 +105,25 @@ const forward: SessionCommand = {
   },
 };
 
-const help = helpCommand({ name: 'cluster', group: 'cluster' }, [
-  'COUNT-FAILURE-REPORTS <node-id>',
-  '    Return 1 if this node receives no messages from the member, otherwise 0.',
-  'COUNTKEYSINSLOT <slot>',
-  '    Count the keys of the slot.',
-  'FORWARD',
-  '    Serve all shards on this connection instead of answering MOVED.',
-  'GETKEYSINSLOT <slot> <count>',
-  '    Return keys of the slot.',
-  'INFO',
-  '    Return whether there is a leader, and the size and term of the cluster.',
-  'KEYSLOT <key>',
-  '    Return the slot of the key.',
-  'LINKS',
-  '    Describe the connections to the other members.',
-  'MYID',
-  '    Return the id of this node.',
-  'MYSHARDID',
-  '    Return the id of the shard of this node.',
-  'NODES',
-  '    Describe the members.',
-  'REPLICAS <node-id>',
-  '    Describe the followers of the leader.',
-  'SLOTS',
-  '    Return the nodes that serve the slots, the leader first.',
-  'SHARDS',
-  '    Describe the shards.',
-]);
+const help = helpCommand(
+  { name: 'cluster', group: 'cluster' },
+  {
+    'COUNT-FAILURE-REPORTS <node-id>':
+      'Return 1 if this node receives no messages from the member, otherwise 0.',
+    'COUNTKEYSINSLOT <slot>': 'Count the keys of the slot.',
+    FORWARD: 'Serve all shards on this connection instead of answering MOVED.',
+    'GETKEYSINSLOT <slot> <count>': 'Return keys of the slot.',
+    INFO: 'Return whether there is a leader, and the size and term of the cluster.',
+    'KEYSLOT <key>': 'Return the slot of the key.',
+    LINKS: 'Describe the connections to the other members.',
+    MYID: 'Return the id of this node.',
+    MYSHARDID: 'Return the id of the shard of this node.',
+    NODES: 'Describe the members.',
+    'REPLICAS <node-id>': 'Describe the followers of the leader.',
+    SLOTS: 'Return the nodes that serve the slots, the leader first.',
+    SHARDS: 'Describe the shards.',
+  },
+);
 
 /** Raft's view of the cluster answers the queries of cluster clients. */
 export const cluster: SessionCommand = container({

@@ -66,13 +66,8 @@ export function nodesText(client: Client): string {
   );
   const { shards } = context;
   if (shards !== null && !lines.some((line) => line.includes(' myself,'))) {
-    for (const { id, host, port } of viewsOf(
-      client,
-      shards.map,
-      shards.index,
-      shards.machine,
-      true,
-    )) {
+    const own = viewsOf(client, shards.map, shards.index, shards.machine, true);
+    for (const { id, host, port } of own) {
       lines.push(`${clusterNodeId(id)} ${host}:${port}@${port} myself,master - 0 0 0 connected\n`);
     }
   }
@@ -82,9 +77,8 @@ export function nodesText(client: Client): string {
 /** A line of CLUSTER NODES. The configuration epoch is the Raft term. */
 export function nodeLine(context: ServerContext, group: GroupView, member: MemberView): string {
   const leads = member.id === group.leader;
-  const flags = `${member.id === ownIdOf(context) ? 'myself,' : ''}${leads ? 'master' : 'slave'}${
-    member.reachable ? '' : ',fail'
-  }`;
+  const own = member.id === ownIdOf(context) ? 'myself,' : '';
+  const flags = `${own}${leads ? 'master' : 'slave'}${member.reachable ? '' : ',fail'}`;
   const master = leads || group.leader === null ? '-' : clusterNodeId(group.leader);
   const link = member.reachable ? 'connected' : 'disconnected';
   const slots = leads ? ` ${group.slots.first}-${group.slots.last}` : '';

@@ -1,16 +1,17 @@
-import type { CommandFlag } from '@kiwi/commands';
-
-const plain: readonly CommandFlag[] = ['noscript', 'loading', 'stale'];
-const admin: readonly CommandFlag[] = ['admin', 'noscript', 'loading', 'stale'];
-const common = { group: 'connection', keys: [], complexity: 'O(1)' } as const;
+import { administrative, ordinary } from '../definitions.ts';
 
 /** What the subcommands of CLIENT about the client's own connection have in common. */
-export const forAll = { ...common, flags: plain, categories: ['slow', 'connection'] } as const;
+export const forAll = {
+  ...ordinary,
+  group: 'connection',
+  flags: ['noscript', 'loading', 'stale'],
+  categories: ['slow', 'connection'],
+} as const;
 
 /** What the subcommands about all connections have in common. */
 export const forAdmins = {
-  ...common,
-  flags: admin,
+  ...administrative,
+  group: 'connection',
   categories: ['admin', 'slow', 'dangerous', 'connection'],
 } as const;
 

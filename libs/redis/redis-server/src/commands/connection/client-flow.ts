@@ -56,19 +56,12 @@ export const clientReply: SessionCommand = {
   summary: 'Turns replies to this connection on or off.',
   barrier: true,
   run(session, args) {
-    switch ((args[2] as string).toUpperCase()) {
-      case 'ON':
-        session.setReplyMode('on');
-        session.reply.ok();
-        break;
-      case 'OFF':
-        session.setReplyMode('off');
-        break;
-      case 'SKIP':
-        if (session.reply.mode !== 'off') session.setReplyMode('skipNext');
-        break;
-      default:
-        session.reply.error('ERR syntax error');
-    }
+    const action = (args[2] as string).toUpperCase();
+    if (action === 'ON') {
+      session.setReplyMode('on');
+      session.reply.ok();
+    } else if (action === 'OFF') session.setReplyMode('off');
+    else if (action !== 'SKIP') session.reply.error('ERR syntax error');
+    else if (session.reply.mode !== 'off') session.setReplyMode('skipNext');
   },
 };

@@ -18,14 +18,10 @@ const tracking: SessionCommand = {
     const { reply } = session;
     const status = (args[2] as string).toLowerCase();
     const options = trackingOptions(session, args);
-    if (typeof options === 'string') reply.error(options);
-    else if (status === 'on') {
-      session.track(options);
-      reply.ok();
-    } else if (status === 'off') {
-      session.track(null);
-      reply.ok();
-    } else reply.error('ERR syntax error');
+    if (typeof options === 'string') return reply.error(options);
+    if (status !== 'on' && status !== 'off') return reply.error('ERR syntax error');
+    session.track(status === 'on' ? options : null);
+    reply.ok();
   },
 };
 
@@ -122,7 +118,6 @@ const switched = (what: string) =>
 /** Reads the options after ON or OFF. Returns an error line if they are invalid. */
 function trackingOptions(session: Session, args: readonly string[]): TrackingOptions | string {
   let redirect = 0;
-  let isBroadcast = false;
   const seen = new Set<string>();
   const prefixes: string[] = [];
   for (let i = 3; i < args.length; i++) {
@@ -137,18 +132,16 @@ function trackingOptions(session: Session, args: readonly string[]): TrackingOpt
     } else if (option === 'prefix' && value !== undefined) {
       prefixes.push(value);
       i++;
-    } else if (option === 'bcast') isBroadcast = true;
-    else if (option === 'optin' || option === 'optout' || option === 'noloop') seen.add(option);
+    } else if (['bcast', 'optin', 'optout', 'noloop'].includes(option)) seen.add(option);
     else return 'ERR syntax error';
   }
-  const [optIn, optOut] = [seen.has('optin'), seen.has('optout')];
   const isOn = (args[2] as string).toLowerCase() === 'on';
-  const error = !isOn ? null : conflict(session, { optIn, optOut, isBroadcast, prefixes });
+  const error = !isOn ? null : conflict(session, seen, prefixes);
   if (error !== null) return error;
   return {
     redirect,
-    prefixes: isBroadcast ? prefixes : null,
-    choice: optIn ? 'optIn' : optOut ? 'optOut' : 'all',
+    prefixes: seen.has('bcast') ? prefixes : null,
+    choice: seen.has('optin') ? 'optIn' : seen.has('optout') ? 'optOut' : 'all',
     noLoop: seen.has('noloop'),
   };
 }
@@ -160,16 +153,9 @@ function redirectArgument(session: Session, text: string): number | string {
   return isThere ? id : 'ERR The client ID you want redirect to does not exist';
 }
 
-interface Chosen {
-  readonly optIn: boolean;
-  readonly optOut: boolean;
-  readonly isBroadcast: boolean;
-  readonly prefixes: readonly string[];
-}
-
 /** An error for options that exclude each other or the active ones. Checked only for ON. */
-function conflict(session: Session, chosen: Chosen): string | null {
-  const { optIn, optOut, isBroadcast, prefixes } = chosen;
+function conflict(session: Session, seen: ReadonlySet<string>, prefixes: string[]): string | null {
+  const [optIn, optOut, isBroadcast] = [seen.has('optin'), seen.has('optout'), seen.has('bcast')];
   const present = session.tracking?.options;
   if (!isBroadcast && prefixes.length > 0) {
     return 'ERR PREFIX option requires BCAST mode to be enabled';

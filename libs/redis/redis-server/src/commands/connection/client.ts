@@ -1,7 +1,6 @@
 import { revision } from '@kiwi/keyspace';
 import { clientLine } from '../../session/client-line.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
-import type { Session } from '../../session/session.ts';
 import { container, helpCommand } from '../definitions.ts';
 import {
   forAdmins,
@@ -102,87 +101,64 @@ const info: SessionCommand = {
 };
 
 /** NO-EVICT and NO-TOUCH. Kiwi closes no connection to free memory, so NO-EVICT is only shown. */
-function onOff(
-  name: string,
-  since: string,
-  summary: string,
-  set: (session: Session, on: boolean) => void,
-  base: typeof forAdmins | typeof forAll,
-): SessionCommand {
+function onOff(attribute: 'noEvict' | 'noTouch'): Pick<SessionCommand, 'syntax' | 'arity' | 'run'> {
   return {
-    ...base,
-    name,
     syntax: 'enabled(ON | OFF)',
     arity: 3,
-    since,
-    summary,
     run(session, args) {
       const value = (args[2] as string).toLowerCase();
       if (value !== 'on' && value !== 'off') return session.reply.error('ERR syntax error');
-      set(session, value === 'on');
+      session.attributes[attribute] = value === 'on';
       session.reply.ok();
     },
   };
 }
 
-const noEvict = onOff(
-  'client|no-evict',
-  '7.0.0',
-  'Keeps this connection from being closed for lack of memory.',
-  (session, on) => (session.attributes.noEvict = on),
-  forAdmins,
-);
+const noEvict: SessionCommand = {
+  ...forAdmins,
+  ...onOff('noEvict'),
+  name: 'client|no-evict',
+  since: '7.0.0',
+  summary: 'Keeps this connection from being closed for lack of memory.',
+};
 
-const noTouch = onOff(
-  'client|no-touch',
-  '7.2.0',
-  "Keeps this connection's commands from counting as use of the keys.",
-  (session, on) => (session.attributes.noTouch = on),
-  forAll,
-);
+const noTouch: SessionCommand = {
+  ...forAll,
+  ...onOff('noTouch'),
+  name: 'client|no-touch',
+  since: '7.2.0',
+  summary: "Keeps this connection's commands from counting as use of the keys.",
+};
 
-const help = helpCommand({ name: 'client', group: 'connection', categories: forAll.categories }, [
-  'CACHING (YES|NO)',
-  '    Decide whether the keys of the next command are tracked.',
-  'CAPA <capability> [<capability> ...]',
-  '    Record what this client can handle.',
-  'GETNAME',
-  '    Return the name of this connection.',
-  'GETREDIR',
-  '    Return the id of the connection that receives the invalidations of this one.',
-  'ID',
-  '    Return the id of this connection.',
-  'INFO',
-  '    Describe this connection.',
-  'KILL <ip:port>',
-  '    Close the connection from that address.',
-  'KILL <filter> <value> [<filter> <value> ...]',
-  '    Close the connections that match all filters: MAXAGE <seconds>, IDLE <seconds>,',
-  '    SKIPME (YES|NO), and with or without NOT-: ID, TYPE, USER, ADDR, LADDR, IP, NAME,',
-  '    FLAGS, LIB-NAME, LIB-VER, DB, CAPA.',
-  'LIST [<filter> <value> ...]',
-  '    Describe connections. The filters are those of KILL.',
-  'NO-EVICT (ON|OFF)',
-  '    Protect this connection from being closed to free memory.',
-  'NO-TOUCH (ON|OFF)',
-  '    Do not count the commands of this connection as accesses to keys.',
-  'PAUSE <milliseconds> [WRITE|ALL]',
-  '    Suspend the clients of this node.',
-  'REPLY (ON|OFF|SKIP)',
-  '    Turn replies to this connection on or off.',
-  'SETINFO (LIB-NAME|LIB-VER) <value>',
-  "    Record the client library's name or version.",
-  'SETNAME <name>',
-  '    Name this connection.',
-  'TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]] [OPTIN] [OPTOUT] [NOLOOP]',
-  '    Notify this connection when keys change that it has read.',
-  'TRACKINGINFO',
-  '    Describe what TRACKING does for this connection.',
-  'UNBLOCK <id> [TIMEOUT|ERROR]',
-  '    End the blocking command of a client.',
-  'UNPAUSE',
-  '    End the pause.',
-]);
+const help = helpCommand(
+  { name: 'client', group: 'connection', categories: forAll.categories },
+  {
+    'CACHING (YES|NO)': 'Decide whether the keys of the next command are tracked.',
+    'CAPA <capability> [<capability> ...]': 'Record what this client can handle.',
+    GETNAME: 'Return the name of this connection.',
+    GETREDIR: 'Return the id of the connection that receives the invalidations of this one.',
+    ID: 'Return the id of this connection.',
+    INFO: 'Describe this connection.',
+    'KILL <ip:port>': 'Close the connection from that address.',
+    'KILL <filter> <value> [<filter> <value> ...]': [
+      'Close the connections that match all filters: MAXAGE <seconds>, IDLE <seconds>,',
+      'SKIPME (YES|NO), and with or without NOT-: ID, TYPE, USER, ADDR, LADDR, IP, NAME,',
+      'FLAGS, LIB-NAME, LIB-VER, DB, CAPA.',
+    ],
+    'LIST [<filter> <value> ...]': 'Describe connections. The filters are those of KILL.',
+    'NO-EVICT (ON|OFF)': 'Protect this connection from being closed to free memory.',
+    'NO-TOUCH (ON|OFF)': 'Do not count the commands of this connection as accesses to keys.',
+    'PAUSE <milliseconds> [WRITE|ALL]': 'Suspend the clients of this node.',
+    'REPLY (ON|OFF|SKIP)': 'Turn replies to this connection on or off.',
+    'SETINFO (LIB-NAME|LIB-VER) <value>': "Record the client library's name or version.",
+    'SETNAME <name>': 'Name this connection.',
+    'TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]] [OPTIN] [OPTOUT] [NOLOOP]':
+      'Notify this connection when keys change that it has read.',
+    TRACKINGINFO: 'Describe what TRACKING does for this connection.',
+    'UNBLOCK <id> [TIMEOUT|ERROR]': 'End the blocking command of a client.',
+    UNPAUSE: 'End the pause.',
+  },
+);
 
 export const client: SessionCommand = container({
   name: 'client',

@@ -48,12 +48,8 @@ const writers: Readonly<Record<string, (reply: ReplyEncoder) => void>> = {
  * supported, because Kiwi never sends any.
  */
 export function writeProtocolExample(reply: ReplyEncoder, form: string): void {
-  const name = form.toLowerCase();
-  const write = lookUp(writers, name);
-  if (write !== undefined) write(reply);
-  else {
-    reply.error(
-      `ERR Wrong protocol type name. Please use one of the following: ${Object.keys(writers).join('|')}`,
-    );
-  }
+  const write = lookUp(writers, form.toLowerCase());
+  if (write !== undefined) return write(reply);
+  const names = Object.keys(writers).join('|');
+  reply.error(`ERR Wrong protocol type name. Please use one of the following: ${names}`);
 }

@@ -1,11 +1,10 @@
-import { helpLines } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { lookUp } from '@kiwi/datatypes';
 import { messageOf } from '@kiwi/kernel';
 import type { Client } from '../../session/client.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
-import { administrative } from '../definitions.ts';
+import { administrative, helpCommand } from '../definitions.ts';
 import { answerWhenSaved } from '../persistence/save.ts';
 import { writeProtocolExample } from './debug-protocol.ts';
 import { debugReads } from './debug-reads.ts';
@@ -18,32 +17,25 @@ const notAllowed =
 const sleepSecondsMax = 3600;
 const populatedKeysMax = 100_000_000;
 
-const help = helpLines('DEBUG', [
-  'DIGEST',
-  '    Return a digest of all data. It is the same on all nodes.',
-  'DIGEST-VALUE <key> [<key> ...]',
-  '    Return digests of values.',
-  'ERROR <message>',
-  '    Reply with an error.',
-  'LOG <message>',
-  '    Write to the log of this node.',
-  'OBJECT <key>',
-  '    Describe the internal representation of a value.',
-  'POPULATE <count> [<prefix> [<bytes>]]',
-  '    Create keys, on all nodes.',
-  'PROTOCOL <type>',
-  '    Reply with a value of a type.',
-  'QUICKLIST-PACKED-THRESHOLD <bytes>',
-  '    Has no effect, because lists store elements of all lengths in the same way.',
-  'RELOAD',
-  '    Make a checkpoint. The data is not reloaded; a node loads checkpoints only when it starts.',
-  'REPLYBUFFER <what> <value>',
-  '    Has no effect, because replies have no buffer of a fixed size.',
-  'SET-ACTIVE-EXPIRE (0|1)',
-  '    Has no effect, because keys expire through the log, on all nodes.',
-  'SLEEP <seconds>',
-  '    Block this node for a time.',
-]);
+const help = helpCommand(
+  { name: 'debug' },
+  {
+    DIGEST: 'Return a digest of all data. It is the same on all nodes.',
+    'DIGEST-VALUE <key> [<key> ...]': 'Return digests of values.',
+    'ERROR <message>': 'Reply with an error.',
+    'LOG <message>': 'Write to the log of this node.',
+    'OBJECT <key>': 'Describe the internal representation of a value.',
+    'POPULATE <count> [<prefix> [<bytes>]]': 'Create keys, on all nodes.',
+    'PROTOCOL <type>': 'Reply with a value of a type.',
+    'QUICKLIST-PACKED-THRESHOLD <bytes>':
+      'Has no effect, because lists store elements of all lengths in the same way.',
+    RELOAD:
+      'Make a checkpoint. The data is not reloaded; a node loads checkpoints only when it starts.',
+    'REPLYBUFFER <what> <value>': 'Has no effect, because replies have no buffer of a fixed size.',
+    'SET-ACTIVE-EXPIRE (0|1)': 'Has no effect, because keys expire through the log, on all nodes.',
+    'SLEEP <seconds>': 'Block this node for a time.',
+  },
+);
 
 interface Subcommand {
   /** The number of arguments after its name. */
@@ -62,10 +54,7 @@ const withoutEffect = (count: number): Subcommand => taking(count, ({ reply }) =
 
 const subcommands: Readonly<Record<string, Subcommand>> = {
   error: taking(1, ({ reply }, line) => reply.error(line.replaceAll(/[\r\n]/g, ' '))),
-  help: taking(0, ({ reply }) => {
-    reply.array(help.length);
-    for (const line of help) reply.simple(line);
-  }),
+  help: taking(0, (client) => help.run(client, [])),
   loadaof: taking(0, ({ reply }) =>
     reply.error('ERR DEBUG LOADAOF is not supported: a restart of the node replays the log'),
   ),

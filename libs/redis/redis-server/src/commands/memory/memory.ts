@@ -168,18 +168,16 @@ export const memory: ServerCommand = container({
   summary: 'Commands about memory.',
   subcommands: [
     memoryDoctor,
-    helpCommand({ name: 'memory', since: '4.0.0' }, [
-      'DOCTOR',
-      '    Report memory problems with advice.',
-      'MALLOC-STATS',
-      '    Return the heap statistics of V8.',
-      'PURGE',
-      '    Collect garbage now.',
-      'STATS',
-      '    Return the memory usage by category.',
-      'USAGE <key> [SAMPLES <count>]',
-      '    Return the estimated bytes of <key> and its value.',
-    ]),
+    helpCommand(
+      { name: 'memory', since: '4.0.0' },
+      {
+        DOCTOR: 'Report memory problems with advice.',
+        'MALLOC-STATS': 'Return the heap statistics of V8.',
+        PURGE: 'Collect garbage now.',
+        STATS: 'Return the memory usage by category.',
+        'USAGE <key> [SAMPLES <count>]': 'Return the estimated bytes of <key> and its value.',
+      },
+    ),
     mallocStats,
     purge,
     memoryStats,

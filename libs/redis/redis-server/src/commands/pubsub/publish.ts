@@ -1,4 +1,3 @@
-import type { Published } from '../../pubsub/published-codec.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 
@@ -14,7 +13,8 @@ const publishing = {
  * Messages of a transaction reach other nodes through the log. Each node then notifies its own
  * subscribers.
  */
-function publishTo(session: Session, published: Published): void {
+function publishTo(session: Session, isSharded: boolean, args: readonly string[]): void {
+  const published = { isSharded, channel: args[1] ?? '', message: args[2] ?? '' };
   const { reply, context, transactions, publisher } = session;
   const { pubsub } = context;
   if (!transactions.isRunning) return reply.integer(pubsub.publish(published, publisher));
@@ -29,9 +29,7 @@ export const publish: SessionCommand = {
   keys: [],
   since: '2.0.0',
   summary: 'Sends a message to the subscribers of a channel, on all nodes.',
-  run(session, [, channel = '', message = '']) {
-    publishTo(session, { isSharded: false, channel, message });
-  },
+  run: (session, args) => publishTo(session, false, args),
 };
 
 export const shardPublish: SessionCommand = {
@@ -41,7 +39,5 @@ export const shardPublish: SessionCommand = {
   keys: [{ type: 'range', first: 1, last: 1, step: 1, flags: ['not_key'] }],
   since: '7.0.0',
   summary: 'Sends a message to the subscribers of a shard channel, on all nodes.',
-  run(session, [, channel = '', message = '']) {
-    publishTo(session, { isSharded: true, channel, message });
-  },
+  run: (session, args) => publishTo(session, true, args),
 };

@@ -51,18 +51,16 @@ function writePatternCount(session: Session): void {
   session.reply.integer(isReported ? session.context.pubsub.census.names('pattern').length : 0);
 }
 
-const help = helpCommand({ name: 'pubsub', group: 'pubsub', since: '6.2.0' }, [
-  'CHANNELS [<pattern>]',
-  '    List the channels that have subscribers.',
-  'NUMPAT',
-  '    Count the patterns that have subscribers.',
-  'NUMSUB [<channel> ...]',
-  '    Count the subscribers of channels.',
-  'SHARDCHANNELS [<pattern>]',
-  '    List the shard channels that have subscribers.',
-  'SHARDNUMSUB [<shardchannel> ...]',
-  '    Count the subscribers of shard channels.',
-]);
+const help = helpCommand(
+  { name: 'pubsub', group: 'pubsub', since: '6.2.0' },
+  {
+    'CHANNELS [<pattern>]': 'List the channels that have subscribers.',
+    NUMPAT: 'Count the patterns that have subscribers.',
+    'NUMSUB [<channel> ...]': 'Count the subscribers of channels.',
+    'SHARDCHANNELS [<pattern>]': 'List the shard channels that have subscribers.',
+    'SHARDNUMSUB [<shardchannel> ...]': 'Count the subscribers of shard channels.',
+  },
+);
 
 /** It covers the subscribers of all nodes; see `countedShareOf`. */
 export const pubsub: SessionCommand = container<Session>({

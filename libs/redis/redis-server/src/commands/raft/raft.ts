@@ -80,18 +80,19 @@ const joinCluster: ServerCommand = {
   run: (client, args) => answerFromCluster(client, (cluster) => cluster.join(args.slice(2))),
 };
 
-const clusterHelp = helpCommand({ name: 'raft.cluster', group: 'cluster' }, [
-  'INIT',
-  '    Make this node, which must be new, the first member of a new cluster.',
-  'JOIN <host:port> [<host:port> ...]',
-  '    Join this node, which must be new, to the cluster of the first address that responds.',
-]);
+const clusterHelp = helpCommand(
+  { name: 'raft.cluster', group: 'cluster' },
+  {
+    INIT: 'Make this node, which must be new, the first member of a new cluster.',
+    'JOIN <host:port> [<host:port> ...]':
+      'Join this node, which must be new, to the cluster of the first address that responds.',
+  },
+);
 
 export const raftCluster: ServerCommand = container({
   ...raftCommand,
-  name: 'raft.cluster',
-  arity: -2,
   complexity: 'Depends on subcommand.',
+  name: 'raft.cluster',
   summary: 'Commands that bring a new node into a cluster.',
   subcommands: [init, joinCluster, clusterHelp],
 });
@@ -130,18 +131,19 @@ const remove: ServerCommand = {
   },
 };
 
-const nodeHelp = helpCommand({ name: 'raft.node', group: 'cluster' }, [
-  'ADD <id> <host:port>',
-  '    Add the node at this address. Id 0 means the id that the node was started with.',
-  'REMOVE <id>',
-  '    Remove a node. A leader first hands over leadership.',
-]);
+const nodeHelp = helpCommand(
+  { name: 'raft.node', group: 'cluster' },
+  {
+    'ADD <id> <host:port>':
+      'Add the node at this address. Id 0 means the id that the node was started with.',
+    'REMOVE <id>': 'Remove a node. A leader first hands over leadership.',
+  },
+);
 
 export const raftNode: ServerCommand = container({
   ...raftCommand,
-  name: 'raft.node',
-  arity: -2,
   complexity: 'Depends on subcommand.',
+  name: 'raft.node',
   summary: 'Commands that change the members of the cluster.',
   subcommands: [add, remove, nodeHelp],
 });

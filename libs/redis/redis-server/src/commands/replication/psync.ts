@@ -57,10 +57,7 @@ export const replconf: SessionCommand = {
     for (let i = 1; i < args.length; i += 2) {
       const name = args[i] as string;
       const value = args[i + 1] as string;
-      if (name.toLowerCase() === 'ack') {
-        acknowledge(session, value);
-        return;
-      }
+      if (name.toLowerCase() === 'ack') return acknowledge(session, value);
       setOption(session, name, value);
     }
     session.reply.ok();

@@ -133,22 +133,18 @@ const myId: ServerCommand = {
   run: (client) => client.reply.bulk(clusterNodeId(client.context.node.nodeId)),
 };
 
-const help = helpCommand({ name: 'sentinel', group: 'sentinel', since: '6.2.0' }, [
-  'CKQUORUM <master-name>',
-  '    Return whether this node reaches a majority of the members.',
-  'GET-MASTER-ADDR-BY-NAME <master-name>',
-  '    Return the address of the leader. Any name will do.',
-  'MASTER <master-name>',
-  '    Describe the leader.',
-  'MASTERS',
-  '    Describe the leader, under the name in server.sentinel_name.',
-  'MYID',
-  '    Return the id of this node.',
-  'REPLICAS <master-name>',
-  '    Describe the members that follow the leader.',
-  'SENTINELS <master-name>',
-  '    Describe the other members.',
-]);
+const help = helpCommand(
+  { name: 'sentinel', group: 'sentinel', since: '6.2.0' },
+  {
+    'CKQUORUM <master-name>': 'Return whether this node reaches a majority of the members.',
+    'GET-MASTER-ADDR-BY-NAME <master-name>': 'Return the address of the leader. Any name will do.',
+    'MASTER <master-name>': 'Describe the leader.',
+    MASTERS: 'Describe the leader, under the name in server.sentinel_name.',
+    MYID: 'Return the id of this node.',
+    'REPLICAS <master-name>': 'Describe the members that follow the leader.',
+    'SENTINELS <master-name>': 'Describe the other members.',
+  },
+);
 
 /**
  * Every member answers as a Redis Sentinel would, so that applications that are set up for Sentinel

@@ -92,22 +92,20 @@ const list: ServerCommand = {
   run: ({ context, reply }, args) => writeCommandList(context.commands.table, args.slice(2), reply),
 };
 
-const help = helpCommand({ name: 'command', categories: common.categories }, [
-  '(no subcommand)',
-  '    Return the details of all commands for programs.',
-  'COUNT',
-  '    Count the commands.',
-  'DOCS [<command> ...]',
-  '    Return documentation for commands, all by default.',
-  'GETKEYS <command> [<arg> ...]',
-  '    Return the keys of a command call.',
-  'GETKEYSANDFLAGS <command> [<arg> ...]',
-  '    Return the keys of a command call with their access flags.',
-  'INFO [<command> ...]',
-  '    Return command details for programs, all by default.',
-  'LIST [FILTERBY (MODULE <module>|ACLCAT <category>|PATTERN <pattern>)]',
-  '    List the names of commands.',
-]);
+const help = helpCommand(
+  { name: 'command', categories: common.categories },
+  {
+    '(no subcommand)': 'Return the details of all commands for programs.',
+    COUNT: 'Count the commands.',
+    'DOCS [<command> ...]': 'Return documentation for commands, all by default.',
+    'GETKEYS <command> [<arg> ...]': 'Return the keys of a command call.',
+    'GETKEYSANDFLAGS <command> [<arg> ...]':
+      'Return the keys of a command call with their access flags.',
+    'INFO [<command> ...]': 'Return command details for programs, all by default.',
+    'LIST [FILTERBY (MODULE <module>|ACLCAT <category>|PATTERN <pattern>)]':
+      'List the names of commands.',
+  },
+);
 
 export const command: ServerCommand = {
   ...common,

@@ -172,16 +172,16 @@ const resetStat: ServerCommand = {
   },
 };
 
-const help = helpCommand({ name: 'config' }, [
-  'GET <pattern> [<pattern> ...]',
-  '    Return the parameters that match.',
-  'RESETSTAT',
-  '    Set the counters of INFO to zero.',
-  'REWRITE',
-  '    Write the changed parameters to the configuration file.',
-  'SET <name> <value> [<name> <value> ...]',
-  '    Set parameters of this node. If one is invalid, none is set.',
-]);
+const help = helpCommand(
+  { name: 'config' },
+  {
+    'GET <pattern> [<pattern> ...]': 'Return the parameters that match.',
+    RESETSTAT: 'Set the counters of INFO to zero.',
+    REWRITE: 'Write the changed parameters to the configuration file.',
+    'SET <name> <value> [<name> <value> ...]':
+      'Set parameters of this node. If one is invalid, none is set.',
+  },
+);
 
 export const config: ServerCommand = container({
   name: 'config',

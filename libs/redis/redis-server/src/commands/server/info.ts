@@ -66,13 +66,12 @@ function comparisonFields({ coordinator }: ServerContext): InfoFields {
 }
 
 function shardFields({ shards }: ServerContext): InfoFields {
-  return shards === null
-    ? []
-    : [
-        ['raft_shard', shards.index],
-        ['raft_num_shards', shards.count],
-        ['raft_pinned_databases', shards.pinnedDatabases.join()],
-      ];
+  if (shards === null) return [];
+  return [
+    ['raft_shard', shards.index],
+    ['raft_num_shards', shards.count],
+    ['raft_pinned_databases', shards.pinnedDatabases.join()],
+  ];
 }
 
 function isVoter(node: NodeView, id: string): boolean {

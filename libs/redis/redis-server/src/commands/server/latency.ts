@@ -3,6 +3,7 @@ import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import type { LatencySample } from '../../statistics/latency-monitor.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
+import { writeMap } from '../reply-fields.ts';
 import { countedCommands } from './stats-info.ts';
 
 /** What the subcommands of LATENCY have in common. */
@@ -28,15 +29,13 @@ const latencyHistogram: ServerCommand = {
     for (const { name, histogram } of counted) {
       const rows = histogram.cumulative();
       reply.bulk(name);
-      reply.map(2);
-      reply.bulk('calls');
-      reply.integer(histogram.count);
-      reply.bulk('histogram_usec');
-      reply.map(rows.length);
-      for (const [microseconds, count] of rows) {
-        reply.integer(microseconds);
-        reply.integer(count);
-      }
+      writeMap(reply, {
+        calls: histogram.count,
+        histogram_usec: () => {
+          reply.map(rows.length);
+          for (const number of rows.flat()) reply.integer(number);
+        },
+      });
     }
   },
 };
@@ -197,20 +196,17 @@ const reset: ServerCommand = {
   run: ({ reply, context }, args) => reply.integer(context.statistics.latency.reset(args.slice(2))),
 };
 
-const help = helpCommand({ name: 'latency', since: '2.8.13' }, [
-  'DOCTOR',
-  '    Return a report about latency problems with advice.',
-  'GRAPH <event>',
-  '    Draw the recent latency of an event.',
-  'HISTORY <event>',
-  '    Return the times and latencies of the spikes of an event.',
-  'HISTOGRAM [<command> ...]',
-  '    Return the latency distribution of commands.',
-  'LATEST',
-  '    Return the last latency spike of each event.',
-  'RESET [<event> ...]',
-  '    Clear the latency data of events.',
-]);
+const help = helpCommand(
+  { name: 'latency', since: '2.8.13' },
+  {
+    DOCTOR: 'Return a report about latency problems with advice.',
+    'GRAPH <event>': 'Draw the recent latency of an event.',
+    'HISTORY <event>': 'Return the times and latencies of the spikes of an event.',
+    'HISTOGRAM [<command> ...]': 'Return the latency distribution of commands.',
+    LATEST: 'Return the last latency spike of each event.',
+    'RESET [<event> ...]': 'Clear the latency data of events.',
+  },
+);
 
 /**
  * Reports slow events of this node, from `latency-monitor-threshold` on: commands, and fsyncs of

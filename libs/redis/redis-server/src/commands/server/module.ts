@@ -30,6 +30,11 @@ export const module: ServerCommand = container({
   summary: 'Commands about modules, which Kiwi does not load.',
   subcommands: [
     list,
-    helpCommand({ name: 'module' }, ['LIST', '    Name the modules whose types are built in.']),
+    helpCommand(
+      { name: 'module' },
+      {
+        LIST: 'Name the modules whose types are built in.',
+      },
+    ),
   ],
 });

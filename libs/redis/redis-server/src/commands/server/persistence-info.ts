@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import type { BackupProgress, LoadingProgress } from '../../persistence-view.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from '../reply-fields.ts';
@@ -22,7 +23,10 @@ export function persistenceFields(context: ServerContext): InfoFields {
     ['current_cow_size_age', 0],
     ['current_fork_perc', '0.00'],
     ['current_save_keys_processed', 0],
-    ['current_save_keys_total', saving === 0 ? 0 : keysOf(context)],
+    [
+      'current_save_keys_total',
+      saving === 0 ? 0 : sumOf(context.keyspace.databases, (db) => db.size),
+    ],
     ['rdb_changes_since_last_save', persistence.changesSinceSave],
     ['rdb_bgsave_in_progress', saving],
     ['rdb_last_save_time', Math.floor(persistence.lastSaveMs / 1000)],
@@ -85,8 +89,4 @@ function loadingFields(loading: LoadingProgress, nowMs: number): InfoFields {
 /** Whole seconds, or -1 if it has not happened yet. */
 function seconds(ms: number | null): number {
   return ms === null ? -1 : Math.max(0, Math.floor(ms / 1000));
-}
-
-function keysOf({ keyspace }: ServerContext): number {
-  return keyspace.databases.reduce((sum, database) => sum + database.size, 0);
 }

@@ -72,15 +72,17 @@ const slowlogReset: ServerCommand = {
   },
 };
 
-const help = helpCommand({ name: 'slowlog', since: '6.2.0' }, [
-  'GET [<count>]',
-  '    Return the newest slow commands, 10 by default, -1 for all. Each is:',
-  '    id, Unix time, microseconds, arguments, address and name of the client.',
-  'LEN',
-  '    Return the number of slow commands in the log.',
-  'RESET',
-  '    Clear the log.',
-]);
+const help = helpCommand(
+  { name: 'slowlog', since: '6.2.0' },
+  {
+    'GET [<count>]': [
+      'Return the newest slow commands, 10 by default, -1 for all. Each is:',
+      'id, Unix time, microseconds, arguments, address and name of the client.',
+    ],
+    LEN: 'Return the number of slow commands in the log.',
+    RESET: 'Clear the log.',
+  },
+);
 
 export const slowlog: ServerCommand = container({
   name: 'slowlog',
@@ -118,14 +120,14 @@ function checkType(type: string): void {
   );
 }
 
-const commandlogHelp = helpCommand({ name: 'commandlog' }, [
-  'GET <count> SLOW',
-  '    Return the newest slow commands, as SLOWLOG GET does.',
-  'LEN SLOW',
-  '    Return the number of slow commands in the log.',
-  'RESET SLOW',
-  '    Clear the log.',
-]);
+const commandlogHelp = helpCommand(
+  { name: 'commandlog' },
+  {
+    'GET <count> SLOW': 'Return the newest slow commands, as SLOWLOG GET does.',
+    'LEN SLOW': 'Return the number of slow commands in the log.',
+    'RESET SLOW': 'Clear the log.',
+  },
+);
 
 export const commandlog: ServerCommand = container({
   ...added,

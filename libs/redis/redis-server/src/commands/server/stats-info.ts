@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import type { RegisteredCommand } from '../../session/command-registry.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { SlowCalls } from '../../statistics/command-timing.ts';
@@ -7,7 +8,7 @@ import type { InfoFields } from '../reply-fields.ts';
 export function statsFields(context: ServerContext): InfoFields {
   const { statistics, coordinator, pubsub, keyspace } = context;
   const { eventLoop, rates } = statistics;
-  const errors = [...statistics.errors.values()].reduce((sum, count) => sum + count, 0);
+  const commandMicroseconds = sumOf(countedCommands(context), ({ timing }) => timing.microseconds);
   return [
     ['total_connections_received', statistics.connectionsReceived],
     ['total_commands_processed', statistics.commandsProcessed],
@@ -35,11 +36,11 @@ export function statsFields(context: ServerContext): InfoFields {
     ['tracking_total_prefixes', context.tracking.prefixCount],
     ['eventloop_cycles', eventLoop.cycles],
     ['eventloop_duration_sum', eventLoop.busyMicroseconds],
-    ['eventloop_duration_cmd_sum', commandMicroseconds(context)],
+    ['eventloop_duration_cmd_sum', Math.round(commandMicroseconds)],
     ['instantaneous_eventloop_cycles_per_sec', rates.cycles],
     ['instantaneous_eventloop_duration_usec', rates.cycleMicroseconds],
     ['unexpected_error_replies', 0],
-    ['total_error_replies', errors],
+    ['total_error_replies', sumOf(statistics.errors.values())],
     ['acl_access_denied_auth', statistics.authenticationFailures],
     ['acl_access_denied_cmd', statistics.accessDenials.command],
     ['acl_access_denied_key', statistics.accessDenials.key],
@@ -49,11 +50,6 @@ export function statsFields(context: ServerContext): InfoFields {
     ['kiwi_batches', coordinator.statistics.batches],
     ['kiwi_batched_operations', coordinator.statistics.batchedOperations],
   ];
-}
-
-function commandMicroseconds(context: ServerContext): number {
-  const sum = countedCommands(context).reduce((us, { timing }) => us + timing.microseconds, 0);
-  return Math.round(sum);
 }
 
 function slowFields(context: ServerContext): InfoFields {

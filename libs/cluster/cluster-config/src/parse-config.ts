@@ -7,22 +7,23 @@ import { isRedisConf } from './redis/redis-conf.ts';
 import { stringBytesMax } from './schema/sections/server.ts';
 import { readFlags } from './sources/command-line.ts';
 import { readEnvironment } from './sources/environment.ts';
-import { readRedisConf } from './sources/redis-conf-file.ts';
+import { readRedisConf } from './sources/named-value.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
-import { checkAccess, renamedCommandsOf, usersOf } from './validation/access.ts';
 import {
+  checkAccess,
   checkBackup,
   checkOwnPort,
   checkRecovery,
   checkRelations,
   checkSecret,
   checkSkipCommands,
+  renamedCommandsOf,
+  usersOf,
 } from './validation/cross-checks.ts';
 import { checkJoin, checkMembers, checkOwnMember } from './validation/members.ts';
 import { faultsError, Findings, formatFault } from './sources/findings.ts';
-import { checkExtraPorts, extraPortsOf } from './validation/extra-ports.ts';
-import { checkListeners } from './validation/listeners.ts';
+import { checkExtraPorts, checkListeners, extraPortsOf } from './validation/ports.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { checkShards, pinnedOf, zonesOf } from './validation/shards.ts';
 import { checkTls, protocolsOf } from './validation/tls.ts';

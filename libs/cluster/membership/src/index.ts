@@ -1,8 +1,7 @@
 export { clusterControl } from './cluster-control.ts';
 export { ClusterView } from './cluster-view.ts';
-export { adminDefinition, remoteNodes } from './joining/remote-nodes.ts';
+export { adminDefinition, remoteNodes, assertNoDataLost } from './joining/remote-nodes.ts';
 export { ClusterJoiner } from './joining/cluster-joiner.ts';
-export { assertNoDataLost } from './joining/lost-data.ts';
 export { ReturningMember } from './joining/returning-member.ts';
 export { Announcements } from './peers/announcements.ts';
 export type { Announced } from './peers/announcements.ts';

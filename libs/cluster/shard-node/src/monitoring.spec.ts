@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { machineAt } from '@kiwi/cluster-config';
 import { withMachine, withShard } from '@kiwi/sharding';
 import type { ShardRecord } from '@kiwi/sharding';
-import { pendingMoves, scrapeTargets } from './monitoring.ts';
+import { pendingMoves, scrapeTargets } from './shard-routes.ts';
 import { foundedMap } from './testing/virtual-machines.ts';
 
 const fourth = machineAt({ id: 4, host: 'fd00::4', port: 7000 });

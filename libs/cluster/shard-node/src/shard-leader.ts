@@ -2,9 +2,8 @@ import { memberOn } from '@kiwi/cluster-config';
 import { pause } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { machineOf, newestPerMachine, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
-import type { RebalancingStep, ShardMember } from '@kiwi/sharding';
+import type { ClusterMap, Machine, RebalancingStep, ShardMember } from '@kiwi/sharding';
 import type { MemberComponents } from './member-components.ts';
-import { predecessorAdvice, predecessorOf } from './predecessor.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** How long a voter must be healthy to be steady, and how far a member may lag. */
@@ -177,4 +176,26 @@ export class ShardLeader {
       .transferLeadership(String(handOver.to))
       .catch((error: unknown) => this.#logger.info('hand_over_failed', { error }));
   }
+}
+
+/**
+ * The member of a shard whose address a machine has taken over. A pod that has lost its volume
+ * returns under its old name, but as a new machine.
+ */
+export function predecessorOf(
+  map: ClusterMap,
+  shard: number,
+  { id, host, port }: Machine,
+): ShardMember | undefined {
+  const others = map.machines.filter(
+    (one) => one.id !== id && one.host === host && one.port === port,
+  );
+  const isThere = (member: ShardMember) => others.some((one) => one.id === machineOf(member.id));
+  return map.shards[shard]?.members.find(isThere);
+}
+
+/** Tells the operator how to get rid of a predecessor. */
+export function predecessorAdvice({ id }: ShardMember): string {
+  const machine = machineOf(id);
+  return `has the address of machine ${machine}; run "kiwi remove ${machine}" and "kiwi rebalance"`;
 }

@@ -15,9 +15,8 @@ import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import type { MemberComponents } from './member-components.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
-import { predecessorAdvice, predecessorOf } from './predecessor.ts';
+import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
-import { ShardLeader } from './shard-leader.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { readUsers, UsersCopy } from './users-copy.ts';
 

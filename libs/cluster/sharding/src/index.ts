@@ -9,12 +9,11 @@ export {
 } from './cluster-map.ts';
 export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
 export { hotShards } from './hot-shards.ts';
-export { nextHandOver } from './leaders.ts';
+export { nextHandOver, nextStep, obstacleOf } from './rebalancing.ts';
 export { machineIdMax, machineOf, memberIdOn, newestPerMachine } from './member-id.ts';
 export { isSamePinned, parsePinned, pinnedText } from './pinned-databases.ts';
 export type { PinnedList } from './pinned-databases.ts';
 export { foundingMap, plannedMoves, strandedShards } from './placement.ts';
-export { nextStep, obstacleOf } from './rebalancing.ts';
 export type { RebalancingStep } from './rebalancing.ts';
 export type { ShardStream, StreamListener } from './shard-stream.ts';
 export { allShards, shardOfSlot, shardsMax, slotsOf } from './slots.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { ClusterMap, ShardMember, ShardRecord } from './cluster-map.ts';
-import { nextHandOver } from './leaders.ts';
+import { nextHandOver } from './rebalancing.ts';
 import { foundingMap } from './placement.ts';
 import { machinesUpTo } from './testing/machines.ts';
 

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { AccessPurpose } from './access/admin-access.ts';
 import type { AdminPort, Condition } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
-import { readJoin, readLeave, readTransfer } from './cluster/http-bodies.ts';
+import { readJoin, readLeave, readTransfer } from './cluster/request-checks.ts';
 import { memberJson, statusJson } from './status-json.ts';
 
 interface Route {

@@ -8,14 +8,12 @@ import type { LogStorage, StoredLog } from '@kiwi/raft-core';
 import { assertLogMatchesCheckpoint } from './damage.ts';
 import { exists } from './disk/disk.ts';
 import type { DataWorld, Disk } from './disk/disk.ts';
-import { ClusterIdFile } from './files/cluster-id.ts';
+import { ClusterIdFile } from './files/node-files.ts';
 import { dataFiles } from './layout.ts';
 import { OpenedStorage } from './opened-storage.ts';
-import { RebuiltMark } from './rebuilding/rebuilt-mark.ts';
-import { RebuiltStorage } from './rebuilding/rebuilt-storage.ts';
-import { DamageNote } from './repair/damage-note.ts';
+import { RebuiltMark, RebuiltStorage } from './rebuilding/rebuilding.ts';
+import { DamageNote, replaceDamaged } from './repair/replace-damaged.ts';
 import type { Incarnation } from './repair/incarnation-repair.ts';
-import { replaceDamaged } from './repair/replace-damaged.ts';
 import type { FetchSpare } from './repair/replace-damaged.ts';
 import { SpareCheckpoint } from './repair/spare-checkpoint.ts';
 

@@ -1,12 +1,12 @@
 export { AclFile } from './access/acl-file.ts';
-export { ClusterSecrets } from './access/cluster-secrets.ts';
-export { Exposure } from './access/exposure.ts';
-export { FailedLogins } from './access/failed-logins.ts';
 export {
+  ClusterSecrets,
   isMemberProof,
   memberProof,
   validMs as memberProofValidMs,
-} from './access/member-proof.ts';
+} from './access/cluster-secrets.ts';
+export { Exposure } from './access/exposure.ts';
+export { FailedLogins } from './access/failed-logins.ts';
 export { basicAuthorization, UserAccess } from './access/user-access.ts';
 export { redisDial } from './network/network.ts';
 export type { ListenPlace, Network, NodeWorld, OpenPort } from './network/network.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { diskShortage } from './disk-shortage.ts';
+import { diskShortage } from './disk-watch.ts';
 
 const megabyte = 2 ** 20;
 const healthy = {

@@ -1,13 +1,12 @@
 import type { NodeStatus } from '@kiwi/admin-api';
 import type { CheckpointStatus } from '@kiwi/checkpoint';
 import type { CheckpointStorage, CheckpointVerifier } from '@kiwi/checkpoint-storage';
+import type { Coordinator } from '@kiwi/coordinator';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { SelfRepair } from '@kiwi/membership';
 import type { DiskHealthSample } from '@kiwi/observability';
-import type { Coordinator } from '@kiwi/coordinator';
-import { diskShortage } from './disk-shortage.ts';
 
 const lookMs = 500;
 /** The scan reads 29 GB in an hour, and then idles for an hour. */
@@ -100,4 +99,36 @@ export class DiskWatch {
     const isInTheWay = shortage !== null && coordinator.suspension === null;
     coordinator.memory.setFullDisk(isInTheWay ? coordinator.node.toString() : null);
   }
+}
+
+/** What a node on disk knows about its next checkpoint. */
+export interface CheckpointNeeds {
+  /** The changed records in memory. */
+  readonly dirtyBytes: number;
+  /** The same, as a multiple of the amount that makes a checkpoint due. */
+  readonly backlog: number;
+  /** The size of the current checkpoint. */
+  readonly checkpointBytes: number;
+  /** Why the last checkpoint failed, or null. */
+  readonly failure: string | null;
+  /** It is null if the free space is not known. */
+  readonly freeBytes: number | null;
+}
+
+/** One failure need not stop writes, so changes may grow a little beyond their usual amount. */
+const backlogMax = 1.5;
+/** A checkpoint merges up to this multiple of its changes, and may finish one large merge. */
+const mergedPerChanged = 8;
+const lastMergeBytes = 128 * 1024 * 1024;
+
+/** Why a node on disk can take no more data, or null if it can. */
+export function diskShortage(needs: CheckpointNeeds): string | null {
+  const { dirtyBytes, backlog, checkpointBytes, failure, freeBytes } = needs;
+  if (failure !== null && backlog >= backlogMax) return `checkpoints fail: ${failure}`;
+  if (freeBytes === null) return null;
+  const mergedBytes = Math.min(checkpointBytes, lastMergeBytes + mergedPerChanged * dirtyBytes);
+  const neededBytes = Math.ceil(2 * dirtyBytes + mergedBytes);
+  return freeBytes < neededBytes
+    ? `${freeBytes} bytes are free, and the next checkpoint may need ${neededBytes}`
+    : null;
 }

@@ -4,6 +4,5 @@ export { ConsoleView } from './console-view.ts';
 export { DiskWatch } from './disk-watch.ts';
 export { PersistenceReport } from './persistence-report.ts';
 export { auditRecovery, logRaftEvents } from './raft-events.ts';
-export { raftParameters } from './raft-parameters.ts';
-export { RedisNodeView } from './redis-node-view.ts';
+export { raftParameters, RedisNodeView } from './redis-node-view.ts';
 export { ServerMetrics } from './server-metrics.ts';

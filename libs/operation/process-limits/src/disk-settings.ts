@@ -9,7 +9,7 @@ const defaultShare = 1 / 2;
 /** No budget exceeds this share of the free capacity, so a full cache never refuses writes. */
 const budgetShareMax = 0.85;
 /** The share of the heap's capacity that cached values fill. The rest is for values in use. */
-const heapShare = 1 / 2;
+const cachedHeapShare = 1 / 2;
 
 /** The number of shards with a member on this machine. It is null without shards. */
 type LocalShards = { readonly localShards: number } | null;
@@ -37,6 +37,6 @@ export function diskSettings(
     memoryBytes:
       machineBytes === null ? null : Math.floor(Math.min(shareBytes, freeBytes * budgetShareMax)),
     defaultBytes: Math.floor(freeBytes * defaultShare),
-    heapBytes: capacity.heapBytes * heapShare,
+    heapBytes: capacity.heapBytes * cachedHeapShare,
   };
 }

@@ -1,8 +1,7 @@
 import { findCommands, isDestructive } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
-import type { LocatedShard } from './locate-shards.ts';
-import { withMoment } from './open-moment.ts';
-import type { BackupMoment } from './open-moment.ts';
+import type { BackupMoment, LocatedShard } from './locate-shards.ts';
+import { withMoment } from './locate-shards.ts';
 
 const deletionsMax = 20;
 /** The search for deletions begins this long before the checkpoint, which may be seconds old. */

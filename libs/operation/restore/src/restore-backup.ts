@@ -2,11 +2,10 @@ import type { MemberAddress } from '@kiwi/cluster-config';
 import { operationError } from '@kiwi/kernel';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
-import { withMoment } from './open-moment.ts';
-import type { BackupMoment } from './open-moment.ts';
-import { restoreGroup } from './restore-group.ts';
+import { withMoment } from './locate-shards.ts';
+import type { BackupMoment } from './locate-shards.ts';
+import { restoreGroup, restoreMachines } from './restore-group.ts';
 import type { Restored } from './restore-group.ts';
-import { restoreMachines } from './restore-machines.ts';
 import { realRestoreWorld } from './restore-world.ts';
 import { restoredMoment } from './restored-moment.ts';
 

@@ -11,7 +11,7 @@ import { snapshotOf } from '@kiwi/keyspace/testing';
 import { MemoryLogStorage, MemoryNetwork, RaftNode, systemClock } from '@kiwi/raft-core';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { batchEntry, randomCommands, stateMachineOf } from '@kiwi/state-machine/testing';
-import { NodeSource } from './backup/node-source.ts';
+import { NodeSource } from './backup/node-backup.ts';
 import { locate } from './locate.ts';
 import type { RestorePoint } from './restore-point.ts';
 import { RestoredState } from './restored-state.ts';

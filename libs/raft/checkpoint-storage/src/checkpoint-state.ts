@@ -1,7 +1,7 @@
 import { limitError, supersededError } from './errors.ts';
 import { manifestName, segmentName } from './files/file-names.ts';
 import { Generation } from './generation.ts';
-import { publishManifest } from './manifest/publish-manifest.ts';
+import { publishManifest } from './manifest/manifest-files.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
 import { endLife, revive } from './segments/segment.ts';
 import type { PageEntry, Segment } from './segments/segment.ts';

@@ -1,7 +1,7 @@
 export { CheckpointStorage } from './checkpoint-storage.ts';
 export type { CheckpointStorageOptions, CurrentCheckpoint } from './checkpoint-storage.ts';
 export type { HeldFile, HeldFiles } from './held-files.ts';
-export { isManifestName, metaOfManifest } from './manifest/read-manifest.ts';
+export { isManifestName, metaOfManifest } from './manifest/manifest-files.ts';
 export type { OpenPages } from './open-pages.ts';
 export type { CheckpointWriter } from './checkpoint-writer.ts';
 export type { CheckpointReader } from './transfer/checkpoint-reader.ts';

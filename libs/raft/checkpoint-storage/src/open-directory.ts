@@ -1,8 +1,7 @@
 import { corruptError, openError, writeError } from './errors.ts';
 import { manifestName, parseFileName } from './files/file-names.ts';
 import type { FileName } from './files/file-names.ts';
-import { publishManifest } from './manifest/publish-manifest.ts';
-import { readManifest } from './manifest/read-manifest.ts';
+import { publishManifest, readManifest } from './manifest/manifest-files.ts';
 import type { Manifest } from './manifest/manifest-format.ts';
 import type { StorageCore } from './storage-core.ts';
 

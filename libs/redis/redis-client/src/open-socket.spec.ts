@@ -2,7 +2,7 @@ import dns from 'node:dns';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { expect, it, jest } from '@jest/globals';
-import { openSocket } from './open-socket.ts';
+import { openSocket } from './connect.ts';
 
 it('says why it cannot connect, also to a name with several addresses', async () => {
   const server = createServer();

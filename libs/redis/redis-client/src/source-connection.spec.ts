@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
 import { realClock } from '@kiwi/kernel';
 import { ManualClock } from '@kiwi/kernel/testing';
-import type { Dial } from './open-socket.ts';
+import type { Dial } from './connect.ts';
 import { SourceConnection } from './source-connection.ts';
 
 function openWith(dial: Dial) {

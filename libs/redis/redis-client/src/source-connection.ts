@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { Timers } from '@kiwi/kernel';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import type { Dial, Endpoint } from './open-socket.ts';
+import type { Dial, Endpoint } from './connect.ts';
 
 /** Redis sends something at least every ten seconds. */
 const silenceMaxMs = 60_000;

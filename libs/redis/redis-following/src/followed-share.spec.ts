@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
-import { shareOf } from './followed-share.ts';
+import { shareOf } from './source-commands.ts';
 
 const table = new CommandTable(dataCommands);
 

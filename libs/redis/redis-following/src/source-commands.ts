@@ -11,14 +11,20 @@ import {
   revisionOfCall,
 } from '@kiwi/commands';
 import type { DataCommand, LackingData } from '@kiwi/commands';
+import type { FollowedStep } from '@kiwi/coordinator';
 import { databaseCount, keySlot } from '@kiwi/keyspace';
 import type { ServerSettings } from '@kiwi/redis-server';
-import type { FollowedStep } from '@kiwi/coordinator';
+import { divide } from '@kiwi/redis-shards';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import type { Shard } from '@kiwi/sharding';
-import { encodePublish, isSlotOf } from '@kiwi/state-machine';
+import type { PinnedList, Shard } from '@kiwi/sharding';
+import {
+  encodePublish,
+  isPinnedCall,
+  isSlotOf,
+  refusalOfCrossing,
+  slotsOfCall,
+} from '@kiwi/state-machine';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
-import { shareOf } from './followed-share.ts';
 import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 
 /** Redis also replicates commands that have no effect on data. */
@@ -121,4 +127,34 @@ function publication(args: readonly string[], db: number): FollowedStep {
   const isSharded = args[0]?.toLowerCase() === 'spublish';
   const published = { isSharded, channel: args[1] ?? '', message: args[2] ?? '' };
   return { publication: published, db, frame: encodePublish(published) };
+}
+
+/**
+ * What a shard applies of a write of the followed Redis. Null when it concerns only other shards.
+ * @throws PermanentError when the write moves data between this shard and another
+ */
+export function shareOf(
+  shard: Shard,
+  pinned: PinnedList,
+  db: number,
+  command: DataCommand,
+  args: readonly string[],
+): readonly string[] | null {
+  if (refusalOfCrossing(pinned, db, command, args) !== null) {
+    throw new PermanentError(
+      `it sent ${command.name.toUpperCase()} between a pinned database and one that is not pinned`,
+    );
+  }
+  if (isPinnedCall(pinned, db, command, args)) return shard.index === 0 ? args : null;
+  const isOwn = slotsOfCall(command, args).map((slot) => isSlotOf(shard, slot));
+  if (!isOwn.includes(false)) return args;
+  if (!isOwn.includes(true)) return null;
+  const division = command.followedDivision ?? command.division;
+  if (division === undefined) {
+    throw new PermanentError(
+      `it sent ${command.name.toUpperCase()} with keys of different shards; they need a {hash tag}`,
+    );
+  }
+  const { subcalls } = divide(division, args, shard.count);
+  return subcalls.find((subcall) => subcall.shard === shard.index)?.args ?? null;
 }

@@ -1,7 +1,6 @@
 export { protectedModeText } from './access/access-control.ts';
-export { reachReadPoint } from './access/catch-up.ts';
-export { adoptUsers } from './access/own-request.ts';
-export type { UserFile } from './access/read-users.ts';
+export { reachReadPoint, adoptUsers } from './access/catch-up.ts';
+export type { UserFile } from './access/configured-users.ts';
 export { idsIn } from './commands/connection/client-filters.ts';
 export type { Asker } from './commands/connection/client-filters.ts';
 export { clientLines, hasOnlyIds, killByFilters } from './commands/connection/client-list.ts';
@@ -33,7 +32,7 @@ export type { ServerEnvironment } from './environment/server-environment.ts';
 export { silentMsMax } from './listener/pending-connections.ts';
 export { PortMultiplexer } from './listener/port-multiplexer.ts';
 export type { ConnectionHandler, PortHandlers, Protocol } from './listener/port-multiplexer.ts';
-export { storageFigures } from './memory/storage-figures.ts';
+export { storageFigures } from './memory/server-memory.ts';
 export type { ClusterControl, MemberView, NodeView } from './node-view.ts';
 export type { LoadingProgress, PersistenceView } from './persistence-view.ts';
 export type { PubSubPeers } from './pubsub/member.ts';

@@ -4,7 +4,7 @@ import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
-import type { UserFile } from './access/read-users.ts';
+import type { UserFile } from './access/configured-users.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { InProcessConnection } from './connection/in-process-connection.ts';
 import type { InProcessClient, InProcessLine } from './connection/in-process-connection.ts';

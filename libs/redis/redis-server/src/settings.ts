@@ -1,8 +1,7 @@
 import { parseConfig, runningSettingsOf } from '@kiwi/cluster-config';
 import type { Configuration, ParameterRules, RunningSettings } from '@kiwi/cluster-config';
-import { initialValues } from './parameters/redis-parameters.ts';
+import { initialValues, storedParameters } from './parameters/redis-parameters.ts';
 import type { ParameterValues } from './parameters/redis-parameters.ts';
-import { storedParameters } from './parameters/stored-parameters.ts';
 
 /**
  * The settings of a running server, which CONFIG SET changes in place. The schema of the

@@ -1,4 +1,4 @@
-import { secretParameters } from './parameters/stored-parameters.ts';
+import { secretParameters } from './parameters/redis-parameters.ts';
 
 const named: Readonly<Record<string, string>> = {
   '\\': '\\\\',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { parse } from 'smol-toml';
-import { rewriteToml } from './rewrite-toml.ts';
-import type { TomlChange } from './rewrite-toml.ts';
+import { rewriteToml } from './rewrite-file.ts';
+import type { TomlChange } from './rewrite-file.ts';
 
 const file = `# the node of the first rack
 [server]

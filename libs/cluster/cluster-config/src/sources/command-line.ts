@@ -6,7 +6,7 @@ import { acceptNamed } from './named-value.ts';
 import { booleanWord } from './setting-value.ts';
 
 /** The requested action. Default: `run`. */
-export type CommandLineAction = 'run' | (typeof actionFlags)[number]['action'];
+type CommandLineAction = 'run' | (typeof actionFlags)[number]['action'];
 
 export interface CommandLine {
   readonly action: CommandLineAction;

@@ -1,9 +1,10 @@
 import { findOtherDirective } from '../redis/other-directives.ts';
-import { redisConfWord } from '../redis/redis-conf.ts';
-import { settingsByFlag } from '../schema/names.ts';
+import { parseRedisConf, redisConfWord } from '../redis/redis-conf.ts';
+import { settingsByFlag, suggestedFlag } from '../schema/names.ts';
 import type { Setting } from '../schema/settings.ts';
 import type { Findings, Origin } from './findings.ts';
 import { acceptText, acceptTyped } from './setting-value.ts';
+import type { ConfigurationFile } from './toml-file.ts';
 
 /**
  * Accepts a value from a flag, a variable or a line of redis.conf. The name may be any name of a
@@ -116,4 +117,26 @@ function bindingsOf(addresses: readonly string[]): { binding: string; extra: rea
   if (hosts.join(' ') === '0.0.0.0 ::') return { binding: '::', extra: [] };
   const main = hosts.find((host) => !host.startsWith('-')) ?? hosts[0] ?? '';
   return { binding: main.replace(/^-/, ''), extra: hosts.filter((host) => host !== main) };
+}
+
+/**
+ * Collects the settings of a file in the format of redis.conf. Kiwi's own settings appear there
+ * under the names of their flags.
+ */
+export function readRedisConf(file: ConfigurationFile, findings: Findings): void {
+  findings.isRedisConf = true;
+  for (const directive of parseRedisConf(file.text)) {
+    if (typeof directive === 'number') {
+      const text = 'the quotes do not balance, or a word goes on behind its closing quote';
+      findings.refuse(`${file.name}:${directive}`, null, text);
+      continue;
+    }
+    const { name, words, line } = directive;
+    const label = `${file.name}:${line}`;
+    if (!acceptNamed(name, words, { kind: 'file', label }, findings)) {
+      const nearest = suggestedFlag(name, findings.parameterNames);
+      const hint = nearest === null ? '' : `; did you mean ${nearest}?`;
+      findings.refuse(label, null, `unknown directive ${name}${hint}`);
+    }
+  }
 }

@@ -1,9 +1,11 @@
-import { allowedText, defaultLiteral } from '../schema/literals.ts';
+import type { Configuration } from '../configuration.ts';
+import { allowedText, defaultLiteral, tomlLiteral } from '../schema/literals.ts';
 import { environmentNameOf, flagNamesOf } from '../schema/names.ts';
 import { sections, settingsOf } from '../schema/settings.ts';
 import type { Setting } from '../schema/settings.ts';
 import { actionFlags } from '../sources/command-line.ts';
 import { configFileVariable } from '../sources/environment.ts';
+import type { EffectiveSetting } from '../sources/findings.ts';
 
 const indent = '      ';
 const width = 92;
@@ -106,4 +108,21 @@ function wordWrap(text: string, width: number): readonly string[] {
     }
   }
   return line === '' ? lines : [...lines, line];
+}
+
+/** The effective values as TOML, each with its origin in a comment. Secrets appear as `"***"`. */
+export function printConfiguration(configuration: Configuration): string {
+  const { settings, dataDirectory, notices } = configuration;
+  const blocks = [...Object.keys(sections), 'parameters'].flatMap((section) => {
+    const own = settings.filter(({ path }) => path.startsWith(`${section}.`));
+    return own.length === 0 ? [] : [[`[${section}]`, ...own.map(line)].join('\n')];
+  });
+  const preface = [`The data of this node lives in ${dataDirectory}`, ...notices];
+  return `${preface.map((text) => `# ${text}`).join('\n')}\n\n${blocks.join('\n\n')}\n`;
+}
+
+function line({ path, value, origin, secret }: EffectiveSetting): string {
+  const key = path.slice(path.indexOf('.') + 1);
+  const shown = secret && String(value) !== '' ? '***' : value;
+  return `${`${key} = ${tomlLiteral(shown)}`.padEnd(44)} # ${origin.label}`;
 }

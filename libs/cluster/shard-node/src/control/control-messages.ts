@@ -1,6 +1,6 @@
-// The messages of `proto/kiwi/shard/v1/control.proto`, which explains their fields.
 import type { StoredUser } from '@kiwi/access-control';
 import type { NewMember } from '@kiwi/admin-api';
+import type { Answer, Question } from '@kiwi/redis-shards';
 import type {
   ClusterMap,
   Machine,
@@ -20,6 +20,8 @@ import {
   text,
   wellKnown,
 } from './json-shape.ts';
+
+// The messages of `proto/kiwi/shard/v1/control.proto`, which explains their fields.
 
 export interface Description {
   readonly machine: Machine;
@@ -108,3 +110,14 @@ export const usersAnswer = message<UsersAnswer>({
 });
 
 export const usersOffer = message<UsersOffer>({ users: repeated(user), replaces: flag });
+
+// The messages of the call `Ask` in `proto/kiwi/shard/v1/control.proto`.
+
+export const question = message<Question>({
+  topic: text,
+  words: repeated(text),
+  clientId: integer,
+  clientAddress: text,
+});
+
+export const answer = message<Answer>({ rows: repeated(stringList) });

@@ -1,8 +1,10 @@
 import {
   addedMachine,
+  answer,
   clusterMap,
   description,
   errorLine,
+  question,
   rebalancingStep,
   stringList,
   stringValue,
@@ -11,7 +13,6 @@ import {
 } from './control-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
-import { answer, question } from './question-messages.ts';
 
 /** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
 export const controlService = {

@@ -5,6 +5,7 @@ import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.t
 import type { ClusterAnswer, ClusterRequest, NewMember } from './cluster-request.ts';
 import {
   checkChange,
+  checkHasMoved,
   checkIdentity,
   checkIsNew,
   checkMembersReachable,
@@ -12,9 +13,8 @@ import {
   checkVoterRemains,
   findMember,
 } from './membership-checks.ts';
-import { checkHasMoved } from './moved-member.ts';
-import type { Cluster } from './moved-member.ts';
-import { checkNodeId, checkPeerAddress } from './peer-address.ts';
+import type { Cluster } from './membership-checks.ts';
+import { checkNodeId, checkPeerAddress } from './request-checks.ts';
 
 export interface ClusterAdminOptions {
   readonly consensus: ConsensusNode;

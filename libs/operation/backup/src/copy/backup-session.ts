@@ -8,9 +8,8 @@ import {
   logFolder,
   readCatalog,
 } from '../format/names.ts';
-import { claimTarget, readClaim } from '../format/claim.ts';
+import { claimTarget, readClaim, writeProgress } from '../format/claim.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
-import { writeProgress } from '../format/progress.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
 import type { CheckpointCopier } from './checkpoint-copier.ts';

@@ -1,6 +1,6 @@
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { StoredCheckpoint } from '../format/names.ts';
-import type { Progress } from '../format/progress.ts';
+import type { Progress } from '../format/claim.ts';
 
 /** What a backup needs from the node that makes it. The application implements it. */
 export interface BackupSource {

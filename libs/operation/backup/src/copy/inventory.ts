@@ -2,7 +2,7 @@ import { StorageError } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
 import { checkpointPath, dataFolder, dataPath, logPath, readCatalog } from '../format/names.ts';
 import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
-import { chainFrom } from '../format/log-chain.ts';
+import { chainFrom } from '../format/log-piece.ts';
 import type { StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
 import type { BackupTarget } from '../backup-target.ts';
 

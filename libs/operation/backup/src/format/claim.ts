@@ -1,6 +1,13 @@
-import { damagedError, foreignError } from '../errors.ts';
+import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
-import { checkpointFolder, checkpointPath, claimPath, parseCheckpointName } from './names.ts';
+import { damagedError, foreignError } from '../errors.ts';
+import {
+  checkpointFolder,
+  checkpointPath,
+  claimPath,
+  parseCheckpointName,
+  progressPath,
+} from './names.ts';
 
 /** The version of all files of a backup. */
 const formatVersion = 1;
@@ -95,4 +102,34 @@ export function parseOwn(path: string, bytes: Buffer, clusterId: string): Record
 /** A line of JSON that names the format first. */
 export function encodeObject(fields: object): Buffer {
   return Buffer.from(`${JSON.stringify({ format: formatVersion, ...fields })}\n`);
+}
+
+/**
+ * Says that every write acknowledged before a time is in the log up to an index. Without it, a
+ * cluster that nobody wrote to would look like one whose backup had stopped.
+ */
+export interface Progress {
+  readonly index: LogIndex;
+  /** The leader's clock, in Unix ms. */
+  readonly timeMs: number;
+}
+
+export function writeProgress(
+  target: BackupTarget,
+  clusterId: string,
+  { index, timeMs }: Progress,
+): Promise<void> {
+  return target.write(progressPath, encodeObject({ clusterId, index, timeMs }));
+}
+
+/** Null when the backup does not say. @throws StorageError `KIWI_BACKUP_DAMAGED` */
+export async function readProgress(
+  target: BackupTarget,
+  clusterId: string,
+): Promise<Progress | null> {
+  const bytes = await target.read(progressPath);
+  if (bytes === null) return null;
+  const { index, timeMs } = parseOwn(progressPath, bytes, clusterId);
+  if (typeof index === 'number' && typeof timeMs === 'number') return { index, timeMs };
+  throw damagedError(progressPath, 'does not say how far the backup reaches');
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { chainFrom } from './log-chain.ts';
+import { chainFrom } from './log-piece.ts';
 
 const piecesOf = (text: string) =>
   text.split(' ').map((range) => {

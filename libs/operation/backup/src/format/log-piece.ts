@@ -1,9 +1,9 @@
 import { constants } from 'node:zlib';
 import { messageOf } from '@kiwi/kernel';
-import type { Entry } from '@kiwi/raft-core';
+import type { Entry, LogIndex } from '@kiwi/raft-core';
+import { gzipInThreadPool } from '../backup-target.ts';
 import { damagedError } from '../errors.ts';
 import { encodeObject, parseOwn } from './claim.ts';
-import { gzipInThreadPool } from '../backup-target.ts';
 import { logPath } from './names.ts';
 import type { StoredLogPiece } from './names.ts';
 
@@ -74,4 +74,31 @@ export async function decodeLogPiece(
     throw damagedError(path, 'is incomplete');
   }
   return entries;
+}
+
+/**
+ * The pieces that follow one another without a gap from an index on. Pieces may overlap, because a
+ * new leader continues before the last piece of the old one is complete.
+ *
+ * @param pieces ordered by their first index
+ */
+export function chainFrom(
+  pieces: readonly StoredLogPiece[],
+  firstIndex: LogIndex,
+): readonly StoredLogPiece[] {
+  const chain: StoredLogPiece[] = [];
+  let next = firstIndex;
+  /** Of the pieces that hold the next entry, the one that reaches furthest. */
+  let best: StoredLogPiece | null = null;
+  for (const piece of pieces) {
+    if (piece.firstIndex > next && best !== null) {
+      chain.push(best);
+      next = best.lastIndex + 1;
+      best = null;
+    }
+    if (piece.firstIndex > next) break;
+    if (piece.lastIndex >= next && piece.lastIndex > (best?.lastIndex ?? 0)) best = piece;
+  }
+  if (best !== null) chain.push(best);
+  return chain;
 }

@@ -7,15 +7,12 @@ import type { BackupTarget } from '../backup-target.ts';
 import { damagedError, incompleteError } from '../errors.ts';
 import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
-import { readOwner } from '../format/claim.ts';
+import { readOwner, readProgress } from '../format/claim.ts';
+import type { Progress } from '../format/claim.ts';
 import { sha256 } from '../format/digest.ts';
-import { chainFrom } from '../format/log-chain.ts';
-import { decodeLogPiece } from '../format/log-piece.ts';
+import { chainFrom, decodeLogPiece } from '../format/log-piece.ts';
 import { checkpointPath, dataPath, logPath, readCatalog } from '../format/names.ts';
 import type { Catalog, StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
-import { readProgress } from '../format/progress.ts';
-import type { Progress } from '../format/progress.ts';
-import { prefetch } from './prefetch.ts';
 
 /** Where a restore puts the files of a checkpoint. */
 interface LocalFiles {
@@ -198,5 +195,27 @@ export class BackupReader {
     const bytes = await this.target.read(path);
     if (bytes === null) throw damagedError(path, 'is missing');
     return bytes;
+  }
+}
+
+/** Hides the latency of a store. A piece has about 8 MiB at most, so this needs little memory. */
+const aheadMax = 8;
+
+/**
+ * The results of `read` in the order of the items, while the next few are being read. A failure
+ * counts only when its item is reached.
+ */
+export async function* prefetch<Item, Result>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Result>,
+): AsyncGenerator<readonly [Item, Result], void, undefined> {
+  const pending: Promise<Result>[] = [];
+  for (const [i, item] of items.entries()) {
+    for (const later of items.slice(i + pending.length, i + aheadMax)) {
+      const result = read(later);
+      result.catch(() => undefined);
+      pending.push(result);
+    }
+    yield [item, await (pending.shift() as Promise<Result>)];
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { prefetch } from './prefetch.ts';
+import { prefetch } from './backup-reader.ts';
 
 const items = Array.from({ length: 20 }, (_, i) => i);
 

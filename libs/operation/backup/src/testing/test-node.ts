@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { BackupSource, CheckpointFile, HeldCheckpoint } from '../copy/backup-source.ts';
-import type { Progress } from '../format/progress.ts';
+import type { Progress } from '../format/claim.ts';
 
 /** The time of an entry in a `TestNode`. */
 export const timeOfIndex = (index: LogIndex): number => 1_800_000_000_000 + index * 1000;

@@ -1,5 +1,4 @@
-import { AdminClient } from '../node/admin-client.ts';
-import { findLeader } from '../node/member-targets.ts';
+import { AdminClient, findLeader } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import type { Print } from '../output.ts';
 import { findShards, findVoter } from '../shards/shard-layout.ts';

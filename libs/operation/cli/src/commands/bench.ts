@@ -1,6 +1,5 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { LoadConnection } from '../bench/load-connection.ts';
-import { measureLoad } from '../bench/measure-load.ts';
+import { LoadConnection, measureLoad } from '../bench/measure-load.ts';
 import type { LoadFigures } from '../bench/measure-load.ts';
 import type { CliEnvironment } from '../cli-environment.ts';
 import { CliError } from '../cli-error.ts';

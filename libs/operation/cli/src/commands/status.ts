@@ -1,15 +1,16 @@
-import { backupStateOf } from '../backup-state.ts';
-import type { BackupState } from '../backup-state.ts';
 import {
+  backupStateOf,
   differencesOf,
   hasAnswered,
   hasSlowDisk,
   isAlive,
   isLeader,
   lagOf,
+  storageStateOf,
+  storageTable,
   viewCluster,
 } from '../cluster-view.ts';
-import type { ClusterView, MemberView, Metrics } from '../cluster-view.ts';
+import type { BackupState, ClusterView, MemberView, Metrics } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 import type { Print } from '../output.ts';
@@ -17,7 +18,6 @@ import { findShards, machineTable } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
 import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
-import { storageStateOf, storageTable } from '../storage-state.ts';
 
 const mebibyte = 1024 * 1024;
 

@@ -1,4 +1,4 @@
-import { backupStateOf } from '../backup-state.ts';
+import { backupStateOf } from '../cluster-view.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from './finding.ts';
 import { nameOf, namesOf, warning } from './finding.ts';

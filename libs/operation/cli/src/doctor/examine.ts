@@ -1,9 +1,8 @@
 import type { ClusterView } from '../cluster-view.ts';
 import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
-import { consensusFindings } from './consensus-rules.ts';
+import { consensusFindings, differenceFindings } from './consensus-rules.ts';
 import { damageFindings, storageFindings } from './storage-rules.ts';
-import { differenceFindings } from './difference-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
 import { memberFindings } from './member-rules.ts';

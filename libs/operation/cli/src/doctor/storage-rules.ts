@@ -1,5 +1,5 @@
 import type { ClusterView, MemberView } from '../cluster-view.ts';
-import { storageStateOf } from '../storage-state.ts';
+import { storageStateOf } from '../cluster-view.ts';
 import { nameOf } from './finding.ts';
 import type { Finding } from './finding.ts';
 

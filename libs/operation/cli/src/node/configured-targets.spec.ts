@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
-import { configuredTargets } from './configured-targets.ts';
+import { configuredTargets } from './own-node.ts';
 
 const originsOf = async (...argv: string[]): Promise<readonly string[]> =>
   (await configuredTargets(parseConfig({ env: {}, argv }))).map(({ origin }) => origin);

@@ -11,7 +11,7 @@ export async function findNode(options: NodeOptions, environment: CliEnvironment
   if ('address' in named) return parseTarget(named.address);
   // The settings are loaded only here, because the status should come at once.
   const { loadClientConfiguration } = await import('../load-configuration.ts');
-  const { configuredTargets } = await import('./configured-targets.ts');
+  const { configuredTargets } = await import('./own-node.ts');
   const configuration = await loadClientConfiguration(named.file, environment);
   // A cluster is also found while the node of this machine is down.
   return firstToAnswer(await configuredTargets(configuration));

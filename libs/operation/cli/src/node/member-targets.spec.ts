@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { NodeStatus } from './admin-client.ts';
-import { memberTargets } from './member-targets.ts';
+import { memberTargets } from './admin-client.ts';
 import { parseTarget } from './target.ts';
 
 it.each([

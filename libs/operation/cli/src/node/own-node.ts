@@ -1,8 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
+import { formatAddress } from '@kiwi/cluster-config';
+import type { Configuration, MemberAddress, TlsConfiguration } from '@kiwi/cluster-config';
 import type { ServerAddress, TlsFiles } from '@kiwi/redis-client';
 import { CliError } from '../cli-error.ts';
+import { targetAt, targetOf } from './target.ts';
+import type { Target } from './target.ts';
 
 /** Says how this machine reaches its own node with this configuration, at one of its ports. */
 export async function ownNode(
@@ -58,4 +61,21 @@ async function clientFiles(tls: TlsConfiguration): Promise<TlsFiles> {
       passphrase,
     }),
   };
+}
+
+/** The node that a configuration describes, and then the other members that it names. */
+export async function configuredTargets(
+  configuration: Configuration,
+): Promise<readonly [Target, ...Target[]]> {
+  const { server, cluster } = configuration;
+  const binding = (server.adminPort === 0 ? '' : server.adminBinding) || server.binding;
+  const own = await ownNode(configuration, server.adminPort || server.port, binding);
+  const first = targetOf(own);
+
+  // Without a port of its own, HTTP shares the port that members use.
+  const isShared = server.adminPort === 0 && server.raftPort === 0 && cluster.announcePort === 0;
+  const addressOf = (member: MemberAddress): string =>
+    isShared ? member.address : formatAddress(member.host, own.port);
+  const others = cluster.members.filter(({ id }) => id !== cluster.nodeId).map(addressOf);
+  return [first, ...others.map((address) => targetAt(first, address))];
 }

@@ -1,6 +1,5 @@
-import { AdminClient, firstToAnswer } from '../node/admin-client.ts';
+import { AdminClient, firstToAnswer, memberTargets } from '../node/admin-client.ts';
 import type { NodeStatus } from '../node/admin-client.ts';
-import { memberTargets } from '../node/member-targets.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 

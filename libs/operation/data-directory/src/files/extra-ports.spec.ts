@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
 import { memoryDisk } from '../disk/memory-disk.ts';
-import { withExtraPorts } from './extra-ports.ts';
+import { withExtraPorts } from './defaults-by-release.ts';
 
 async function clusterPortOf(isNew: boolean, disk = memoryDisk(), ...flags: string[]) {
   const configuration = parseConfig({ env: {}, argv: ['--shards=2', '--data-dir=/d', ...flags] });

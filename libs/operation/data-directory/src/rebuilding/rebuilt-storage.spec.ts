@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { MemoryLogStorage } from '@kiwi/raft-core';
 import type { Entry, LogWrite, SnapshotMeta } from '@kiwi/raft-core';
-import { RebuiltStorage } from './rebuilt-storage.ts';
+import { RebuiltStorage } from './rebuilding.ts';
 
 const nothing: LogWrite = { hardState: null, reset: null, truncateFrom: null, entries: [] };
 const data = new Uint8Array([1]);

@@ -6,7 +6,7 @@ import { foundingMap, isSamePinned, pinnedText, votersOf, withMachine } from '@k
 import type { ClusterMap, Machine, PinnedList } from '@kiwi/sharding';
 import { ensurePrivate, exists } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
-import { dataFiles } from '../layout.ts';
+import { dataFiles, folderPrefixes } from '../layout.ts';
 
 const plainFormat = 1;
 /** Earlier releases refuse this one, because they would spread the keys of pinned databases. */
@@ -125,4 +125,22 @@ function withOwnMachine(map: ClusterMap, own: Machine): ClusterMap {
 
 function mismatch(text: string): StorageError {
   return new StorageError('KIWI_SHARDS_MISMATCH', text);
+}
+
+/** The data of a shard's member. A shard that returns to a machine gets a new directory. */
+export function memberDirectory(dataDirectory: string, shard: number, memberId: number): string {
+  const { shard: ofShard, member: ofMember } = folderPrefixes;
+  return join(dataDirectory, `${ofShard}${shard}`, `${ofMember}${memberId}`);
+}
+
+/** The ids of the members of a shard that have a directory. Only the highest one is in use. */
+export async function storedMemberIds(
+  dataDirectory: string,
+  shard: number,
+  disk = realDisk,
+): Promise<number[]> {
+  const directory = join(dataDirectory, `${folderPrefixes.shard}${shard}`);
+  const names = (await exists(disk, directory)) ? await disk.list(directory) : [];
+  const pattern = new RegExp(`^${folderPrefixes.member}(\\d+)$`);
+  return names.flatMap((name) => pattern.exec(name)?.[1] ?? []).map(Number);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { isMemberProof, memberProof } from './member-proof.ts';
+import { isMemberProof, memberProof } from './cluster-secrets.ts';
 
 const secret = 'a secret of the cluster';
 const nowMs = 1_800_000_000_000;

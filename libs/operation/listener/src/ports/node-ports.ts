@@ -19,9 +19,8 @@ import type { NodeWorld } from '../network/network.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import { servesPlainGrpc } from '../tls/tls-options.ts';
 import { tlsHandshakes } from '../tls/tls-handshakes.ts';
-import { listenOnAll, listenUnix } from './listen.ts';
+import { listenOnAll, listenUnix, refuseGrpc, refuseHttp, refuseResp } from './listen.ts';
 import type { Listener } from './listen.ts';
-import { refuseGrpc, refuseHttp, refuseResp } from './refusals.ts';
 
 /** The components that serve connections. */
 export interface ServedComponents {

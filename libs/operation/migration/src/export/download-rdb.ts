@@ -3,7 +3,7 @@ import { messageOf, operationError } from '@kiwi/kernel';
 import { incompleteStreamAux, moduleType, RdbParser } from '@kiwi/rdb';
 import { connect, hostAndPort, SourceConnection } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
-import { ModuleKeys } from './module-keys.ts';
+import { ModuleKeys } from './write-rdb-file.ts';
 import type { WrittenFile } from './write-rdb-file.ts';
 
 /**

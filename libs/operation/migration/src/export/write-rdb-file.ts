@@ -5,7 +5,6 @@ import { operationError } from '@kiwi/kernel';
 import { LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
 import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
-import { ModuleKeys } from './module-keys.ts';
 import { Pace } from './pace.ts';
 
 /** Bytes to collect before they are written. */
@@ -108,4 +107,15 @@ async function writeKeys(
   }
   onKeys(keys);
   return { keys, moduleKeys };
+}
+
+/** Counts the JSON documents and Bloom filters of a file, which only some servers can load. */
+export class ModuleKeys {
+  count = 0;
+  /** The name of one of them. */
+  example = '';
+
+  add(key: string): void {
+    if (this.count++ === 0) this.example = key;
+  }
 }

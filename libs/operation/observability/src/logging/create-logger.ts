@@ -1,10 +1,9 @@
 import type { LogFields, Logger } from '@kiwi/kernel';
 import winston from 'winston';
-import { renderJson } from './json-format.ts';
+import { renderJson, renderText } from './formats.ts';
 import { LogOutput } from './log-output.ts';
 import { logLevels } from './log-record.ts';
 import type { LogLevel, LogRecord } from './log-record.ts';
-import { renderText } from './text-format.ts';
 
 export interface LoggerOptions {
   /** Records below this level are dropped. Records of an audit log are always written. */

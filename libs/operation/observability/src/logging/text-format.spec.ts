@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { renderText } from './text-format.ts';
+import { renderText } from './formats.ts';
 
 const timeMs = new Date(2026, 0, 2, 12, 0, 1, 234).getTime();
 

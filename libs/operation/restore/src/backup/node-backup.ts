@@ -1,11 +1,15 @@
 import { Backup, shardTarget } from '@kiwi/backup';
-import type { openTarget } from '@kiwi/backup';
+import type { BackupSource, HeldCheckpoint, openTarget, Progress } from '@kiwi/backup';
+import { decodeCheckpointMeta } from '@kiwi/checkpoint';
+import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import type { BackupConfiguration } from '@kiwi/cluster-config';
-import { release } from '@kiwi/kernel';
+import { realClock, release } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
+import { describeCheckpoint } from '@kiwi/keyspace';
+import type { Entry, LogStorage, RaftNode } from '@kiwi/raft-core';
 import type { Shard } from '@kiwi/sharding';
-import { NodeSource } from './node-source.ts';
-import type { BackedUpComponents } from './node-source.ts';
+import { entryTimeMs } from '@kiwi/state-machine';
+import type { ClusterIdentity } from '@kiwi/state-machine';
 
 /** The components of the outside world that a backup uses. */
 interface BackupWorld {
@@ -43,4 +47,88 @@ export function nodeBackup(
     clock: world.clock,
     logger,
   });
+}
+
+/** A majority answers sooner. Without one, the log is copied nevertheless. */
+const confirmTimeoutMs = 500;
+
+export interface BackedUpComponents {
+  readonly raft: RaftNode;
+  readonly log: LogStorage;
+  readonly checkpoints: CheckpointStorage;
+  readonly cluster: ClusterIdentity;
+  /** Called when a file of the checkpoint fails its check. */
+  readonly onDamage?: (error: unknown) => void;
+}
+
+/** This node as the source of a backup. */
+export class NodeSource implements BackupSource {
+  readonly #clock: Clock;
+  readonly #components: BackedUpComponents;
+
+  constructor(components: BackedUpComponents, clock = realClock) {
+    this.#clock = clock;
+    this.#components = components;
+  }
+
+  get clusterId(): string {
+    return this.#components.cluster.id;
+  }
+  get isLeader(): boolean {
+    return this.#components.raft.role === 'leader';
+  }
+  get appliedIndex(): number {
+    return this.#components.raft.status.appliedIndex;
+  }
+  get firstIndex(): number {
+    return this.#components.raft.status.firstIndex;
+  }
+  get lastIndex(): number {
+    return this.#components.raft.status.lastIndex;
+  }
+
+  termAt(index: number): number | null {
+    return this.#components.raft.termAt(index);
+  }
+
+  read(from: number, to: number, bytesMax: number): Promise<readonly Entry[]> {
+    return this.#components.log.read(from, to, bytesMax);
+  }
+
+  timeOf({ kind, data }: Entry): number | null {
+    return kind === 'command' ? entryTimeMs(data) : null;
+  }
+
+  async confirmProgress(): Promise<Progress | null> {
+    const beganMs = this.#clock.now();
+    const timeout = new AbortController();
+    const cancel = this.#clock.schedule(confirmTimeoutMs, () => timeout.abort());
+    const point = await this.#components.raft
+      .readIndex({ signal: timeout.signal })
+      .catch(() => null);
+    cancel();
+    if (point === null || point.stamp === 0) return null;
+    // The index may have been chosen before the stamp, but not before the question.
+    return { index: point.index, timeMs: Math.floor(point.stamp - (this.#clock.now() - beganMs)) };
+  }
+
+  checkpoint(): HeldCheckpoint | null {
+    const held = this.#components.checkpoints.hold();
+    if (held === null) return null;
+    const { index, term } = decodeCheckpointMeta(held.meta).snapshot;
+    const timeMs = describeCheckpoint(held.header).appliedMs;
+    const files = held.files.map((file) => ({
+      ...file,
+      verify: () =>
+        file.verify().catch((error: unknown) => {
+          this.#components.onDamage?.(error);
+          throw error;
+        }),
+    }));
+    return { index, term, timeMs, files, release: () => held.release() };
+  }
+
+  async save(): Promise<void> {
+    await this.#components.raft.snapshot();
+  }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
 import fc from 'fast-check';
-import { decodeEntry, EntryEncoder } from './entry-value.ts';
+import { decodeEntry, EntryEncoder } from './entry-reader.ts';
 import { entryKey, hardStateKey, isEntryKey, numberOfKey, recordKey, termKey } from './keys.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
 

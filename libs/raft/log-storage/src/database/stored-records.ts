@@ -1,6 +1,6 @@
 import { StorageError } from '@kiwi/kernel';
 import type { Entry, HardState, LogIndex, StoredMembership, Term, TermSpan } from '@kiwi/raft-core';
-import { decodeEntry } from './entry-value.ts';
+import { decodeEntry } from './entry-reader.ts';
 import { entryRange, isEntryKey, kindOfRecord, numberOfKey, recordKey } from './keys.ts';
 import type { RecordName } from './keys.ts';
 import { decodeRecord, encodeRecord } from './record.ts';

@@ -12,7 +12,7 @@ import type {
   StoredMembership,
   Term,
 } from '@kiwi/raft-core';
-import { EntryEncoder } from '../database/entry-value.ts';
+import { EntryEncoder, readEntries } from '../database/entry-reader.ts';
 import { entryKey, hardStateKey, membershipKey, recordKey, termKey } from '../database/keys.ts';
 import { encodeRecord } from '../database/record.ts';
 import { BatchWriter } from '../database/batch-writer.ts';
@@ -27,7 +27,6 @@ import {
   readStoredRecords,
 } from '../database/stored-records.ts';
 import { EntryCache } from '../log/entry-cache.ts';
-import { readEntries } from '../database/entry-reader.ts';
 import { MembershipRecords } from '../log/membership-records.ts';
 import { PrefixRemover, reclaimPrefix } from './prefix-remover.ts';
 import { NodeIdentityStore } from '../database/node-identity-store.ts';

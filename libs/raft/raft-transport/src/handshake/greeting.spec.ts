@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { helloTo, objectionTo, protocolVersion } from './greeting.ts';
+import { helloTo, objectionTo, protocolVersion } from './handshake.ts';
 
 const a = { id: 'a', clusterId: 'red', address: 'a:1' };
 const b = { id: 'b', clusterId: 'red', address: 'b:1' };

@@ -8,7 +8,7 @@ import {
 } from '../testing/local-transports.ts';
 import type { LocalNode } from '../testing/local-transports.ts';
 import { Stranger } from '../testing/stranger.ts';
-import { helloTo } from './greeting.ts';
+import { helloTo } from './handshake.ts';
 
 const local = new LocalTransports();
 const strangers: Stranger[] = [];

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { helloTo } from '../handshake/greeting.ts';
+import { helloTo } from '../handshake/handshake.ts';
 import { until } from '../testing/local-transports.ts';
 import { Stranger } from '../testing/stranger.ts';
 import { resolveSettings } from '../transport-options.ts';

@@ -1,8 +1,6 @@
 import type { RaftFrame, WireEntry } from './frames.ts';
-import type { ProtoReader } from './proto-reader.ts';
-import { noBytes } from './proto-reader.ts';
-import { varintBytes } from './proto-writer.ts';
-import type { ProtoWriter } from './proto-writer.ts';
+import type { ProtoReader, ProtoWriter } from './protobuf.ts';
+import { noBytes, varintBytes } from './protobuf.ts';
 
 /**
  * `repeated ... frames = 1` in every kind of batch. Tags are field keys: number * 8 + wire type.

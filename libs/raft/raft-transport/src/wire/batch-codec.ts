@@ -8,8 +8,7 @@ import {
   writeAppendFrame,
 } from './append-codec.ts';
 import type { FrameBatch, PeerFrame, RaftFrame } from './frames.ts';
-import { noBytes, ProtoReader } from './proto-reader.ts';
-import { ProtoWriter, varintBytes } from './proto-writer.ts';
+import { noBytes, ProtoReader, ProtoWriter, varintBytes } from './protobuf.ts';
 
 /**
  * Converts batches of frames to bytes and back, according to the `.proto` files.

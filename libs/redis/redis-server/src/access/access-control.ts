@@ -6,8 +6,7 @@ import { isForeignName } from '../refused-commands.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { AccessLog } from './access-log.ts';
 import type { CatchUp } from './catch-up.ts';
-import type { ConfiguredUsers } from './configured-users.ts';
-import type { UserFile } from './read-users.ts';
+import type { ConfiguredUsers, UserFile } from './configured-users.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 
 export interface AccessControlOptions {

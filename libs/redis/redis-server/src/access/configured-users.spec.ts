@@ -5,7 +5,7 @@ import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { ServerSettings } from '../settings.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { ConfiguredUsers } from './configured-users.ts';
-import { adoptUsers } from './own-request.ts';
+import { adoptUsers } from './catch-up.ts';
 
 const namesOf = (users: Users): string => users.all.map(({ name }) => name).join(' ');
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { SystemWrites } from './system-writes.ts';
-import type { WritableHandle, WriteRequest } from './system-writes.ts';
+import { SystemWrites } from './direct-writes.ts';
+import type { WritableHandle, WriteRequest } from './direct-writes.ts';
 
 class Request implements WriteRequest {
   handle!: WritableHandle;

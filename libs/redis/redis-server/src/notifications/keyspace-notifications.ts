@@ -2,7 +2,7 @@ import type { KeyEventClass, KeyEventListener, Keyspace } from '@kiwi/keyspace';
 import type { PersistenceView } from '../persistence-view.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { ServerSettings } from '../settings.ts';
-import { channelLetters } from '../parameters/event-classes.ts';
+import { channelLetters } from '../parameters/formats.ts';
 
 /**
  * Keyspace notifications (Redis documentation): messages about changes of keys. Every node applies

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { defaultOutputLimits, outputBufferLimit } from './output-limits.ts';
+import { defaultOutputLimits, outputBufferLimit } from './formats.ts';
 
 const set = (text: string) => outputBufferLimit.parse(text, defaultOutputLimits);
 

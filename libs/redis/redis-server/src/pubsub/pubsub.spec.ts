@@ -5,7 +5,7 @@ import { standInMember } from '../testing/member-view.ts';
 import { receiptTicksMax } from './counts/count-feed.ts';
 import { silentTicksMax } from './counts/peer-counts.ts';
 import type { PubSubPeers } from './member.ts';
-import { patienceTicks } from './order/route-waits.ts';
+import { patienceTicks } from './order/inbox.ts';
 import { decodePublished, encodePublished } from './published-codec.ts';
 import { PubSub } from './pubsub.ts';
 import type { SubscriptionKind } from './subscriptions.ts';

@@ -4,7 +4,7 @@ import { peerMessageKind } from '@kiwi/coordinator';
 import { Broadcast } from './broadcast.ts';
 import { Census } from './counts/census.ts';
 import type { Member } from './member.ts';
-import { RouteWaits } from './order/route-waits.ts';
+import { RouteWaits } from './order/inbox.ts';
 import { logRoute } from './order/stamp.ts';
 import type { Stamp } from './order/stamp.ts';
 import { decodePublished } from './published-codec.ts';

@@ -5,7 +5,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { MemoryServer } from '../testing/memory-server.ts';
 import type { MemoryServerOptions } from '../testing/memory-server.ts';
 import { until } from '../testing/until.ts';
-import { defaultOutputLimits } from '../parameters/output-limits.ts';
+import { defaultOutputLimits } from '../parameters/formats.ts';
 
 const mebibyte = 1024 * 1024;
 

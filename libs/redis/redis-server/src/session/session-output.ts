@@ -1,5 +1,5 @@
 import type { Connection } from '../connection/connection.ts';
-import type { OutputLimit } from '../parameters/output-limits.ts';
+import type { OutputLimit } from '../parameters/formats.ts';
 import { OutputQueue } from './output-queue.ts';
 import { pendingReplyBytesMax } from './pending-limit.ts';
 import type { PendingLimit } from './pending-limit.ts';

@@ -1,4 +1,4 @@
-import { CountedReply } from '../statistics/counted-reply.ts';
+import { CountedReply } from '../statistics/script-calls.ts';
 import type { Session } from './session.ts';
 
 /**

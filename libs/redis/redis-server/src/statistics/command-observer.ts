@@ -4,7 +4,7 @@ import { calledAsUser } from '@kiwi/state-machine';
 import type { ExecutionObserver, RewindableReply } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { CountedCommand, CountedCommands } from './command-timing.ts';
-import { CountedReply } from './counted-reply.ts';
+import { CountedReply } from './script-calls.ts';
 import type { ServerStatistics } from './server-statistics.ts';
 
 /** If the slow log's threshold is lower than this, every command is timed. In µs. */

@@ -1,10 +1,20 @@
 import type { RegisteredCommand, Session } from '@kiwi/redis-server';
-import { changeAll, changeUsers, configSet, kill, replicaOf } from './changes.ts';
+import {
+  changeAll,
+  changeUsers,
+  configSet,
+  dbSize,
+  keys,
+  kill,
+  randomKey,
+  replicaOf,
+  scan,
+  smallest,
+} from './all-shards.ts';
 import { info } from './info.ts';
 import { listen, subscribe, unsubscribe } from './listening.ts';
 import { sendMergedStream } from './merged-stream.ts';
 import { clientKill, clientList, resetAll, slowCalls, slowCount } from './process-commands.ts';
-import { dbSize, keys, randomKey, scan, smallest } from './reads.ts';
 import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
 
 const table = (commands: Record<string, SpanningCommand>) => new Map(Object.entries(commands));

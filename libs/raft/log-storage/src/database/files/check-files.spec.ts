@@ -5,8 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { checkFiles } from './check-files.ts';
-import { readLogFile } from './log-file.ts';
-import { firstDamageOfTable } from './table-file.ts';
+import { firstDamageOfTable, readLogFile } from './leveldb-files.ts';
 
 /**
  * Length of a table's footer. The bytes between its numbers and its magic number have no meaning.

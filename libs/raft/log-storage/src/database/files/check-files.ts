@@ -1,10 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { damagedError } from '../storage-errors.ts';
-import { readLogFile } from './log-file.ts';
-import { liveFilesOf } from './manifest.ts';
-import type { LiveFiles } from './manifest.ts';
-import { firstDamageOfTable } from './table-file.ts';
+import { firstDamageOfTable, liveFilesOf, readLogFile } from './leveldb-files.ts';
+import type { LiveFiles } from './leveldb-files.ts';
 
 export interface TornEnd {
   readonly file: string;

@@ -1,27 +1,183 @@
+import { keySlot } from '@kiwi/keyspace';
+import { machineOf } from '@kiwi/sharding';
+import type { MemberView } from '../../node-view.ts';
 import type { Client } from '../../session/client.ts';
-import { ownIdOf } from '../../session/cluster-view.ts';
+import { groupsOf, ownIdOf, processId } from '../../session/cluster-view.ts';
 import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
-import { container, helpCommand } from '../definitions.ts';
-import { clusterCommand } from './cluster-command.ts';
-import {
-  clusterCountFailureReports,
-  clusterLinks,
-  clusterReplicas,
-  clusterSlaves,
-} from './cluster-members.ts';
-import { clusterCountKeysInSlot, clusterGetKeysInSlot, clusterKeySlot } from './cluster-slots.ts';
+import { container, helpCommand, ordinary } from '../definitions.ts';
+import { writeMap, writeTexts } from '../reply-fields.ts';
 import {
   clusterNodeId,
   clusterShardId,
   infoText,
+  lastSlot,
+  nodeLine,
   nodesText,
   writeGroups,
   writeShard,
   writeSlots,
 } from './topology.ts';
 
-const perNode = 'O(N) where N is the total number of Cluster nodes';
+/** What the subcommands of CLUSTER have in common. */
+const clusterCommand = {
+  ...ordinary,
+  group: 'cluster',
+  flags: ['stale'],
+  since: '3.0.0',
+  arity: 2,
+} as const;
+
+/** What its administrative subcommands have in common. */
+const clusterAdminCommand = {
+  ...clusterCommand,
+  flags: ['admin', 'stale'],
+  categories: ['admin', 'slow', 'dangerous'],
+} as const;
+
 const nondeterministic = ['nondeterministic_output'];
+
+function replicasCommand(
+  info: Pick<ServerCommand, 'name' | 'since' | 'deprecated'>,
+): ServerCommand {
+  return {
+    ...clusterAdminCommand,
+    ...info,
+    syntax: 'node-id',
+    arity: 3,
+    summary: 'Describes the followers of the leader, one per line.',
+    complexity: 'O(N) where N is the number of replicas',
+    tips: nondeterministic,
+    run(client, args) {
+      const member = findMember(client, args[2] as string);
+      if (member === undefined) return client.reply.error(`ERR Unknown node ${args[2]}`);
+      const group = groupsOf(client).find(({ leader }) => leader === member.id);
+      if (group === undefined) return client.reply.error('ERR The specified node is not a master');
+      const followers = group.members.filter(({ id }) => id !== member.id);
+      client.reply.array(followers.length);
+      for (const follower of followers)
+        client.reply.bulk(nodeLine(client.context, group, follower));
+    },
+  };
+}
+
+const clusterReplicas = replicasCommand({ name: 'cluster|replicas', since: '5.0.0' });
+const clusterSlaves = replicasCommand({
+  name: 'cluster|slaves',
+  since: '3.0.0',
+  deprecated: { since: '5.0.0', replacedBy: 'CLUSTER REPLICAS' },
+});
+
+/** Members do not vote on each other's failure. Raft's election time-outs decide. */
+const clusterCountFailureReports: ServerCommand = {
+  ...clusterAdminCommand,
+  name: 'cluster|count-failure-reports',
+  syntax: 'node-id',
+  arity: 3,
+  summary: 'Returns 1 if this node receives no messages from a member, otherwise 0.',
+  tips: nondeterministic,
+  run(client, args) {
+    const member = findMember(client, args[2] as string);
+    if (member === undefined) client.reply.error(`ERR Unknown node ${args[2]}`);
+    else client.reply.integer(member.reachable ? 0 : 1);
+  },
+};
+
+const clusterLinks: ServerCommand = {
+  ...clusterCommand,
+  name: 'cluster|links',
+  since: '7.0.0',
+  summary: 'Describes the open connections to other members.',
+  complexity: 'O(N) where N is the total number of Cluster nodes',
+  tips: nondeterministic,
+  run(client) {
+    const { reply, context } = client;
+    const { node, shards } = context;
+    const links = node.members.filter(({ id, reachable }) => id !== node.nodeId && reachable);
+    reply.array(links.length);
+    for (const { id, reachableSinceMs, unsentBytes } of links) {
+      writeMap(reply, {
+        direction: 'to',
+        node: clusterNodeId(shards === null ? id : processId(shards.index, machineOf(+id))),
+        'create-time': Math.round(reachableSinceMs ?? 0),
+        events: unsentBytes > 0 ? 'rw' : 'r',
+        'send-buffer-allocated': unsentBytes,
+        'send-buffer-used': unsentBytes,
+      });
+    }
+  },
+};
+
+function findMember(client: Client, clusterId: string): MemberView | undefined {
+  const wanted = clusterId.toLowerCase();
+  return groupsOf(client)
+    .flatMap(({ members }) => members)
+    .find(({ id }) => clusterNodeId(id) === wanted);
+}
+
+const invalidSlot = 'ERR Invalid or out of range slot';
+
+const clusterKeySlot: ServerCommand = {
+  ...clusterCommand,
+  name: 'cluster|keyslot',
+  syntax: 'key:string',
+  arity: 3,
+  summary: 'Returns the hash slot of a key.',
+  complexity: 'O(N) where N is the number of bytes in the key',
+  run: (client, args) => client.reply.integer(keySlot(args[2] as string)),
+};
+
+/**
+ * Sees earlier writes of its connection. Like all subcommands of CLUSTER, it reports this node's
+ * state.
+ */
+const clusterCountKeysInSlot: ServerCommand = {
+  ...clusterCommand,
+  name: 'cluster|countkeysinslot',
+  syntax: 'slot:integer',
+  arity: 3,
+  summary: 'Counts the keys of a hash slot in database 0.',
+  barrier: true,
+  run(client, args) {
+    const slot = parseSlot(args[2] as string);
+    if (slot === null) client.reply.error(invalidSlot);
+    else client.reply.integer(databaseOf(client).countInSlot(slot));
+  },
+};
+
+const clusterGetKeysInSlot: ServerCommand = {
+  ...clusterCommand,
+  name: 'cluster|getkeysinslot',
+  syntax: 'slot:integer count:integer',
+  arity: 4,
+  summary: 'Returns up to the given number of keys of a hash slot in database 0.',
+  complexity: 'O(N) where N is the number of requested keys',
+  tips: ['nondeterministic_output'],
+  barrier: true,
+  run(client, args) {
+    const { reply } = client;
+    const slot = parseSlot(args[2] as string);
+    const count = /^\d{1,15}$/.test(args[3] as string) ? Number(args[3]) : null;
+    if (slot === null || count === null) return reply.error('ERR Invalid slot or number of keys');
+    const keys: string[] = [];
+    for (const key of databaseOf(client).keysOfSlot(slot)) {
+      if (keys.length >= count) break;
+      keys.push(key);
+    }
+    writeTexts(reply, keys);
+  },
+};
+
+function parseSlot(text: string): number | null {
+  return /^\d{1,5}$/.test(text) && Number(text) <= lastSlot ? Number(text) : null;
+}
+
+function databaseOf({ context }: Client) {
+  const [database] = context.keyspace.databases;
+  if (database === undefined) throw new Error('a keyspace has at least one database');
+  return database;
+}
+
+const perNode = 'O(N) where N is the total number of Cluster nodes';
 
 /**
  * A standalone node refuses CLUSTER NODES as Redis does. On any other answer, client libraries

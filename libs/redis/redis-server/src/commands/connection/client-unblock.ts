@@ -1,5 +1,5 @@
 import type { RewindableReply } from '@kiwi/state-machine';
-import { OwnRequest } from '../../access/own-request.ts';
+import { OwnRequest } from '../../access/catch-up.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session, UnblockReason } from '../../session/session.ts';
 import { forAdmins } from './client-command.ts';

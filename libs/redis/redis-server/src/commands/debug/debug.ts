@@ -1,14 +1,122 @@
+import { dataCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import type { Coordinator, CoordinatorClient } from '@kiwi/coordinator';
 import { lookUp } from '@kiwi/datatypes';
 import { messageOf } from '@kiwi/kernel';
+import { ReplyEncoder, encodeCommand } from '@kiwi/resp-protocol';
 import type { Client } from '../../session/client.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { administrative, helpCommand } from '../definitions.ts';
 import { answerWhenSaved } from '../persistence/save.ts';
-import { writeProtocolExample } from './debug-protocol.ts';
 import { debugReads } from './debug-reads.ts';
-import { populate } from './populate.ts';
+
+const writers: Readonly<Record<string, (reply: ReplyEncoder) => void>> = {
+  string: (reply) => reply.bulk('Hello World'),
+  integer: (reply) => reply.integer(12345),
+  double: (reply) => reply.double('3.141'),
+  bignum: (reply) => reply.bigNumber('1234567999999999999999999999999999999'),
+  null: (reply) => reply.null(),
+  array: (reply) => {
+    reply.array(3);
+    for (let i = 0; i < 3; i++) reply.integer(i);
+  },
+  set: (reply) => {
+    reply.set(3);
+    for (let i = 0; i < 3; i++) reply.integer(i);
+  },
+  map: (reply) => {
+    reply.map(3);
+    for (let i = 0; i < 3; i++) {
+      reply.integer(i);
+      reply.boolean(i === 1);
+    }
+  },
+  attrib: (reply) => {
+    if (reply.protocol === 3) {
+      reply.raw('|1\r\n');
+      reply.bulk('key-popularity');
+      reply.array(2);
+      reply.bulk('key:123');
+      reply.integer(90);
+    }
+    reply.bulk('Some real reply following the attribute');
+  },
+  push: (reply) => {
+    if (reply.protocol === 2) return reply.error('ERR RESP2 is not supported by this command');
+    reply.push(2);
+    reply.bulk('server-cpu-usage');
+    reply.integer(42);
+  },
+  verbatim: (reply) => reply.verbatim('txt', 'This is a verbatim\nstring'),
+  true: (reply) => reply.boolean(true),
+  false: (reply) => reply.boolean(false),
+};
+
+/**
+ * DEBUG PROTOCOL writes a reply of the named type, for testing clients. Attributes are not
+ * supported, because Kiwi never sends any.
+ */
+function writeProtocolExample(reply: ReplyEncoder, form: string): void {
+  const write = lookUp(writers, form.toLowerCase());
+  if (write !== undefined) return write(reply);
+  const names = Object.keys(writers).join('|');
+  reply.error(`ERR Wrong protocol type name. Please use one of the following: ${names}`);
+}
+
+/** The maximum number of keys written at the same time. */
+const keysAtATime = 1000;
+
+const set = dataCommands.find(({ name }) => name === 'set') as DataCommand;
+
+interface Population {
+  readonly db: number;
+  readonly count: number;
+  readonly prefix: string;
+  /** With 0, values are as long as their text. */
+  readonly valueBytes: number;
+}
+
+/**
+ * DEBUG POPULATE: creates the missing keys from `prefix:0` to `prefix:<count - 1>`, through the
+ * log, as if a client had set them.
+ */
+async function populate(coordinator: Coordinator, population: Population): Promise<void> {
+  const { db, count, prefix, valueBytes } = population;
+  const writer = new Writer();
+  for (let from = 0; from < count; from += keysAtATime) {
+    const done = writer.whenSettled();
+    for (let i = from; i < Math.min(count, from + keysAtATime); i++) {
+      const text = `value:${i}`;
+      const value = valueBytes === 0 ? text : text.slice(0, valueBytes).padEnd(valueBytes, '\0');
+      const args = ['SET', `${prefix}:${i}`, value, 'NX'];
+      const frame = encodeCommand(args);
+      coordinator.write(writer, set, args, db, frame, 0, frame.length);
+    }
+    await done;
+  }
+}
+
+/** Receives the replies to writes that no client has sent. */
+class Writer implements CoordinatorClient {
+  readonly reply = new ReplyEncoder();
+  pending = 0;
+  pendingInLog = 0;
+  settling = false;
+  #settle: { resolve: () => void; reject: (error: Error) => void } | null = null;
+
+  /** Resolves when nothing is pending. Rejects with the first error. */
+  whenSettled(): Promise<void> {
+    return new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
+  }
+
+  settled(): void {
+    const text = [this.reply.take()].flat().join('');
+    const error = /(?:^|\n)-([^\r]*)/.exec(text)?.[1];
+    if (error !== undefined) this.#settle?.reject(new Error(error));
+    else if (this.pending === 0) this.#settle?.resolve();
+  }
+}
 
 const notAllowed =
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local connection, ' +

@@ -1,5 +1,5 @@
 import type { Keyspace } from '@kiwi/keyspace';
-import { storageFigures } from '../../memory/storage-figures.ts';
+import { storageFigures } from '../../memory/server-memory.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { InfoFields } from '../reply-fields.ts';
 

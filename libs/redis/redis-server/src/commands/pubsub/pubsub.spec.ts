@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { defaultOutputLimits } from '../../parameters/output-limits.ts';
+import { defaultOutputLimits } from '../../parameters/formats.ts';
 import { describeBesideRedis } from '../../testing/beside-redis.ts';
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';

@@ -7,6 +7,89 @@ import { container, helpCommand } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
 import { countedShareOf, lacksMaster, shardOfChannel } from './counted-share.ts';
 
+const publishing = {
+  arity: 3,
+  flags: ['pubsub', 'loading', 'stale', 'fast'],
+  group: 'pubsub',
+  categories: ['pubsub', 'fast'],
+  complexity: 'O(N+M) where N is the number of subscribers and M that of all patterns.',
+} as const;
+
+/**
+ * Messages of a transaction reach other nodes through the log. Each node then notifies its own
+ * subscribers.
+ */
+function publishTo(session: Session, isSharded: boolean, args: readonly string[]): void {
+  const published = { isSharded, channel: args[1] ?? '', message: args[2] ?? '' };
+  const { reply, context, transactions, publisher } = session;
+  const { pubsub } = context;
+  if (!transactions.isRunning) return reply.integer(pubsub.publish(published, publisher));
+  const elsewhere = pubsub.census.receiversElsewhere(published.channel, published.isSharded);
+  reply.integer(pubsub.deliverLogged(published, publisher) + elsewhere);
+}
+
+export const publish: SessionCommand = {
+  ...publishing,
+  name: 'publish',
+  syntax: 'channel message',
+  keys: [],
+  since: '2.0.0',
+  summary: 'Sends a message to the subscribers of a channel, on all nodes.',
+  run: (session, args) => publishTo(session, false, args),
+};
+
+export const shardPublish: SessionCommand = {
+  ...publishing,
+  name: 'spublish',
+  syntax: 'shardchannel message',
+  keys: [{ type: 'range', first: 1, last: 1, step: 1, flags: ['not_key'] }],
+  since: '7.0.0',
+  summary: 'Sends a message to the subscribers of a shard channel, on all nodes.',
+  run: (session, args) => publishTo(session, true, args),
+};
+
+/** These commands are barriers: in RESP2, they determine which commands may follow. */
+const subscription = {
+  flags: ['pubsub', 'noscript', 'loading', 'stale'],
+  group: 'pubsub',
+  categories: ['pubsub', 'slow'],
+  barrier: true,
+  inSubscribedMode: true,
+} as const;
+
+/** The syntax of one name of each kind. */
+const nameOf = { channel: 'channel', pattern: 'pattern:pattern', shard: 'shardchannel' } as const;
+
+const shardKeys = [{ type: 'range', first: 1, last: -1, step: 1, flags: ['not_key'] }] as const;
+
+function command(name: string, kind: SubscriptionKind, summary: string): SessionCommand {
+  const action = name.endsWith('unsubscribe') ? 'unsubscribe' : 'subscribe';
+  return {
+    ...subscription,
+    name,
+    syntax: action === 'subscribe' ? `${nameOf[kind]}...` : `[${nameOf[kind]}...]`,
+    arity: action === 'subscribe' ? -2 : -1,
+    keys: kind === 'shard' ? shardKeys : [],
+    since: kind === 'shard' ? '7.0.0' : '2.0.0',
+    summary,
+    complexity: 'O(N) where N is the number of names.',
+    run: (session, args) => session.subscriptions[action](kind, args.slice(1)),
+  };
+}
+
+export const subscribeCommands: readonly SessionCommand[] = [
+  command('subscribe', 'channel', 'Subscribes this connection to channels.'),
+  command('unsubscribe', 'channel', 'Ends subscriptions to channels.'),
+  command(
+    'psubscribe',
+    'pattern',
+    'Subscribes this connection to all channels that match patterns.',
+  ),
+  command('punsubscribe', 'pattern', 'Ends subscriptions to patterns.'),
+  command('ssubscribe', 'shard', 'Subscribes this connection to shard channels.'),
+  command('sunsubscribe', 'shard', 'Ends subscriptions to shard channels.'),
+];
+
 const subcommand = {
   flags: ['pubsub', 'loading', 'stale'],
   group: 'pubsub',

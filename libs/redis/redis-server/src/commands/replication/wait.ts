@@ -37,7 +37,7 @@ function waitFor(
   const end = new AbortController();
   let unblocked: UnblockReason | null = null;
   const deadline = timeoutMs === 0 ? Infinity : clock.now() + timeoutMs;
-  // It ends when enough other nodes have the entries, at the deadline, or when nobody waits any more.
+  // It ends when enough nodes have the entries, at the deadline, or when the client stops waiting.
   const poll = async (): Promise<void> => {
     while (count < wanted && !session.closed && !end.signal.aborted && clock.now() < deadline) {
       const question = progress.ask(index, (answer) => (count = Math.max(count, answer)));

@@ -1,6 +1,6 @@
 import { defaultRetention } from '@kiwi/datatypes';
-import { storedParameters } from '../../parameters/stored-parameters.ts';
-import type { StoredParameter } from '../../parameters/stored-parameters.ts';
+import { storedParameters } from '../../parameters/redis-parameters.ts';
+import type { StoredParameter } from '../../parameters/redis-parameters.ts';
 import { prolongEveryMs } from '../../replication/downstream-replicas.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import { redisMode } from './server-info.ts';

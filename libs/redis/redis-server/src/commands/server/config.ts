@@ -1,6 +1,6 @@
 import { globMatch } from '@kiwi/commands';
 import { messageOf } from '@kiwi/kernel';
-import { secretParameters } from '../../parameters/stored-parameters.ts';
+import { secretParameters } from '../../parameters/redis-parameters.ts';
 import type { Client } from '../../session/client.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';

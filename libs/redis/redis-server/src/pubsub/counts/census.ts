@@ -14,10 +14,15 @@ import type { Broadcast } from '../broadcast.ts';
 import type { Member } from '../member.ts';
 import { subscriptionKinds } from '../subscriptions.ts';
 import type { ByKind, SubscriptionKind, Subscriptions } from '../subscriptions.ts';
-import { decodeReceipt, decodeUpdate, encodeReceipt, encodeUpdate } from './count-codec.ts';
-import type { Receipt } from './count-codec.ts';
+import {
+  decodeReceipt,
+  decodeUpdate,
+  encodeReceipt,
+  encodeUpdate,
+  PeerCounts,
+} from './peer-counts.ts';
+import type { Receipt } from './peer-counts.ts';
 import { CountFeed } from './count-feed.ts';
-import { PeerCounts } from './peer-counts.ts';
 
 export interface CensusHost {
   readonly member: Member;

@@ -1,8 +1,8 @@
 import { NameSet } from '@kiwi/datatypes';
 import { byKind, subscriptionKinds } from '../subscriptions.ts';
 import type { SubscriptionKind } from '../subscriptions.ts';
-import { isFirst, isOutOfStep } from './count-codec.ts';
-import type { Count, Receipt } from './count-codec.ts';
+import { isFirst, isOutOfStep } from './peer-counts.ts';
+import type { Count, Receipt } from './peer-counts.ts';
 
 /** An update ends with the name that makes it larger than this. */
 const updateBytesMax = 256 * 1024;

@@ -1,3 +1,7 @@
+import { Queue } from '../../queue.ts';
+import { decodePositions, routesMax, shardOfRoute } from './stamp.ts';
+import type { Stamp } from './stamp.ts';
+
 /**
  * The inbox of a subscriber keeps the order of each publishing connection, and lets no message
  * through twice. It is in the process of the subscriber's connection, so it outlives every member
@@ -15,9 +19,6 @@
  * Order never depends on time: whoever gives up only raises a floor, so the late message is lost.
  * Messages cannot wait in a circle, because each waits only for those that were published earlier.
  */
-import { Queue } from '../../queue.ts';
-import { decodePositions, routesMax, shardOfRoute } from './stamp.ts';
-import type { Stamp } from './stamp.ts';
 
 /** With more than this in waiting messages, the inbox gives up those that they wait for. */
 export const heldBytesMax = 32 * 1024 * 1024;
@@ -147,5 +148,54 @@ export class Inbox {
     for (const [name, { held }] of this.#routes) {
       if (!/^\d+$/.test(name) && (held?.length ?? 0) === 0) return void this.#routes.delete(name);
     }
+  }
+}
+
+/** A member waits this many ticks for a message that others are after. Then it counts as lost. */
+export const patienceTicks = 5;
+
+/** Hears that no message of a route is to be expected any more up to a position. */
+export type Reached = (route: string, position: number) => void;
+
+interface Wait {
+  readonly position: number;
+  ticks: number;
+}
+
+/** The inboxes that wait until this member has delivered a route up to a position. */
+export class RouteWaits {
+  readonly #positionOf: (route: string) => number | null;
+  readonly #byRoute = new Map<string, Map<Reached, Wait>>();
+
+  /** @param positionOf how far a route is delivered; null if nothing arrives on it at present */
+  constructor(positionOf: (route: string) => number | null) {
+    this.#positionOf = positionOf;
+  }
+
+  /** Calls back once, perhaps at once. A later wait with the same callback replaces this one. */
+  add(route: string, position: number, reached: Reached): void {
+    const delivered = this.#positionOf(route) ?? position;
+    if (delivered >= position) return reached(route, delivered);
+    const waits = this.#byRoute.get(route) ?? new Map<Reached, Wait>();
+    this.#byRoute.set(route, waits.set(reached, { position, ticks: 0 }));
+  }
+
+  /** Call it when a route has moved on, or has ended. */
+  check(): void {
+    if (this.#byRoute.size === 0) return;
+    for (const [route, waits] of this.#byRoute) {
+      const delivered = this.#positionOf(route);
+      for (const [reached, { position, ticks }] of [...waits]) {
+        if (delivered !== null && delivered < position && ticks <= patienceTicks) continue;
+        waits.delete(reached);
+        reached(route, Math.max(position, delivered ?? 0));
+      }
+      if (waits.size === 0) this.#byRoute.delete(route);
+    }
+  }
+
+  tick(): void {
+    for (const waits of this.#byRoute.values()) for (const wait of waits.values()) wait.ticks++;
+    this.check();
   }
 }

@@ -101,7 +101,7 @@ export const backupMutants: readonly Mutant[] = [
     name: 'restore-steps-over-gap',
     mistake: 'A restore replays the log after a gap.',
     scenario: gapInBackup,
-    file: `${backup}/format/log-chain.ts`,
+    file: `${backup}/format/log-piece.ts`,
     find: 'if (piece.firstIndex > next) break;',
     replace: '',
   },

@@ -27,7 +27,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-from-edited-configuration',
     mistake: 'A node takes the members from its configuration at every start.',
     scenario: editedMembers,
-    file: 'libs/operation/data-directory/src/files/first-members.ts',
+    file: 'libs/operation/data-directory/src/files/node-files.ts',
     find: 'isNew ? [] : parse(text, path)',
     replace: '[]',
   },
@@ -84,8 +84,8 @@ export const memberMutants: readonly Mutant[] = [
     mistake: 'A node stops asking to join once it has a log, although its addition may be lost.',
     scenario: additionIsLost,
     file: 'libs/cluster/membership/src/joining/cluster-joiner.ts',
-    find: 'const id = String(this.#self.id);',
+    find: 'const id = String(this.#options.self.id);',
     replace:
-      'if (membership.members.length > 0) return true;\n    const id = String(this.#self.id);',
+      'if (membership.members.length > 0) return true;\n    const id = String(this.#options.self.id);',
   },
 ];

@@ -20,7 +20,7 @@ export const userMutants: readonly Mutant[] = [
     name: 'users-change-not-announced',
     mistake: 'A change of users is acknowledged before the other shards have heard of it.',
     scenario: rightIsRemoved,
-    file: 'libs/redis/redis-shards/src/spanning/changes.ts',
+    file: 'libs/redis/redis-shards/src/spanning/all-shards.ts',
     find: 'if (!isError(reply)) await router.network.users.refreshEverywhere();',
     replace: '',
   },

@@ -1,13 +1,15 @@
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { NetworkError, realClock } from '@kiwi/kernel';
-import type { Cancel, Logger, Timers } from '@kiwi/kernel';
+import type { Logger, Timers } from '@kiwi/kernel';
 import { openAccess } from './access/admin-access.ts';
 import type { AdminAccess } from './access/admin-access.ts';
 import type { AdminPort } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
+import { renderBody } from './api-error.ts';
 import { createFastifyApp } from './fastify-app.ts';
 
 export interface AdminApiOptions {
@@ -27,32 +29,6 @@ export interface AdminApiOptions {
   readonly closeTimeoutMs?: number;
   /** Measures `closeTimeoutMs`. Default: the clock of the process. */
   readonly clock?: Timers;
-}
-
-/** The admin API, ready to serve connections. */
-export interface AdminApi {
-  /**
-   * Serves a connection accepted elsewhere. Bytes already read from it must have been put back with
-   * `socket.unshift`, and nothing else may read it. It may be paused. From now on, the API owns the
-   * socket and closes it.
-   */
-  attach(socket: Duplex): void;
-  /**
-   * As `attach`, for a connection that may only ask for `/healthz` and `/readyz`. Any other request
-   * gets the status 421 with this message.
-   */
-  attachProbe(socket: Duplex, message: string): void;
-  /**
-   * Also accepts connections itself. Port 0 selects a free port; the default host is 127.0.0.1.
-   * Rejects with a NetworkError with the code `KIWI_ADMIN_LISTEN_FAILED` when the address is not
-   * available.
-   */
-  listen(port: number, host?: string): Promise<{ readonly host: string; readonly port: number }>;
-  /**
-   * Closes idle connections at once, and the others after their response or after `closeTimeoutMs`.
-   * Idempotent.
-   */
-  close(): Promise<void>;
 }
 
 /**
@@ -88,16 +64,15 @@ export async function createAdminApi(options: AdminApiOptions): Promise<AdminApi
   });
   await app.ready();
   if (server === undefined) throw new Error('fastify did not ask for its server');
-  const { clock = realClock, closeTimeoutMs = 2_000 } = options;
-  const atCloseTimeout = (action: () => void) => clock.schedule(closeTimeoutMs, action);
-  return new HttpAdminApi(server, probes, () => app.close(), atCloseTimeout);
+  return new AdminApi(server, probes, () => app.close(), options);
 }
 
-class HttpAdminApi implements AdminApi {
+/** The admin API, ready to serve connections. */
+export class AdminApi {
   readonly #server: Server;
   readonly #probes: ProbeConnections;
   readonly #closeApp: () => Promise<unknown>;
-  readonly #atCloseTimeout: (action: () => void) => Cancel;
+  readonly #options: AdminApiOptions;
   readonly #sockets = new Set<Duplex>();
   /**
    * Responses in progress, with their sockets. A pipelined response gets its own socket property
@@ -110,12 +85,12 @@ class HttpAdminApi implements AdminApi {
     server: Server,
     probes: ProbeConnections,
     closeApp: () => Promise<unknown>,
-    atCloseTimeout: (action: () => void) => Cancel,
+    options: AdminApiOptions,
   ) {
     this.#server = server;
     this.#probes = probes;
     this.#closeApp = closeApp;
-    this.#atCloseTimeout = atCloseTimeout;
+    this.#options = options;
     server.on('connection', (socket) => {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
@@ -129,6 +104,11 @@ class HttpAdminApi implements AdminApi {
     server.emit('listening');
   }
 
+  /**
+   * Serves a connection accepted elsewhere. Bytes already read from it must have been put back with
+   * `socket.unshift`, and nothing else may read it. It may be paused. From now on, the API owns the
+   * socket and closes it.
+   */
   attach(socket: Duplex): void {
     if (this.#closing !== null) {
       socket.destroy();
@@ -139,28 +119,33 @@ class HttpAdminApi implements AdminApi {
     socket.resume();
   }
 
+  /**
+   * As `attach`, for a connection that may only ask for `/healthz` and `/readyz`. Any other request
+   * gets the status 421 with this message.
+   */
   attachProbe(socket: Duplex, message: string): void {
     this.#probes.add(socket, message);
     this.attach(socket);
   }
 
+  /**
+   * Also accepts connections itself. Port 0 selects a free port; the default host is 127.0.0.1.
+   * Rejects with a NetworkError with the code `KIWI_ADMIN_LISTEN_FAILED` when the address is not
+   * available.
+   */
   async listen(port: number, host = '127.0.0.1'): Promise<{ host: string; port: number }> {
-    await new Promise<void>((resolve, reject) => {
-      const failed = (cause: Error): void => {
-        this.#server.off('listening', listening);
-        const message = `The admin API cannot listen on ${host}:${port}: ${cause.message}`;
-        reject(new NetworkError('KIWI_ADMIN_LISTEN_FAILED', message, { cause }));
-      };
-      const listening = (): void => {
-        this.#server.off('error', failed);
-        resolve();
-      };
-      this.#server.once('error', failed).once('listening', listening).listen({ port, host });
+    await once(this.#server.listen({ port, host }), 'listening').catch((cause: Error) => {
+      const message = `The admin API cannot listen on ${host}:${port}: ${cause.message}`;
+      throw new NetworkError('KIWI_ADMIN_LISTEN_FAILED', message, { cause });
     });
     const address = this.#server.address() as AddressInfo;
     return { host: address.address, port: address.port };
   }
 
+  /**
+   * Closes idle connections at once, and the others after their response or after `closeTimeoutMs`.
+   * Idempotent.
+   */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -177,7 +162,8 @@ class HttpAdminApi implements AdminApi {
     await this.#closeApp();
     // Stops listening, if it did, and the checks of the connections.
     this.#server.close();
-    const cancel = this.#atCloseTimeout(() => {
+    const { clock = realClock, closeTimeoutMs = 2_000 } = this.#options;
+    const cancel = clock.schedule(closeTimeoutMs, () => {
       for (const socket of this.#sockets) socket.destroy();
     });
     await Promise.all([...this.#sockets].map((socket) => closed(socket)));
@@ -212,7 +198,7 @@ class ProbeConnections {
     const message = this.#messages.get(socket);
     if (message === undefined) return false;
     if ((method === 'GET' || method === 'HEAD') && probeTargets.has(url)) return false;
-    const body = `${JSON.stringify({ error: { code: 'misdirected', message } }, null, 2)}\n`;
+    const body = renderBody({ error: { code: 'misdirected', message } });
     const headers = { 'content-type': 'application/json; charset=utf-8', connection: 'close' };
     response.writeHead(421, headers).end(body);
     return true;

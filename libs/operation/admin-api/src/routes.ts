@@ -142,12 +142,13 @@ export class RouteTable {
       reply.header('vary', 'accept');
       return wantsPage ? respond(this.#page, request, reply) : this.#index();
     });
-    for (const { method, path, purpose, handle } of ownRoutes) {
+    for (const { method, path: url, purpose, handle } of ownRoutes) {
+      const config = { purpose };
       app.route({
         method,
-        url: path,
-        config: { purpose },
-        handler: async (request, reply) => handle(port, reply, request.body),
+        url,
+        config,
+        handler: async ({ body }, reply) => handle(port, reply, body),
       });
     }
     for (const route of this.#added) {
@@ -163,11 +164,8 @@ export class RouteTable {
 
   /** The methods allowed for `path`, as an Allow header. Null when the path does not exist. */
   allowedMethods(path: string): string | null {
-    const methods = this.#entries
-      .filter((route) => route.path === path)
-      .map(({ method }) => method);
-    if (methods.length === 0) return null;
-    return methods.flatMap((method) => (method === 'GET' ? ['GET', 'HEAD'] : [method])).join(', ');
+    const routes = this.#entries.filter((route) => route.path === path);
+    return routes.map(({ method }) => (method === 'GET' ? 'GET, HEAD' : method)).join(', ') || null;
   }
 
   #index(): Record<string, unknown> {

@@ -1,11 +1,11 @@
-export { AclFile } from './access/acl-file.ts';
+export { aclFile } from './access/acl-file.ts';
 export {
   ClusterSecrets,
   isMemberProof,
   memberProof,
   validMs as memberProofValidMs,
 } from './access/cluster-secrets.ts';
-export { Exposure } from './access/exposure.ts';
+export { exposureOf } from './access/exposure.ts';
 export { FailedLogins } from './access/failed-logins.ts';
 export { basicAuthorization, UserAccess } from './access/user-access.ts';
 export { redisDial } from './network/network.ts';

@@ -2,7 +2,6 @@ import type { DiskSpace } from '@kiwi/data-directory';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { sumOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
-import type { Exposure } from '@kiwi/listener';
 import { silenceMs } from '@kiwi/membership';
 import {
   bytesBounds,
@@ -44,7 +43,7 @@ export interface MeasuredComponents {
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
   readonly clocks: Clocks;
-  readonly exposure: Exposure;
+  readonly exposure: () => AccessSample;
   readonly clock: Clock;
   readonly diskSpace: () => DiskSpace | null;
   /** Null or omitted in a cluster with one shard. */
@@ -202,7 +201,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   }
 
   access(): AccessSample {
-    return this.#attached().exposure.sample();
+    return this.#attached().exposure();
   }
 
   data(): DataSample {

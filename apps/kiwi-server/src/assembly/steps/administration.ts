@@ -2,7 +2,7 @@ import { adminService, deferredAdminApi } from '@kiwi/admin-api';
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
-import { Exposure, isMemberProof, UserAccess } from '@kiwi/listener';
+import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
 import { AdminView, ConsoleView } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
 import { shardRoutes, targetsRoute } from '@kiwi/shard-node';
@@ -93,7 +93,7 @@ function attachMetrics(
     persistence,
     diskWatch: components.diskWatch,
     clocks: coordinator.clocks,
-    exposure: new Exposure(configuration, redis.context, secrets, certificates),
+    exposure: () => exposureOf(configuration, redis.context, secrets, certificates),
     clock: world.clock,
     diskSpace: () => world.disk.space(configuration.dataDirectory),
     shard,

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { BacklogFile, dataFiles, isProtected } from '@kiwi/data-directory';
-import { AclFile, algorithmsOf, FailedLogins, redisDial } from '@kiwi/listener';
+import { aclFile, algorithmsOf, FailedLogins, redisDial } from '@kiwi/listener';
 import { clusterControl } from '@kiwi/membership';
 import type { Announcements } from '@kiwi/membership';
 import { FullSyncFiles } from '@kiwi/migration';
@@ -78,8 +78,8 @@ export async function assembleRedis(
     clock: world.clock,
     random: world.random,
     process: world.processView,
-    ...(settings.aclFile !== '' && { userFile: new AclFile(world.disk, settings.aclFile) }),
-    usersRecord: new AclFile(
+    ...(settings.aclFile !== '' && { userFile: aclFile(world.disk, settings.aclFile) }),
+    usersRecord: aclFile(
       world.disk,
       resolve(configuration.machineDirectory, dataFiles.configuredUsers),
     ),

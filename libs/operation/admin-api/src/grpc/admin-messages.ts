@@ -25,21 +25,14 @@ export interface AddLearnerMessage {
   readonly promote: boolean;
 }
 
-export interface RemoveNodeMessage {
+export interface NodeMessage {
   readonly nodeId: number;
 }
 
-export interface RebuildNodeMessage {
-  readonly nodeId: number;
-}
-
-export interface ChangeMembershipMessage {
-  readonly addVoters: readonly NewMember[];
-  readonly addLearners: readonly NewMember[];
-  readonly promote: readonly number[];
-  readonly demote: readonly number[];
-  readonly remove: readonly number[];
-}
+export type ChangeMembershipMessage = Omit<
+  Extract<ClusterRequest, { type: 'changeMembership' }>,
+  'type'
+>;
 
 export function memberMessage(member: MemberStatus): MemberMessage {
   const { nodeId, address, role, health, isLeader, isSelf, matchIndex } = member;
@@ -47,33 +40,21 @@ export function memberMessage(member: MemberStatus): MemberMessage {
   return matchIndex === null ? known : { ...known, matchIndex };
 }
 
+const methods: Readonly<Record<ClusterRequest['type'], string>> = {
+  initialize: 'Initialize',
+  transferLeader: 'TransferLeader',
+  addMember: 'AddLearner',
+  removeMember: 'RemoveNode',
+  rebuildMember: 'RebuildNode',
+  changeMembership: 'ChangeMembership',
+};
+
 /** The method and the message for a request. */
-export function messageOfRequest(request: ClusterRequest): {
-  readonly method: string;
-  readonly message: object;
-} {
-  switch (request.type) {
-    case 'initialize':
-      return { method: 'Initialize', message: {} };
-    case 'transferLeader': {
-      const message = request.target === null ? {} : { nodeId: request.target };
-      return { method: 'TransferLeader', message };
-    }
-    case 'addMember': {
-      const { nodeId, address, promote } = request;
-      const message = nodeId === null ? { address, promote } : { nodeId, address, promote };
-      return { method: 'AddLearner', message };
-    }
-    case 'removeMember':
-      return { method: 'RemoveNode', message: { nodeId: request.nodeId } };
-    case 'rebuildMember':
-      return { method: 'RebuildNode', message: { nodeId: request.nodeId } };
-    case 'changeMembership': {
-      const { addVoters, addLearners, promote, demote, remove } = request;
-      const message = { addVoters, addLearners, promote, demote, remove };
-      return { method: 'ChangeMembership', message };
-    }
-  }
+export function messageOfRequest(request: ClusterRequest): { method: string; message: object } {
+  const { type, ...fields } = request;
+  const named = request.type === 'transferLeader' ? { nodeId: request.target } : fields;
+  const present = Object.entries(named).filter(([, value]) => value !== null);
+  return { method: methods[type], message: Object.fromEntries(present) };
 }
 
 /** The answer contained in the response to a request. */

@@ -11,8 +11,7 @@ import { memberMessage } from './admin-messages.ts';
 import type {
   AddLearnerMessage,
   ChangeMembershipMessage,
-  RebuildNodeMessage,
-  RemoveNodeMessage,
+  NodeMessage,
   TransferLeaderMessage,
 } from './admin-messages.ts';
 
@@ -53,14 +52,7 @@ export interface AdminServiceOptions {
 
 /** The methods of `kiwi.admin.v1.Admin`, for `addService` of a gRPC server. */
 export function adminService(options: AdminServiceOptions): UntypedServiceImplementation {
-  const {
-    port,
-    executeHere,
-    checkpoint,
-    access = openAccess,
-    logFeatures = [],
-    clusterId = () => '',
-  } = options;
+  const { port, executeHere, checkpoint, access = openAccess, logFeatures = [] } = options;
   const check = (purpose: AccessPurpose, call: ServerUnaryCall<unknown, object>): void => {
     const refusal = access.refusalOf(purpose, callerOf(call));
     if (refusal !== null) throw new ClusterError(refusal.reason, refusal.message);
@@ -93,7 +85,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
     Identify: read('identity', () => ({
       ...identityMessage(port),
       logFeatures,
-      clusterId: clusterId(),
+      clusterId: options.clusterId?.() ?? '',
       offersCheckpoint: checkpoint?.isOpen ?? false,
     })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
@@ -110,15 +102,11 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       address,
       promote,
     })),
-    RemoveNode: change<RemoveNodeMessage>(({ nodeId }) => ({ type: 'removeMember', nodeId })),
-    RebuildNode: change<RebuildNodeMessage>(({ nodeId }) => ({ type: 'rebuildMember', nodeId })),
+    RemoveNode: change<NodeMessage>(({ nodeId }) => ({ type: 'removeMember', nodeId })),
+    RebuildNode: change<NodeMessage>(({ nodeId }) => ({ type: 'rebuildMember', nodeId })),
     ChangeMembership: change<ChangeMembershipMessage>((message) => ({
+      ...message,
       type: 'changeMembership',
-      addVoters: message.addVoters,
-      addLearners: message.addLearners,
-      promote: message.promote,
-      demote: message.demote,
-      remove: message.remove,
     })),
   };
 }
@@ -156,10 +144,7 @@ function answer(callback: sendUnaryData<object>, respond: () => object | Promise
 }
 
 function faultOf(error: unknown): { code: number; details: string; metadata?: Metadata } {
-  if (!(error instanceof ClusterError)) {
-    const details = messageOf(error);
-    return { code: status.INTERNAL, details };
-  }
+  if (!(error instanceof ClusterError)) return { code: status.INTERNAL, details: messageOf(error) };
   const metadata = new Metadata();
   metadata.set(reasonKey, error.reason);
   return { code: codesOfReason[error.reason].grpc, details: error.message, metadata };

@@ -71,46 +71,32 @@ export class GrpcRemoteNodes implements RemoteNodes {
    * members yet.
    */
   ask(address: string, request: ClusterRequest): Promise<ClusterAnswer> {
-    return this.#send(address, request, new Metadata());
+    return this.#send(address, request);
   }
 
   async readCheckpoint(address: string, request: PieceRequest): Promise<CheckpointPiece> {
-    const metadata = new Metadata();
-    this.#authorize(metadata);
-    try {
-      const piece = await this.#call(
-        address,
-        'ReadCheckpoint',
-        request,
-        metadata,
-        executeTimeoutMs,
-      );
-      return piece as CheckpointPiece;
-    } catch (error) {
-      throw errorOf(address, error as ServiceError);
-    }
-  }
-
-  #authorize(metadata: Metadata): void {
-    const authorization = this.#options.authorization?.() ?? null;
-    if (authorization !== null) metadata.set('authorization', authorization);
-    const proof = this.#options.memberProof?.() ?? null;
-    if (proof !== null) metadata.set(memberProofKey, proof);
+    return (await this.#callAsMember(address, 'ReadCheckpoint', request)) as CheckpointPiece;
   }
 
   async #send(
     address: string,
     request: ClusterRequest,
-    metadata: Metadata,
+    metadata?: Metadata,
   ): Promise<ClusterAnswer> {
     const { method, message } = messageOfRequest(request);
-    this.#authorize(metadata);
-    try {
-      const response = await this.#call(address, method, message, metadata, executeTimeoutMs);
-      return answerOfResponse(request, response);
-    } catch (error) {
-      throw errorOf(address, error as ServiceError);
-    }
+    return answerOfResponse(request, await this.#callAsMember(address, method, message, metadata));
+  }
+
+  #callAsMember(address: string, name: string, message: object, metadata = new Metadata()) {
+    const authorization = this.#options.authorization?.() ?? null;
+    if (authorization !== null) metadata.set('authorization', authorization);
+    const proof = this.#options.memberProof?.() ?? null;
+    if (proof !== null) metadata.set(memberProofKey, proof);
+    return this.#call(address, name, message, metadata, executeTimeoutMs).catch(
+      (error: unknown) => {
+        throw errorOf(address, error as ServiceError);
+      },
+    );
   }
 
   async #call(

@@ -88,13 +88,8 @@ async function start(): Promise<void> {
   }
   const { error } = (await response.json()) as { readonly error: { readonly message: string } };
   tell({ level: 'attention', title: 'Sign in to see the cluster', detail: error.message });
-  content.replaceChildren(
-    element(
-      'p',
-      {},
-      button('Sign in', () => location.assign('/console/login'), 'primary'),
-    ),
-  );
+  const signIn = button('Sign in', () => location.assign('/console/login'), 'primary');
+  content.replaceChildren(element('p', {}, signIn));
 }
 
 start().catch(() => {

@@ -114,12 +114,7 @@ function parse(text: string, path: string): Member[] {
   });
 }
 
-function idsOf(members: readonly Member[]): string {
-  return members
-    .map(({ id }) => id)
-    .sort()
-    .join();
-}
+const idsOf = (members: readonly Member[]): string => String(members.map(({ id }) => id).sort());
 
 /**
  * The end of the stream to Redis replicas, written when the node stops. With it, they can continue

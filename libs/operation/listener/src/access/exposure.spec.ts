@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
-import { Exposure } from './exposure.ts';
+import { exposureOf } from './exposure.ts';
 
 interface Situation {
   readonly flags?: readonly string[];
@@ -16,7 +16,7 @@ function sampleOf({ flags = [], hasPassword, isProtected, hasSecret }: Situation
     '--cluster-members=1:10.0.0.1:7379',
     ...flags,
   ];
-  return new Exposure(
+  return exposureOf(
     parseConfig({ env: {}, argv }),
     {
       access: { defaultUser: { isOpen: !hasPassword } },
@@ -24,7 +24,7 @@ function sampleOf({ flags = [], hasPassword, isProtected, hasSecret }: Situation
     },
     { current: { accepted: hasSecret ? ['a'.repeat(16)] : [], isRequired: true } },
     null,
-  ).sample();
+  );
 }
 
 const network = ['--server-binding=10.0.0.1'];

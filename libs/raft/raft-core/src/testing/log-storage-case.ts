@@ -1,5 +1,6 @@
+import type { StoredLog } from '../core/stored-state.ts';
 import type { Entry, EntryKind, LogIndex, StoredMembership, Term } from '../core/types.ts';
-import type { LogStorage } from '../ports/log-storage.ts';
+import type { LogStorage, LogWrite } from '../ports/log-storage.ts';
 import type { ConformanceCase } from './conformance-case.ts';
 
 /** A location for one log, empty at first. */
@@ -13,19 +14,35 @@ export interface LogStorageSubject {
   dispose(): Promise<void>;
 }
 
-type Body = (storage: LogStorage, subject: LogStorageSubject) => Promise<void>;
+interface OpenedLog {
+  /** What the first `open` has returned. */
+  readonly opened: StoredLog;
+  /** Closes the storage, and opens a new one at its location. */
+  readonly restart: () => Promise<[LogStorage, StoredLog]>;
+  readonly close: () => Promise<void>;
+}
 
-/**
- * Runs a case on an opened, empty storage. `body` may close and reopen it. The suite closes the
- * last one.
- */
-export function storageCase(name: string, body: Body): ConformanceCase<LogStorageSubject> {
+/** Runs a case on an opened, empty storage. The suite closes the last one. */
+export function storageCase(
+  name: string,
+  body: (storage: LogStorage, log: OpenedLog) => Promise<void>,
+): ConformanceCase<LogStorageSubject> {
   return {
     name,
     async run(factory) {
       const subject = await factory();
+      const open: LogStorage[] = [];
+      const close = async () => open.pop()?.close();
+      const restart: OpenedLog['restart'] = async () => {
+        await close();
+        const storage = subject.create();
+        open.push(storage);
+        return [storage, await storage.open()];
+      };
       try {
-        await body(subject.create(), subject);
+        const [storage, opened] = await restart();
+        await body(storage, { opened, restart, close });
+        await close();
       } finally {
         await subject.dispose();
       }
@@ -55,8 +72,19 @@ export function texts(memberships: readonly StoredMembership[]): readonly string
   return memberships.map(({ index, data }) => `${index} ${String.fromCharCode(...data)}`);
 }
 
+/** Writes only what is given. */
+export function write(storage: LogStorage, changes: Partial<LogWrite>): Promise<void> {
+  return storage.write({
+    hardState: null,
+    reset: null,
+    truncateFrom: null,
+    entries: [],
+    ...changes,
+  });
+}
+
 export function append(storage: LogStorage, entries: readonly Entry[]): Promise<void> {
-  return storage.write({ hardState: null, reset: null, truncateFrom: null, entries });
+  return write(storage, { entries });
 }
 
 /** Entries as plain data, so that any kind of byte array can be compared. */

@@ -26,18 +26,32 @@ export interface SnapshotStoreSubject {
   dispose(): Promise<void>;
 }
 
-type Body = (run: SnapshotStoreRun, subject: SnapshotStoreSubject) => Promise<void>;
+/** Starts or restarts a node, and opens its store. `prepare` runs in between. */
+export type Open = (
+  node: string,
+  prepare?: (run: SnapshotStoreRun) => void,
+) => Promise<{ readonly run: SnapshotStoreRun; readonly opened: SnapshotMeta | null }>;
 
-/**
- * Runs a case on a new run of node `a`, which is not opened yet. `body` may close and reopen it.
- */
-export function snapshotCase(name: string, body: Body): ConformanceCase<SnapshotStoreSubject> {
+/** Runs a case on the opened store of node `a`. The suite closes all stores. */
+export function snapshotCase(
+  name: string,
+  body: (run: SnapshotStoreRun, open: Open) => Promise<void>,
+): ConformanceCase<SnapshotStoreSubject> {
   return {
     name,
     async run(factory) {
       const subject = await factory();
+      const stores = new Map<string, SnapshotStore>();
+      const open: Open = async (node, prepare) => {
+        await stores.get(node)?.close();
+        const run = await subject.start(node);
+        stores.set(node, run.store);
+        prepare?.(run);
+        return { run, opened: await run.store.open() };
+      };
       try {
-        await body(await subject.start('a'), subject);
+        await body((await open('a')).run, open);
+        for (const store of stores.values()) await store.close();
       } finally {
         await subject.dispose();
       }
@@ -104,15 +118,16 @@ export async function install(
   }
 }
 
-/** Closes the store and restarts its node. Resolves with the new run and the result of `open`. */
-export async function restart(
-  { store }: SnapshotStoreRun,
-  subject: SnapshotStoreSubject,
-  node = 'a',
-): Promise<{ readonly run: SnapshotStoreRun; readonly opened: SnapshotMeta | null }> {
-  await store.close();
-  const run = await subject.start(node);
-  return { run, opened: await run.store.open() };
+/** Restarts node `a`, which must find this snapshot and this state. */
+export async function expectAfterRestart(
+  open: Open,
+  snapshot: SnapshotMeta,
+  contents: Readonly<Record<string, string>>,
+): Promise<SnapshotStoreRun> {
+  const { run, opened } = await open('a');
+  expectEqual(plainMeta(opened), plainMeta(snapshot), 'what a restart finds');
+  expectContents(run, contents, 'its state');
+  return run;
 }
 
 function sorted(contents: Readonly<Record<string, string>>): unknown {

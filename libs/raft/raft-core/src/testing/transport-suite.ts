@@ -25,25 +25,12 @@ export interface TransportSubject {
 const patienceMs = 8000;
 
 /** A transport with the events that it reported. */
-class Endpoint {
+interface Endpoint {
   readonly id: NodeId;
   readonly transport: Transport;
-  readonly received: { readonly from: NodeId; readonly message: RaftMessage }[] = [];
-  readonly unreachable: NodeId[] = [];
-  readonly closed: NodeId[] = [];
-
-  constructor(id: NodeId, transport: Transport) {
-    this.id = id;
-    this.transport = transport;
-  }
-
-  start(): Promise<void> {
-    return this.transport.start({
-      message: (from, message) => this.received.push({ from, message }),
-      peerUnreachable: (peer) => this.unreachable.push(peer),
-      peerClosed: (peer) => this.closed.push(peer),
-    });
-  }
+  readonly received: { readonly from: NodeId; readonly message: RaftMessage }[];
+  readonly unreachable: NodeId[];
+  readonly closed: NodeId[];
 }
 
 class World {
@@ -55,9 +42,14 @@ class World {
   }
 
   async start(id: NodeId): Promise<Endpoint> {
-    const endpoint = new Endpoint(id, this.#subject.create(id));
+    const transport = this.#subject.create(id);
+    const endpoint: Endpoint = { id, transport, received: [], unreachable: [], closed: [] };
     this.#endpoints.push(endpoint);
-    await endpoint.start();
+    await transport.start({
+      message: (from, message) => endpoint.received.push({ from, message }),
+      peerUnreachable: (peer) => endpoint.unreachable.push(peer),
+      peerClosed: (peer) => endpoint.closed.push(peer),
+    });
     return endpoint;
   }
 
@@ -275,14 +267,8 @@ function heartbeat(round: number): RaftMessage {
 
 function append(index: number, bytes: number): RaftMessage {
   const entry: Entry = { index, term: 1, kind: 'command', data: new Uint8Array(bytes).fill(1) };
-  return {
-    type: 'append',
-    term: 1,
-    prevLogIndex: index - 1,
-    prevLogTerm: 1,
-    entries: [entry],
-    commitIndex: 0,
-  };
+  const previous = { prevLogIndex: index - 1, prevLogTerm: 1 };
+  return { type: 'append', term: 1, ...previous, entries: [entry], commitIndex: 0 };
 }
 
 /** A chunk in the middle of a transfer. */

@@ -31,17 +31,9 @@ export class CollectionView {
     this.#next = type.first;
     this.#more = button('More', () => void this.read());
     const heads = type.columns.map((title) => element('th', { scope: 'col' }, title));
-    const actions = element(
-      'th',
-      { scope: 'col' },
-      element('span', { class: 'hidden' }, 'Actions'),
-    );
-    const table = element(
-      'table',
-      { class: 'elements' },
-      element('thead', {}, element('tr', {}, ...heads, actions)),
-      this.#body,
-    );
+    const actions = element('span', { class: 'hidden' }, 'Actions');
+    const head = element('tr', {}, ...heads, element('th', { scope: 'col' }, actions));
+    const table = element('table', { class: 'elements' }, element('thead', {}, head), this.#body);
     this.root = element('div', {}, table, this.#more);
   }
 
@@ -49,10 +41,8 @@ export class CollectionView {
     if (this.#next === null) return;
     const { database, key } = this.#key;
     const from = this.#next;
-    const { rows, next } = this.#type.page(
-      await run(database, ...this.#type.read(key, from)),
-      from,
-    );
+    const reply = await run(database, ...this.#type.read(key, from));
+    const { rows, next } = this.#type.page(reply, from);
     this.#next = next;
     this.#more.hidden = next === null;
     this.#body.append(...rows.map((row) => this.#row(row)));

@@ -12,17 +12,13 @@ const stepsMax = 200;
 
 /** The keys that match a search. */
 export class KeyList {
-  readonly root: HTMLElement;
   readonly #list = element('ul');
   readonly #note = element('p', { class: 'empty', role: 'status' });
   readonly #more = button('More', () => void this.#read());
+  readonly root = element('nav', { 'aria-label': 'Keys' }, this.#list, this.#note, this.#more);
   #address: KeyAddress = { database: 0, search: '', type: '', key: null };
   #cursor = '0';
   #seen = new Set<string>();
-
-  constructor() {
-    this.root = element('nav', { 'aria-label': 'Keys' }, this.#list, this.#note, this.#more);
-  }
 
   /** Reads again only if the search has changed. */
   show(address: KeyAddress): void {
@@ -73,10 +69,8 @@ export class KeyList {
       this.#append(keys, types);
       const isComplete = this.#cursor === '0';
       this.#more.hidden = isComplete;
-      setText(
-        this.#note,
-        seen.size === 0 ? 'No keys.' : `${plural(seen.size, 'key')}${isComplete ? '' : ' so far'}`,
-      );
+      const counted = `${plural(seen.size, 'key')}${isComplete ? '' : ' so far'}`;
+      setText(this.#note, seen.size === 0 ? 'No keys.' : counted);
     } catch (error) {
       const lack = this.#list.childElementCount === 0 ? '' : 'This list is incomplete. ';
       if (seen === this.#seen) setText(this.#note, lack + (error as Error).message);

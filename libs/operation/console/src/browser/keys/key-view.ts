@@ -40,22 +40,18 @@ export class KeyView {
       ]);
       assertServed([type]);
       const head = this.#head(user, [type, ttl, size], reload);
-      const parts = [head];
       const collection = collectionTypes[String(type)];
+      let value: HTMLElement | string = '';
       if (collection !== undefined) {
         const view = new CollectionView(collection, user, reload);
         await view.read();
         const add = button('Add', () => view.add(), 'primary');
         if (this.#may(collection.add.needs)) head.querySelector('.buttons')?.prepend(add);
-        parts.push(view.root);
-      } else if (type === 'string') {
-        parts.push(await textView(user));
-      } else if (type === jsonType) {
-        parts.push(await jsonView(user, size));
-      } else if (type === bloomType) {
-        parts.push(await bloomView(user, reload));
-      }
-      if (turn === this.#turn) this.root.replaceChildren(...parts);
+        value = view.root;
+      } else if (type === 'string') value = await textView(user);
+      else if (type === jsonType) value = await jsonView(user, size);
+      else if (type === bloomType) value = await bloomView(user, reload);
+      if (turn === this.#turn) this.root.replaceChildren(head, value);
     } catch (error) {
       const problem = element('p', { class: 'problem', role: 'alert' }, (error as Error).message);
       if (turn === this.#turn) this.root.replaceChildren(problem);

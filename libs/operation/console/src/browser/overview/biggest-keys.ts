@@ -60,10 +60,8 @@ export class BiggestKeys {
         measured += keys.length;
         cursor = page[0];
         this.#list.replaceChildren(...biggest.map(item));
-        setText(
-          this.#note,
-          `${plural(measured, 'key')} measured${cursor === '0' ? '' : ' so far'}`,
-        );
+        const soFar = cursor === '0' ? '' : ' so far';
+        setText(this.#note, `${plural(measured, 'key')} measured${soFar}`);
       } while (cursor !== '0' && this.root.isConnected);
     } catch (error) {
       const lack = this.#list.childElementCount === 0 ? '' : 'This list is incomplete. ';

@@ -54,7 +54,7 @@ export function stacked(series: readonly Series[]): readonly Series[] {
 
 /** SVG path data in a box of height 1 and one unit per second. Interrupted where values miss. */
 export const linePath = (series: Series, scale: Scale): string =>
-  runs(series)
+  stretches(series)
     .map(({ from, values }) => {
       const points = values.map((value, i) => `${from + i} ${y(value, scale)}`);
       // A single value would be invisible as a line.
@@ -64,7 +64,7 @@ export const linePath = (series: Series, scale: Scale): string =>
 
 /** The same, filled down to the lower edge. */
 export const areaPath = (series: Series, scale: Scale): string =>
-  runs(series)
+  stretches(series)
     .map(({ from, values }) => {
       const points = values.map((value, i) => `L${from + i} ${y(value, scale)}`);
       return `M${from} 1${points.join('')}V1Z`;
@@ -74,7 +74,9 @@ export const areaPath = (series: Series, scale: Scale): string =>
 const y = (value: number, { height }: Scale): string => (1 - height(value)).toFixed(3);
 
 /** The parts of a series without gaps. */
-function runs(series: Series): readonly { readonly from: number; readonly values: number[] }[] {
+function stretches(
+  series: Series,
+): readonly { readonly from: number; readonly values: number[] }[] {
   const found: { from: number; values: number[] }[] = [];
   for (const [x, value] of series.entries()) {
     if (value === null) continue;

@@ -6,18 +6,14 @@ const shownMax = 12;
 
 /** What happened to the cluster, the newest first. */
 export class EventList {
-  readonly root: HTMLElement;
   readonly #list = element('ol', { class: 'events' });
+  readonly root = element(
+    'section',
+    { class: 'panel' },
+    element('h2', {}, 'Recent events'),
+    this.#list,
+  );
   #shown = '';
-
-  constructor() {
-    this.root = element(
-      'section',
-      { class: 'panel' },
-      element('h2', {}, 'Recent events'),
-      this.#list,
-    );
-  }
 
   show(told: readonly ToldEvent[], nowMs: number): void {
     const events = told.slice(0, shownMax);

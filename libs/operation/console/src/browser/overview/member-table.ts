@@ -11,6 +11,7 @@ import {
   shortCount,
   unknown,
 } from '../view/format.ts';
+import { figureCells, figureTable } from './figure-table.ts';
 import { Sparkline } from './sparkline.ts';
 
 const columns = [
@@ -32,7 +33,7 @@ interface Row {
   readonly root: HTMLTableRowElement;
   readonly address: HTMLElement;
   readonly role: HTMLElement;
-  readonly cells: Readonly<Record<Column, HTMLElement>>;
+  readonly show: (texts: Readonly<Record<Column, string>>) => void;
   readonly line: Sparkline;
 }
 
@@ -43,22 +44,9 @@ interface KnownMembers {
 
 /** The members, each with what it does now. */
 export class MemberTable {
-  readonly root: HTMLElement;
   readonly #body = element('tbody');
+  readonly root = figureTable('Members', 'Member', columns, this.#body);
   readonly #rows = new Map<number, Row>();
-
-  constructor() {
-    const heads = [['member', 'Member'], ...columns].map(([name = '', title = '']) =>
-      element('th', { scope: 'col', class: `column-${name}` }, title),
-    );
-    const table = element(
-      'table',
-      { class: 'members' },
-      element('thead', {}, element('tr', {}, ...heads)),
-      this.#body,
-    );
-    this.root = element('section', { class: 'panel wide' }, element('h2', {}, 'Members'), table);
-  }
 
   show(update: ConsoleUpdate, history: ClusterHistory): void {
     const known = {
@@ -81,23 +69,14 @@ export class MemberTable {
     const address = element('a', { class: 'member-address' });
     const role = element('span', { class: 'badge' });
     const line = new Sparkline();
-    const cells = Object.fromEntries(
-      columns.map(([column]) => [column, element('span')]),
-    ) as Record<Column, HTMLElement>;
+    const { cells, show } = figureCells('column', columns, line.root);
     const root = element(
       'tr',
       {},
       element('th', { scope: 'row' }, name, ' ', role, address),
-      ...columns.map(([column, title]) =>
-        element(
-          'td',
-          { class: `column-${column}`, 'data-title': title },
-          cells[column],
-          ...(column === 'load' ? [line.root] : []),
-        ),
-      ),
+      ...cells,
     );
-    const row = { root, address, role, cells, line };
+    const row = { root, address, role, show, line };
     this.#rows.set(id, row);
     this.#body.append(root);
     return row;
@@ -105,7 +84,7 @@ export class MemberTable {
 }
 
 function fill(
-  { root, address, role, cells, line }: Row,
+  { root, address, role, show, line }: Row,
   member: ConsoleMember,
   { leader, self }: KnownMembers,
   history: ClusterHistory,
@@ -122,7 +101,7 @@ function fill(
   setAttributes(role, { 'data-role': isLeader ? 'leader' : member.role });
   const trouble = isUp(member) ? (problem?.title ?? 'Healthy') : 'Unreachable';
   const behind = leader?.state?.lagEntries[id];
-  const texts: Readonly<Record<Column, string>> = {
+  show({
     state: trouble,
     load: point === null ? unknown : shortCount(point.reads + point.writes + point.others),
     latency: milliseconds(point?.writeMs?.p99 ?? null),
@@ -136,8 +115,7 @@ function fill(
     fsync: milliseconds(point?.diskMs ?? null),
     clients: state === null ? unknown : clients(state),
     uptime: state === null ? unknown : duration(state.uptimeMs),
-  };
-  for (const [column] of columns) setText(cells[column], texts[column]);
+  });
   const load = history.series(String(id), ({ reads, writes, others }) => reads + writes + others);
   line.show(load);
 }

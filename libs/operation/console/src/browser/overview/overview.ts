@@ -6,7 +6,7 @@ import type { Verdict } from '../live/verdict.ts';
 import { bytes, count, time, unknown } from '../view/format.ts';
 import { latestOf } from './chart-paths.ts';
 import { MemberTable } from './member-table.ts';
-import { hitNote, limitNote, OverviewParts } from './overview-parts.ts';
+import { hitNote, limitNote, OverviewPanels } from './overview-panels.ts';
 import { StorageTable } from './storage-table.ts';
 
 /** A cluster without shards at a glance. */
@@ -17,11 +17,11 @@ export class Overview {
   readonly #history = new ClusterHistory();
   readonly #members = new MemberTable();
   readonly #storage = new StorageTable();
-  readonly #parts: OverviewParts;
+  readonly #panels: OverviewPanels;
 
   constructor(session: ConsoleSession) {
-    this.#parts = new OverviewParts(session, [this.#members, this.#storage]);
-    this.root = this.#parts.root;
+    this.#panels = new OverviewPanels(session, [this.#members, this.#storage]);
+    this.root = this.#panels.root;
   }
 
   show(update: ConsoleUpdate): Verdict {
@@ -33,14 +33,14 @@ export class Overview {
       ({ name, fields }) => name === 'leader_changed' && fields['leader'] !== null,
     );
     const marksMs = changes.map((change) => change.atMs);
-    this.#parts.showLoad(history, marksMs, traffic(history));
+    this.#panels.showLoad(history, marksMs, traffic(history));
     this.#showData(update);
     this.#members.show(update, history);
     this.#storage.show(members.map(({ id, state }) => [`Node ${id}`, state]));
-    this.#parts.events.show(tell(history.events), atMs);
+    this.#panels.events.show(tell(history.events), atMs);
     const slowCallId = members.find(({ isSelf }) => isSelf)?.state?.slowCallId;
     if (slowCallId !== undefined) {
-      void this.#parts.slow?.show(String(slowCallId), atMs, 'on this node');
+      void this.#panels.slow?.show(String(slowCallId), atMs, 'on this node');
     }
     const verdict = verdictOf(update);
     return { ...verdict, detail: this.#leaderOf(update) + verdict.detail };
@@ -64,20 +64,20 @@ export class Overview {
     const keys = history.series(id, (point) => point.keys);
     const state = self?.state ?? null;
     if (state === null) return;
-    this.#parts.memory.show({
+    this.#panels.memory.show({
       value: bytes(state.memoryBytes),
       note: limitNote(state.memoryBytes, state.memoryBytesMax),
       series: [memory],
       startMs: history.startMs,
     });
     const latest = keys.at(-1) ?? null;
-    this.#parts.keys.show({
+    this.#panels.keys.show({
       value: latest === null ? unknown : count(latest),
       note: hitNote(state),
       series: [keys],
       startMs: history.startMs,
     });
-    if (latest !== null) this.#parts.biggest?.show(latest);
+    if (latest !== null) this.#panels.biggest?.show(latest);
   }
 }
 

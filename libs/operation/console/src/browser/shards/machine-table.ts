@@ -1,10 +1,18 @@
 import type { NodeState } from '../console-data.ts';
 import type { ClusterHistory } from '../live/cluster-history.ts';
+import { figureCells, figureTable } from '../overview/figure-table.ts';
 import { processKey } from '../shards-data.ts';
 import type { ConsoleMachine, ShardProcess, ShardsUpdate } from '../shards-data.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
-import { bytes, count, duration, milliseconds, percent } from '../view/format.ts';
-import { shortCount, unknown } from '../view/format.ts';
+import {
+  bytes,
+  count,
+  duration,
+  milliseconds,
+  percent,
+  shortCount,
+  unknown,
+} from '../view/format.ts';
 import { sumOf } from './data-totals.ts';
 import { isMember, isReachable, problemsIn, processesOn } from './shard-facts.ts';
 
@@ -19,30 +27,14 @@ const columns = [
   ['uptime', 'Uptime'],
 ] as const;
 
-type Column = (typeof columns)[number][0];
-
-interface Row {
-  readonly root: HTMLElement;
-  readonly badge: HTMLElement;
-  readonly address: HTMLElement;
-  readonly cells: readonly HTMLElement[];
-}
+type Row = ReturnType<typeof rowOf>;
 
 /** The machines, each with the sum of its processes. */
 export class MachineTable {
-  readonly root: HTMLElement;
   readonly #body = element('tbody');
+  readonly root = figureTable('Machines', 'Machine', columns, this.#body);
   #rows: readonly Row[] = [];
   #machines = '';
-
-  constructor() {
-    const heads = [['machine', 'Machine'], ...columns].map(([name = '', title = '']) =>
-      element('th', { scope: 'col', class: `column-${name}` }, title),
-    );
-    const head = element('thead', {}, element('tr', {}, ...heads));
-    const table = element('table', { class: 'members' }, head, this.#body);
-    this.root = element('section', { class: 'panel wide' }, element('h2', {}, 'Machines'), table);
-  }
 
   show(update: ShardsUpdate, history: ClusterHistory): void {
     const ids = update.machines.map(({ id }) => id);
@@ -58,20 +50,13 @@ export class MachineTable {
   }
 }
 
-function rowOf(id: number): Row {
+function rowOf(id: number) {
   const name = element('span', { class: 'member-name' }, `Machine ${id}`);
   const badge = element('span', { class: 'badge' }, 'Leaving');
   const address = element('a', { class: 'member-address' });
-  const cells = columns.map(() => element('span'));
-  const root = element(
-    'tr',
-    {},
-    element('th', { scope: 'row' }, name, ' ', badge, address),
-    ...columns.map(([column, title], i) =>
-      element('td', { class: `column-${column}`, 'data-title': title }, cells[i] ?? ''),
-    ),
-  );
-  return { root, badge, address, cells };
+  const { cells, show } = figureCells('column', columns);
+  const head = element('th', { scope: 'row' }, name, ' ', badge, address);
+  return { root: element('tr', {}, head, ...cells), badge, address, show };
 }
 
 function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: ClusterHistory) {
@@ -91,7 +76,7 @@ function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: 
   const fsyncs = points.flatMap(({ diskMs }) => diskMs ?? []);
   const disks = states.flatMap(diskShare);
   const leads = processes.filter(({ role }) => role === 'leader').length;
-  const texts: Readonly<Record<Column, string>> = {
+  row.show({
     state: status,
     leads: `${leads} of ${processes.filter(isMember).length} shards`,
     commands: ifKnown(() => shortCount(points.reduce((n, one) => n + one.reads + one.writes, 0))),
@@ -100,11 +85,7 @@ function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: 
     fsync: milliseconds(fsyncs.length === 0 ? null : Math.max(...fsyncs)),
     connected: ifKnown(() => count(sumOf(states, (state) => state.clients))),
     uptime: ifKnown(() => duration(Math.max(...states.map(({ uptimeMs }) => uptimeMs)))),
-  };
-  for (const [i, [column]] of columns.entries()) {
-    const cell = row.cells[i];
-    if (cell !== undefined) setText(cell, texts[column]);
-  }
+  });
 }
 
 function statusOf(processes: readonly ShardProcess[]): readonly [level: string, text: string] {

@@ -1,5 +1,6 @@
 import { combine, sum } from '../live/cluster-history.ts';
 import type { ClusterHistory } from '../live/cluster-history.ts';
+import { figureCells } from '../overview/figure-table.ts';
 import { Sparkline } from '../overview/sparkline.ts';
 import { processKey } from '../shards-data.ts';
 import type { ConsoleMove, ConsoleShard, ShardProcess, ShardsUpdate } from '../shards-data.ts';
@@ -15,8 +16,6 @@ const figures = [
   ['keys', 'Keys'],
   ['memory', 'Memory'],
 ] as const;
-
-type Figure = (typeof figures)[number][0];
 
 const marks: Readonly<Record<ConsoleShard['condition'], string>> = {
   led: '',
@@ -79,21 +78,14 @@ class ShardRow {
   readonly root: HTMLElement;
   readonly sparkline = new Sparkline();
   readonly #mark = element('span', { class: 'badge' });
-  readonly #figures = figures.map(() => element('span'));
+  readonly #figures = figureCells('shard', figures, this.sparkline.root);
   readonly #tiles: readonly ProcessTile[];
 
   constructor({ index, slots, processes }: ConsoleShard) {
     this.#tiles = processes.map(({ machine }) => new ProcessTile(machine));
     const name = element('span', { class: 'member-name' }, `Shard ${index}`);
     const range = element('small', {}, `slots ${slots.first}–${slots.last}`);
-    const cells = figures.map(([figure, title], i) =>
-      element(
-        'td',
-        { class: `shard-${figure}`, 'data-title': title },
-        this.#figures[i] ?? '',
-        figure === 'load' ? this.sparkline.root : '',
-      ),
-    );
+    const { cells } = this.#figures;
     const head = element('th', { scope: 'row' }, name, ' ', this.#mark, ' ', range);
     this.root = element('tr', {}, head, ...cells, ...this.#tiles.map(({ root }) => root));
   }
@@ -109,16 +101,12 @@ class ShardRow {
     this.#mark.hidden = mark === '';
     const data = dataOf(shard, history);
     const latencies = processes.filter(isMember).flatMap((one) => pointOf(one)?.writeMs?.p99 ?? []);
-    const texts: Readonly<Record<Figure, string>> = {
+    this.#figures.show({
       load: load === null ? unknown : shortCount(load),
       latency: milliseconds(latencies.length === 0 ? null : Math.max(...latencies)),
       keys: data === null ? unknown : shortCount(data.keys),
       memory: data === null ? unknown : bytes(data.memoryBytes),
-    };
-    for (const [i, [figure]] of figures.entries()) {
-      const cell = this.#figures[i];
-      if (cell !== undefined) setText(cell, texts[figure]);
-    }
+    });
     for (const [i, process] of processes.entries()) {
       this.#tiles[i]?.show({ shard: index, term, process, point: pointOf(process), moves });
     }

@@ -1,7 +1,7 @@
 import type { ConsoleSession } from '../console-data.ts';
 import { ClusterHistory } from '../live/cluster-history.ts';
 import type { Verdict } from '../live/verdict.ts';
-import { hitNote, limitNote, OverviewParts } from '../overview/overview-parts.ts';
+import { hitNote, limitNote, OverviewPanels } from '../overview/overview-panels.ts';
 import { StorageTable } from '../overview/storage-table.ts';
 import { shardEventsMax } from '../shards-data.ts';
 import type { ShardEvent, ShardsUpdate } from '../shards-data.ts';
@@ -26,16 +26,16 @@ export class ShardsOverview {
   readonly #grid = new ShardGrid();
   readonly #machines = new MachineTable();
   readonly #storage = new StorageTable();
-  readonly #parts: OverviewParts;
+  readonly #panels: OverviewPanels;
 
   constructor(session: ConsoleSession) {
-    this.#parts = new OverviewParts(session, [
+    this.#panels = new OverviewPanels(session, [
       this.#moves,
       this.#grid,
       this.#machines,
       this.#storage,
     ]);
-    this.root = this.#parts.root;
+    this.root = this.#panels.root;
   }
 
   show(update: ShardsUpdate): Verdict {
@@ -48,7 +48,7 @@ export class ShardsOverview {
     const gap = silent === 0 ? '' : `without ${silent} of ${states.length} processes`;
     const clients = sumOf(states, (state) => state.clients);
     const marksMs = electionsIn(history.events).map((event) => event.atMs);
-    this.#parts.showLoad(history, marksMs, gap || plural(clients, 'client'), gap);
+    this.#panels.showLoad(history, marksMs, gap || plural(clients, 'client'), gap);
     this.#showData(update);
     this.#moves.show(update);
     this.#grid.show(update, history);
@@ -60,12 +60,12 @@ export class ShardsOverview {
           .map(({ machine, state }) => [`Shard ${index} on machine ${machine}`, state] as const),
       ),
     );
-    this.#parts.events.show(tellShards(history.events, shards.length), atMs);
+    this.#panels.events.show(tellShards(history.events, shards.length), atMs);
     const slowCalls = [
       ...states.map((state) => state?.slowCallId),
       ...shards.map(({ condition }) => condition),
     ].join();
-    void this.#parts.slow?.show(slowCalls, atMs, gap || 'in all shards', silent > 0);
+    void this.#panels.slow?.show(slowCalls, atMs, gap || 'in all shards', silent > 0);
     return shardsVerdictOf(update);
   }
 
@@ -86,7 +86,7 @@ export class ShardsOverview {
     const limit = sumOf(oneOfEach, (state) => state.memoryBytesMax ?? Infinity);
     const memory = totalOf('memoryBytes', shards, history);
     const ofLimit = limitNote(memory.now, limit === Infinity ? null : limit);
-    this.#parts.memory.show(content(memory, bytes, ofLimit));
+    this.#panels.memory.show(content(memory, bytes, ofLimit));
     const all = shards.flatMap(({ processes }) => processes.map(({ state }) => state));
     const hits = hitNote({
       hits: sumOf(all, (state) => state.hits),
@@ -94,7 +94,7 @@ export class ShardsOverview {
       evicted: sumOf(oneOfEach, (state) => state.evicted),
     });
     const keys = totalOf('keys', shards, history);
-    this.#parts.keys.show(content(keys, count, hits));
-    if (keys.missing.length === 0) this.#parts.biggest?.show(keys.now);
+    this.#panels.keys.show(content(keys, count, hits));
+    if (keys.missing.length === 0) this.#panels.biggest?.show(keys.now);
   }
 }

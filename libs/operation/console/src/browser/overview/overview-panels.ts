@@ -9,25 +9,21 @@ import { EventList } from './event-list.ts';
 import { SlowCommands } from './slow-commands.ts';
 import { TimeChart } from './time-chart.ts';
 
+const writesAndReads = ['writes', 'reads'].map((label) => ({ label, className: label }));
+
 /** The charts and lists that the overview has with and without shards. */
-export class OverviewParts {
+export class OverviewPanels {
   readonly root: HTMLElement;
   readonly #load = new TimeChart({
     title: 'Commands per second',
-    series: [
-      { label: 'writes', className: 'writes' },
-      { label: 'reads', className: 'reads' },
-    ],
+    series: writesAndReads,
     isStacked: true,
     scaleOf: amountScale,
     format: shortCount,
   });
   readonly #latency = new TimeChart({
     title: 'Latency, 99th percentile',
-    series: [
-      { label: 'writes', className: 'writes' },
-      { label: 'reads', className: 'reads' },
-    ],
+    series: writesAndReads,
     isStacked: false,
     scaleOf: latencyScale,
     format: milliseconds,

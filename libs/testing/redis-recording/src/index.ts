@@ -10,7 +10,7 @@ export {
   newestValkey,
 } from './releases.ts';
 export type { RedisProgram, Releases } from './releases.ts';
-export { referenceOf, script } from './script.ts';
+export { referenceOf, script, scripts, scriptsFor } from './script.ts';
 export type { Script } from './script.ts';
 export { ClientSubject } from './subject.ts';
 export type { Subject } from './subject.ts';

@@ -28,6 +28,16 @@ export function script(name: string, text: string, releases: Releases = {}): Scr
   return { name, commands, releases };
 }
 
+/** Creates a {@link script} from each text. The keys are the names. */
+export function scripts(texts: Readonly<Record<string, string>>): Script[] {
+  return scriptsFor({}, texts);
+}
+
+/** Works like {@link scripts}, for what only these releases answer as Kiwi does. */
+export function scriptsFor(releases: Releases, texts: Readonly<Record<string, string>>): Script[] {
+  return Object.entries(texts).map(([name, text]) => script(name, text, releases));
+}
+
 /** Parses a line as an inline command of Redis. */
 function parseLine(line: string): readonly string[] {
   const parser = new RequestParser();

@@ -1,12 +1,11 @@
-import { script } from '@kiwi/redis-recording';
+import { scripts } from '@kiwi/redis-recording';
 
 /** A bit offset that makes strings long enough to be stored in chunks. */
 const far = 8 * 20_000;
 
 export const bitmapCases = [
-  script(
-    'SETBIT and GETBIT',
-    String.raw`
+  ...scripts({
+'SETBIT and GETBIT': String.raw`
       SETBIT a 7 1
       GET a
       SETBIT a 7 0
@@ -49,12 +48,8 @@ export const bitmapCases = [
       SETBIT h 0 1
       SETBIT h 0 2
       SETBIT h x 1
-      TYPE a
-    `,
-  ),
-  script(
-    'BITCOUNT',
-    String.raw`
+      TYPE a`,
+'BITCOUNT': String.raw`
       SET a foobar
       BITCOUNT a
       BITCOUNT a 0 0
@@ -89,12 +84,8 @@ export const bitmapCases = [
       BITCOUNT n
       BITCOUNT n 1 1
       HSET h f v
-      BITCOUNT h
-    `,
-  ),
-  script(
-    'BITPOS',
-    String.raw`
+      BITCOUNT h`,
+'BITPOS': String.raw`
       SET a "\xff\xf0\x00"
       BITPOS a 0
       BITPOS a 1
@@ -149,12 +140,8 @@ export const bitmapCases = [
       BITPOS h x
       BITPOS h 1
       SET n 255
-      BITPOS n 1
-    `,
-  ),
-  script(
-    'BITOP',
-    String.raw`
+      BITPOS n 1`,
+'BITOP': String.raw`
       SET a foobar
       SET b abcdef
       BITOP AND and a b
@@ -202,12 +189,8 @@ export const bitmapCases = [
       BITOP NOT d h2
       BITOP foo d a
       BITOP foo d h2
-      BITOP AND d
-    `,
-  ),
-  script(
-    'BITFIELD',
-    String.raw`
+      BITOP AND d`,
+'BITFIELD': String.raw`
       BITFIELD a SET u8 0 255 GET u8 0 GET i8 0
       BITFIELD a INCRBY u8 0 10 INCRBY i8 #1 -5 GET u4 0
       BITFIELD a GET u1 0 GET i1 0 GET u63 0 GET i64 0 GET i64 1 GET u3 100
@@ -283,12 +266,8 @@ export const bitmapCases = [
       GET n
       EXPIRE n 1000
       BITFIELD n SET u8 0 65
-      TTL n
-    `,
-  ),
-  script(
-    'long strings that are changed in place',
-    String.raw`
+      TTL n`,
+'long strings that are changed in place': String.raw`
       SETBIT a ${far} 1
       STRLEN a
       BITCOUNT a
@@ -360,9 +339,8 @@ export const bitmapCases = [
       EXPIRE i 1000
       APPEND i x
       TTL i
-      SCAN 0 TYPE string COUNT 1000
-    `,
-  ),
+      SCAN 0 TYPE string COUNT 1000`,
+}),
   {
     name: 'APPEND and SETRANGE across the length at which a string is no longer copied',
     commands: [

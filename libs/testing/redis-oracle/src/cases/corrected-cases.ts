@@ -1,5 +1,4 @@
-import { script } from '@kiwi/redis-recording';
-import type { Script } from '@kiwi/redis-recording';
+import { scriptsFor } from '@kiwi/redis-recording';
 import { corrected } from '../references.ts';
 
 const partlyRead = `
@@ -14,7 +13,8 @@ const readOn = `
   XREADGROUP GROUP g c COUNT 1 STREAMS x >
   XINFO GROUPS x`;
 
-const texts = {
+/** Where Redis 8.8 has corrected 7.2. */
+export const correctedCases = scriptsFor(corrected, {
   'the lag after unread entries were trimmed': `${partlyRead}\nXTRIM x MAXLEN 1${readOn}`,
   'the lag after unread entries were deleted': `${partlyRead}\nXDEL x 1 2${readOn}`,
   'the lag in a stream that has become empty': `${partlyRead}\nXTRIM x MAXLEN 0${readOn}`,
@@ -44,9 +44,4 @@ const texts = {
     BITPOS l 1 x 1 BIT x
     SET s abc
     BITCOUNT s -1 -2 foo`,
-};
-
-/** Where Redis 8.8 has corrected 7.2. */
-export const correctedCases: readonly Script[] = Object.entries(texts).map(([name, text]) =>
-  script(name, text, corrected),
-);
+});

@@ -1,12 +1,11 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 
 const farFuture = '4102444800';
 const farther = '4200000000';
 
 export const genericCases = [
-  script(
-    'DUMP and RESTORE',
-    String.raw`
+  ...scripts({
+'DUMP and RESTORE': String.raw`
       DUMP absent
       RESTORE a 0 "\x00\xc0{\n\x00L\xd6\xb5\x8c\xe4\x1e\xb6\xb3"
       RESTORE a 0 garbage
@@ -25,12 +24,8 @@ export const genericCases = [
       RESTORE a x garbage REPLACE
       RESTORE a -1 garbage REPLACE
       RESTORE a 0 garbage REPLACE ABSTTL
-      GET a
-    `,
-  ),
-  script(
-    'DEL, UNLINK, EXISTS, TOUCH, TYPE, DBSIZE',
-    String.raw`
+      GET a`,
+'DEL, UNLINK, EXISTS, TOUCH, TYPE, DBSIZE': String.raw`
       MSET a 1 b 2 c 3
       HSET h f v
       DBSIZE
@@ -43,12 +38,8 @@ export const genericCases = [
       UNLINK b h absent
       DBSIZE
       EXISTS a
-      TOUCH absent
-    `,
-  ),
-  script(
-    'EXPIRE and its kin',
-    String.raw`
+      TOUCH absent`,
+'EXPIRE and its kin': String.raw`
       EXPIRE absent 100
       SET a v
       TTL a
@@ -92,12 +83,8 @@ export const genericCases = [
       HSET h g w
       EXPIRETIME h
       PEXPIRE h -5
-      HGETALL h
-    `,
-  ),
-  script(
-    'EXPIRE with conditions',
-    String.raw`
+      HGETALL h`,
+'EXPIRE with conditions': String.raw`
       SET a v
       EXPIREAT a ${farFuture} XX
       EXPIREAT a ${farFuture} GT
@@ -128,12 +115,8 @@ export const genericCases = [
       EXPIRE a 1 "fo\r\no"
       EXPIRE a 1 NX foo
       EXPIRE a x foo
-      EXPIRE a x NX XX
-    `,
-  ),
-  script(
-    'EXPIRE with times that are wrong or too large',
-    String.raw`
+      EXPIRE a x NX XX`,
+'EXPIRE with times that are wrong or too large': String.raw`
       SET a v
       EXPIRE a x
       EXPIRE a ""
@@ -156,12 +139,8 @@ export const genericCases = [
       EXPIRE absent x
       EXPIRE absent 9223372036854775807
       EXPIRE a -9223372036854775
-      EXISTS a
-    `,
-  ),
-  script(
-    'KEYS and glob patterns',
-    String.raw`
+      EXISTS a`,
+'KEYS and glob patterns': String.raw`
       KEYS *
       MSET foo 1 foobar 2 bar 3 "f*o" 4 "f[o" 5 "a\\b" 6 "" 7 "\xe9t\xe9" 8 f-o 9 "f]o" 10
       KEYS *
@@ -195,9 +174,8 @@ export const genericCases = [
       KEYS "[f-]oo"
       KEYS FOO
       KEYS f*o*b*r
-      KEYS *?????*
-    `,
-  ),
+      KEYS *?????*`,
+}),
   script(
     'SCAN with odd cursors',
     String.raw`
@@ -221,9 +199,8 @@ export const genericCases = [
     `,
     { until: '7.2' },
   ),
-  script(
-    'SCAN',
-    String.raw`
+  ...scripts({
+'SCAN': String.raw`
       SCAN 0
       MSET foo 1 foobar 2 bar 3
       HSET h f v
@@ -248,12 +225,8 @@ export const genericCases = [
       SCAN 0 MATCH
       SCAN 0 TYPE
       SCAN 0 foo
-      SCAN 0 foo bar
-    `,
-  ),
-  script(
-    'SCAN of a thousand keys',
-    [
+      SCAN 0 foo bar`,
+'SCAN of a thousand keys': [
       `MSET ${Array.from({ length: 1000 }, (_, i) => `key:${i} ${i}`).join(' ')}`,
       'SCAN 0',
       'SCAN 0 COUNT 300',
@@ -263,20 +236,13 @@ export const genericCases = [
       'DBSIZE',
       'RANDOMKEY',
     ].join('\n'),
-  ),
-  script(
-    'RANDOMKEY',
-    String.raw`
+'RANDOMKEY': String.raw`
       RANDOMKEY
       SET a 1
       RANDOMKEY
       PEXPIREAT a 1
-      RANDOMKEY
-    `,
-  ),
-  script(
-    'RENAME and RENAMENX',
-    String.raw`
+      RANDOMKEY`,
+'RENAME and RENAMENX': String.raw`
       RENAME a b
       RENAMENX a b
       RENAME a a
@@ -301,12 +267,8 @@ export const genericCases = [
       RENAME h e
       TYPE e
       TTL e
-      HGETALL e
-    `,
-  ),
-  script(
-    'COPY',
-    String.raw`
+      HGETALL e`,
+'COPY': String.raw`
       COPY a b
       SET a 1 EXAT ${farFuture}
       COPY a b
@@ -345,12 +307,8 @@ export const genericCases = [
       SELECT 2
       KEYS *
       SELECT 3
-      GET z
-    `,
-  ),
-  script(
-    'MOVE',
-    String.raw`
+      GET z`,
+'MOVE': String.raw`
       MOVE a 1
       SET a 1 EXAT ${farFuture}
       MOVE a 0
@@ -371,12 +329,8 @@ export const genericCases = [
       MOVE h 1
       SELECT 1
       HGETALL h
-      GET a
-    `,
-  ),
-  script(
-    'SWAPDB, FLUSHDB, FLUSHALL',
-    String.raw`
+      GET a`,
+'SWAPDB, FLUSHDB, FLUSHALL': String.raw`
       SET a 0
       SET t 0 EXAT ${farFuture}
       SELECT 1
@@ -402,7 +356,6 @@ export const genericCases = [
       SET c 1
       FLUSHALL foo
       FLUSHALL SYNC
-      DBSIZE
-    `,
-  ),
+      DBSIZE`,
+}),
 ];

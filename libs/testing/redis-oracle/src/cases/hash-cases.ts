@@ -1,9 +1,8 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 
 export const hashCases = [
-  script(
-    'HSET, HGET, HMSET, HMGET, HSETNX',
-    String.raw`
+  ...scripts({
+'HSET, HGET, HMSET, HMGET, HSETNX': String.raw`
       HSET h a 1
       HSET h a 2 b 3 c 4
       HSET h d 1 d 2
@@ -31,12 +30,8 @@ export const hashCases = [
       HKEYS absent
       HVALS absent
       HKEYS h
-      HVALS h
-    `,
-  ),
-  script(
-    'HDEL, HEXISTS, HLEN, HSTRLEN',
-    String.raw`
+      HVALS h`,
+'HDEL, HEXISTS, HLEN, HSTRLEN': String.raw`
       HSET h a 1 b 22 c 333
       HLEN h
       HLEN absent
@@ -59,12 +54,8 @@ export const hashCases = [
       TTL h
       HDEL h y
       HSET h a 1
-      TTL h
-    `,
-  ),
-  script(
-    'HINCRBY',
-    String.raw`
+      TTL h`,
+'HINCRBY': String.raw`
       HINCRBY h a 5
       HINCRBY h a -7
       HINCRBY h a x
@@ -83,12 +74,8 @@ export const hashCases = [
       HINCRBY h g 1
       HINCRBY h i 1
       HINCRBY h j 1
-      HGETALL h
-    `,
-  ),
-  script(
-    'HINCRBYFLOAT',
-    String.raw`
+      HGETALL h`,
+'HINCRBYFLOAT': String.raw`
       HINCRBYFLOAT h a 0.1
       HINCRBYFLOAT h a 0.2
       HINCRBYFLOAT h a -0.3
@@ -110,12 +97,8 @@ export const hashCases = [
       HINCRBYFLOAT h i 1
       HINCRBYFLOAT h j 1
       HINCRBY h a 1
-      HGETALL h
-    `,
-  ),
-  script(
-    'hash commands on a string',
-    String.raw`
+      HGETALL h`,
+'hash commands on a string': String.raw`
       SET s v
       HSET s a 1
       HSET s a
@@ -142,9 +125,8 @@ export const hashCases = [
       HRANDFIELD s 1 WITHVALUES
       HRANDFIELD s x
       HRANDFIELD s 1 foo
-      GET s
-    `,
-  ),
+      GET s`,
+}),
   script(
     'HSCAN with odd cursors',
     String.raw`
@@ -154,9 +136,8 @@ export const hashCases = [
       HSCAN h ""`,
     { until: '7.2' },
   ),
-  script(
-    'HSCAN',
-    String.raw`
+  ...scripts({
+'HSCAN': String.raw`
       HSCAN absent 0
       HSCAN absent x
       HSCAN absent 0 foo
@@ -175,12 +156,8 @@ export const hashCases = [
       HSCAN h 99
       HSCAN h 18446744073709551615
       HSCAN h 18446744073709551616
-      HSCAN h 0x1
-    `,
-  ),
-  script(
-    'HSCAN of a hash with a thousand fields and of long values',
-    [
+      HSCAN h 0x1`,
+'HSCAN of a hash with a thousand fields and of long values': [
       `HSET big ${Array.from({ length: 1000 }, (_, i) => `f${i} v${i}`).join(' ')}`,
       'HLEN big',
       'HSCAN big 0',
@@ -194,10 +171,7 @@ export const hashCases = [
       'HGETALL long',
       'HSCAN long 0',
     ].join('\n'),
-  ),
-  script(
-    'HRANDFIELD',
-    String.raw`
+'HRANDFIELD': String.raw`
       HRANDFIELD absent
       HRANDFIELD absent 3
       HRANDFIELD absent 3 WITHVALUES
@@ -220,7 +194,6 @@ export const hashCases = [
       HRANDFIELD h -9223372036854775808
       HRANDFIELD h 4611686018427387904 WITHVALUES
       HRANDFIELD h -4611686018427387905 WITHVALUES
-      HRANDFIELD h 4611686018427387904
-    `,
-  ),
+      HRANDFIELD h 4611686018427387904`,
+}),
 ];

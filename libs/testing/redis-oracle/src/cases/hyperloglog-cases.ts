@@ -1,4 +1,4 @@
-import { script } from '@kiwi/redis-recording';
+import { scripts } from '@kiwi/redis-recording';
 
 /** `count` elements with the same prefix. */
 function elements(count: number, prefix = 'element'): string[] {
@@ -18,9 +18,8 @@ function added(key: string, count: number, perCall: number): string[][] {
 
 /** PFCOUNT of a single key comes last, because Redis then stores the computed count. */
 export const hyperloglogCases = [
-  script(
-    'PFADD, PFCOUNT and PFDEBUG',
-    String.raw`
+  ...scripts({
+'PFADD, PFCOUNT and PFDEBUG': String.raw`
       PFADD a
       GET a
       PFADD a
@@ -58,12 +57,8 @@ export const hyperloglogCases = [
       TTL a
       PFCOUNT a
       PFCOUNT b
-      PFSELFTEST
-    `,
-  ),
-  script(
-    'PFMERGE',
-    String.raw`
+      PFSELFTEST`,
+'PFMERGE': String.raw`
       PFADD a 1 2 3
       PFADD b 3 4 5
       PFMERGE c a b
@@ -85,12 +80,8 @@ export const hyperloglogCases = [
       PFMERGE a a
       PFCOUNT a
       PFCOUNT c
-      PFCOUNT new
-    `,
-  ),
-  script(
-    'what is not a HyperLogLog',
-    String.raw`
+      PFCOUNT new`,
+'what is not a HyperLogLog': String.raw`
       SET text hello
       PFADD text
       PFADD text a
@@ -137,9 +128,8 @@ export const hyperloglogCases = [
       PFMERGE x many
       SET cut "HYLL\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x80\x7f"
       PFCOUNT cut
-      EXISTS x
-    `,
-  ),
+      EXISTS x`,
+}),
   {
     name: 'the sparse form with every change, until it becomes dense',
     commands: [...added('a', 150, 1), ...added('b', 2500, 25)],

@@ -1,10 +1,8 @@
-import { script } from '@kiwi/redis-recording';
+import { scripts } from '@kiwi/redis-recording';
 
 /** Blocking commands have short time-outs here. Other specs cover what happens while they wait. */
-export const listCases = [
-  script(
-    'LPUSH, RPUSH, LPUSHX, RPUSHX',
-    `
+export const listCases = scripts({
+'LPUSH, RPUSH, LPUSHX, RPUSHX': `
     LPUSH l a b c
     RPUSH l d "" "\\x00\\xff"
     LRANGE l 0 -1
@@ -20,10 +18,7 @@ export const listCases = [
     LLEN s
     LLEN missing
     TYPE l`,
-  ),
-  script(
-    'LPOP and RPOP',
-    `
+'LPOP and RPOP': `
     RPUSH l 1 2 3 4 5 6 7
     LPOP l
     RPOP l
@@ -45,10 +40,7 @@ export const listCases = [
     LPOP s
     RPOP s 1
     RPOP s x`,
-  ),
-  script(
-    'LINDEX, LSET, LRANGE, LTRIM',
-    `
+'LINDEX, LSET, LRANGE, LTRIM': `
     RPUSH l a b c d e
     LINDEX l 0
     LINDEX l -1
@@ -87,10 +79,7 @@ export const listCases = [
     LSET s 0 v
     LRANGE s 0 1
     LTRIM s 0 1`,
-  ),
-  script(
-    'LINSERT and LREM',
-    `
+'LINSERT and LREM': `
     RPUSH l a b a c a
     LINSERT l BEFORE a x
     LINSERT l after a y
@@ -113,10 +102,7 @@ export const listCases = [
     SET s v
     LINSERT s BEFORE a b
     LREM s 0 a`,
-  ),
-  script(
-    'LPOS',
-    `
+'LPOS': `
     RPUSH l a b c 1 2 3 c c
     LPOS l c
     LPOS l nosuch
@@ -143,10 +129,7 @@ export const listCases = [
     LPOS l c RANK 1 RANK 2
     SET s v
     LPOS s c`,
-  ),
-  script(
-    'a list that moves its only element to itself keeps its time to live',
-    `
+'a list that moves its only element to itself keeps its time to live': `
     RPUSH a x
     EXPIRE a 1000
     LMOVE a a LEFT RIGHT
@@ -154,10 +137,7 @@ export const listCases = [
     BLMOVE a a RIGHT LEFT 0
     TTL a
     LRANGE a 0 -1`,
-  ),
-  script(
-    'LMOVE and RPOPLPUSH',
-    `
+'LMOVE and RPOPLPUSH': `
     RPUSH a 1 2 3 4
     LMOVE a b LEFT RIGHT
     LMOVE a b right left
@@ -179,10 +159,7 @@ export const listCases = [
     LMOVE missing s LEFT LEFT
     RPOPLPUSH b s
     LRANGE b 0 -1`,
-  ),
-  script(
-    'LMPOP',
-    `
+'LMPOP': `
     RPUSH a 1 2 3
     RPUSH b 4 5
     LMPOP 2 missing a LEFT
@@ -205,10 +182,7 @@ export const listCases = [
     LMPOP 2 s a LEFT
     RPUSH a 1
     LMPOP 2 a s LEFT`,
-  ),
-  script(
-    'blocking forms that find something, or time out',
-    `
+'blocking forms that find something, or time out': `
     RPUSH a 1 2 3 4 5
     BLPOP a 0
     BRPOP missing a 0
@@ -237,10 +211,7 @@ export const listCases = [
     BLMOVE s b LEFT LEFT 0
     BLMOVE b s LEFT LEFT 0
     BLMPOP 0 1 s LEFT`,
-  ),
-  script(
-    'long lists and long elements',
-    [
+'long lists and long elements': [
       `RPUSH l ${Array.from({ length: 1000 }, (_, i) => `element-${i}`).join(' ')}`,
       `LPUSH l ${Array.from({ length: 300 }, (_, i) => `${i}${'x'.repeat(100)}`).join(' ')}`,
       `RPUSH l ${'y'.repeat(20_000)} ${'z'.repeat(10_000)} end`,
@@ -261,5 +232,4 @@ export const listCases = [
       'RPOP l 400',
       'LRANGE l 0 -1',
     ].join('\n'),
-  ),
-];
+});

@@ -1,11 +1,8 @@
-import { script } from '@kiwi/redis-recording';
-import type { Script } from '@kiwi/redis-recording';
+import { scripts } from '@kiwi/redis-recording';
 
 /** Options that no other case uses. */
-export const optionCases: readonly Script[] = [
-  script(
-    'GT and LT of relative deadlines, NX and XX of absolute ones',
-    `
+export const optionCases = scripts({
+  'GT and LT of relative deadlines, NX and XX of absolute ones': `
     SET a v
     EXPIRE a 1000 GT
     EXPIRE a 1000 LT
@@ -32,10 +29,7 @@ export const optionCases: readonly Script[] = [
     EXPIRE a 10 NX GT
     EXPIRE a 10 GT LT
     EXPIRE a 10 NX XX`,
-  ),
-  script(
-    'RESTORE with deadlines',
-    String.raw`
+  'RESTORE with deadlines': String.raw`
     RESTORE a 4102444800123 "\x00\xc0{\n\x00H\xe2S\xe1\x00zg\xb9" ABSTTL
     PEXPIRETIME a
     RESTORE a 4200000000123 "\x00\xc0{\n\x00H\xe2S\xe1\x00zg\xb9" absttl replace
@@ -46,14 +40,10 @@ export const optionCases: readonly Script[] = [
     RESTORE a 0 "\x00\xc0{\n\x00H\xe2S\xe1\x00zg\xb9" IDLETIME 100
     RESTORE a 0 "\x00\xc0{\n\x00H\xe2S\xe1\x00zg\xb9" FREQ 10 REPLACE
     GET a`,
-  ),
-  script(
-    'BITFIELD with every overflow',
-    `
+  'BITFIELD with every overflow': `
     BITFIELD a OVERFLOW WRAP INCRBY u8 0 300
     BITFIELD a OVERFLOW SAT INCRBY u8 0 300
     BITFIELD a OVERFLOW FAIL INCRBY u8 0 300
     BITFIELD a OVERFLOW WRAP SET i8 0 300 OVERFLOW FAIL SET i8 0 300 GET i8 0`,
-  ),
-  script('PFSELFTEST', 'PFSELFTEST'),
-];
+  PFSELFTEST: 'PFSELFTEST',
+});

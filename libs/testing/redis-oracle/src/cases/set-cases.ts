@@ -1,4 +1,4 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 
 function members(count: number, prefix = ''): string {
@@ -6,9 +6,8 @@ function members(count: number, prefix = ''): string {
 }
 
 export const setCases: readonly Script[] = [
-  script(
-    'SADD, SREM and what there is',
-    String.raw`
+  ...scripts({
+'SADD, SREM and what there is': String.raw`
       SADD s a b c a
       SADD s a
       SADD s "" "\x00\xff" 1 01 -0 9223372036854775807 9223372036854775808
@@ -47,12 +46,8 @@ export const setCases: readonly Script[] = [
       LPUSH s a
       HSET s f v
       SCAN 0 TYPE set
-      OBJECT REFCOUNT s
-    `,
-  ),
-  script(
-    'SPOP of all, of none, of the only one',
-    String.raw`
+      OBJECT REFCOUNT s`,
+'SPOP of all, of none, of the only one': String.raw`
       SADD s a b c
       SPOP s 0
       SPOP s -1
@@ -75,12 +70,8 @@ export const setCases: readonly Script[] = [
       SPOP text
       SPOP text 1
       SPOP text x
-      SPOP text 1 2
-    `,
-  ),
-  script(
-    'SPOP and SRANDMEMBER at random',
-    String.raw`
+      SPOP text 1 2`,
+'SPOP and SRANDMEMBER at random': String.raw`
       SADD s ${members(300, 'm')}
       SRANDMEMBER s
       SRANDMEMBER s 5
@@ -112,12 +103,8 @@ export const setCases: readonly Script[] = [
       SRANDMEMBER text 1
       SRANDMEMBER text x
       DEL s
-      DEL n
-    `,
-  ),
-  script(
-    'SMOVE',
-    String.raw`
+      DEL n`,
+'SMOVE': String.raw`
       SADD a 1 2 x
       SADD b 2 3
       SMOVE a b 1
@@ -135,12 +122,8 @@ export const setCases: readonly Script[] = [
       SMOVE b text 1
       SMOVE b text nosuch
       SMOVE absent text 1
-      SMOVE text absent 1
-    `,
-  ),
-  script(
-    'SINTER, SUNION, SDIFF and what stores',
-    String.raw`
+      SMOVE text absent 1`,
+'SINTER, SUNION, SDIFF and what stores': String.raw`
       SADD a 1 2 3 4 5
       SADD b 3 4 5 6 x
       SADD c 5 x y
@@ -206,12 +189,8 @@ export const setCases: readonly Script[] = [
       SUNIONSTORE e large b
       SCARD e
       SDIFFSTORE e large small
-      SCARD e
-    `,
-  ),
-  script(
-    'SINTERCARD',
-    String.raw`
+      SCARD e`,
+'SINTERCARD': String.raw`
       SADD a 1 2 3 4 5
       SADD b 3 4 5 6 x
       SINTERCARD 1 a
@@ -237,9 +216,8 @@ export const setCases: readonly Script[] = [
       SET text v
       SINTERCARD 2 a text
       SINTERCARD 2 absent text
-      SINTERCARD 2 text absent LIMIT x
-    `,
-  ),
+      SINTERCARD 2 text absent LIMIT x`,
+}),
   script(
     'SSCAN with an option of HSCAN',
     String.raw`
@@ -247,9 +225,8 @@ export const setCases: readonly Script[] = [
       SSCAN s 0 NOVALUES`,
     { until: '7.2' },
   ),
-  script(
-    'SSCAN',
-    String.raw`
+  ...scripts({
+'SSCAN': String.raw`
       SADD s a b c
       SSCAN s 0
       SSCAN s 0 COUNT 1
@@ -271,12 +248,8 @@ export const setCases: readonly Script[] = [
       SSCAN n 0 COUNT 7
       SET text v
       SSCAN text 0
-      SSCAN text x
-    `,
-  ),
-  script(
-    'encodings and copies',
-    String.raw`
+      SSCAN text x`,
+'encodings and copies': String.raw`
       SADD n ${members(512)}
       OBJECT ENCODING n
       SREM n 5
@@ -306,12 +279,8 @@ export const setCases: readonly Script[] = [
       SMEMBERS i
       SMEMBERS j
       RENAME j k
-      SMEMBERS k
-    `,
-  ),
-  script(
-    'SORT of sets',
-    String.raw`
+      SMEMBERS k`,
+'SORT of sets': String.raw`
       SADD s 3 1 20 -5 1.5
       SORT s
       SORT s DESC LIMIT 1 2
@@ -331,7 +300,6 @@ export const setCases: readonly Script[] = [
       SADD t a b
       SORT t
       SORT t ALPHA STORE t
-      LRANGE t 0 -1
-    `,
-  ),
+      LRANGE t 0 -1`,
+}),
 ];

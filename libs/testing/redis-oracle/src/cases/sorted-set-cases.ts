@@ -1,4 +1,4 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 import { sortedSetAlgebraCases } from './sorted-set-algebra-cases.ts';
 
@@ -8,9 +8,8 @@ function many(count: number, prefix: string, score: (i: number) => number): stri
 }
 
 export const sortedSetCases: readonly Script[] = [
-  script(
-    'ZADD, ZINCRBY, ZSCORE and what there is',
-    String.raw`
+  ...scripts({
+'ZADD, ZINCRBY, ZSCORE and what there is': String.raw`
       ZADD z 1 a 2 b 3 c 2 b 5 a
       ZADD z 1 a
       ZADD z 2.5 "" -1e3 "\x00\xff" inf big -inf small +7 plus 0x10 hex .5 half
@@ -82,12 +81,8 @@ export const sortedSetCases: readonly Script[] = [
       ZCARD text
       GET z
       LPUSH z a
-      OBJECT REFCOUNT z
-    `,
-  ),
-  script(
-    'how scores are printed',
-    String.raw`
+      OBJECT REFCOUNT z`,
+'how scores are printed': String.raw`
       ZADD z 0.1 a 1.1 b 3.0 c 1e15 d 1e17 e 1e19 f 1e21 g 1e22 h 123456789012345678 i 4611686018427387904 j
       ZADD z 9223372036854775807 k 0.00001 l 1e-7 m 1.5e-10 n 12345.12345678 o 1234.12345678901 p 3.0e-300 q
       ZADD z 1.7976931348623157e308 r 5e-324 s -1.5e22 t -0.30000000000000004 u 100.5 v 1e16 w
@@ -97,12 +92,8 @@ export const sortedSetCases: readonly Script[] = [
       ZSCAN z 0
       ZADD big ${many(200, 'm', (i) => i / 7)}
       ZRANGE big 0 20 WITHSCORES
-      ZSCAN big 0 COUNT 1000
-    `,
-  ),
-  script(
-    'ZREM and ZREMRANGEBY',
-    String.raw`
+      ZSCAN big 0 COUNT 1000`,
+'ZREM and ZREMRANGEBY': String.raw`
       ZADD z 1 a 2 b 3 c 4 d 5 e 6 f 7 g 8 h
       ZREM z a nosuch a
       ZREM z nosuch
@@ -140,9 +131,8 @@ export const sortedSetCases: readonly Script[] = [
       ZREMRANGEBYRANK text 0 1
       ZREMRANGEBYSCORE text 0 1
       ZREMRANGEBYLEX text - +
-      ZREMRANGEBYLEX text x y
-    `,
-  ),
+      ZREMRANGEBYLEX text x y`,
+}),
   script(
     'ZCOUNT with limits that only C reads',
     String.raw`
@@ -151,9 +141,8 @@ export const sortedSetCases: readonly Script[] = [
       ZCOUNT z 0x1 1e999`,
     { until: '7.4' },
   ),
-  script(
-    'ZRANK, ZREVRANK, ZCOUNT, ZLEXCOUNT',
-    String.raw`
+  ...scripts({
+'ZRANK, ZREVRANK, ZCOUNT, ZLEXCOUNT': String.raw`
       ZADD z 1 b 1 a 1 c 2 d -1 e
       ZRANK z a
       ZRANK z e
@@ -195,12 +184,8 @@ export const sortedSetCases: readonly Script[] = [
       ZRANK text a
       ZCOUNT text 0 1
       ZCOUNT text x 1
-      ZLEXCOUNT text - +
-    `,
-  ),
-  script(
-    'ZRANGE and its kin',
-    String.raw`
+      ZLEXCOUNT text - +`,
+'ZRANGE and its kin': String.raw`
       ZADD z 1 a 2 b 3 c 4 d 5 e
       ZRANGE z 0 -1
       ZRANGE z 1 2 WITHSCORES
@@ -283,12 +268,8 @@ export const sortedSetCases: readonly Script[] = [
       ZRANGE text 0 -1
       ZRANGE text 0 x
       ZREVRANGE text 0 -1
-      ZRANGEBYLEX text - +
-    `,
-  ),
-  script(
-    'ZPOPMIN, ZPOPMAX, ZMPOP and the blocking forms that find something, or time out',
-    String.raw`
+      ZRANGEBYLEX text - +`,
+'ZPOPMIN, ZPOPMAX, ZMPOP and the blocking forms that find something, or time out': String.raw`
       ZADD z 1 a 2 b 3 c 4 d 5 e 6 f 7 g
       ZPOPMIN z
       ZPOPMAX z
@@ -331,13 +312,11 @@ export const sortedSetCases: readonly Script[] = [
       BZPOPMIN absent text 0
       BZMPOP 0 1 text MIN
       ZADD z 1 a
-      BZPOPMIN z text 0
-    `,
-  ),
+      BZPOPMIN z text 0`,
+}),
   ...sortedSetAlgebraCases,
-  script(
-    'ZSCAN and ZRANDMEMBER',
-    String.raw`
+  ...scripts({
+'ZSCAN and ZRANDMEMBER': String.raw`
       ZADD z 1 a 2.5 b 3 c
       ZSCAN z 0
       ZSCAN z 0 MATCH a*
@@ -369,12 +348,8 @@ export const sortedSetCases: readonly Script[] = [
       SET text v
       ZSCAN text 0
       ZRANDMEMBER text
-      ZRANDMEMBER text 2
-    `,
-  ),
-  script(
-    'large sorted sets: every form, there and back',
-    [
+      ZRANDMEMBER text 2`,
+'large sorted sets: every form, there and back': [
       `ZADD z ${many(1000, 'm:', (i) => (i * 7919) % 1000)}`,
       `ZADD z ${many(300, 'n:', (i) => i % 3)}`,
       'ZCARD z',
@@ -400,10 +375,7 @@ export const sortedSetCases: readonly Script[] = [
       'ZRANGE z 0 -1 WITHSCORES',
       'ZCARD renamed',
     ].join('\n'),
-  ),
-  script(
-    'OBJECT ENCODING of sorted sets, which never goes back, and copies',
-    String.raw`
+'OBJECT ENCODING of sorted sets, which never goes back, and copies': String.raw`
       ZADD z 1 a
       OBJECT ENCODING z
       ZADD z 1 ${'m'.repeat(64)}
@@ -425,12 +397,8 @@ export const sortedSetCases: readonly Script[] = [
       ZUNIONSTORE u 1 x
       OBJECT ENCODING u
       ZRANGESTORE r x 0 -1
-      OBJECT ENCODING r
-    `,
-  ),
-  script(
-    'SORT of sorted sets',
-    String.raw`
+      OBJECT ENCODING r`,
+'SORT of sorted sets': String.raw`
       ZADD z 3 10 1 30 2 20
       SORT z
       SORT z DESC
@@ -452,7 +420,6 @@ export const sortedSetCases: readonly Script[] = [
       LRANGE t 0 -1
       ZADD z 1 text
       SORT z
-      SORT z ALPHA
-    `,
-  ),
+      SORT z ALPHA`,
+}),
 ];

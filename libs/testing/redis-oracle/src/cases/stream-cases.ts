@@ -1,4 +1,4 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 import { corrected } from '../references.ts';
 import { entries } from './stream-entries.ts';
@@ -10,9 +10,8 @@ import { streamReleaseCases } from './stream-release-cases.ts';
 import { streamTrimCases } from './stream-trim-cases.ts';
 
 export const streamCases: readonly Script[] = [
-  script(
-    'XADD, XLEN: ids',
-    String.raw`
+  ...scripts({
+'XADD, XLEN: ids': String.raw`
       XLEN absent
       XADD s 1-1 a 1
       XADD s 1-1 a 2
@@ -72,12 +71,8 @@ export const streamCases: readonly Script[] = [
       XADD zero 0-* a 1
       XADD zero 0 a 1
       XRANGE zero - +
-      TYPE s
-    `,
-  ),
-  script(
-    'XADD: fields and wrong calls',
-    String.raw`
+      TYPE s`,
+'XADD: fields and wrong calls': String.raw`
       XADD s 1-0 a
       XADD s 1-0 a 1 b
       XADD s NOMKSTREAM 1-0 a 1
@@ -123,12 +118,8 @@ export const streamCases: readonly Script[] = [
       XINFO STREAM s
       XADD s 13-0 maxlen 1
       XADD s 14-0 * 1
-      XRANGE s - +
-    `,
-  ),
-  script(
-    'XRANGE, XREVRANGE',
-    String.raw`
+      XRANGE s - +`,
+'XRANGE, XREVRANGE': String.raw`
       XRANGE absent - +
       XRANGE absent - + COUNT 0
       XREVRANGE absent + -
@@ -180,12 +171,8 @@ export const streamCases: readonly Script[] = [
       XREVRANGE s (0-0 -
       XREVRANGE s + (18446744073709551615-18446744073709551615
       XREVRANGE s x -
-      XREVRANGE s + x
-    `,
-  ),
-  script(
-    'XREAD',
-    String.raw`
+      XREVRANGE s + x`,
+'XREAD': String.raw`
       XREAD STREAMS absent 0
       XREAD STREAMS absent $
       XADD s 1-0 a 1
@@ -224,24 +211,17 @@ export const streamCases: readonly Script[] = [
       SET str v
       XREAD STREAMS str 0
       XREAD STREAMS s str 0 0
-      XREAD STREAMS s str x 0
-    `,
-  ),
-  script(
-    'the last possible id of a millisecond',
-    `
+      XREAD STREAMS s str x 0`,
+'the last possible id of a millisecond': `
       XADD s 1-18446744073709551615 a 1
       XADD s 1-* a 1
       XADD s 1 a 1
       XADD s 2-* a 1`,
-  ),
-  script(
-    'XREAD and XREADGROUP: time-outs beyond the end of time',
-    `
+'XREAD and XREADGROUP: time-outs beyond the end of time': `
       XREAD BLOCK 9223372036854775807 STREAMS s 0
       XREAD BLOCK 9223370000000000000 COUNT 1 STREAMS
       XREAD BLOCK 9223372036854775808 STREAMS s 0`,
-  ),
+}),
   script(
     'XREAD and XREADGROUP: keys without ids',
     `
@@ -257,9 +237,8 @@ export const streamCases: readonly Script[] = [
   ...streamReferenceCases,
   ...streamReleaseCases,
   ...streamProducerCases,
-  script(
-    'streams and generic commands',
-    String.raw`
+  ...scripts({
+'streams and generic commands': String.raw`
       ${entries('s', 150, (i) => `f ${i}`)}
       XGROUP CREATE s g 0
       XREADGROUP GROUP g a COUNT 5 STREAMS s >
@@ -284,12 +263,8 @@ export const streamCases: readonly Script[] = [
       XTRIM s MAXLEN 0
       TYPE s
       DEL s
-      TYPE s
-    `,
-  ),
-  script(
-    'stream commands on a string',
-    String.raw`
+      TYPE s`,
+'stream commands on a string': String.raw`
       SET str v
       XADD str * a 1
       XADD str NOMKSTREAM * a 1
@@ -306,7 +281,6 @@ export const streamCases: readonly Script[] = [
       XTRIM str x 1
       XSETID str 1-0
       XSETID str x
-      GET str
-    `,
-  ),
+      GET str`,
+}),
 ];

@@ -1,13 +1,12 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 import { corrected } from '../references.ts';
 import { entries } from './stream-entries.ts';
 
 /** Consumer groups and the entries they deliver. */
 export const streamGroupCases: readonly Script[] = [
-  script(
-    'XGROUP',
-    String.raw`
+  ...scripts({
+'XGROUP': String.raw`
       XGROUP CREATE absent g $
       XGROUP CREATE absent g x
       XGROUP CREATE absent g x MKSTREAM
@@ -75,12 +74,8 @@ export const streamGroupCases: readonly Script[] = [
       DEL s
       XGROUP CREATE s g 0 MKSTREAM
       TYPE s
-      XLEN s
-    `,
-  ),
-  script(
-    'XREADGROUP, XACK',
-    String.raw`
+      XLEN s`,
+'XREADGROUP, XACK': String.raw`
       ${entries('s', 6, (i) => `f ${i}`)}
       XGROUP CREATE s g 0
       XGROUP CREATECONSUMER s g a
@@ -151,9 +146,8 @@ export const streamGroupCases: readonly Script[] = [
       XREADGROUP GROUP g c COUNT 1 STREAMS twice twice twice > > >
       SET str v
       XREADGROUP GROUP g a STREAMS str >
-      XACK str g 1-0
-    `,
-  ),
+      XACK str g 1-0`,
+}),
   script(
     'lag and entries-read',
     String.raw`

@@ -1,4 +1,4 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 import { entries } from './stream-entries.ts';
 
@@ -71,9 +71,8 @@ export const streamPendingCases: readonly Script[] = [
     // Earlier releases go on with negative counts.
     { since: '8.6' },
   ),
-  script(
-    'XCLAIM',
-    String.raw`
+  ...scripts({
+'XCLAIM': String.raw`
       XCLAIM absent g c 0 1-0
       ${entries('s', 8, (i) => `f ${i}`)}
       XCLAIM s nosuch c 0 1-0
@@ -127,12 +126,8 @@ export const streamPendingCases: readonly Script[] = [
       XINFO STREAM s FULL
       SET str v
       XCLAIM str g c 0 1-0
-      XCLAIM str g c x x
-    `,
-  ),
-  script(
-    'XAUTOCLAIM',
-    String.raw`
+      XCLAIM str g c x x`,
+'XAUTOCLAIM': String.raw`
       XAUTOCLAIM absent g c 0 0
       ${entries('s', 12, (i) => `f ${i}`)}
       XAUTOCLAIM s nosuch c 0 0
@@ -170,12 +165,8 @@ export const streamPendingCases: readonly Script[] = [
       XINFO STREAM s FULL COUNT 3
       SET str v
       XAUTOCLAIM str g c 0 0
-      XAUTOCLAIM str g c x 0
-    `,
-  ),
-  script(
-    'XINFO',
-    String.raw`
+      XAUTOCLAIM str g c x 0`,
+'XINFO': String.raw`
       XINFO STREAM absent
       XINFO STREAM absent FOO
       XINFO GROUPS absent
@@ -212,7 +203,6 @@ export const streamPendingCases: readonly Script[] = [
       SET str v
       XINFO STREAM str
       XINFO GROUPS str
-      XINFO CONSUMERS str g
-    `,
-  ),
+      XINFO CONSUMERS str g`,
+}),
 ];

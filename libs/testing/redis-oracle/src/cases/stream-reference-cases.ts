@@ -1,4 +1,4 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scriptsFor } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 import { entries } from './stream-entries.ts';
 
@@ -22,9 +22,8 @@ const trimmings = [
 
 /** Deleting entries with a choice of what that means for the groups. */
 export const streamReferenceCases: readonly Script[] = [
-  script(
-    'XDELEX and XACKDEL with wrong arguments',
-    String.raw`
+  ...scriptsFor(newest, {
+'XDELEX and XACKDEL with wrong arguments': String.raw`
       SET text x
       XDELEX text IDS 5 1
       XACKDEL text g IDS 5 1
@@ -46,13 +45,8 @@ export const streamReferenceCases: readonly Script[] = [
       XDELEX s IDS 2 1 bad
       XDELEX s IDS 2 1 +
       XACKDEL s g IDS 2 1 bad
-      XLEN s
-    `,
-    newest,
-  ),
-  script(
-    'XDELEX and XACKDEL',
-    String.raw`
+      XLEN s`,
+'XDELEX and XACKDEL': String.raw`
       ${entries('s', 9, (i) => `f ${i}`)}
       XDELEX s ACKED IDS 2 9 10
       XGROUP CREATE s g 0
@@ -73,13 +67,8 @@ export const streamReferenceCases: readonly Script[] = [
       XPENDING s g - + 10
       XPENDING s h - + 10
       XRANGE s - +
-      XINFO STREAM s
-    `,
-    newest,
-  ),
-  script(
-    'XADD and XTRIM with KEEPREF, DELREF and ACKED',
-    String.raw`
+      XINFO STREAM s`,
+'XADD and XTRIM with KEEPREF, DELREF and ACKED': String.raw`
       XADD s ACKED ACKED 1 f v
       XADD s ACKED DELREF 1 f v
       XTRIM s ACKED KEEPREF MAXLEN 1
@@ -99,10 +88,8 @@ export const streamReferenceCases: readonly Script[] = [
       XTRIM s KEEPREF MAXLEN 7
       XPENDING s g - + 10
       XRANGE s - +
-      XINFO STREAM s
-    `,
-    newest,
-  ),
+      XINFO STREAM s`,
+}),
   ...['DELREF', 'ACKED'].map((policy) =>
     script(
       `XTRIM with ${policy} over several nodes`,

@@ -1,12 +1,11 @@
-import { script } from '@kiwi/redis-recording';
+import { script, scripts } from '@kiwi/redis-recording';
 import type { Script } from '@kiwi/redis-recording';
 import { entries } from './stream-entries.ts';
 
 /** Commands that remove entries from streams, and what remains of the nodes. */
 export const streamTrimCases: readonly Script[] = [
-  script(
-    'XDEL, XTRIM, XSETID',
-    String.raw`
+  ...scripts({
+'XDEL, XTRIM, XSETID': String.raw`
       XDEL absent 1-0
       XDEL absent x
       XTRIM absent MAXLEN 1
@@ -68,12 +67,8 @@ export const streamTrimCases: readonly Script[] = [
       XINFO STREAM s
       XADD s * a 1
       XINFO STREAM s
-      XSETID s + ENTRIESADDED 5
-    `,
-  ),
-  script(
-    'a node that was emptied by MINID stays',
-    String.raw`
+      XSETID s + ENTRIESADDED 5`,
+'a node that was emptied by MINID stays': String.raw`
       XADD s 1-0 a 1
       XADD s 2-0 a 1
       XADD s 3-0 a 1
@@ -94,9 +89,8 @@ export const streamTrimCases: readonly Script[] = [
       XSETID t 7-0 MAXDELETEDID 1-0
       XSETID t 2-0
       XADD t 3-0 a 1
-      XRANGE t - +
-    `,
-  ),
+      XRANGE t - +`,
+}),
   ...[
     'f v',
     'a 1 b 2 c 3',

@@ -1,11 +1,8 @@
-import { newestValkey, script } from '@kiwi/redis-recording';
-import type { Script } from '@kiwi/redis-recording';
+import { newestValkey, scripts } from '@kiwi/redis-recording';
 
 /** What only Valkey has. */
-export const valkeyCases: readonly Script[] = [
-  script(
-    'DELIFEQ',
-    `
+export const valkeyCases = scripts({
+'DELIFEQ': `
     RPUSH l x
     SET a 1
     DELIFEQ l x
@@ -14,10 +11,7 @@ export const valkeyCases: readonly Script[] = [
     SET a 2 IFEQ 1
     DELIFEQ a 2
     EXISTS a`,
-  ),
-  script(
-    'BITCOUNT with a start alone',
-    `
+'BITCOUNT with a start alone': `
     SET s foobar
     BITCOUNT s 2
     BITCOUNT s -2
@@ -25,10 +19,7 @@ export const valkeyCases: readonly Script[] = [
     BITCOUNT s 20
     BITCOUNT s x
     BITCOUNT no 1`,
-  ),
-  script(
-    'HSETEX with a condition on the key',
-    `
+'HSETEX with a condition on the key': `
     RPUSH l x
     HSETEX l NX FIELDS 1 f v
     HSETEX h XX FIELDS 1 f v
@@ -38,19 +29,13 @@ export const valkeyCases: readonly Script[] = [
     HSETEX h NX FIELDS 1 g v
     HSETEX h XX FNX EX 5000 FIELDS 1 g v
     HTTL h FIELDS 2 f g`,
-  ),
-  script(
-    'ZSCAN with NOSCORES',
-    `
+'ZSCAN with NOSCORES': `
     ZADD z 1 a 2 b 3 noscores
     ZSCAN z 0 NOSCORES
     ZSCAN z 0 MATCH noscores
     ZSCAN z 0 NOSCORES MATCH a COUNT 5
     ZSCAN no 0 NOSCORES`,
-  ),
-  script(
-    'BYPOLYGON',
-    `
+'BYPOLYGON': `
     GEOADD g 13.361389 38.115556 palermo 15.087269 37.502669 catania 12.5 41.9 rome
     GEOSEARCH g BYPOLYGON 3 12 36 17 37 13 40 WITHDIST WITHCOORD WITHHASH
     GEOSEARCH g BYPOLYGON 3 12 36 17 37 13 40 DESC COUNT 1
@@ -69,5 +54,4 @@ export const valkeyCases: readonly Script[] = [
     ZRANGE d 0 -1 WITHSCORES
     GEOSEARCHSTORE d g BYPOLYGON 3 1 1 2 2 3 1
     EXISTS d`,
-  ),
-].map((one) => ({ ...one, server: newestValkey }));
+}).map((one) => ({ ...one, server: newestValkey }));

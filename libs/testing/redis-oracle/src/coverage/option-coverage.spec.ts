@@ -1,8 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { CommandInfo } from '@kiwi/commands';
 import { parseSyntax } from '@kiwi/commands/testing';
-import { matchSyntax } from './match-syntax.ts';
-import { OptionCoverage } from './option-coverage.ts';
+import { matchSyntax, OptionCoverage } from './option-coverage.ts';
 
 const names = (syntax: string, call: string): readonly string[] | undefined =>
   matchSyntax(parseSyntax(syntax), call === '' ? [] : call.split(' '))?.map(({ name }) => name);

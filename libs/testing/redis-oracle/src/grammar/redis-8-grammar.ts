@@ -7,17 +7,13 @@ const deadline = (pick: Choice) =>
   pick.chance(0.5) ? ['EXAT', pick.of('4102444800', '4200000000')] : ['PXAT', '4102444800123'];
 const expiry = (pick: Choice) =>
   pick.chance(0.7) ? deadline(pick) : [pick.of('EX', 'px'), pick.of('5000000', '0', 'x')];
-const counted = (words: readonly string[], width: number) => [
-  String(words.length / width),
-  ...words,
-];
-const fields = (pick: Choice) => [
-  'FIELDS',
-  ...counted(
-    pick.several(3, () => [pick.field()]),
-    1,
-  ),
-];
+/** One to `max` items after their number. */
+function counted(pick: Choice, max: number, make: () => string[]): string[] {
+  const items = Array.from({ length: 1 + pick.below(max) }, make);
+  return [String(items.length), ...items.flat()];
+}
+
+const fields = (pick: Choice) => ['FIELDS', ...counted(pick, 3, () => [pick.field()])];
 const ofFields = (pick: Choice) => [pick.key(), ...fields(pick)];
 const expire = (time: string) => (pick: Choice) => [
   pick.key(),
@@ -47,7 +43,7 @@ function increx(pick: Choice): string[] {
 function counting(pick: Choice): string[] {
   const keys = pick.several(3, () => [pick.key()]);
   const weights = keys.map(() => pick.of('1', '2.5', '-1', '0', 'inf'));
-  return [...counted(keys, 1), ...pick.maybe('WEIGHTS', ...weights), 'AGGREGATE', 'COUNT'];
+  return [String(keys.length), ...keys, ...pick.maybe('WEIGHTS', ...weights), 'AGGREGATE', 'COUNT'];
 }
 
 /** What Redis 7.4 and 8 have added outside streams, with calls that give it data to work on. */
@@ -62,15 +58,10 @@ export const redis8Grammar: Grammar = {
     delex: (pick) => [pick.key(), ...(pick.chance(0.5) ? comparison(pick) : [])],
     digest: (pick) => [pick.key()],
     msetex: (pick) => [
-      ...counted(
-        pick.several(2, () => [pick.key(), value(pick)]),
-        2,
-      ),
-      ...[
-        ...pick.maybe(pick.of('NX', 'XX')),
-        ...pick.maybe('KEEPTTL'),
-        ...pick.maybe(...expiry(pick)),
-      ],
+      ...counted(pick, 2, () => [pick.key(), value(pick)]),
+      ...pick.maybe(pick.of('NX', 'XX')),
+      ...pick.maybe('KEEPTTL'),
+      ...pick.maybe(...expiry(pick)),
     ],
     increx,
     bitop: (pick) => [
@@ -99,13 +90,7 @@ export const fieldExpiryGrammar: Grammar = {
     hsetex: (pick) => [
       ...[pick.key(), ...pick.maybe(pick.of('FNX', 'FXX'))],
       ...(pick.chance(0.5) ? deadline(pick) : pick.maybe('KEEPTTL')),
-      ...[
-        'FIELDS',
-        ...counted(
-          pick.several(3, () => [pick.field(), value(pick)]),
-          2,
-        ),
-      ],
+      ...['FIELDS', ...counted(pick, 3, () => [pick.field(), value(pick)])],
     ],
     hgetex: (pick) => [
       pick.key(),

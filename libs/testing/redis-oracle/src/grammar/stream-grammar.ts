@@ -13,13 +13,8 @@ function newId(pick: Choice): string {
   return pick.of(`${ms}-*`, '60-*', '60-*', `${ms}-1`, `${ms}-0`, ms);
 }
 
-function from(pick: Choice): string {
-  return pick.chance(0.5) ? '-' : pick.of(id(pick), `(${id(pick)}`);
-}
-
-function to(pick: Choice): string {
-  return pick.chance(0.5) ? '+' : pick.of(id(pick), `(${id(pick)}`);
-}
+const from = (pick: Choice) => (pick.chance(0.5) ? '-' : pick.of(id(pick), `(${id(pick)}`));
+const to = (pick: Choice) => (pick.chance(0.5) ? '+' : pick.of(id(pick), `(${id(pick)}`));
 
 function fields(pick: Choice): string[] {
   return pick.chance(0.6)
@@ -37,24 +32,15 @@ function trimming(pick: Choice): string[] {
   return [...strategy, ...limit].filter((argument) => argument !== '');
 }
 
-function group(pick: Choice): string {
-  return pick.of('g', 'g', 'g', 'h', '', 'nosuch');
-}
+const group = (pick: Choice) => pick.of('g', 'g', 'g', 'h', '', 'nosuch');
 
 const consumers = ['alice', 'bob', 'c\xff'];
 
-function consumer(pick: Choice): string {
-  return pick.of(...consumers);
-}
-
-function count(pick: Choice): string[] {
-  return pick.maybe('COUNT', pick.of('1', '2', '7', '100', '0', '-1'));
-}
+const consumer = (pick: Choice) => pick.of(...consumers);
+const count = (pick: Choice) => pick.maybe('COUNT', pick.of('1', '2', '7', '100', '0', '-1'));
 
 /** Either almost zero or very large, because idle times depend on the clock. */
-function minIdle(pick: Choice): string {
-  return pick.of('0', '0', '0', '100000', '-1', 'x');
-}
+const minIdle = (pick: Choice) => pick.of('0', '0', '0', '100000', '-1', 'x');
 
 export const streamGrammar: Grammar = {
   group: 'stream',

@@ -41,9 +41,7 @@ function position(pick: Choice): string {
   return pick.of('0', '1', '7', '9', '2000', '-1', '-2', '-30', '9000', 'x');
 }
 
-function unit(pick: Choice): string {
-  return pick.of('BIT', 'BYTE', 'bit', 'wrong');
-}
+const unit = (pick: Choice) => pick.of('BIT', 'BYTE', 'bit', 'wrong');
 
 function fieldType(pick: Choice): string {
   return pick.of('i8', 'u8', 'u1', 'i1', 'i5', 'u16', 'u48', 'i49', 'u63', 'i64', 'u64', 'x');
@@ -96,9 +94,7 @@ export const bitmapGrammar: Grammar = {
   state: (key) => [['GET', key]],
 };
 
-function element(pick: Choice): string {
-  return pick.chance(0.3) ? pick.value() : `element:${pick.below(2000)}`;
-}
+const element = (pick: Choice) => (pick.chance(0.3) ? pick.value() : `element:${pick.below(2000)}`);
 
 /** Some elements, sometimes enough to make the encoding dense. */
 function elements(pick: Choice): string[] {

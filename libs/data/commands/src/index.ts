@@ -5,7 +5,7 @@ export { encodingOf } from './table/value-types.ts';
 export type { EncodingLimits } from './table/encoding-limits.ts';
 export { memoryUsage } from './generic/memory/memory-usage.ts';
 export { globMatch } from './table/glob-match.ts';
-export { integerArgument } from './table/arguments.ts';
+export { integerArgument, waitTimeoutOf } from './table/arguments.ts';
 export { CommandError, noSuchKey, syntaxError } from './table/command-error.ts';
 export { writeCommandDocs } from './table/command-docs-reply.ts';
 export { writeCommandInfo } from './table/command-info-reply.ts';
@@ -38,14 +38,12 @@ export {
   describeLacking,
   lackingDataOfCall,
   lackingDataOfRecord,
+  lackingTypeOf,
 } from './replicated/lacking-data.ts';
 export type { LackingData } from './replicated/lacking-data.ts';
-export { lackingTypeOf } from './replicated/lacking-types.ts';
 export { LeftOutKeys } from './replicated/left-out-keys.ts';
 export type { LeftOutKey } from './replicated/left-out-keys.ts';
 export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replicated-commands.ts';
-export { waitTimeoutOf } from './table/timeouts.ts';
-export { copyOf } from './generic/keys/copy.ts';
-export { replyBytesMax, replyTooLarge } from './limits/reply-budget.ts';
-export { obeysSizeLimits } from './limits/size-budget.ts';
+export { copyOf } from './generic/keys/rename-and-copy.ts';
+export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-budget.ts';
 export { refusalOfSize, refusalOnArrival } from './limits/size-refusal.ts';

@@ -31,10 +31,7 @@ export const bitcount = bitmapCommand({
     // Redis 7.2 looks at the key first, so it overlooks wrong arguments if there is none.
     if (followsRedis8(keyspace)) checkArguments(args);
     const value = byteStringAt(db, key);
-    if (value.length === 0 && !db.has(key)) {
-      reply.integer(0);
-      return;
-    }
+    if (value.length === 0 && !db.has(key)) return reply.integer(0);
     if (args.length === 3 && keyspace.revision < revision.second) throw syntaxError;
     if (args.length > 5) throw syntaxError;
     const start = Number(integerArgument(args[2] ?? '0'));
@@ -98,10 +95,7 @@ export const bitpos = bitmapCommand({
       rangeArguments(args);
     }
     const value = byteStringAt(db, key);
-    if (value.length === 0 && !db.has(key)) {
-      reply.integer(bit === 1 ? -1 : 0);
-      return;
-    }
+    if (value.length === 0 && !db.has(key)) return reply.integer(bit === 1 ? -1 : 0);
     const { start, end, isBit } = rangeArguments(args);
     if (args.length > 6) throw syntaxError;
     const range = bitRange(value.length, start, end, isBit);

@@ -9,12 +9,11 @@ import {
 import type { BitFieldOverflow, BitFieldType, ByteString, Int64 } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { growthWork } from '../limits/work.ts';
-import { StringEdit } from '../string/string-edit.ts';
-import { storedStringAt } from '../string/string-value.ts';
+import { storedStringAt, StringEdit } from '../string/string-value.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { Work } from '../table/command.ts';
-import { bitmapCommand, oneKey } from '../table/definition.ts';
+import { bitmapCommand, keyAt, oneKey } from '../table/definition.ts';
 import { byteStringAt, checkWritableBit, fieldOffsetArgument } from './bit-arguments.ts';
 
 const invalidType = new CommandError(
@@ -100,11 +99,7 @@ export const bitfield = bitmapCommand({
   flags: ['write', 'denyoom'],
   keys: [
     {
-      type: 'range',
-      first: 1,
-      last: 1,
-      step: 1,
-      flags: ['RW', 'access', 'update', 'variable_flags'],
+      ...keyAt(1, 'RW', 'access', 'update', 'variable_flags'),
       flagsOf: (args) => (isWrite(args) ? ['RW', 'access', 'update'] : ['RO', 'access']),
       notes: 'This command allows both access and modification of the key',
     },

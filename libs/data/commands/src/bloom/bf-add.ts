@@ -1,9 +1,79 @@
+import { bloomErrorRate, BloomFilter, bloomTotal, encodeBloomHeader } from '@kiwi/datatypes';
+import type { BloomLayout, BloomOutcome } from '@kiwi/datatypes';
+import type { ReplySink } from '@kiwi/resp-protocol';
 import { byDemand } from '../limits/work.ts';
-import type { DataCommand } from '../table/command.ts';
-import { addItems, writeOutcome, writeOutcomes } from './add-items.ts';
-import { bloomAt, readsBloom, writesBloom } from './bloom-command.ts';
-import { demandOfAdding, demandOfLooking } from './bloom-growth.ts';
-import { defaultSettings, layoutFor } from './bloom-settings.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
+import {
+  bloomAt,
+  bloomForWrite,
+  defaultSettings,
+  demandOfAdding,
+  demandOfLooking,
+  layoutFor,
+  readsBloom,
+  writesBloom,
+} from './bloom-command.ts';
+
+const refusals = {
+  full: 'ERR non scaling filter is full',
+  tooLarge: 'ERR problem inserting into filter: it has reached its greatest size',
+} as const;
+
+/**
+ * Adds items to the filter of a key. Returns their outcomes, up to the first that does not fit.
+ * @param created gives the layout if the key does not exist
+ */
+export function addItems(
+  { db, effects, isRepeating }: CommandContext,
+  key: string,
+  items: readonly string[],
+  created: () => BloomLayout,
+): readonly BloomOutcome[] {
+  const found = bloomForWrite(db, key);
+  const filter = found ?? new BloomFilter(created());
+  // Another server has other defaults and chooses other sizes, so it gets the layout itself.
+  const creation = !found && effects ? [['BF.LOADCHUNK', key, '1', encodeBloomHeader(filter)]] : [];
+  const excess = isRepeating === true ? excessOf(filter) : 0;
+  const outcomes: BloomOutcome[] = [];
+  let held = 0;
+  for (const item of items) {
+    const outcome = filter.add(item, excess);
+    // A followed Redis also passes on the items that it has refused.
+    if (outcome === 'full' && isRepeating === true) break;
+    outcomes.push(outcome);
+    if (outcome === 'full' || outcome === 'tooLarge') break;
+    held++;
+  }
+  if (found === undefined) {
+    db.put(key, filter);
+    db.notify('g', 'bloom.reserve', key);
+  }
+  if (outcomes.includes('added')) db.notify('g', 'bloom.add', key);
+  // An item that seems present here may be new to a replica with other layers.
+  effects?.replaceAll(
+    held === 0 ? creation : [...creation, ['BF.MADD', key, ...items.slice(0, held)]],
+  );
+  return outcomes;
+}
+
+/**
+ * A false positive takes no room, and each server has other ones. So another server's full filter
+ * may hold some items more than its capacity. The result is far more than chance can give.
+ */
+function excessOf(layout: BloomLayout): number {
+  const falsePositives = bloomErrorRate(layout) * bloomTotal(layout.layers, 'capacity');
+  return Math.floor(1.25 * falsePositives) + 8;
+}
+
+function writeOutcome(reply: ReplySink, outcome: BloomOutcome): void {
+  if (outcome === 'full' || outcome === 'tooLarge') reply.error(refusals[outcome]);
+  else reply.boolean(outcome === 'added');
+}
+
+export function writeOutcomes(reply: ReplySink, outcomes: readonly BloomOutcome[]): void {
+  reply.array(outcomes.length);
+  for (const outcome of outcomes) writeOutcome(reply, outcome);
+}
 
 const defaultLayout = layoutFor(defaultSettings);
 const created = () => defaultLayout;

@@ -5,8 +5,13 @@ import { byDemand } from '../limits/work.ts';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
-import { bloomAt, existingBloomAt, readsBloom } from './bloom-command.ts';
-import { grownFor, stepsOfAllLayers } from './bloom-growth.ts';
+import {
+  bloomAt,
+  existingBloomAt,
+  grownFor,
+  readsBloom,
+  stepsOfAllLayers,
+} from './bloom-command.ts';
 
 const invalidField = new CommandError('Invalid information value');
 

@@ -7,12 +7,12 @@ import type { DataCommand } from '../table/command.ts';
 import {
   bloomAt,
   bloomForWrite,
+  demandOfAdding,
   existingBloomAt,
   notFound,
   readsBloom,
   writesBloom,
 } from './bloom-command.ts';
-import { demandOfAdding } from './bloom-growth.ts';
 
 // An iterator is the number of bytes up to the end of its chunk, plus one. The header has none.
 const headerIterator = 1;

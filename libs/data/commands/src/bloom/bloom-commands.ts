@@ -1,8 +1,7 @@
 import type { DataCommand } from '../table/command.ts';
 import { bfAdd, bfExists, bfMadd, bfMexists } from './bf-add.ts';
 import { bfCard, bfDebug, bfInfo } from './bf-info.ts';
-import { bfInsert } from './bf-insert.ts';
-import { bfReserve } from './bf-reserve.ts';
+import { bfInsert, bfReserve } from './bf-reserve-and-insert.ts';
 import { bfLoadchunk, bfScandump } from './bf-scandump.ts';
 
 /** The commands of Redis's group "bf". */

@@ -94,23 +94,27 @@ function isAsync(args: readonly string[]): boolean {
   return option === 'async';
 }
 
-export const flushdb: DataCommand = {
-  name: 'flushdb',
-  syntax: '[flush-type(ASYNC@4.0.0 | SYNC@6.2.0)]',
-  history: [
+const flushing = {
+syntax: '[flush-type(ASYNC@4.0.0 | SYNC@6.2.0)]',
+history: [
     ['4.0.0', 'Accepts ASYNC.'],
     ['6.2.0', 'Accepts SYNC.'],
   ],
-  arity: -1,
-  flags: ['write'],
-  group: 'server',
-  categories: ['keyspace', 'write', 'slow', 'dangerous'],
-  keys: [],
-  since: '1.0.0',
+arity: -1,
+flags: ['write'],
+group: 'server',
+categories: ['keyspace', 'write', 'slow', 'dangerous'],
+keys: [],
+since: '1.0.0',
+complexity: 'O(1); memory is freed in the background.',
+tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
+work: 'constant',
+} as const;
+
+export const flushdb: DataCommand = {
+...flushing,
+  name: 'flushdb',
   summary: 'Deletes all keys of the selected database.',
-  complexity: 'O(1); memory is freed in the background.',
-  tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
-  work: 'constant',
   wholeDatabases: 'selected',
   handler: ({ db, keyspace }, args, reply) => {
     if (isAsync(args)) keyspace.lazyFreedObjects += db.size;
@@ -120,22 +124,9 @@ export const flushdb: DataCommand = {
 };
 
 export const flushall: DataCommand = {
+...flushing,
   name: 'flushall',
-  syntax: '[flush-type(ASYNC@4.0.0 | SYNC@6.2.0)]',
-  history: [
-    ['4.0.0', 'Accepts ASYNC.'],
-    ['6.2.0', 'Accepts SYNC.'],
-  ],
-  arity: -1,
-  flags: ['write'],
-  group: 'server',
-  categories: ['keyspace', 'write', 'slow', 'dangerous'],
-  keys: [],
-  since: '1.0.0',
   summary: 'Deletes all keys of all databases.',
-  complexity: 'O(1); memory is freed in the background.',
-  tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
-  work: 'constant',
   wholeDatabases: 'all',
   handler: ({ keyspace }, args, reply) => {
     if (isAsync(args)) {

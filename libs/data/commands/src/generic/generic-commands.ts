@@ -1,12 +1,19 @@
 import type { DataCommand } from '../table/command.ts';
 import { dbsize, flushall, flushdb, swapdb } from './databases.ts';
-import { expire, expireat, persist, pexpire, pexpireat } from './expiry/expire.ts';
-import { expiretime, pexpiretime, pttl, ttl } from './expiry/ttl.ts';
+import {
+  expire,
+  expireat,
+  expiretime,
+  persist,
+  pexpire,
+  pexpireat,
+  pexpiretime,
+  pttl,
+  ttl,
+} from './expiry/expire-and-ttl.ts';
 import { keys, randomkey, scan } from './iteration/scan.ts';
-import { copy } from './keys/copy.ts';
-import { del, unlink } from './keys/del.ts';
-import { exists, touch, type } from './keys/exists.ts';
-import { move, rename, renamenx } from './keys/rename.ts';
+import { copy, move, rename, renamenx } from './keys/rename-and-copy.ts';
+import { del, exists, touch, type, unlink } from './keys/exists-and-del.ts';
 import { object } from './object/object.ts';
 import { dump, restore } from './serialization/restore.ts';
 import { sort, sortRo } from './sort/sort.ts';

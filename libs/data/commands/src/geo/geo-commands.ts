@@ -1,6 +1,5 @@
 import type { DataCommand } from '../table/command.ts';
-import { geodist, geohash, geopos } from './geo-read.ts';
-import { geoadd } from './geoadd.ts';
+import { geoadd, geodist, geohash, geopos } from './geo-positions.ts';
 import {
   georadius,
   georadiusbymember,

@@ -3,13 +3,20 @@ import { hexpire, hexpireat, hpexpire, hpexpireat } from './field-expiry/hexpire
 import { hgetdel, hgetex } from './field-expiry/hgetex.ts';
 import { hsetex } from './field-expiry/hsetex.ts';
 import { hexpiretime, hpersist, hpexpiretime, hpttl, httl } from './field-expiry/httl.ts';
-import { withOptionsAnywhere } from './field-expiry/option-order.ts';
-import { hexists, hget, hmget, hstrlen } from './hget.ts';
-import { hgetall, hkeys, hlen, hvals } from './hgetall.ts';
-import { hincrby, hincrbyfloat } from './hincrby.ts';
-import { hrandfield } from './hrandfield.ts';
-import { hscan } from './hscan.ts';
-import { hdel, hmset, hset, hsetnx } from './hset.ts';
+import { withOptionsAnywhere } from './field-expiry/field-arguments.ts';
+import {
+  hexists,
+  hget,
+  hgetall,
+  hkeys,
+  hlen,
+  hmget,
+  hrandfield,
+  hscan,
+  hstrlen,
+  hvals,
+} from './hash-reads.ts';
+import { hdel, hincrby, hincrbyfloat, hmset, hset, hsetnx } from './hash-writes.ts';
 
 /** The commands of Redis's group "hash". */
 export const hashCommands: readonly DataCommand[] = [

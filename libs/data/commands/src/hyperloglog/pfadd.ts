@@ -49,10 +49,7 @@ export const pfadd = hyperLogLogCommand({
     const key = args[1] as string;
     const old = hyperLogLogAt(db, key);
     // A full HyperLogLog hardly ever changes, so check before copying it.
-    if (old !== undefined && holdsAll(old, args, 2)) {
-      reply.integer(0);
-      return;
-    }
+    if (old !== undefined && holdsAll(old, args, 2)) return reply.integer(0);
     const counter = new HyperLogLog(old ?? emptyHyperLogLog());
     try {
       for (let i = 2; i < args.length; i++) counter.add(args[i] as string);
@@ -79,12 +76,7 @@ export const pfcount = hyperLogLogCommand({
   arity: -2,
   flags: ['readonly'],
   keys: [
-    {
-      type: 'range',
-      first: 1,
-      last: -1,
-      step: 1,
-      flags: ['RW', 'access'],
+    { ...keysFrom(1, 'RW', 'access'),
       notes:
         'RW because it may change the internal representation of the key, and propagate to replicas',
     },

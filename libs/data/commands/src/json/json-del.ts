@@ -7,8 +7,7 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import { wrongArgumentCount } from '../table/arguments.ts';
-import { rootForWrite, storeRoot } from './json-at.ts';
-import { jsonCommand, missingKey } from './json-command.ts';
+import { jsonCommand, missingKey, rootForWrite, storeRoot } from './json-command.ts';
 import type { JsonCommand } from './json-command.ts';
 import { pathOf } from './matches.ts';
 import { changed, outermost, without } from './path/edit.ts';

@@ -13,8 +13,7 @@ import {
 import type { JsonLayout, JsonNode } from '@kiwi/datatypes';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import { rootAt } from './json-at.ts';
-import { jsonCommand, missingPath } from './json-command.ts';
+import { jsonCommand, missingPath, rootAt } from './json-command.ts';
 import { bytes, bytesOfAll, checkReplyValues } from './json-memory.ts';
 import type { JsonWork } from './json-work.ts';
 import type { JsonPath, Match } from './path/json-path.ts';

@@ -12,7 +12,7 @@ import {
 import type { JsonNode } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
-import { mebibytes } from '../limits/reply-budget.ts';
+import { mebibytes } from '../limits/size-budget.ts';
 import { valueTooLarge } from '../limits/size-refusal.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';

@@ -9,8 +9,7 @@ import {
 import type { JsonArray, JsonNode } from '@kiwi/datatypes';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { allKeys } from '../table/definition.ts';
-import { putRoot, rootForWrite } from './json-at.ts';
-import { jsonCommand, missingPath } from './json-command.ts';
+import { jsonCommand, missingPath, putRoot, rootForWrite } from './json-command.ts';
 import type { JsonCall } from './json-command.ts';
 import { halfBytes } from './json-memory.ts';
 import { newMemberAt, withValue } from './json-set.ts';

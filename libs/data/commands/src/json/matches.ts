@@ -2,8 +2,7 @@ import { isJsonInteger, isJsonNumber, JsonArray, JsonObject } from '@kiwi/dataty
 import type { JsonNode } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
-import { rootAt, rootForWrite, storeRoot } from './json-at.ts';
-import { missingKey } from './json-command.ts';
+import { missingKey, rootAt, rootForWrite, storeRoot } from './json-command.ts';
 import type { JsonCall } from './json-command.ts';
 import { bytes } from './json-memory.ts';
 import { changed } from './path/edit.ts';

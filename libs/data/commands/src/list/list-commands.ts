@@ -1,11 +1,18 @@
 import type { DataCommand } from '../table/command.ts';
-import { lindex, lset } from './lindex.ts';
-import { linsert, lrem } from './linsert.ts';
+import { lindex, linsert, llen, lpos, lrange, lrem, lset, ltrim } from './list-elements.ts';
 import { blmove, brpoplpush, lmove, rpoplpush } from './lmove.ts';
-import { blmpop, blpop, brpop, lmpop, lpop, rpop } from './lpop.ts';
-import { lpos } from './lpos.ts';
-import { lpush, lpushx, rpush, rpushx } from './lpush.ts';
-import { llen, lrange, ltrim } from './lrange.ts';
+import {
+  blmpop,
+  blpop,
+  brpop,
+  lmpop,
+  lpop,
+  lpush,
+  lpushx,
+  rpop,
+  rpush,
+  rpushx,
+} from './push-and-pop.ts';
 
 /** The commands of Redis's group "list". */
 export const listCommands: readonly DataCommand[] = [

@@ -4,7 +4,7 @@ import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { CommandContext, KeySpec } from '../table/command.ts';
 import { keyAt, listCommand } from '../table/definition.ts';
-import { timeoutArgument } from '../table/timeouts.ts';
+import { timeoutArgument } from '../table/arguments.ts';
 import { deleteEmptyList, isList, listAt, listEnd, listForWrite, pop, pushAt } from './list-at.ts';
 import type { ListEnd } from './list-at.ts';
 

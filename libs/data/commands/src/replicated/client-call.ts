@@ -1,5 +1,5 @@
 import { portableFunctionPayload } from '@kiwi/rdb';
-import { withFieldsLast } from '../hash/field-expiry/option-order.ts';
+import { withFieldsLast } from '../hash/field-expiry/field-arguments.ts';
 import { isComparison } from '../string/comparison.ts';
 import { isExpiryUnit } from '../string/extended-options.ts';
 

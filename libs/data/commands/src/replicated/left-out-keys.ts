@@ -1,9 +1,9 @@
 import { databaseCount, keySlot } from '@kiwi/keyspace';
-import { del } from '../generic/keys/del.ts';
+import { del } from '../generic/keys/exists-and-del.ts';
 import { CommandError } from '../table/command-error.ts';
 import { keysOf } from '../table/command-keys.ts';
 import type { DataCommand } from '../table/command.ts';
-import { isCommandFor } from './lacking-types.ts';
+import { isCommandFor } from './lacking-data.ts';
 import { leaveOut, trimmedSlots, trimSlots } from './replicated-commands.ts';
 
 /** The names are part of every checkpoint. */

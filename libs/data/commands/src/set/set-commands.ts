@@ -1,5 +1,5 @@
 import type { DataCommand } from '../table/command.ts';
-import { sadd, smove, srem } from './sadd.ts';
+import { sadd, smove, spop, srandmember, srem } from './set-writes.ts';
 import {
   sdiff,
   sdiffstore,
@@ -8,10 +8,8 @@ import {
   sinterstore,
   sunion,
   sunionstore,
-} from './set-operation.ts';
-import { scard, sismember, smembers, smismember } from './smembers.ts';
-import { spop, srandmember } from './spop.ts';
-import { sscan } from './sscan.ts';
+} from './set-algebra.ts';
+import { scard, sismember, smembers, smismember, sscan } from './set-reads.ts';
 
 /** The commands of Redis's group "set". */
 export const setCommands: readonly DataCommand[] = [

@@ -8,10 +8,26 @@ import {
   zunion,
   zunionstore,
 } from './algebra/algebra-commands.ts';
-import { zadd, zincrby } from './zadd.ts';
-import { zcard, zcount, zlexcount } from './zcount.ts';
+import {
+  zadd,
+  zincrby,
+  zrem,
+  zremrangebylex,
+  zremrangebyrank,
+  zremrangebyscore,
+} from './zadd-and-zrem.ts';
+import {
+  zcard,
+  zcount,
+  zlexcount,
+  zmscore,
+  zrandmember,
+  zrank,
+  zrevrank,
+  zscan,
+  zscore,
+} from './sorted-set-reads.ts';
 import { bzmpop, bzpopmax, bzpopmin, zmpop, zpopmax, zpopmin } from './zpopmin.ts';
-import { zrandmember } from './zrandmember.ts';
 import {
   zrange,
   zrangebylex,
@@ -21,9 +37,6 @@ import {
   zrevrangebylex,
   zrevrangebyscore,
 } from './zrange.ts';
-import { zmscore, zrank, zrevrank, zscore } from './zrank.ts';
-import { zrem, zremrangebylex, zremrangebyrank, zremrangebyscore } from './zrem.ts';
-import { zscan } from './zscan.ts';
 
 /** The commands of Redis's group "sorted-set". */
 export const sortedSetCommands: readonly DataCommand[] = [

@@ -4,16 +4,15 @@ import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { obeysSizeLimits } from '../limits/size-budget.ts';
-import { countArgument } from '../table/arguments.ts';
+import { countArgument, timeoutArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { oneKey, sortedSetCommand } from '../table/definition.ts';
 import { multiPopArguments, popOfFirst, popOrWait } from '../table/pop-first.ts';
 import type { Pop } from '../table/pop-first.ts';
-import { timeoutArgument } from '../table/timeouts.ts';
 import { writeElement, writeElementCount, writeScore } from './score-reply.ts';
 import { removeRangeAt, sortedSetAt } from './sorted-set-at.ts';
-import { zadd } from './zadd.ts';
+import { zadd } from './zadd-and-zrem.ts';
 
 /** An end of a sorted set. */
 type ScoreEnd = 'min' | 'max';

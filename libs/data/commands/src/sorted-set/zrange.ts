@@ -3,7 +3,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { perElement, whenStoring } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext, KeySpec } from '../table/command.ts';
+import type { CommandHandler, KeySpec } from '../table/command.ts';
 import { keyAt, oneKey, sortedSetCommand } from '../table/definition.ts';
 import { rangeArgument } from './range-bounds.ts';
 import type { Range, RangeKind, RankRange } from './range-bounds.ts';
@@ -94,16 +94,13 @@ function writeRange(reply: ReplySink, set: ReadonlySortedSetValue, request: Rang
   }
 }
 
-function answerRange(
-  { db }: CommandContext,
-  args: readonly string[],
-  form: RangeForm,
-  reply: ReplySink,
-): void {
-  const request = rangeRequest(args, 2, form);
-  const set = sortedSetAt(db, args[1] as string);
-  if (set === undefined) reply.array(0);
-  else writeRange(reply, set, request);
+function rangeHandler(form: RangeForm): CommandHandler {
+  return ({ db }, args, reply) => {
+    const request = rangeRequest(args, 2, form);
+    const set = sortedSetAt(db, args[1] as string);
+    if (set === undefined) reply.array(0);
+    else writeRange(reply, set, request);
+  };
 }
 
 const common = {
@@ -123,7 +120,7 @@ export const zrange = sortedSetCommand({
   history: [['6.2.0', 'Accepts REV, BYSCORE, BYLEX and LIMIT.']],
   since: '1.2.0',
   summary: 'Returns the elements of a sorted set within a range of positions, scores or members.',
-  handler: (context, args, reply) => answerRange(context, args, {}, reply),
+  handler: rangeHandler({}),
 });
 
 const storeKeys: readonly KeySpec[] = [keyAt(1, 'OW', 'update'), keyAt(2, 'RO', 'access')];
@@ -166,8 +163,7 @@ export const zrevrange = sortedSetCommand({
   syntax: 'key start:integer stop:integer [WITHSCORES]',
   since: '1.2.0',
   summary: 'Returns the elements at positions of a sorted set, the highest score first.',
-  handler: (context, args, reply) =>
-    answerRange(context, args, { kind: 'rank', isReverse: true }, reply),
+  handler: rangeHandler({ kind: 'rank', isReverse: true }),
 });
 
 export const zrangebyscore = sortedSetCommand({
@@ -178,8 +174,7 @@ export const zrangebyscore = sortedSetCommand({
   history: [['2.0.0', 'Accepts WITHSCORES.']],
   since: '1.0.5',
   summary: 'Returns the elements of a sorted set within a range of scores.',
-  handler: (context, args, reply) =>
-    answerRange(context, args, { kind: 'score', isReverse: false }, reply),
+  handler: rangeHandler({ kind: 'score', isReverse: false }),
 });
 
 export const zrevrangebyscore = sortedSetCommand({
@@ -190,8 +185,7 @@ export const zrevrangebyscore = sortedSetCommand({
   history: [['2.1.6', 'Accepts ends that do not belong to the range.']],
   since: '2.2.0',
   summary: 'Returns the elements of a sorted set within a range of scores, the highest first.',
-  handler: (context, args, reply) =>
-    answerRange(context, args, { kind: 'score', isReverse: true }, reply),
+  handler: rangeHandler({ kind: 'score', isReverse: true }),
 });
 
 export const zrangebylex = sortedSetCommand({
@@ -201,8 +195,7 @@ export const zrangebylex = sortedSetCommand({
   syntax: `key min max ${limit}`,
   since: '2.8.9',
   summary: 'Returns the elements of a sorted set of equal scores within a range of members.',
-  handler: (context, args, reply) =>
-    answerRange(context, args, { kind: 'lex', isReverse: false }, reply),
+  handler: rangeHandler({ kind: 'lex', isReverse: false }),
 });
 
 export const zrevrangebylex = sortedSetCommand({
@@ -213,6 +206,5 @@ export const zrevrangebylex = sortedSetCommand({
   since: '2.8.9',
   summary:
     'Returns the elements of a sorted set of equal scores within a range of members, the last first.',
-  handler: (context, args, reply) =>
-    answerRange(context, args, { kind: 'lex', isReverse: true }, reply),
+  handler: rangeHandler({ kind: 'lex', isReverse: true }),
 });

@@ -10,7 +10,7 @@ import type {
 import type { CommandContext } from '../table/command.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { countAfterDelivery } from './deliveries.ts';
-import { claimableEntries } from './idle-claims.ts';
+import { claimableEntries } from './delivery-limit.ts';
 import type { ReadArguments } from './read-arguments.ts';
 
 /** A consumer that reads a stream. */

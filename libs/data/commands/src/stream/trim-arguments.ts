@@ -3,8 +3,8 @@ import type { Int64, StreamId, StreamValue, TrimOptions } from '@kiwi/datatypes'
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import { idArgument } from './id-arguments.ts';
-import { policyOf, References } from './references.ts';
-import type { ReferencePolicy } from './references.ts';
+import { policyOf, References } from './xdel.ts';
+import type { ReferencePolicy } from './xdel.ts';
 
 /** The default limit of entries that approximate trimming removes per call. */
 const defaultLimit = 100 * nodeEntriesMax;

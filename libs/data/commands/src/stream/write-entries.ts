@@ -1,7 +1,7 @@
 import { formatStreamId } from '@kiwi/datatypes';
 import type { EntryCursor, ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { ReplyBudget } from '../limits/reply-budget.ts';
+import { ReplyBudget } from '../limits/size-budget.ts';
 import type { CommandContext } from '../table/command.ts';
 
 export function entriesBudget(context: CommandContext): ReplyBudget {
@@ -69,4 +69,16 @@ export function beginStream(key: string, reply: ReplySink): void {
  */
 export function signed(value: Uint64): number | bigint {
   return typeof value === 'number' ? value : BigInt.asIntN(64, value);
+}
+
+/** Writes fields of a map that has begun, in their order. */
+export function writeFacts(
+  reply: ReplySink,
+  facts: Record<string, string | number | bigint | null>,
+): void {
+  for (const [name, value] of Object.entries(facts)) {
+    reply.bulk(name);
+    if (typeof value === 'string' || value === null) reply.bulkOrNull(value);
+    else reply.integer(value);
+  }
 }

@@ -8,7 +8,7 @@ import type {
 import type { Keyspace } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { followsRedis8 } from '../table/later-commands.ts';
-import { signed } from './write-entries.ts';
+import { signed, writeFacts } from './write-entries.ts';
 
 /** Writes three fields of a map that describe how far a group has read. */
 export function writeProgress(
@@ -18,15 +18,11 @@ export function writeProgress(
   reply: ReplySink,
 ): void {
   const { lastId, entriesRead } = group;
-  reply.bulk('last-delivered-id');
-  reply.bulk(formatStreamId(lastId));
-  reply.bulk('entries-read');
-  if (entriesRead === null) reply.null();
-  else reply.integer(signed(entriesRead));
-  reply.bulk('lag');
-  const lag = stream.lagOf(group, followsRedis8(keyspace));
-  if (lag === null) reply.null();
-  else reply.integer(lag);
+  writeFacts(reply, {
+    'last-delivered-id': formatStreamId(lastId),
+    'entries-read': entriesRead === null ? null : signed(entriesRead),
+    lag: stream.lagOf(group, followsRedis8(keyspace)),
+  });
 }
 
 /**
@@ -42,14 +38,11 @@ export function writeFullGroup(
 ): void {
   const hasLaterFields = stream.hasLaterState;
   reply.map(hasLaterFields ? 8 : 7);
-  reply.bulk('name');
-  reply.bulk(group.name);
+  writeFacts(reply, { name: group.name });
   writeProgress(keyspace, stream, group, reply);
-  reply.bulk('pel-count');
-  reply.integer(group.pendingCount);
+  writeFacts(reply, { 'pel-count': group.pendingCount });
   if (hasLaterFields) {
-    reply.bulk('nacked-count');
-    reply.integer(group.releasedCount);
+    writeFacts(reply, { 'nacked-count': group.releasedCount });
   }
   reply.bulk('pending');
   const pending = pendingOfGroup(group, countMax);
@@ -72,14 +65,12 @@ function writeFullConsumer(
   reply: ReplySink,
 ): void {
   reply.map(5);
-  reply.bulk('name');
-  reply.bulk(consumer.name);
-  reply.bulk('seen-time');
-  reply.integer(consumer.seenMs);
-  reply.bulk('active-time');
-  reply.integer(consumer.activeMs);
-  reply.bulk('pel-count');
-  reply.integer(consumer.pendingCount);
+  writeFacts(reply, {
+    name: consumer.name,
+    'seen-time': consumer.seenMs,
+    'active-time': consumer.activeMs,
+    'pel-count': consumer.pendingCount,
+  });
   reply.bulk('pending');
   const pending = pendingOfConsumer(group, consumer, countMax);
   reply.array(pending.length);

@@ -11,7 +11,7 @@ import { revision } from '@kiwi/keyspace';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { streamCommand } from '../table/definition.ts';
+import { keyAt, streamCommand } from '../table/definition.ts';
 import { hasLaterStreams } from './deliveries.ts';
 import { newIdArgument } from './id-arguments.ts';
 import {
@@ -170,11 +170,7 @@ export const xadd = streamCommand({
   flags: ['write', 'denyoom', 'fast'],
   keys: [
     {
-      type: 'range',
-      first: 1,
-      last: 1,
-      step: 1,
-      flags: ['RW', 'update'],
+      ...keyAt(1, 'RW', 'update'),
       notes: 'UPDATE instead of INSERT because of the optional trimming feature',
     },
   ],

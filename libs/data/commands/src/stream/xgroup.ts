@@ -10,9 +10,9 @@ import type { Database, Keyspace } from '@kiwi/keyspace';
 import { releasedEntriesHolder } from '@kiwi/rdb';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { DataCommand, KeyFlag, KeySpec } from '../table/command.ts';
-import { containerOf, helpLines, wrongSubcommandCall } from '../table/container.ts';
-import { streamCommand } from '../table/definition.ts';
+import type { DataCommand } from '../table/command.ts';
+import { containerOf, helpOf, wrongSubcommandCall } from '../table/container.ts';
+import { keyAt, streamCommand } from '../table/definition.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { releaseEffects } from './group-effects.ts';
 import { idArgument, idOrEdgeArgument } from './id-arguments.ts';
@@ -71,10 +71,6 @@ function groupForWrite(db: Database, key: string, name: string): ConsumerGroup {
   return streamForWrite(db, key)?.group(name) as ConsumerGroup;
 }
 
-function keyOf(...flags: KeyFlag[]): readonly KeySpec[] {
-  return [{ type: 'range', first: 2, last: 2, step: 1, flags }];
-}
-
 const common = {
   since: '5.0.0',
   complexity: 'O(1)',
@@ -88,7 +84,7 @@ const create = streamCommand({
   history: [['7.0.0', 'Accepts ENTRIESREAD.']],
   arity: -5,
   flags: ['write', 'denyoom'],
-  keys: keyOf('RW', 'insert'),
+  keys: [keyAt(2, 'RW', 'insert')],
   summary: 'Creates a consumer group.',
   handler: ({ db, keyspace }, args, reply) => {
     const { mayCreate, entriesRead } = groupOptions(args, true);
@@ -112,7 +108,7 @@ const setid = streamCommand({
   history: [['7.0.0', 'Accepts ENTRIESREAD.']],
   arity: -5,
   flags: ['write'],
-  keys: keyOf('RW', 'update'),
+  keys: [keyAt(2, 'RW', 'update')],
   summary: 'Sets the last delivered id of a consumer group.',
   handler: ({ db, keyspace }, args, reply) => {
     const { entriesRead } = groupOptions(args, false);
@@ -136,7 +132,7 @@ const destroy = streamCommand({
   syntax: 'key group',
   arity: 4,
   flags: ['write'],
-  keys: keyOf('RW', 'delete'),
+  keys: [keyAt(2, 'RW', 'delete')],
   summary: 'Deletes a consumer group.',
   complexity: "O(N) where N is the number of entries in the group's pending entries list (PEL).",
   handler: ({ db }, args, reply) => {
@@ -156,7 +152,7 @@ const createconsumer = streamCommand({
   syntax: 'key group consumer',
   arity: 5,
   flags: ['write', 'denyoom'],
-  keys: keyOf('RW', 'insert'),
+  keys: [keyAt(2, 'RW', 'insert')],
   since: '6.2.0',
   summary: 'Creates a consumer of a group.',
   handler: ({ db, nowMs }, args, reply) => {
@@ -177,7 +173,7 @@ const delconsumer = streamCommand({
   syntax: 'key group consumer',
   arity: 5,
   flags: ['write'],
-  keys: keyOf('RW', 'delete'),
+  keys: [keyAt(2, 'RW', 'delete')],
   summary: 'Deletes a consumer of a group and returns the number of its pending entries.',
   handler: ({ db, effects }, args, reply) => {
     const [, , key = '', name = '', consumerName = ''] = args;
@@ -195,7 +191,7 @@ const delconsumer = streamCommand({
   },
 });
 
-const lines = helpLines('XGROUP', [
+const lines = [
   'CREATE <key> <groupname> <id|$> [option]',
   '    Create a group that reads from the given id on. Options are:',
   '    * MKSTREAM',
@@ -210,20 +206,8 @@ const lines = helpLines('XGROUP', [
   '    Delete a group.',
   'SETID <key> <groupname> <id|$> [ENTRIESREAD entries_read]',
   '    Set the last delivered id of a group.',
-]);
-
-const help = streamCommand({
-  ...common,
-  name: 'xgroup|help',
-  arity: 2,
-  flags: ['loading', 'stale'],
-  keys: [],
-  summary: 'Explains the subcommands.',
-  handler: (_context, _args, reply) => {
-    reply.array(lines.length);
-    for (const line of lines) reply.simple(line);
-  },
-});
+];
+const help = streamCommand(helpOf('xgroup', '5.0.0', lines));
 
 export const xgroup: DataCommand = containerOf(
   {

@@ -5,11 +5,11 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { noSuchKey } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
-import { containerOf, helpLines, wrongSubcommandCall } from '../table/container.ts';
+import { containerOf, helpOf, wrongSubcommandCall } from '../table/container.ts';
 import { keyAt, streamCommand } from '../table/definition.ts';
 import { noSuchGroup, streamAt } from './stream-at.ts';
 import { perStream } from './stream-work.ts';
-import { entriesBudget, signed, writeEntries, writeEntry } from './write-entries.ts';
+import { entriesBudget, signed, writeEntries, writeEntry, writeFacts } from './write-entries.ts';
 import { writeFullGroup, writeProgress } from './write-group.ts';
 
 /** Default number of entries and pending entries that FULL shows. */
@@ -37,37 +37,28 @@ function fullCount(args: readonly string[]): number | null {
 }
 
 function writeCounts(stream: ReadonlyStreamValue, reply: ReplySink): void {
-  reply.bulk('length');
-  reply.integer(stream.length);
-  reply.bulk('radix-tree-keys');
-  reply.integer(stream.nodeCount);
-  reply.bulk('radix-tree-nodes');
-  reply.integer(stream.radixNodeCount);
-  reply.bulk('last-generated-id');
-  reply.bulk(formatStreamId(stream.lastId));
-  reply.bulk('max-deleted-entry-id');
-  reply.bulk(formatStreamId(stream.maxDeletedId));
-  reply.bulk('entries-added');
-  reply.integer(signed(stream.entriesAdded));
-  reply.bulk('recorded-first-entry-id');
-  reply.bulk(formatStreamId(stream.firstId));
+  writeFacts(reply, {
+    length: stream.length,
+    'radix-tree-keys': stream.nodeCount,
+    'radix-tree-nodes': stream.radixNodeCount,
+    'last-generated-id': formatStreamId(stream.lastId),
+    'max-deleted-entry-id': formatStreamId(stream.maxDeletedId),
+    'entries-added': signed(stream.entriesAdded),
+    'recorded-first-entry-id': formatStreamId(stream.firstId),
+  });
 }
 
 function writeProducers({ producers }: ReadonlyStreamValue, nowMs: number, reply: ReplySink): void {
   const { seconds, recordsPerProducer } = producers?.retention ?? defaultRetention;
   const counts = producers?.countsAt(nowMs);
-  const fields = {
+  writeFacts(reply, {
     'idmp-duration': seconds,
     'idmp-maxsize': recordsPerProducer,
     'pids-tracked': counts?.producers ?? 0,
     'iids-tracked': counts?.records ?? 0,
     'iids-added': producers?.added ?? 0,
     'iids-duplicates': producers?.duplicates ?? 0,
-  };
-  for (const [name, value] of Object.entries(fields)) {
-    reply.bulk(name);
-    reply.integer(value);
-  }
+  });
 }
 
 function writeEdge(stream: ReadonlyStreamValue, isLast: boolean, reply: ReplySink): void {
@@ -111,8 +102,7 @@ const stream = streamCommand({
     writeCounts(value, reply);
     if (hasLaterState) writeProducers(value, nowMs, reply);
     if (count === null) {
-      reply.bulk('groups');
-      reply.integer(value.groups.length);
+      writeFacts(reply, { groups: value.groups.length });
       reply.bulk('first-entry');
       writeEdge(value, false, reply);
       reply.bulk('last-entry');
@@ -140,12 +130,11 @@ const groups = streamCommand({
     reply.array(value.groups.length);
     for (const group of value.groups) {
       reply.map(6);
-      reply.bulk('name');
-      reply.bulk(group.name);
-      reply.bulk('consumers');
-      reply.integer(group.consumerCount);
-      reply.bulk('pending');
-      reply.integer(group.pendingCount);
+      writeFacts(reply, {
+        name: group.name,
+        consumers: group.consumerCount,
+        pending: group.pendingCount,
+      });
       writeProgress(keyspace, value, group, reply);
     }
   },
@@ -168,40 +157,25 @@ const consumers = streamCommand({
     for (const consumer of group.consumers()) {
       const { activeMs, seenMs } = consumer;
       reply.map(4);
-      reply.bulk('name');
-      reply.bulk(consumer.name);
-      reply.bulk('pending');
-      reply.integer(consumer.pendingCount);
-      reply.bulk('idle');
-      reply.integer(Math.max(0, nowMs - seenMs));
-      reply.bulk('inactive');
-      reply.integer(activeMs === -1 ? -1 : Math.max(0, nowMs - activeMs));
+      writeFacts(reply, {
+        name: consumer.name,
+        pending: consumer.pendingCount,
+        idle: Math.max(0, nowMs - seenMs),
+        inactive: activeMs === -1 ? -1 : Math.max(0, nowMs - activeMs),
+      });
     }
   },
 });
 
-const lines = helpLines('XINFO', [
+const lines = [
   'CONSUMERS <key> <groupname>',
   '    Describe the consumers of a group.',
   'GROUPS <key>',
   '    Describe the groups of a stream.',
   'STREAM <key> [FULL [COUNT <count>]]',
   '    Describe a stream.',
-]);
-
-const help = streamCommand({
-  ...common,
-  name: 'xinfo|help',
-  arity: 2,
-  flags: ['loading', 'stale'],
-  keys: [],
-  summary: 'Explains the subcommands.',
-  work: 'constant',
-  handler: (_context, _args, reply) => {
-    reply.array(lines.length);
-    for (const line of lines) reply.simple(line);
-  },
-});
+];
+const help = streamCommand(helpOf('xinfo', '5.0.0', lines));
 
 export const xinfo: DataCommand = containerOf(
   {

@@ -114,10 +114,7 @@ export const xpending = streamCommand({
   handler: ({ db, nowMs }, args, reply) => {
     const wanted = wantedEntries(args);
     const { group } = groupAt(db, args[1] as string, args[2] as string);
-    if (wanted === null) {
-      writeSummary(group, reply);
-      return;
-    }
+    if (wanted === null) return writeSummary(group, reply);
     const entries = pendingEntries(group, wanted, nowMs);
     reply.array(entries.length);
     for (const { id, consumer, timeMs, count } of entries) {

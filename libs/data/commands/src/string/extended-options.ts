@@ -1,5 +1,5 @@
 import { syntaxError } from '../table/command-error.ts';
-import type { ExpiryUnit } from '../table/deadlines.ts';
+import type { ExpiryUnit } from '../table/arguments.ts';
 import { isComparison } from './comparison.ts';
 import type { Comparison } from './comparison.ts';
 

@@ -1,6 +1,6 @@
 import { wrongType } from '../table/command-error.ts';
-import { deadlineArgument, setDeadlineOrDelete } from '../table/deadlines.ts';
-import { oneKey, stringCommand } from '../table/definition.ts';
+import { deadlineArgument, setDeadlineOrDelete } from '../table/arguments.ts';
+import { keyAt, oneKey, stringCommand } from '../table/definition.ts';
 import { deadlineEffect } from '../table/effects.ts';
 import { parseExtendedOptions } from './extended-options.ts';
 import { bytesOf, storedStringAt, stringAt } from './string-value.ts';
@@ -70,14 +70,7 @@ export const getex = stringCommand({
   arity: -2,
   flags: ['write', 'fast'],
   keys: [
-    {
-      type: 'range',
-      first: 1,
-      last: 1,
-      step: 1,
-      flags: ['RW', 'access', 'update'],
-      notes: 'RW and UPDATE because it changes the TTL',
-    },
+    { ...keyAt(1, 'RW', 'access', 'update'), notes: 'RW and UPDATE because it changes the TTL' },
   ],
   since: '6.2.0',
   summary: 'Returns the string at a key and sets, changes or removes its time to live.',
@@ -87,10 +80,7 @@ export const getex = stringCommand({
     const key = args[1] as string;
     const options = parseExtendedOptions(args, 2, 'GETEX');
     const value = stringAt(db, key);
-    if (value === undefined) {
-      reply.null();
-      return;
-    }
+    if (value === undefined) return reply.null();
     if (options.expiryUnit !== null) {
       const deadlineMs = deadlineArgument(options.expiryText, options.expiryUnit, nowMs, 'getex');
       setDeadlineOrDelete(db, key, deadlineMs);

@@ -36,57 +36,52 @@ function integerAt(db: Database, key: string): Int64 {
   return integer;
 }
 
+const counting = {
+flags: ['write', 'denyoom', 'fast'],
+keys: oneKey('RW', 'access', 'update'),
+complexity: 'O(1)',
+work: 'constant',
+} as const;
+
 export const incr = stringCommand({
+...counting,
   name: 'incr',
   syntax: 'key',
   arity: 2,
-  flags: ['write', 'denyoom', 'fast'],
-  keys: oneKey('RW', 'access', 'update'),
   since: '1.0.0',
   summary: 'Adds one to the integer at a key; a missing key counts as 0.',
-  complexity: 'O(1)',
-  work: 'constant',
   handler: ({ db }, args, reply) => add(db, args[1] as string, 1, reply),
 });
 
 export const decr = stringCommand({
+...counting,
   name: 'decr',
   syntax: 'key',
   arity: 2,
-  flags: ['write', 'denyoom', 'fast'],
-  keys: oneKey('RW', 'access', 'update'),
   since: '1.0.0',
   summary: 'Subtracts one from the integer at a key; a missing key counts as 0.',
-  complexity: 'O(1)',
-  work: 'constant',
   handler: ({ db }, args, reply) => add(db, args[1] as string, -1, reply),
 });
 
 export const incrby = stringCommand({
+...counting,
   name: 'incrby',
   syntax: 'key increment:integer',
   arity: 3,
-  flags: ['write', 'denyoom', 'fast'],
-  keys: oneKey('RW', 'access', 'update'),
   since: '1.0.0',
   summary: 'Adds to the integer at a key; a missing key counts as 0.',
-  complexity: 'O(1)',
-  work: 'constant',
   handler: ({ db }, args, reply) => {
     add(db, args[1] as string, integerArgument(args[2] as string), reply);
   },
 });
 
 export const decrby = stringCommand({
+...counting,
   name: 'decrby',
   syntax: 'key decrement:integer',
   arity: 3,
-  flags: ['write', 'denyoom', 'fast'],
-  keys: oneKey('RW', 'access', 'update'),
   since: '1.0.0',
   summary: 'Subtracts from the integer at a key; a missing key counts as 0.',
-  complexity: 'O(1)',
-  work: 'constant',
   handler: ({ db }, args, reply) => {
     const increment = negateInt64(integerArgument(args[2] as string));
     if (increment === null) throw decrementOverflow;
@@ -97,15 +92,12 @@ export const decrby = stringCommand({
 const notFinite = new CommandError('ERR increment would produce NaN or Infinity');
 
 export const incrbyfloat = stringCommand({
+...counting,
   name: 'incrbyfloat',
   syntax: 'key increment:double',
   arity: 3,
-  flags: ['write', 'denyoom', 'fast'],
-  keys: oneKey('RW', 'access', 'update'),
   since: '2.6.0',
   summary: 'Adds to the number at a key; a missing key counts as 0.',
-  complexity: 'O(1)',
-  work: 'constant',
   handler: ({ db, effects }, args, reply) => {
     const key = args[1] as string;
     const old = storedStringAt(db, key) ?? 0;

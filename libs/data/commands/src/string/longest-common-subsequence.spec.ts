@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { LongestCommonSubsequence } from './longest-common-subsequence.ts';
+import { LongestCommonSubsequence } from './lcs.ts';
 
 function isSubsequence(part: string, whole: string): boolean {
   let at = 0;

@@ -1,9 +1,12 @@
 import { encodeString } from '@kiwi/datatypes';
 import { expectedKeysMax, revision } from '@kiwi/keyspace';
-import { integerArgumentBetween, wrongArgumentCount } from '../table/arguments.ts';
+import {
+  deadlineArgument,
+  integerArgumentBetween,
+  wrongArgumentCount,
+} from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext, Divisible } from '../table/command.ts';
-import { deadlineArgument } from '../table/deadlines.ts';
 import { allKeys, stringCommand } from '../table/definition.ts';
 import { parseExtendedOptions } from './extended-options.ts';
 import { setEffect } from './set.ts';
@@ -69,10 +72,7 @@ export const msetnx = stringCommand({
   handler: (context, args, reply) => {
     checkPairs(args, 'msetnx');
     for (let i = 1; i < args.length; i += 2) {
-      if (context.db.has(args[i] as string)) {
-        reply.integer(0);
-        return;
-      }
+      if (context.db.has(args[i] as string)) return reply.integer(0);
     }
     setPairs(context, args);
     reply.integer(1);

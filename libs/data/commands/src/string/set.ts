@@ -3,8 +3,8 @@ import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { wrongType } from '../table/command-error.ts';
 import type { CommandContext, CommandHandler, KeyFlag } from '../table/command.ts';
-import { deadlineArgument } from '../table/deadlines.ts';
-import { oneKey, stringCommand } from '../table/definition.ts';
+import { deadlineArgument } from '../table/arguments.ts';
+import { keyAt, oneKey, stringCommand } from '../table/definition.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { digestWork, isComparison, meets } from './comparison.ts';
 import { parseExtendedOptions } from './extended-options.ts';
@@ -30,11 +30,7 @@ export const set = stringCommand({
   flags: ['write', 'denyoom'],
   keys: [
     {
-      type: 'range',
-      first: 1,
-      last: 1,
-      step: 1,
-      flags: ['RW', 'access', 'update', 'variable_flags'],
+      ...keyAt(1, 'RW', 'access', 'update', 'variable_flags'),
       flagsOf: keyFlagsOf,
       notes: 'RW and ACCESS due to the optional `GET` argument',
     },

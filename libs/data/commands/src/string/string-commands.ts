@@ -1,9 +1,7 @@
 import type { DataCommand } from '../table/command.ts';
-import { append } from './append.ts';
-import { digest } from './comparison.ts';
-import { delex, delifeq } from './delex.ts';
+import { append, getrange, setrange, substr } from './substrings.ts';
+import { delex, delifeq, digest } from './comparison.ts';
 import { get, getdel, getex, strlen } from './get.ts';
-import { getrange, setrange, substr } from './getrange.ts';
 import { decr, decrby, incr, incrby, incrbyfloat } from './incr.ts';
 import { increx } from './increx.ts';
 import { lcs } from './lcs.ts';

@@ -1,6 +1,8 @@
 import { int64Max, parseDouble, parseInt64 } from '@kiwi/datatypes';
 import type { Int64 } from '@kiwi/datatypes';
+import type { Database } from '@kiwi/keyspace';
 import { CommandError, notAFloat, notAnInteger } from './command-error.ts';
+import type { DataCommand } from './command.ts';
 
 /** Reads a 64-bit integer argument; throws `error` for anything else. */
 export function integerArgument(text: string, error: CommandError = notAnInteger): Int64 {
@@ -47,4 +49,85 @@ export function countArgument(text: string): number {
   const value = integerArgument(text, notPositive);
   if (value < 0 || value > int64Max) throw notPositive;
   return Number(value);
+}
+
+/** Relative seconds and milliseconds, absolute Unix seconds and milliseconds. */
+export type ExpiryUnit = 'EX' | 'PX' | 'EXAT' | 'PXAT';
+
+/**
+ * The deadline in Unix milliseconds of a time argument of the SET family. Zero, negative times and
+ * times that overflow 64 bits throw `invalid expire time`. The result is exact up to 2^53 ms (the
+ * year 287396), and rounded above.
+ */
+export function deadlineArgument(
+  text: string,
+  unit: ExpiryUnit,
+  nowMs: number,
+  commandName: string,
+): number {
+  const time = integerArgument(text);
+  if (time <= 0) throw invalidExpireTime(commandName);
+  const inSeconds = unit === 'EX' || unit === 'EXAT';
+  const originMs = unit === 'EX' || unit === 'PX' ? nowMs : 0;
+  const deadlineMs = Number(time) * (inSeconds ? 1000 : 1) + originMs;
+  if (Number.isSafeInteger(deadlineMs)) return deadlineMs;
+  const exactMs = BigInt(time) * (inSeconds ? 1000n : 1n) + BigInt(originMs);
+  if (exactMs > int64Max) throw invalidExpireTime(commandName);
+  return Number(exactMs);
+}
+
+/**
+ * Sets the deadline (Unix milliseconds) of an existing key. A deadline that has passed deletes the
+ * key.
+ */
+export function setDeadlineOrDelete(db: Database, key: string, deadlineMs: number): void {
+  if (db.hasPassed(deadlineMs)) {
+    db.delete(key);
+    db.notify('g', 'del', key);
+  } else {
+    db.setDeadline(key, deadlineMs);
+    db.notify('g', 'expire', key);
+  }
+}
+
+const timeoutNotAFloat = new CommandError('ERR timeout is not a float or out of range');
+const isNegative = new CommandError('ERR timeout is negative');
+const isTooLarge = new CommandError('ERR timeout is out of range');
+
+/**
+ * Reads the time-out of a blocking command, given in seconds with fractions. Returns milliseconds;
+ * 0 means none.
+ */
+export function timeoutArgument(text: string): number {
+  const seconds = parseDouble(text);
+  if (seconds === null || Number.isNaN(seconds)) throw timeoutNotAFloat;
+  if (seconds < 0) throw isNegative;
+  const timeoutMs = Math.ceil(seconds * 1000);
+  if (timeoutMs > Number.MAX_SAFE_INTEGER) throw isTooLarge;
+  return timeoutMs;
+}
+
+/**
+ * The maximum waiting time of a blocking command in ms, read from its arguments without running it.
+ * Null when it may wait forever, or when its arguments are invalid.
+ */
+export function waitTimeoutOf(command: DataCommand, args: readonly string[]): number | null {
+  try {
+    const timeoutMs = command.group === 'stream' ? blockOption(args) : timeoutOf(command, args);
+    return timeoutMs > 0 ? timeoutMs : null;
+  } catch (error) {
+    if (error instanceof CommandError) return null;
+    throw error;
+  }
+}
+
+/** The time-out is either the first or the last argument. */
+function timeoutOf({ syntax }: DataCommand, args: readonly string[]): number {
+  const place = syntax?.startsWith('timeout') === true ? 1 : args.length - 1;
+  return timeoutArgument(args[place] ?? '');
+}
+
+function blockOption(args: readonly string[]): number {
+  const place = args.findIndex((arg) => arg.toLowerCase() === 'block');
+  return place < 0 ? 0 : Number(integerArgument(args[place + 1] ?? ''));
 }

@@ -42,6 +42,25 @@ export function helpLines(container: string, lines: readonly string[]): readonly
   ];
 }
 
+/** The definition of a container's subcommand HELP, for the function of its group. */
+export function helpOf(container: string, since: string, lines: readonly string[]) {
+  const all = helpLines(container.toUpperCase(), lines);
+  return {
+    name: `${container}|help`,
+    arity: 2,
+    flags: ['loading', 'stale'],
+    keys: [],
+    since,
+    summary: 'Explains the subcommands.',
+    complexity: 'O(1)',
+    work: 'constant',
+    handler: (_context, _args, reply) => {
+      reply.array(all.length);
+      for (const line of all) reply.simple(line);
+    },
+  } satisfies Partial<DataCommand>;
+}
+
 /** Redis's error for an existing subcommand with invalid arguments. */
 export function wrongSubcommandCall(args: readonly string[]): CommandError {
   const [container = '', sub = ''] = args;

@@ -30,12 +30,14 @@ export const sortedSetCommand = commandOf('sorted-set', 'sortedset');
 export const streamCommand = commandOf('stream');
 export const stringCommand = commandOf('string');
 
-export function keyAt(position: number, ...flags: KeyFlag[]): KeySpec {
+type KeyRange = Extract<KeySpec, { type: 'range' }>;
+
+export function keyAt(position: number, ...flags: KeyFlag[]): KeyRange {
   return { type: 'range', first: position, last: position, step: 1, flags };
 }
 
 /** Every argument from this position on is a key. */
-export function keysFrom(first: number, ...flags: KeyFlag[]): KeySpec {
+export function keysFrom(first: number, ...flags: KeyFlag[]): KeyRange {
   return { type: 'range', first, last: -1, step: 1, flags };
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { dataCommands } from '../data-commands.ts';
 import { CommandTable } from './command-table.ts';
 import type { DataCommand } from './command.ts';
-import { waitTimeoutOf } from './timeouts.ts';
+import { waitTimeoutOf } from './arguments.ts';
 
 const table = new CommandTable(dataCommands);
 

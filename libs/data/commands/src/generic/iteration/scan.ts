@@ -1,5 +1,5 @@
 import { prefetchPage, typeOf } from '@kiwi/keyspace';
-import { ReplyBudget } from '../../limits/reply-budget.ts';
+import { ReplyBudget } from '../../limits/size-budget.ts';
 import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
 import { globMatch } from '../../table/glob-match.ts';

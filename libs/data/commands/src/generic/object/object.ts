@@ -1,7 +1,7 @@
 import type { ReadonlyValue } from '@kiwi/keyspace';
 import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext, DataCommand } from '../../table/command.ts';
-import { containerOf, helpLines } from '../../table/container.ts';
+import { containerOf, helpOf } from '../../table/container.ts';
 import { genericCommand, keyAt } from '../../table/definition.ts';
 import { followsRedis8 } from '../../table/later-commands.ts';
 import { encodingOf } from '../../table/value-types.ts';
@@ -24,6 +24,7 @@ const sharedIntegers = 10_000;
 const sharedReferences = 2 ** 31 - 1;
 
 const common = {
+  syntax: 'key',
   arity: 3,
   flags: ['readonly'],
   keys: [keyAt(2, 'RO')],
@@ -43,7 +44,6 @@ function inspected({ db }: CommandContext, args: readonly string[]): ReadonlyVal
 const encoding = genericCommand({
   ...common,
   name: 'object|encoding',
-  syntax: 'key',
   since: '2.2.3',
   summary: 'Returns the encoding that Redis would use for a value.',
   handler: (context, args, reply) => {
@@ -62,7 +62,6 @@ function hasFieldDeadlines(value: ReadonlyValue): boolean {
 const freq = genericCommand({
   ...common,
   name: 'object|freq',
-  syntax: 'key',
   since: '4.0.0',
   summary: 'Returns how often a key was accessed, on a logarithmic scale.',
   isNodeSpecific: true,
@@ -78,7 +77,6 @@ const freq = genericCommand({
 const idletime = genericCommand({
   ...common,
   name: 'object|idletime',
-  syntax: 'key',
   since: '2.2.3',
   summary: 'Returns the seconds since a key was last accessed on this node.',
   isNodeSpecific: true,
@@ -93,7 +91,6 @@ const idletime = genericCommand({
 const refcount = genericCommand({
   ...common,
   name: 'object|refcount',
-  syntax: 'key',
   since: '2.2.3',
   summary: 'Returns how many references Redis would hold to a value.',
   handler: (context, args, reply) => {
@@ -109,30 +106,17 @@ function isSharedInteger(value: ReadonlyValue): boolean {
   return typeof value === 'number' && value >= 0 && value < sharedIntegers;
 }
 
-const help = genericCommand({
-  name: 'object|help',
-  arity: 2,
-  flags: ['loading', 'stale'],
-  keys: [],
-  since: '6.2.0',
-  summary: 'Explains the subcommands.',
-  complexity: 'O(1)',
-  work: 'constant',
-  handler: (_context, _args, reply) => {
-    const lines = helpLines('OBJECT', [
-      'ENCODING <key>',
-      '    Return the encoding that Redis would use for the value of <key>.',
-      'FREQ <key>',
-      '    Return how often <key> was accessed. Requires an LFU policy.',
-      'IDLETIME <key>',
-      '    Return the seconds since <key>, or a key of its slot, was accessed on this node.',
-      'REFCOUNT <key>',
-      '    Return the number of references to the value of <key>.',
-    ]);
-    reply.array(lines.length);
-    for (const line of lines) reply.simple(line);
-  },
-});
+const lines = [
+  'ENCODING <key>',
+  '    Return the encoding that Redis would use for the value of <key>.',
+  'FREQ <key>',
+  '    Return how often <key> was accessed. Requires an LFU policy.',
+  'IDLETIME <key>',
+  '    Return the seconds since <key>, or a key of its slot, was accessed on this node.',
+  'REFCOUNT <key>',
+  '    Return the number of references to the value of <key>.',
+];
+const help = genericCommand(helpOf('object', '6.2.0', lines));
 
 export const object: DataCommand = containerOf(
   {

@@ -23,20 +23,6 @@ function isSortable(value: ReadonlyValue): value is Sortable {
   return typeof value === 'object' && ['list', 'set', 'zset'].includes(value.type);
 }
 
-/** Whether the order of the elements has no meaning. */
-export function isUnordered(value: Sortable): boolean {
-  return value.type === 'set';
-}
-
-/** Number of elements. */
-export function sizeOf(value: Sortable): number {
-  return value.size;
-}
-
-export function elementsOf(value: Sortable, budget: SizeBudget): string[] {
-  return elementsInOrder(value, 0, value.size, false, budget);
-}
-
 /** `count` elements from position `start` on, in the value's own order or in reverse. */
 export function elementsInOrder(
   value: Sortable,

@@ -6,14 +6,7 @@ import { quoted, SizeBudget, sizeLimit } from '../../limits/size-budget.ts';
 import { perElement } from '../../limits/work.ts';
 import type { CommandContext, CommandHandler, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt } from '../../table/definition.ts';
-import {
-  elementsInOrder,
-  elementsOf,
-  isUnordered,
-  sizeOf,
-  sortableAt,
-  sorted,
-} from './sort-elements.ts';
+import { elementsInOrder, sortableAt, sorted } from './sort-elements.ts';
 import type { Sortable } from './sort-elements.ts';
 import { sortOptions, storePosition } from './sort-options.ts';
 import type { SortOptions } from './sort-options.ts';
@@ -26,23 +19,18 @@ function selected(
   budget: SizeBudget,
 ): string[] {
   const { by, isDescending, target, offset, count } = options;
-  const size = sizeOf(value);
+  const { size } = value;
   const start = Math.min(Math.max(offset, 0), size);
   const wanted = count < 0 ? size - start : Math.min(count, size - start);
-  if (by === null || by.isVariable) {
-    return sorted(context.db, elementsOf(value, budget), options, budget).slice(
-      start,
-      start + wanted,
-    );
-  }
+  const sortedBy = (order: SortOptions): string[] => {
+    const elements = elementsInOrder(value, 0, size, false, budget);
+    return sorted(context.db, elements, order, budget).slice(start, start + wanted);
+  };
+  if (by === null || by.isVariable) return sortedBy(options);
   const isForScript = context.isInScript === true && context.keyspace.revision >= revision.second;
-  if (isUnordered(value) && (target !== null || isForScript)) {
+  if (value.type === 'set' && (target !== null || isForScript)) {
     // As in Redis, what is stored or given to a script must not depend on the order of a set.
-    const alphabetic = { ...options, by: null, isAlphabetic: true };
-    return sorted(context.db, elementsOf(value, budget), alphabetic, budget).slice(
-      start,
-      start + wanted,
-    );
+    return sortedBy({ ...options, by: null, isAlphabetic: true });
   }
   return elementsInOrder(value, start, wanted, isDescending, budget);
 }

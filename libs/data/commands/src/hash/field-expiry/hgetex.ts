@@ -2,7 +2,7 @@ import { lookUp } from '@kiwi/datatypes';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
-import { hashCommand, oneKey } from '../../table/definition.ts';
+import { hashCommand, keyAt, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { followsRedis8 } from '../../table/later-commands.ts';
 import { hashAt, hashChanged, hashForWrite } from '../hash-at.ts';
@@ -75,14 +75,7 @@ export const hgetex = hashCommand({
   arity: -5,
   flags: ['write', 'fast'],
   keys: [
-    {
-      type: 'range',
-      first: 1,
-      last: 1,
-      step: 1,
-      flags: ['RW', 'access', 'update'],
-      notes: 'RW and UPDATE because it changes the TTL',
-    },
+    { ...keyAt(1, 'RW', 'access', 'update'), notes: 'RW and UPDATE because it changes the TTL' },
   ],
   since: '8.0.0',
   summary: 'Returns fields of a hash and sets, changes or removes their time to live.',

@@ -118,10 +118,7 @@ export const hsetex = hashCommand({
     const fields = fieldsOfPairs(pairs, 0);
     const isRefused = (field: string) => (found?.has(field) === true) !== (condition === 'fxx');
     const isKeyRefused = keyCondition === (found === undefined ? 'xx' : 'nx');
-    if (isKeyRefused || (condition !== null && fields.some(isRefused))) {
-      reply.integer(0);
-      return;
-    }
+    if (isKeyRefused || (condition !== null && fields.some(isRefused))) return reply.integer(0);
     setFields(db, key, pairs, 0, keepDeadlines);
     db.notify('h', 'hset', key, fields);
     if (deadlineMs !== null) {

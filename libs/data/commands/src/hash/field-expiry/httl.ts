@@ -29,6 +29,7 @@ function seconds(ms: number): number {
 }
 
 const common = {
+syntax: 'key FIELDS fields{numfields:integer field...}',
   arity: -5,
   flags: ['readonly', 'fast'],
   keys: oneKey('RO', 'access'),
@@ -40,7 +41,6 @@ const common = {
 export const httl = hashCommand({
   ...common,
   name: 'httl',
-  syntax: 'key FIELDS fields{numfields:integer field...}',
   summary: 'Returns the time to live of fields of a hash in seconds.',
   tips: ['nondeterministic_output'],
   handler: deadlineReader((deadlineMs, nowMs) => seconds(deadlineMs - nowMs)),
@@ -49,7 +49,6 @@ export const httl = hashCommand({
 export const hpttl = hashCommand({
   ...common,
   name: 'hpttl',
-  syntax: 'key FIELDS fields{numfields:integer field...}',
   summary: 'Returns the time to live of fields of a hash in milliseconds.',
   tips: ['nondeterministic_output'],
   handler: deadlineReader((deadlineMs, nowMs) => deadlineMs - nowMs),
@@ -58,7 +57,6 @@ export const hpttl = hashCommand({
 export const hexpiretime = hashCommand({
   ...common,
   name: 'hexpiretime',
-  syntax: 'key FIELDS fields{numfields:integer field...}',
   summary: 'Returns the Unix time in seconds at which fields of a hash expire.',
   handler: deadlineReader((deadlineMs) => seconds(deadlineMs)),
 });
@@ -66,7 +64,6 @@ export const hexpiretime = hashCommand({
 export const hpexpiretime = hashCommand({
   ...common,
   name: 'hpexpiretime',
-  syntax: 'key FIELDS fields{numfields:integer field...}',
   summary: 'Returns the Unix time in milliseconds at which fields of a hash expire.',
   handler: deadlineReader((deadlineMs) => deadlineMs),
 });
@@ -74,7 +71,6 @@ export const hpexpiretime = hashCommand({
 export const hpersist = hashCommand({
   ...common,
   name: 'hpersist',
-  syntax: 'key FIELDS fields{numfields:integer field...}',
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
   summary: 'Removes the time to live of fields of a hash.',

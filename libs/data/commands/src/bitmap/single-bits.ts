@@ -1,7 +1,6 @@
 import { byteOf } from '@kiwi/datatypes';
 import { growthWork } from '../limits/work.ts';
-import { StringEdit } from '../string/string-edit.ts';
-import { bytesOf, storedStringAt } from '../string/string-value.ts';
+import { bytesOf, storedStringAt, StringEdit } from '../string/string-value.ts';
 import { CommandError } from '../table/command-error.ts';
 import { bitmapCommand, oneKey } from '../table/definition.ts';
 import { bitOffsetArgument, byteStringAt, checkWritableBit } from './bit-arguments.ts';

@@ -1,13 +1,89 @@
+import { ListValue } from '@kiwi/datatypes';
+import { wholeValueBytesMax } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
 import { poppingAny, refusalOfTaking } from '../limits/huge-value-checks.ts';
-import { countArgument, wrongArgumentCount } from '../table/arguments.ts';
-import type { DataCommand } from '../table/command.ts';
+import {
+  obeysSizeLimits,
+  SizeBudget,
+  stringOverheadBytes,
+  tooManyElements,
+} from '../limits/size-budget.ts';
+import { countArgument, timeoutArgument, wrongArgumentCount } from '../table/arguments.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
 import { listCommand, oneKey } from '../table/definition.ts';
 import { multiPopArguments, popOfFirst, popOrWait } from '../table/pop-first.ts';
-import type { Pop } from '../table/pop-first.ts';
-import { timeoutArgument } from '../table/timeouts.ts';
-import { listAt, popAt } from './list-at.ts';
+import type { Pop, PopRequest } from '../table/pop-first.ts';
+import { listAt, listForWrite, popAt, push } from './list-at.ts';
 import type { ListEnd } from './list-at.ts';
-import { checkPop, listPop } from './list-pop.ts';
+
+function pushing(name: string, end: ListEnd, since: string, onlyExisting: boolean): DataCommand {
+  const where = end === 'left' ? 'the beginning' : 'the end';
+  return listCommand({
+    name,
+    syntax: 'key element...',
+    history: [[onlyExisting ? '4.0.0' : '2.4.0', 'Accepts several elements.']],
+    arity: -3,
+    flags: ['write', 'denyoom', 'fast'],
+    keys: oneKey('RW', 'insert'),
+    since,
+    summary: onlyExisting
+      ? `Adds elements at ${where} of a list that exists.`
+      : `Adds elements at ${where} of a list, which is created when it does not exist.`,
+    complexity: 'O(1) for each element.',
+    work: 'constant',
+    handler: ({ db }, args, reply) => {
+      const key = args[1] as string;
+      const existing = listForWrite(db, key);
+      if (existing === undefined && onlyExisting) return reply.integer(0);
+      const list = existing ?? new ListValue();
+      for (let i = 2; i < args.length; i++) push(list, end, args[i] as string);
+      if (existing === undefined) db.putKeepingTtl(key, list);
+      db.notify('l', end === 'left' ? 'lpush' : 'rpush', key);
+      reply.integer(list.size);
+    },
+  });
+}
+
+export const lpush = pushing('lpush', 'left', '1.0.0', false);
+
+export const rpush = pushing('rpush', 'right', '1.0.0', false);
+
+export const lpushx = pushing('lpushx', 'left', '2.2.0', true);
+
+export const rpushx = pushing('rpushx', 'right', '2.2.0', true);
+
+/** Pops from one end of a list. The reply is the key, and what `write` makes of the elements. */
+function listPop(
+  end: ListEnd,
+  write: (elements: readonly string[], reply: ReplySink) => void,
+): Pop<string> {
+  return {
+    type: 'list',
+    take: (db, key, count, reply) => {
+      const elements = popAt(db, key, end, count);
+      reply.array(2);
+      reply.bulk(key);
+      write(elements, reply);
+      return elements;
+    },
+    // The element that was removed last returns first.
+    putBack: (key, elements) => [end === 'left' ? 'LPUSH' : 'RPUSH', key, ...elements.toReversed()],
+  };
+}
+
+/** Throws if the elements that a pop would take from its first list exceed the limit of size. */
+function checkPop(context: CommandContext, { keys, count }: PopRequest, end: ListEnd): void {
+  if (count < 2 || !obeysSizeLimits(context)) return;
+  for (const key of keys) {
+    const list = context.db.peek(key);
+    if (typeof list !== 'object' || list.type !== 'list') continue;
+    const taken = Math.min(count, list.size);
+    if (list.usageBytes + taken * stringOverheadBytes <= wholeValueBytesMax) return;
+    const budget = new SizeBudget(context, () => tooManyElements(key));
+    list.forRange(end === 'left' ? 0 : list.size - taken, taken, (one) => budget.spend(one));
+    return;
+  }
+}
 
 function popping(name: string, end: ListEnd): DataCommand {
   return listCommand({
@@ -33,10 +109,7 @@ function popping(name: string, end: ListEnd): DataCommand {
         else reply.nullArray();
         return;
       }
-      if (count === 0) {
-        reply.array(0);
-        return;
-      }
+      if (count === 0) return reply.array(0);
       if (count !== null) checkPop(context, { keys: [key], count }, end);
       const elements = popAt(db, key, end, count ?? 1);
       if (count !== null) reply.array(elements.length);

@@ -1,9 +1,8 @@
-import { int64Max, int64Min } from '@kiwi/datatypes';
+import { fitInt64, int64Max, int64Min } from '@kiwi/datatypes';
 import type { Int64 } from '@kiwi/datatypes';
-import { integerArgument, invalidExpireTime } from '../../table/arguments.ts';
+import { integerArgument, invalidExpireTime, setDeadlineOrDelete } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext, CommandHandler } from '../../table/command.ts';
-import { setDeadlineOrDelete } from '../../table/deadlines.ts';
 import { genericCommand, oneKey } from '../../table/definition.ts';
 import { deadlineEffect } from '../../table/effects.ts';
 
@@ -104,7 +103,7 @@ function expireHandler(name: string, argument: TimeArgument): CommandHandler {
   };
 }
 
-const common = {
+const setsDeadline = {
   arity: -3,
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
@@ -114,7 +113,7 @@ const common = {
 } as const;
 
 export const expire = genericCommand({
-  ...common,
+  ...setsDeadline,
   name: 'expire',
   syntax: 'key seconds:integer [condition(NX | XX | GT | LT)@7.0.0]',
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
@@ -125,7 +124,7 @@ export const expire = genericCommand({
 });
 
 export const pexpire = genericCommand({
-  ...common,
+  ...setsDeadline,
   name: 'pexpire',
   syntax: 'key milliseconds:integer [condition(NX | XX | GT | LT)@7.0.0]',
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
@@ -136,7 +135,7 @@ export const pexpire = genericCommand({
 });
 
 export const expireat = genericCommand({
-  ...common,
+  ...setsDeadline,
   name: 'expireat',
   syntax: 'key unix-time-seconds:unix-time [condition(NX | XX | GT | LT)@7.0.0]',
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
@@ -147,7 +146,7 @@ export const expireat = genericCommand({
 });
 
 export const pexpireat = genericCommand({
-  ...common,
+  ...setsDeadline,
   name: 'pexpireat',
   syntax: 'key unix-time-milliseconds:unix-time [condition(NX | XX | GT | LT)@7.0.0]',
   history: [['7.0.0', 'Accepts NX, XX, GT and LT.']],
@@ -174,4 +173,78 @@ export const persist = genericCommand({
     if (hadDeadline) db.notify('g', 'persist', key);
     reply.integer(hadDeadline ? 1 : 0);
   },
+});
+
+const noKey = -2;
+const noDeadline = -1;
+
+/**
+ * Replies with the result of `measure`, with -1 for a key without a deadline, and with -2 when the
+ * key does not exist.
+ */
+function deadlineReader(measure: (deadlineMs: number, nowMs: number) => number): CommandHandler {
+  return ({ db, nowMs }, args, reply) => {
+    const key = args[1] as string;
+    if (db.inspect(key) === undefined) return reply.integer(noKey);
+    const deadlineMs = db.deadline(key);
+    reply.integer(deadlineMs === null ? noDeadline : asInt64(measure(deadlineMs, nowMs)));
+  };
+}
+
+/** Rounded to the nearest second, as in Redis. */
+function seconds(ms: number): number {
+  return Math.floor((ms + 500) / 1000);
+}
+
+/**
+ * Deadlines above 2^53 are rounded, possibly up to 2^63, which is one more than the largest
+ * integer.
+ */
+function asInt64(value: number): Int64 {
+  return Number.isSafeInteger(value) ? value : (fitInt64(BigInt(value)) ?? int64Max);
+}
+
+const readsDeadline = {
+  syntax: 'key',
+  arity: 2,
+  flags: ['readonly', 'fast'],
+  keys: oneKey('RO', 'access'),
+  complexity: 'O(1)',
+  work: 'constant',
+} as const;
+
+export const ttl = genericCommand({
+  ...readsDeadline,
+  name: 'ttl',
+  history: [['2.8.0', 'Returns -2 for a key that does not exist.']],
+  since: '1.0.0',
+  summary: 'Returns the time to live of a key in seconds.',
+  tips: ['nondeterministic_output'],
+  handler: deadlineReader((deadlineMs, nowMs) => seconds(deadlineMs - nowMs)),
+});
+
+export const pttl = genericCommand({
+  ...readsDeadline,
+  name: 'pttl',
+  history: [['2.8.0', 'Returns -2 for a key that does not exist.']],
+  since: '2.6.0',
+  summary: 'Returns the time to live of a key in milliseconds.',
+  tips: ['nondeterministic_output'],
+  handler: deadlineReader((deadlineMs, nowMs) => deadlineMs - nowMs),
+});
+
+export const expiretime = genericCommand({
+  ...readsDeadline,
+  name: 'expiretime',
+  since: '7.0.0',
+  summary: 'Returns the Unix time in seconds at which a key expires.',
+  handler: deadlineReader((deadlineMs) => seconds(deadlineMs)),
+});
+
+export const pexpiretime = genericCommand({
+  ...readsDeadline,
+  name: 'pexpiretime',
+  since: '7.0.0',
+  summary: 'Returns the Unix time in milliseconds at which a key expires.',
+  handler: deadlineReader((deadlineMs) => deadlineMs),
 });

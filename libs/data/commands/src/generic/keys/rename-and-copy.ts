@@ -1,6 +1,7 @@
-import type { Database, Value } from '@kiwi/keyspace';
+import type { Database, Keyspace, ReadonlyValue, Value } from '@kiwi/keyspace';
 import { holdingAll } from '../../limits/huge-value-checks.ts';
-import { noSuchKey } from '../../table/command-error.ts';
+import { perElement, whenStoring } from '../../limits/work.ts';
+import { noSuchKey, syntaxError } from '../../table/command-error.ts';
 import type { KeyFlag, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt, oneKey } from '../../table/definition.ts';
 import { databaseArgument, sameObject } from '../databases.ts';
@@ -13,12 +14,7 @@ function moveKey(from: Database, source: string, to: Database, target: string): 
 }
 
 /** Inserts or replaces a key together with its deadline. */
-export function putWithDeadline(
-  db: Database,
-  key: string,
-  value: Value,
-  deadlineMs: number | null,
-): void {
+function putWithDeadline(db: Database, key: string, value: Value, deadlineMs: number | null): void {
   if (deadlineMs === null) db.put(key, value);
   else db.putUntil(key, value, deadlineMs);
 }
@@ -45,17 +41,21 @@ function renameKey(db: Database, source: string, target: string, replace: boolea
   return true;
 }
 
-export const rename = genericCommand({
-  name: 'rename',
-  syntax: 'key newkey#1',
+const moving = {
   arity: 3,
-  flags: ['write'],
-  keys: sourceAndTarget('update'),
   since: '1.0.0',
-  summary: 'Renames a key and replaces an existing key with the new name.',
   complexity: 'O(1)',
   work: 'constant',
   transfer: 'move',
+} as const;
+
+export const rename = genericCommand({
+  ...moving,
+  name: 'rename',
+  syntax: 'key newkey#1',
+  flags: ['write'],
+  keys: sourceAndTarget('update'),
+  summary: 'Renames a key and replaces an existing key with the new name.',
   handler: ({ db }, args, reply) => {
     renameKey(db, args[1] as string, args[2] as string, true);
     reply.ok();
@@ -63,46 +63,90 @@ export const rename = genericCommand({
 });
 
 export const renamenx = genericCommand({
+  ...moving,
   name: 'renamenx',
   syntax: 'key newkey#1',
   history: [['3.2.0', 'The two names may be the same.']],
-  arity: 3,
   flags: ['write', 'fast'],
   keys: sourceAndTarget('insert'),
-  since: '1.0.0',
   summary: 'Renames a key unless the new name exists.',
-  complexity: 'O(1)',
-  work: 'constant',
-  transfer: 'move',
   handler: ({ db }, args, reply) => {
     reply.integer(renameKey(db, args[1] as string, args[2] as string, false) ? 1 : 0);
   },
 });
 
 export const move = genericCommand({
+  ...moving,
   name: 'move',
   syntax: 'key db:integer',
-  arity: 3,
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'access', 'update'),
-  since: '1.0.0',
   summary: 'Moves a key to another database unless a key of that name exists there.',
-  complexity: 'O(1)',
-  work: 'constant',
   databasesOf: (args) => args.slice(2),
   sizeCheck: holdingAll,
-  transfer: 'move',
   handler: ({ db, keyspace }, args, reply) => {
     const key = args[1] as string;
     const target = databaseArgument(keyspace, args[2] as string);
     if (target === db) throw sameObject;
-    if (!db.has(key) || target.has(key)) {
-      reply.integer(0);
-      return;
-    }
+    if (!db.has(key) || target.has(key)) return reply.integer(0);
     moveKey(db, key, target, key);
     db.notify('g', 'move_from', key);
     target.notify('g', 'move_to', key);
+    reply.integer(1);
+  },
+});
+
+interface CopyOptions {
+  readonly target: Database;
+  readonly replace: boolean;
+}
+
+/** Reads `[DB index] [REPLACE]`. The last of repeated options wins. */
+function copyOptions(keyspace: Keyspace, db: Database, args: readonly string[]): CopyOptions {
+  let target = db;
+  let replace = false;
+  for (let i = 3; i < args.length; i++) {
+    const option = (args[i] as string).toLowerCase();
+    if (option === 'replace') replace = true;
+    else if (option === 'db' && i + 1 < args.length) {
+      target = databaseArgument(keyspace, args[++i] as string);
+    } else throw syntaxError;
+  }
+  return { target, replace };
+}
+
+/** A copy that shares no mutable part with the original. */
+export function copyOf(value: ReadonlyValue): Value {
+  return typeof value === 'object' ? value.clone() : value;
+}
+
+export const copy = genericCommand({
+  name: 'copy',
+  syntax: 'source#0 destination#1 [DB destination-db:integer] [REPLACE]',
+  arity: -3,
+  flags: ['write', 'denyoom'],
+  keys: [keyAt(1, 'RO', 'access'), keyAt(2, 'OW', 'update')],
+  since: '6.2.0',
+  summary: 'Copies a key with its time to live to another name or database.',
+  complexity: 'O(N) where N is the number of elements; O(1) for strings.',
+  work: whenStoring(perElement(20), perElement(40)),
+  databasesOf: (args) => args.filter((_, i) => i > 3 && args[i - 1]?.toLowerCase() === 'db'),
+  sizeCheck: holdingAll,
+  transfer: 'copy',
+  handler: ({ db, keyspace }, args, reply) => {
+    const source = args[1] as string;
+    const key = args[2] as string;
+    const { target, replace } = copyOptions(keyspace, db, args);
+    if (target === db && source === key) throw sameObject;
+    const value = db.lookup(source);
+    if (value === undefined || (!replace && target.has(key))) return reply.integer(0);
+    const copied = copyOf(value);
+    const deadlineMs = db.deadline(source);
+    const former = target.typeForEvents(key);
+    target.delete(key);
+    putWithDeadline(target, key, copied, deadlineMs);
+    target.notify('g', 'copy_to', key);
+    target.notifyOverwritten(key, former);
     reply.integer(1);
   },
 });

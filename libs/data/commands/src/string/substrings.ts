@@ -1,11 +1,17 @@
-import { decodeString } from '@kiwi/datatypes';
+import { ChunkedString, decodeString, encodeString } from '@kiwi/datatypes';
 import { growthWork } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandHandler } from '../table/command.ts';
 import { oneKey, stringCommand } from '../table/definition.ts';
-import { StringEdit } from './string-edit.ts';
-import { bytesOf, checkStringBytes, storedStringAt } from './string-value.ts';
+import {
+  bytesOf,
+  checkStringBytes,
+  chunkedAt,
+  plainStringBytesMax,
+  storedStringAt,
+  StringEdit,
+} from './string-value.ts';
 
 /**
  * Negative offsets count from the end; -1 is the last byte. As in Redis, an offset before the start
@@ -18,10 +24,7 @@ const substring: CommandHandler = ({ db }, args, reply) => {
   const end = Number(integerArgument(args[3] as string));
   const stored = storedStringAt(db, args[1] as string) ?? '';
   const value = typeof stored === 'object' ? stored : decodeString(stored);
-  if (start < 0 && end < 0 && start > end) {
-    reply.bulk('');
-    return;
-  }
+  if (start < 0 && end < 0 && start > end) return reply.bulk('');
   const first = start < 0 ? Math.max(value.length + start, 0) : start;
   const last = end < 0 ? Math.max(value.length + end, 0) : end;
   reply.bulk(first > last ? '' : value.slice(first, last + 1));
@@ -41,17 +44,11 @@ export const getrange = stringCommand({
 });
 
 export const substr = stringCommand({
+  ...getrange,
   name: 'substr',
-  syntax: 'key start:integer end:integer',
-  arity: 4,
-  flags: ['readonly'],
-  keys: oneKey('RO', 'access'),
   since: '1.0.0',
   summary: 'Returns a part of the string at a key; the old name of GETRANGE.',
-  complexity: 'O(N) where N is the length of the part',
   deprecated: { since: '2.0.0', replacedBy: 'GETRANGE' },
-  work: 'constant',
-  handler: substring,
 });
 
 const offsetOutOfRange = new CommandError('ERR offset is out of range');
@@ -72,10 +69,7 @@ export const setrange = stringCommand({
     const part = args[3] as string;
     if (offset < 0) throw offsetOutOfRange;
     const old = storedStringAt(db, key);
-    if (part === '') {
-      reply.integer(bytesOf(old));
-      return;
-    }
+    if (part === '') return reply.integer(bytesOf(old));
     checkStringBytes(offset + part.length);
     const edit = new StringEdit(db, key, old, offset + part.length);
     edit.write(offset, part);
@@ -84,3 +78,56 @@ export const setrange = stringCommand({
     reply.integer(edit.length);
   },
 });
+
+/** Join appended pieces after this many bytes. */
+const ropeBytesMax = 1024;
+
+export const append = stringCommand({
+  name: 'append',
+  syntax: 'key value',
+  arity: 3,
+  flags: ['write', 'denyoom', 'fast'],
+  keys: oneKey('RW', 'insert'),
+  since: '2.0.0',
+  summary: 'Appends to the string at a key. Creates it if it does not exist.',
+  complexity: 'O(1), amortised',
+  work: 'constant',
+  handler: ({ db }, args, reply) => {
+    const key = args[1] as string;
+    const tail = args[2] as string;
+    const old = storedStringAt(db, key);
+    if (old === undefined) {
+      db.putKeepingTtl(key, encodeString(tail));
+      db.notify('$', 'append', key);
+      reply.integer(tail.length);
+      return;
+    }
+    const length = bytesOf(old) + tail.length;
+    checkStringBytes(length);
+    if (typeof old === 'object') {
+      chunkedAt(db, key).write(old.length, tail);
+    } else {
+      db.putKeepingTtl(key, joined(decodeString(old), tail, length));
+    }
+    db.notify('$', 'append', key);
+    reply.integer(length);
+  },
+});
+
+/**
+ * Concatenates two strings. V8 represents the result as a rope, with a node of 32 bytes per APPEND,
+ * and joins it when it is read. Reading it here from time to time limits the memory and time that
+ * the rope takes.
+ */
+function joined(head: string, tail: string, length: number): string | ChunkedString {
+  if (length > plainStringBytesMax) {
+    const value = new ChunkedString(head);
+    value.write(head.length, tail);
+    return value;
+  }
+  const rope = head + tail;
+  if (Math.floor(head.length / ropeBytesMax) !== Math.floor(length / ropeBytesMax)) {
+    rope.charCodeAt(0);
+  }
+  return rope;
+}

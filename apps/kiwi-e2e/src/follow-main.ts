@@ -1,10 +1,9 @@
 import { parseArgs } from 'node:util';
 import { followedRedis, newestRedis, newestValkey, OracleServer } from '@kiwi/redis-oracle';
-import { exitAtSignals, programArguments } from './harness/command-line.ts';
+import { describeCounts, exitAtSignals, programArguments } from './harness/command-line.ts';
 import { KiwiCluster } from './harness/kiwi-cluster.ts';
 import { importFiles } from './migration/compared-data.ts';
-import { FollowTest } from './migration/follow-test.ts';
-import { runReplicaTest } from './migration/replica-test.ts';
+import { FollowTest, runReplicaTest } from './migration/follow-test.ts';
 
 /**
  * A cluster that follows a busy redis-server while its leaders are killed:
@@ -55,11 +54,7 @@ try {
         console.log(line),
       );
   const failedImports = values.files ? await importFiles(cluster, redis, console.log) : 0;
-  console.log(
-    Object.entries({ ...result, ...(values.files && { failedImports }) })
-      .map(([name, value]) => `${name}=${value}`)
-      .join(' '),
-  );
+  console.log(describeCounts({ ...result, ...(values.files && { failedImports }) }));
   process.exitCode = result.divergent + failedImports === 0 && result.fullSyncs === 1 ? 0 : 1;
 } finally {
   await stop();

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { exitAtSignals, programArguments } from './harness/command-line.ts';
+import { describeCounts, exitAtSignals, programArguments } from './harness/command-line.ts';
 import { KiwiCluster } from './harness/kiwi-cluster.ts';
 import { JobQueueTest } from './job-queue/job-queue-test.ts';
 
@@ -31,11 +31,7 @@ const cluster = await KiwiCluster.start(3);
 exitAtSignals(() => cluster.destroy());
 try {
   const result = await new JobQueueTest(cluster, options).run((line) => console.log(line));
-  console.log(
-    Object.entries(result)
-      .map(([name, value]) => `${name}=${value}`)
-      .join(' '),
-  );
+  console.log(describeCounts(result));
   process.exitCode = result.completed === result.expected && result.failed === 0 ? 0 : 1;
 } finally {
   await cluster.destroy();

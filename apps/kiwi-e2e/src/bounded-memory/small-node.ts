@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { basename, join } from 'node:path';
 import type { ValueType } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { RespClient } from '@kiwi/resp-protocol/testing';
+import { withClient } from '../harness/ask.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { keysOf, stepsToBuild } from './values.ts';
 import type { Command, Shape } from './values.ts';
@@ -38,8 +38,7 @@ export async function deathOf(node: KiwiProcess): Promise<never> {
 
 /** Builds the values of a shape. Each grows until it is complete or the node refuses more. */
 export async function fill(node: KiwiProcess, db: number, type: ValueType, shape: Shape) {
-  const client = await RespClient.connect(node);
-  try {
+  return withClient(node, async (client) => {
     await client.command('SELECT', `${db}`);
     for (const key of keysOf(shape)) {
       for (const step of stepsToBuild(type, shape, key)) {
@@ -48,9 +47,7 @@ export async function fill(node: KiwiProcess, db: number, type: ValueType, shape
         if (refusal !== undefined) throw new Error(`${key} was not built: ${refusal.line}`);
       }
     }
-  } finally {
-    await client.close();
-  }
+  });
 }
 
 /**

@@ -123,108 +123,66 @@ function keyOf([name = '', ...args]: readonly string[]): string {
   return (name === 'XGROUP' ? args[1] : args[0]) ?? '';
 }
 
-function plainClient(port: number, RESP: 2 | 3) {
-  const socket = { host, port, reconnectStrategy: () => retryMs };
-  const client = createClient({ RESP, socket });
+interface NodeRedisClient extends Pick<DriverConnection, 'subscribe'> {
+  on(event: 'error', listener: () => void): unknown;
+  connect(): Promise<unknown>;
+  destroy(): void;
+}
+
+/** What both clients of node-redis do alike, once each can send a command and a transaction. */
+async function nodeRedisConnection(
+  client: NodeRedisClient,
+  { call, transaction }: Pick<DriverConnection, 'call' | 'transaction'>,
+): Promise<DriverConnection> {
   client.on('error', () => undefined);
-  return client;
-}
-
-function clusterClient(ports: readonly number[], RESP: 2 | 3) {
-  const rootNodes = ports.map((port) => ({ url: `redis://${host}:${port}` }));
-  const defaults = { socket: { reconnectStrategy: () => retryMs } };
-  const client = createCluster({ RESP, rootNodes, defaults });
-  client.on('error', () => undefined);
-  return client;
-}
-
-class NodeRedisConnection implements DriverConnection {
-  readonly #client: ReturnType<typeof plainClient>;
-
-  constructor(client: ReturnType<typeof plainClient>) {
-    this.#client = client;
-  }
-
-  call(...args: string[]): Promise<unknown> {
-    return this.#client.sendCommand(args);
-  }
-
-  pipeline(commands: readonly string[][]): Promise<unknown[]> {
-    return Promise.all(commands.map((command) => this.#client.sendCommand(command)));
-  }
-
-  async transaction(commands: readonly string[][]): Promise<unknown[] | null> {
-    const multi = this.#client.multi();
-    for (const command of commands) multi.addCommand(command);
-    try {
-      return await multi.exec();
-    } catch (error) {
-      if (error instanceof WatchError) return null;
-      throw error;
-    }
-  }
-
-  async subscribe(channel: string, listener: (message: string) => void): Promise<void> {
-    await this.#client.subscribe(channel, listener);
-  }
-
-  close(): Promise<void> {
-    this.#client.destroy();
-    return Promise.resolve();
-  }
-}
-
-class NodeRedisClusterConnection implements DriverConnection {
-  readonly #client: ReturnType<typeof clusterClient>;
-
-  constructor(client: ReturnType<typeof clusterClient>) {
-    this.#client = client;
-  }
-
-  call(...args: string[]): Promise<unknown> {
-    return this.#client.sendCommand(keyOf(args), false, args);
-  }
-
-  pipeline(commands: readonly string[][]): Promise<unknown[]> {
-    return Promise.all(commands.map((command) => this.call(...command)));
-  }
-
-  transaction(commands: readonly string[][]): Promise<unknown[]> {
-    const multi = this.#client.multi();
-    for (const command of commands) multi.addCommand(keyOf(command), false, command);
-    return multi.exec();
-  }
-
-  async subscribe(channel: string, listener: (message: string) => void): Promise<void> {
-    await this.#client.subscribe(channel, listener);
-  }
-
-  close(): Promise<void> {
-    this.#client.destroy();
-    return Promise.resolve();
-  }
-}
-
-export function nodeRedisDriver(protocol: 2 | 3): Driver {
+  await client.connect();
   return {
-    name: `node-redis, RESP${protocol}`,
+    call,
+    transaction,
+    pipeline: (commands) => Promise.all(commands.map((command) => call(...command))),
+    subscribe: (channel, listener) => client.subscribe(channel, listener),
+    close: async () => client.destroy(),
+  };
+}
+
+export function nodeRedisDriver(RESP: 2 | 3): Driver {
+  return {
+    name: `node-redis, RESP${RESP}`,
     isCluster: false,
-    async connect([port = 0]) {
-      const client = plainClient(port, protocol);
-      await client.connect();
-      return new NodeRedisConnection(client);
+    connect([port = 0]) {
+      const socket = { host, port, reconnectStrategy: () => retryMs };
+      const client = createClient({ RESP, socket });
+      return nodeRedisConnection(client, {
+        call: (...args) => client.sendCommand(args),
+        transaction(commands) {
+          const multi = client.multi();
+          for (const command of commands) multi.addCommand(command);
+          return multi.exec().catch((error: unknown) => {
+            if (error instanceof WatchError) return null;
+            throw error;
+          });
+        },
+      });
     },
   };
 }
 
-function nodeRedisClusterDriver(protocol: 2 | 3): Driver {
+function nodeRedisClusterDriver(RESP: 2 | 3): Driver {
   return {
-    name: `node-redis as a cluster client, RESP${protocol}`,
+    name: `node-redis as a cluster client, RESP${RESP}`,
     isCluster: true,
-    async connect(ports) {
-      const client = clusterClient(ports, protocol);
-      await client.connect();
-      return new NodeRedisClusterConnection(client);
+    connect(ports) {
+      const rootNodes = ports.map((port) => ({ url: `redis://${host}:${port}` }));
+      const defaults = { socket: { reconnectStrategy: () => retryMs } };
+      const client = createCluster({ RESP, rootNodes, defaults });
+      return nodeRedisConnection(client, {
+        call: (...args) => client.sendCommand(keyOf(args), false, args),
+        transaction(commands) {
+          const multi = client.multi();
+          for (const command of commands) multi.addCommand(keyOf(command), false, command);
+          return multi.exec();
+        },
+      });
     },
   };
 }

@@ -1,14 +1,12 @@
 import { rmSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { messageOf } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { crashRound } from './crash-round.ts';
 import type { RoundResult } from './crash-round.ts';
 import { QueueLedger } from './queue/queue-ledger.ts';
-import type { Expectations } from './workload/group-pool.ts';
 import { GroupPool } from './workload/group-pool.ts';
+import type { Expectations } from './workload/group-pool.ts';
 
 /**
  * Flags for the nodes of a crash test, in addition to their addresses. Short time-outs make rounds
@@ -158,11 +156,7 @@ export class CrashTest {
 
   async #keepData(): Promise<void> {
     for (const { cluster } of this.#worlds.values()) {
-      await cluster.kill();
-      for (const [i, node] of cluster.nodes.entries()) {
-        await writeFile(join(cluster.directory, `node-${i + 1}.log`), node.output);
-      }
-      this.#say(`data and output are kept in ${cluster.directory}`);
+      this.#say(`data and output are kept in ${await cluster.keepFiles()}`);
     }
     this.#say(`seed=${this.#options.seed}`);
   }

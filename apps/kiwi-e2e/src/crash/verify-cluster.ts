@@ -1,6 +1,6 @@
 import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { differingKeys, digestOf, dumpDatabase } from './node-dump.ts';
+import { differingKeys, dumpDatabase } from './node-dump.ts';
 import type { DatabaseDump } from './node-dump.ts';
 import { ListContent } from './model/types/list-model.ts';
 import { describeValue } from './model/stored-value.ts';
@@ -71,19 +71,12 @@ export async function verifyCluster(
  * the node is in flight.
  */
 async function passBarrier(port: number, key: string): Promise<void> {
-  await waitUntil(
-    `a write through the node on port ${port} is taken`,
-    async () => {
-      const client = await connectForAll(port);
-      try {
-        const reply = await client.command('SET', key, 'passed');
-        return reply.type === 'simple';
-      } finally {
-        await client.close();
-      }
-    },
-    serviceTimeoutMs,
-  );
+  const isTaken = async (): Promise<boolean> => {
+    const client = await connectForAll(port);
+    const reply = await client.command('SET', key, 'passed').finally(() => client.close());
+    return reply.type === 'simple';
+  };
+  await waitUntil(`a write through the node on port ${port} is taken`, isTaken, serviceTimeoutMs);
 }
 
 /** The remaining items of a queue. */
@@ -93,7 +86,6 @@ function numbersIn({ values }: DatabaseDump, key: string): number[] {
 }
 
 function describeDivergence(first: DatabaseDump, other: DatabaseDump, index: number): string[] {
-  if (digestOf(first) === digestOf(other)) return [];
   return differingKeys(first, other).map((key) => {
     const [here, there] = [first.values.get(key), other.values.get(key)].map(describeValue);
     return `${key}: node 1 holds ${here}, node ${index + 1} ${there} (or the same in another order, or otherwise encoded)`;

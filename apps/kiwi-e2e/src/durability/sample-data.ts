@@ -1,4 +1,5 @@
-import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import { withClient } from '../harness/ask.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 
 /** So small that checkpoints and compactions happen within a second of `writeSample`. */
@@ -9,8 +10,7 @@ export const sampleSize = 600;
 
 /** Writes keys and a hash with names that begin with `prefix`. */
 export async function writeSample(node: KiwiProcess, prefix: string): Promise<void> {
-  const client = await RespClient.connect({ port: node.port });
-  try {
+  return withClient(node, async (client) => {
     // In several pieces, so that there are enough entries for several checkpoints.
     for (let from = 0; from < sampleSize; from += 50) {
       const numbers = Array.from({ length: 50 }, (_, i) => from + i);
@@ -19,9 +19,7 @@ export async function writeSample(node: KiwiProcess, prefix: string): Promise<vo
         ...numbers.map((i) => client.command('HSET', `${prefix}hash`, `f${i}`, '1')),
       ]);
     }
-  } finally {
-    await client.close();
-  }
+  });
 }
 
 /**
@@ -29,14 +27,11 @@ export async function writeSample(node: KiwiProcess, prefix: string): Promise<vo
  * missing.
  */
 export async function heldOfSample(node: KiwiProcess, prefix: string): Promise<number> {
-  const client = await RespClient.connect({ port: node.port });
-  try {
+  return withClient(node, async (client) => {
     const keys = Array.from({ length: sampleSize }, (_, i) => `${prefix}${i}`);
     const replies = await Promise.all(keys.map((key) => client.command('GET', key)));
     const count = replies.filter((reply, i) => plainReply(reply) === `v${i}`).length;
     const fields = plainReply(await client.command('HLEN', `${prefix}hash`));
     return fields === sampleSize ? count : -1;
-  } finally {
-    await client.close();
-  }
+  });
 }

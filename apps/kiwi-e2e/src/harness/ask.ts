@@ -1,14 +1,16 @@
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 
-/** Sends one command to a node, over a connection of its own. */
-export async function ask(
-  { port }: { readonly port: number },
-  ...command: readonly string[]
-): Promise<unknown> {
+interface Server {
+  readonly port: number;
+}
+
+/** Runs the action with a connection that lives only that long. */
+export async function withClient<T>({ port }: Server, action: (client: RespClient) => Promise<T>) {
   const client = await RespClient.connect({ port });
-  try {
-    return plainReply(await client.command(...command));
-  } finally {
-    await client.close();
-  }
+  return action(client).finally(() => client.close());
+}
+
+/** Sends one command to a node, over a connection of its own. */
+export async function ask(server: Server, ...command: readonly string[]): Promise<unknown> {
+  return plainReply(await withClient(server, (client) => client.command(...command)));
 }

@@ -18,3 +18,8 @@ export function exitAtSignals(cleanUp: () => unknown = () => undefined): void {
     process.on(signal, () => void Promise.resolve(cleanUp()).then(() => process.exit(130)));
   }
 }
+
+/** The last line of a test, such as `kills=3 lost=0`. */
+export function describeCounts(counts: object): string {
+  return Object.entries(counts).map((pair) => pair.join('=')).join(' ');
+}

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
@@ -24,7 +24,7 @@ export class KiwiCluster {
   /** The directory of the nodes' data. */
   readonly directory: string;
 
-  private constructor(nodes: readonly KiwiProcess[], directory: string) {
+  constructor(nodes: readonly KiwiProcess[], directory: string) {
     this.nodes = nodes;
     this.directory = directory;
   }
@@ -115,6 +115,15 @@ export class KiwiCluster {
   /** kill -9 of all nodes. */
   async kill(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()));
+  }
+
+  /** Ends all nodes, and writes their output beside their data. Returns the directory. */
+  async keepFiles(): Promise<string> {
+    await this.kill();
+    for (const [i, { output }] of this.nodes.entries()) {
+      await writeFile(join(this.directory, `node-${i + 1}.log`), output);
+    }
+    return this.directory;
   }
 
   /** Ends all nodes and removes their data. */

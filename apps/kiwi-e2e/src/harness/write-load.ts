@@ -1,4 +1,5 @@
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { withClient } from './ask.ts';
 
 /** Records what a load has sent and what was acknowledged, to check a server after a crash. */
 export class WriteLedger {
@@ -59,9 +60,8 @@ export async function writeLoad(
 
 /** Acknowledged writes that a server lacks, in words. Empty when nothing is missing. */
 export async function findLosses(port: number, ledger: WriteLedger): Promise<string[]> {
-  const client = await RespClient.connect({ port });
   const losses: string[] = [];
-  try {
+  await withClient({ port }, async (client) => {
     const keys = [...ledger.acknowledged];
     for (let from = 0; from < keys.length; from += 1000) {
       const part = keys.slice(from, from + 1000);
@@ -77,8 +77,6 @@ export async function findLosses(port: number, ledger: WriteLedger): Promise<str
         losses.push(`${name} is ${value}, acknowledged ${acknowledged}, sent ${sent}`);
       }
     }
-  } finally {
-    await client.close();
-  }
+  });
   return losses;
 }

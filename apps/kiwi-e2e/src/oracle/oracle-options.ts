@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { wholeNumber } from '../harness/command-line.ts';
 
 export interface OracleOptions {
   /** Minimum number of cases, including all hand-written ones. */
@@ -28,12 +29,4 @@ export function parseOracleOptions(argv: readonly string[]): OracleOptions {
     seed: wholeNumber('seed', values.seed),
     single: values.single,
   };
-}
-
-function wholeNumber(name: string, text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || !Number.isSafeInteger(value)) {
-    throw new RangeError(`--${name} must be a whole number, not "${text}"`);
-  }
-  return value;
 }

@@ -16,11 +16,10 @@ import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
 import { KiwiCluster, testsClusterClient, testShards } from '../harness/kiwi-cluster.ts';
 import { waitForSpreadLeaders } from '../harness/slot-leaders.ts';
-import { connectionScript } from './connection-cases.ts';
+import { connectionScript, sessionCases } from './session-cases.ts';
 import { CrossSlotFilter } from './cross-slot-filter.ts';
 import type { OracleOptions } from './oracle-options.ts';
 import { OracleTarget } from './oracle-target.ts';
-import { sessionCases } from './session-cases.ts';
 
 /** The run ends after this many cases with differences. */
 const differencesMax = 20;

@@ -1,11 +1,89 @@
-import { script } from '@kiwi/redis-oracle';
-import type { Script } from '@kiwi/redis-oracle';
+import { script, scripts } from '@kiwi/redis-oracle';
+
+/**
+ * Session commands whose replies must equal Redis's. Versions, ids and times are excluded. So is
+ * AUTH with a wrong password, because Redis 7.2 does not answer it within a pipeline.
+ */
+export const connectionScript = script(
+  'connection',
+  `
+  PING
+  PING hello
+  PING a b
+  ECHO hello
+  ECHO
+  SELECT 1
+  SET k v
+  SELECT 16
+  SELECT -1
+  SELECT x
+  SELECT 99999999999999999999
+  GET k
+  SELECT 0
+  GET k
+  AUTH
+  AUTH secret
+  AUTH a b c
+  HELLO x
+  HELLO 4
+  HELLO 2 SETNAME
+  HELLO 2 AUTH a
+  HELLO 2 WHAT
+  CLIENT
+  CLIENT GETNAME
+  CLIENT SETNAME me
+  CLIENT GETNAME
+  CLIENT SETNAME "a b"
+  CLIENT SETNAME ""
+  CLIENT GETNAME
+  CLIENT NOSUCH
+  CLIENT ID x
+  CLIENT KILL
+  CLIENT KILL 1.2.3.4:5
+  CLIENT KILL ID 0
+  CLIENT KILL ID x
+  CLIENT KILL TYPE nosuch
+  CLIENT KILL USER nobody
+  CLIENT KILL SKIPME maybe
+  CLIENT KILL ADDR 1.2.3.4:5 SKIPME
+  CLIENT LIST TYPE nosuch
+  CLIENT LIST ID x
+  CLIENT LIST ID
+  CLIENT LIST NOSUCH 1
+  CLIENT NO-EVICT on
+  CLIENT NO-EVICT off
+  CLIENT NO-EVICT maybe
+  CONFIG
+  CONFIG GET
+  CONFIG GET nosuchparameter
+  CONFIG GET databases
+  CONFIG SET
+  CONFIG SET nosuchparameter 1
+  CONFIG SET databases 17
+  CONFIG SET maxclients x
+  CONFIG SET maxclients
+  CONFIG RESETSTAT
+  CONFIG NOSUCH
+  COMMAND NOSUCH
+  COMMAND COUNT x
+  COMMAND GETKEYS
+  COMMAND GETKEYS SET a b
+  COMMAND GETKEYS PING
+  COMMAND GETKEYS NOSUCH a b
+  COMMAND INFO get nosuch
+  COMMAND LIST FILTERBY NOSUCH x
+  COMMAND LIST FILTERBY PATTERN getr*
+  TIME x
+  NOSUCH
+  NOSUCH a b c
+  RESET
+  RESET x
+  QUIT`,
+);
 
 /** Transactions, publishing and COMMAND, through a connection. */
-export const sessionCases: readonly Script[] = [
-  script(
-    'transactions',
-    `
+export const sessionCases = scripts({
+  transactions: `
     MULTI
     MULTI
     SET a 1
@@ -47,10 +125,7 @@ export const sessionCases: readonly Script[] = [
     SELECT 0
     KEYS *
     EXEC`,
-  ),
-  script(
-    'publishing without subscribers',
-    `
+  'publishing without subscribers': `
     PUBLISH channel message
     PUBLISH channel
     SPUBLISH channel message
@@ -66,10 +141,7 @@ export const sessionCases: readonly Script[] = [
     PUBSUB SHARDNUMSUB
     PUBSUB SHARDNUMSUB a
     PUBSUB NOSUCH`,
-  ),
-  script(
-    'authentication',
-    `
+  authentication: `
     AUTH default x
     AUTH x
     HELLO 3 SETNAME
@@ -78,10 +150,7 @@ export const sessionCases: readonly Script[] = [
     CONFIG SET maxclients 10000
     CONFIG SET maxclients 9998 maxclients 9999
     CONFIG GET maxclients`,
-  ),
-  script(
-    'users, modules and pauses',
-    `
+  'users, modules and pauses': `
     ACL WHOAMI
     ACL USERS
     ACL LIST
@@ -110,10 +179,7 @@ export const sessionCases: readonly Script[] = [
     CLIENT UNBLOCK x
     CLIENT REPLY ON
     CLIENT REPLY x`,
-  ),
-  script(
-    'tracking',
-    `
+  tracking: `
     CLIENT TRACKINGINFO
     CLIENT GETREDIR
     CLIENT CACHING YES
@@ -143,10 +209,7 @@ export const sessionCases: readonly Script[] = [
     CLIENT TRACKINGINFO
     CLIENT TRACKING OFF
     CLIENT TRACKINGINFO`,
-  ),
-  script(
-    'logs of slow commands and of latency, without entries',
-    `
+  'logs of slow commands and of latency, without entries': `
     CONFIG SET slowlog-log-slower-than -1
     SLOWLOG RESET
     SLOWLOG LEN
@@ -169,10 +232,7 @@ export const sessionCases: readonly Script[] = [
     MEMORY USAGE absent NOSUCH 1
     MEMORY NOSUCH
     MEMORY PURGE`,
-  ),
-  script(
-    'keys of calls',
-    `
+  'keys of calls': `
     COMMAND GETKEYS MSET a 1 b 2
     COMMAND GETKEYSANDFLAGS MSET a 1 b 2
     COMMAND GETKEYSANDFLAGS SET a b GET
@@ -188,5 +248,4 @@ export const sessionCases: readonly Script[] = [
     COMMAND LIST FILTERBY ACLCAT
     COMMAND INFO nosuch
     COMMAND DOCS nosuch`,
-  ),
-];
+});

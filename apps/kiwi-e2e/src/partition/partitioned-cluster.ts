@@ -1,13 +1,84 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp } from 'node:fs/promises';
+import { createConnection, createServer } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../harness/free-ports.ts';
+import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { LinkProxy } from './link-proxy.ts';
 
-/** Long enough for a machine that is busy with other tests. */
-const launchTimeoutMs = 60_000;
+/**
+ * A proxy between a node and a peer that it dials. A node sends its messages to a peer over the
+ * connections that it dialed. So a proxy that drops the data of the dialing side creates a link
+ * that works in one direction only.
+ */
+class LinkProxy {
+  readonly port: number;
+  readonly #targetPort: number;
+  readonly #server: Server;
+  readonly #sockets = new Set<Socket>();
+  #swallows = false;
+
+  private constructor(port: number, targetPort: number) {
+    this.port = port;
+    this.#targetPort = targetPort;
+    this.#server = createServer((dialer) => this.#connect(dialer));
+  }
+
+  static async start(port: number, targetPort: number): Promise<LinkProxy> {
+    const proxy = new LinkProxy(port, targetPort);
+    await new Promise<void>((resolve, reject) => {
+      proxy.#server.once('error', reject);
+      proxy.#server.listen(port, '127.0.0.1', resolve);
+    });
+    return proxy;
+  }
+
+  /**
+   * Drops all further data of the dialing side. Neither side is notified, and new connections still
+   * succeed.
+   */
+  swallow(): void {
+    this.#swallows = true;
+  }
+
+  /**
+   * Repairs the link. Its connections have lost data, so they are closed and must be established
+   * again.
+   */
+  heal(): void {
+    if (!this.#swallows) return;
+    this.#swallows = false;
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  async close(): Promise<void> {
+    const closed = new Promise((resolve) => this.#server.close(resolve));
+    for (const socket of this.#sockets) socket.destroy();
+    await closed;
+  }
+
+  #connect(dialer: Socket): void {
+    const target = createConnection(this.#targetPort, '127.0.0.1');
+    this.#pair(dialer, target);
+    this.#pair(target, dialer);
+    dialer.on('data', (bytes) => {
+      if (!this.#swallows) target.write(bytes);
+    });
+    target.on('data', (bytes) => dialer.write(bytes));
+  }
+
+  #pair(one: Socket, other: Socket): void {
+    this.#sockets.add(one);
+    one.setNoDelay(true);
+    one.on('error', () => undefined);
+    one.on('close', () => {
+      this.#sockets.delete(one);
+      other.destroy();
+    });
+  }
+}
 
 interface Link {
   readonly from: number;
@@ -20,14 +91,12 @@ interface Link {
  * from 1, like their ids.
  */
 export class PartitionedCluster {
-  readonly nodes: readonly KiwiProcess[];
+  readonly #cluster: KiwiCluster;
   readonly #links: readonly Link[];
-  readonly #directory: string;
 
-  private constructor(nodes: readonly KiwiProcess[], links: readonly Link[], directory: string) {
-    this.nodes = nodes;
+  private constructor(cluster: KiwiCluster, links: readonly Link[]) {
+    this.#cluster = cluster;
     this.#links = links;
-    this.#directory = directory;
   }
 
   static async start(count: number, flags: readonly string[] = []): Promise<PartitionedCluster> {
@@ -57,10 +126,9 @@ export class PartitionedCluster {
         ...flags,
       ]);
     });
-    const cluster = new PartitionedCluster(nodes, links, directory);
+    const cluster = new PartitionedCluster(new KiwiCluster(nodes, directory), links);
     try {
-      for (const node of nodes) node.launch();
-      await Promise.all(nodes.map((node) => node.ready(launchTimeoutMs)));
+      await cluster.#cluster.launch();
       return cluster;
     } catch (error) {
       await cluster.destroy();
@@ -69,15 +137,13 @@ export class PartitionedCluster {
   }
 
   node(id: number): KiwiProcess {
-    const node = this.nodes[id - 1];
-    if (node === undefined) throw new Error(`there is no node ${id}`);
-    return node;
+    return this.#cluster.node(id - 1);
   }
 
   /** The id of the leader, when all nodes agree on it. */
   leader(): Promise<number> {
     return waitUntil('the nodes agree on a leader', async () => {
-      const statuses = await Promise.all(this.nodes.map((node) => node.status()));
+      const statuses = await Promise.all(this.#cluster.nodes.map((node) => node.status()));
       const ids = new Set(statuses.map((status) => status.leader_id));
       const [id] = ids;
       return ids.size === 1 && typeof id === 'number' ? id : null;
@@ -107,8 +173,7 @@ export class PartitionedCluster {
   }
 
   async destroy(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.kill()));
+    await this.#cluster.destroy();
     await Promise.all(this.#links.map(({ proxy }) => proxy.close()));
-    await rm(this.#directory, { recursive: true, force: true });
   }
 }

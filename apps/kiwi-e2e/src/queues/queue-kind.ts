@@ -1,3 +1,5 @@
+import { sleep } from '../harness/wait-until.ts';
+
 /** What producers and workers report. It never passes through Kiwi. */
 export interface Reports {
   accepted(job: string): void;
@@ -46,7 +48,39 @@ export interface QueueKind {
  */
 export const jobPrefix = (producer: number): string => `job-${producer}-`;
 
-export const jobName = (prefix: string, number: number): string =>
+const jobName = (prefix: string, number: number): string =>
   prefix + String(number).padStart(7, '0');
 
 export const jobsIn = (text: string): string[] => text.match(/job-\d-\d{7}/g) ?? [];
+
+/** Runs `step` again and again. `close` must end a step that waits. */
+export function repeat(step: () => Promise<void>, close: () => Promise<void>): Running {
+  const stopped = new AbortController();
+  void (async () => {
+    while (!stopped.signal.aborted) await step();
+  })();
+  return {
+    stop: () => {
+      stopped.abort();
+      return close();
+    },
+  };
+}
+
+/** The step of a producer: it pushes the next job, reports the outcome, and pauses. */
+export function pushNext(
+  push: (job: string) => Promise<unknown>,
+  { prefix, pauseMs, reports }: { prefix: string; pauseMs: number; reports: Reports },
+): () => Promise<void> {
+  let number = 0;
+  return async () => {
+    const job = jobName(prefix, number++);
+    try {
+      await push(job);
+      reports.accepted(job);
+    } catch (error) {
+      reports.refused(job, String(error));
+    }
+    await sleep(pauseMs);
+  };
+}

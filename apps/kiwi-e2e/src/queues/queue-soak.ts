@@ -1,9 +1,7 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
 import { sleep } from '../harness/wait-until.ts';
-import { wholeNumber } from '../harness/command-line.ts';
+import { describeCounts, wholeNumber } from '../harness/command-line.ts';
 import { allowedCauses, lagMs } from './causes.ts';
 import { bullmq } from './kinds/bullmq.ts';
 import { plain } from './kinds/plain.ts';
@@ -88,7 +86,7 @@ export async function soakQueues(
   } finally {
     await Promise.all(runs.map((run) => run.stop()));
     if (hasPassed && !keepsFiles) await cluster.destroy();
-    else print(await keepFiles(cluster));
+    else print(`The data and the output of all programs are in ${await cluster.keepFiles()}`);
     process.off('exit', killAll);
   }
 }
@@ -125,16 +123,8 @@ function faultsOf({ kind, missing, repeated }: QueueResult): number {
 function summaryOf(result: QueueResult): string {
   const { kind, missing, ...counts } = result;
   const byCause = allowedCauses.map((allowed) => {
-    return [allowed, missing.filter(({ cause }) => cause === allowed).length];
+    return [allowed, missing.filter(({ cause }) => cause === allowed).length] as const;
   });
-  const all = [...Object.entries(counts), ...byCause, ['faults', faultsOf(result)]];
-  return `${kind.name}: ${all.map((pair) => pair.join('=')).join(' ')}`;
-}
-
-async function keepFiles(cluster: KiwiCluster): Promise<string> {
-  await cluster.kill();
-  for (const [i, { output }] of cluster.nodes.entries()) {
-    await writeFile(join(cluster.directory, `node-${i + 1}.log`), output);
-  }
-  return `The data and the output of all programs are in ${cluster.directory}`;
+  const all = { ...counts, ...Object.fromEntries(byCause), faults: faultsOf(result) };
+  return `${kind.name}: ${describeCounts(all)}`;
 }

@@ -1,12 +1,19 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 
-/** The content of a key of one type. */
-export interface Content {
-  copy(): Content;
+/** The content of a key of one type. Its fields hold plain data, which can be cloned. */
+export abstract class Content {
+  copy(): this {
+    return Object.setPrototypeOf(structuredClone(this), Object.getPrototypeOf(this) as object) as this;
+  }
+
   /** Whether the content `found` on a server matches this expected one. */
-  equals(found: Content): boolean;
+  equals(found: Content): boolean {
+    return isDeepStrictEqual(this, found);
+  }
+
   /** A short description for reports. */
-  describe(): string;
+  abstract describe(): string;
 }
 
 /** How to read a type from a server. */
@@ -21,21 +28,12 @@ export interface ContentReader {
   readonly parse: (replies: readonly PlainReply[]) => Content;
 }
 
-export function sameMap<V>(
-  one: ReadonlyMap<string, V>,
-  other: ReadonlyMap<string, V>,
-  same: (value: V, other: V) => boolean = Object.is,
-): boolean {
-  if (one.size !== other.size) return false;
-  for (const [key, value] of one) {
-    const found = other.get(key);
-    if (found === undefined || !same(value, found)) return false;
-  }
-  return true;
-}
-
-export function sameList(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((text, i) => text === other[i]);
+/** Converts a RESP2 map, in which names and values alternate. */
+export function pairsOf<Value = PlainReply>(reply: PlainReply | undefined): Map<string, Value> {
+  const flat = reply as readonly unknown[];
+  const map = new Map<string, Value>();
+  for (let i = 0; i + 1 < flat.length; i += 2) map.set(String(flat[i]), flat[i + 1] as Value);
+  return map;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { Queue, Worker } from 'bullmq';
 import type { Place, QueueKind } from '../queue-kind.ts';
-import { pushNext, repeat } from './repeat.ts';
+import { pushNext, repeat } from '../queue-kind.ts';
 
 const pauseMs = 100;
 

@@ -1,8 +1,7 @@
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { sleep } from '../../harness/wait-until.ts';
-import { jobsIn } from '../queue-kind.ts';
+import { jobsIn, pushNext, repeat } from '../queue-kind.ts';
 import type { Place, QueueKind } from '../queue-kind.ts';
-import { pushNext, repeat } from './repeat.ts';
 
 const key = 'plain';
 const pauseMs = 20;

@@ -8,7 +8,7 @@ import type { Program } from '@kiwi/test-needs';
 import { startChild } from '../../harness/child-process.ts';
 import type { RunningProgram } from '../../harness/child-process.ts';
 import type { Place, QueueKind, Reports, Running } from '../queue-kind.ts';
-import { repeat } from './repeat.ts';
+import { repeat } from '../queue-kind.ts';
 
 const folder = fileURLToPath(new URL('../../../queue-programs', import.meta.url));
 const restartMs = 3000;

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { contentAt, contentFor, sameMap } from '../stored-value.ts';
-import type { Content, ContentReader } from '../stored-value.ts';
+import { Content, contentAt, contentFor, pairsOf } from '../stored-value.ts';
+import type { ContentReader } from '../stored-value.ts';
 import { array, bulk, integer, nothing, operation } from '../operation.ts';
 import type { Operation } from '../operation.ts';
 import { several } from '../operation-source.ts';
@@ -14,27 +14,10 @@ import type { OperationSource, Recipe } from '../operation-source.ts';
 const timedFields = Array.from({ length: 20 }, (_, i) => `f${i + 1}`);
 
 /** A hash with the deadlines of its fields. */
-class HashContent implements Content {
-  readonly fields: Map<string, string>;
+class HashContent extends Content {
+  fields = new Map<string, string>();
   /** Unix milliseconds by field, for fields with a deadline. */
-  readonly deadlines: Map<string, number>;
-
-  constructor(
-    fields: ReadonlyMap<string, string> = new Map(),
-    deadlines: ReadonlyMap<string, number> = new Map(),
-  ) {
-    this.fields = new Map(fields);
-    this.deadlines = new Map(deadlines);
-  }
-
-  copy(): HashContent {
-    return new HashContent(this.fields, this.deadlines);
-  }
-
-  equals(found: Content): boolean {
-    if (!(found instanceof HashContent)) return false;
-    return sameMap(this.fields, found.fields) && sameMap(this.deadlines, found.deadlines);
-  }
+  readonly deadlines = new Map<string, number>();
 
   describe(): string {
     return `a hash of ${this.fields.size} fields, ${this.deadlines.size} of them with deadlines`;
@@ -48,19 +31,14 @@ export const hashReader: ContentReader = {
     ['HPEXPIRETIME', key, 'FIELDS', String(timedFields.length), ...timedFields],
   ],
   parse: ([flat, times]) => {
-    const deadlines = new Map<string, number>();
+    const hash = new HashContent();
+    hash.fields = pairsOf(flat);
     (times as readonly PlainReply[]).forEach((time, i) => {
-      if (Number(time) >= 0) deadlines.set(timedFields[i] ?? '', Number(time));
+      if (Number(time) >= 0) hash.deadlines.set(timedFields[i] ?? '', Number(time));
     });
-    return new HashContent(pairs(flat as readonly string[]), deadlines);
+    return hash;
   },
 };
-
-function pairs(flat: readonly string[]): Map<string, string> {
-  const map = new Map<string, string>();
-  for (let i = 0; i + 1 < flat.length; i += 2) map.set(flat[i] ?? '', flat[i + 1] ?? '');
-  return map;
-}
 
 export function hset(key: string, texts: ReadonlyMap<string, string>): Operation {
   return operation(['HSET', key, ...[...texts].flat()], (state) => {
@@ -136,8 +114,7 @@ function hpersist(key: string, names: readonly string[]): Operation {
 const largeFields = 4000;
 
 export const hashRecipes: readonly Recipe[] = [
-  {
-    weight: 10,
+  { weight: 10,
     make: (own, dice) => hset(own.key(dice, 'small'), own.texts(smallFields(dice, 3))),
   },
   { weight: 2, make: (own, dice) => hincrby(own.key(dice, 'small'), 'n', 1) },
@@ -145,8 +122,7 @@ export const hashRecipes: readonly Recipe[] = [
   { weight: 3, make: (own, dice) => remove(own, dice) },
   { weight: 2, make: (own, dice) => hlen(own.key(dice, dice.pick(['small', 'large']))) },
   { weight: 1, make: (own, dice) => hget(own.key(dice, 'small'), dice.pick(timedFields)) },
-  {
-    weight: 3,
+  { weight: 3,
     make: (own, dice) =>
       hpexpireat(
         own.key(dice, dice.pick(['small', 'large'])),
@@ -154,8 +130,7 @@ export const hashRecipes: readonly Recipe[] = [
         smallFields(dice, 4),
       ),
   },
-  {
-    weight: 1,
+  { weight: 1,
     make: (own, dice) =>
       hpersist(own.key(dice, dice.pick(['small', 'large'])), smallFields(dice, 4)),
   },

@@ -1,24 +1,17 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import { contentAt, contentFor, sameList } from '../stored-value.ts';
-import type { Content, ContentReader, KeyValues } from '../stored-value.ts';
+import { Content, contentAt, contentFor } from '../stored-value.ts';
+import type { ContentReader, KeyValues } from '../stored-value.ts';
 import { array, bulk, integer, nothing, ok, operation } from '../operation.ts';
 import type { Operation } from '../operation.ts';
 import { several } from '../operation-source.ts';
 import type { OperationSource, Recipe } from '../operation-source.ts';
 
-export class ListContent implements Content {
+export class ListContent extends Content {
   elements: string[];
 
   constructor(elements: readonly string[] = []) {
+    super();
     this.elements = [...elements];
-  }
-
-  copy(): ListContent {
-    return new ListContent(this.elements);
-  }
-
-  equals(found: Content): boolean {
-    return found instanceof ListContent && sameList(this.elements, found.elements);
   }
 
   describe(): string {
@@ -134,20 +127,16 @@ const queueLength = 3000;
 
 export const listRecipes: readonly Recipe[] = [
   { weight: 8, make: (own, dice) => push(own.key(dice, 'list'), end(dice), texts(own, dice)) },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) => push(own.key(dice, 'list'), end(dice), [mark(dice)]),
   },
-  {
-    weight: 4,
+  { weight: 4,
     make: (own, dice) => pop(own.key(dice, 'list'), end(dice), dice.integer(1, 3)),
   },
-  {
-    weight: 3,
+  { weight: 3,
     make: (own, dice) => lmove(own.key(dice, 'list'), own.key(dice, 'list'), end(dice), end(dice)),
   },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) => lset(own.key(dice, 'list'), dice.integer(0, 12), own.text()),
   },
   { weight: 1, make: (own, dice) => linsert(own.key(dice, 'list'), mark(dice), own.text()) },
@@ -155,14 +144,12 @@ export const listRecipes: readonly Recipe[] = [
   { weight: 1, make: (own, dice) => ltrim(own.key(dice, 'list'), dice.integer(0, 2), 40) },
   { weight: 1, make: (own, dice) => llen(own.key(dice, dice.pick(['list', 'queue']))) },
   // A long list, whose middle stays the same while both ends change.
-  {
-    weight: 3,
+  { weight: 3,
     make: (own, dice) => push(own.key(dice, 'queue'), end(dice), manyTexts(own, dice)),
   },
   { weight: 2, make: (own, dice) => pop(own.key(dice, 'queue'), end(dice), 20) },
   { weight: 0.3, make: (own, dice) => ltrim(own.key(dice, 'queue'), 0, queueLength - 1) },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => lset(own.key(dice, 'queue'), dice.integer(0, queueLength - 1), own.text()),
   },
 ];

@@ -1,29 +1,25 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import type { Content, ContentReader, KeyValues } from '../stored-value.ts';
+import type { ContentReader, KeyValues } from '../stored-value.ts';
 import { array, integer, nothing, operation } from '../operation.ts';
 import type { Operation } from '../operation.ts';
 import { several } from '../operation-source.ts';
-import type { Recipe } from '../operation-source.ts';
-import { contentAt, contentFor } from '../stored-value.ts';
+import type { OperationSource, Recipe } from '../operation-source.ts';
+import { Content, contentAt, contentFor } from '../stored-value.ts';
 
-class SetContent implements Content {
+class SetContent extends Content {
   readonly members: Set<string>;
   /**
    * Number of members that may be missing. They were removed at random, and the reply that named
    * them was lost.
    */
-  missing: number;
+  missing = 0;
 
-  constructor(members: Iterable<string> = [], missing = 0) {
+  constructor(members: Iterable<string> = []) {
+    super();
     this.members = new Set(members);
-    this.missing = missing;
   }
 
-  copy(): SetContent {
-    return new SetContent(this.members, this.missing);
-  }
-
-  equals(found: Content): boolean {
+  override equals(found: Content): boolean {
     if (!(found instanceof SetContent)) return false;
     if (found.members.size !== this.members.size - this.missing) return false;
     for (const member of found.members) if (!this.members.has(member)) return false;
@@ -139,29 +135,19 @@ export const setRecipes: readonly Recipe[] = [
   { weight: 5, make: (own, dice) => sadd(own.key(dice, 'set'), members(dice, 4)) },
   { weight: 3, make: (own, dice) => srem(own.key(dice, 'set'), members(dice, 4)) },
   { weight: 2, make: (own, dice) => smove(...own.twoKeys(dice, 'set'), member(dice)) },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => sunionstore(own.key(dice, 'set'), own.keys(dice, 'set', 3)),
   },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => sdiffstore(own.key(dice, 'set'), ...own.twoKeys(dice, 'set')),
   },
   { weight: 0.5, make: (own, dice) => sismember(own.key(dice, 'set'), member(dice)) },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) => sadd(own.key(dice, 'crowd'), many(dice, dice.chance(0.1) ? 500 : 8)),
   },
   { weight: 2, make: (own, dice) => srem(own.key(dice, 'crowd'), many(dice, 8)) },
   { weight: 0.5, make: (own, dice) => scard(own.key(dice, dice.pick(['set', 'crowd']))) },
-  {
-    weight: 4,
-    make: (own, dice) =>
-      sadd(
-        own.key(dice, 'lottery'),
-        several(dice, dice.chance(0.1) ? 200 : 4, () => own.text()),
-      ),
-  },
+  { weight: 4, make: (own, dice) => sadd(own.key(dice, 'lottery'), tickets(own, dice)) },
 ];
 
 /** Only the reply tells the result, so these operations cannot be part of a transaction. */
@@ -180,4 +166,8 @@ function members(dice: SeededRandom, atMost: number): string[] {
 
 function many(dice: SeededRandom, atMost: number): string[] {
   return several(dice, atMost, () => `m${dice.integer(1, manyMembers)}`);
+}
+
+function tickets(own: OperationSource, dice: SeededRandom): string[] {
+  return several(dice, dice.chance(0.1) ? 200 : 4, () => own.text());
 }

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import { contentAt, contentFor, sameMap } from '../stored-value.ts';
-import type { Content, ContentReader, KeyValues } from '../stored-value.ts';
+import { Content, contentAt, contentFor, pairsOf } from '../stored-value.ts';
+import type { ContentReader, KeyValues } from '../stored-value.ts';
 import { array, bulk, integer, nothing, operation } from '../operation.ts';
 import type { Operation } from '../operation.ts';
 import { several } from '../operation-source.ts';
@@ -9,10 +9,11 @@ import type { Recipe } from '../operation-source.ts';
 /** A member and its score. */
 type Scored = readonly [member: string, score: number];
 
-class SortedSetContent implements Content {
+class SortedSetContent extends Content {
   readonly scores: Map<string, number>;
 
   constructor(scores: Iterable<Scored> = []) {
+    super();
     this.scores = new Map(scores);
   }
 
@@ -20,14 +21,6 @@ class SortedSetContent implements Content {
   inOrder(): Scored[] {
     const before = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
     return [...this.scores].sort(([a, one], [b, other]) => one - other || before(a, b));
-  }
-
-  copy(): SortedSetContent {
-    return new SortedSetContent(this.scores);
-  }
-
-  equals(found: Content): boolean {
-    return found instanceof SortedSetContent && sameMap(this.scores, found.scores);
   }
 
   describe(): string {
@@ -39,14 +32,8 @@ class SortedSetContent implements Content {
 export const sortedSetReader: ContentReader = {
   type: 'zset',
   commands: (key) => [['ZRANGE', key, '0', '-1', 'WITHSCORES']],
-  parse: ([reply]) => {
-    const flat = reply as readonly string[];
-    const content = new SortedSetContent();
-    for (let i = 0; i + 1 < flat.length; i += 2) {
-      content.scores.set(flat[i] ?? '', Number(flat[i + 1]));
-    }
-    return content;
-  },
+  parse: ([flat]) =>
+    new SortedSetContent(Array.from(pairsOf(flat), ([member, score]) => [member, Number(score)])),
 };
 
 export function zadd(key: string, members: ReadonlyMap<string, number>): Operation {
@@ -67,15 +54,9 @@ interface Place {
 }
 
 function geoadd(key: string, members: ReadonlyMap<string, Place>): Operation {
-  const args = Array.from(members, ([member, { longitude, latitude }]) => [
-    ...[longitude, latitude, member],
-  ]).flat();
-  return operation(['GEOADD', key, ...args], (state) => {
-    const { scores } = contentFor(state, key, SortedSetContent);
-    const before = scores.size;
-    for (const [member, { score }] of members) scores.set(member, score);
-    return integer(scores.size - before);
-  });
+  const args = [...members].flatMap(([member, at]) => [at.longitude, at.latitude, member]);
+  const scores = new Map([...members].map(([member, { score }]) => [member, score]));
+  return operation(['GEOADD', key, ...args], zadd(key, scores).apply);
 }
 
 /**
@@ -106,14 +87,10 @@ function zrem(key: string, members: readonly string[]): Operation {
 
 export function zpop(key: string, end: 'MIN' | 'MAX', count: number): Operation {
   return operation([`ZPOP${end}`, key, String(count)], (state) => {
-    const ordered = contentAt(state, key, SortedSetContent)?.inOrder() ?? [];
+    const ordered = inOrderAt(state, key);
     if (end === 'MAX') ordered.reverse();
     const popped = ordered.slice(0, count);
-    remove(
-      state,
-      key,
-      popped.map(([member]) => member),
-    );
+    remove(state, key, namesOf(popped));
     return array(popped.flatMap(([member, score]) => [bulk(member), bulk(String(score))]));
   });
 }
@@ -121,23 +98,15 @@ export function zpop(key: string, end: 'MIN' | 'MAX', count: number): Operation 
 /** Ranks from `start` to `stop`, both inclusive and non-negative. */
 function zremrangebyrank(key: string, start: number, stop: number): Operation {
   return operation(['ZREMRANGEBYRANK', key, String(start), String(stop)], (state) => {
-    const ordered = contentAt(state, key, SortedSetContent)?.inOrder() ?? [];
-    const within = ordered.slice(start, stop + 1).map(([member]) => member);
-    return integer(remove(state, key, within));
+    const within = inOrderAt(state, key).slice(start, stop + 1);
+    return integer(remove(state, key, namesOf(within)));
   });
 }
 
 function zremrangebyscore(key: string, low: number, high: number): Operation {
   return operation(['ZREMRANGEBYSCORE', key, String(low), String(high)], (state) => {
-    const scores = contentAt(state, key, SortedSetContent)?.scores ?? new Map<string, number>();
-    const within = [...scores].filter(([, score]) => score >= low && score <= high);
-    return integer(
-      remove(
-        state,
-        key,
-        within.map(([member]) => member),
-      ),
-    );
+    const within = inOrderAt(state, key).filter(([, score]) => score >= low && score <= high);
+    return integer(remove(state, key, namesOf(within)));
   });
 }
 
@@ -157,15 +126,14 @@ function zunionstore(target: string, sources: readonly string[]): Operation {
 /** Stores the members of another set, selected by rank. */
 function zrangestore(target: string, source: string, start: number, stop: number): Operation {
   return operation(['ZRANGESTORE', target, source, String(start), String(stop)], (state) => {
-    const ordered = contentAt(state, source, SortedSetContent)?.inOrder() ?? [];
+    const ordered = inOrderAt(state, source);
     return store(state, target, ordered.slice(start, stop + 1));
   });
 }
 
 function zrank(key: string, member: string): Operation {
   return operation(['ZRANK', key, member], (state) => {
-    const ordered = contentAt(state, key, SortedSetContent)?.inOrder() ?? [];
-    const rank = ordered.findIndex(([other]) => other === member);
+    const rank = namesOf(inOrderAt(state, key)).indexOf(member);
     return rank < 0 ? nothing : integer(rank);
   });
 }
@@ -175,6 +143,12 @@ function zcard(key: string): Operation {
     integer(contentAt(state, key, SortedSetContent)?.scores.size ?? 0),
   );
 }
+
+function inOrderAt(state: KeyValues, key: string): Scored[] {
+  return contentAt(state, key, SortedSetContent)?.inOrder() ?? [];
+}
+
+const namesOf = (scored: readonly Scored[]): string[] => scored.map(([member]) => member);
 
 function remove(state: KeyValues, key: string, members: readonly string[]): number {
   const scores = contentAt(state, key, SortedSetContent)?.scores;
@@ -203,86 +177,72 @@ const places: readonly Place[] = [
 
 export const sortedSetRecipes: readonly Recipe[] = [
   { weight: 6, make: (own, dice) => zadd(own.key(dice, 'ranking'), scored(dice, 4, few)) },
-  {
-    weight: 1,
+  { weight: 1,
     make: (own, dice) => zaddGreater(own.key(dice, 'ranking'), few(dice), score(dice)),
   },
-  {
-    weight: 3,
+  { weight: 3,
     make: (own, dice) => zincrby(own.key(dice, 'ranking'), few(dice), score(dice)),
   },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) =>
       zrem(
         own.key(dice, 'ranking'),
-        several(dice, 3, () => few(dice)),
+        several(dice, 3, few),
       ),
   },
-  {
-    weight: 1,
+  { weight: 1,
     make: (own, dice) =>
       zpop(own.key(dice, 'ranking'), dice.chance(0.5) ? 'MIN' : 'MAX', dice.integer(1, 3)),
   },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => zunionstore(own.key(dice, 'ranking'), own.keys(dice, 'ranking', 3)),
   },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => zrangestore(...own.twoKeys(dice, 'ranking'), 2, 12),
   },
   { weight: 1, make: (own, dice) => zrank(own.key(dice, 'ranking'), few(dice)) },
-  {
-    weight: 1,
+  { weight: 1,
     make: (own, dice) => {
-      const names = several(dice, 3, () => few(dice));
+      const names = several(dice, 3, few);
       const members = new Map(names.map((name) => [name, dice.pick(places)]));
       return geoadd(own.key(dice, 'map'), members);
     },
   },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) =>
       zrem(
         own.key(dice, 'map'),
-        several(dice, 2, () => few(dice)),
+        several(dice, 2, few),
       ),
   },
   // A large set: a tree of many parts.
-  {
-    weight: 3,
+  { weight: 3,
     make: (own, dice) =>
       zadd(own.key(dice, 'scores'), scored(dice, dice.chance(0.1) ? 500 : 8, many)),
   },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) => zincrby(own.key(dice, 'scores'), many(dice), score(dice)),
   },
-  {
-    weight: 1,
+  { weight: 1,
     make: (own, dice) =>
       zrem(
         own.key(dice, 'scores'),
-        several(dice, 8, () => many(dice)),
+        several(dice, 8, many),
       ),
   },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => {
       const start = dice.integer(0, 1000);
       return zremrangebyrank(own.key(dice, 'scores'), start, start + dice.integer(0, 30));
     },
   },
-  {
-    weight: 0.3,
+  { weight: 0.3,
     make: (own, dice) => {
       const low = score(dice);
       return zremrangebyscore(own.key(dice, 'scores'), low, low + 0.5);
     },
   },
-  {
-    weight: 0.5,
+  { weight: 0.5,
     make: (own, dice) => zcard(own.key(dice, dice.pick(['ranking', 'scores']))),
   },
 ];
@@ -304,5 +264,5 @@ function scored(
   atMost: number,
   member: (dice: SeededRandom) => string,
 ): Map<string, number> {
-  return new Map(several(dice, atMost, () => member(dice)).map((name) => [name, score(dice)]));
+  return new Map(several(dice, atMost, member).map((name) => [name, score(dice)]));
 }

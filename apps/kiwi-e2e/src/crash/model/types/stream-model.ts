@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { contentAt, contentFor, sameMap } from '../stored-value.ts';
-import type { Content, ContentReader } from '../stored-value.ts';
+import { Content, contentAt, contentFor, pairsOf } from '../stored-value.ts';
+import type { ContentReader } from '../stored-value.ts';
 import { array, bulk, integer, nothing, ok, operation } from '../operation.ts';
 import type { Operation } from '../operation.ts';
 import type { KeyKind, OperationSource, Recipe } from '../operation-source.ts';
@@ -13,54 +13,18 @@ interface Pending {
 }
 
 /** A consumer group. Consumers without pending entries are only checked by comparing the nodes. */
-class Group {
+interface Group {
   lastId: string;
   readonly pending: Map<string, Pending>;
-
-  constructor(lastId: string, pending: ReadonlyMap<string, Pending> = new Map()) {
-    this.lastId = lastId;
-    this.pending = new Map(pending);
-  }
-
-  equals(found: Group): boolean {
-    return this.lastId === found.lastId && sameMap(this.pending, found.pending, samePending);
-  }
 }
 
 /** A stream, without delivery times, which only the server knows. */
-class StreamContent implements Content {
+class StreamContent extends Content {
   /** The entries by id, in order. Fields and values are joined by spaces. */
-  readonly entries: Map<string, string>;
-  readonly groups: Map<string, Group>;
-  lastId: string;
-  added: number;
-
-  constructor(
-    entries: ReadonlyMap<string, string> = new Map(),
-    groups: ReadonlyMap<string, Group> = new Map(),
-    lastId = '0-0',
-    added = 0,
-  ) {
-    this.entries = new Map(entries);
-    this.groups = new Map(groups);
-    this.lastId = lastId;
-    this.added = added;
-  }
-
-  copy(): StreamContent {
-    const groups = new Map<string, Group>();
-    for (const [name, { lastId, pending }] of this.groups) {
-      groups.set(name, new Group(lastId, pending));
-    }
-    return new StreamContent(this.entries, groups, this.lastId, this.added);
-  }
-
-  equals(found: Content): boolean {
-    if (!(found instanceof StreamContent)) return false;
-    if (this.lastId !== found.lastId || this.added !== found.added) return false;
-    const sameGroups = sameMap(this.groups, found.groups, (one, other) => one.equals(other));
-    return sameGroups && sameMap(this.entries, found.entries);
-  }
+  readonly entries = new Map<string, string>();
+  groups = new Map<string, Group>();
+  lastId = '0-0';
+  added = 0;
 
   describe(): string {
     const groups = Array.from(this.groups, ([name, { lastId, pending }]) => {
@@ -74,38 +38,26 @@ export const streamReader: ContentReader = {
   type: 'stream',
   commands: (key) => [['XINFO', 'STREAM', key, 'FULL', 'COUNT', '0']],
   parse: ([reply]) => {
-    const facts = named(reply);
-    const entries = new Map<string, string>();
+    const facts = pairsOf(reply);
+    const stream = new StreamContent();
     for (const [id, values] of facts.get('entries') as readonly [string, readonly string[]][]) {
-      entries.set(id, values.join(' '));
+      stream.entries.set(id, values.join(' '));
     }
-    const groups = (facts.get('groups') as readonly PlainReply[]).map(groupOf);
-    const lastId = String(facts.get('last-generated-id'));
-    return new StreamContent(entries, new Map(groups), lastId, Number(facts.get('entries-added')));
+    stream.groups = new Map((facts.get('groups') as readonly PlainReply[]).map(groupOf));
+    stream.lastId = String(facts.get('last-generated-id'));
+    stream.added = Number(facts.get('entries-added'));
+    return stream;
   },
 };
 
 function groupOf(reply: PlainReply): [string, Group] {
-  const facts = named(reply);
+  const facts = pairsOf(reply);
   const pending = new Map<string, Pending>();
   for (const entry of facts.get('pending') as readonly (readonly PlainReply[])[]) {
     const [id, consumer, , deliveries] = entry;
     pending.set(String(id), { consumer: String(consumer), deliveries: Number(deliveries) });
   }
-  const group = new Group(String(facts.get('last-delivered-id')), pending);
-  return [String(facts.get('name')), group];
-}
-
-/** Converts a RESP2 map, in which names and values alternate. */
-function named(reply: PlainReply | undefined): Map<string, PlainReply> {
-  const flat = reply as readonly PlainReply[];
-  const map = new Map<string, PlainReply>();
-  for (let i = 0; i + 1 < flat.length; i += 2) map.set(String(flat[i]), flat[i + 1] ?? null);
-  return map;
-}
-
-function samePending(one: Pending, other: Pending): boolean {
-  return one.consumer === other.consumer && one.deliveries === other.deliveries;
+  return [String(facts.get('name')), { lastId: String(facts.get('last-delivered-id')), pending }];
 }
 
 /** @param serial the id of the entry, larger than any before */
@@ -144,7 +96,7 @@ export function xgroupCreate(key: string, name: string): Operation {
   return operation(['XGROUP', 'CREATE', key, name, '0', 'MKSTREAM'], (state) => {
     const { groups } = contentFor(state, key, StreamContent);
     if (groups.has(name)) return '-BUSYGROUP Consumer Group name already exists';
-    groups.set(name, new Group('0-0'));
+    groups.set(name, { lastId: '0-0', pending: new Map() });
     return ok;
   });
 }
@@ -198,8 +150,7 @@ export const streamRecipes: readonly Recipe[] = [
   { weight: 1, make: (own, dice) => xtrim(own.key(dice, 'stream'), lengths.stream) },
   { weight: 0.3, make: (own, dice) => xtrim(own.key(dice, 'river'), lengths.river) },
   { weight: 1, make: (own, dice) => xgroupCreate(key(own, dice), dice.pick(groups)) },
-  {
-    weight: 4,
+  { weight: 4,
     make: (own, dice) =>
       xreadgroup(
         key(own, dice),
@@ -208,8 +159,7 @@ export const streamRecipes: readonly Recipe[] = [
         dice.chance(0.1) ? 100 : 5,
       ),
   },
-  {
-    weight: 4,
+  { weight: 4,
     make: (own, dice) => xack(key(own, dice), dice.pick(groups), serials(own, dice)),
   },
   { weight: 1, make: (own, dice) => xlen(key(own, dice)) },

@@ -1,25 +1,18 @@
 import { emptyHyperLogLog, HyperLogLog } from '@kiwi/datatypes';
-import type { Content, ContentReader } from '../stored-value.ts';
+import type { ContentReader } from '../stored-value.ts';
 import { bulk, integer, nothing, ok, operation } from '../operation.ts';
 import type { Operation } from '../operation.ts';
 import { several } from '../operation-source.ts';
 import type { OperationSource, Recipe } from '../operation-source.ts';
-import { contentAt, contentFor } from '../stored-value.ts';
+import { Content, contentAt, contentFor } from '../stored-value.ts';
 
 /** A string, including bitmaps and HyperLogLogs. */
-export class TextContent implements Content {
+export class TextContent extends Content {
   text: string;
 
   constructor(text = '') {
+    super();
     this.text = text;
-  }
-
-  copy(): TextContent {
-    return new TextContent(this.text);
-  }
-
-  equals(found: Content): boolean {
-    return found instanceof TextContent && found.text === this.text;
   }
 
   describe(): string {
@@ -139,19 +132,16 @@ export const stringRecipes: readonly Recipe[] = [
   { weight: 10, make: (own, dice) => append(own.key(dice, 'log'), `${own.serial()},`) },
   { weight: 5, make: (own, dice) => get(own.key(dice, dice.pick(['string', 'log']))) },
   { weight: 0.2, make: (own, dice) => set(own.key(dice, 'blob'), blob(own)) },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) => setrange(own.key(dice, 'blob'), dice.integer(0, blobBytes), own.text()),
   },
   { weight: 1, make: (own, dice) => append(own.key(dice, 'blob'), own.text()) },
-  {
-    weight: 3,
+  { weight: 3,
     make: (own, dice) =>
       setbit(own.key(dice, 'bits'), dice.integer(0, bits - 1), dice.chance(0.7) ? 1 : 0),
   },
   { weight: 0.5, make: (own, dice) => bitcount(own.key(dice, 'bits')) },
-  {
-    weight: 2,
+  { weight: 2,
     make: (own, dice) =>
       pfadd(
         own.key(dice, 'counted'),

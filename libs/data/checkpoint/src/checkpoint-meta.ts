@@ -61,6 +61,9 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
   const { index, term, membership } = meta.snapshot;
   const unlessEmpty = <Part extends { length: number }>(part: Part) =>
     part.length > 0 ? part : null;
+  const uploads = meta.uploads.map(({ node, incarnation, upload, totalBytes, receivedBytes }) => [
+    ...[node, incarnation, upload, totalBytes, receivedBytes],
+  ]);
   const fields: Record<keyof StoredState, unknown> & Record<string, unknown> = {
     // These two fields are the same in all versions.
     format: formatFor(meta),
@@ -78,7 +81,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     ]),
     takenSerial: meta.taken?.serial,
     taken: meta.taken?.pops,
-    uploads: unlessEmpty(meta.uploads.map(packUpload)),
+    uploads: unlessEmpty(uploads),
     scripts: meta.scripts.map(({ source, kind }) => [source, kind]),
     users: unlessEmpty(meta.users),
     clusterId: unlessEmpty(meta.clusterId),
@@ -201,22 +204,20 @@ function decodeEffects(value: unknown): StoredEffectStream | null {
 }
 
 function decodeOrigin(value: unknown): BatchOrigin {
-  const [node, incarnation, sequence] = Array.isArray(value) ? (value as unknown[]) : [];
+  const [node, incarnation, sequence] = itemsOf(value);
   if (!isIndex(node) || !isIndex(incarnation) || !isIndex(sequence)) throw corrupt('has no origin');
   return { node, incarnation, sequence };
 }
 
 function decodeWatch(value: unknown): StoredWatch {
-  const [node, incarnation, watcher, broken, keys] = Array.isArray(value)
-    ? (value as unknown[])
-    : [];
+  const [node, incarnation, watcher, broken, keys] = itemsOf(value);
   if (!isIndex(node) || !isIndex(incarnation) || !isIndex(watcher)) throw corrupt('has no watcher');
   if (typeof broken !== 'boolean' || !Array.isArray(keys)) throw corrupt('has no watched keys');
   return { node, incarnation, watcher, broken, keys: keys.map(decodeWatchedKey) };
 }
 
 function decodeWatchedKey(value: unknown): StoredWatchedKey {
-  const [db, key, wasVisible] = Array.isArray(value) ? (value as unknown[]) : [];
+  const [db, key, wasVisible] = itemsOf(value);
   if (!isIndex(db) || typeof key !== 'string' || typeof wasVisible !== 'boolean') {
     throw corrupt('has no watched key');
   }
@@ -224,9 +225,7 @@ function decodeWatchedKey(value: unknown): StoredWatchedKey {
 }
 
 function decodeWaiter(value: unknown): StoredWaiter {
-  const [node, incarnation, id, db, keys, args, rest = {}] = Array.isArray(value)
-    ? (value as unknown[])
-    : [];
+  const [node, incarnation, id, db, keys, args, rest = {}] = itemsOf(value);
   if (!isIndex(node) || !isIndex(incarnation) || !isIndex(id)) throw corrupt('has no waiter');
   if (!isIndex(db) || !areTexts(keys) || !areTexts(args))
     throw corrupt('has no command that waits');
@@ -258,19 +257,8 @@ function decodeTaken(serial: unknown, pops: unknown): StoredTaken | null {
   throw corrupt('has no valid list of taken elements');
 }
 
-function packUpload({
-  node,
-  incarnation,
-  upload,
-  totalBytes,
-  receivedBytes,
-}: UploadHead): number[] {
-  return [node, incarnation, upload, totalBytes, receivedBytes];
-}
-
 function decodeUpload(value: unknown): UploadHead {
-  const numbers = Array.isArray(value) ? (value as unknown[]) : [];
-  const [node, incarnation, upload, totalBytes, receivedBytes] = numbers;
+  const [node, incarnation, upload, totalBytes, receivedBytes] = itemsOf(value);
   if (!isIndex(node) || !isIndex(incarnation) || !isIndex(upload)) throw corrupt('has no upload');
   if (!isIndex(totalBytes) || !isIndex(receivedBytes)) throw corrupt('has no length of an upload');
   if (totalBytes > uploadBytesMax || receivedBytes > totalBytes) {
@@ -280,7 +268,7 @@ function decodeUpload(value: unknown): UploadHead {
 }
 
 function decodeScript(value: unknown): StoredScript {
-  const [source, name] = Array.isArray(value) ? (value as unknown[]) : [];
+  const [source, name] = itemsOf(value);
   const kind = scriptKinds.find((one) => one === name);
   if (typeof source !== 'string' || kind === undefined) throw corrupt('has no script');
   return { source, kind };
@@ -323,7 +311,7 @@ function decodeLeftOut(value: unknown): NonNullable<StoredFollowing['leftOut']> 
   const fault = () => corrupt('has no list of the keys that were left out');
   if (!Array.isArray(value)) throw fault();
   return value.map((entry: unknown) => {
-    const [db, key, what] = Array.isArray(entry) ? (entry as unknown[]) : [];
+    const [db, key, what] = itemsOf(entry);
     const isKey = key === null || typeof key === 'string';
     if (!isIndex(db) || db >= databaseCount || !isKey || typeof what !== 'string') throw fault();
     return [db, key, what] as const;
@@ -334,6 +322,10 @@ function decodeLoss(value: unknown): NonNullable<StoredFollowing['loss']> {
   const { reason, isHalted } = isObject(value) ? value : {};
   if (typeof reason === 'string' && typeof isHalted === 'boolean') return { reason, isHalted };
   throw corrupt('has no fault of the Redis that the cluster follows');
+}
+
+function itemsOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
 }
 
 function areTexts(value: unknown): value is readonly string[] {

@@ -16,9 +16,8 @@ import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 import { CheckpointSchedule } from './checkpoint-schedule.ts';
 import { CheckpointStatus } from './checkpoint-status.ts';
-import { beginSave, lifetimeOf } from './keyspace-save.ts';
+import { beginSave, lifetimeOf, RecordingOutput } from './keyspace-save.ts';
 import type { KeyspaceSave } from './keyspace-save.ts';
-import { RecordingOutput } from './page-names.ts';
 import { Slices, whileServing, whileStarting } from './slices.ts';
 import type { SliceLimits } from './slices.ts';
 import { expectedUploads, headOf, UploadPages } from './upload-pages.ts';

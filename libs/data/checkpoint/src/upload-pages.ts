@@ -1,7 +1,7 @@
 import { StorageError } from '@kiwi/kernel';
 import type { StoredUpload } from '@kiwi/state-machine';
 import type { CheckpointPage, OpenPages } from './checkpoint-files.ts';
-import type { ExpectedPages } from './page-names.ts';
+import type { ExpectedPages } from './keyspace-save.ts';
 
 /**
  * The part of an upload that is stored in a checkpoint's metadata. Its bytes are stored in pages.

@@ -14,7 +14,7 @@ export {
   portableFunctionPayload,
   readFunctionPayload,
   writeFunctionPayload,
-} from './payload/function-payload.ts';
+} from './payload/payload.ts';
 export { jsonBytesInPayload, portablePayload } from './payload/portable-payload.ts';
 export {
   revisionOfPayload,

@@ -1,7 +1,7 @@
 import { keyArguments } from '@kiwi/commands';
 import type { CommandInfo, CommandTable, KeyFlag } from '@kiwi/commands';
 import type { Databases } from '../user/databases.ts';
-import { keyAccess } from '../user/key-patterns.ts';
+import { keyAccess } from '../user/patterns.ts';
 import type { Selector } from '../user/selector.ts';
 import type { User } from '../user/user.ts';
 import { CommandPermissions } from './command-permissions.ts';

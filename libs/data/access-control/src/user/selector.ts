@@ -1,7 +1,6 @@
-import { ChannelPatterns } from './channel-patterns.ts';
+import { ChannelPatterns, KeyPatterns } from './patterns.ts';
 import { CommandRules } from './command-rules.ts';
 import { Databases } from './databases.ts';
-import { KeyPatterns } from './key-patterns.ts';
 import { RuleError } from './rule-error.ts';
 
 /** Checks the name in a rule such as `+get`. Throws a `RuleError` if it is unknown. */

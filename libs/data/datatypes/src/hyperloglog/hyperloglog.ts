@@ -1,7 +1,16 @@
 import { estimateCardinality, registerCount } from './cardinality.ts';
-import { denseBytes, denseRegister, denseRegisterOf, setDenseRegister } from './dense-registers.ts';
+import {
+  denseBytes,
+  denseRegister,
+  denseRegisterOf,
+  emptySparse,
+  runBytes,
+  runLength,
+  runValue,
+  setDenseRegister,
+  SparseRegisters,
+} from './registers.ts';
 import { murmurHash64 } from './murmur-hash.ts';
-import { emptySparse, runBytes, runLength, runValue, SparseRegisters } from './sparse-registers.ts';
 
 const magic = 'HYLL';
 const encodingAt = 4;

@@ -6,13 +6,11 @@ import { bytesOf, depthOf, itemOf, nodeOf } from './item-tree.ts';
 import type { Item } from './item-tree.ts';
 import { jsonBytesMax, jsonDepthMax, JsonError, jsonTooLarge } from './json-limits.ts';
 import type { JsonNode } from './json-node.ts';
-import { jsonPartKinds, JsonParts } from './json-parts.ts';
-import type { JsonPartContent } from './json-parts.ts';
+import { jsonPartKinds, JsonParts, restoreItems } from './json-parts.ts';
+import type { JsonPartContent, RestoredPart } from './json-parts.ts';
 import { packedNodeBytesMax } from './packed/packed-json.ts';
 import { packNode, unpackNode } from './packed/packed-nodes.ts';
 import { parseJson } from './parse-json.ts';
-import { restoreItems } from './restore-items.ts';
-import type { RestoredPart } from './restore-items.ts';
 
 /** A document with up to this much memory is a single part. */
 const singlePartBytesMax = 16 * 1024;

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { deserialize, serializeForRedis7 } from '../payload/value-payload.ts';
 import { crc64 } from '../primitives/crc64.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
-import { sampleFile, sampleValues } from '../testing/sample-file.ts';
+import { sampleFile, sampleValues } from '../testing/samples.ts';
 import { moduleId } from '../values/module-fields.ts';
 import { decodeValue, payloadOf, recordOfPayload } from './decode-value.ts';
 import { RdbParser } from './rdb-parser.ts';

@@ -2,11 +2,13 @@ import { describe, expect, it } from '@jest/globals';
 import { RdbWriter, rdbTypes, sealPayload } from '../testing/index.ts';
 import { moduleType } from '../values/rdb-types.ts';
 import {
+  footerBytes,
   portableFunctionPayload,
   readFunctionPayload,
+  versionMax,
+  versionOf,
   writeFunctionPayload,
-} from './function-payload.ts';
-import { footerBytes, versionMax, versionOf } from './payload.ts';
+} from './payload.ts';
 import { jsonBytesInPayload, portablePayload } from './portable-payload.ts';
 import { deserialize, serialize } from './value-payload.ts';
 

@@ -1,6 +1,6 @@
 import { estimateJson, jsonBytesMax } from '@kiwi/datatypes';
 import type { StreamValue } from '@kiwi/datatypes';
-import { MalformedPayload, RdbReader } from '../primitives/rdb-reader.ts';
+import { RdbReader, unlessMalformed } from '../primitives/rdb-reader.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
 import { isCborJson, readModuleJson, writeModuleJson } from '../values/module-serializer.ts';
 import { baseVersion, moduleType, rdbTypes } from '../values/rdb-types.ts';
@@ -26,12 +26,8 @@ export function jsonBytesInPayload(payload: string, isLogged: boolean): number {
   if (payload.charCodeAt(0) !== moduleType) return 0;
   const value = Buffer.from(payload, 'latin1').subarray(1);
   if (isLogged && isCborJson(value)) return 0;
-  try {
-    return estimateJson(readModuleJson(new RdbReader(value)) ?? '', jsonBytesMax);
-  } catch (error) {
-    if (error instanceof MalformedPayload) return 0;
-    throw error;
-  }
+  const estimate = () => estimateJson(readModuleJson(new RdbReader(value)) ?? '', jsonBytesMax);
+  return unlessMalformed(estimate) ?? 0;
 }
 
 /**
@@ -55,31 +51,22 @@ export function portablePayload(payload: string): string | null {
   const value = bytes.subarray(0, -footerBytes);
   if (type === rdbTypes.hashWithAbsoluteDeadlines) return rewritten(value);
   const known = isNewer ? sealPayload(value, versionMax) : payload;
-  if (isCbor) return orNull(() => jsonPayloadOf(new RdbReader(value.subarray(1)))) ?? known;
+  if (isCbor)
+    return unlessMalformed(() => jsonPayloadOf(new RdbReader(value.subarray(1)))) ?? known;
   return type === rdbTypes.streamListpacks ? withEntriesRead(known) : known;
 }
 
 function rewritten(value: Buffer): string | null {
-  return orNull(() => {
+  return unlessMalformed(() => {
     const reader = new RdbReader(value);
     return serialize(readValue(reader, reader.byte()));
   });
 }
 
 function withEntriesRead(payload: string): string | null {
-  return orNull(() => {
+  return unlessMalformed(() => {
     const stream = deserialize(payload) as StreamValue;
     countEntriesRead(stream);
     return serialize(stream);
   });
-}
-
-/** RESTORE itself reports a malformed payload. */
-function orNull(translate: () => string): string | null {
-  try {
-    return translate();
-  } catch (error) {
-    if (error instanceof MalformedPayload) return null;
-    throw error;
-  }
 }

@@ -4,7 +4,7 @@ import { Recording, script } from '@kiwi/redis-recording';
 import type { OracleServer } from '@kiwi/redis-recording';
 import { MalformedPayload } from '../primitives/rdb-reader.ts';
 import { olderPayloads } from '../testing/older-payloads.ts';
-import { sampleCommands } from '../testing/sample-commands.ts';
+import { sampleCommands } from '../testing/samples.ts';
 import { sealPayload } from './payload.ts';
 import { portablePayload } from './portable-payload.ts';
 import { deserialize, serialize } from './value-payload.ts';

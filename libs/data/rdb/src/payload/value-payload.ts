@@ -1,6 +1,6 @@
 import { newestRevision, revision } from '@kiwi/keyspace';
 import type { ReadonlyValue, Revision, Value } from '@kiwi/keyspace';
-import { MalformedPayload, RdbReader } from '../primitives/rdb-reader.ts';
+import { MalformedPayload, RdbReader, unlessMalformed } from '../primitives/rdb-reader.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
 import { isCborJson } from '../values/module-serializer.ts';
 import { baseVersion, fieldDeadlinesVersion, moduleType, rdbTypes } from '../values/rdb-types.ts';
@@ -68,12 +68,7 @@ export function revisionOfPayload(payload: string): Revision {
   if (type !== rdbTypes.streamListpacks4 && type !== rdbTypes.streamListpacks5) {
     return revision.first;
   }
-  try {
-    const value = deserialize(payload);
-    return value !== null && isLaterStream(value) ? revision.second : revision.first;
-  } catch (error) {
-    // RESTORE itself reports it.
-    if (error instanceof MalformedPayload) return revision.first;
-    throw error;
-  }
+  // RESTORE itself reports a malformed payload.
+  const value = unlessMalformed(() => deserialize(payload));
+  return value !== null && isLaterStream(value) ? revision.second : revision.first;
 }

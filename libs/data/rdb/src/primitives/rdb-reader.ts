@@ -4,6 +4,16 @@ import { stringEncodings } from './rdb-writer.ts';
 /** Thrown for an invalid payload. RESTORE replies with `Bad data format`. */
 export class MalformedPayload extends Error {}
 
+/** The result of `read`, or null if it meets a malformed payload. */
+export function unlessMalformed<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof MalformedPayload) return null;
+    throw error;
+  }
+}
+
 /** Decompresses LibLZF data: runs of literal bytes, and references to at most 8 KiB back. */
 function lzfDecompress(packed: Uint8Array, length: number): Buffer {
   // A reference of three bytes expands to at most 264. A greater length is wrong, so allocate

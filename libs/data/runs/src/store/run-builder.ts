@@ -9,7 +9,7 @@ import type { Pace, PageSink } from '../ports.ts';
 import { Merger } from '../records/merger.ts';
 import { beforeAll, compare, positionOf, Probe, RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
-import { RunOutput } from '../writing/run-output.ts';
+import { RunOutput } from '../writing/run-writer.ts';
 import { splitRuns } from '../writing/stack-layout.ts';
 import type { StoreOptions } from './record-store.ts';
 import type { Section } from './section.ts';

@@ -6,8 +6,7 @@ import { Summary } from '../format/summary.ts';
 import type { RunLimits } from '../limits.ts';
 import type { Memtable } from '../memtable/memtable.ts';
 import type { Pace, PageSink } from '../ports.ts';
-import { BlockWindow } from '../reading/block-window.ts';
-import { RunCursor } from '../reading/run-cursor.ts';
+import { BlockWindow, RunCursor } from '../reading/run-cursor.ts';
 import type { BlockFeed } from '../reading/run-cursor.ts';
 import { allocate } from '../records/bytes.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
@@ -17,7 +16,7 @@ import type { Position } from '../records/record-view.ts';
 import type { Counters } from '../statistics.ts';
 import { chooseDepths } from './merge-policy.ts';
 import type { Demand } from './merge-policy.ts';
-import { RunOutput } from './run-output.ts';
+import { RunOutput } from './run-writer.ts';
 import { splitRun, tidy } from './stack-layout.ts';
 
 type ReadPage = (page: Page, offset: number, target: Uint8Array) => Promise<void>;

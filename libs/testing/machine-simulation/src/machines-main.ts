@@ -1,8 +1,7 @@
 // The command `nx run simulation:machines`. The README describes its flags.
 import { availableParallelism } from 'node:os';
 import { parseOptions } from './soak/options.ts';
-import { runSoak } from './soak/run-soak.ts';
-import { Totals } from './soak/totals.ts';
+import { runSoak, Totals } from './soak/run-soak.ts';
 
 const options = parseOptions(process.argv.slice(2), new Date(), availableParallelism());
 const only = process.argv.filter((argument) => /^--(faults|workloads)=/.test(argument));

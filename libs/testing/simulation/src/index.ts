@@ -1,8 +1,11 @@
 export { SimulatedCluster } from './cluster/simulated-cluster.ts';
-export type { SimulatedClusterOptions, SimulationTiming } from './cluster/cluster-options.ts';
+export type {
+  SimulatedClusterOptions,
+  SimulationFaults,
+  SimulationTiming,
+} from './cluster/cluster-options.ts';
 export type { RequestOutcome, SimulatedRequest } from './application/request.ts';
-export { noFaults } from './cluster/simulation-faults.ts';
-export type { SimulationFaults } from './cluster/simulation-faults.ts';
+export { noFaults } from './cluster/cluster-options.ts';
 export type { NetworkFaults } from './network/network-faults.ts';
 export { faultlessNetwork } from './network/network-faults.ts';
 export type { DiskFaults } from './disk/disk-faults.ts';
@@ -11,8 +14,7 @@ export type { SimulatedNode } from './node/simulated-node.ts';
 export { raftCoreFactory } from './node/simulated-core.ts';
 export type { CoreFactory, SimulatedCore } from './node/simulated-core.ts';
 export type { SimulatedStateMachine } from './application/simulated-state-machine.ts';
-export type { DriverBehaviour } from './node/node-options.ts';
-export type { SnapshotBehaviour } from './node/snapshot-behaviour.ts';
+export type { DriverBehaviour, SnapshotBehaviour } from './node/node-options.ts';
 export { ViolationError } from './check/violation-error.ts';
 export type { Invariant } from './check/violation-error.ts';
 export type { SimulationBounds } from './check/bounds-checker.ts';

@@ -5,14 +5,10 @@ import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import type { Call } from '../clients/call.ts';
 import { lost, outcomeOf } from '../clients/outcome.ts';
 import type { Outcome } from '../clients/outcome.ts';
-import { checkExactlyOnce } from './exactly-once.ts';
+import { checkExactlyOnce, checkMessages } from './exactly-once.ts';
 import { checkLinearizable } from './linearizability.ts';
-import { checkMessages } from './messages.ts';
-import type { Model } from './model.ts';
-import { accountsModel } from './models/accounts.ts';
-import { counterModel } from './models/counter.ts';
-import { listModel } from './models/list.ts';
-import { registerModel } from './models/register.ts';
+import type { Model } from './models.ts';
+import { accountsModel, counterModel, listModel, registerModel } from './models.ts';
 
 const got = (value: PlainReply): Outcome => ({ kind: 'reply', value });
 const error = (line: string) => outcomeOf(new ErrorReply(line)) as Outcome;

@@ -1,7 +1,7 @@
 import type { Call } from '../clients/call.ts';
 import type { Stage } from '../stage/stage.ts';
 import { checkLinearizable } from './linearizability.ts';
-import type { Model } from './model.ts';
+import type { Model } from './models.ts';
 
 /** A key, or the hash tag of a group of keys, with all calls that have used it. */
 export interface KeyHistory {

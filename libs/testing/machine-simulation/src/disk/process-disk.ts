@@ -1,10 +1,82 @@
 import { join } from 'node:path';
+import { readText } from '@kiwi/data-directory';
 import type { Disk, DiskSpace, LogOptions, NodeLog } from '@kiwi/data-directory';
-import { MemoryFileSystem } from '@kiwi/kernel/files';
+import { MemoryFileSystem, systemError } from '@kiwi/kernel/files';
 import { SegmentLogStorage } from '@kiwi/log-storage';
-import type { SegmentDisk } from '@kiwi/log-storage';
-import { RecordFile } from './record-file.ts';
+import type { KeyRange, LogOperation, RecordDatabase, SegmentDisk } from '@kiwi/log-storage';
 import type { ProcessCalls } from './system-calls.ts';
+
+/** Keys and values in hexadecimal. */
+type Records = Map<string, string>;
+
+/** Stands in for the LevelDB database with a node's identity, and for its lock. */
+class RecordFile implements RecordDatabase {
+  readonly #disk: Disk;
+  readonly #path: string;
+  readonly #unlock: () => void;
+  #records: Records = new Map();
+
+  private constructor(disk: Disk, path: string, unlock: () => void) {
+    this.#disk = disk;
+    this.#path = path;
+    this.#unlock = unlock;
+  }
+
+  static async open(
+    disk: Disk,
+    { device, loop }: ProcessCalls,
+    directory: string,
+  ): Promise<RecordFile> {
+    const holder = device.locks.get(directory);
+    if (holder !== undefined && holder.state !== 'ended')
+      throw systemError('LEVEL_LOCKED', directory);
+    device.locks.set(directory, loop);
+    const file = new RecordFile(disk, join(directory, 'records.json'), () =>
+      device.locks.delete(directory),
+    );
+    try {
+      // LevelDB writes its files anew whenever it opens, so what it finds is durable afterwards.
+      const text = (await readText(disk, file.#path)) ?? '[]';
+      await file.#store(new Map(JSON.parse(text) as [string, string][]));
+      return file;
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+
+  async *iterator({ gt, gte, lt, lte, limit, reverse }: KeyRange): AsyncIterable<[Buffer, Buffer]> {
+    const found = [...this.#records]
+      .map(([key, value]): [Buffer, Buffer] => [Buffer.from(key, 'hex'), Buffer.from(value, 'hex')])
+      .filter(([key]) => (!gt || key.compare(gt) > 0) && (!gte || key.compare(gte) >= 0))
+      .filter(([key]) => (!lt || key.compare(lt) < 0) && (!lte || key.compare(lte) <= 0))
+      .sort(([a], [b]) => (reverse ? b.compare(a) : a.compare(b)));
+    yield* found.slice(0, limit);
+  }
+
+  async *keys(range: KeyRange): AsyncIterable<Buffer> {
+    for await (const [key] of this.iterator(range)) yield key;
+  }
+
+  batch(operations: LogOperation[]): Promise<void> {
+    const records = new Map(this.#records);
+    for (const operation of operations) {
+      const key = operation.key.toString('hex');
+      if (operation.type === 'put') records.set(key, operation.value.toString('hex'));
+      else records.delete(key);
+    }
+    return this.#store(records);
+  }
+
+  async close(): Promise<void> {
+    this.#unlock();
+  }
+
+  async #store(records: Records): Promise<void> {
+    await this.#disk.replaceFile(this.#path, JSON.stringify([...records]));
+    this.#records = records;
+  }
+}
 
 /** The simulated disk as one process sees it. */
 export class ProcessDisk extends MemoryFileSystem implements Disk {

@@ -1,19 +1,31 @@
 import type { Fault } from './fault.ts';
 import { damagedMember, lostDisk } from './members/lost-data.ts';
-import { joining, leaderTransfer, leaving } from './members/member-changes.ts';
-import { moving } from './members/moves.ts';
-import { connectionResets, delay, packetLoss, slowLinks } from './network/bad-links.ts';
+import { joining, leaderTransfer, leaving, moving } from './members/member-changes.ts';
 import {
   bridge,
+  connectionResets,
+  delay,
   flapping,
   leaderIsolation,
   oneWayPartition,
+  packetLoss,
   partition,
+  slowLinks,
   unplugging,
-} from './network/partitions.ts';
-import { blackout, gracefulStop, kill, powerLoss, shardKill } from './processes/crashes.ts';
-import { hiccups, longPause, machinePause, processHang, processPause } from './processes/pauses.ts';
-import { rollingRestart } from './processes/rolling-restart.ts';
+} from './network/link-faults.ts';
+import {
+  blackout,
+  gracefulStop,
+  hiccups,
+  kill,
+  longPause,
+  machinePause,
+  powerLoss,
+  processHang,
+  processPause,
+  rollingRestart,
+  shardKill,
+} from './processes/crashes-and-pauses.ts';
 import { clockDrift, clockStep } from './processes/wrong-clocks.ts';
 import { abandonedUpload } from './storage/abandoned-upload.ts';
 import { failingBackupStore, slowBackupStore } from './storage/backup-store-faults.ts';

@@ -11,9 +11,28 @@ import type { Stage } from '../stage/stage.ts';
 import { Scheduler } from '../time/scheduler.ts';
 import { Violation } from '../violation.ts';
 import { checkCheckpointsLoad } from './checkpoints-load.ts';
-import { Lockstep } from './lockstep.ts';
+import { Lockstep } from './members-agree.ts';
 import { pathOf, watchDecisions } from './rare-paths.ts';
-import { describeRecord, traceLine } from './trace.ts';
+
+/** Longer values are cut, so that a line stays readable. */
+const valueLengthMax = 300;
+
+/** A line of the trace: the true time in seconds, who acts, and what happens. */
+function traceLine(nowMs: number, actor: string, text: string): string {
+  return `${(nowMs / 1000).toFixed(4).padStart(9)} ${actor.padEnd(12)} ${text}`;
+}
+
+function describeRecord({ level, event, fields }: LogRecord): string {
+  const shown = Object.entries(fields)
+    .filter(([name]) => !['component', 'audit', 'shard'].includes(name))
+    .map(([name, value]) => `${name}=${describeValue(value).slice(0, valueLengthMax)}`);
+  return [level.toUpperCase(), event, ...shown].join(' ');
+}
+
+function describeValue(value: unknown): string {
+  if (value instanceof Error) return JSON.stringify(value.message);
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
 
 /** A node logs these events only if it or another one has a bug. */
 const alarms = new Set([

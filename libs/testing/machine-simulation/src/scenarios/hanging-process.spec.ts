@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { processHang } from '../faults/processes/pauses.ts';
+import { processHang } from '../faults/processes/crashes-and-pauses.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
 import type { Stage } from '../stage/stage.ts';

@@ -5,6 +5,8 @@ import { createStage } from '../run/create-stage.ts';
 import { violationIn } from '../run/violation-in.ts';
 import type { Stage } from '../stage/stage.ts';
 import { untilServing, within } from '../stage/waiting.ts';
+import { castOf } from './cast.ts';
+import type { Cast } from './cast.ts';
 
 export interface ScenarioOptions {
   readonly shards?: number;
@@ -18,8 +20,11 @@ export interface ScenarioOptions {
 }
 
 /** A fixed story with its machines. The story throws if Kiwi breaks a promise. */
-export interface Scenario extends ScenarioOptions {
-  readonly story: (stage: Stage) => Promise<void>;
+export interface Scenario extends Omit<ScenarioOptions, 'startsMachines'> {
+  /** What happens before the machines start. */
+  readonly beforeStart?: (stage: Stage) => void;
+  /** It begins when the cluster has settled. */
+  readonly story: (stage: Stage, cast: Cast) => Promise<void>;
 }
 
 /** A mutant may keep a story waiting for ever. */
@@ -44,9 +49,11 @@ export async function runScenario<T>(
 /** Plays a scenario outside a spec. Returns the broken promise, or null. */
 export function violationOf(scenario: Scenario): Promise<string | null> {
   const stage = stageFor(scenario);
-  return violationIn(stage, () =>
-    within(stage, storyMsMax, 'the story', perform(stage, scenario, scenario.story)),
-  );
+  const story = async () => scenario.story(stage, await castOf(stage));
+  return violationIn(stage, () => {
+    scenario.beforeStart?.(stage);
+    return within(stage, storyMsMax, 'the story', perform(stage, {}, story));
+  });
 }
 
 function stageFor({

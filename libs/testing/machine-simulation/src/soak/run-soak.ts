@@ -30,3 +30,38 @@ export async function runSoak(
   };
   await Promise.all(Array.from({ length: threads }, work));
 }
+
+/** Sums up the reports of a soak. */
+export class Totals {
+  violations = 0;
+  #seeds = 0;
+  #operations = 0;
+  #virtualMs = 0;
+  readonly #reached = new Map<string, { times: number; seeds: number }>();
+
+  add({ operations, virtualMs, reached, violation }: SeedReport): void {
+    this.#seeds++;
+    this.#operations += operations;
+    this.#virtualMs += virtualMs;
+    if (violation !== null) this.violations++;
+    for (const [path, more] of Object.entries(reached)) {
+      const { times, seeds } = this.#reached.get(path) ?? { times: 0, seeds: 0 };
+      this.#reached.set(path, { times: times + more, seeds: seeds + 1 });
+    }
+  }
+
+  /** The end of the command's output. The speed is that of one processor. */
+  lines(cpuMs: number): string[] {
+    const row = (times: unknown, seeds: unknown, path: string) =>
+      `${String(times).padStart(9)} ${String(seeds).padStart(7)}  ${path}`;
+    const paths = [...this.#reached].sort(([a], [b]) => (a < b ? -1 : 1));
+    const [virtual, cpu] = [this.#virtualMs / 1000, cpuMs / 1000];
+    return [
+      row('times', 'seeds', 'rare path'),
+      ...paths.map(([path, { times, seeds }]) => row(times, seeds, path)),
+      `${virtual.toFixed(0)} s simulated in ${cpu.toFixed(1)} s of processor time: ` +
+        `${(virtual / cpu).toFixed(0)} times faster than real time`,
+      `seeds=${this.#seeds} operations=${this.#operations} violations=${this.violations}`,
+    ];
+  }
+}

@@ -1,10 +1,12 @@
 import type { LeaseReads, RaftLimits } from '@kiwi/raft-core';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import type { SimulationBounds } from '../check/bounds-checker.ts';
-import type { DriverBehaviour } from '../node/node-options.ts';
+import { faultlessDisk } from '../disk/disk-faults.ts';
+import type { DiskFaults } from '../disk/disk-faults.ts';
+import { faultlessNetwork } from '../network/network-faults.ts';
+import type { NetworkFaults } from '../network/network-faults.ts';
+import type { DriverBehaviour, SnapshotBehaviour } from '../node/node-options.ts';
 import type { CoreFactory } from '../node/simulated-core.ts';
-import type { SnapshotBehaviour } from '../node/snapshot-behaviour.ts';
-import type { SimulationFaults } from './simulation-faults.ts';
 
 /** The timing of the Raft nodes in ms, as in `RaftConfig`. */
 export interface SimulationTiming {
@@ -63,4 +65,18 @@ export const defaultBounds: SimulationBounds = {
   heldMessagesMax: 5000,
   scheduledMax: 100_000,
   inflightMessagesMax: 256,
+};
+
+/** Random faults of a simulated cluster. Crashes and partitions are requested by the caller. */
+export interface SimulationFaults {
+  readonly network: NetworkFaults;
+  readonly disk: DiskFaults;
+  /** Clocks run fast or slow by up to this share: 0.05 is five percent. */
+  readonly clockDriftMax: number;
+}
+
+export const noFaults: SimulationFaults = {
+  network: faultlessNetwork,
+  disk: faultlessDisk,
+  clockDriftMax: 0,
 };

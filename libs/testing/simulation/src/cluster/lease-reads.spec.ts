@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ValueLog } from '../swarm/value-log.ts';
+import { ValueLog } from '../swarm/workload.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
 function createCluster(): { cluster: SimulatedCluster; leader: string } {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { MembershipChange } from '@kiwi/raft-core';
-import { ValueLog } from '../swarm/value-log.ts';
+import { ValueLog } from '../swarm/workload.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
 function createCluster(nodes: number): SimulatedCluster {

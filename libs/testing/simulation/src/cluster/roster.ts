@@ -6,8 +6,11 @@ import { SimulatedClock } from '../node/simulated-clock.ts';
 import { raftCoreFactory } from '../node/simulated-core.ts';
 import { SimulatedNode } from '../node/simulated-node.ts';
 import { defaultBehaviour } from './cluster-options.ts';
-import type { SimulatedClusterOptions, SimulationTiming } from './cluster-options.ts';
-import type { SimulationFaults } from './simulation-faults.ts';
+import type {
+  SimulatedClusterOptions,
+  SimulationFaults,
+  SimulationTiming,
+} from './cluster-options.ts';
 
 /**
  * All nodes that ever existed. A node's position never changes, and its id (n1, n2, ...) is never

@@ -1,26 +1,21 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
-import type { LogIndex, MembershipChange, NodeId } from '@kiwi/raft-core';
-import type { SimulatedRequest } from '../application/request.ts';
+import type { LogIndex, MembershipChange, NodeId, RaftEvent } from '@kiwi/raft-core';
+import type { PendingRequest, SimulatedRequest } from '../application/request.ts';
 import { InvariantChecker } from '../check/invariant-checker.ts';
 import { violated } from '../check/violation-error.ts';
 import type { DiskFaults } from '../disk/disk-faults.ts';
 import type { NetworkFaults } from '../network/network-faults.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
+import { noSnapshotFaults } from '../node/node-options.ts';
 import type { SimulatedNode } from '../node/simulated-node.ts';
-import { noSnapshotFaults } from '../node/snapshot-behaviour.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { Trace } from '../trace/trace.ts';
-import { Client } from './client.ts';
-import type { ClientEnvironment } from './client.ts';
-import { defaultBehaviour, defaultBounds, defaultTiming } from './cluster-options.ts';
+import { defaultBehaviour, defaultBounds, defaultTiming, noFaults } from './cluster-options.ts';
 import type { SimulatedClusterOptions, SimulationTiming } from './cluster-options.ts';
 import { demandEqualStates, describeNodes, isSettled, membersAmong } from './convergence.ts';
-import { Links } from './links.ts';
 import { Roster } from './roster.ts';
-import { noFaults } from './simulation-faults.ts';
-import { traceAction } from './trace-action.ts';
-import type { WorldAction } from './world-action.ts';
-import { networkWire, nodeWorld } from './world.ts';
+import { networkWire, nodeWorld, traceAction } from './world.ts';
+import type { WorldAction } from './world.ts';
 
 /**
  * A whole Raft cluster in one thread and in virtual time. Equal options and equal calls give equal
@@ -34,9 +29,8 @@ export class SimulatedCluster {
   readonly #time = new VirtualTime<WorldAction>();
   readonly #network: SimulatedNetwork;
   readonly #roster: Roster;
-  readonly #links: Links;
-  readonly #client: Client;
   #events = 0;
+  #lastRequestId = 0;
 
   constructor(options: SimulatedClusterOptions) {
     const random = new SeededRandom(options.seed);
@@ -67,11 +61,9 @@ export class SimulatedCluster {
       incarnationOf: (node) => all[node]?.incarnation ?? 0,
       send: (from, to, message) => this.#network.send(from, this.#roster.position(to), message),
       die: (node) => this.#die(`n${node + 1}`),
-      newRequestId: () => this.#client.newId(),
+      newRequestId: () => ++this.#lastRequestId,
     });
     this.#roster = new Roster(all, { ...options, timing: this.timing }, faults, random, world);
-    this.#links = new Links(this.#network, this.#roster, (node, text) => this.#note(node, text));
-    this.#client = new Client(this.#clientSurroundings());
     ids.forEach(() => this.#roster.add(ids));
     for (const node of all) node.start();
   }
@@ -175,7 +167,9 @@ export class SimulatedCluster {
 
   /** Proposes one entry, or several that are stored together. The bytes are copied. */
   propose(to: NodeId, data: Uint8Array | readonly Uint8Array[]): SimulatedRequest {
-    return this.#client.propose(to, data instanceof Uint8Array ? [data] : data);
+    // Copies, because entries are distinguished by the identity of their bytes.
+    const entries = (data instanceof Uint8Array ? [data] : data).map((bytes) => bytes.slice());
+    return this.#ask(to, 'propose', { type: 'propose', id: ++this.#lastRequestId, data: entries });
   }
 
   /**
@@ -183,12 +177,13 @@ export class SimulatedCluster {
    * point.
    */
   readIndex(to: NodeId, query: (() => unknown) | null = null): SimulatedRequest {
-    return this.#client.readIndex(to, query);
+    return this.#ask(to, 'read', { type: 'readIndex', id: ++this.#lastRequestId }, query);
   }
 
   /** Asks a leader to transfer its leadership. */
   transferLeadership(from: NodeId, target: NodeId | null = null): SimulatedRequest {
-    return this.#client.transferLeadership(from, target);
+    const id = ++this.#lastRequestId;
+    return this.#ask(from, 'transfer', { type: 'transferLeadership', id, target });
   }
 
   /**
@@ -196,7 +191,8 @@ export class SimulatedCluster {
    * addNode}); their address is their id.
    */
   changeMembership(at: NodeId, change: MembershipChange): SimulatedRequest {
-    return this.#client.changeMembership(at, change);
+    const id = ++this.#lastRequestId;
+    return this.#ask(at, 'membership', { type: 'changeMembership', id, change });
   }
 
   /**
@@ -264,17 +260,17 @@ export class SimulatedCluster {
 
   /** Cuts the links in one direction. */
   cut(from: readonly NodeId[], to: readonly NodeId[]): void {
-    this.#links.cut(from, to);
+    this.#eachLink(from, to, 'cut', (one, other) => this.#network.block(one, other));
   }
 
   /** Holds all messages on these links until `heal`. */
   clog(from: readonly NodeId[], to: readonly NodeId[]): void {
-    this.#links.clog(from, to);
+    this.#eachLink(from, to, 'clog', (one, other) => this.#network.clog(one, other));
   }
 
   /** Delays the messages on these links more and more, up to `lagMaxMs`, until `heal`. */
   lag(from: readonly NodeId[], to: readonly NodeId[], lagMaxMs: number): void {
-    this.#links.lag(from, to, lagMaxMs);
+    this.#eachLink(from, to, 'lag', (one, other) => this.#network.lag(one, other, lagMaxMs));
   }
 
   /**
@@ -282,12 +278,15 @@ export class SimulatedCluster {
    * The connection opens again at once.
    */
   closeConnection(one: NodeId, other: NodeId): void {
-    this.#links.close(one, other);
+    const [first, second] = [this.#roster.position(one), this.#roster.position(other)];
+    this.#note(first, `connection to ${other} closes`);
+    this.#network.close(first, second);
   }
 
   /** Opens all links. Crashed and paused nodes stay as they are. */
   heal(): void {
-    this.#links.heal();
+    this.#note(0, 'heal');
+    this.#network.heal();
   }
 
   /** Replaces the fault rates. `noFaults` ends all faults. */
@@ -343,19 +342,46 @@ export class SimulatedCluster {
     });
   }
 
-  #clientSurroundings(): ClientEnvironment {
-    const time = this.#time;
-    return {
-      get nowMs() {
-        return time.now;
-      },
-      checker: this.checker.requests,
-      node: (id) => this.node(id),
-      asking: (node, event, id) => {
-        this.trace.record(3, time.now, node.position, id);
-        this.trace.text(`${time.now.toFixed(3)} ${node.id} asked: ${event} ${id}`);
-      },
+  #ask(
+    to: NodeId,
+    kind: PendingRequest['kind'],
+    event: Extract<RaftEvent, { id: number }>,
+    query: PendingRequest['query'] = null,
+  ): SimulatedRequest {
+    const node = this.node(to);
+    const request: PendingRequest = {
+      id: event.id,
+      node: to,
+      kind,
+      askedAtMs: this.nowMs,
+      outcome: null,
+      data: event.type === 'propose' ? event.data : [],
+      readFloor: this.checker.requests.readFloor,
+      query,
+      answered: false,
+      place: null,
+      results: [],
     };
+    this.trace.record(3, this.nowMs, node.position, event.id);
+    this.trace.text(`${this.nowMs.toFixed(3)} ${to} asked: ${event.type} ${event.id}`);
+    node.ask(request, event);
+    return request;
+  }
+
+  #eachLink(
+    sources: readonly NodeId[],
+    targets: readonly NodeId[],
+    name: string,
+    change: (from: number, to: number) => void,
+  ): void {
+    for (const source of sources) {
+      for (const target of targets) {
+        if (source === target) continue;
+        const from = this.#roster.position(source);
+        this.#note(from, `${name} to ${target}`);
+        change(from, this.#roster.position(target));
+      }
+    }
   }
 
   #note(position: number, text: string): void {

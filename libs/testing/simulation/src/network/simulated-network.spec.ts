@@ -1,10 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { RaftMessage } from '@kiwi/raft-core';
-import { heldMessagesMax } from './link.ts';
+import { heldMessagesMax, SimulatedNetwork } from './simulated-network.ts';
 import { faultlessNetwork } from './network-faults.ts';
 import type { NetworkFaults } from './network-faults.ts';
-import { SimulatedNetwork } from './simulated-network.ts';
 
 interface Delivery {
   readonly atMs: number;

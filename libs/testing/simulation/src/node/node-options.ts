@@ -1,12 +1,40 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import type { Membership, NodeId, RaftConfig, RaftMessage, RequestId } from '@kiwi/raft-core';
+import type {
+  Membership,
+  NodeId,
+  RaftConfig,
+  RaftEvent,
+  RaftMessage,
+  RequestId,
+} from '@kiwi/raft-core';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import type { InvariantChecker } from '../check/invariant-checker.ts';
 import type { DiskFaults } from '../disk/disk-faults.ts';
-import type { NodeAction } from './node-action.ts';
 import type { SimulatedClock } from './simulated-clock.ts';
 import type { CoreFactory } from './simulated-core.ts';
-import type { SnapshotBehaviour } from './snapshot-behaviour.ts';
+
+/** How a simulated node makes, sends and receives snapshots. */
+export interface SnapshotBehaviour {
+  /** The node makes a snapshot after applying this many entries since the last one. */
+  readonly everyEntries: number;
+  /** Number of entries up to the snapshot's index that stay in the log. */
+  readonly trailingEntries: number;
+  /** The size of the chunks in which snapshots are sent. */
+  readonly chunkBytesMax: number;
+  /** Mean time until a snapshot is durable, this node's own or a peer's; virtual ms. */
+  readonly saveMeanMs: number;
+  /** Mean time until a chunk of a peer's snapshot is stored; virtual ms. */
+  readonly chunkMeanMs: number;
+  /** Probability that a snapshot, or a chunk of one, cannot be written or read. */
+  readonly failureRate: number;
+  /**
+   * Probability that the process dies when a snapshot is durable, before it is notified. It
+   * restarts soon after.
+   */
+  readonly crashRate: number;
+}
+
+export const noSnapshotFaults = { failureRate: 0, crashRate: 0 } as const;
 
 /** What a node needs from the cluster. */
 export interface NodeWorld {
@@ -48,3 +76,15 @@ export interface NodeOptions {
   readonly stateMachine: () => SimulatedStateMachine;
   readonly world: NodeWorld;
 }
+
+/** What can be scheduled for one node. Actions are dropped if that run of the node has ended. */
+export type NodeAction =
+  | { readonly type: 'tick' }
+  /** An event for the core. */
+  | { readonly type: 'step'; readonly event: RaftEvent }
+  /** The disk completes a write. This also happens while the process is paused. */
+  | { readonly type: 'writeDone' }
+  /** The next slice of entries for the state machine. */
+  | { readonly type: 'apply'; readonly fromDisk: boolean }
+  /** A snapshot, or a chunk of one, was written or read. */
+  | { readonly type: 'snapshot'; readonly what: string; readonly run: () => void };

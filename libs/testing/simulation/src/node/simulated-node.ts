@@ -14,14 +14,17 @@ import type { SimulatedStateMachine } from '../application/simulated-state-machi
 import { ViolationError } from '../check/violation-error.ts';
 import { SimulatedDisk } from '../disk/simulated-disk.ts';
 import { SimulatedSnapshotStore } from '../disk/simulated-snapshot-store.ts';
-import type { NodeAction } from './node-action.ts';
-import type { DriverBehaviour, NodeOptions } from './node-options.ts';
-import { restoredState } from './restored-state.ts';
+import type {
+  DriverBehaviour,
+  NodeAction,
+  NodeOptions,
+  SnapshotBehaviour,
+} from './node-options.ts';
+import { restoredState } from './simulated-core.ts';
 import type { SimulatedCore } from './simulated-core.ts';
 import { SimulatedProcess } from './simulated-process.ts';
 import type { RunningNode } from './simulated-process.ts';
-import { noSnapshotFaults } from './snapshot-behaviour.ts';
-import type { SnapshotBehaviour } from './snapshot-behaviour.ts';
+import { noSnapshotFaults } from './node-options.ts';
 
 /** The source of an action. Actions from one source keep their order. */
 function laneOf(action: NodeAction): string {

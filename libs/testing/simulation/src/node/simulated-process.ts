@@ -15,12 +15,11 @@ import type { ObservedNode } from '../check/observed-node.ts';
 import { ViolationError, violated } from '../check/violation-error.ts';
 import type { SimulatedDisk } from '../disk/simulated-disk.ts';
 import type { SimulatedSnapshotStore } from '../disk/simulated-snapshot-store.ts';
-import { describeEffect, effectNumber } from '../trace/describe-effect.ts';
-import type { DriverBehaviour, NodeOptions } from './node-options.ts';
+import { describeEffect, effectNumber } from '../trace/descriptions.ts';
+import type { DriverBehaviour, NodeOptions, SnapshotBehaviour } from './node-options.ts';
 import { RequestTracker } from './request-tracker.ts';
 import { RunSnapshots } from './run-snapshots.ts';
 import type { SimulatedCore } from './simulated-core.ts';
-import type { SnapshotBehaviour } from './snapshot-behaviour.ts';
 
 const applyBytesMax = 64 * 1024;
 

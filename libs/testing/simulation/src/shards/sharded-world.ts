@@ -13,9 +13,8 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardRecord } from '@kiwi/sharding';
 import type { SimulatedRequest } from '../application/request.ts';
-import { SimulatedShard } from './simulated-shard.ts';
-import { encodeWrite } from './slot-histories.ts';
-import type { SlotHistories } from './slot-histories.ts';
+import { encodeWrite, SimulatedShard } from './simulated-shard.ts';
+import type { SlotHistories } from './simulated-shard.ts';
 
 const roundMs = 100;
 const replicas = 3;

@@ -4,7 +4,7 @@ import type { SimulatedRequest } from '../application/request.ts';
 import { violated } from '../check/violation-error.ts';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import type { SimulatedNode } from '../node/simulated-node.ts';
-import type { SnapshotBehaviour } from '../node/snapshot-behaviour.ts';
+import type { SnapshotBehaviour } from '../node/node-options.ts';
 import type { Workload } from './workload.ts';
 
 /** Without faults, the first leader must never change. */

@@ -1,10 +1,8 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { LeaseReads, RaftLimits } from '@kiwi/raft-core';
-import type { SimulationTiming } from '../cluster/cluster-options.ts';
-import { noFaults } from '../cluster/simulation-faults.ts';
-import type { SimulationFaults } from '../cluster/simulation-faults.ts';
-import type { DriverBehaviour } from '../node/node-options.ts';
-import type { SnapshotBehaviour } from '../node/snapshot-behaviour.ts';
+import type { SimulationFaults, SimulationTiming } from '../cluster/cluster-options.ts';
+import { noFaults } from '../cluster/cluster-options.ts';
+import type { DriverBehaviour, SnapshotBehaviour } from '../node/node-options.ts';
 
 /** How often each kind of fault occurs, as mean times in virtual ms; null if never in this run. */
 export interface NemesisPlan {

@@ -6,8 +6,7 @@ import { demandService, demandServiceOfMajority, demandShortLogs, runQuietly } f
 import { Nemesis } from './nemesis.ts';
 import { drawPlan, withLaterAdditions } from './plan.ts';
 import type { SimulationPlan } from './plan.ts';
-import { ValueLog } from './value-log.ts';
-import { Workload } from './workload.ts';
+import { ValueLog, Workload } from './workload.ts';
 
 export interface SeedOptions {
   readonly seed: number;

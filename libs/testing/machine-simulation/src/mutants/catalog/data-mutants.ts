@@ -9,7 +9,7 @@ export const dataMutants: readonly Mutant[] = [
     name: 'data-checkpoint-misses-json-change',
     mistake: 'A change of a JSON document does not tell the next checkpoint about its key.',
     scenario: valuesInCheckpoint,
-    file: 'libs/data/commands/src/json/json-at.ts',
+    file: 'libs/data/commands/src/json/json-command.ts',
     find: 'db.lookupForWrite(key)',
     replace: 'db.peek(key)',
   },

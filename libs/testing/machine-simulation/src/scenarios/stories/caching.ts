@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 import {
-  castOf,
   catchUpBySnapshot,
   clientAt,
   expectReply,
@@ -29,8 +28,7 @@ async function cacheAt(stage: Stage, process: SimulatedProcess): Promise<() => P
 
 export const cachedKeyExpires: Scenario = {
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     await expectReply(await clientAt(stage, leader), `SET ${key} old PX 300`, 'OK');
     const expectInvalidation = await cacheAt(stage, leader);
     await expectInvalidation();
@@ -39,8 +37,7 @@ export const cachedKeyExpires: Scenario = {
 
 export const cachedKeyChangesInSnapshot: Scenario = {
   settings: shortLog,
-  async story(stage) {
-    const cast = await castOf(stage);
+  async story(stage, cast) {
     const expectInvalidation = await cacheAt(stage, cast.follower);
     const heal = isolate(stage, cast.follower);
     await expectReply(await clientAt(stage, cast.leader), `SET ${key} new`, 'OK');
@@ -51,8 +48,7 @@ export const cachedKeyChangesInSnapshot: Scenario = {
 
 export const trackingProcessDies: Scenario = {
   shards: 2,
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const expectInvalidation = await cacheAt(stage, neighbourOf(follower));
     follower.loop.end();
     await expectReply(await clientAt(stage, leader), `SET ${key} new`, 'OK');

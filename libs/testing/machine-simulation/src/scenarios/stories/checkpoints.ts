@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { abandonUpload, outliveCheckpoints } from '../../faults/storage/abandoned-upload.ts';
 import { checkMembersAgree } from '../../run/members-agree.ts';
 import { untilServing } from '../../stage/waiting.ts';
-import { castOf, checkpoint, clientAt, expectReply, restartFromCheckpoint } from '../cast.ts';
+import { checkpoint, clientAt, expectReply, restartFromCheckpoint } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** An abandoned upload ends while its page waits to be rewritten. The next checkpoint lacks it. */
 export const uploadOutlivesCheckpoints: Scenario = {
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     assert.ok(await abandonUpload(stage, follower.machine), 'no upload has begun');
     await outliveCheckpoints(stage, 1);
     follower.machine.start();
@@ -23,8 +22,7 @@ export const uploadOutlivesCheckpoints: Scenario = {
 
 /** A restarted member knows the batches, watches and waits of the others' clients. */
 export const clientsInCheckpoint: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const [watcher, worker] = [await clientAt(stage, leader), await clientAt(stage, leader)];
     await expectReply(watcher, 'WATCH key', 'OK');
     const pop = expectReply(worker, 'BRPOP jobs 20', ['jobs', 'job']);
@@ -38,8 +36,7 @@ export const clientsInCheckpoint: Scenario = {
 /** A restart finds a change of a JSON document, the bits of a filter and the ids of a producer. */
 export const valuesInCheckpoint: Scenario = {
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     // A small document is written anew with each change.
     const text = 'x'.repeat(50_000);

@@ -4,7 +4,7 @@ import { isOfStorage } from '../../faults/storage/damaged-runs.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { untilServing } from '../../stage/waiting.ts';
-import { castOf, checkpoint, clientAt, expectReply } from '../cast.ts';
+import { checkpoint, clientAt, expectReply } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 const settings = { 'storage-memory-bytes': 0 };
@@ -19,8 +19,7 @@ async function moveToDisk({ scheduler }: Stage, process: SimulatedProcess): Prom
 export const deletedKeyOnDisk: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await expectReply(client, 'MSET {a}deleted value {a}kept value', 'OK');
     await moveToDisk(stage, leader);
@@ -34,8 +33,7 @@ export const deletedKeyOnDisk: Scenario = {
 export const expiryOnDisk: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await moveToDisk(stage, leader);
     await expectReply(client, 'SET key value PX 2000', 'OK');
@@ -49,8 +47,7 @@ export const expiryOnDisk: Scenario = {
 export const flippedBitInValue: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     // Nearly every bit of the file belongs to a value.
     const value = 'v'.repeat(3_000);
@@ -67,8 +64,7 @@ export const flippedBitInValue: Scenario = {
 /** A member that cannot read the key of a write does not go on without that write. */
 export const writeToUnreadableKey: Scenario = {
   settings,
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const client = await clientAt(stage, leader);
     await expectReply(client, 'SET key 1', 'OK');
     await moveToDisk(stage, follower);
@@ -86,8 +82,7 @@ export const writeToUnreadableKey: Scenario = {
 /** A node that cannot apply a write stops at once, although its client waits for the reply. */
 export const failureWithWaitingClient: Scenario = {
   settings,
-  async story(stage) {
-    const { follower } = await castOf(stage);
+  async story(stage, { follower }) {
     const client = await clientAt(stage, follower);
     await expectReply(client, 'SET key 1', 'OK');
     await moveToDisk(stage, follower);

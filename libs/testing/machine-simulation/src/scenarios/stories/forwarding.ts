@@ -5,7 +5,6 @@ import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { checkMembersAgree } from '../../run/members-agree.ts';
 import {
   all,
-  castOf,
   clientAt,
   cut,
   delay,
@@ -25,8 +24,7 @@ const oneMachine = { shards: 2, machines: 1 };
 /** A write to another machine runs once, although its reply is lost and it is repeated. */
 export const forwardedReplyIsLost: Scenario = {
   ...withForwarder,
-  async story(stage) {
-    const { forwarder } = await castOf(stage);
+  async story(stage, { forwarder }) {
     const client = await clientAt(stage, forwarder);
     await expectReply(client, `INCR ${key}`, 1);
     const heal = cut(stage, all, forwarder);
@@ -39,8 +37,7 @@ export const forwardedReplyIsLost: Scenario = {
 /** A transaction from another machine notices that a watched key has changed. */
 export const forwardedWatch: Scenario = {
   ...withForwarder,
-  async story(stage) {
-    const { leader, forwarder } = await castOf(stage);
+  async story(stage, { leader, forwarder }) {
     const client = await clientAt(stage, forwarder);
     await expectReply(client, `WATCH ${key}`, 'OK');
     await expectReply(await clientAt(stage, leader), `SET ${key} 1`, 'OK');
@@ -51,8 +48,7 @@ export const forwardedWatch: Scenario = {
 /** A write within one machine is in doubt when its process dies, and it is not repeated. */
 export const neighbourDies: Scenario = {
   shards: 2,
-  async story(stage) {
-    const { follower } = await castOf(stage);
+  async story(stage, { follower }) {
     const client = await clientAt(stage, neighbourOf(follower));
     await expectReply(client, `INCR ${key}`, 1);
     const heal = cut(stage, all, follower);
@@ -68,8 +64,7 @@ export const neighbourDies: Scenario = {
 /** A write that a lost process still holds does not follow the next one of its client. */
 export const neighbourHoldsWrite: Scenario = {
   shards: 2,
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const client = await clientAt(stage, neighbourOf(follower));
     await expectReply(client, `SET ${key} first`, 'OK');
     const heal = cut(stage, follower, all);
@@ -90,8 +85,7 @@ export const neighbourHoldsWrite: Scenario = {
 export const receiptIsDropped: Scenario = {
   shards: 2,
   machines: 5,
-  async story(stage) {
-    const { leader, forwarder } = await castOf(stage);
+  async story(stage, { leader, forwarder }) {
     const other = stage.cluster.processes.find((one) => one !== forwarder && isForwarder(one));
     const client = await clientAt(stage, forwarder);
     await expectReply(client, `INCR ${key}`, 1);
@@ -119,8 +113,8 @@ export const receiptIsDropped: Scenario = {
 /** A command for the own shard replies after a forwarded one before it. */
 export const pipelineOfTwoShards: Scenario = {
   ...oneMachine,
-  async story(stage) {
-    const client = await clientAt(stage, (await castOf(stage)).leader, { protocol: 3 });
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader, { protocol: 3 });
     // Such a client takes no detour.
     await expectReply(client, 'CLIENT TRACKING ON', 'OK');
     const calls = await client.pipeline([
@@ -135,8 +129,7 @@ export const pipelineOfTwoShards: Scenario = {
 export const dividedWrites: Scenario = {
   shards: 2,
   settings: { 'server-cross-slot': 'divide-multi', 'server-request-timeout-ms': 1_000 },
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     const deletions = [key, otherKey, key].map((one) => ['DEL', one]);
     const client = await clientAt(stage, leader);
     await expectReply(client, `MSET ${key} 1 ${otherKey} 1`, 'OK');
@@ -160,8 +153,7 @@ export const dividedWrites: Scenario = {
 export const pinnedDatabase: Scenario = {
   ...oneMachine,
   settings: { 'cluster-pinned-databases': '1' },
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, neighbourOf(leader));
     await client.transaction([
       ['SELECT', '1'],
@@ -178,8 +170,7 @@ export const pinnedDatabase: Scenario = {
 /** CLIENT UNBLOCK does not time out a pop that has not reached its shard, which may have a job. */
 export const unblockBeforeWait: Scenario = {
   ...withForwarder,
-  async story(stage) {
-    const { leader, forwarder } = await castOf(stage);
+  async story(stage, { leader, forwarder }) {
     const [operator, worker] = [await clientAt(stage, forwarder), await clientAt(stage, forwarder)];
     const id = await worker.demand(['CLIENT', 'ID']);
     await expectReply(await clientAt(stage, leader), `LPUSH ${key} job`, 1);
@@ -193,8 +184,7 @@ export const unblockBeforeWait: Scenario = {
 /** CLIENT UNBLOCK of a forwarded pop answers 1 and leaves the job, or 0 if that is on its way. */
 export const unblockAfterPop: Scenario = {
   ...withForwarder,
-  async story(stage) {
-    const { leader, forwarder } = await castOf(stage);
+  async story(stage, { leader, forwarder }) {
     const [operator, worker] = [await clientAt(stage, forwarder), await clientAt(stage, forwarder)];
     const id = await worker.demand(['CLIENT', 'ID']);
     const producer = await clientAt(stage, leader);
@@ -218,8 +208,7 @@ export const unblockAfterPop: Scenario = {
 /** XREAD with `$` skips no entry once it waits in its shard, even if that has not answered. */
 export const readerIsNotAnswered: Scenario = {
   ...withForwarder,
-  async story(stage) {
-    const { leader, forwarder } = await castOf(stage);
+  async story(stage, { leader, forwarder }) {
     const [writer, reader] = [await clientAt(stage, leader), await clientAt(stage, forwarder)];
     stage.scheduler.after(5_000, cut(stage, all, forwarder));
     const read = reader.send(['XREAD', 'BLOCK', '20000', 'STREAMS', key, '$']);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { damagedMember } from '../../faults/members/lost-data.ts';
-import { carryAway } from '../../faults/members/moves.ts';
+import { carryAway } from '../../faults/members/member-changes.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { AdminClient } from '../../operator/admin-client.ts';
@@ -9,7 +9,6 @@ import type { Stage } from '../../stage/stage.ts';
 import { untilServing } from '../../stage/waiting.ts';
 import {
   all,
-  castOf,
   checkpoint,
   clientAt,
   cut,
@@ -31,8 +30,7 @@ async function move(stage: Stage, machines: readonly Machine[]): Promise<void> {
 
 /** A member whose configuration no longer names the others does not found a second cluster. */
 export const editedMembers: Scenario = {
-  async story(stage) {
-    const { follower } = await castOf(stage);
+  async story(stage, { follower }) {
     const { machine } = follower;
     machine.kill();
     isolate(stage, follower);
@@ -48,7 +46,6 @@ export const editedMembers: Scenario = {
 export const allMachinesMove: Scenario = {
   shards: 2,
   async story(stage) {
-    await castOf(stage);
     await move(stage, stage.cluster.machines);
   },
 };
@@ -56,8 +53,7 @@ export const allMachinesMove: Scenario = {
 /** A change of the map reaches machines that could not reach each other for a while. */
 export const removalAfterPartition: Scenario = {
   ...withForwarder,
-  async story(stage) {
-    const { forwarder } = await castOf(stage);
+  async story(stage, { forwarder }) {
     const heal = cut(stage, all, all);
     await stage.scheduler.sleep(15_000);
     heal();
@@ -70,7 +66,6 @@ export const removalAfterPartition: Scenario = {
 export const learnerPauses: Scenario = {
   shards: 2,
   async story(stage) {
-    await castOf(stage);
     const operator = new Operator(stage);
     const machine = await operator.add();
     const hiccup = (): void => {
@@ -89,7 +84,6 @@ export const learnerPauses: Scenario = {
 export const shardReturns: Scenario = {
   shards: 2,
   async story(stage) {
-    await castOf(stage);
     const operator = new Operator(stage);
     const machine = await operator.add();
     await operator.settle();
@@ -101,7 +95,6 @@ export const shardReturns: Scenario = {
 export const subscriberAtLearner: Scenario = {
   shards: 2,
   async story(stage) {
-    await castOf(stage);
     const operator = new Operator(stage);
     const machine = await operator.add();
     const isLearner = ({ server }: SimulatedProcess) =>
@@ -144,8 +137,7 @@ export const rebuiltWithEarlierClock: Scenario = {
 /** A member that has moved with the others keeps their new addresses after an older checkpoint. */
 export const checkpointBeforeMove: Scenario = {
   settings: shortLog,
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     follower.machine.kill();
     await stage.scheduler.sleep(4_000);
     await (await clientAt(stage, leader)).demand(['SET', 'filler', 'x'.repeat(100_000)]);
@@ -158,8 +150,7 @@ export const checkpointBeforeMove: Scenario = {
 
 /** A new machine joins although its addition is lost with the leader that has sent it the log. */
 export const additionIsLost: Scenario = {
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     const heals = [follower, third].map((member) => cut(stage, leader, member));
     stage.cluster.add({ 'cluster-join': leader.address }).start();
     await stage.scheduler.sleep(500);

@@ -3,7 +3,7 @@ import type { Command } from '../../clients/call.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { checkCalmDelivery } from '../../workloads/listening/calm-delivery.ts';
-import { all, castOf, clientAt, delay, expectReply, stallDisks } from '../cast.ts';
+import { all, clientAt, delay, expectReply, stallDisks } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 const plain = (text: string): Command => ['PUBLISH', 'news', text];
@@ -26,8 +26,7 @@ async function subscribe(stage: Stage, process: SimulatedProcess) {
 
 /** Even a distant member counts a subscription as soon as it is confirmed. */
 export const distantSubscriber: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const asker = await clientAt(stage, leader);
     delay(stage, follower, all, 100);
     await subscribe(stage, follower);
@@ -39,15 +38,13 @@ export const distantSubscriber: Scenario = {
 export const subscribersOfShards: Scenario = {
   shards: 2,
   async story(stage) {
-    await castOf(stage);
     await checkCalmDelivery(stage);
   },
 };
 
 /** A plain message comes first, although the log is quicker than the link that carries it. */
 export const slowPlainMessage: Scenario = {
-  async story(stage) {
-    const { follower, third } = await castOf(stage);
+  async story(stage, { follower, third }) {
     const expectTexts = await subscribe(stage, third);
     const publisher = await clientAt(stage, follower);
     delay(stage, follower, third, 300);
@@ -59,8 +56,7 @@ export const slowPlainMessage: Scenario = {
 
 /** So does one that still waits for a read of its pipeline when the script arrives. */
 export const plainMessageInPipeline: Scenario = {
-  async story(stage) {
-    const { follower, third } = await castOf(stage);
+  async story(stage, { follower, third }) {
     const expectTexts = await subscribe(stage, third);
     const publisher = await clientAt(stage, follower);
     delay(stage, follower, third, 300);
@@ -71,8 +67,7 @@ export const plainMessageInPipeline: Scenario = {
 
 /** A message that a subscriber has given up does not arrive after the later ones. */
 export const givenUpMessage: Scenario = {
-  async story(stage) {
-    const { follower, third } = await castOf(stage);
+  async story(stage, { follower, third }) {
     const expectTexts = await subscribe(stage, third);
     const publisher = await clientAt(stage, follower);
     const affects = (from: string, to: string) =>
@@ -91,8 +86,7 @@ export const givenUpMessage: Scenario = {
 /** A script with an unknown outcome does not publish after the next message of its client. */
 export const messageInDoubt: Scenario = {
   settings: { 'server-request-timeout-ms': 1_000 },
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const expectTexts = await subscribe(stage, follower);
     const publisher = await clientAt(stage, leader);
     await publisher.demand(plain('first'));

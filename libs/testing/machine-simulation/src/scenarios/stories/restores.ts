@@ -67,8 +67,8 @@ async function expectRefusal(
 export const momentsOfBackup: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
     await completeBackup(stage);
     await client.pipeline([push('e1'), push('e2'), push('e3')]);
     const store = await completeBackup(stage);
@@ -81,8 +81,7 @@ export const momentsOfBackup: Scenario = {
 export const backupOfWrongClock: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await completeBackup(stage);
     await append(stage, client, 'e1');
@@ -101,12 +100,10 @@ export const backupOfWrongClock: Scenario = {
 export const backupStoreFails: Scenario = {
   machines: 1,
   settings,
-  startsMachines: true,
-  async story(stage) {
-    const { backupStore, cluster, scheduler } = stage;
-    scheduler.after(4_000, backupStore.disturb({ refusals: 1 }));
-    for (const machine of cluster.machines) machine.start();
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+  beforeStart: (stage) => stage.scheduler.after(4_000, stage.backupStore.disturb({ refusals: 1 })),
+  async story(stage, { leader }) {
+    const { backupStore, scheduler } = stage;
+    const client = await clientAt(stage, leader);
     await append(stage, client, 'e1');
     const { gaplessFromMs } = await untilBackupCatchesUp(stage);
     const mend = backupStore.disturb({ refusals: 1, affects: /^write log/ });
@@ -124,8 +121,7 @@ export const backupStoreFails: Scenario = {
 export const gapInBackup: Scenario = {
   machines: 1,
   settings: { ...settings, ...shortLog },
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await completeBackup(stage);
     const beforeGapMs = await append(stage, client, 'e1');
@@ -152,9 +148,9 @@ export const gapInBackup: Scenario = {
 export const disasterDuringCopy: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
+  async story(stage, { leader }) {
     const { backupStore, scheduler, random } = stage;
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+    const client = await clientAt(stage, leader);
     await completeBackup(stage);
     const writtenMs = await append(stage, client, 'e1');
     // The store is copied after each write, so no state of it is left out.
@@ -175,8 +171,7 @@ export const backupOfShards: Scenario = {
   shards: 2,
   machines: 1,
   settings,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await completeBackup(stage);
     await append(stage, client, 'e1', otherList);
@@ -196,8 +191,7 @@ export const backupOfShards: Scenario = {
 /** A restore ends before the first copy of a batch that is twice in the log. */
 export const backupOfResentBatch: Scenario = {
   settings,
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const client = await clientAt(stage, follower);
     await append(stage, client, 'e1');
     await completeBackup(stage);
@@ -213,8 +207,7 @@ export const backupOfResentBatch: Scenario = {
 export const backupOfRepeatedWrite: Scenario = {
   ...withForwarder,
   settings,
-  async story(stage) {
-    const { forwarder } = await castOf(stage);
+  async story(stage, { forwarder }) {
     const client = await clientAt(stage, forwarder);
     await append(stage, client, 'e1');
     stage.scheduler.after(5_000, cut(stage, all, forwarder));
@@ -227,8 +220,7 @@ export const backupOfRepeatedWrite: Scenario = {
 export const nestedPieces: Scenario = {
   machines: 1,
   settings,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     const target = stage.backupStore.attach(new EventLoop(stage.scheduler))('/backup');
     await completeBackup(stage);

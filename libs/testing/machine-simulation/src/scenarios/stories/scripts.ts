@@ -1,4 +1,4 @@
-import { castOf, catchUpBySnapshot, clientAt, expectReply, isolate, shortLog } from '../cast.ts';
+import { catchUpBySnapshot, clientAt, expectReply, isolate, shortLog } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** It pauses after each million rounds, between its two writes. */
@@ -12,8 +12,7 @@ const longScript = [
 /** A member serves again after a snapshot has replaced the script in which it had paused. */
 export const scriptEndsInSnapshot: Scenario = {
   settings: shortLog,
-  async story(stage) {
-    const cast = await castOf(stage);
+  async story(stage, cast) {
     const { leader, follower } = cast;
     // A pause lasts until an entry ends it.
     const mends = stage.cluster.machines.map(({ disk }) => disk.delaySyncs(200));

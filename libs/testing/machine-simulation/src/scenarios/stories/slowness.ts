@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { castOf, clientAt, neighbourOf } from '../cast.ts';
+import { clientAt, neighbourOf } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** Writes ten times a second. Returns how long the slowest write has taken. */
@@ -15,8 +15,7 @@ async function write({ scheduler }: Stage, client: SimulatedClient, durationMs: 
 }
 
 export const slowLeaderHandsOver: Scenario = {
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     leader.machine.disk.delaySyncs(2_000);
     await write(stage, await clientAt(stage, leader), 10_000);
     assert.ok(stage.cluster.leaderOf(0) !== leader, 'a member leads with a slow disk');
@@ -26,8 +25,7 @@ export const slowLeaderHandsOver: Scenario = {
 /** A member serves quickly, although it gets more during one sync than may be in flight. */
 export const slowFollowerServes: Scenario = {
   settings: { 'raft-entry-bytes-max': '16kb', 'raft-inflight-bytes-max': '16kb' },
-  async story(stage) {
-    const { follower } = await castOf(stage);
+  async story(stage, { follower }) {
     const client = await clientAt(stage, follower);
     follower.machine.disk.delaySyncs(2_000);
     await write(stage, client, 10_000);
@@ -38,8 +36,7 @@ export const slowFollowerServes: Scenario = {
 
 /** Among slow disks, the slowest one is not blamed. */
 export const slowestOfSlowDisks: Scenario = {
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     const events: string[] = [];
     stage.cluster.onLog(({ event }) => events.push(event));
     for (const { machine } of [leader, follower]) machine.disk.delaySyncs(600);
@@ -57,8 +54,7 @@ export const slowestOfSlowDisks: Scenario = {
 export const stoppedAndBusyProcess: Scenario = {
   shards: 2,
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const [stopped, busy] = [leader.loop, neighbourOf(leader).loop];
     stopped.pause();
     busy.pause('computing');
@@ -72,8 +68,7 @@ export const stoppedAndBusyProcess: Scenario = {
 export const silentProcess: Scenario = {
   shards: 2,
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     neighbourOf(leader).loop.pause();
     const { outcome } = await client.send(['CLIENT', 'LIST']);

@@ -5,8 +5,8 @@ import type { Scenario } from '../run-scenario.ts';
 /** A key expires although nobody writes. */
 export const idleExpiry: Scenario = {
   machines: 1,
-  async story(stage) {
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
     await expectReply(client, 'SET key value PX 100', 'OK');
     await stage.scheduler.sleep(200);
     await expectReply(client, 'GET key', null);
@@ -16,8 +16,7 @@ export const idleExpiry: Scenario = {
 /** A key that was seen as expired does not return with a clock that is behind. */
 export const expiryBeforePowerLoss: Scenario = {
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const { machine } = leader;
     const client = await clientAt(stage, leader);
     await expectReply(client, 'SET key value PX 5000', 'OK');
@@ -39,8 +38,7 @@ export const expiryBeforePowerLoss: Scenario = {
 /** Keys expire on time again after a clock that was far ahead has been corrected. */
 export const clockWasAhead: Scenario = {
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     leader.machine.clock.stepMs = 3_600_000;
     await expectReply(client, 'SET other value', 'OK');

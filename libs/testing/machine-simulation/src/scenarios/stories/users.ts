@@ -5,7 +5,6 @@ import { checkMembersAgree } from '../../run/members-agree.ts';
 import { untilServing } from '../../stage/waiting.ts';
 import {
   all,
-  castOf,
   catchUpBySnapshot,
   clientAt,
   delay,
@@ -26,8 +25,7 @@ async function expectRefusal(client: SimulatedClient, key: string): Promise<void
 
 export const userInSnapshot: Scenario = {
   settings: shortLog,
-  async story(stage) {
-    const cast = await castOf(stage);
+  async story(stage, cast) {
     const heal = isolate(stage, cast.follower);
     await expectReply(await clientAt(stage, cast.leader), createUser, 'OK');
     await catchUpBySnapshot(stage, cast, heal);
@@ -36,8 +34,7 @@ export const userInSnapshot: Scenario = {
 };
 
 export const loginAtLaggingMember: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const client = await clientAt(stage, follower);
     delay(stage, all, follower, 300);
     await expectReply(await clientAt(stage, leader), createUser, 'OK');
@@ -49,8 +46,7 @@ export const loginAtLaggingMember: Scenario = {
 export const rightIsRemoved: Scenario = {
   shards: 2,
   machines: 1,
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const [operator, alice] = [
       await clientAt(stage, leader),
       await clientAt(stage, neighbourOf(leader)),
@@ -64,8 +60,7 @@ export const rightIsRemoved: Scenario = {
 
 /** A restarted member may accept a revoked password, but only until it has caught up. */
 export const loginBeforeCatchingUp: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const operator = await clientAt(stage, leader);
     await expectReply(operator, createUser, 'OK');
     await stage.scheduler.sleep(300);

@@ -3,7 +3,6 @@ import { replyOf } from '../../clients/call.ts';
 import { checkMembersAgree } from '../../run/members-agree.ts';
 import {
   all,
-  castOf,
   catchUpBySnapshot,
   clientAt,
   cut,
@@ -17,8 +16,7 @@ import type { Scenario } from '../run-scenario.ts';
 
 /** A worker whose node has died takes no job. */
 export const deadWorker: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, follower)];
     void worker.send(['BRPOP', 'jobs', '20']);
     await stage.scheduler.sleep(300);
@@ -30,8 +28,7 @@ export const deadWorker: Scenario = {
 
 /** A job returns to its queue if its worker has left before the pop is applied. */
 export const workerLeaves: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, follower)];
     await expectReply(producer, 'LPUSH jobs job', 1);
     delay(stage, all, follower, 200);
@@ -46,8 +43,7 @@ export const workerLeaves: Scenario = {
 /** A job returns to its queue if a snapshot skips the entry of its pop. */
 export const popInSnapshot: Scenario = {
   settings: shortLog,
-  async story(stage) {
-    const cast = await castOf(stage);
+  async story(stage, cast) {
     const producer = await clientAt(stage, cast.leader);
     const worker = await clientAt(stage, cast.follower);
     await expectReply(producer, 'LPUSH jobs job', 1);
@@ -64,8 +60,7 @@ export const popInSnapshot: Scenario = {
 /** A client hears that its wait is over if a snapshot no longer has that wait. */
 export const waitEndsInSnapshot: Scenario = {
   settings: shortLog,
-  async story(stage) {
-    const cast = await castOf(stage);
+  async story(stage, cast) {
     const worker = await clientAt(stage, cast.follower);
     let hasEnded = false;
     void worker.send(['BRPOP', 'jobs', '0']).then(() => (hasEnded = true));
@@ -78,8 +73,7 @@ export const waitEndsInSnapshot: Scenario = {
 
 /** A reader gets what was added while the leader had given up its node. */
 export const readerIsGivenUp: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const [writer, reader] = [await clientAt(stage, leader), await clientAt(stage, follower)];
     const read = expectReply(reader, 'XREAD BLOCK 10000 STREAMS events $', [
       ['events', [['1-1', ['a', 'b']]]],
@@ -95,8 +89,7 @@ export const readerIsGivenUp: Scenario = {
 
 /** A job that is in the log before the time-out goes to the worker, however late the commit is. */
 export const jobBeforeTimeOut: Scenario = {
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, leader)];
     const pop = worker.send(['BRPOP', 'jobs', '1']);
     await stage.scheduler.sleep(800);
@@ -109,8 +102,7 @@ export const jobBeforeTimeOut: Scenario = {
 /** CLIENT UNBLOCK ends a wait on all members, even after its own client has got an error. */
 export const lateUnblock: Scenario = {
   settings: { 'server-request-timeout-ms': 1_000 },
-  async story(stage) {
-    const { leader } = await castOf(stage);
+  async story(stage, { leader }) {
     const [operator, worker] = [await clientAt(stage, leader), await clientAt(stage, leader)];
     const id = await worker.demand(['CLIENT', 'ID']);
     void worker.send(['BRPOP', 'jobs', '0']);

@@ -19,8 +19,7 @@ const shortTimeOut = { 'server-request-timeout-ms': 1_000 };
 
 /** Scripts run after a restart, although a dead member cannot say that it supports them. */
 export const restartWithoutMember: Scenario = {
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     for (const { machine } of [leader, follower, third]) machine.kill();
     for (const { machine } of [leader, follower]) machine.start();
     const client = await clientAt(stage, (await castOf(stage)).leader);
@@ -30,8 +29,7 @@ export const restartWithoutMember: Scenario = {
 
 /** A write runs once, although the old leader and the new one have both appended its batch. */
 export const resentBatch: Scenario = {
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     const clients = [await clientAt(stage, follower), await clientAt(stage, third)];
     // The batches reach all logs, but the leader dies before it can commit them.
     for (const { disk } of stage.cluster.machines) disk.delaySyncs(200);
@@ -47,8 +45,8 @@ export const resentBatch: Scenario = {
 /** A write that is in the log at its time-out has an unknown outcome. */
 export const lateCommit: Scenario = {
   settings: shortTimeOut,
-  async story(stage) {
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
     stallDisks(stage, 2_500);
     const { outcome } = await client.send(['SET', 'key', 'value']);
     await checkMembersAgree(stage);
@@ -60,8 +58,7 @@ export const lateCommit: Scenario = {
 /** A member that is cut off answers no read with an old value. */
 export const readWhileCutOff: Scenario = {
   settings: shortTimeOut,
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const [inside, outside] = [await clientAt(stage, leader), await clientAt(stage, follower)];
     isolate(stage, follower);
     await expectReply(inside, 'SET key new', 'OK');
@@ -72,8 +69,7 @@ export const readWhileCutOff: Scenario = {
 
 /** A refused write has no effect, although a later one of its batch gets through. */
 export const writeWithoutLeader: Scenario = {
-  async story(stage) {
-    const { leader, follower, third } = await castOf(stage);
+  async story(stage, { leader, follower, third }) {
     const [early, late] = [await clientAt(stage, follower), await clientAt(stage, follower)];
     for (const { machine } of [leader, third]) machine.kill();
     await stage.scheduler.sleep(3_000);
@@ -90,8 +86,7 @@ export const writeWithoutLeader: Scenario = {
 /** A node goes on writing after a new leader has refused a batch that the old one had appended. */
 export const refusedBatchIsCommitted: Scenario = {
   settings: { 'raft-entry-bytes-max': '1kb' },
-  async story(stage) {
-    const { follower, third } = await castOf(stage);
+  async story(stage, { follower, third }) {
     // The next leader has no room for both batches.
     for (const { machine } of [follower, third]) {
       machine.kill();
@@ -117,8 +112,7 @@ export const refusedBatchIsCommitted: Scenario = {
 /** A write whose entry a snapshot skips is not reported as refused. */
 export const writeInSnapshot: Scenario = {
   settings: { ...shortLog, 'server-request-timeout-ms': 30_000 },
-  async story(stage) {
-    const cast = await castOf(stage);
+  async story(stage, cast) {
     const client = await clientAt(stage, cast.follower);
     await expectReply(client, 'INCR key', 1);
     await stage.scheduler.sleep(50);
@@ -134,8 +128,8 @@ export const writeInSnapshot: Scenario = {
 
 /** A read sees the write that its connection has sent a moment earlier. */
 export const readAfterWrite: Scenario = {
-  async story(stage) {
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
     stallDisks(stage, 300);
     const write = expectReply(client, 'SET key value', 'OK');
     await stage.scheduler.sleep(50);
@@ -145,8 +139,7 @@ export const readAfterWrite: Scenario = {
 
 /** A read does not see the write that its connection sends after it. */
 export const readBeforeWrite: Scenario = {
-  async story(stage) {
-    const { leader, follower } = await castOf(stage);
+  async story(stage, { leader, follower }) {
     const [other, client] = [await clientAt(stage, follower), await clientAt(stage, follower)];
     delay(stage, leader, follower, 200);
     // The read then has to wait for the next read point.
@@ -171,8 +164,8 @@ export const keysOfShards: Scenario = {
 /** JSON.MSET sets each of its values, also where an earlier one has replaced the parent. */
 export const dependentJsonPaths: Scenario = {
   machines: 1,
-  async story(stage) {
-    const client = await clientAt(stage, (await castOf(stage)).leader);
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
     await expectReply(client, 'JSON.SET document $ {"a":{"b":1}}', 'OK');
     await expectReply(client, 'JSON.MSET document $.a {} document $.a.b 2', 'OK');
     await expectReply(client, 'JSON.GET document', '{"a":{"b":2}}');

@@ -6,7 +6,7 @@ import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
-import { running } from '../running.ts';
+import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 const name = 'bloom-filters';

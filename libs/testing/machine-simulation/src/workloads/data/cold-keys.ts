@@ -5,7 +5,7 @@ import type { Turn } from '../../clients/client-group.ts';
 import { demanded, withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { Violation } from '../../violation.ts';
-import { running } from '../running.ts';
+import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 const name = 'cold-keys';

@@ -1,14 +1,14 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import { KeyHistories } from '../../checks/key-histories.ts';
 import type { KeyHistory } from '../../checks/key-histories.ts';
-import type { Model } from '../../checks/model.ts';
+import type { Model } from '../../checks/models.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { ClientOptions, SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { running } from '../running.ts';
+import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 /** What the clients of one workload share. */

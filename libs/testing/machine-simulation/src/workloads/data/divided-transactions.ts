@@ -1,5 +1,5 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { keyPairModel } from '../../checks/models/key-pair.ts';
+import { keyPairModel } from '../../checks/models.ts';
 import { describeCall, replyOf } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import type { Outcome } from '../../clients/outcome.ts';

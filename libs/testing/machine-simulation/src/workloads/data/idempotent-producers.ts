@@ -5,9 +5,9 @@ import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
-import { running } from '../running.ts';
-import { entriesOf } from '../waiting/stream.ts';
-import type { Entry } from '../waiting/stream.ts';
+import { running } from '../workload.ts';
+import { entriesOf } from '../waiting/streams.ts';
+import type { Entry } from '../waiting/streams.ts';
 import type { Workload } from '../workload.ts';
 import { Preparation } from './preparation.ts';
 

@@ -1,7 +1,7 @@
 import { keySlot } from '@kiwi/keyspace';
 import { shardOfSlot } from '@kiwi/sharding';
 import type { KeyHistory } from '../../checks/key-histories.ts';
-import { keyPairModel } from '../../checks/models/key-pair.ts';
+import { keyPairModel } from '../../checks/models.ts';
 import type { Call } from '../../clients/call.ts';
 import type { Outcome } from '../../clients/outcome.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';

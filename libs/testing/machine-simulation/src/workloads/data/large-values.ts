@@ -1,4 +1,4 @@
-import { registerModel } from '../../checks/models/register.ts';
+import { registerModel } from '../../checks/models.ts';
 import { describeCall, replyOf } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { Violation } from '../../violation.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Command } from '../../clients/call.ts';
 import { dataWorkload, perform, someSteps } from './data-workload.ts';
 import type { Step } from './data-workload.ts';
-import { growingLists } from './growing-lists.ts';
+import { growingLists } from './lists.ts';
 
 /** It pushes two elements, with as many idle rounds between them as its third argument says. */
 const pushBody = `redis.call('RPUSH', KEYS[1], ARGV[1])

@@ -1,16 +1,17 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import type { KeyHistory } from '../../checks/key-histories.ts';
-import { accountsModel } from '../../checks/models/accounts.ts';
+import { accountsModel } from '../../checks/models.ts';
 import { describeCall, replyOf } from '../../clients/call.ts';
 import type { Call } from '../../clients/call.ts';
 import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { Violation } from '../../violation.ts';
+import type { Workload } from '../workload.ts';
 import { dataWorkload } from './data-workload.ts';
 import type { DataWorkload, Shared } from './data-workload.ts';
 
 /** Where the accounts are, and how a client reads all of them at once. */
-export interface Bank {
+interface Bank {
   accountsOf(key: string): string[];
   /** The reply is that of MGET. */
   audit(client: SimulatedClient, accounts: readonly string[], shared: Shared): Promise<Call>;
@@ -27,7 +28,7 @@ export const transfers = dataWorkload(
 );
 
 /** Transfers between accounts under WATCH. No update may be lost, and the sum stays zero. */
-export function transfersIn(name: string, bank: Bank): DataWorkload<typeof accountsModel.initial> {
+function transfersIn(name: string, bank: Bank): DataWorkload<typeof accountsModel.initial> {
   return {
     name,
     model: accountsModel,
@@ -96,4 +97,57 @@ async function audit(client: SimulatedClient, history: KeyHistory, bank: Bank, s
 /** A value is a balance and a unique text, such as `-7/v12`. */
 function balanceOf(value: PlainReply): number {
   return typeof value === 'string' ? Number(value.split('/')[0]) : 0;
+}
+
+const database = 1;
+const readUndeclared = "return redis.call('MGET', unpack(ARGV))";
+
+const definition = transfersIn('pinned-database', {
+  accountsOf: (key) => ['a', 'b', 'c'].map((name) => `${key}:${name}`),
+  audit: auditInAnyWay,
+});
+
+/** Transfers between keys of any slots in a pinned database, through the ports of all shards. */
+export const pinnedDatabase: Workload = {
+  ...dataWorkload({
+    ...definition,
+    clientOptions: { database },
+
+    async probe(client, key) {
+      await client.demand(['SELECT', String(database)]);
+      await client.demand(['MSETNX', `${key}:a`, '', `${key}:b`, '']);
+      await definition.probe(client, key);
+    },
+  }),
+  suits: ({ shards }) => shards > 1,
+  settings: { 'cluster-pinned-databases': database },
+};
+
+function auditInAnyWay(client: SimulatedClient, accounts: readonly string[], { random }: Shared) {
+  return random.pick([
+    () => client.send(['MGET', ...accounts]),
+    () => client.send(['EVAL', readUndeclared, '0', ...accounts]),
+    () => auditFromOtherDatabase(client, accounts),
+  ])();
+}
+
+/** The transaction selects the pinned database itself. */
+async function auditFromOtherDatabase(
+  client: SimulatedClient,
+  accounts: readonly string[],
+): Promise<Call> {
+  const calls = await client.pipeline([
+    ['SELECT', '0'],
+    ['MULTI'],
+    ['SELECT', String(database)],
+    ['MGET', ...accounts],
+    ['EXEC'],
+  ]);
+  const exec = calls.at(-1) as Call;
+  const replies = replyOf(exec);
+  if (Array.isArray(replies))
+    return { ...exec, outcome: { kind: 'reply', value: replies[1] ?? null } };
+  // The connection may be left in database 0.
+  client.close();
+  return exec;
 }

@@ -4,7 +4,7 @@ import { ClientGroup } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { running } from '../running.ts';
+import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 /** More than one entry deletes, so some are still there when the log's clock is set back. */

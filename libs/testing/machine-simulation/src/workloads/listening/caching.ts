@@ -5,7 +5,7 @@ import { ClientGroup } from '../../clients/client-group.ts';
 import type { Connection } from '../../clients/connection.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { running } from '../running.ts';
+import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 const prefix = 'cached:';

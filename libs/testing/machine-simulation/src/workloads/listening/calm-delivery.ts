@@ -1,13 +1,12 @@
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { checkExactlyOnce } from '../../checks/exactly-once.ts';
-import { checkMessages } from '../../checks/messages.ts';
+import { checkExactlyOnce, checkMessages } from '../../checks/exactly-once.ts';
 import { violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { demanded, SimulatedClient } from '../../clients/simulated-client.ts';
 import type { ClientOptions } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { Violation } from '../../violation.ts';
-import { allForms, Publishing } from './publishing.ts';
+import { allForms, Publishing } from './messages.ts';
 
 type Connect = (address: string, options?: ClientOptions) => SimulatedClient;
 type SlotRange = readonly [first: number, last: number, ...nodes: (readonly [string, number])[]];

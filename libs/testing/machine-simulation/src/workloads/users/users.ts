@@ -6,7 +6,7 @@ import type { Connection } from '../../clients/connection.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { running } from '../running.ts';
+import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 /** A user that is created once and loses its access once, so no late change can restore that. */

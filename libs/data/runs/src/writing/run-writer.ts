@@ -102,7 +102,7 @@ export class RunOutput {
 const paddingShareMax = 1 / 8;
 
 /** A finished page. Its bytes are valid until the next record is added. */
-export interface PageImage {
+interface PageImage {
   readonly summary: Summary;
   readonly bytes: Uint8Array;
 }

@@ -1,46 +1,85 @@
-const { sep } = require('node:path');
+const { EventEmitter, once } = require('node:events');
+const { setImmediate: nextTurn } = require('node:timers/promises');
 const { default: TestRunner } = require('jest-runner');
 
 /** A cluster of real processes under load keeps this many cores busy. */
 const coresPerCluster = 2;
-/** The harness of kiwi-e2e divides its ports into this many ranges, one for each worker. */
-const clustersMax = 4;
+/** The harness of kiwi-e2e divides its ports into this many ranges, one for each running spec. */
+const portRanges = 4;
+/** These specs of kiwi-e2e put no load on a cluster while they watch the clock. */
+const lightSpecs =
+  /^(deployment|docs|examples|oracle|package|quick-start|security(?!.tls)|stored-data|users)\b/;
 
-const startsServers = ({ path }) => path.includes(`${sep}kiwi-e2e${sep}`);
+function laneOf({ path }) {
+  const [, name] = path.split(/[/\\]kiwi-e2e[/\\]src[/\\]/);
+  if (name === undefined) return 'libraries';
+  return lightSpecs.test(name) ? 'light' : 'clusters';
+}
 
 /**
- * Runs the specs of kiwi-e2e and all others in two lanes, side by side. Clusters that compete for
- * the same cores miss their heartbeats and time limits, so each cluster gets two cores. Their specs
- * also wait a lot, and the other lane uses that time.
+ * Chooses the next spec whenever a worker is free. Clusters that compete for the same cores miss
+ * their heartbeats and time limits, so only one runs for every two cores. Their specs also wait a
+ * lot, and the other workers use that time: first for libraries, then for light specs of kiwi-e2e.
  */
-module.exports = class {
-  supportsEventEmitters = true;
-  #config;
-  #context;
-  #listeners = new Set();
+class Lanes {
+  #waiting = { clusters: [], libraries: [], light: [] };
+  #running = { clusters: 0, libraries: 0, light: 0 };
+  #events = new EventEmitter().setMaxListeners(0);
+  #clustersMax;
+
+  constructor(tests, cores) {
+    for (const test of tests) this.#waiting[laneOf(test)].push(test);
+    this.#clustersMax = Math.floor(cores / coresPerCluster);
+  }
+
+  async take() {
+    // Jest frees a worker a moment before it reports the end of its spec.
+    await nextTurn();
+    for (;;) {
+      const lane = Object.keys(this.#waiting).find((name) => this.#canStart(name));
+      if (lane !== undefined) {
+        this.#running[lane]++;
+        return this.#waiting[lane].shift();
+      }
+      await once(this.#events, 'end');
+    }
+  }
+
+  end(test) {
+    this.#running[laneOf(test)]--;
+    this.#events.emit('end');
+  }
+
+  #canStart(lane) {
+    const { clusters, light } = this.#running;
+    if (this.#waiting[lane].length === 0) return false;
+    if (lane === 'libraries') return true;
+    return clusters + light < portRanges && (lane === 'light' || clusters < this.#clustersMax);
+  }
+}
+
+/** Jest starts specs in a fixed order. So it gets copies, which become a spec as they start. */
+module.exports = class extends TestRunner {
+  #lanes = null;
 
   constructor(config, context) {
-    this.#config = config;
-    this.#context = context;
+    super(config, context);
+    this.on('test-file-success', ([test]) => this.#lanes?.end(test));
+    this.on('test-file-failure', ([test]) => this.#lanes?.end(test));
   }
 
   on(event, listener) {
-    const entry = [event, listener];
-    this.#listeners.add(entry);
-    return () => this.#listeners.delete(entry);
+    if (event !== 'test-file-start') return super.on(event, listener);
+    return super.on(event, async ([test]) => {
+      Object.assign(test, await this.#lanes?.take());
+      return listener([test]);
+    });
   }
 
-  async runTests(tests, watcher, options) {
-    const run = (lane, maxWorkers) => {
-      const runner = new TestRunner({ ...this.#config, maxWorkers }, this.#context);
-      for (const [event, listener] of this.#listeners) runner.on(event, listener);
-      return lane.length === 0 ? null : runner.runTests(lane, watcher, options);
-    };
-    const cores = this.#config.maxWorkers;
-    const withServers = tests.filter(startsServers);
-    if (options.serial || cores === 1 || withServers.length === 0) return run(tests, cores);
-    const clusters = Math.min(Math.floor(cores / coresPerCluster), clustersMax);
-    const others = tests.filter((test) => !startsServers(test));
-    await Promise.all([run(withServers, clusters), run(others, cores - clusters)]);
+  runTests(tests, watcher, options) {
+    const cores = this._globalConfig.maxWorkers;
+    this.#lanes = options.serial || cores === 1 ? null : new Lanes(tests, cores);
+    const copies = tests.map((test) => ({ ...test }));
+    return super.runTests(copies, watcher, options);
   }
 };

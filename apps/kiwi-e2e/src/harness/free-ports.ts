@@ -1,4 +1,6 @@
 import { createServer } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * Below the range that the kernel uses for outgoing connections. Otherwise such a connection could
@@ -9,16 +11,19 @@ import { createServer } from 'node:net';
 const [lowest, highest] = [22_800, 31_900];
 
 /**
- * Jest's workers take their ports from different parts of the range. The port of a killed node is
- * free, but will be needed again.
+ * Specs that run at the same time take their ports from different parts of the range. The port of a
+ * killed node is free, but will be needed again.
  */
-const partSize = (highest - lowest) / 4;
-const partStart = lowest + (Number(process.env['JEST_WORKER_ID'] ?? 0) % 4) * partSize;
+const parts = 4;
+const partSize = (highest - lowest) / parts;
+/** A process claims a part by listening on its first port. */
+let claim: Promise<Server> | null = null;
 /** Ports are given out in turn, so that none is given twice before its node has started. */
 let next = Math.floor(Math.random() * partSize);
 
 /** Ports on 127.0.0.1 that are currently free, each with those that `span` shards need. */
 export async function freePorts(count: number, span = 1): Promise<number[]> {
+  const { port: partStart } = (await (claim ??= claimPart())).address() as AddressInfo;
   const ports: number[] = [];
   while (ports.length < count) {
     if (next + span > partSize) next = 0;
@@ -32,11 +37,31 @@ export async function freePorts(count: number, span = 1): Promise<number[]> {
   return ports;
 }
 
+/** Leaves the ports of this process to others. */
+export async function releasePorts(): Promise<void> {
+  const held = claim;
+  claim = null;
+  (await held)?.close();
+}
+
+async function claimPart(): Promise<Server> {
+  for (let part = 0; ; part = (part + 1) % parts) {
+    const server = await listen(lowest + part * partSize);
+    if (server !== null) return server.unref();
+    if (part === parts - 1) await sleep(100);
+  }
+}
+
 /** Whether the port on 127.0.0.1 is free. */
-export function isFree(port: number): Promise<boolean> {
+export async function isFree(port: number): Promise<boolean> {
+  const server = await listen(port);
+  return server !== null && new Promise((resolve) => server.close(() => resolve(true)));
+}
+
+function listen(port: number): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+    server.once('error', () => resolve(null));
+    server.listen(port, '127.0.0.1', () => resolve(server));
   });
 }

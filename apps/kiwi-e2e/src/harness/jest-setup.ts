@@ -1,4 +1,5 @@
 import { afterAll } from '@jest/globals';
 import { killChildren } from './child-process.ts';
+import { releasePorts } from './free-ports.ts';
 
-afterAll(killChildren);
+afterAll(() => killChildren().then(releasePorts));

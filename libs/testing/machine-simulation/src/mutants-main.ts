@@ -1,5 +1,6 @@
 // The command `nx run simulation:machine-mutants`. The README describes its flags.
 import { availableParallelism } from 'node:os';
+import { Bundler } from './mutants/hunt/bundle.ts';
 import { hunt } from './mutants/hunt/hunt.ts';
 import { parseHuntOptions } from './mutants/hunt/options.ts';
 import { TrialThread } from './mutants/hunt/trial-thread.ts';
@@ -7,7 +8,8 @@ import type { Mutant } from './mutants/mutant.ts';
 
 const options = parseHuntOptions(process.argv.slice(2), availableParallelism());
 const { mutants, only, isTracing, seeds } = options;
-const threads = Array.from({ length: options.workers }, () => new TrialThread());
+const bundler = new Bundler(mutants);
+const threads = Array.from({ length: options.workers }, () => new TrialThread(bundler));
 let survivors = 0;
 
 const brief = (violation: string): string => violation.replace(/\s+/g, ' ').slice(0, 200);

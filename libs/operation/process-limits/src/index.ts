@@ -1,6 +1,6 @@
 export { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
 export { budgetShare, diskSettings } from './disk-settings.ts';
-export { engineEnvironment, engineFlags, replaceEngineFlags } from './engine-flags.ts';
+export { engineEnvironment, engineFlags } from './engine-flags.ts';
 export { LoadingWatch } from './loading-watch.ts';
 export { memoryCapacity, shardCapacity, stateMemory } from './memory-capacity.ts';
 export type { NodeCapacity } from './memory-capacity.ts';

@@ -1,5 +1,5 @@
 // The step of `npm run build` after the compiler. It does nothing if the script is current.
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isCurrent } from '../../apps/kiwi-server/dist/load-script.js';
 import { withDependencies } from './libraries.mjs';
@@ -17,7 +17,9 @@ if (!isCurrent(script)) {
     ...withDependencies(['kiwi-server']).map((name) => join(folderOf(name), 'dist/.tsbuildinfo')),
     join(folderOf('console'), 'dist/browser/.tsbuildinfo'),
     ...filesIn(join(folderOf('console'), 'page')),
-    ...['package.json', 'node_modules/.package-lock.json'].map((file) => join(root, file)),
+    ...['package.json', 'package-lock.json', 'node_modules/.package-lock.json']
+      .map((file) => join(root, file))
+      .filter(existsSync),
     ...filesIn(join(root, 'tools/package')),
   ]);
 }

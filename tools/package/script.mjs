@@ -54,7 +54,9 @@ const importAtOnce = {
         imports.push(`import * as ${name} from ${module};`);
         return `Promise.resolve(${name})`;
       });
-      return { contents: [code, ...imports].join('\n') };
+      // The bundler includes a package that is loaded on demand only if it sees a plain `require`.
+      const required = code.replace(/createRequire\(import\.meta\.url\)(?=\('[^.])/g, 'require');
+      return { contents: [required, ...imports].join('\n') };
     });
   },
 };

@@ -1,7 +1,8 @@
 import type { Server, ServerResponse } from 'node:http';
+import { createRequire } from 'node:module';
 import type { Duplex } from 'node:stream';
 import type { Logger } from '@kiwi/kernel';
-import { fastify } from 'fastify';
+import type { fastify as createFastify } from 'fastify';
 import type { FastifyInstance, FastifyReply, FastifyRequest, FastifyServerFactory } from 'fastify';
 import type { AdminAccess } from './access/admin-access.ts';
 import { foreignPage } from './access/browser-guard.ts';
@@ -30,6 +31,8 @@ export interface FastifyAppOptions {
 export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
   const { logger } = options;
   const table = new RouteTable(options.port, options.routes);
+  // A node loads the package for its first request, so that it starts sooner.
+  const fastify = createRequire(import.meta.url)('fastify') as typeof createFastify;
   const app = fastify<Server>({
     // Fastify would load its own compilers, which takes a third of the start of a node.
     schemaController: {

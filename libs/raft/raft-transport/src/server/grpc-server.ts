@@ -1,12 +1,14 @@
+import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server as NetServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type {
+  MethodDefinition,
   ServerDuplexStream,
   ServiceDefinition,
   UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { ReflectionService } from '@grpc/reflection';
+import type * as Reflection from '@grpc/reflection';
 import { NetworkError, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { unrefClock } from '@kiwi/raft-core';
@@ -189,24 +191,33 @@ type Handler = (stream: ServerDuplexStream<unknown, unknown>) => void;
 type Version = readonly [ServiceDefinition, UntypedServiceImplementation];
 
 /**
- * Adds all versions of the reflection service. It describes the services at the first request,
- * because that would take a tenth of a node's start.
+ * Adds both versions of the reflection service. The first request loads it and describes the
+ * services, because that would take a fifth of a node's start.
  */
 function addReflection(server: GrpcEndpoint, listed: readonly ServiceDefinition[]): void {
-  let described: readonly Version[] | undefined;
-  for (const [i, [definition]] of versionsOf(new ReflectionService({})).entries()) {
-    const answer: Handler = (stream) => {
-      const services = listed.map(serviceNameOf);
-      described ??= versionsOf(new ReflectionService(describeServices(listed), { services }));
-      const [, implementation] = described[i] as Version;
-      (implementation['ServerReflectionInfo'] as Handler)(stream);
+  let versions: readonly Version[] | undefined;
+  for (const name of ['v1', 'v1alpha'].map((it) => `grpc.reflection.${it}.ServerReflection`)) {
+    const loaded = () =>
+      (versions ??= reflectionOf(listed)).find(([it]) => serviceNameOf(it) === name) as Version;
+    const method = () => loaded()[0]['ServerReflectionInfo'] as MethodDefinition<object, object>;
+    const info: MethodDefinition<object, object> = {
+      ...{ path: `/${name}/ServerReflectionInfo`, requestStream: true, responseStream: true },
+      requestSerialize: (message) => method().requestSerialize(message),
+      requestDeserialize: (bytes) => method().requestDeserialize(bytes),
+      responseSerialize: (message) => method().responseSerialize(message),
+      responseDeserialize: (bytes) => method().responseDeserialize(bytes),
     };
-    server.addService(definition, { ServerReflectionInfo: answer });
+    const answer: Handler = (stream) => (loaded()[1]['ServerReflectionInfo'] as Handler)(stream);
+    server.addService({ info }, { info: answer });
   }
 }
 
-function versionsOf(reflection: ReflectionService): Version[] {
+function reflectionOf(listed: readonly ServiceDefinition[]): Version[] {
+  const library = createRequire(import.meta.url)('@grpc/reflection') as typeof Reflection;
+  const services = listed.map(serviceNameOf);
   const versions: Version[] = [];
-  reflection.addToServer({ addService: (...version) => void versions.push(version) });
+  new library.ReflectionService(describeServices(listed), { services }).addToServer({
+    addService: (...version) => void versions.push(version),
+  });
   return versions;
 }

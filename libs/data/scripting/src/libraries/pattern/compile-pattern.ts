@@ -29,7 +29,9 @@ const classes: Readonly<Record<string, ByteSet>> = {
 
 const anyByte = setOf(() => true);
 
-const singles = Array.from({ length: 256 }, (_, byte) => setOf((other) => other === byte));
+const singles = Array.from({ length: 256 }, (_, byte) =>
+  new Uint8Array(256).fill(1, byte, byte + 1),
+);
 
 function single(byte: number): ByteSet {
   return singles[byte] as ByteSet;

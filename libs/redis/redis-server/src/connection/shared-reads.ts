@@ -6,6 +6,11 @@ const readBytesMax = 256 * 1024;
 /** The buffer for reads of all sockets. Its content is copied before the next read. */
 const readBuffer = Buffer.allocUnsafeSlow(readBytesMax);
 
+/** Short copies share a buffer of this size, because making a buffer takes a microsecond. */
+const poolBytes = 64 * 1024;
+let pool = Buffer.alloc(0);
+let pooled = 0;
+
 /** Where a socket stores its option `onread`. */
 interface ReadInternals {
   readonly buffer: symbol;
@@ -32,6 +37,15 @@ export type Receiver = (bytes: Buffer, isLent: boolean) => void;
 export function receive(socket: Duplex, received: Receiver): void {
   socket.on('data', (chunk: Buffer) => received(chunk, false));
   sharesReads(socket, received);
+}
+
+/** Copies lent bytes. The pool of `Buffer.from` would hold only three reads of a pipeline. */
+export function keptCopy(bytes: Buffer): Buffer {
+  const { length } = bytes;
+  if (length > poolBytes / 4) return Buffer.from(bytes);
+  if (pooled + length > pool.length) [pool, pooled] = [Buffer.allocUnsafeSlow(poolBytes), 0];
+  pool.set(bytes, pooled);
+  return pool.subarray(pooled, (pooled += length));
 }
 
 /** Returns whether the socket now uses the shared buffer. */

@@ -1,5 +1,6 @@
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { Connection } from '../connection/connection.ts';
+import { keptCopy } from '../connection/shared-reads.ts';
 import { CommandDispatcher } from './command-dispatcher.ts';
 import type { PendingLimit } from './pending-limit.ts';
 import type { Session } from './session.ts';
@@ -58,7 +59,7 @@ export class SessionInput {
     session.traffic.lastInputMs = clock.wallClock();
     this.#session.output.flushMessages();
     if (!isLent) this.#parser.feed(bytes);
-    else if (!this.#parser.absorb(bytes)) this.#parser.feed(Buffer.from(bytes));
+    else if (!this.#parser.absorb(bytes)) this.#parser.feed(keptCopy(bytes));
     this.process();
     if (this.#parser.buffered > settings.queryBufferBytesMax) {
       logger.warn('query_buffer_limit', { client: session.address });

@@ -131,7 +131,7 @@ export class DatabaseReader {
 
   /** Announces that a command will soon look up this key; see `Keyspace.warm`. */
   expect(key: string): void {
-    this.expected.add(this.table.directory, key);
+    this.expected.add(this.table, key);
   }
 
   /** Whether an existing key is in memory at present. It differs between nodes. */

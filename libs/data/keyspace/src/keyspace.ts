@@ -28,6 +28,9 @@ import { Table } from './table/table.ts';
 /** The number of databases for SELECT. */
 export const databaseCount = 16;
 
+/** With more changes between two calls of `tidy`, time counts for more than memory. */
+const busyChanges = 1000;
+
 /** Everything a node stores: sixteen databases and their shared clock. */
 export class Keyspace {
   readonly clock = new KeyspaceClock();
@@ -54,6 +57,7 @@ export class Keyspace {
   readonly #observers: KeyObserver[] = [];
   /** The value of `changes` at the last committed cut. */
   #changesAtCut = 0;
+  #tidiedChanges = 0;
 
   /**
    * @param hashSeed 32 random bits that clients do not know, so that they cannot choose colliding
@@ -139,12 +143,16 @@ export class Keyspace {
   tidy(): void {
     this.#disk?.busy.tick();
     this.settle();
+    const { changes } = this;
+    // A node with a budget must keep to it under any load.
+    const isBusy = changes - this.#tidiedChanges > busyChanges && this.#disk === null;
+    this.#tidiedChanges = changes;
     for (const { contents } of this.databases) {
       if (!contents.hasSlots) continue;
       if (this.#tracker.isCompact) contents.open.packLoose();
-      contents.compaction.step(this.#tracker.dropped);
+      contents.compaction.step(this.#tracker.dropped, isBusy);
     }
-    this.#tracker.dropped.collect();
+    this.#tracker.dropped.collect(isBusy ? this.memoryBytes : 0);
   }
 
   /**

@@ -58,10 +58,7 @@ export class Arena {
   /** Bytes of released items, and of dropped large slabs. Whoever acts on them resets them. */
   releasedBytes = 0;
   droppedBytes = 0;
-  /**
-   * A new slab has this share of the live bytes. Small slabs waste less, but V8 collects all
-   * garbage after every second one that is mapped.
-   */
+  /** A new slab has this share of the live bytes. Small slabs waste less, but more are mapped. */
   slabShare = 1 / 2;
   private readonly numbered: Slab[] = [];
   private readonly freeNumbers: number[] = [];

@@ -10,7 +10,7 @@ export function latin1Text({ buffer, byteOffset, byteLength }: Uint8Array): stri
 }
 
 /** Up to this length, a loop is faster than making the views that a native copy needs. */
-const loopBytesMax = 192;
+const loopBytesMax = 384;
 
 /** Copies between two areas that do not overlap. */
 export function copyBytes(
@@ -22,10 +22,17 @@ export function copyBytes(
 ): void {
   if (length > loopBytesMax) {
     const bytes = new Uint8Array(source.buffer, source.byteOffset + from, length);
-    new Uint8Array(target.buffer, target.byteOffset + to, length).set(bytes);
+    // `set` and `copy` may write shared memory byte by byte.
+    Buffer.from(target.buffer, target.byteOffset + to, length).fill(bytes);
     return;
   }
   let i = 0;
+  for (; i + 16 <= length; i += 16) {
+    target.setInt32(to + i, source.getInt32(from + i, true), true);
+    target.setInt32(to + i + 4, source.getInt32(from + i + 4, true), true);
+    target.setInt32(to + i + 8, source.getInt32(from + i + 8, true), true);
+    target.setInt32(to + i + 12, source.getInt32(from + i + 12, true), true);
+  }
   for (; i + 4 <= length; i += 4) target.setInt32(to + i, source.getInt32(from + i, true), true);
   for (; i < length; i++) target.setUint8(to + i, source.getUint8(from + i));
 }

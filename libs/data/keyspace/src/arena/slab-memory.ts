@@ -8,13 +8,29 @@ const mappedBytes = 32 * 1024 * 1024;
 /** Smaller slabs are not worth an area of their own. */
 export const mappedSlabBytesMin = 2 * 1024 * 1024;
 const collectedBytesMin = 2 * mappedSlabBytesMin;
+/** While writes go on, dropped slabs may amount to this share of the data. */
+const droppedShareMax = 1 / 4;
 /** V8 starts a collection when this much was allocated outside its heap since the last one. */
 const collectionBytes = 64 * 1024 * 1024;
 
+/** The bytes of mapped slabs since the last request for a collection, in the whole process. */
+let unreportedBytes = 0;
+
 /** Memory for a slab, with arbitrary content. */
 export function slabMemory(length: number): Latin1Buffer {
-  const areaBytes = length < mappedSlabBytesMin ? length : Math.max(length, mappedBytes);
-  return Buffer.allocUnsafeSlow(areaBytes).subarray(0, length) as Latin1Buffer;
+  if (length < mappedSlabBytesMin) return Buffer.allocUnsafeSlow(length) as Latin1Buffer;
+  // V8 would count the whole area of an ArrayBuffer, and collect all garbage after every second
+  // one. It does not count shared memory, so this function counts what the slabs really use.
+  unreportedBytes += length;
+  if (unreportedBytes > collectionBytes) requestCollection();
+  const area = new SharedArrayBuffer(Math.max(length, mappedBytes));
+  return Buffer.from(area, 0, length) as Latin1Buffer;
+}
+
+/** Makes V8 collect garbage soon, in small steps. The requested memory is never touched. */
+function requestCollection(): void {
+  unreportedBytes = 0;
+  Buffer.allocUnsafeSlow(collectionBytes);
 }
 
 /**
@@ -28,11 +44,12 @@ export class DroppedMemory {
   }
 
   /**
-   * Asks V8 to collect garbage if that is worth its cost. The requested memory is never touched.
+   * Asks V8 to collect garbage if that is worth its cost.
+   * @param busyBytes the size of the data while they are being written, and otherwise 0
    */
-  collect(): void {
-    if (this.#bytes < collectedBytesMin) return;
+  collect(busyBytes: number): void {
+    if (this.#bytes < Math.max(collectedBytesMin, busyBytes * droppedShareMax)) return;
     this.#bytes = 0;
-    Buffer.allocUnsafeSlow(collectionBytes);
+    requestCollection();
   }
 }

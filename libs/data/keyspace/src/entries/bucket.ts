@@ -36,13 +36,13 @@ export function homeBucket(hash: number, shift: number): number {
   return imul(hash & hashMask, 0x9e3779b1) >>> shift;
 }
 
-/** Whether the table that starts at `base` may have a key with this hash. */
-export function hasHash(words: Int32Array, base: number, shift: number, hash: number): boolean {
+/** Works like {@link findBucket}, but any key with this hash will do. */
+export function findHash(words: Int32Array, base: number, shift: number, hash: number): number {
   const mask = -1 >>> shift;
   for (let bucket = homeBucket(hash, shift); ; bucket = (bucket + 1) & mask) {
     const at = base + bucket * bucketWords;
-    if (words[at + 1] === 0) return false;
-    if ((((words[at] as number) ^ hash) & hashMask) === 0) return true;
+    if (words[at + 1] === 0) return -1;
+    if ((((words[at] as number) ^ hash) & hashMask) === 0) return at;
   }
 }
 

@@ -4,6 +4,7 @@ import { copyBytes } from '../arena/bytes.ts';
 import type { Latin1Buffer } from '../arena/bytes.ts';
 import { HeapValues } from '../arena/heap-values.ts';
 import type { Value } from '../value.ts';
+import { offsetMask, slabOf } from './bucket.ts';
 import {
   firstDeadlineBytes,
   anyDeadlineFlag,
@@ -30,6 +31,9 @@ import {
 } from './entry.ts';
 import { ExpiryIndex } from './expiry-index.ts';
 
+const cacheLineBytes = 64;
+const warmBytesMax = 8 * cacheLineBytes;
+
 /** The entries of a table, each known by its slab and offset, with what they refer to. */
 export class Entries extends Arena {
   /** Keys and values that must stay on the heap. */
@@ -53,6 +57,29 @@ export class Entries extends Arena {
   deadlineAt(slab: number, at: number): number {
     if (!hasFlag(this.bytes[slab] as Latin1Buffer, at, anyDeadlineFlag)) return Infinity;
     return (this.views[slab] as DataView).getFloat64(at + deadlineOffset, true);
+  }
+
+  /**
+   * Brings the start of an entry into the processor's cache, given the words of its bucket. The
+   * result has no meaning, but without a use the reads would be optimised away.
+   */
+  warmStart(high: number, low: number): number {
+    const bytes = this.bytes[slabOf(high, low)] as Latin1Buffer;
+    const at = low & offsetMask;
+    const next = at + cacheLineBytes;
+    return (bytes[at] as number) + (next < bytes.length ? (bytes[next] as number) : 0);
+  }
+
+  /** Reads on after {@link warmStart}, which has brought the length of the entry. */
+  warmRest(high: number, low: number): number {
+    const bytes = this.bytes[slabOf(high, low)] as Latin1Buffer;
+    const start = low & offsetMask;
+    const last = Math.min(entryEnd(bytes, start), start + warmBytesMax) - 1;
+    let sum = bytes[last] as number;
+    for (let at = start + 2 * cacheLineBytes; at < last; at += cacheLineBytes) {
+      sum += bytes[at] as number;
+    }
+    return sum;
   }
 
   /** Writes the header and the key of a new entry. Returns its offset in the head. */

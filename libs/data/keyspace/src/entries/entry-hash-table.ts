@@ -1,5 +1,4 @@
 import type { Arena } from '../arena/arena.ts';
-import type { Latin1Buffer } from '../arena/bytes.ts';
 import { bucketWords, findBucket, homeBucket, offsetMask, slabOf } from './bucket.ts';
 import type { Entries } from './entries.ts';
 
@@ -11,13 +10,12 @@ export const tablePartAt = 2;
 export const noSlot = -1;
 
 const bucketsMin = 4;
-const cacheLineBytes = 64;
 
 /** Two free buckets. */
 const noWords = new Int32Array(2 * bucketWords);
 
-/** The sum of bytes that were read ahead. Without a use, the reads would be optimised away. */
-const readAhead = { sum: 0 };
+/** Room for the buckets that `warm` reads. */
+const used = new Int32Array(1024);
 
 /**
  * A hash table that finds entries: open addressing with linear probing (Knuth, The Art of Computer
@@ -48,19 +46,34 @@ export abstract class EntryHashTable {
     return findBucket(this.entries, this.words, this.base, this.shift, key, hash);
   }
 
-  /** Calls back for every entry, in an order that differs between nodes. */
-  forEachEntry(visit: (slab: number, at: number) => void): void {
+  /** Reads all entries. They lie anywhere, and without other work their waits for memory overlap. */
+  private warm(): void {
     const { words, base, entries } = this;
     const end = base + this.bucketCount * bucketWords;
-    // Entries lie anywhere. This loop has no other work, so their waits for memory overlap.
-    for (let bucket = base; bucket < end; bucket += bucketWords) {
-      const low = words[bucket + 1] as number;
-      if (low === 0) continue;
-      const bytes = entries.bytes[slabOf(words[bucket] as number, low)] as Latin1Buffer;
-      const at = low & offsetMask;
-      const next = Math.min(at + cacheLineBytes, bytes.length - 1);
-      readAhead.sum ^= (bytes[at] as number) + (bytes[next] as number);
+    let count = 0;
+    // A branch on each bucket would be mispredicted half of the time, and end the overlap.
+    for (let at = base; at < end && count < used.length; at += bucketWords) {
+      const low = words[at + 1] as number;
+      used[count] = at;
+      count += (low | -low) >>> 31;
     }
+    let sum = 0;
+    for (let i = 0; i < count; i++) {
+      const at = used[i] as number;
+      sum ^= entries.warmStart(words[at] as number, words[at + 1] as number);
+    }
+    for (let i = 0; i < count; i++) {
+      const at = used[i] as number;
+      sum ^= entries.warmRest(words[at] as number, words[at + 1] as number);
+    }
+    used[0] = sum;
+  }
+
+  /** Calls back for every entry, in an order that differs between nodes. */
+  forEachEntry(visit: (slab: number, at: number) => void): void {
+    const { words, base } = this;
+    const end = base + this.bucketCount * bucketWords;
+    this.warm();
     for (let bucket = base; bucket < end; bucket += bucketWords) {
       const low = words[bucket + 1] as number;
       if (low !== 0) visit(slabOf(words[bucket] as number, low), low & offsetMask);

@@ -22,10 +22,10 @@ describe('KeyWarmer', () => {
     );
     fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
-        const { directory } = new Table(new ChangeTracker(seed), 1);
+        const table = new Table(new ChangeTracker(seed), 1);
         const keys = new KeyWarmer(seed);
         for (const { what, key } of steps) {
-          if (what === 'expect') keys.add(directory, key);
+          if (what === 'expect') keys.add(table, key);
           else if (what === 'warm') keys.warm();
           else {
             expect(keys.hashOf(key)).toBe(keyHash(key, seed));
@@ -40,10 +40,10 @@ describe('KeyWarmer', () => {
     const table = new Table(new ChangeTracker(seed), 1);
     const { directory } = table;
     let looks = 0;
-    const { homeOf } = directory;
-    directory.homeOf = (...args) => (looks++, homeOf.apply(directory, args));
+    const { readHome } = directory;
+    directory.readHome = (...args) => (looks++, readHome.apply(directory, args));
     const keys = new KeyWarmer(seed);
-    for (let i = 0; i < 2 * expectedKeysMax; i++) keys.add(directory, `key:${i}`);
+    for (let i = 0; i < 2 * expectedKeysMax; i++) keys.add(table, `key:${i}`);
     keys.warm();
     expect(looks).toBe(expectedKeysMax);
     keys.warm();

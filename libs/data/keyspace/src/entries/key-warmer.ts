@@ -1,4 +1,5 @@
 import { keySlot } from '../key-slot.ts';
+import type { Entries } from './entries.ts';
 import { keyHash } from './key-hash.ts';
 import type { SlotDirectory } from './slot-directory.ts';
 
@@ -9,6 +10,12 @@ import type { SlotDirectory } from './slot-directory.ts';
 export const expectedKeysMax = 32;
 /** Longer keys are not remembered. */
 const rememberedLengthMax = 512;
+
+interface WarmedTable {
+  readonly directory: SlotDirectory;
+  readonly entries: Entries;
+  readonly slots: readonly ({ readonly size: number } | undefined)[];
+}
 
 /**
  * Prefetches the keys of upcoming commands. Each key is hashed once for everything its command
@@ -26,12 +33,11 @@ export class KeyWarmer {
   // Slots and hashes always belong to `keys`.
   private readonly keys = new Array<string>(expectedKeysMax).fill('');
   /** The tables of keys added since the last `warm`. */
-  private readonly directories: (SlotDirectory | null)[] = [];
+  private readonly tables: (WarmedTable | null)[] = [];
   private readonly slots = new Int32Array(expectedKeysMax);
   private readonly hashes = new Int32Array(expectedKeysMax);
   /** For each key, the two words of the first bucket that may hold it. */
-  private readonly highs = new Int32Array(expectedKeysMax);
-  private readonly lows = new Int32Array(expectedKeysMax);
+  private readonly buckets = new Int32Array(2 * expectedKeysMax);
   private count = 0;
   /** The index of the next expected key. */
   private at = 0;
@@ -56,11 +62,11 @@ export class KeyWarmer {
    * Adds a key of an upcoming command, in the order of the commands. The first call after
    * `warm` starts a new list.
    */
-  add(directory: SlotDirectory, key: string): void {
+  add(table: WarmedTable, key: string): void {
     const i = this.count;
     if (i === expectedKeysMax || key.length > rememberedLengthMax) return;
     this.keys[i] = key;
-    this.directories[i] = directory;
+    this.tables[i] = table;
     this.slots[i] = keySlot(key);
     this.hashes[i] = keyHash(key, this.hashSeed);
     this.count = i + 1;
@@ -68,31 +74,36 @@ export class KeyWarmer {
 
   /** Reads the buckets and entries of the added keys. */
   warm(): void {
-    const { directories, count } = this;
+    const { tables, count } = this;
     this.count = 0;
     this.at = 0;
     // A single key gains nothing.
     if (count > 1) this.read(count);
     // Otherwise a cleared table would stay in memory.
-    directories.fill(null, 0, count);
+    tables.fill(null, 0, count);
   }
 
   private read(count: number): void {
-    const { directories, slots, hashes, highs, lows } = this;
-    for (let i = 0; i < count; i++) {
-      const directory = directories[i] as SlotDirectory;
-      const words = directory.homeOf(slots[i] as number, hashes[i] as number);
-      highs[i] = words === null ? 0 : (words[directory.home] as number);
-      lows[i] = words === null ? 0 : (words[directory.home + 1] as number);
-    }
+    const { tables, slots, hashes, buckets } = this;
     let seen = 0;
     for (let i = 0; i < count; i++) {
-      const low = lows[i] as number;
-      if (low !== 0) seen ^= (directories[i] as SlotDirectory).read(highs[i] as number, low);
+      const { directory } = tables[i] as WarmedTable;
+      seen ^= directory.readHome(slots[i] as number, hashes[i] as number);
     }
     for (let i = 0; i < count; i++) {
-      const low = lows[i] as number;
-      if (low !== 0) seen ^= (directories[i] as SlotDirectory).readPacked(highs[i] as number, low);
+      const { directory } = tables[i] as WarmedTable;
+      directory.copyBucket(slots[i] as number, hashes[i] as number, buckets, 2 * i);
+    }
+    for (let i = 0; i < count; i++) {
+      const table = tables[i] as WarmedTable;
+      const low = buckets[2 * i + 1] as number;
+      // A new key needs the objects of its slot.
+      if (low === 0) seen ^= table.slots[slots[i] as number]?.size ?? 0;
+      else seen ^= table.entries.warmStart(buckets[2 * i] as number, low);
+    }
+    for (let i = 0; i < count; i++) {
+      const low = buckets[2 * i + 1] as number;
+      if (low !== 0) seen ^= (tables[i] as WarmedTable).entries.warmRest(buckets[2 * i] as number, low);
     }
     this.seen = seen;
   }

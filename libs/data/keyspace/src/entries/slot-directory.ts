@@ -1,11 +1,9 @@
 import type { Arena } from '../arena/arena.ts';
-import type { Latin1Buffer } from '../arena/bytes.ts';
 import { slotCount } from '../key-slot.ts';
-import { bucketWords, findBucket, homeBucket, offsetMask, slabOf } from './bucket.ts';
+import { bucketWords, findBucket, findHash, homeBucket } from './bucket.ts';
 import type { Entries } from './entries.ts';
 import type { EntryCursor } from './entry-cursor.ts';
 import type { EntryHashTable } from './entry-hash-table.ts';
-import { entryEnd, kindAt, packedKind } from './entry.ts';
 
 /**
  * log2 of the words per slot: the index of the first bucket of its hash table, the slab of that
@@ -17,9 +15,6 @@ const shiftAt = 2;
 const epochAt = 3;
 /** Stored instead of a bucket. 0 means that the slot is empty. */
 const severalParts = -1;
-
-const cacheLineBytes = 64;
-const packedReadBytesMax = 8 * cacheLineBytes;
 
 /** Memory of a directory with at least one slot. */
 export const directoryBytes = (slotCount << wordsShift) * 4;
@@ -36,8 +31,6 @@ export class SlotDirectory {
   private readonly entries: Entries;
   private readonly tables: Arena;
   private words = emptyDirectory;
-  /** The index of the bucket that {@link homeOf} found. */
-  home = 0;
 
   constructor(entries: Entries, tables: Arena) {
     this.entries = entries;
@@ -82,38 +75,29 @@ export class SlotDirectory {
     return this.words[(slotIndex << wordsShift) + epochAt] === epoch;
   }
 
-  /** The words that contain the first bucket for a hash, at the index `home`; null if unknown. */
-  homeOf(slotIndex: number, hash: number): Int32Array | null {
+  /** Reads the first bucket for a hash. The result has no meaning. */
+  readHome(slotIndex: number, hash: number): number {
     const { words: directory } = this;
     const entry = slotIndex << wordsShift;
     const base = directory[entry] as number;
-    if (base <= 0) return null;
-    this.home = base + homeBucket(hash, directory[entry + shiftAt] as number) * bucketWords;
-    return this.tables.words[directory[entry + slabAt] as number] as Int32Array;
+    if (base <= 0) return 0;
+    const words = this.tables.words[directory[entry + slabAt] as number] as Int32Array;
+    const home = homeBucket(hash, directory[entry + shiftAt] as number);
+    return words[base + home * bucketWords] as number;
   }
 
-  /**
-   * Reads the start of an entry and the next cache line, given the two words of its bucket. The
-   * returned sum has no meaning.
-   */
-  read(high: number, low: number): number {
-    const bytes = this.entries.bytes[slabOf(high, low)] as Latin1Buffer;
-    const at = low & offsetMask;
-    const next = at + cacheLineBytes;
-    return (bytes[at] as number) + (next < bytes.length ? (bytes[next] as number) : 0);
-  }
-
-  /** Reads on after {@link read} if the entry is packed, because commands search all of it. */
-  readPacked(high: number, low: number): number {
-    const bytes = this.entries.bytes[slabOf(high, low)] as Latin1Buffer;
-    const start = low & offsetMask;
-    if (kindAt(bytes, start) !== packedKind) return 0;
-    const last = Math.min(entryEnd(bytes, start), start + packedReadBytesMax) - 1;
-    let sum = bytes[last] as number;
-    for (let at = start + 2 * cacheLineBytes; at < last; at += cacheLineBytes) {
-      sum += bytes[at] as number;
-    }
-    return sum;
+  /** Copies the first bucket with this hash to `found` from `at` on. It is free if there is none. */
+  copyBucket(slotIndex: number, hash: number, found: Int32Array, at: number): void {
+    const { words: directory } = this;
+    const entry = slotIndex << wordsShift;
+    const base = directory[entry] as number;
+    found[at + 1] = 0;
+    if (base <= 0) return;
+    const words = this.tables.words[directory[entry + slabAt] as number] as Int32Array;
+    const bucket = findHash(words, base, directory[entry + shiftAt] as number, hash);
+    if (bucket < 0) return;
+    found[at] = words[bucket] as number;
+    found[at + 1] = words[bucket + 1] as number;
   }
 
   private write(slotIndex: number, base: number, slab: number, shift: number): void {

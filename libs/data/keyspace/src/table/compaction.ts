@@ -15,8 +15,11 @@ import type { Table } from './table.ts';
  */
 const busyShare = 0.2;
 const idleShare = 0.02;
-const whileBusy = emptiestSlab(busyShare);
-const whileIdle = emptiestSlab(idleShare);
+/**
+ * The hash tables of all slots double at about the same time, and so they empty their slabs
+ * themselves. A sweep before that would move tables that are about to go.
+ */
+const busyTablesShare = 0.5;
 /** A sweep passes this many bytes for each released one, so it frees them faster than they come. */
 const workPerReleasedByte = 2 / busyShare;
 /** These take about two milliseconds. */
@@ -25,35 +28,36 @@ const stepWorkBytes = 2 * 1024 * 1024;
 /** Closes the gaps in the arenas of a table, so that their memory goes back to the system. */
 export class Compaction {
   readonly #table: Table;
-  readonly #arenas: readonly (readonly [Arena, Sweep])[];
+  readonly #arenas: readonly (readonly [Arena, Sweep, busyShare: number])[];
 
   constructor(table: Table) {
     const { entries, hashTables } = table;
     this.#table = table;
     const move = (): void => table.cursor.relocate();
     this.#arenas = [
-      [entries, new Sweep(entries, sweptEntries(table, move))],
-      [hashTables, new Sweep(hashTables, sweptHashTables(table))],
+      [entries, new Sweep(entries, sweptEntries(table, move)), busyShare],
+      [hashTables, new Sweep(hashTables, sweptHashTables(table)), busyTablesShare],
     ];
   }
 
   /** Does work in proportion to what was released since the last call, if there are many gaps. */
   keepUp(): void {
-    for (const [arena, sweep] of this.#arenas) {
+    for (const [arena, sweep, share] of this.#arenas) {
       if (arena.releasedBytes === 0) continue;
-      if (isWasteful(arena, busyShare)) {
-        sweep.run(arena.releasedBytes * workPerReleasedByte, whileBusy);
+      if (isWasteful(arena, share)) {
+        sweep.run(arena.releasedBytes * workPerReleasedByte, emptiestSlab(share));
       }
       arena.releasedBytes = 0;
     }
   }
 
   /** Does a small, fixed amount of work. */
-  step(dropped: DroppedMemory): void {
+  step(dropped: DroppedMemory, isBusy: boolean): void {
     // In a full cache, the hand of its clock empties one slab after the other anyway.
-    const choice = this.#table.stored?.isUnloading === true ? whileBusy : whileIdle;
-    for (const [arena, sweep] of this.#arenas) {
-      if (!sweep.run(stepWorkBytes, choice)) arena.trim();
+    const isIdle = !isBusy && this.#table.stored?.isUnloading !== true;
+    for (const [arena, sweep, share] of this.#arenas) {
+      const choice = emptiestSlab(isIdle ? idleShare : share);
+      if (!sweep.run(stepWorkBytes, choice) && !isBusy) arena.trim();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;
     }

@@ -2,7 +2,7 @@ import type { Part } from '@kiwi/datatypes';
 import type { Arena } from '../arena/arena.ts';
 import { copyBytes } from '../arena/bytes.ts';
 import type { Latin1Buffer } from '../arena/bytes.ts';
-import { hasHash, highWord, lowWord, offsetMask, slabOf } from '../entries/bucket.ts';
+import { findHash, highWord, lowWord, offsetMask, slabOf } from '../entries/bucket.ts';
 import type { Entries } from '../entries/entries.ts';
 import {
   EntryHashTable,
@@ -107,7 +107,7 @@ export class SlotPart extends EntryHashTable implements Part {
    * and does nothing, if its key may exist already.
    */
   addCopy(source: DataView, from: number, length: number, hash: number): boolean {
-    if (hasHash(this.words, this.base, this.shift, hash)) return false;
+    if (findHash(this.words, this.base, this.shift, hash) >= 0) return false;
     const { entries } = this;
     const at = entries.allocate(length);
     const slab = entries.head.number;
@@ -129,16 +129,13 @@ export class SlotPart extends EntryHashTable implements Part {
    * @param isRanked in the order of ranks instead of an arbitrary one
    */
   forEachAtCut(isRanked: boolean, visit: EntryVisitor): void {
+    if (isRanked) return inRankOrder((each) => this.forEachAtCut(false, each), visit);
     const { undo, entries } = this;
-    const visitAll = (each: EntryVisitor): void => {
-      undo?.forEach(each);
-      if (undo?.isComplete === true) return;
-      this.forEachEntry((slab, at) => {
-        if (!hasFlag(entries.bytes[slab] as Latin1Buffer, at, changedFlag)) each(entries, slab, at);
-      });
-    };
-    if (isRanked) inRankOrder(visitAll, visit);
-    else visitAll(visit);
+    undo?.forEach(visit);
+    if (undo?.isComplete === true) return;
+    this.forEachEntry((slab, at) => {
+      if (!hasFlag(entries.bytes[slab] as Latin1Buffer, at, changedFlag)) visit(entries, slab, at);
+    });
   }
 
   /** Calls back for every entry in the order of writing. Only the first revisions keep it. */

@@ -21,5 +21,7 @@ export function exitAtSignals(cleanUp: () => unknown = () => undefined): void {
 
 /** The last line of a test, such as `kills=3 lost=0`. */
 export function describeCounts(counts: object): string {
-  return Object.entries(counts).map((pair) => pair.join('=')).join(' ');
+  return Object.entries(counts)
+    .map((pair) => pair.join('='))
+    .join(' ');
 }

@@ -76,6 +76,10 @@ export interface Recipe {
 }
 
 /** One to `atMost` distinct items. */
-export function several(dice: SeededRandom, atMost: number, draw: (dice: SeededRandom) => string): string[] {
+export function several(
+  dice: SeededRandom,
+  atMost: number,
+  draw: (dice: SeededRandom) => string,
+): string[] {
   return [...new Set(Array.from({ length: dice.integer(1, atMost) }, () => draw(dice)))];
 }

@@ -4,7 +4,10 @@ import type { PlainReply } from '@kiwi/resp-protocol/testing';
 /** The content of a key of one type. Its fields hold plain data, which can be cloned. */
 export abstract class Content {
   copy(): this {
-    return Object.setPrototypeOf(structuredClone(this), Object.getPrototypeOf(this) as object) as this;
+    return Object.setPrototypeOf(
+      structuredClone(this),
+      Object.getPrototypeOf(this) as object,
+    ) as this;
   }
 
   /** Whether the content `found` on a server matches this expected one. */

@@ -95,24 +95,24 @@ function isAsync(args: readonly string[]): boolean {
 }
 
 const flushing = {
-syntax: '[flush-type(ASYNC@4.0.0 | SYNC@6.2.0)]',
-history: [
+  syntax: '[flush-type(ASYNC@4.0.0 | SYNC@6.2.0)]',
+  history: [
     ['4.0.0', 'Accepts ASYNC.'],
     ['6.2.0', 'Accepts SYNC.'],
   ],
-arity: -1,
-flags: ['write'],
-group: 'server',
-categories: ['keyspace', 'write', 'slow', 'dangerous'],
-keys: [],
-since: '1.0.0',
-complexity: 'O(1); memory is freed in the background.',
-tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
-work: 'constant',
+  arity: -1,
+  flags: ['write'],
+  group: 'server',
+  categories: ['keyspace', 'write', 'slow', 'dangerous'],
+  keys: [],
+  since: '1.0.0',
+  complexity: 'O(1); memory is freed in the background.',
+  tips: ['request_policy:all_shards', 'response_policy:all_succeeded'],
+  work: 'constant',
 } as const;
 
 export const flushdb: DataCommand = {
-...flushing,
+  ...flushing,
   name: 'flushdb',
   summary: 'Deletes all keys of the selected database.',
   wholeDatabases: 'selected',
@@ -124,7 +124,7 @@ export const flushdb: DataCommand = {
 };
 
 export const flushall: DataCommand = {
-...flushing,
+  ...flushing,
   name: 'flushall',
   summary: 'Deletes all keys of all databases.',
   wholeDatabases: 'all',

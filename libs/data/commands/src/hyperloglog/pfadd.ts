@@ -76,7 +76,8 @@ export const pfcount = hyperLogLogCommand({
   arity: -2,
   flags: ['readonly'],
   keys: [
-    { ...keysFrom(1, 'RW', 'access'),
+    {
+      ...keysFrom(1, 'RW', 'access'),
       notes:
         'RW because it may change the internal representation of the key, and propagate to replicas',
     },

@@ -37,14 +37,14 @@ function integerAt(db: Database, key: string): Int64 {
 }
 
 const counting = {
-flags: ['write', 'denyoom', 'fast'],
-keys: oneKey('RW', 'access', 'update'),
-complexity: 'O(1)',
-work: 'constant',
+  flags: ['write', 'denyoom', 'fast'],
+  keys: oneKey('RW', 'access', 'update'),
+  complexity: 'O(1)',
+  work: 'constant',
 } as const;
 
 export const incr = stringCommand({
-...counting,
+  ...counting,
   name: 'incr',
   syntax: 'key',
   arity: 2,
@@ -54,7 +54,7 @@ export const incr = stringCommand({
 });
 
 export const decr = stringCommand({
-...counting,
+  ...counting,
   name: 'decr',
   syntax: 'key',
   arity: 2,
@@ -64,7 +64,7 @@ export const decr = stringCommand({
 });
 
 export const incrby = stringCommand({
-...counting,
+  ...counting,
   name: 'incrby',
   syntax: 'key increment:integer',
   arity: 3,
@@ -76,7 +76,7 @@ export const incrby = stringCommand({
 });
 
 export const decrby = stringCommand({
-...counting,
+  ...counting,
   name: 'decrby',
   syntax: 'key decrement:integer',
   arity: 3,
@@ -92,7 +92,7 @@ export const decrby = stringCommand({
 const notFinite = new CommandError('ERR increment would produce NaN or Infinity');
 
 export const incrbyfloat = stringCommand({
-...counting,
+  ...counting,
   name: 'incrbyfloat',
   syntax: 'key increment:double',
   arity: 3,

@@ -103,7 +103,8 @@ export class KeyWarmer {
     }
     for (let i = 0; i < count; i++) {
       const low = buckets[2 * i + 1] as number;
-      if (low !== 0) seen ^= (tables[i] as WarmedTable).entries.warmRest(buckets[2 * i] as number, low);
+      if (low !== 0)
+        seen ^= (tables[i] as WarmedTable).entries.warmRest(buckets[2 * i] as number, low);
     }
     this.seen = seen;
   }

@@ -5,7 +5,7 @@ const far = 8 * 20_000;
 
 export const bitmapCases = [
   ...scripts({
-'SETBIT and GETBIT': String.raw`
+    'SETBIT and GETBIT': String.raw`
       SETBIT a 7 1
       GET a
       SETBIT a 7 0
@@ -49,7 +49,7 @@ export const bitmapCases = [
       SETBIT h 0 2
       SETBIT h x 1
       TYPE a`,
-'BITCOUNT': String.raw`
+    BITCOUNT: String.raw`
       SET a foobar
       BITCOUNT a
       BITCOUNT a 0 0
@@ -85,7 +85,7 @@ export const bitmapCases = [
       BITCOUNT n 1 1
       HSET h f v
       BITCOUNT h`,
-'BITPOS': String.raw`
+    BITPOS: String.raw`
       SET a "\xff\xf0\x00"
       BITPOS a 0
       BITPOS a 1
@@ -141,7 +141,7 @@ export const bitmapCases = [
       BITPOS h 1
       SET n 255
       BITPOS n 1`,
-'BITOP': String.raw`
+    BITOP: String.raw`
       SET a foobar
       SET b abcdef
       BITOP AND and a b
@@ -190,7 +190,7 @@ export const bitmapCases = [
       BITOP foo d a
       BITOP foo d h2
       BITOP AND d`,
-'BITFIELD': String.raw`
+    BITFIELD: String.raw`
       BITFIELD a SET u8 0 255 GET u8 0 GET i8 0
       BITFIELD a INCRBY u8 0 10 INCRBY i8 #1 -5 GET u4 0
       BITFIELD a GET u1 0 GET i1 0 GET u63 0 GET i64 0 GET i64 1 GET u3 100
@@ -267,7 +267,7 @@ export const bitmapCases = [
       EXPIRE n 1000
       BITFIELD n SET u8 0 65
       TTL n`,
-'long strings that are changed in place': String.raw`
+    'long strings that are changed in place': String.raw`
       SETBIT a ${far} 1
       STRLEN a
       BITCOUNT a
@@ -340,7 +340,7 @@ export const bitmapCases = [
       APPEND i x
       TTL i
       SCAN 0 TYPE string COUNT 1000`,
-}),
+  }),
   {
     name: 'APPEND and SETRANGE across the length at which a string is no longer copied',
     commands: [

@@ -5,7 +5,7 @@ const farther = '4200000000';
 
 export const genericCases = [
   ...scripts({
-'DUMP and RESTORE': String.raw`
+    'DUMP and RESTORE': String.raw`
       DUMP absent
       RESTORE a 0 "\x00\xc0{\n\x00L\xd6\xb5\x8c\xe4\x1e\xb6\xb3"
       RESTORE a 0 garbage
@@ -25,7 +25,7 @@ export const genericCases = [
       RESTORE a -1 garbage REPLACE
       RESTORE a 0 garbage REPLACE ABSTTL
       GET a`,
-'DEL, UNLINK, EXISTS, TOUCH, TYPE, DBSIZE': String.raw`
+    'DEL, UNLINK, EXISTS, TOUCH, TYPE, DBSIZE': String.raw`
       MSET a 1 b 2 c 3
       HSET h f v
       DBSIZE
@@ -39,7 +39,7 @@ export const genericCases = [
       DBSIZE
       EXISTS a
       TOUCH absent`,
-'EXPIRE and its kin': String.raw`
+    'EXPIRE and its kin': String.raw`
       EXPIRE absent 100
       SET a v
       TTL a
@@ -84,7 +84,7 @@ export const genericCases = [
       EXPIRETIME h
       PEXPIRE h -5
       HGETALL h`,
-'EXPIRE with conditions': String.raw`
+    'EXPIRE with conditions': String.raw`
       SET a v
       EXPIREAT a ${farFuture} XX
       EXPIREAT a ${farFuture} GT
@@ -116,7 +116,7 @@ export const genericCases = [
       EXPIRE a 1 NX foo
       EXPIRE a x foo
       EXPIRE a x NX XX`,
-'EXPIRE with times that are wrong or too large': String.raw`
+    'EXPIRE with times that are wrong or too large': String.raw`
       SET a v
       EXPIRE a x
       EXPIRE a ""
@@ -140,7 +140,7 @@ export const genericCases = [
       EXPIRE absent 9223372036854775807
       EXPIRE a -9223372036854775
       EXISTS a`,
-'KEYS and glob patterns': String.raw`
+    'KEYS and glob patterns': String.raw`
       KEYS *
       MSET foo 1 foobar 2 bar 3 "f*o" 4 "f[o" 5 "a\\b" 6 "" 7 "\xe9t\xe9" 8 f-o 9 "f]o" 10
       KEYS *
@@ -175,7 +175,7 @@ export const genericCases = [
       KEYS FOO
       KEYS f*o*b*r
       KEYS *?????*`,
-}),
+  }),
   script(
     'SCAN with odd cursors',
     String.raw`
@@ -200,7 +200,7 @@ export const genericCases = [
     { until: '7.2' },
   ),
   ...scripts({
-'SCAN': String.raw`
+    SCAN: String.raw`
       SCAN 0
       MSET foo 1 foobar 2 bar 3
       HSET h f v
@@ -226,7 +226,7 @@ export const genericCases = [
       SCAN 0 TYPE
       SCAN 0 foo
       SCAN 0 foo bar`,
-'SCAN of a thousand keys': [
+    'SCAN of a thousand keys': [
       `MSET ${Array.from({ length: 1000 }, (_, i) => `key:${i} ${i}`).join(' ')}`,
       'SCAN 0',
       'SCAN 0 COUNT 300',
@@ -236,13 +236,13 @@ export const genericCases = [
       'DBSIZE',
       'RANDOMKEY',
     ].join('\n'),
-'RANDOMKEY': String.raw`
+    RANDOMKEY: String.raw`
       RANDOMKEY
       SET a 1
       RANDOMKEY
       PEXPIREAT a 1
       RANDOMKEY`,
-'RENAME and RENAMENX': String.raw`
+    'RENAME and RENAMENX': String.raw`
       RENAME a b
       RENAMENX a b
       RENAME a a
@@ -268,7 +268,7 @@ export const genericCases = [
       TYPE e
       TTL e
       HGETALL e`,
-'COPY': String.raw`
+    COPY: String.raw`
       COPY a b
       SET a 1 EXAT ${farFuture}
       COPY a b
@@ -308,7 +308,7 @@ export const genericCases = [
       KEYS *
       SELECT 3
       GET z`,
-'MOVE': String.raw`
+    MOVE: String.raw`
       MOVE a 1
       SET a 1 EXAT ${farFuture}
       MOVE a 0
@@ -330,7 +330,7 @@ export const genericCases = [
       SELECT 1
       HGETALL h
       GET a`,
-'SWAPDB, FLUSHDB, FLUSHALL': String.raw`
+    'SWAPDB, FLUSHDB, FLUSHALL': String.raw`
       SET a 0
       SET t 0 EXAT ${farFuture}
       SELECT 1
@@ -357,5 +357,5 @@ export const genericCases = [
       FLUSHALL foo
       FLUSHALL SYNC
       DBSIZE`,
-}),
+  }),
 ];

@@ -10,7 +10,7 @@ function grid(size: number, longitude: number, latitude: number, degrees: number
 }
 
 export const geoCases = scripts({
-'GEOADD, GEOPOS, GEOHASH, GEODIST': String.raw`
+  'GEOADD, GEOPOS, GEOHASH, GEODIST': String.raw`
     GEOADD Sicily 13.361389 38.115556 Palermo 15.087269 37.502669 Catania
     GEOADD Sicily 13.361389 38.115556 Palermo
     GEOADD Sicily NX 0 0 Palermo 13.583333 37.316667 Agrigento
@@ -62,7 +62,7 @@ export const geoCases = scripts({
     GEODIST text a b
     ZSCORE Sicily Palermo
     TYPE Sicily`,
-'GEOSEARCH and GEOSEARCHSTORE': String.raw`
+  'GEOSEARCH and GEOSEARCHSTORE': String.raw`
     GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania 12.758489 38.788135 edge1 17.241510 38.788135 edge2
     GEOSEARCH g FROMLONLAT 15 37 BYRADIUS 200 km ASC
     GEOSEARCH g FROMLONLAT 15 37 BYRADIUS 200 km DESC WITHDIST
@@ -118,7 +118,7 @@ export const geoCases = scripts({
     GEOSEARCH text FROMLONLAT 15 37 BYRADIUS 1 km
     GEOSEARCH text FROMLONLAT 1500 37 BYRADIUS 1 km
     GEOSEARCHSTORE t text FROMLONLAT 15 37 BYRADIUS 1 km`,
-'GEORADIUS and GEORADIUSBYMEMBER': String.raw`
+  'GEORADIUS and GEORADIUSBYMEMBER': String.raw`
     GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania 13.583333 37.316667 Agrigento
     GEORADIUS g 15 37 200 km
     GEORADIUS g 15 37 200 km WITHDIST WITHCOORD WITHHASH ASC
@@ -163,45 +163,45 @@ export const geoCases = scripts({
     SET text v
     GEORADIUS text 15 37 200 km
     GEORADIUSBYMEMBER text a 200 km`,
-'options of the searches that stand nowhere else': [
-      'GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania 13.583333 37.316667 Agrigento',
-      ...['m', 'km', 'ft', 'mi'].flatMap((unit) => [
-        `GEORADIUS g 15 37 200000 ${unit} COUNT 2 ASC`,
-        `GEORADIUS_RO g 15 37 200000 ${unit} COUNT 2 ANY`,
-        `GEORADIUSBYMEMBER g Palermo 200000 ${unit} WITHDIST`,
-        `GEORADIUSBYMEMBER_RO g Palermo 200000 ${unit} WITHDIST`,
-        `GEOSEARCH g FROMMEMBER Palermo BYRADIUS 200000 ${unit} WITHDIST`,
-        `GEOSEARCH g FROMMEMBER Palermo BYBOX 200000 100000 ${unit} WITHDIST`,
-        `GEOSEARCHSTORE t g FROMMEMBER Palermo BYRADIUS 200000 ${unit} DESC COUNT 2`,
-        'ZRANGE t 0 -1 WITHSCORES',
-        `GEOSEARCHSTORE t g FROMMEMBER Palermo BYBOX 200000 100000 ${unit} COUNT 2 ANY`,
-        'ZRANGE t 0 -1 WITHSCORES',
+  'options of the searches that stand nowhere else': [
+    'GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania 13.583333 37.316667 Agrigento',
+    ...['m', 'km', 'ft', 'mi'].flatMap((unit) => [
+      `GEORADIUS g 15 37 200000 ${unit} COUNT 2 ASC`,
+      `GEORADIUS_RO g 15 37 200000 ${unit} COUNT 2 ANY`,
+      `GEORADIUSBYMEMBER g Palermo 200000 ${unit} WITHDIST`,
+      `GEORADIUSBYMEMBER_RO g Palermo 200000 ${unit} WITHDIST`,
+      `GEOSEARCH g FROMMEMBER Palermo BYRADIUS 200000 ${unit} WITHDIST`,
+      `GEOSEARCH g FROMMEMBER Palermo BYBOX 200000 100000 ${unit} WITHDIST`,
+      `GEOSEARCHSTORE t g FROMMEMBER Palermo BYRADIUS 200000 ${unit} DESC COUNT 2`,
+      'ZRANGE t 0 -1 WITHSCORES',
+      `GEOSEARCHSTORE t g FROMMEMBER Palermo BYBOX 200000 100000 ${unit} COUNT 2 ANY`,
+      'ZRANGE t 0 -1 WITHSCORES',
+    ]),
+    'GEORADIUS_RO g 15 37 200 km WITHCOORD WITHHASH DESC',
+    'GEORADIUS_RO g 15 37 200 km WITHDIST ASC',
+    'GEORADIUSBYMEMBER g Agrigento 200 km WITHCOORD WITHHASH ASC COUNT 2',
+    'GEORADIUSBYMEMBER g Agrigento 200 km COUNT 2 ANY',
+    'GEORADIUSBYMEMBER_RO g Agrigento 200 km WITHCOORD WITHDIST WITHHASH DESC',
+    'GEORADIUSBYMEMBER_RO g Agrigento 200 km COUNT 1 ANY',
+    'GEORADIUSBYMEMBER g Agrigento 200 km STOREDIST t',
+    'ZCARD t',
+  ].join('\n'),
+  'the order of results over many cells, near the equator, the poles and the date line': [
+    [0, 0, 0.5],
+    [179.9, 0.1, 0.02],
+    [-170, -70, 0.4],
+    [20, 80, 0.2],
+  ]
+    .flatMap(([longitude = 0, latitude = 0, degrees = 0], i) => [
+      `GEOADD g${i} ${grid(16, longitude, latitude, degrees)
+        .split(' ')
+        .map((word) => (Number(word) > 180 ? String(Number(word) - 360) : word))
+        .join(' ')}`,
+      ...[0.3, 1, 3, 10].flatMap((share) => [
+        `GEOSEARCH g${i} FROMLONLAT ${longitude} ${latitude} BYRADIUS ${share * degrees * 111.1} km`,
+        `GEOSEARCH g${i} FROMMEMBER m37 BYBOX ${share * degrees * 111.1} ${share * degrees * 50} km WITHDIST`,
+        `GEOSEARCH g${i} FROMMEMBER m200 BYBOX ${share * degrees * 20} ${share * degrees * 200} mi COUNT 7 ANY`,
       ]),
-      'GEORADIUS_RO g 15 37 200 km WITHCOORD WITHHASH DESC',
-      'GEORADIUS_RO g 15 37 200 km WITHDIST ASC',
-      'GEORADIUSBYMEMBER g Agrigento 200 km WITHCOORD WITHHASH ASC COUNT 2',
-      'GEORADIUSBYMEMBER g Agrigento 200 km COUNT 2 ANY',
-      'GEORADIUSBYMEMBER_RO g Agrigento 200 km WITHCOORD WITHDIST WITHHASH DESC',
-      'GEORADIUSBYMEMBER_RO g Agrigento 200 km COUNT 1 ANY',
-      'GEORADIUSBYMEMBER g Agrigento 200 km STOREDIST t',
-      'ZCARD t',
-    ].join('\n'),
-'the order of results over many cells, near the equator, the poles and the date line': [
-      [0, 0, 0.5],
-      [179.9, 0.1, 0.02],
-      [-170, -70, 0.4],
-      [20, 80, 0.2],
-    ]
-      .flatMap(([longitude = 0, latitude = 0, degrees = 0], i) => [
-        `GEOADD g${i} ${grid(16, longitude, latitude, degrees)
-          .split(' ')
-          .map((word) => (Number(word) > 180 ? String(Number(word) - 360) : word))
-          .join(' ')}`,
-        ...[0.3, 1, 3, 10].flatMap((share) => [
-          `GEOSEARCH g${i} FROMLONLAT ${longitude} ${latitude} BYRADIUS ${share * degrees * 111.1} km`,
-          `GEOSEARCH g${i} FROMMEMBER m37 BYBOX ${share * degrees * 111.1} ${share * degrees * 50} km WITHDIST`,
-          `GEOSEARCH g${i} FROMMEMBER m200 BYBOX ${share * degrees * 20} ${share * degrees * 200} mi COUNT 7 ANY`,
-        ]),
-      ])
-      .join('\n'),
+    ])
+    .join('\n'),
 });

@@ -2,7 +2,7 @@ import { script, scripts } from '@kiwi/redis-recording';
 
 export const hashCases = [
   ...scripts({
-'HSET, HGET, HMSET, HMGET, HSETNX': String.raw`
+    'HSET, HGET, HMSET, HMGET, HSETNX': String.raw`
       HSET h a 1
       HSET h a 2 b 3 c 4
       HSET h d 1 d 2
@@ -31,7 +31,7 @@ export const hashCases = [
       HVALS absent
       HKEYS h
       HVALS h`,
-'HDEL, HEXISTS, HLEN, HSTRLEN': String.raw`
+    'HDEL, HEXISTS, HLEN, HSTRLEN': String.raw`
       HSET h a 1 b 22 c 333
       HLEN h
       HLEN absent
@@ -55,7 +55,7 @@ export const hashCases = [
       HDEL h y
       HSET h a 1
       TTL h`,
-'HINCRBY': String.raw`
+    HINCRBY: String.raw`
       HINCRBY h a 5
       HINCRBY h a -7
       HINCRBY h a x
@@ -75,7 +75,7 @@ export const hashCases = [
       HINCRBY h i 1
       HINCRBY h j 1
       HGETALL h`,
-'HINCRBYFLOAT': String.raw`
+    HINCRBYFLOAT: String.raw`
       HINCRBYFLOAT h a 0.1
       HINCRBYFLOAT h a 0.2
       HINCRBYFLOAT h a -0.3
@@ -98,7 +98,7 @@ export const hashCases = [
       HINCRBYFLOAT h j 1
       HINCRBY h a 1
       HGETALL h`,
-'hash commands on a string': String.raw`
+    'hash commands on a string': String.raw`
       SET s v
       HSET s a 1
       HSET s a
@@ -126,7 +126,7 @@ export const hashCases = [
       HRANDFIELD s x
       HRANDFIELD s 1 foo
       GET s`,
-}),
+  }),
   script(
     'HSCAN with odd cursors',
     String.raw`
@@ -137,7 +137,7 @@ export const hashCases = [
     { until: '7.2' },
   ),
   ...scripts({
-'HSCAN': String.raw`
+    HSCAN: String.raw`
       HSCAN absent 0
       HSCAN absent x
       HSCAN absent 0 foo
@@ -157,7 +157,7 @@ export const hashCases = [
       HSCAN h 18446744073709551615
       HSCAN h 18446744073709551616
       HSCAN h 0x1`,
-'HSCAN of a hash with a thousand fields and of long values': [
+    'HSCAN of a hash with a thousand fields and of long values': [
       `HSET big ${Array.from({ length: 1000 }, (_, i) => `f${i} v${i}`).join(' ')}`,
       'HLEN big',
       'HSCAN big 0',
@@ -171,7 +171,7 @@ export const hashCases = [
       'HGETALL long',
       'HSCAN long 0',
     ].join('\n'),
-'HRANDFIELD': String.raw`
+    HRANDFIELD: String.raw`
       HRANDFIELD absent
       HRANDFIELD absent 3
       HRANDFIELD absent 3 WITHVALUES
@@ -195,5 +195,5 @@ export const hashCases = [
       HRANDFIELD h 4611686018427387904 WITHVALUES
       HRANDFIELD h -4611686018427387905 WITHVALUES
       HRANDFIELD h 4611686018427387904`,
-}),
+  }),
 ];

@@ -19,7 +19,7 @@ function added(key: string, count: number, perCall: number): string[][] {
 /** PFCOUNT of a single key comes last, because Redis then stores the computed count. */
 export const hyperloglogCases = [
   ...scripts({
-'PFADD, PFCOUNT and PFDEBUG': String.raw`
+    'PFADD, PFCOUNT and PFDEBUG': String.raw`
       PFADD a
       GET a
       PFADD a
@@ -58,7 +58,7 @@ export const hyperloglogCases = [
       PFCOUNT a
       PFCOUNT b
       PFSELFTEST`,
-'PFMERGE': String.raw`
+    PFMERGE: String.raw`
       PFADD a 1 2 3
       PFADD b 3 4 5
       PFMERGE c a b
@@ -81,7 +81,7 @@ export const hyperloglogCases = [
       PFCOUNT a
       PFCOUNT c
       PFCOUNT new`,
-'what is not a HyperLogLog': String.raw`
+    'what is not a HyperLogLog': String.raw`
       SET text hello
       PFADD text
       PFADD text a
@@ -129,7 +129,7 @@ export const hyperloglogCases = [
       SET cut "HYLL\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x80\x7f"
       PFCOUNT cut
       EXISTS x`,
-}),
+  }),
   {
     name: 'the sparse form with every change, until it becomes dense',
     commands: [...added('a', 150, 1), ...added('b', 2500, 25)],

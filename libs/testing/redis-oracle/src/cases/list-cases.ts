@@ -2,7 +2,7 @@ import { scripts } from '@kiwi/redis-recording';
 
 /** Blocking commands have short time-outs here. Other specs cover what happens while they wait. */
 export const listCases = scripts({
-'LPUSH, RPUSH, LPUSHX, RPUSHX': `
+  'LPUSH, RPUSH, LPUSHX, RPUSHX': `
     LPUSH l a b c
     RPUSH l d "" "\\x00\\xff"
     LRANGE l 0 -1
@@ -18,7 +18,7 @@ export const listCases = scripts({
     LLEN s
     LLEN missing
     TYPE l`,
-'LPOP and RPOP': `
+  'LPOP and RPOP': `
     RPUSH l 1 2 3 4 5 6 7
     LPOP l
     RPOP l
@@ -40,7 +40,7 @@ export const listCases = scripts({
     LPOP s
     RPOP s 1
     RPOP s x`,
-'LINDEX, LSET, LRANGE, LTRIM': `
+  'LINDEX, LSET, LRANGE, LTRIM': `
     RPUSH l a b c d e
     LINDEX l 0
     LINDEX l -1
@@ -79,7 +79,7 @@ export const listCases = scripts({
     LSET s 0 v
     LRANGE s 0 1
     LTRIM s 0 1`,
-'LINSERT and LREM': `
+  'LINSERT and LREM': `
     RPUSH l a b a c a
     LINSERT l BEFORE a x
     LINSERT l after a y
@@ -102,7 +102,7 @@ export const listCases = scripts({
     SET s v
     LINSERT s BEFORE a b
     LREM s 0 a`,
-'LPOS': `
+  LPOS: `
     RPUSH l a b c 1 2 3 c c
     LPOS l c
     LPOS l nosuch
@@ -129,7 +129,7 @@ export const listCases = scripts({
     LPOS l c RANK 1 RANK 2
     SET s v
     LPOS s c`,
-'a list that moves its only element to itself keeps its time to live': `
+  'a list that moves its only element to itself keeps its time to live': `
     RPUSH a x
     EXPIRE a 1000
     LMOVE a a LEFT RIGHT
@@ -137,7 +137,7 @@ export const listCases = scripts({
     BLMOVE a a RIGHT LEFT 0
     TTL a
     LRANGE a 0 -1`,
-'LMOVE and RPOPLPUSH': `
+  'LMOVE and RPOPLPUSH': `
     RPUSH a 1 2 3 4
     LMOVE a b LEFT RIGHT
     LMOVE a b right left
@@ -159,7 +159,7 @@ export const listCases = scripts({
     LMOVE missing s LEFT LEFT
     RPOPLPUSH b s
     LRANGE b 0 -1`,
-'LMPOP': `
+  LMPOP: `
     RPUSH a 1 2 3
     RPUSH b 4 5
     LMPOP 2 missing a LEFT
@@ -182,7 +182,7 @@ export const listCases = scripts({
     LMPOP 2 s a LEFT
     RPUSH a 1
     LMPOP 2 a s LEFT`,
-'blocking forms that find something, or time out': `
+  'blocking forms that find something, or time out': `
     RPUSH a 1 2 3 4 5
     BLPOP a 0
     BRPOP missing a 0
@@ -211,25 +211,25 @@ export const listCases = scripts({
     BLMOVE s b LEFT LEFT 0
     BLMOVE b s LEFT LEFT 0
     BLMPOP 0 1 s LEFT`,
-'long lists and long elements': [
-      `RPUSH l ${Array.from({ length: 1000 }, (_, i) => `element-${i}`).join(' ')}`,
-      `LPUSH l ${Array.from({ length: 300 }, (_, i) => `${i}${'x'.repeat(100)}`).join(' ')}`,
-      `RPUSH l ${'y'.repeat(20_000)} ${'z'.repeat(10_000)} end`,
-      'LLEN l',
-      'LRANGE l 290 310',
-      'LINDEX l 700',
-      'LINDEX l -2',
-      'LINSERT l BEFORE element-500 inserted',
-      'LPOS l inserted',
-      'LREM l 0 element-400',
-      'LSET l 600 changed',
-      'LRANGE l 595 605',
-      'LTRIM l 100 -100',
-      'LLEN l',
-      'LRANGE l 0 3',
-      'LRANGE l -3 -1',
-      'LPOP l 500',
-      'RPOP l 400',
-      'LRANGE l 0 -1',
-    ].join('\n'),
+  'long lists and long elements': [
+    `RPUSH l ${Array.from({ length: 1000 }, (_, i) => `element-${i}`).join(' ')}`,
+    `LPUSH l ${Array.from({ length: 300 }, (_, i) => `${i}${'x'.repeat(100)}`).join(' ')}`,
+    `RPUSH l ${'y'.repeat(20_000)} ${'z'.repeat(10_000)} end`,
+    'LLEN l',
+    'LRANGE l 290 310',
+    'LINDEX l 700',
+    'LINDEX l -2',
+    'LINSERT l BEFORE element-500 inserted',
+    'LPOS l inserted',
+    'LREM l 0 element-400',
+    'LSET l 600 changed',
+    'LRANGE l 595 605',
+    'LTRIM l 100 -100',
+    'LLEN l',
+    'LRANGE l 0 3',
+    'LRANGE l -3 -1',
+    'LPOP l 500',
+    'RPOP l 400',
+    'LRANGE l 0 -1',
+  ].join('\n'),
 });

@@ -45,7 +45,7 @@ export const redis8Cases: readonly Script[] = [
     releases: since,
   },
   ...scriptsFor(since, {
-'conditions on deadlines of fields': expiring
+    'conditions on deadlines of fields': expiring
       .flatMap((call) =>
         ['GT', 'LT', 'NX', 'XX'].map(
           (condition) =>
@@ -53,7 +53,7 @@ export const redis8Cases: readonly Script[] = [
         ),
       )
       .join('\n'),
-'times to live': times
+    'times to live': times
       .flatMap((time) => [
         ...[`MSETEX 2 a 1 b 2 ${time}`, 'TTL b', `INCREX n ${time}`, 'TTL n'],
         ...[`HSETEX h ${time} FIELDS 1 f 1`, 'HSET h g 2', `HGETEX h ${time} FIELDS 2 g no`],
@@ -62,7 +62,7 @@ export const redis8Cases: readonly Script[] = [
         ),
       ])
       .join('\n'),
-'fields with deadlines': `
+    'fields with deadlines': `
       HSETEX h FNX EX 5000 FIELDS 2 f 1 g 2
       HSETEX h FXX KEEPTTL FIELDS 1 f 3
       HSETEX h FXX FIELDS 2 f 4 no 5
@@ -75,7 +75,7 @@ export const redis8Cases: readonly Script[] = [
       HSCAN h 0 NOVALUES
       HGETDEL h FIELDS 4 f g ex no
       EXISTS h`,
-'SET with a comparison': `
+    'SET with a comparison': `
       RPUSH l x
       SET a 1 EX 5000
       SET a 2 IFEQ 1 KEEPTTL
@@ -100,7 +100,7 @@ export const redis8Cases: readonly Script[] = [
       MGET a n m no
       DIGEST l
       DIGEST no`,
-'DELEX': `
+    DELEX: `
       RPUSH l x
       MSET a 1 b 1 c 1 d 1
       DELEX a IFEQ
@@ -118,7 +118,7 @@ export const redis8Cases: readonly Script[] = [
       DELEX d IFDNE 0000000000000000
       DELEX l
       KEYS *`,
-'MSETEX': `
+    MSETEX: `
       MSETEX 0 a 1
       MSETEX 2147483648 a 1
       MSETEX 2 a 1 b
@@ -135,7 +135,7 @@ export const redis8Cases: readonly Script[] = [
       MSETEX 1 b 6
       TTL b
       MGET a b`,
-'INCREX with wrong options': `
+    'INCREX with wrong options': `
       RPUSH l x
       INCREX l
       INCREX i BYINT x NOSUCH
@@ -152,7 +152,7 @@ export const redis8Cases: readonly Script[] = [
       INCREX i BYFLOAT 1 LBOUND inf
       INCREX i EX
       EXISTS i`,
-'INCREX of integers': `
+    'INCREX of integers': `
       INCREX i UBOUND 0
       EXISTS i
       INCREX i BYINT 5 EX 5000 ENX
@@ -170,7 +170,7 @@ export const redis8Cases: readonly Script[] = [
       INCREX m LBOUND 5 SATURATE
       INCREX m BYINT -1 LBOUND -5 SATURATE
       OBJECT ENCODING m`,
-'INCREX of floats': `
+    'INCREX of floats': `
       INCREX f BYFLOAT 0.1
       INCREX f BYFLOAT 0.2
       INCREX f
@@ -186,7 +186,7 @@ export const redis8Cases: readonly Script[] = [
       INCREX f BYFLOAT 1 LBOUND 1e4932 SATURATE
       SET f 1e20
       INCREX f BYFLOAT 1`,
-'BITOP with the later operations': `
+    'BITOP with the later operations': `
       MSET a foobar b abc c 12345678
       SETRANGE long 20000 xyz
       BITOP DIFF d a
@@ -213,7 +213,7 @@ export const redis8Cases: readonly Script[] = [
       BITOP ONE d long a b
       DIGEST d
       BITOP ONE d no no`,
-'AGGREGATE COUNT': `
+    'AGGREGATE COUNT': `
       ZADD y 5 a 6 b
       SADD s a c
       ZUNION 2 y s WEIGHTS 2 3 AGGREGATE COUNT WITHSCORES
@@ -222,5 +222,5 @@ export const redis8Cases: readonly Script[] = [
       ZRANGE d 0 -1 WITHSCORES
       ZINTERSTORE d 2 y s AGGREGATE COUNT
       ZRANGE d 0 -1 WITHSCORES`,
-}),
+  }),
 ];

@@ -7,7 +7,7 @@ function members(count: number, prefix = ''): string {
 
 export const setCases: readonly Script[] = [
   ...scripts({
-'SADD, SREM and what there is': String.raw`
+    'SADD, SREM and what there is': String.raw`
       SADD s a b c a
       SADD s a
       SADD s "" "\x00\xff" 1 01 -0 9223372036854775807 9223372036854775808
@@ -47,7 +47,7 @@ export const setCases: readonly Script[] = [
       HSET s f v
       SCAN 0 TYPE set
       OBJECT REFCOUNT s`,
-'SPOP of all, of none, of the only one': String.raw`
+    'SPOP of all, of none, of the only one': String.raw`
       SADD s a b c
       SPOP s 0
       SPOP s -1
@@ -71,7 +71,7 @@ export const setCases: readonly Script[] = [
       SPOP text 1
       SPOP text x
       SPOP text 1 2`,
-'SPOP and SRANDMEMBER at random': String.raw`
+    'SPOP and SRANDMEMBER at random': String.raw`
       SADD s ${members(300, 'm')}
       SRANDMEMBER s
       SRANDMEMBER s 5
@@ -104,7 +104,7 @@ export const setCases: readonly Script[] = [
       SRANDMEMBER text x
       DEL s
       DEL n`,
-'SMOVE': String.raw`
+    SMOVE: String.raw`
       SADD a 1 2 x
       SADD b 2 3
       SMOVE a b 1
@@ -123,7 +123,7 @@ export const setCases: readonly Script[] = [
       SMOVE b text nosuch
       SMOVE absent text 1
       SMOVE text absent 1`,
-'SINTER, SUNION, SDIFF and what stores': String.raw`
+    'SINTER, SUNION, SDIFF and what stores': String.raw`
       SADD a 1 2 3 4 5
       SADD b 3 4 5 6 x
       SADD c 5 x y
@@ -190,7 +190,7 @@ export const setCases: readonly Script[] = [
       SCARD e
       SDIFFSTORE e large small
       SCARD e`,
-'SINTERCARD': String.raw`
+    SINTERCARD: String.raw`
       SADD a 1 2 3 4 5
       SADD b 3 4 5 6 x
       SINTERCARD 1 a
@@ -217,7 +217,7 @@ export const setCases: readonly Script[] = [
       SINTERCARD 2 a text
       SINTERCARD 2 absent text
       SINTERCARD 2 text absent LIMIT x`,
-}),
+  }),
   script(
     'SSCAN with an option of HSCAN',
     String.raw`
@@ -226,7 +226,7 @@ export const setCases: readonly Script[] = [
     { until: '7.2' },
   ),
   ...scripts({
-'SSCAN': String.raw`
+    SSCAN: String.raw`
       SADD s a b c
       SSCAN s 0
       SSCAN s 0 COUNT 1
@@ -249,7 +249,7 @@ export const setCases: readonly Script[] = [
       SET text v
       SSCAN text 0
       SSCAN text x`,
-'encodings and copies': String.raw`
+    'encodings and copies': String.raw`
       SADD n ${members(512)}
       OBJECT ENCODING n
       SREM n 5
@@ -280,7 +280,7 @@ export const setCases: readonly Script[] = [
       SMEMBERS j
       RENAME j k
       SMEMBERS k`,
-'SORT of sets': String.raw`
+    'SORT of sets': String.raw`
       SADD s 3 1 20 -5 1.5
       SORT s
       SORT s DESC LIMIT 1 2
@@ -301,5 +301,5 @@ export const setCases: readonly Script[] = [
       SORT t
       SORT t ALPHA STORE t
       LRANGE t 0 -1`,
-}),
+  }),
 ];

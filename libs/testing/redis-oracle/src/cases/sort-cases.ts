@@ -32,7 +32,7 @@ export const sortCases: readonly Script[] = [
     { until: '7.4' },
   ),
   ...scripts({
-'SORT BY and GET': String.raw`
+    'SORT BY and GET': String.raw`
       RPUSH l 1 2 3 4
       MSET w_1 30 w_2 10 w_3 20 o_1 uno o_2 dos x3y drei
       HSET h_1 f 5 g five
@@ -60,7 +60,7 @@ export const sortCases: readonly Script[] = [
       SORT l BY "" LIMIT 0 2
       SORT l BY w_* LIMIT 1 2 GET w_* GET #
       SORT l BY w_* BY nosort DESC`,
-'SORT STORE': String.raw`
+    'SORT STORE': String.raw`
       RPUSH l 2 3 1
       SORT l STORE target
       LRANGE target 0 -1
@@ -82,7 +82,7 @@ export const sortCases: readonly Script[] = [
       RPUSH binary "a\x00b" "a\x00a" "\xff" "" "a"
       SORT binary ALPHA STORE target
       LRANGE target 0 -1`,
-}),
+  }),
   script(
     'SORT with wrong arguments',
     String.raw`

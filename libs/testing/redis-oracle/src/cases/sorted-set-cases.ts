@@ -9,7 +9,7 @@ function many(count: number, prefix: string, score: (i: number) => number): stri
 
 export const sortedSetCases: readonly Script[] = [
   ...scripts({
-'ZADD, ZINCRBY, ZSCORE and what there is': String.raw`
+    'ZADD, ZINCRBY, ZSCORE and what there is': String.raw`
       ZADD z 1 a 2 b 3 c 2 b 5 a
       ZADD z 1 a
       ZADD z 2.5 "" -1e3 "\x00\xff" inf big -inf small +7 plus 0x10 hex .5 half
@@ -82,7 +82,7 @@ export const sortedSetCases: readonly Script[] = [
       GET z
       LPUSH z a
       OBJECT REFCOUNT z`,
-'how scores are printed': String.raw`
+    'how scores are printed': String.raw`
       ZADD z 0.1 a 1.1 b 3.0 c 1e15 d 1e17 e 1e19 f 1e21 g 1e22 h 123456789012345678 i 4611686018427387904 j
       ZADD z 9223372036854775807 k 0.00001 l 1e-7 m 1.5e-10 n 12345.12345678 o 1234.12345678901 p 3.0e-300 q
       ZADD z 1.7976931348623157e308 r 5e-324 s -1.5e22 t -0.30000000000000004 u 100.5 v 1e16 w
@@ -93,7 +93,7 @@ export const sortedSetCases: readonly Script[] = [
       ZADD big ${many(200, 'm', (i) => i / 7)}
       ZRANGE big 0 20 WITHSCORES
       ZSCAN big 0 COUNT 1000`,
-'ZREM and ZREMRANGEBY': String.raw`
+    'ZREM and ZREMRANGEBY': String.raw`
       ZADD z 1 a 2 b 3 c 4 d 5 e 6 f 7 g 8 h
       ZREM z a nosuch a
       ZREM z nosuch
@@ -132,7 +132,7 @@ export const sortedSetCases: readonly Script[] = [
       ZREMRANGEBYSCORE text 0 1
       ZREMRANGEBYLEX text - +
       ZREMRANGEBYLEX text x y`,
-}),
+  }),
   script(
     'ZCOUNT with limits that only C reads',
     String.raw`
@@ -142,7 +142,7 @@ export const sortedSetCases: readonly Script[] = [
     { until: '7.4' },
   ),
   ...scripts({
-'ZRANK, ZREVRANK, ZCOUNT, ZLEXCOUNT': String.raw`
+    'ZRANK, ZREVRANK, ZCOUNT, ZLEXCOUNT': String.raw`
       ZADD z 1 b 1 a 1 c 2 d -1 e
       ZRANK z a
       ZRANK z e
@@ -185,7 +185,7 @@ export const sortedSetCases: readonly Script[] = [
       ZCOUNT text 0 1
       ZCOUNT text x 1
       ZLEXCOUNT text - +`,
-'ZRANGE and its kin': String.raw`
+    'ZRANGE and its kin': String.raw`
       ZADD z 1 a 2 b 3 c 4 d 5 e
       ZRANGE z 0 -1
       ZRANGE z 1 2 WITHSCORES
@@ -269,7 +269,7 @@ export const sortedSetCases: readonly Script[] = [
       ZRANGE text 0 x
       ZREVRANGE text 0 -1
       ZRANGEBYLEX text - +`,
-'ZPOPMIN, ZPOPMAX, ZMPOP and the blocking forms that find something, or time out': String.raw`
+    'ZPOPMIN, ZPOPMAX, ZMPOP and the blocking forms that find something, or time out': String.raw`
       ZADD z 1 a 2 b 3 c 4 d 5 e 6 f 7 g
       ZPOPMIN z
       ZPOPMAX z
@@ -313,10 +313,10 @@ export const sortedSetCases: readonly Script[] = [
       BZMPOP 0 1 text MIN
       ZADD z 1 a
       BZPOPMIN z text 0`,
-}),
+  }),
   ...sortedSetAlgebraCases,
   ...scripts({
-'ZSCAN and ZRANDMEMBER': String.raw`
+    'ZSCAN and ZRANDMEMBER': String.raw`
       ZADD z 1 a 2.5 b 3 c
       ZSCAN z 0
       ZSCAN z 0 MATCH a*
@@ -349,7 +349,7 @@ export const sortedSetCases: readonly Script[] = [
       ZSCAN text 0
       ZRANDMEMBER text
       ZRANDMEMBER text 2`,
-'large sorted sets: every form, there and back': [
+    'large sorted sets: every form, there and back': [
       `ZADD z ${many(1000, 'm:', (i) => (i * 7919) % 1000)}`,
       `ZADD z ${many(300, 'n:', (i) => i % 3)}`,
       'ZCARD z',
@@ -375,7 +375,7 @@ export const sortedSetCases: readonly Script[] = [
       'ZRANGE z 0 -1 WITHSCORES',
       'ZCARD renamed',
     ].join('\n'),
-'OBJECT ENCODING of sorted sets, which never goes back, and copies': String.raw`
+    'OBJECT ENCODING of sorted sets, which never goes back, and copies': String.raw`
       ZADD z 1 a
       OBJECT ENCODING z
       ZADD z 1 ${'m'.repeat(64)}
@@ -398,7 +398,7 @@ export const sortedSetCases: readonly Script[] = [
       OBJECT ENCODING u
       ZRANGESTORE r x 0 -1
       OBJECT ENCODING r`,
-'SORT of sorted sets': String.raw`
+    'SORT of sorted sets': String.raw`
       ZADD z 3 10 1 30 2 20
       SORT z
       SORT z DESC
@@ -421,5 +421,5 @@ export const sortedSetCases: readonly Script[] = [
       ZADD z 1 text
       SORT z
       SORT z ALPHA`,
-}),
+  }),
 ];

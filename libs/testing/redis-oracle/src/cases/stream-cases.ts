@@ -11,7 +11,7 @@ import { streamTrimCases } from './stream-trim-cases.ts';
 
 export const streamCases: readonly Script[] = [
   ...scripts({
-'XADD, XLEN: ids': String.raw`
+    'XADD, XLEN: ids': String.raw`
       XLEN absent
       XADD s 1-1 a 1
       XADD s 1-1 a 2
@@ -72,7 +72,7 @@ export const streamCases: readonly Script[] = [
       XADD zero 0 a 1
       XRANGE zero - +
       TYPE s`,
-'XADD: fields and wrong calls': String.raw`
+    'XADD: fields and wrong calls': String.raw`
       XADD s 1-0 a
       XADD s 1-0 a 1 b
       XADD s NOMKSTREAM 1-0 a 1
@@ -119,7 +119,7 @@ export const streamCases: readonly Script[] = [
       XADD s 13-0 maxlen 1
       XADD s 14-0 * 1
       XRANGE s - +`,
-'XRANGE, XREVRANGE': String.raw`
+    'XRANGE, XREVRANGE': String.raw`
       XRANGE absent - +
       XRANGE absent - + COUNT 0
       XREVRANGE absent + -
@@ -172,7 +172,7 @@ export const streamCases: readonly Script[] = [
       XREVRANGE s + (18446744073709551615-18446744073709551615
       XREVRANGE s x -
       XREVRANGE s + x`,
-'XREAD': String.raw`
+    XREAD: String.raw`
       XREAD STREAMS absent 0
       XREAD STREAMS absent $
       XADD s 1-0 a 1
@@ -212,16 +212,16 @@ export const streamCases: readonly Script[] = [
       XREAD STREAMS str 0
       XREAD STREAMS s str 0 0
       XREAD STREAMS s str x 0`,
-'the last possible id of a millisecond': `
+    'the last possible id of a millisecond': `
       XADD s 1-18446744073709551615 a 1
       XADD s 1-* a 1
       XADD s 1 a 1
       XADD s 2-* a 1`,
-'XREAD and XREADGROUP: time-outs beyond the end of time': `
+    'XREAD and XREADGROUP: time-outs beyond the end of time': `
       XREAD BLOCK 9223372036854775807 STREAMS s 0
       XREAD BLOCK 9223370000000000000 COUNT 1 STREAMS
       XREAD BLOCK 9223372036854775808 STREAMS s 0`,
-}),
+  }),
   script(
     'XREAD and XREADGROUP: keys without ids',
     `
@@ -238,7 +238,7 @@ export const streamCases: readonly Script[] = [
   ...streamReleaseCases,
   ...streamProducerCases,
   ...scripts({
-'streams and generic commands': String.raw`
+    'streams and generic commands': String.raw`
       ${entries('s', 150, (i) => `f ${i}`)}
       XGROUP CREATE s g 0
       XREADGROUP GROUP g a COUNT 5 STREAMS s >
@@ -264,7 +264,7 @@ export const streamCases: readonly Script[] = [
       TYPE s
       DEL s
       TYPE s`,
-'stream commands on a string': String.raw`
+    'stream commands on a string': String.raw`
       SET str v
       XADD str * a 1
       XADD str NOMKSTREAM * a 1
@@ -282,5 +282,5 @@ export const streamCases: readonly Script[] = [
       XSETID str 1-0
       XSETID str x
       GET str`,
-}),
+  }),
 ];

@@ -6,7 +6,7 @@ import { entries } from './stream-entries.ts';
 /** Consumer groups and the entries they deliver. */
 export const streamGroupCases: readonly Script[] = [
   ...scripts({
-'XGROUP': String.raw`
+    XGROUP: String.raw`
       XGROUP CREATE absent g $
       XGROUP CREATE absent g x
       XGROUP CREATE absent g x MKSTREAM
@@ -75,7 +75,7 @@ export const streamGroupCases: readonly Script[] = [
       XGROUP CREATE s g 0 MKSTREAM
       TYPE s
       XLEN s`,
-'XREADGROUP, XACK': String.raw`
+    'XREADGROUP, XACK': String.raw`
       ${entries('s', 6, (i) => `f ${i}`)}
       XGROUP CREATE s g 0
       XGROUP CREATECONSUMER s g a
@@ -147,7 +147,7 @@ export const streamGroupCases: readonly Script[] = [
       SET str v
       XREADGROUP GROUP g a STREAMS str >
       XACK str g 1-0`,
-}),
+  }),
   script(
     'lag and entries-read',
     String.raw`

@@ -72,7 +72,7 @@ export const streamPendingCases: readonly Script[] = [
     { since: '8.6' },
   ),
   ...scripts({
-'XCLAIM': String.raw`
+    XCLAIM: String.raw`
       XCLAIM absent g c 0 1-0
       ${entries('s', 8, (i) => `f ${i}`)}
       XCLAIM s nosuch c 0 1-0
@@ -127,7 +127,7 @@ export const streamPendingCases: readonly Script[] = [
       SET str v
       XCLAIM str g c 0 1-0
       XCLAIM str g c x x`,
-'XAUTOCLAIM': String.raw`
+    XAUTOCLAIM: String.raw`
       XAUTOCLAIM absent g c 0 0
       ${entries('s', 12, (i) => `f ${i}`)}
       XAUTOCLAIM s nosuch c 0 0
@@ -166,7 +166,7 @@ export const streamPendingCases: readonly Script[] = [
       SET str v
       XAUTOCLAIM str g c 0 0
       XAUTOCLAIM str g c x 0`,
-'XINFO': String.raw`
+    XINFO: String.raw`
       XINFO STREAM absent
       XINFO STREAM absent FOO
       XINFO GROUPS absent
@@ -204,5 +204,5 @@ export const streamPendingCases: readonly Script[] = [
       XINFO STREAM str
       XINFO GROUPS str
       XINFO CONSUMERS str g`,
-}),
+  }),
 ];

@@ -7,7 +7,7 @@ const future = 'XADD s 9999999999999-0 f v';
 
 /** Idempotent producers. */
 export const streamProducerCases = scriptsFor(newest, {
-'idempotent XADD with wrong arguments': String.raw`
+  'idempotent XADD with wrong arguments': String.raw`
     XADD s IDMP p a 1 f v
     XADD s IDMP p a 1-* f v
     XADD s IDMP p a bad f v
@@ -21,7 +21,7 @@ export const streamProducerCases = scriptsFor(newest, {
     XADD s NOMKSTREAM IDMP p a * f v
     XTRIM s IDMP p a MAXLEN 1
     EXISTS s`,
-'idempotent XADD': String.raw`
+  'idempotent XADD': String.raw`
     ${future}
     XADD s IDMP p a * f v
     XADD s IDMP p a MAXLEN 0 * f other
@@ -45,7 +45,7 @@ export const streamProducerCases = scriptsFor(newest, {
     XSETID s 18446744073709551615-18446744073709551615
     XADD s IDMP p a * f v
     XADD s IDMP p b * f v`,
-'XCFGSET': String.raw`
+  XCFGSET: String.raw`
     SET text x
     XCFGSET text
     XCFGSET absent bad
@@ -73,7 +73,7 @@ export const streamProducerCases = scriptsFor(newest, {
     XINFO STREAM s
     XCFGSET s IDMP-DURATION 86400
     XINFO STREAM s`,
-'XIDMPRECORD': String.raw`
+  XIDMPRECORD: String.raw`
     SET text x
     XIDMPRECORD text "" "" bad
     XIDMPRECORD text p a 1

@@ -23,7 +23,7 @@ const trimmings = [
 /** Deleting entries with a choice of what that means for the groups. */
 export const streamReferenceCases: readonly Script[] = [
   ...scriptsFor(newest, {
-'XDELEX and XACKDEL with wrong arguments': String.raw`
+    'XDELEX and XACKDEL with wrong arguments': String.raw`
       SET text x
       XDELEX text IDS 5 1
       XACKDEL text g IDS 5 1
@@ -46,7 +46,7 @@ export const streamReferenceCases: readonly Script[] = [
       XDELEX s IDS 2 1 +
       XACKDEL s g IDS 2 1 bad
       XLEN s`,
-'XDELEX and XACKDEL': String.raw`
+    'XDELEX and XACKDEL': String.raw`
       ${entries('s', 9, (i) => `f ${i}`)}
       XDELEX s ACKED IDS 2 9 10
       XGROUP CREATE s g 0
@@ -68,7 +68,7 @@ export const streamReferenceCases: readonly Script[] = [
       XPENDING s h - + 10
       XRANGE s - +
       XINFO STREAM s`,
-'XADD and XTRIM with KEEPREF, DELREF and ACKED': String.raw`
+    'XADD and XTRIM with KEEPREF, DELREF and ACKED': String.raw`
       XADD s ACKED ACKED 1 f v
       XADD s ACKED DELREF 1 f v
       XTRIM s ACKED KEEPREF MAXLEN 1
@@ -89,7 +89,7 @@ export const streamReferenceCases: readonly Script[] = [
       XPENDING s g - + 10
       XRANGE s - +
       XINFO STREAM s`,
-}),
+  }),
   ...['DELREF', 'ACKED'].map((policy) =>
     script(
       `XTRIM with ${policy} over several nodes`,

@@ -5,7 +5,7 @@ const newest = { since: '8.8' };
 
 /** Giving pending entries back, and claiming them while reading. */
 export const streamReleaseCases = scriptsFor(newest, {
-'XNACK with wrong arguments': String.raw`
+  'XNACK with wrong arguments': String.raw`
     SET text x
     XNACK text g bad IDS 5 1
     XNACK absent g bad IDS 1 1
@@ -25,7 +25,7 @@ export const streamReleaseCases = scriptsFor(newest, {
     XNACK s g FAIL IDS 1 1 RETRYCOUNT
     XNACK s g FAIL IDS 1 1 RETRYCOUNT x
     XNACK s g FAIL IDS 1 1 RETRYCOUNT -1`,
-'XNACK': String.raw`
+  XNACK: String.raw`
     ${entries('s', 8, (i) => `f ${i}`)}
     XGROUP CREATE s g 0
     XREADGROUP GROUP g c COUNT 6 STREAMS s >
@@ -49,7 +49,7 @@ export const streamReleaseCases = scriptsFor(newest, {
     XREADGROUP GROUP g e STREAMS s 0
     XPENDING s g - + 10
     XREADGROUP GROUP g d CLAIM 100000 STREAMS copy >`,
-'XINFO STREAM with released entries': String.raw`
+  'XINFO STREAM with released entries': String.raw`
     ${entries('s', 3, (i) => `f ${i}`)}
     XGROUP CREATE s g 0
     XREADGROUP GROUP g c STREAMS s >
@@ -58,7 +58,7 @@ export const streamReleaseCases = scriptsFor(newest, {
     XINFO STREAM s FULL
     XINFO GROUPS s
     XINFO CONSUMERS s g`,
-'XREADGROUP with CLAIM': String.raw`
+  'XREADGROUP with CLAIM': String.raw`
     ${entries('s', 7, (i) => `f ${i}`)}
     XGROUP CREATE s g 0
     XREAD CLAIM 0 STREAMS s 0

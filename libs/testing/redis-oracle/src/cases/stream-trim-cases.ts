@@ -5,7 +5,7 @@ import { entries } from './stream-entries.ts';
 /** Commands that remove entries from streams, and what remains of the nodes. */
 export const streamTrimCases: readonly Script[] = [
   ...scripts({
-'XDEL, XTRIM, XSETID': String.raw`
+    'XDEL, XTRIM, XSETID': String.raw`
       XDEL absent 1-0
       XDEL absent x
       XTRIM absent MAXLEN 1
@@ -68,7 +68,7 @@ export const streamTrimCases: readonly Script[] = [
       XADD s * a 1
       XINFO STREAM s
       XSETID s + ENTRIESADDED 5`,
-'a node that was emptied by MINID stays': String.raw`
+    'a node that was emptied by MINID stays': String.raw`
       XADD s 1-0 a 1
       XADD s 2-0 a 1
       XADD s 3-0 a 1
@@ -90,7 +90,7 @@ export const streamTrimCases: readonly Script[] = [
       XSETID t 2-0
       XADD t 3-0 a 1
       XRANGE t - +`,
-}),
+  }),
   ...[
     'f v',
     'a 1 b 2 c 3',

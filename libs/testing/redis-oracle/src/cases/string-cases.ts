@@ -3,7 +3,7 @@ import { scripts } from '@kiwi/redis-recording';
 const farFuture = '4102444800';
 
 export const stringCases = scripts({
-'GET, SET and binary values': String.raw`
+  'GET, SET and binary values': String.raw`
     GET a
     SET a hello
     GET a
@@ -20,7 +20,7 @@ export const stringCases = scripts({
     gEt Mixed
     GETDEL Mixed
     GETDEL Mixed`,
-'SET with conditions and GET': String.raw`
+  'SET with conditions and GET': String.raw`
     SET a 1 XX
     SET a 1 NX
     SET a 2 NX
@@ -42,7 +42,7 @@ export const stringCases = scripts({
     SET h 1 NX GET
     SET h 1
     GET h`,
-'SET with an expiry': String.raw`
+  'SET with an expiry': String.raw`
     SET a 1 EX 100
     TTL a
     SET a 2 KEEPTTL
@@ -83,7 +83,7 @@ export const stringCases = scripts({
     GET gone
     SET wrong 1 XX EX 10
     EXISTS wrong`,
-'SETEX, PSETEX, SETNX, GETSET': String.raw`
+  'SETEX, PSETEX, SETNX, GETSET': String.raw`
     SETEX a 100 v
     TTL a
     GET a
@@ -107,7 +107,7 @@ export const stringCases = scripts({
     SETNX h x
     SETEX h 100 x
     GET h`,
-'GETEX': String.raw`
+  GETEX: String.raw`
     GETEX a
     SET a v
     GETEX a
@@ -137,7 +137,7 @@ export const stringCases = scripts({
     HSET h f v
     GETEX h
     GETEX h foo`,
-'counters': String.raw`
+  counters: String.raw`
     INCR a
     INCR a
     DECR a
@@ -186,7 +186,7 @@ export const stringCases = scripts({
     SETEX t 100 5
     INCR t
     TTL t`,
-'INCRBYFLOAT': String.raw`
+  INCRBYFLOAT: String.raw`
     INCRBYFLOAT a 0.1
     INCRBYFLOAT a 0.2
     INCRBYFLOAT a -0.3
@@ -232,7 +232,7 @@ export const stringCases = scripts({
     HSET h f v
     INCRBYFLOAT h 1
     INCRBYFLOAT h x`,
-'APPEND, GETRANGE, SUBSTR, SETRANGE': String.raw`
+  'APPEND, GETRANGE, SUBSTR, SETRANGE': String.raw`
     APPEND a foo
     APPEND a ""
     APPEND a "\x00bar"
@@ -278,7 +278,7 @@ export const stringCases = scripts({
     SETRANGE h 0 x
     SETRANGE h -1 x
     STRLEN h`,
-'MGET, MSET, MSETNX': String.raw`
+  'MGET, MSET, MSETNX': String.raw`
     MSET a 1 b 2 a 3
     MGET a b c a
     MSETNX c 1 d 2
@@ -296,7 +296,7 @@ export const stringCases = scripts({
     SETEX t 100 1
     MSET t 2
     TTL t`,
-'LCS': String.raw`
+  LCS: String.raw`
     MSET a ohmytext b mynewtext
     LCS a b
     LCS a b LEN

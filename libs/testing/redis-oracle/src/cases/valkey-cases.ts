@@ -2,7 +2,7 @@ import { newestValkey, scripts } from '@kiwi/redis-recording';
 
 /** What only Valkey has. */
 export const valkeyCases = scripts({
-'DELIFEQ': `
+  DELIFEQ: `
     RPUSH l x
     SET a 1
     DELIFEQ l x
@@ -11,7 +11,7 @@ export const valkeyCases = scripts({
     SET a 2 IFEQ 1
     DELIFEQ a 2
     EXISTS a`,
-'BITCOUNT with a start alone': `
+  'BITCOUNT with a start alone': `
     SET s foobar
     BITCOUNT s 2
     BITCOUNT s -2
@@ -19,7 +19,7 @@ export const valkeyCases = scripts({
     BITCOUNT s 20
     BITCOUNT s x
     BITCOUNT no 1`,
-'HSETEX with a condition on the key': `
+  'HSETEX with a condition on the key': `
     RPUSH l x
     HSETEX l NX FIELDS 1 f v
     HSETEX h XX FIELDS 1 f v
@@ -29,13 +29,13 @@ export const valkeyCases = scripts({
     HSETEX h NX FIELDS 1 g v
     HSETEX h XX FNX EX 5000 FIELDS 1 g v
     HTTL h FIELDS 2 f g`,
-'ZSCAN with NOSCORES': `
+  'ZSCAN with NOSCORES': `
     ZADD z 1 a 2 b 3 noscores
     ZSCAN z 0 NOSCORES
     ZSCAN z 0 MATCH noscores
     ZSCAN z 0 NOSCORES MATCH a COUNT 5
     ZSCAN no 0 NOSCORES`,
-'BYPOLYGON': `
+  BYPOLYGON: `
     GEOADD g 13.361389 38.115556 palermo 15.087269 37.502669 catania 12.5 41.9 rome
     GEOSEARCH g BYPOLYGON 3 12 36 17 37 13 40 WITHDIST WITHCOORD WITHHASH
     GEOSEARCH g BYPOLYGON 3 12 36 17 37 13 40 DESC COUNT 1

@@ -114,7 +114,8 @@ function hpersist(key: string, names: readonly string[]): Operation {
 const largeFields = 4000;
 
 export const hashRecipes: readonly Recipe[] = [
-  { weight: 10,
+  {
+    weight: 10,
     make: (own, dice) => hset(own.key(dice, 'small'), own.texts(smallFields(dice, 3))),
   },
   { weight: 2, make: (own, dice) => hincrby(own.key(dice, 'small'), 'n', 1) },
@@ -122,7 +123,8 @@ export const hashRecipes: readonly Recipe[] = [
   { weight: 3, make: (own, dice) => remove(own, dice) },
   { weight: 2, make: (own, dice) => hlen(own.key(dice, dice.pick(['small', 'large']))) },
   { weight: 1, make: (own, dice) => hget(own.key(dice, 'small'), dice.pick(timedFields)) },
-  { weight: 3,
+  {
+    weight: 3,
     make: (own, dice) =>
       hpexpireat(
         own.key(dice, dice.pick(['small', 'large'])),
@@ -130,7 +132,8 @@ export const hashRecipes: readonly Recipe[] = [
         smallFields(dice, 4),
       ),
   },
-  { weight: 1,
+  {
+    weight: 1,
     make: (own, dice) =>
       hpersist(own.key(dice, dice.pick(['small', 'large'])), smallFields(dice, 4)),
   },

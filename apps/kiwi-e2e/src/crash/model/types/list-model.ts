@@ -127,29 +127,23 @@ const queueLength = 3000;
 
 export const listRecipes: readonly Recipe[] = [
   { weight: 8, make: (own, dice) => push(own.key(dice, 'list'), end(dice), texts(own, dice)) },
-  { weight: 2,
-    make: (own, dice) => push(own.key(dice, 'list'), end(dice), [mark(dice)]),
-  },
-  { weight: 4,
-    make: (own, dice) => pop(own.key(dice, 'list'), end(dice), dice.integer(1, 3)),
-  },
-  { weight: 3,
+  { weight: 2, make: (own, dice) => push(own.key(dice, 'list'), end(dice), [mark(dice)]) },
+  { weight: 4, make: (own, dice) => pop(own.key(dice, 'list'), end(dice), dice.integer(1, 3)) },
+  {
+    weight: 3,
     make: (own, dice) => lmove(own.key(dice, 'list'), own.key(dice, 'list'), end(dice), end(dice)),
   },
-  { weight: 2,
-    make: (own, dice) => lset(own.key(dice, 'list'), dice.integer(0, 12), own.text()),
-  },
+  { weight: 2, make: (own, dice) => lset(own.key(dice, 'list'), dice.integer(0, 12), own.text()) },
   { weight: 1, make: (own, dice) => linsert(own.key(dice, 'list'), mark(dice), own.text()) },
   { weight: 1, make: (own, dice) => lrem(own.key(dice, 'list'), mark(dice)) },
   { weight: 1, make: (own, dice) => ltrim(own.key(dice, 'list'), dice.integer(0, 2), 40) },
   { weight: 1, make: (own, dice) => llen(own.key(dice, dice.pick(['list', 'queue']))) },
   // A long list, whose middle stays the same while both ends change.
-  { weight: 3,
-    make: (own, dice) => push(own.key(dice, 'queue'), end(dice), manyTexts(own, dice)),
-  },
+  { weight: 3, make: (own, dice) => push(own.key(dice, 'queue'), end(dice), manyTexts(own, dice)) },
   { weight: 2, make: (own, dice) => pop(own.key(dice, 'queue'), end(dice), 20) },
   { weight: 0.3, make: (own, dice) => ltrim(own.key(dice, 'queue'), 0, queueLength - 1) },
-  { weight: 0.5,
+  {
+    weight: 0.5,
     make: (own, dice) => lset(own.key(dice, 'queue'), dice.integer(0, queueLength - 1), own.text()),
   },
 ];

@@ -177,74 +177,52 @@ const places: readonly Place[] = [
 
 export const sortedSetRecipes: readonly Recipe[] = [
   { weight: 6, make: (own, dice) => zadd(own.key(dice, 'ranking'), scored(dice, 4, few)) },
-  { weight: 1,
-    make: (own, dice) => zaddGreater(own.key(dice, 'ranking'), few(dice), score(dice)),
-  },
-  { weight: 3,
-    make: (own, dice) => zincrby(own.key(dice, 'ranking'), few(dice), score(dice)),
-  },
-  { weight: 2,
-    make: (own, dice) =>
-      zrem(
-        own.key(dice, 'ranking'),
-        several(dice, 3, few),
-      ),
-  },
-  { weight: 1,
+  { weight: 1, make: (own, dice) => zaddGreater(own.key(dice, 'ranking'), few(dice), score(dice)) },
+  { weight: 3, make: (own, dice) => zincrby(own.key(dice, 'ranking'), few(dice), score(dice)) },
+  { weight: 2, make: (own, dice) => zrem(own.key(dice, 'ranking'), several(dice, 3, few)) },
+  {
+    weight: 1,
     make: (own, dice) =>
       zpop(own.key(dice, 'ranking'), dice.chance(0.5) ? 'MIN' : 'MAX', dice.integer(1, 3)),
   },
-  { weight: 0.5,
+  {
+    weight: 0.5,
     make: (own, dice) => zunionstore(own.key(dice, 'ranking'), own.keys(dice, 'ranking', 3)),
   },
-  { weight: 0.5,
-    make: (own, dice) => zrangestore(...own.twoKeys(dice, 'ranking'), 2, 12),
-  },
+  { weight: 0.5, make: (own, dice) => zrangestore(...own.twoKeys(dice, 'ranking'), 2, 12) },
   { weight: 1, make: (own, dice) => zrank(own.key(dice, 'ranking'), few(dice)) },
-  { weight: 1,
+  {
+    weight: 1,
     make: (own, dice) => {
       const names = several(dice, 3, few);
       const members = new Map(names.map((name) => [name, dice.pick(places)]));
       return geoadd(own.key(dice, 'map'), members);
     },
   },
-  { weight: 0.5,
-    make: (own, dice) =>
-      zrem(
-        own.key(dice, 'map'),
-        several(dice, 2, few),
-      ),
-  },
+  { weight: 0.5, make: (own, dice) => zrem(own.key(dice, 'map'), several(dice, 2, few)) },
   // A large set: a tree of many parts.
-  { weight: 3,
+  {
+    weight: 3,
     make: (own, dice) =>
       zadd(own.key(dice, 'scores'), scored(dice, dice.chance(0.1) ? 500 : 8, many)),
   },
-  { weight: 2,
-    make: (own, dice) => zincrby(own.key(dice, 'scores'), many(dice), score(dice)),
-  },
-  { weight: 1,
-    make: (own, dice) =>
-      zrem(
-        own.key(dice, 'scores'),
-        several(dice, 8, many),
-      ),
-  },
-  { weight: 0.5,
+  { weight: 2, make: (own, dice) => zincrby(own.key(dice, 'scores'), many(dice), score(dice)) },
+  { weight: 1, make: (own, dice) => zrem(own.key(dice, 'scores'), several(dice, 8, many)) },
+  {
+    weight: 0.5,
     make: (own, dice) => {
       const start = dice.integer(0, 1000);
       return zremrangebyrank(own.key(dice, 'scores'), start, start + dice.integer(0, 30));
     },
   },
-  { weight: 0.3,
+  {
+    weight: 0.3,
     make: (own, dice) => {
       const low = score(dice);
       return zremrangebyscore(own.key(dice, 'scores'), low, low + 0.5);
     },
   },
-  { weight: 0.5,
-    make: (own, dice) => zcard(own.key(dice, dice.pick(['ranking', 'scores']))),
-  },
+  { weight: 0.5, make: (own, dice) => zcard(own.key(dice, dice.pick(['ranking', 'scores']))) },
 ];
 
 function few(dice: SeededRandom): string {

@@ -150,7 +150,8 @@ export const streamRecipes: readonly Recipe[] = [
   { weight: 1, make: (own, dice) => xtrim(own.key(dice, 'stream'), lengths.stream) },
   { weight: 0.3, make: (own, dice) => xtrim(own.key(dice, 'river'), lengths.river) },
   { weight: 1, make: (own, dice) => xgroupCreate(key(own, dice), dice.pick(groups)) },
-  { weight: 4,
+  {
+    weight: 4,
     make: (own, dice) =>
       xreadgroup(
         key(own, dice),
@@ -159,9 +160,7 @@ export const streamRecipes: readonly Recipe[] = [
         dice.chance(0.1) ? 100 : 5,
       ),
   },
-  { weight: 4,
-    make: (own, dice) => xack(key(own, dice), dice.pick(groups), serials(own, dice)),
-  },
+  { weight: 4, make: (own, dice) => xack(key(own, dice), dice.pick(groups), serials(own, dice)) },
   { weight: 1, make: (own, dice) => xlen(key(own, dice)) },
 ];
 

@@ -132,16 +132,19 @@ export const stringRecipes: readonly Recipe[] = [
   { weight: 10, make: (own, dice) => append(own.key(dice, 'log'), `${own.serial()},`) },
   { weight: 5, make: (own, dice) => get(own.key(dice, dice.pick(['string', 'log']))) },
   { weight: 0.2, make: (own, dice) => set(own.key(dice, 'blob'), blob(own)) },
-  { weight: 2,
+  {
+    weight: 2,
     make: (own, dice) => setrange(own.key(dice, 'blob'), dice.integer(0, blobBytes), own.text()),
   },
   { weight: 1, make: (own, dice) => append(own.key(dice, 'blob'), own.text()) },
-  { weight: 3,
+  {
+    weight: 3,
     make: (own, dice) =>
       setbit(own.key(dice, 'bits'), dice.integer(0, bits - 1), dice.chance(0.7) ? 1 : 0),
   },
   { weight: 0.5, make: (own, dice) => bitcount(own.key(dice, 'bits')) },
-  { weight: 2,
+  {
+    weight: 2,
     make: (own, dice) =>
       pfadd(
         own.key(dice, 'counted'),

@@ -29,7 +29,7 @@ function seconds(ms: number): number {
 }
 
 const common = {
-syntax: 'key FIELDS fields{numfields:integer field...}',
+  syntax: 'key FIELDS fields{numfields:integer field...}',
   arity: -5,
   flags: ['readonly', 'fast'],
   keys: oneKey('RO', 'access'),

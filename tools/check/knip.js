@@ -5,7 +5,7 @@ import { publishedLibraries } from '../package/libraries.mjs';
 const project = {
   entry: [
     'src/**/*.spec.ts',
-    'src/**/{main,*-main,*-program,*-thread,*-worker}.ts',
+    'src/**/{main,*-main,*-program,*-thread,*-worker,jest-setup}.ts',
     '{bench,fuzz}/*.mjs',
   ],
   project: ['src/**/*.ts'],

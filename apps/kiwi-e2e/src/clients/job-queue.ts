@@ -73,11 +73,16 @@ export class JobQueue {
 
   async #work(connection: DriverConnection, index: number): Promise<void> {
     const own = `${this.#key}taken:${index}`;
+    let mayHaveJobs = true;
+    // Each round sends one command. A closed cluster client of ioredis would keep it for ever.
     while (this.#isWorking) {
       try {
-        // First finish jobs that a broken connection may have left.
-        while (await this.#finishOne(connection, own)) this.#count(index);
-        await connection.call('BLMOVE', `${this.#key}jobs`, own, 'RIGHT', 'LEFT', '0');
+        if (!mayHaveJobs) {
+          // A broken connection may leave a job too.
+          mayHaveJobs = true;
+          await connection.call('BLMOVE', `${this.#key}jobs`, own, 'RIGHT', 'LEFT', '0');
+        } else if (await this.#finishOne(connection, own)) this.#count(index);
+        else mayHaveJobs = false;
       } catch {
         if (!this.#isWorking) return;
         this.unknownOutcomes++;

@@ -46,7 +46,7 @@ export abstract class EntryHashTable {
     return findBucket(this.entries, this.words, this.base, this.shift, key, hash);
   }
 
-  /** Reads all entries. They lie anywhere, and without other work their waits for memory overlap. */
+  /** Reads all entries. They lie anywhere, and in a tight loop their waits for memory overlap. */
   private warm(): void {
     const { words, base, entries } = this;
     const end = base + this.bucketCount * bucketWords;

@@ -86,7 +86,7 @@ export class SlotDirectory {
     return words[base + home * bucketWords] as number;
   }
 
-  /** Copies the first bucket with this hash to `found` from `at` on. It is free if there is none. */
+  /** Copies the first bucket with this hash to `found` at `at`. It is free if there is none. */
   copyBucket(slotIndex: number, hash: number, found: Int32Array, at: number): void {
     const { words: directory } = this;
     const entry = slotIndex << wordsShift;

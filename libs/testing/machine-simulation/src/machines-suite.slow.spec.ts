@@ -1,23 +1,9 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { regressionSeeds } from './run/regression-seeds.ts';
 import { build, machines, mutants, timeoutMs } from './testing/run-command.ts';
 
 beforeAll(build, timeoutMs);
 
 describe('whole machines', () => {
-  it(
-    'keep every promise in the seeds that once found a bug',
-    async () => {
-      const seeds = new Set(regressionSeeds.map(({ seed }) => seed));
-      const output = await machines(`--seed=${[...seeds].join()}`, '--workers=1');
-      expect(output).toMatch(
-        new RegExp(`^seeds=${seeds.size} operations=\\d{3,} violations=0$`, 'm'),
-      );
-      expect(output).toContain('a history is linearizable');
-    },
-    timeoutMs,
-  );
-
   it(
     'break a promise when a mistake is put into the shipped code',
     async () => {

@@ -10,6 +10,8 @@ import { eventually, untilServing } from '../stage/waiting.ts';
 
 /** With these settings, a checkpoint takes the whole log before it away. */
 export const shortLog = { 'checkpoint-trailing-bytes': 0 };
+/** With a budget of zero, the keys leave memory soon after their checkpoint. */
+export const noMemory = { 'storage-memory-bytes': 0 };
 /** One process of these machines has no member of shard 0. */
 export const withForwarder = { shards: 2, machines: 4 };
 
@@ -64,7 +66,7 @@ export async function clientAt(
 
 /** Stands for all other machines. Clients are never affected. */
 export const all = null;
-type End = SimulatedProcess | typeof all;
+type End = Pick<SimulatedProcess, 'machine'> | typeof all;
 
 function between(from: End, to: End): (from: string, to: string) => boolean {
   const is = (end: End, host: string) =>
@@ -101,8 +103,22 @@ export function stallDisks({ cluster }: Stage, durationMs: number): void {
   for (const { disk } of cluster.machines) disk.stall(durationMs);
 }
 
+/** Each commit takes this much longer, until the result is called. */
+export function delaySyncs({ cluster }: Stage, delayMs: number): Cancel {
+  const mends = cluster.machines.map(({ disk }) => disk.delaySyncs(delayMs));
+  return () => mends.forEach((mend) => mend());
+}
+
 export async function checkpoint({ server }: SimulatedProcess): Promise<void> {
   await server?.components.raft.snapshot({ evenIfCurrent: true });
+}
+
+/** For `beforeStart`: each member makes a checkpoint before the first write and the cluster id. */
+export function checkpointAtFounding({ cluster, scheduler }: Stage): void {
+  const stop = cluster.onLog(({ event, process }) => {
+    if (event === 'log_features_enabled') scheduler.after(0, () => void checkpoint(process));
+  });
+  scheduler.after(2_000, stop);
 }
 
 /** Kills the machine just after a checkpoint of all that it has applied, and starts it again. */

@@ -1,13 +1,19 @@
 import {
+  backupOfEarlyBatch,
+  backupOfFencedWrites,
   backupOfRepeatedWrite,
   backupOfResentBatch,
+} from '../../scenarios/stories/copies.ts';
+import {
   backupOfShards,
   backupOfWrongClock,
   backupStoreFails,
+  backupWithoutWrites,
   disasterDuringCopy,
   gapInBackup,
   momentsOfBackup,
   nestedPieces,
+  restartAfterGap,
 } from '../../scenarios/stories/restores.ts';
 import type { Mutant } from '../mutant.ts';
 
@@ -169,5 +175,53 @@ export const backupMutants: readonly Mutant[] = [
     file: `${restore}/find-commands.ts`,
     find: 'pieces.toSorted((a, b) => b.lastIndex - a.lastIndex)',
     replace: 'pieces.toReversed()',
+  },
+  {
+    name: 'restore-before-fenced-copy',
+    mistake: '--before ends at a copy of a write that a fence has made void.',
+    scenario: backupOfFencedWrites,
+    file: `${restore}/skipped-batches.ts`,
+    find: 'applyFences(batch, origins);',
+    replace: ';',
+  },
+  {
+    name: 'restore-before-early-copy',
+    mistake: '--before ends at a copy of a write that has come out of turn.',
+    scenario: backupOfEarlyBatch,
+    file: `${restore}/skipped-batches.ts`,
+    find: "!== 'next'",
+    replace: "=== 'duplicate'",
+  },
+  {
+    name: 'restore-before-skipped-copy-after-gap',
+    mistake: '--before cannot tell after a gap which copies of a write were skipped.',
+    scenario: backupOfEarlyBatch,
+    file: `${restore}/skipped-batches.ts`,
+    find: 'checkpoint.index < index',
+    replace: 'checkpoint === this.#source.catalog.checkpoints[0]',
+  },
+  {
+    name: 'restore-misses-checkpoint-after-gap',
+    mistake: '--at does not take a checkpoint that follows the last write before the moment.',
+    scenario: restartAfterGap,
+    file: `${restore}/locate.ts`,
+    find: 'return within ?? ',
+    replace: 'return ',
+  },
+  {
+    name: 'restore-misses-checkpoint-at-later-entry',
+    mistake: '--at does not take a checkpoint at a later entry that is no write.',
+    scenario: restartAfterGap,
+    file: `${restore}/locate.ts`,
+    find: 'checkpoint.index <= (after',
+    replace: 'checkpoint.index < (after',
+  },
+  {
+    name: 'restore-misses-checkpoint-without-writes',
+    mistake: '--at refuses a moment before a checkpoint without writes.',
+    scenario: backupWithoutWrites,
+    file: `${restore}/locate.ts`,
+    find: '({ index }) => index > before.index',
+    replace: '({ index, timeMs }) => index > before.index && timeMs > 0',
   },
 ];

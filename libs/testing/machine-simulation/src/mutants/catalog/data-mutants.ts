@@ -1,5 +1,5 @@
 import { valuesInCheckpoint } from '../../scenarios/stories/checkpoints.ts';
-import { scriptEndsInSnapshot } from '../../scenarios/stories/scripts.ts';
+import { diskFillsDuringScript, scriptEndsInSnapshot } from '../../scenarios/stories/scripts.ts';
 import { dependentJsonPaths } from '../../scenarios/stories/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
@@ -48,5 +48,13 @@ export const scriptMutants: readonly Mutant[] = [
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
     find: 'if (wasPaused) this.onPause();',
     replace: '',
+  },
+  {
+    name: 'script-ends-at-full-disk',
+    mistake: 'The full disk of a follower ends a long script between two of its writes.',
+    scenario: diskFillsDuringScript,
+    file: 'libs/redis/coordinator/src/memory/memory-guard.ts',
+    find: 'this.#fullMembers.isAnyOutOfMemory(',
+    replace: 'this.#fullMembers.isAny(',
   },
 ];

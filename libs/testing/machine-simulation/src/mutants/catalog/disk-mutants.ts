@@ -4,6 +4,8 @@ import {
   expiryOnDisk,
   failureWithWaitingClient,
   flippedBitInValue,
+  removalWithKeyOnDisk,
+  repairFromFirstCheckpoint,
   writeToUnreadableKey,
 } from '../../scenarios/stories/disks.ts';
 import type { Mutant } from '../mutant.ts';
@@ -51,6 +53,22 @@ export const diskMutants: readonly Mutant[] = [
     file: 'apps/kiwi-server/src/assembly/kiwi-server.ts',
     find: 'hasFailed ? failedDrainTimeoutMs : drainTimeoutMs',
     replace: 'drainTimeoutMs',
+  },
+  {
+    name: 'disk-repair-needs-cluster-id',
+    mistake: 'A repair refuses every checkpoint from before the cluster had its id.',
+    scenario: repairFromFirstCheckpoint,
+    file: 'libs/operation/data-directory/src/repair/spare-checkpoint.ts',
+    find: "[wanted.clusterId, ''].includes(clusterId)",
+    replace: 'wanted.clusterId === clusterId',
+  },
+  {
+    name: 'disk-read-after-removal',
+    mistake: 'A removed member reads from its closed checkpoint, and crashes.',
+    scenario: removalWithKeyOnDisk,
+    file: 'apps/kiwi-server/src/assembly/kiwi-server.ts',
+    find: 'for (const database of old.keyspace.databases) database.empty();',
+    replace: 'old.keyspace.flushAll();',
   },
 ];
 

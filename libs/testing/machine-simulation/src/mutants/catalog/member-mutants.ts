@@ -2,11 +2,15 @@ import {
   additionIsLost,
   allMachinesMove,
   checkpointBeforeMove,
+  diskFailsDuringJoin,
   editedMembers,
+  lateAcknowledgement,
   learnerPauses,
+  movedMemberLeads,
   rebuiltWithEarlierClock,
   removalAfterPartition,
   shardReturns,
+  strangerMoves,
 } from '../../scenarios/stories/members.ts';
 import type { Mutant } from '../mutant.ts';
 
@@ -87,5 +91,37 @@ export const memberMutants: readonly Mutant[] = [
     find: 'const id = String(this.#options.self.id);',
     replace:
       'if (membership.members.length > 0) return true;\n    const id = String(this.#options.self.id);',
+  },
+  {
+    name: 'members-first-addresses-forgotten',
+    mistake: 'A member that does not know the cluster id cannot move with the others.',
+    scenario: strangerMoves,
+    file: 'libs/operation/admin-api/src/cluster/membership-checks.ts',
+    find: '[...membership.members, ...firstMembers]',
+    replace: 'membership.members',
+  },
+  {
+    name: 'members-moved-leader-trusts-own-view',
+    mistake: 'Nobody records the new address of a member that has become the leader.',
+    scenario: movedMemberLeads,
+    file: 'libs/cluster/membership/src/joining/returning-member.ts',
+    find: 'isRecorded && !hasMoved',
+    replace: 'isRecorded && (isLeading || !hasMoved)',
+  },
+  {
+    name: 'members-failed-disk-ends-change',
+    mistake: 'A change of the members gets an internal error when the disk of the leader fails.',
+    scenario: diskFailsDuringJoin,
+    file: 'libs/operation/admin-api/src/cluster/cluster-error.ts',
+    find: "RAFT_FAILED: 'indeterminate',",
+    replace: '',
+  },
+  {
+    name: 'members-late-acknowledgement-refused',
+    mistake: 'A restarted leader takes an acknowledgement of entries that it has lost for a lie.',
+    scenario: lateAcknowledgement,
+    file: 'libs/raft/raft-core/src/node/message-guard.ts',
+    find: "const isLeading = this.#core.role === 'leader' &&",
+    replace: 'const isLeading =',
   },
 ];

@@ -2,14 +2,19 @@ import assert from 'node:assert/strict';
 import { replyOf } from '../../clients/call.ts';
 import { isOfStorage } from '../../faults/storage/damaged-runs.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
+import { Operator } from '../../operator/operator.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { untilServing } from '../../stage/waiting.ts';
-import { checkpoint, clientAt, expectReply } from '../cast.ts';
+import { eventually, untilServing } from '../../stage/waiting.ts';
+import {
+  checkpoint,
+  checkpointAtFounding,
+  clientAt,
+  expectReply,
+  keyOf,
+  noMemory,
+} from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
-const settings = { 'storage-memory-bytes': 0 };
-
-/** With a budget of zero, the keys leave memory soon after their checkpoint. */
 async function moveToDisk({ scheduler }: Stage, process: SimulatedProcess): Promise<void> {
   await scheduler.sleep(200);
   await checkpoint(process);
@@ -18,7 +23,7 @@ async function moveToDisk({ scheduler }: Stage, process: SimulatedProcess): Prom
 
 export const deletedKeyOnDisk: Scenario = {
   machines: 1,
-  settings,
+  settings: noMemory,
   async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await expectReply(client, 'MSET {a}deleted value {a}kept value', 'OK');
@@ -32,7 +37,7 @@ export const deletedKeyOnDisk: Scenario = {
 /** A key that has left memory is removed when it expires, although nobody reads it. */
 export const expiryOnDisk: Scenario = {
   machines: 1,
-  settings,
+  settings: noMemory,
   async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await moveToDisk(stage, leader);
@@ -46,7 +51,7 @@ export const expiryOnDisk: Scenario = {
 /** A read gets an error or the right value, but never one with a flipped bit. */
 export const flippedBitInValue: Scenario = {
   machines: 1,
-  settings,
+  settings: noMemory,
   async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     // Nearly every bit of the file belongs to a value.
@@ -63,7 +68,7 @@ export const flippedBitInValue: Scenario = {
 
 /** A member that cannot read the key of a write does not go on without that write. */
 export const writeToUnreadableKey: Scenario = {
-  settings,
+  settings: noMemory,
   async story(stage, { leader, follower }) {
     const client = await clientAt(stage, leader);
     await expectReply(client, 'SET key 1', 'OK');
@@ -81,7 +86,7 @@ export const writeToUnreadableKey: Scenario = {
 
 /** A node that cannot apply a write stops at once, although its client waits for the reply. */
 export const failureWithWaitingClient: Scenario = {
-  settings,
+  settings: noMemory,
   async story(stage, { follower }) {
     const client = await clientAt(stage, follower);
     await expectReply(client, 'SET key 1', 'OK');
@@ -94,5 +99,39 @@ export const failureWithWaitingClient: Scenario = {
     await stage.scheduler.sleep(1_500);
     assert.ok(events.includes('node_failed'), 'the node has not failed');
     assert.ok(events.includes('node_stopped'), 'the failed node has not stopped');
+  },
+};
+
+/** A damaged member repairs itself although the checkpoint of its peer precedes the cluster id. */
+export const repairFromFirstCheckpoint: Scenario = {
+  beforeStart: checkpointAtFounding,
+  settings: noMemory,
+  async story(stage, { leader, follower, third }) {
+    const { machine } = follower;
+    // Only the leader is sure to have applied the first entries before the id.
+    third.machine.kill();
+    await (await clientAt(stage, leader)).demand(['SET', 'key', 'v'.repeat(3_000)]);
+    await moveToDisk(stage, follower);
+    for (let i = 0; i < 10; i++) machine.disk.flipBit('checkpoint-segment');
+    await (await clientAt(stage, follower)).send(['GET', 'key']);
+    const repairs = () => machine.processes[0]?.server?.components.diskWatch.repair.repairs;
+    await eventually(stage, () => (repairs() === 1 ? null : 'the member is not repaired'));
+  },
+};
+
+/** A member leaves its shard while a client of another machine waits for keys on disk. */
+export const removalWithKeyOnDisk: Scenario = {
+  shards: 2,
+  settings: noMemory,
+  async story(stage, { leader, follower }) {
+    const client = await clientAt(stage, leader);
+    // They do not all fit into the caches.
+    const keys = Array.from({ length: 500 }, (_, i) => `{${keyOf(0)}}${i}`.padEnd(800, 'k'));
+    await client.pipeline(keys.map((key) => ['XADD', key, '*', 'field', 'value']));
+    void client.send(['XREAD', 'BLOCK', '0', 'STREAMS', ...keys, ...keys.map(() => '$')]);
+    await moveToDisk(stage, follower);
+    const operator = new Operator(stage);
+    await operator.add();
+    await operator.remove(follower.machine);
   },
 };

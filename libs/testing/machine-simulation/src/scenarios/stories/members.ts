@@ -12,19 +12,22 @@ import {
   checkpoint,
   clientAt,
   cut,
+  delay,
   expectReply,
   isolate,
   keyOf,
+  reset,
   shortLog,
   withForwarder,
 } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
-async function move(stage: Stage, machines: readonly Machine[]): Promise<void> {
+/** @param informed the machines that then start with the new addresses in their configuration */
+async function move(stage: Stage, machines: readonly Machine[], informed = machines) {
   const operator = new Operator(stage);
   await Promise.all(machines.map((machine) => carryAway(stage, machine)));
-  for (const machine of machines) operator.updateAddresses(machine);
-  for (const machine of machines) machine.start();
+  for (const machine of informed) operator.updateAddresses(machine);
+  for (const machine of informed) machine.start();
   await operator.settle();
 }
 
@@ -160,5 +163,87 @@ export const additionIsLost: Scenario = {
     for (const heal of heals) heal();
     leader.machine.start();
     await new Operator(stage).settle();
+  },
+};
+
+/** A member that was cut off before the cluster had its id follows the move of the others late. */
+export const strangerMoves: Scenario = {
+  beforeStart(stage) {
+    const stop = stage.cluster.onLog(({ event, process }) => {
+      if (event !== 'log_features_enabled' || process === stage.cluster.leaderOf(0)) return;
+      isolate(stage, process);
+      stop();
+    });
+  },
+  async story(stage, { leader, follower, third }) {
+    const isStranger = follower.server?.components.coordinator.stateMachine.cluster.id === '';
+    const [stranger, other] = isStranger ? [follower, third] : [third, follower];
+    const operator = new Operator(stage);
+    // With seeds instead of members in its configuration, each keeps the first addresses.
+    for (const machine of stage.cluster.machines) {
+      delete machine.settings['cluster-members'];
+      operator.updateAddresses(machine);
+    }
+    stage.scheduler.after(30_000, () => {
+      operator.updateAddresses(stranger.machine);
+      stranger.machine.start();
+    });
+    await move(stage, stage.cluster.machines, [leader.machine, other.machine]);
+  },
+};
+
+/** A machine moves and is then elected. All members learn its new address. */
+export const movedMemberLeads: Scenario = {
+  async story(stage, { leader, follower, third }) {
+    // The follower misses a write, so it cannot win while the third member is away.
+    follower.machine.kill();
+    await expectReply(await clientAt(stage, leader), 'SET key value', 'OK');
+    third.machine.kill();
+    stage.scheduler.after(10_000, () => third.machine.start());
+    await move(stage, [leader.machine], [leader.machine, follower.machine]);
+  },
+};
+
+/** A machine is added although the disk of the leader refuses the first attempt. */
+export const diskFailsDuringJoin: Scenario = {
+  async story(stage, { leader }) {
+    const machine = stage.cluster.add({ 'cluster-join': '' });
+    machine.start();
+    await stage.scheduler.sleep(500);
+    // A write fails while the leader asks the new machine who it is.
+    stage.scheduler.after(500, delay(stage, leader, { machine }, 200));
+    stage.scheduler.after(
+      500,
+      leader.machine.disk.intercept(({ kind }) => kind === 'write'),
+    );
+    const client = await clientAt(stage, leader);
+    stage.scheduler.after(50, () => void client.send(['SET', 'key', 'value']));
+    const { address } = machine;
+    const change = { type: 'addMember', nodeId: null, address, promote: true } as const;
+    const { kind, text } = await new AdminClient(stage).change(leader.address, change);
+    assert.equal(kind, 'done', `the addition fails: ${text}`);
+  },
+};
+
+/** A restarted leader gets the acknowledgement of an entry that it has sent, but never stored. */
+export const lateAcknowledgement: Scenario = {
+  async story(stage, { leader, follower, third }) {
+    // The follower relays between the other two, so the acknowledgement outlives the connection.
+    cut(stage, third, leader);
+    reset(stage, third, leader);
+    await stage.scheduler.sleep(3_000);
+    const client = await clientAt(stage, leader);
+    delay(stage, third, follower, 1_000);
+    leader.machine.disk.stall(50);
+    // It begins no new term meanwhile.
+    follower.machine.disk.stall(2_000);
+    // The second entry waits in memory while the first is being written.
+    for (const value of ['first', 'second']) {
+      void client.send(['SET', 'key', value]);
+      await stage.scheduler.sleep(20);
+    }
+    leader.machine.kill();
+    leader.machine.start();
+    await stage.scheduler.sleep(2_000);
   },
 };

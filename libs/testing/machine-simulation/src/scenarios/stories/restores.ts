@@ -1,67 +1,31 @@
 import assert from 'node:assert/strict';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
-import type { Command } from '../../clients/call.ts';
-import type { SimulatedClient } from '../../clients/simulated-client.ts';
-import { shardOfKey } from '../../machines/cluster.ts';
-import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
 import { startOfRun } from '../../time/machine-clock.ts';
 import { untilBackupCatchesUp } from '../../workloads/restore/caught-up.ts';
-import { journalKeys } from '../../workloads/restore/journal.ts';
 import { restoreAndRead } from '../../workloads/restore/restored-node.ts';
-import type { Wish } from '../../workloads/restore/restored-node.ts';
 import {
-  all,
   castOf,
   checkpoint,
+  checkpointAtFounding,
   clientAt,
-  cut,
   neighbourOf,
+  noMemory,
   shortLog,
-  withForwarder,
 } from '../cast.ts';
+import {
+  append,
+  at,
+  before,
+  completeBackup,
+  duringOutage,
+  expectRefusal,
+  expectRestore,
+  otherList,
+  push,
+  settings,
+} from '../restoring.ts';
 import type { Scenario } from '../run-scenario.ts';
-
-const settings = { 'backup-target': '/backup', 'backup-interval-ms': '1s' };
-const [list, otherList] = [0, 1].map((shard) =>
-  journalKeys.find((key) => shardOfKey(key, 2) === shard),
-) as [string, string];
-
-const push = (element: string, key = list): Command => ['RPUSH', key, element];
-const before = (command: Command): Wish => ({ point: { type: 'command', words: command } });
-const at = (ms: number): Wish => ({ point: { type: 'time', timeMs: Math.floor(startOfRun + ms) } });
-
-/** Pushes an element, and returns a time at which it is the last one. */
-async function append({ scheduler }: Stage, client: SimulatedClient, element: string, key = list) {
-  await client.demand(push(element, key));
-  await scheduler.sleep(200);
-  return scheduler.now - 100;
-}
-
-async function completeBackup(stage: Stage): Promise<SimulatedBackupStore> {
-  return (await untilBackupCatchesUp(stage)).store;
-}
-
-/** Restores into one shard, and checks the elements of both lists. */
-async function expectRestore(
-  stage: Stage,
-  store: SimulatedBackupStore,
-  wish: Wish,
-  expected: string,
-) {
-  const { lists } = await restoreAndRead(stage, store, wish, 1);
-  const found = [list, otherList].flatMap((key) => lists.get(key) ?? []).join();
-  assert.equal(found, expected, `${JSON.stringify(wish)} restores [${found}], not [${expected}]`);
-}
-
-async function expectRefusal(
-  stage: Stage,
-  store: SimulatedBackupStore,
-  wish: Wish,
-  reason: RegExp,
-) {
-  await assert.rejects(restoreAndRead(stage, store, wish, 1), reason, `no refusal like ${reason}`);
-}
 
 /** A restore ends in the middle of a batch, and refuses a time that the backup has not reached. */
 export const momentsOfBackup: Scenario = {
@@ -126,21 +90,48 @@ export const gapInBackup: Scenario = {
     await completeBackup(stage);
     const beforeGapMs = await append(stage, client, 'e1');
     await append(stage, client, 'e2');
-    await completeBackup(stage);
-    const mend = stage.backupStore.disturb({ refusals: 1 });
-    await stage.scheduler.sleep(3_000);
-    const inGapMs = await append(stage, client, 'e3');
-    await append(stage, client, 'e4', otherList);
-    await checkpoint(leader);
-    await stage.scheduler.sleep(3_000);
-    mend();
-    await completeBackup(stage);
+    const inGapMs = await duringOutage(stage, async () => {
+      const timeMs = await append(stage, client, 'e3');
+      await append(stage, client, 'e4', otherList);
+      await checkpoint(leader);
+      return timeMs;
+    });
     await append(stage, client, 'e5');
     const store = await completeBackup(stage);
     await expectRestore(stage, store, at(beforeGapMs), 'e1');
     await expectRefusal(stage, store, at(inGapMs), /log is incomplete/);
     // Each restore ends with a loss of power, which by chance may spare a file without a sync.
     for (let i = 0; i < 5; i++) await expectRestore(stage, store, {}, 'e1,e2,e3,e5,e4');
+  },
+};
+
+/** Only a checkpoint from after a moment leads to it, and the entries in between are no writes. */
+export const restartAfterGap: Scenario = {
+  machines: 1,
+  settings: { ...settings, ...shortLog },
+  async story(stage, { leader }) {
+    const { machine } = leader;
+    const timeMs = await duringOutage(stage, async () => {
+      const writtenMs = await append(stage, await clientAt(stage, leader), 'e1');
+      await checkpoint(leader);
+      machine.kill();
+      // A budget enables a log feature. That entry has a time, but does not move the log's clock.
+      Object.assign(machine.settings, noMemory, { 'checkpoint-trailing-bytes': '1mb' });
+      machine.start();
+      await checkpoint((await castOf(stage)).leader);
+      return writtenMs;
+    });
+    await expectRestore(stage, stage.backupStore, at(timeMs), 'e1');
+  },
+};
+
+/** A checkpoint from before the first write serves for every earlier moment. */
+export const backupWithoutWrites: Scenario = {
+  machines: 1,
+  settings,
+  beforeStart: checkpointAtFounding,
+  async story(stage) {
+    await expectRestore(stage, await completeBackup(stage), at(0), '');
   },
 };
 
@@ -185,34 +176,6 @@ export const backupOfShards: Scenario = {
     await stage.scheduler.sleep(2_000);
     const { result } = await restoreAndRead(stage, stage.backupStore, {}, 1);
     assert.ok(result.timeMs <= pausedMs, 'the restore reports a moment that one shard lacks');
-  },
-};
-
-/** A restore ends before the first copy of a batch that is twice in the log. */
-export const backupOfResentBatch: Scenario = {
-  settings,
-  async story(stage, { leader, follower }) {
-    const client = await clientAt(stage, follower);
-    await append(stage, client, 'e1');
-    await completeBackup(stage);
-    const mends = stage.cluster.machines.map(({ disk }) => disk.delaySyncs(200));
-    stage.scheduler.after(100, () => leader.machine.kill());
-    await append(stage, client, 'e2');
-    for (const mend of mends) mend();
-    await expectRestore(stage, await completeBackup(stage), before(push('e2')), 'e1');
-  },
-};
-
-/** It ends before the first copy of a forwarded transaction, whichever command is named. */
-export const backupOfRepeatedWrite: Scenario = {
-  ...withForwarder,
-  settings,
-  async story(stage, { forwarder }) {
-    const client = await clientAt(stage, forwarder);
-    await append(stage, client, 'e1');
-    stage.scheduler.after(5_000, cut(stage, all, forwarder));
-    await client.transaction([push('e2'), push('e3')]);
-    await expectRestore(stage, await completeBackup(stage), before(push('e3')), 'e1');
   },
 };
 

@@ -1,4 +1,14 @@
-import { catchUpBySnapshot, clientAt, expectReply, isolate, shortLog } from '../cast.ts';
+import assert from 'node:assert/strict';
+import {
+  catchUpBySnapshot,
+  checkpoint,
+  clientAt,
+  delaySyncs,
+  expectReply,
+  isolate,
+  noMemory,
+  shortLog,
+} from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** It pauses after each million rounds, between its two writes. */
@@ -15,16 +25,31 @@ export const scriptEndsInSnapshot: Scenario = {
   async story(stage, cast) {
     const { leader, follower } = cast;
     // A pause lasts until an entry ends it.
-    const mends = stage.cluster.machines.map(({ disk }) => disk.delaySyncs(200));
+    const mend = delaySyncs(stage, 200);
     const script = (await clientAt(stage, leader)).demand(longScript);
     while (!follower.server?.components.coordinator.stateMachine.isPaused)
       await stage.scheduler.sleep(5);
     const heal = isolate(stage, follower);
-    for (const mend of mends) mend();
+    mend();
     await script;
     await stage.scheduler.sleep(3_000);
     await catchUpBySnapshot(stage, cast, heal);
     await stage.scheduler.sleep(1_000);
     await expectReply(await clientAt(stage, follower), 'GET key', '2');
+  },
+};
+
+/** A script that has begun to write goes on when the disk of a follower fills up. */
+export const diskFillsDuringScript: Scenario = {
+  settings: noMemory,
+  async story(stage, { leader, follower }) {
+    const client = await clientAt(stage, leader);
+    await client.demand(['SET', 'filler', 'x'.repeat(100_000)]);
+    await checkpoint(follower);
+    delaySyncs(stage, 400);
+    // That is enough for the log, but not for the next checkpoint.
+    follower.machine.disk.fill(50_000);
+    assert.equal(await client.demand(longScript), 2);
+    assert.ok(leader.server?.components.coordinator.memory.fullDisk, 'no disk is known to be full');
   },
 };

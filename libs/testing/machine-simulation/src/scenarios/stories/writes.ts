@@ -8,6 +8,7 @@ import {
   clientAt,
   cut,
   delay,
+  delaySyncs,
   expectReply,
   isolate,
   shortLog,
@@ -32,7 +33,7 @@ export const resentBatch: Scenario = {
   async story(stage, { leader, follower, third }) {
     const clients = [await clientAt(stage, follower), await clientAt(stage, third)];
     // The batches reach all logs, but the leader dies before it can commit them.
-    for (const { disk } of stage.cluster.machines) disk.delaySyncs(200);
+    delaySyncs(stage, 200);
     const writes = clients.map((client, i) => expectReply(client, `INCR key${i}`, 1));
     await stage.scheduler.sleep(100);
     leader.machine.kill();
@@ -96,7 +97,7 @@ export const refusedBatchIsCommitted: Scenario = {
       await castOf(stage);
     }
     const { leader } = await castOf(stage);
-    for (const { disk } of stage.cluster.machines) disk.delaySyncs(300);
+    delaySyncs(stage, 300);
     stage.scheduler.after(200, () => leader.machine.kill());
     const writes = [];
     for (const process of [follower, third, follower, third]) {

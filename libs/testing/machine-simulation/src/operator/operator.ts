@@ -53,11 +53,11 @@ export class Operator {
     return machine;
   }
 
-  /** Removes a machine, dead or alive, and moves its shards away. */
-  async remove(machine: Machine): Promise<void> {
-    const { cluster } = this.#stage;
-    await this.#changeUntil({ type: 'removeMember', nodeId: machine.id }, machine, false);
-    await this.settle(cluster.machines.filter((one) => one !== machine));
+  /** Removes machines, dead or alive, and moves their shards away. */
+  async remove(...machines: Machine[]): Promise<void> {
+    for (const machine of machines)
+      await this.#changeUntil({ type: 'removeMember', nodeId: machine.id }, machine, false);
+    await this.settle(this.#stage.cluster.machines.filter((one) => !machines.includes(one)));
   }
 
   /** Waits until no other fault has reserved the machines. */

@@ -96,7 +96,7 @@ async function perform(
  * Inflicts the faults at random times, so that they overlap. Each kind is under way at most twice
  * at once. It resolves when the last one is over.
  */
-async function runNemesis(stage: Stage, faults: readonly Fault[]): Promise<void> {
+export async function runNemesis(stage: Stage, faults: readonly Fault[]): Promise<void> {
   const { random, scheduler, plan } = stage;
   const end = scheduler.now + plan.troubleMs;
   const gapMs = (plan.troubleMs * Math.max(1, faults.length)) / random.pick([3, 6, 12]);

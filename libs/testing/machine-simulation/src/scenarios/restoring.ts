@@ -12,9 +12,9 @@ import { restoreAndRead } from '../workloads/restore/restored-node.ts';
 import type { Wish } from '../workloads/restore/restored-node.ts';
 
 export const settings = { 'backup-target': '/backup', 'backup-interval-ms': '1s' };
-export const [list, otherList] = [0, 1].map((shard) =>
-  journalKeys.find((key) => shardOfKey(key, 2) === shard),
-) as [string, string];
+const listOf = (shard: number) => journalKeys.find((key) => shardOfKey(key, 2) === shard) as string;
+const list = listOf(0);
+export const otherList = listOf(1);
 
 export const push = (element: string, key = list): Command => ['RPUSH', key, element];
 export const before = (command: Command): Wish => ({ point: { type: 'command', words: command } });

@@ -12,6 +12,7 @@ import {
   shardReturns,
   strangerMoves,
 } from '../../scenarios/stories/members.ts';
+import { growthInZones } from '../../scenarios/stories/zones.ts';
 import type { Mutant } from '../mutant.ts';
 
 const clusterMap = 'libs/cluster/sharding/src/cluster-map.ts';
@@ -123,5 +124,13 @@ export const memberMutants: readonly Mutant[] = [
     file: 'libs/raft/raft-core/src/node/message-guard.ts',
     find: "const isLeading = this.#core.role === 'leader' &&",
     replace: 'const isLeading =',
+  },
+  {
+    name: 'members-zones-ignored',
+    mistake: 'A rebalance puts two voters of a shard into one zone.',
+    scenario: growthInZones,
+    file: 'libs/cluster/sharding/src/placement.ts',
+    find: "zone === '' ||",
+    replace: 'true ||',
   },
 ];

@@ -1,20 +1,5 @@
-import {
-  backupOfEarlyBatch,
-  backupOfFencedWrites,
-  backupOfRepeatedWrite,
-  backupOfResentBatch,
-} from '../../scenarios/stories/copies.ts';
-import {
-  backupOfShards,
-  backupOfWrongClock,
-  backupStoreFails,
-  backupWithoutWrites,
-  disasterDuringCopy,
-  gapInBackup,
-  momentsOfBackup,
-  nestedPieces,
-  restartAfterGap,
-} from '../../scenarios/stories/restores.ts';
+import * as copies from '../../scenarios/stories/copies.ts';
+import * as restores from '../../scenarios/stories/restores.ts';
 import type { Mutant } from '../mutant.ts';
 
 const backup = 'libs/operation/backup/src';
@@ -26,7 +11,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-reports-newest-shard',
     mistake: 'A restore of several shards reports a moment that only the newest one has.',
-    scenario: backupOfShards,
+    scenario: restores.backupOfShards,
     file: `${restore}/restored-moment.ts`,
     find: 'Math.min(newestMs, ...ends)',
     replace: 'newestMs',
@@ -34,7 +19,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-accepts-time-after-end',
     mistake: '--at accepts a time after the end of the backup without a word.',
-    scenario: momentsOfBackup,
+    scenario: restores.momentsOfBackup,
     file: `${restore}/locate.ts`,
     find: 'isUncertain || completeMs < timeMs',
     replace: 'isUncertain',
@@ -42,7 +27,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-stops-where-clock-was-ahead',
     mistake: '--at ends at the first later entry, although the clock was set back afterwards.',
-    scenario: backupOfWrongClock,
+    scenario: restores.backupOfWrongClock,
     file: `${restore}/timeline.ts`,
     find: 'if (isEarlier) passages.push({ before, after: null });',
     replace: 'return { found: [passages[0] ?? { before, after: null }], isUncertain: false };',
@@ -50,7 +35,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-last-copy-of-ticket',
     mistake: '--before keeps the first copy of a forwarded write that was repeated.',
-    scenario: backupOfRepeatedWrite,
+    scenario: copies.backupOfRepeatedWrite,
     file: `${restore}/find-commands.ts`,
     find: 'ticket !== null || isSameBatch(found.batch, batch)',
     replace: 'isSameBatch(found.batch, batch)',
@@ -58,7 +43,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-finds-only-first-forwarded-call',
     mistake: '--before finds only the first command of a forwarded transaction.',
-    scenario: backupOfRepeatedWrite,
+    scenario: copies.backupOfRepeatedWrite,
     file: batchCommands,
     find: 'return calls.map(',
     replace: 'return calls.slice(0, 1).map(',
@@ -66,7 +51,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-last-copy-of-batch',
     mistake: '--before keeps the first copy of a batch that its node has sent again.',
-    scenario: backupOfResentBatch,
+    scenario: copies.backupOfResentBatch,
     file: `${restore}/find-commands.ts`,
     find: 'ticket !== null || isSameBatch(found.batch, batch)',
     replace: 'ticket !== null',
@@ -74,7 +59,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-drops-whole-batch',
     mistake: '--before also undoes the earlier commands of the same batch.',
-    scenario: momentsOfBackup,
+    scenario: restores.momentsOfBackup,
     file: `${restore}/locate.ts`,
     find: 'batchBefore(bufferOf(entry.data), position)',
     replace: 'batchBefore(bufferOf(entry.data), { commandCount: 0, end: 0 })',
@@ -82,7 +67,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-ends-one-shard',
     mistake: '--before restores everything of the shards that do not have the command.',
-    scenario: backupOfShards,
+    scenario: restores.backupOfShards,
     file: `${restore}/locate-shards.ts`,
     find: "{ type: 'time', timeMs: undone.timeMs - 1 }",
     replace: "{ type: 'end' }",
@@ -90,7 +75,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-begins-at-newest-checkpoint',
     mistake: 'A restore begins at a checkpoint that is later than the wanted moment.',
-    scenario: gapInBackup,
+    scenario: restores.gapInBackup,
     file: `${restore}/locate.ts`,
     find: '(checkpoint) => checkpoint.index <= index',
     replace: '() => true',
@@ -98,7 +83,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-ignores-missing-log',
     mistake: 'A restore ends at a gap in the stored log without a word.',
-    scenario: gapInBackup,
+    scenario: restores.gapInBackup,
     file: `${restore}/locate.ts`,
     find: 'last.lastIndex < neededIndex',
     replace: 'false',
@@ -106,7 +91,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-steps-over-gap',
     mistake: 'A restore replays the log after a gap.',
-    scenario: gapInBackup,
+    scenario: restores.gapInBackup,
     file: `${backup}/format/log-piece.ts`,
     find: 'if (piece.firstIndex > next) break;',
     replace: '',
@@ -114,7 +99,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-forgets-merged-shard',
     mistake: 'A restore into fewer shards leaves out the last one of the backup.',
-    scenario: backupOfShards,
+    scenario: restores.backupOfShards,
     file: `${restore}/restore-group.ts`,
     find: 'for (const shard of others) {',
     replace: 'for (const shard of others.slice(0, -1)) {',
@@ -122,7 +107,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-leaves-checkpoint-unsynced',
     mistake: 'A power loss after a restore destroys the files that it has fetched.',
-    scenario: gapInBackup,
+    scenario: restores.gapInBackup,
     file: `${backup}/restore/backup-reader.ts`,
     find: 'await file.sync();',
     replace: '',
@@ -130,7 +115,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'backup-reports-progress-early',
     mistake: 'A backup says that it is complete up to now, but only up to the entry that it has.',
-    scenario: disasterDuringCopy,
+    scenario: restores.disasterDuringCopy,
     file: `${backup}/copy/backup-session.ts`,
     find: 'await this.#log.copy();',
     replace:
@@ -139,7 +124,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'backup-ignores-failed-upload',
     mistake: 'A backup goes on after a piece of the log could not be stored.',
-    scenario: backupStoreFails,
+    scenario: restores.backupStoreFails,
     file: `${backup}/copy/log-copier.ts`,
     find: 'await target.write(logPath(piece), bytes);',
     replace: 'await target.write(logPath(piece), bytes).catch(() => undefined);',
@@ -147,7 +132,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'backup-keeps-checkpoint-before-gap',
     mistake: 'A backup copies no new checkpoint after the node has dropped log that it lacks.',
-    scenario: gapInBackup,
+    scenario: restores.gapInBackup,
     file: `${backup}/copy/inventory.ts`,
     find: 'end !== null && end + 1 >= nextIndex',
     replace: 'end !== null',
@@ -155,7 +140,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'backup-keeps-failed-session',
     mistake: 'A backup never recovers from a failure at the beginning of its session.',
-    scenario: backupStoreFails,
+    scenario: restores.backupStoreFails,
     file: `${backup}/copy/backup.ts`,
     find: 'this.#failuresInARow++;\n    this.#endSession();',
     replace: 'this.#failuresInARow++;',
@@ -163,7 +148,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-reads-inner-piece-first',
     mistake: '--at leaves out writes where one piece of the log lies within another.',
-    scenario: nestedPieces,
+    scenario: restores.nestedPieces,
     file: `${restore}/timeline.ts`,
     find: '...outermost(log).map(',
     replace: '...log.map(',
@@ -171,7 +156,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-searches-inner-piece-first',
     mistake: '--before misses a command where one piece of the log lies within another.',
-    scenario: nestedPieces,
+    scenario: restores.nestedPieces,
     file: `${restore}/find-commands.ts`,
     find: 'pieces.toSorted((a, b) => b.lastIndex - a.lastIndex)',
     replace: 'pieces.toReversed()',
@@ -179,7 +164,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-fenced-copy',
     mistake: '--before ends at a copy of a write that a fence has made void.',
-    scenario: backupOfFencedWrites,
+    scenario: copies.backupOfFencedWrites,
     file: `${restore}/skipped-batches.ts`,
     find: 'applyFences(batch, origins);',
     replace: ';',
@@ -187,7 +172,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-early-copy',
     mistake: '--before ends at a copy of a write that has come out of turn.',
-    scenario: backupOfEarlyBatch,
+    scenario: copies.backupOfEarlyBatch,
     file: `${restore}/skipped-batches.ts`,
     find: "!== 'next'",
     replace: "=== 'duplicate'",
@@ -195,7 +180,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-before-skipped-copy-after-gap',
     mistake: '--before cannot tell after a gap which copies of a write were skipped.',
-    scenario: backupOfEarlyBatch,
+    scenario: copies.backupOfEarlyBatch,
     file: `${restore}/skipped-batches.ts`,
     find: 'checkpoint.index < index',
     replace: 'checkpoint === this.#source.catalog.checkpoints[0]',
@@ -203,7 +188,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-misses-checkpoint-after-gap',
     mistake: '--at does not take a checkpoint that follows the last write before the moment.',
-    scenario: restartAfterGap,
+    scenario: restores.restartAfterGap,
     file: `${restore}/locate.ts`,
     find: 'return within ?? ',
     replace: 'return ',
@@ -211,7 +196,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-misses-checkpoint-at-later-entry',
     mistake: '--at does not take a checkpoint at a later entry that is no write.',
-    scenario: restartAfterGap,
+    scenario: restores.restartAfterGap,
     file: `${restore}/locate.ts`,
     find: 'checkpoint.index <= (after',
     replace: 'checkpoint.index < (after',
@@ -219,7 +204,7 @@ export const backupMutants: readonly Mutant[] = [
   {
     name: 'restore-misses-checkpoint-without-writes',
     mistake: '--at refuses a moment before a checkpoint without writes.',
-    scenario: backupWithoutWrites,
+    scenario: restores.backupWithoutWrites,
     file: `${restore}/locate.ts`,
     find: '({ index }) => index > before.index',
     replace: '({ index, timeMs }) => index > before.index && timeMs > 0',

@@ -1,8 +1,4 @@
-import {
-  cachedKeyChangesInSnapshot,
-  cachedKeyExpires,
-  trackingProcessDies,
-} from '../../scenarios/stories/caching.ts';
+import * as caching from '../../scenarios/stories/caching.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that leave an outdated value in the cache of a client. */
@@ -10,7 +6,7 @@ export const cachingMutants: readonly Mutant[] = [
   {
     name: 'cache-survives-snapshot',
     mistake: 'Clients keep their caches when a snapshot replaces the state.',
-    scenario: cachedKeyChangesInSnapshot,
+    scenario: caching.cachedKeyChangesInSnapshot,
     file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
     find: 'keysReplaced(): void {\n    this.invalidateAll();',
     replace: 'keysReplaced(): void {',
@@ -25,7 +21,7 @@ export const cachingMutants: readonly Mutant[] = [
   {
     name: 'cache-survives-lost-guest',
     mistake: 'A client keeps its cache when the member that tracks its keys is lost.',
-    scenario: trackingProcessDies,
+    scenario: caching.trackingProcessDies,
     file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
     find: 'if (this.#session.tracking !== null) this.#invalidate(null);',
     replace: '',
@@ -33,7 +29,7 @@ export const cachingMutants: readonly Mutant[] = [
   {
     name: 'cache-survives-expiry',
     mistake: 'A key that expires stays in the caches.',
-    scenario: cachedKeyExpires,
+    scenario: caching.cachedKeyExpires,
     file: 'libs/redis/redis-server/src/tracking/tracking-table.ts',
     find: '    this.keyChanged(db, key);\n',
     replace: '',

@@ -1,6 +1,6 @@
-import { valuesInCheckpoint } from '../../scenarios/stories/checkpoints.ts';
-import { diskFillsDuringScript, scriptEndsInSnapshot } from '../../scenarios/stories/scripts.ts';
-import { dependentJsonPaths } from '../../scenarios/stories/writes.ts';
+import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
+import * as scripts from '../../scenarios/stories/scripts.ts';
+import * as writes from '../../scenarios/stories/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes in JSON documents, Bloom filters and idempotent producers. */
@@ -8,7 +8,7 @@ export const dataMutants: readonly Mutant[] = [
   {
     name: 'data-checkpoint-misses-json-change',
     mistake: 'A change of a JSON document does not tell the next checkpoint about its key.',
-    scenario: valuesInCheckpoint,
+    scenario: checkpoints.valuesInCheckpoint,
     file: 'libs/data/commands/src/json/json-command.ts',
     find: 'db.lookupForWrite(key)',
     replace: 'db.peek(key)',
@@ -16,7 +16,7 @@ export const dataMutants: readonly Mutant[] = [
   {
     name: 'data-json-mset-skips-paths',
     mistake: "A client's JSON.MSET has the rules for a followed Redis, which skip some paths.",
-    scenario: dependentJsonPaths,
+    scenario: writes.dependentJsonPaths,
     file: 'libs/data/commands/src/json/json-mset.ts',
     find: 'context.isRepeating === true',
     replace: 'true',
@@ -24,7 +24,7 @@ export const dataMutants: readonly Mutant[] = [
   {
     name: 'data-bloom-filter-loads-empty',
     mistake: 'A Bloom filter comes out of a checkpoint without its bits.',
-    scenario: valuesInCheckpoint,
+    scenario: checkpoints.valuesInCheckpoint,
     file: 'libs/data/keyspace/src/types/bloom-codec.ts',
     find: 'filter.write(content[0], content[1])',
     replace: "filter.write(content[0], '\\0'.repeat(content[1].length))",
@@ -32,7 +32,7 @@ export const dataMutants: readonly Mutant[] = [
   {
     name: 'data-stream-forgets-messages',
     mistake: 'The retry of an idempotent XADD adds a second entry.',
-    scenario: valuesInCheckpoint,
+    scenario: checkpoints.valuesInCheckpoint,
     file: 'libs/data/commands/src/stream/xadd.ts',
     find: 'if (!isReplicated(keyspace)) return known;',
     replace: 'if (!isReplicated(keyspace)) return null;',
@@ -44,7 +44,7 @@ export const scriptMutants: readonly Mutant[] = [
   {
     name: 'script-outlives-snapshot',
     mistake: 'A node stays busy after a checkpoint has replaced a paused script.',
-    scenario: scriptEndsInSnapshot,
+    scenario: scripts.scriptEndsInSnapshot,
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
     find: 'if (wasPaused) this.onPause();',
     replace: '',
@@ -52,7 +52,7 @@ export const scriptMutants: readonly Mutant[] = [
   {
     name: 'script-ends-at-full-disk',
     mistake: 'The full disk of a follower ends a long script between two of its writes.',
-    scenario: diskFillsDuringScript,
+    scenario: scripts.diskFillsDuringScript,
     file: 'libs/redis/coordinator/src/memory/memory-guard.ts',
     find: 'this.#fullMembers.isAnyOutOfMemory(',
     replace: 'this.#fullMembers.isAny(',

@@ -1,13 +1,5 @@
-import { uploadOutlivesCheckpoints } from '../../scenarios/stories/checkpoints.ts';
-import {
-  deletedKeyOnDisk,
-  expiryOnDisk,
-  failureWithWaitingClient,
-  flippedBitInValue,
-  removalWithKeyOnDisk,
-  repairFromFirstCheckpoint,
-  writeToUnreadableKey,
-} from '../../scenarios/stories/disks.ts';
+import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
+import * as disks from '../../scenarios/stories/disks.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of members that keep their data on disk. */
@@ -16,7 +8,7 @@ export const diskMutants: readonly Mutant[] = [
     name: 'disk-read-error-swallowed',
     mistake:
       'A write whose key cannot be read gets an error reply, while the other members run it.',
-    scenario: writeToUnreadableKey,
+    scenario: disks.writeToUnreadableKey,
     file: 'libs/data/state-machine/src/executor.ts',
     find: 'if (this.isLogged) throw error;\n      return unreadableLine(error);',
     replace: 'return unreadableLine(error);',
@@ -24,7 +16,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     name: 'disk-block-not-verified',
     mistake: 'A lookup trusts a block without its checksum.',
-    scenario: flippedBitInValue,
+    scenario: disks.flippedBitInValue,
     file: 'libs/data/runs/src/format/summary.ts',
     find: 'if (isSealed(bytes, at, end, seedOf(this.page.number, block))) return end;',
     replace: 'return end;',
@@ -32,7 +24,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     name: 'disk-tombstone-lost',
     mistake: 'A deleted key leaves memory, but its record stays.',
-    scenario: deletedKeyOnDisk,
+    scenario: disks.deletedKeyOnDisk,
     file: 'libs/data/keyspace/src/disk/changed-keys.ts',
     find: 'this.#keys.delete(keyPlace(slotIndex, key), key);',
     replace: ';',
@@ -41,7 +33,7 @@ export const diskMutants: readonly Mutant[] = [
     name: 'disk-deadline-not-rewound',
     mistake:
       'A key that leaves memory is behind the cursor of the first deadlines, so it never expires there.',
-    scenario: expiryOnDisk,
+    scenario: disks.expiryOnDisk,
     file: 'libs/data/keyspace/src/disk/stored-deadlines.ts',
     find: 'if (this.#isBeforeNext(firstDeadlineMs, name))',
     replace: 'if (false)',
@@ -49,7 +41,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     name: 'disk-failed-node-waits-for-replies',
     mistake: 'A node whose Raft has failed waits ten seconds for replies.',
-    scenario: failureWithWaitingClient,
+    scenario: disks.failureWithWaitingClient,
     file: 'apps/kiwi-server/src/assembly/kiwi-server.ts',
     find: 'hasFailed ? failedDrainTimeoutMs : drainTimeoutMs',
     replace: 'drainTimeoutMs',
@@ -57,7 +49,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     name: 'disk-repair-needs-cluster-id',
     mistake: 'A repair refuses every checkpoint from before the cluster had its id.',
-    scenario: repairFromFirstCheckpoint,
+    scenario: disks.repairFromFirstCheckpoint,
     file: 'libs/operation/data-directory/src/repair/spare-checkpoint.ts',
     find: "[wanted.clusterId, ''].includes(clusterId)",
     replace: 'wanted.clusterId === clusterId',
@@ -65,7 +57,7 @@ export const diskMutants: readonly Mutant[] = [
   {
     name: 'disk-read-after-removal',
     mistake: 'A removed member reads from its closed checkpoint, and crashes.',
-    scenario: removalWithKeyOnDisk,
+    scenario: disks.removalWithKeyOnDisk,
     file: 'apps/kiwi-server/src/assembly/kiwi-server.ts',
     find: 'for (const database of old.keyspace.databases) database.empty();',
     replace: 'old.keyspace.flushAll();',
@@ -79,7 +71,7 @@ export const checkpointMutants: readonly Mutant[] = [
   {
     name: 'upload-page-forgotten',
     mistake: 'A page that waits to be rewritten is not dropped when its upload ends.',
-    scenario: uploadOutlivesCheckpoints,
+    scenario: checkpoints.uploadOutlivesCheckpoints,
     file: uploadPages,
     find: 'this.#written.set(key, null);',
     replace: 'this.#written.delete(key);',
@@ -87,7 +79,7 @@ export const checkpointMutants: readonly Mutant[] = [
   {
     name: 'upload-page-lost-unnoticed',
     mistake: 'A checkpoint drops the pages of an unfinished upload, and is committed all the same.',
-    scenario: uploadOutlivesCheckpoints,
+    scenario: checkpoints.uploadOutlivesCheckpoints,
     file: uploadPages,
     find: '.filter((key) => !kept.has(key))',
     replace: '',

@@ -1,16 +1,4 @@
-import {
-  dividedWrites,
-  forwardedReplyIsLost,
-  forwardedWatch,
-  neighbourDies,
-  neighbourHoldsWrite,
-  pinnedDatabase,
-  pipelineOfTwoShards,
-  readerIsNotAnswered,
-  receiptIsDropped,
-  unblockAfterPop,
-  unblockBeforeWait,
-} from '../../scenarios/stories/forwarding.ts';
+import * as forwarding from '../../scenarios/stories/forwarding.ts';
 import type { Mutant } from '../mutant.ts';
 
 const channel = 'libs/redis/redis-shards/src/forwarding/shard-channel.ts';
@@ -26,7 +14,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'retry-outlives-receipt',
     mistake: 'A forwarded write is repeated after its receipt has been dropped.',
-    scenario: receiptIsDropped,
+    scenario: forwarding.receiptIsDropped,
     file: channel,
     find: "if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;",
     replace:
@@ -42,7 +30,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'late-write',
     mistake: 'No fence stops a write that was given up, so it can follow a later one.',
-    scenario: neighbourHoldsWrite,
+    scenario: forwarding.neighbourHoldsWrite,
     file: channel,
     find: 'if (lastChange >= 0) this.lostWrites.leftWithGuest();',
     replace: '',
@@ -50,7 +38,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'fence-ignored',
     mistake: 'A fenced member sends the writes of the fenced guest again.',
-    scenario: neighbourHoldsWrite,
+    scenario: forwarding.neighbourHoldsWrite,
     file: fences,
     find: "else if (operation.kind === 'write' && this.covers(operation.client)) {",
     replace: 'else if (false) {',
@@ -58,7 +46,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'ticket-runs-twice',
     mistake: 'A shard runs the latest write of a sender again when it is repeated.',
-    scenario: forwardedReplyIsLost,
+    scenario: forwarding.forwardedReplyIsLost,
     file: receipts,
     find: 'return sequence > last[0];',
     replace: 'return sequence >= last[0];',
@@ -66,7 +54,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'retry-with-new-ticket',
     mistake: 'A repeated write gets a new ticket.',
-    scenario: forwardedReplyIsLost,
+    scenario: forwarding.forwardedReplyIsLost,
     file: channel,
     find: 'call.sequence ||= ++this.#lastSequence;',
     replace: 'call.sequence = ++this.#lastSequence;',
@@ -74,7 +62,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'retry-without-ticket',
     mistake: 'A write within one machine is repeated, although it has no ticket.',
-    scenario: neighbourDies,
+    scenario: forwarding.neighbourDies,
     file: channel,
     find: 'const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;',
     replace: 'const mayRetry = !isLate;',
@@ -82,7 +70,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'doubt-reported-as-refusal',
     mistake: 'A forwarded write that may have run is reported as not executed.',
-    scenario: neighbourDies,
+    scenario: forwarding.neighbourDies,
     file: channel,
     find: 'return mayRetry ? null : outcomeUnknown(this.#shard);',
     replace: 'return mayRetry ? null : notExecuted(this.#shard);',
@@ -90,7 +78,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'forwarded-watch-ignored',
     mistake: 'A transaction from another machine runs although a watched key has changed.',
-    scenario: forwardedWatch,
+    scenario: forwarding.forwardedWatch,
     file: once,
     find: 'if (isUnchanged) run(',
     replace: 'if (true) run(',
@@ -98,7 +86,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'own-shard-overtakes-detour',
     mistake: 'A command runs in its own process before earlier ones that were forwarded.',
-    scenario: pipelineOfTwoShards,
+    scenario: forwarding.pipelineOfTwoShards,
     file: router,
     find: 'return isNext ? here : later;',
     replace: 'return here;',
@@ -106,7 +94,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'divided-write-partly-refused',
     mistake: 'A divided write counts as not executed although one shard has run its part.',
-    scenario: dividedWrites,
+    scenario: forwarding.dividedWrites,
     file: joinedReply,
     find: 'replies.every(isError)',
     replace: 'true',
@@ -114,7 +102,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'divided-write-partly-confirmed',
     mistake: 'A divided write is confirmed although only its first shard has run its part.',
-    scenario: dividedWrites,
+    scenario: forwarding.dividedWrites,
     file: joinedReply,
     find: 'const failure = replies.find(isError);',
     replace: "const failure = replies[0] === '+OK\\r\\n' ? undefined : replies.find(isError);",
@@ -122,7 +110,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'divided-exec-partly-refused',
     mistake: 'A divided transaction counts as not executed although one shard has run its part.',
-    scenario: dividedWrites,
+    scenario: forwarding.dividedWrites,
     file: transactionDivision,
     find: 'isWrite ? failureOfWrite',
     replace: 'false ? failureOfWrite',
@@ -130,7 +118,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'divided-exec-mixes-replies',
     mistake: 'The reply to a divided transaction has the order of its shards, not of its commands.',
-    scenario: dividedWrites,
+    scenario: forwarding.dividedWrites,
     file: transactionDivision,
     find: 'inOrderOfKeys(this.#subcallOfCommand, values)',
     replace: 'inOrderOfKeys(this.#subcallOfCommand.toSorted(), values)',
@@ -138,7 +126,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'unblock-times-out-unsent-pop',
     mistake: 'CLIENT UNBLOCK times out a pop that has never reached its shard.',
-    scenario: unblockBeforeWait,
+    scenario: forwarding.unblockBeforeWait,
     file: channel,
     find: ' || (isUnsent && !call.hasWaited)',
     replace: '',
@@ -153,7 +141,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'unblock-answers-before-shard',
     mistake: 'CLIENT UNBLOCK answers 1 for a forwarded wait that then gets an element.',
-    scenario: unblockAfterPop,
+    scenario: forwarding.unblockAfterPop,
     file: channel,
     find: 'return ended;',
     replace: 'return Promise.resolve(true);',
@@ -161,7 +149,7 @@ export const forwardingMutants: readonly Mutant[] = [
   {
     name: 'dollar-sent-before-acceptance',
     mistake: 'XREAD with $ begins again after a member that was never heard has begun it.',
-    scenario: readerIsNotAnswered,
+    scenario: forwarding.readerIsNotAnswered,
     file: channel,
     find: 'if (call.dependsOnStart && !this.#isAccepted) return;',
     replace: '',
@@ -175,7 +163,7 @@ export const pinnedMutants: readonly Mutant[] = [
   {
     name: 'pinned-script-stays',
     mistake: 'A script without declared keys runs in the shard of its port, not in shard 0.',
-    scenario: pinnedDatabase,
+    scenario: forwarding.pinnedDatabase,
     file: `${routing}/session-router.ts`,
     find: 'return this.#routeOfCall(command, pinnedSlot);',
     replace:
@@ -184,7 +172,7 @@ export const pinnedMutants: readonly Mutant[] = [
   {
     name: 'pinned-select-ignored',
     mistake: 'A transaction is routed by the database in which it began.',
-    scenario: pinnedDatabase,
+    scenario: forwarding.pinnedDatabase,
     file: `${routing}/transaction-router.ts`,
     find: "if (info.name === 'select') db = selectedDatabase(args[1]) ?? db;",
     replace: '',
@@ -192,7 +180,7 @@ export const pinnedMutants: readonly Mutant[] = [
   {
     name: 'pinned-list-not-saved',
     mistake: 'A checkpoint lacks the pinned databases.',
-    scenario: pinnedDatabase,
+    scenario: forwarding.pinnedDatabase,
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
     find: 'pinnedDatabases: this.pinned.list,',
     replace: 'pinnedDatabases: [],',

@@ -1,18 +1,5 @@
-import {
-  additionIsLost,
-  allMachinesMove,
-  checkpointBeforeMove,
-  diskFailsDuringJoin,
-  editedMembers,
-  lateAcknowledgement,
-  learnerPauses,
-  movedMemberLeads,
-  rebuiltWithEarlierClock,
-  removalAfterPartition,
-  shardReturns,
-  strangerMoves,
-} from '../../scenarios/stories/members.ts';
-import { growthInZones } from '../../scenarios/stories/zones.ts';
+import * as members from '../../scenarios/stories/members.ts';
+import * as zones from '../../scenarios/stories/zones.ts';
 import type { Mutant } from '../mutant.ts';
 
 const clusterMap = 'libs/cluster/sharding/src/cluster-map.ts';
@@ -23,7 +10,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-learner-must-never-pause',
     mistake: 'A rebalance waits without end for a learner whose machine pauses now and then.',
-    scenario: learnerPauses,
+    scenario: members.learnerPauses,
     file: 'libs/cluster/shard-node/src/shard-leader.ts',
     find: '(!isVoter || nowMs - health.sinceMs >= steadyMs)',
     replace: 'nowMs - health.sinceMs >= steadyMs',
@@ -31,7 +18,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-from-edited-configuration',
     mistake: 'A node takes the members from its configuration at every start.',
-    scenario: editedMembers,
+    scenario: members.editedMembers,
     file: 'libs/operation/data-directory/src/files/node-files.ts',
     find: 'isNew ? [] : parse(text, path)',
     replace: '[]',
@@ -39,7 +26,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-gossip-asks-no-seeds',
     mistake: 'Machines that have all moved never look for each other at their new addresses.',
-    scenario: allMachinesMove,
+    scenario: members.allMachinesMove,
     file: gossip,
     find: 'void this.#askSeeds()',
     replace: 'undefined',
@@ -47,7 +34,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-gossip-ends-after-failure',
     mistake: 'A machine never gossips again with one that has once failed to answer.',
-    scenario: removalAfterPartition,
+    scenario: members.removalAfterPartition,
     file: gossip,
     find: '.catch(() => void this.#askSeeds())\n        .then(() => this.#asked.delete(id));',
     replace: '.then(() => this.#asked.delete(id), () => void this.#askSeeds());',
@@ -55,7 +42,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-map-ignores-machine-version',
     mistake: 'Of two records of a machine, the map may keep the older one.',
-    scenario: allMachinesMove,
+    scenario: members.allMachinesMove,
     file: clusterMap,
     find: 'if (one.version !== other.version) return one.version > other.version;',
     replace: 'if (one.version !== other.version) return one.version < other.version;',
@@ -63,7 +50,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-map-reuses-member-id',
     mistake: 'A shard that returns to a machine gets the id of its removed member again.',
-    scenario: shardReturns,
+    scenario: members.shardReturns,
     file: 'libs/cluster/sharding/src/member-id.ts',
     find: 'return Math.max(machine, ...later);',
     replace: 'return machine;',
@@ -71,7 +58,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-rebuilt-keeps-incarnation',
     mistake: 'The log ignores a rebuilt member whose last run had a later clock.',
-    scenario: rebuiltWithEarlierClock,
+    scenario: members.rebuiltWithEarlierClock,
     file: 'libs/redis/coordinator/src/housekeeping.ts',
     find: 'if (known > run.incarnation) onSuperseded?.(known);',
     replace: '',
@@ -79,7 +66,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-addresses-from-checkpoint',
     mistake: 'A checkpoint brings back the addresses from before a move.',
-    scenario: checkpointBeforeMove,
+    scenario: members.checkpointBeforeMove,
     file: 'libs/raft/raft-core/src/core/membership/membership-history.ts',
     find: 'given?.address ?? member.address',
     replace: 'member.address',
@@ -87,7 +74,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-joiner-trusts-first-log',
     mistake: 'A node stops asking to join once it has a log, although its addition may be lost.',
-    scenario: additionIsLost,
+    scenario: members.additionIsLost,
     file: 'libs/cluster/membership/src/joining/cluster-joiner.ts',
     find: 'const id = String(this.#options.self.id);',
     replace:
@@ -96,7 +83,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-first-addresses-forgotten',
     mistake: 'A member that does not know the cluster id cannot move with the others.',
-    scenario: strangerMoves,
+    scenario: members.strangerMoves,
     file: 'libs/operation/admin-api/src/cluster/membership-checks.ts',
     find: '[...membership.members, ...firstMembers]',
     replace: 'membership.members',
@@ -104,7 +91,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-moved-leader-trusts-own-view',
     mistake: 'Nobody records the new address of a member that has become the leader.',
-    scenario: movedMemberLeads,
+    scenario: members.movedMemberLeads,
     file: 'libs/cluster/membership/src/joining/returning-member.ts',
     find: 'isRecorded && !hasMoved',
     replace: 'isRecorded && (isLeading || !hasMoved)',
@@ -112,7 +99,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-failed-disk-ends-change',
     mistake: 'A change of the members gets an internal error when the disk of the leader fails.',
-    scenario: diskFailsDuringJoin,
+    scenario: members.diskFailsDuringJoin,
     file: 'libs/operation/admin-api/src/cluster/cluster-error.ts',
     find: "RAFT_FAILED: 'indeterminate',",
     replace: '',
@@ -120,7 +107,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-late-acknowledgement-refused',
     mistake: 'A restarted leader takes an acknowledgement of entries that it has lost for a lie.',
-    scenario: lateAcknowledgement,
+    scenario: members.lateAcknowledgement,
     file: 'libs/raft/raft-core/src/node/message-guard.ts',
     find: "const isLeading = this.#core.role === 'leader' &&",
     replace: 'const isLeading =',
@@ -128,7 +115,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-zones-ignored',
     mistake: 'A rebalance puts two voters of a shard into one zone.',
-    scenario: growthInZones,
+    scenario: zones.growthInZones,
     file: 'libs/cluster/sharding/src/placement.ts',
     find: "zone === '' ||",
     replace: 'true ||',

@@ -1,12 +1,5 @@
-import { subscriberAtLearner } from '../../scenarios/stories/members.ts';
-import {
-  distantSubscriber,
-  givenUpMessage,
-  messageInDoubt,
-  plainMessageInPipeline,
-  slowPlainMessage,
-  subscribersOfShards,
-} from '../../scenarios/stories/messages.ts';
+import * as members from '../../scenarios/stories/members.ts';
+import * as messages from '../../scenarios/stories/messages.ts';
 import type { Mutant } from '../mutant.ts';
 
 const server = 'libs/redis/redis-server/src';
@@ -19,7 +12,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'subscription-confirmed-early',
     mistake: 'A subscription is confirmed before the other members count it.',
-    scenario: distantSubscriber,
+    scenario: messages.distantSubscriber,
     file: census,
     find: 'if (round > knownRound) return;',
     replace: '',
@@ -27,7 +20,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'forwarder-counts-subscribers',
     mistake: 'A subscriber counts in a process without data, and also as a guest.',
-    scenario: subscriberAtLearner,
+    scenario: members.subscriberAtLearner,
     file: census,
     find: 'member.isServing() ? (own[kind].of(name)?.size ?? 0) : 0',
     replace: 'own[kind].of(name)?.size ?? 0',
@@ -35,7 +28,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'every-master-reports-subscribers',
     mistake: 'Each master reports the subscribers of all slots.',
-    scenario: subscribersOfShards,
+    scenario: messages.subscribersOfShards,
     file: `${server}/commands/pubsub/counted-share.ts`,
     find: "(context.shards?.index ?? 'all')",
     replace: "'all'",
@@ -43,7 +36,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'message-passes-other-route',
     mistake: 'A message does not wait for those of its connection on another route.',
-    scenario: slowPlainMessage,
+    scenario: messages.slowPlainMessage,
     file: inbox,
     find: ' && this.#isDue(queue.at(0) as Held)',
     replace: '',
@@ -51,7 +44,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'message-gives-up-at-once',
     mistake: 'A message drops those of its connection that are still on their way.',
-    scenario: slowPlainMessage,
+    scenario: messages.slowPlainMessage,
     file: inbox,
     find: 'isLabel || !this.#owner.ask(name, position)',
     replace: 'true',
@@ -59,7 +52,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'script-passes-due-publish',
     mistake: 'A script does not wait for the plain PUBLISH before it in a pipeline.',
-    scenario: plainMessageInPipeline,
+    scenario: messages.plainMessageInPipeline,
     file: `${server}/session/session-publisher.ts`,
     find: '!this.isPlainDue || !this.#mayPublishInLog(command)',
     replace: 'true',
@@ -67,7 +60,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'late-message-delivered',
     mistake: 'A subscriber gets a message that comes after later ones, or again.',
-    scenario: givenUpMessage,
+    scenario: messages.givenUpMessage,
     file: inbox,
     find: 'if (stamp.position <= route.floor) return;',
     replace: '',
@@ -82,7 +75,7 @@ export const messageMutants: readonly Mutant[] = [
   {
     name: 'unknown-outcome-keeps-label',
     mistake: 'A command with an unknown outcome may still publish after later ones.',
-    scenario: messageInDoubt,
+    scenario: messages.messageInDoubt,
     file: publisher,
     find: "if (this.#labelRoute !== '') this.published",
     replace: 'if (false) this.published',

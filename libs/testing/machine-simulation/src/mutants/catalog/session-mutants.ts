@@ -1,16 +1,5 @@
-import { clientsInCheckpoint } from '../../scenarios/stories/checkpoints.ts';
-import {
-  keysOfShards,
-  lateCommit,
-  readAfterWrite,
-  readBeforeWrite,
-  readWhileCutOff,
-  refusedBatchIsCommitted,
-  resentBatch,
-  restartWithoutMember,
-  writeInSnapshot,
-  writeWithoutLeader,
-} from '../../scenarios/stories/writes.ts';
+import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
+import * as writes from '../../scenarios/stories/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
 const features = 'libs/redis/coordinator/src/cluster/log-features.ts';
@@ -26,7 +15,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'features-forgotten',
     mistake: 'A restarted node refuses scripts while a member is dead.',
-    scenario: restartWithoutMember,
+    scenario: writes.restartWithoutMember,
     file: features,
     find: 'if (this.#host.isEnabled(feature)) return true;',
     replace: '',
@@ -34,7 +23,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'stuck-follower',
     mistake: 'A leader waits for a batch that an entry of an earlier term has brought.',
-    scenario: refusedBatchIsCommitted,
+    scenario: writes.refusedBatchIsCommitted,
     file: intake,
     find: 'if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));',
     replace: '',
@@ -42,7 +31,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'batch-applied-twice',
     mistake: 'The other nodes apply a batch again that its node has sent twice.',
-    scenario: resentBatch,
+    scenario: writes.resentBatch,
     file: machine,
     find: "} else if (verdict === 'gap' && own) {",
     replace:
@@ -51,7 +40,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'origins-not-restored',
     mistake: 'A node forgets the last batch of each node when it loads a checkpoint.',
-    scenario: clientsInCheckpoint,
+    scenario: checkpoints.clientsInCheckpoint,
     file: machine,
     find: 'this.origins.replaceWith(state.origins)',
     replace: 'undefined',
@@ -59,7 +48,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'watches-not-restored',
     mistake: 'A node forgets the watched keys when it loads a checkpoint.',
-    scenario: clientsInCheckpoint,
+    scenario: checkpoints.clientsInCheckpoint,
     file: machine,
     find: 'this.watches.replaceWith(state.watches)',
     replace: 'this.watches.replaceWith([])',
@@ -67,7 +56,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'sent-write-refused',
     mistake: 'A write that times out after it was sent is reported as not executed.',
-    scenario: lateCommit,
+    scenario: writes.lateCommit,
     file: timeOuts,
     find: 'mayTakeEffect ? outcomeUnknown : refusal',
     replace: 'refusal',
@@ -75,7 +64,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'refused-write-kept',
     mistake: 'A write that times out before it was sent stays in its batch.',
-    scenario: writeWithoutLeader,
+    scenario: writes.writeWithoutLeader,
     file: timeOuts,
     find: 'if (wasSent) batch.operations[position] = unheard(operation);',
     replace: 'if (true) batch.operations[position] = unheard(operation);',
@@ -83,7 +72,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'skipped-write-refused',
     mistake: 'A write that took effect through a snapshot is reported as not executed.',
-    scenario: writeInSnapshot,
+    scenario: writes.writeInSnapshot,
     file: timeOuts,
     find: "operation.kind === 'write' ? replyLost : tooSlow",
     replace: 'tooSlow',
@@ -91,7 +80,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'read-overtakes-write',
     mistake: 'A read does not wait for the earlier writes of its connection.',
-    scenario: readAfterWrite,
+    scenario: writes.readAfterWrite,
     file: batches,
     find: 'this.#reads.add(batch.operations, batch.formedMs, this.#writes.last);',
     replace: 'this.#reads.add(batch.operations, batch.formedMs, null);',
@@ -99,7 +88,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'write-overtakes-read',
     mistake: 'A batch does not answer the reads before it first.',
-    scenario: readBeforeWrite,
+    scenario: writes.readBeforeWrite,
     file: coordinator,
     find: 'reads.runBefore(batch.readsBefore);',
     replace: '',
@@ -107,7 +96,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'read-without-read-point',
     mistake: 'A read that got no read point is answered from the state of its node.',
-    scenario: readWhileCutOff,
+    scenario: writes.readWhileCutOff,
     file: reads,
     find: 'if (this.#waiting.length > 0) this.#ask(this.#lastId, true);',
     replace: 'this.#readyThrough = this.#lastId;\nthis.drain();',
@@ -115,7 +104,7 @@ export const sessionMutants: readonly Mutant[] = [
   {
     name: 'cluster-port-lists-all',
     mistake: 'The port for cluster clients shows the keys of all shards.',
-    scenario: keysOfShards,
+    scenario: writes.keysOfShards,
     file: 'libs/redis/redis-server/src/session/session.ts',
     find: "return this.portKind === 'cluster' ? 'redirect' : 'proxy';",
     replace: "return 'proxy';",

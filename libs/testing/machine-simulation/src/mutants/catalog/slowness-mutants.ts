@@ -1,10 +1,4 @@
-import {
-  silentProcess,
-  slowestOfSlowDisks,
-  slowFollowerServes,
-  slowLeaderHandsOver,
-  stoppedAndBusyProcess,
-} from '../../scenarios/stories/slowness.ts';
+import * as slowness from '../../scenarios/stories/slowness.ts';
 import type { Mutant } from '../mutant.ts';
 
 const hangWatch = 'apps/kiwi-server/src/shards/machine/hang-watch.ts';
@@ -15,7 +9,7 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'stopped-process-stays',
     mistake: 'A supervisor takes a process that stands still for a busy one.',
-    scenario: stoppedAndBusyProcess,
+    scenario: slowness.stoppedAndBusyProcess,
     file: hangWatch,
     find: 'this.#stillMs >= hangMs',
     replace: 'false',
@@ -23,7 +17,7 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'busy-process-is-killed',
     mistake: 'A supervisor kills a process in the middle of a slow command.',
-    scenario: stoppedAndBusyProcess,
+    scenario: slowness.stoppedAndBusyProcess,
     file: hangWatch,
     find: 'this.#stillMs >= hangMs',
     replace: 'this.#silentMs >= hangMs',
@@ -31,7 +25,7 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'slow-leader-stays',
     mistake: 'A leader with a slow disk does not hand over.',
-    scenario: slowLeaderHandsOver,
+    scenario: slowness.slowLeaderHandsOver,
     file: 'libs/raft/raft-core/src/node/core-driver.ts',
     find: 'host.leadsSlowly();',
     replace: ';',
@@ -39,7 +33,7 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'slow-member-sends-no-receipts',
     mistake: 'The clients of a member with a slow disk wait for that disk.',
-    scenario: slowFollowerServes,
+    scenario: slowness.slowFollowerServes,
     file: 'libs/raft/raft-core/src/core/log-receiver.ts',
     find: 'this.#sendReceipt(to, index);',
     replace: ';',
@@ -47,7 +41,7 @@ export const slownessMutants: readonly Mutant[] = [
   {
     name: 'slow-among-equals',
     mistake: 'A member blames its disk although those of the others are as slow.',
-    scenario: slowestOfSlowDisks,
+    scenario: slowness.slowestOfSlowDisks,
     file: diskPace,
     find: 'const lateFactor = 5;',
     replace: 'const lateFactor = 0;',
@@ -59,7 +53,7 @@ export const totalsMutants: readonly Mutant[] = [
   {
     name: 'silent-process-ignored',
     mistake: 'CLIENT LIST and CLIENT KILL succeed although a process has not answered.',
-    scenario: silentProcess,
+    scenario: slowness.silentProcess,
     file: 'libs/redis/redis-shards/src/totals/question.ts',
     find: 'if (failure === undefined) return { rows, gap: null };',
     replace: 'if (failure === undefined || rows.length >= 0) return { rows, gap: null };',

@@ -1,4 +1,4 @@
-import { clockWasAhead, expiryBeforePowerLoss, idleExpiry } from '../../scenarios/stories/time.ts';
+import * as time from '../../scenarios/stories/time.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of keys with a time to live. */
@@ -6,7 +6,7 @@ export const expiryMutants: readonly Mutant[] = [
   {
     name: 'expiry-seen-before-the-log',
     mistake: 'A read hides a key that the log has not expired, so another clock brings it back.',
-    scenario: expiryBeforePowerLoss,
+    scenario: time.expiryBeforePowerLoss,
     file: 'libs/data/state-machine/src/executor.ts',
     find: 'return this.#keyspace.clock.tickWanted;',
     replace: 'return false;',
@@ -14,7 +14,7 @@ export const expiryMutants: readonly Mutant[] = [
   {
     name: 'expiry-by-the-last-entry',
     mistake: 'A read takes the time of the last entry, and an idle leader appends none.',
-    scenario: idleExpiry,
+    scenario: time.idleExpiry,
     file: 'libs/data/state-machine/src/executor.ts',
     find: 'clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs',
     replace: 'clock.appliedMs',
@@ -33,7 +33,7 @@ export const clockMutants: readonly Mutant[] = [
   {
     name: 'log-clock-stays-ahead',
     mistake: 'Keys expire late after a leader with a clock that was ahead.',
-    scenario: clockWasAhead,
+    scenario: time.clockWasAhead,
     file: 'libs/redis/coordinator/src/clock/log-clock.ts',
     find: 'this.aheadMs <= clockLeadMaxMs',
     replace: 'true',

@@ -1,9 +1,4 @@
-import {
-  loginAtLaggingMember,
-  loginBeforeCatchingUp,
-  rightIsRemoved,
-  userInSnapshot,
-} from '../../scenarios/stories/users.ts';
+import * as users from '../../scenarios/stories/users.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that let a node decide by outdated users. */
@@ -11,7 +6,7 @@ export const userMutants: readonly Mutant[] = [
   {
     name: 'users-missing-in-snapshot',
     mistake: 'A node keeps its own users when a checkpoint replaces the state.',
-    scenario: userInSnapshot,
+    scenario: users.userInSnapshot,
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
     find: 'this.users.replaceWith(state.users)',
     replace: 'undefined',
@@ -19,7 +14,7 @@ export const userMutants: readonly Mutant[] = [
   {
     name: 'users-change-not-announced',
     mistake: 'A change of users is acknowledged before the other shards have heard of it.',
-    scenario: rightIsRemoved,
+    scenario: users.rightIsRemoved,
     file: 'libs/redis/redis-shards/src/spanning/all-shards.ts',
     find: 'if (!isError(reply)) await router.network.users.refreshEverywhere();',
     replace: '',
@@ -27,7 +22,7 @@ export const userMutants: readonly Mutant[] = [
   {
     name: 'users-login-does-not-catch-up',
     mistake: 'A node that lags refuses a user whom another node has confirmed.',
-    scenario: loginAtLaggingMember,
+    scenario: users.loginAtLaggingMember,
     file: 'libs/redis/redis-server/src/commands/connection/auth.ts',
     find: 'const isSure = user !== null && (',
     replace: 'const isSure = user === null || (',
@@ -35,7 +30,7 @@ export const userMutants: readonly Mutant[] = [
   {
     name: 'users-early-login-stays',
     mistake: 'A login with a revoked password outlasts the catching up of a restarted node.',
-    scenario: loginBeforeCatchingUp,
+    scenario: users.loginBeforeCatchingUp,
     file: 'libs/redis/redis-server/src/session/session-access.ts',
     find: 'if (password === null || !this.#hasLoggedIn) return;',
     replace: 'return;',

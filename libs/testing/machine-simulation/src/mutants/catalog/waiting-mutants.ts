@@ -1,13 +1,5 @@
-import { clientsInCheckpoint } from '../../scenarios/stories/checkpoints.ts';
-import {
-  deadWorker,
-  jobBeforeTimeOut,
-  lateUnblock,
-  popInSnapshot,
-  readerIsGivenUp,
-  waitEndsInSnapshot,
-  workerLeaves,
-} from '../../scenarios/stories/waiting.ts';
+import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
+import * as waiting from '../../scenarios/stories/waiting.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of commands that wait. */
@@ -15,7 +7,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-resolves-dollar-again',
     mistake: 'XREAD BLOCK with $ skips entries when its node submits the wait again.',
-    scenario: readerIsGivenUp,
+    scenario: waiting.readerIsGivenUp,
     file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
     find: 'outcome.waiter.args',
     replace: 'args',
@@ -23,7 +15,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-outlives-a-late-unblock',
     mistake: 'A CLIENT UNBLOCK that has timed out ends the wait only on the other members.',
-    scenario: lateUnblock,
+    scenario: waiting.lateUnblock,
     file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
     find: 'const hasEnded = this.#ended(id, ending);',
     replace: 'const hasEnded = reply !== null && this.#ended(id, ending);',
@@ -31,7 +23,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-given-up-is-forgotten',
     mistake: 'A node does not submit the waits again that the leader has given up.',
-    scenario: readerIsGivenUp,
+    scenario: waiting.readerIsGivenUp,
     file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
     find: 'else this.#host.submitAgain(blocked);',
     replace: '',
@@ -39,7 +31,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-ends-without-the-log',
     mistake: 'A client hears of its time-out before the log has ended the wait.',
-    scenario: jobBeforeTimeOut,
+    scenario: waiting.jobBeforeTimeOut,
     file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
     find: 'this.#host.timeOut(blocked.id);',
     replace:
@@ -48,7 +40,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-keeps-unclaimed-element',
     mistake: 'An element that a pop takes after its client was answered is not put back.',
-    scenario: workerLeaves,
+    scenario: waiting.workerLeaves,
     file: 'libs/redis/coordinator/src/waiting/hand-overs.ts',
     find: 'if (client.closed === true) this.#putBack(taken);',
     replace: 'if (client.closed === true) return;',
@@ -56,7 +48,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-of-the-dead-takes',
     mistake: 'A wait takes an element although its node has not shown that it is alive.',
-    scenario: deadWorker,
+    scenario: waiting.deadWorker,
     file: 'libs/data/state-machine/src/sessions/waiter-service.ts',
     find: "return this.presence.has(home) || !this.#host.features.has('reservations');",
     replace: 'return true;',
@@ -64,7 +56,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-loses-element-in-snapshot',
     mistake: 'A node does not put back what its pops took in the entries that a snapshot skips.',
-    scenario: popInSnapshot,
+    scenario: waiting.popInSnapshot,
     file: 'libs/redis/coordinator/src/coordinator.ts',
     find: 'this.handOvers.stateReplaced();',
     replace: '',
@@ -72,7 +64,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-missing-in-checkpoint',
     mistake: 'A checkpoint leaves out the waiting commands.',
-    scenario: clientsInCheckpoint,
+    scenario: checkpoints.clientsInCheckpoint,
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
     find: 'waiters: this.waiters.list(),',
     replace: 'waiters: [],',
@@ -80,7 +72,7 @@ export const waitingMutants: readonly Mutant[] = [
   {
     name: 'wait-outlives-snapshot',
     mistake: 'A client goes on waiting although a snapshot says that it was served.',
-    scenario: waitEndsInSnapshot,
+    scenario: waiting.waitEndsInSnapshot,
     file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
     find: 'this.blocked.keepOnly((id) => waiters.find(run, id) !== undefined, line);',
     replace: '',

@@ -32,7 +32,6 @@ import {
 import { ExpiryIndex } from './expiry-index.ts';
 
 const cacheLineBytes = 64;
-const warmBytesMax = 8 * cacheLineBytes;
 
 /** The entries of a table, each known by its slab and offset, with what they refer to. */
 export class Entries extends Arena {
@@ -60,26 +59,16 @@ export class Entries extends Arena {
   }
 
   /**
-   * Brings the start of an entry into the processor's cache, given the words of its bucket. The
-   * result has no meaning, but without a use the reads would be optimised away.
+   * Brings the start of an entry into the processor's cache, given the words of its bucket. It does
+   * not wait for the entry's length, so that the reads of many entries overlap. The result has no
+   * meaning, but without a use the reads would be optimised away.
    */
-  warmStart(high: number, low: number): number {
+  warm(high: number, low: number): number {
     const bytes = this.bytes[slabOf(high, low)] as Latin1Buffer;
     const at = low & offsetMask;
-    const next = at + cacheLineBytes;
-    return (bytes[at] as number) + (next < bytes.length ? (bytes[next] as number) : 0);
-  }
-
-  /** Reads on after {@link warmStart}, which has brought the length of the entry. */
-  warmRest(high: number, low: number): number {
-    const bytes = this.bytes[slabOf(high, low)] as Latin1Buffer;
-    const start = low & offsetMask;
-    const last = Math.min(entryEnd(bytes, start), start + warmBytesMax) - 1;
-    let sum = bytes[last] as number;
-    for (let at = start + 2 * cacheLineBytes; at < last; at += cacheLineBytes) {
-      sum += bytes[at] as number;
-    }
-    return sum;
+    if (at + 2 * cacheLineBytes >= bytes.length) return 0;
+    const second = bytes[at + cacheLineBytes] as number;
+    return (bytes[at] as number) ^ second ^ (bytes[at + 2 * cacheLineBytes] as number);
   }
 
   /** Writes the header and the key of a new entry. Returns its offset in the head. */

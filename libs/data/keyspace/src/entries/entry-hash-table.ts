@@ -60,20 +60,19 @@ export abstract class EntryHashTable {
     let sum = 0;
     for (let i = 0; i < count; i++) {
       const at = used[i] as number;
-      sum ^= entries.warmStart(words[at] as number, words[at + 1] as number);
-    }
-    for (let i = 0; i < count; i++) {
-      const at = used[i] as number;
-      sum ^= entries.warmRest(words[at] as number, words[at + 1] as number);
+      sum ^= entries.warm(words[at] as number, words[at + 1] as number);
     }
     used[0] = sum;
   }
 
-  /** Calls back for every entry, in an order that differs between nodes. */
-  forEachEntry(visit: (slab: number, at: number) => void): void {
+  /**
+   * Calls back for every entry, in an order that differs between nodes.
+   * @param isWarm whether the entries were read a moment ago
+   */
+  forEachEntry(visit: (slab: number, at: number) => void, isWarm = false): void {
     const { words, base } = this;
     const end = base + this.bucketCount * bucketWords;
-    this.warm();
+    if (!isWarm) this.warm();
     for (let bucket = base; bucket < end; bucket += bucketWords) {
       const low = words[bucket + 1] as number;
       if (low !== 0) visit(slabOf(words[bucket] as number, low), low & offsetMask);

@@ -99,12 +99,7 @@ export class KeyWarmer {
       const low = buckets[2 * i + 1] as number;
       // A new key needs the objects of its slot.
       if (low === 0) seen ^= table.slots[slots[i] as number]?.size ?? 0;
-      else seen ^= table.entries.warmStart(buckets[2 * i] as number, low);
-    }
-    for (let i = 0; i < count; i++) {
-      const low = buckets[2 * i + 1] as number;
-      if (low !== 0)
-        seen ^= (tables[i] as WarmedTable).entries.warmRest(buckets[2 * i] as number, low);
+      else seen ^= table.entries.warm(buckets[2 * i] as number, low);
     }
     this.seen = seen;
   }

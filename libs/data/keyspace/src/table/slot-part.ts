@@ -206,7 +206,7 @@ export class SlotPart extends EntryHashTable implements Part {
     this.forEachEntry((slab, at) => {
       const bytes = slabs[slab] as Latin1Buffer;
       if (hasFlag(bytes, at, changedFlag)) bytes[at] = (bytes[at] as number) ^ changedFlag;
-    });
+    }, true);
   }
 }
 

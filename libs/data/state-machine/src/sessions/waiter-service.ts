@@ -77,8 +77,14 @@ export class WaiterService {
     const wait = this.#host.executor.runBlocking(command, args, db, reply, false, grants);
     if (wait === null) return { waiter: null, taken: this.#keepTaken(home, name, db) };
     const waiter = this.#waiters.add({
-      ...{ node, incarnation, id, db, keys: wait.keys, args: wait.args ?? args },
-      ...(name !== '' && { name, forwarder }),
+      node,
+      incarnation,
+      forwarder: name === '' ? 0 : forwarder,
+      id,
+      name,
+      db,
+      keys: wait.keys,
+      args: wait.args ?? args,
     });
     if (grants.wanted !== null) this.#waiters.reserve(waiter, grants.wanted);
     return { waiter, timeoutMs: wait.timeoutMs };

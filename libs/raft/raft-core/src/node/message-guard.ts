@@ -100,7 +100,8 @@ export class MessageGuard {
     return null;
   }
 
-  #contradictionInEntries({ term, prevLogIndex, ...request }: AppendRequest): string | null {
+  #contradictionInEntries(request: AppendRequest): string | null {
+    const { term, prevLogIndex } = request;
     if (!isCount(prevLogIndex) || !isCount(request.commitIndex)) return 'it has no valid position';
     let [lastIndex, lastTerm] = [prevLogIndex, request.prevLogTerm];
     for (const entry of request.entries) {

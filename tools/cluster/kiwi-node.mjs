@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { delimiter, dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -11,16 +12,11 @@ export function serverMainOf(checkout) {
   return resolve(checkout, 'apps/kiwi-server/dist/main.js');
 }
 
-/**
- * The flags of the target `serve`. Long-lived data is outside the heap, and a small young
- * generation stays in the processor's caches.
- */
-const engineFlags = ['--max-semi-space-size=8'];
-/**
- * Also like `serve`: where Linux supports it on request (`madvise`), the large memory ranges with
- * keys and values use huge pages.
- */
-const engineEnvironment = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
+/** What releases up to a0638ac asked their users to set. The command now does that itself. */
+const tuningOf = (env) => ({
+  GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
+  NODE_OPTIONS: `${env.NODE_OPTIONS ?? ''} --max-semi-space-size=8`,
+});
 
 /** Builds the server as users get it. Does almost nothing when everything is up to date. */
 export function buildServer() {
@@ -48,16 +44,18 @@ export function memberFlags(id, members, dataDirectory) {
 
 /**
  * Starts a node in its own process group. Ctrl-C in a terminal signals the whole group, and a node
- * must receive only the signal from this tool, not a second one from the terminal. Unless
- * it is `tuned`, Node.js gets no flags, as when a user types `kiwi serve`.
+ * must receive only the signal from this tool, not a second one from the terminal. It starts as
+ * when a user types `kiwi serve`. An older release may be `tuned` too.
  */
 export function startNode(flags, options = {}) {
   const { env = process.env, stdio = ['ignore', 'pipe', 'pipe'], checkout = root } = options;
-  const [ownFlags, ownEnvironment] =
-    options.tuned === false ? [[], {}] : [engineFlags, engineEnvironment];
-  return spawn(process.execPath, [...ownFlags, serverMainOf(checkout), ...flags], {
+  const main = serverMainOf(checkout);
+  // The compiler does not make the file executable.
+  const [, interpreter] = /^#!(?:\/usr\/bin\/env )?(.*)/.exec(readFileSync(main, 'utf8'));
+  const PATH = [dirname(process.execPath), env.PATH].join(delimiter);
+  return spawn(interpreter, [main, ...flags], {
     stdio,
-    env: { ...ownEnvironment, ...env },
+    env: { ...env, ...(options.tuned && tuningOf(env)), PATH },
     detached: true,
   });
 }

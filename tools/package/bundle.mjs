@@ -79,4 +79,8 @@ export async function bundleServer(folder) {
     outdir: folder,
     splitting: true,
   });
+  // The bundler keeps the first line of the program, but drops those that the shell must run.
+  const [launcher] = /^#!.*\n(?:\/\/usr.*\n)+/.exec(readFileSync(join(server, 'main.js'), 'utf8'));
+  const program = join(folder, 'kiwi.js');
+  writeFileSync(program, launcher + readFileSync(program, 'utf8').replace(/^#!.*\n/, ''));
 }

@@ -40,11 +40,9 @@ export async function measureExport(trial) {
 }
 
 export async function measureTransfer(trial) {
-  const { node, flags, options } = trial;
+  const { node, flags } = trial;
   const peer = await trial.add('peer', (port, path) =>
-    Server.node(port, path, [...joinFlags(2, port, node.port, path), ...flags], {
-      tuned: options.tuned,
-    }),
+    Server.node(port, path, [...joinFlags(2, port, node.port, path), ...flags]),
   );
   try {
     peer.launch();
@@ -118,8 +116,8 @@ async function reportPeaks(trial, what, processes, action) {
 }
 
 /** Starts `kiwi` with these arguments. `ended` rejects if it fails. */
-function runCommand({ variables, options, cleanup }, args) {
-  const child = startNode(args, { env: { ...process.env, ...variables }, tuned: options.tuned });
+function runCommand({ variables, cleanup }, args) {
+  const child = startNode(args, { env: { ...process.env, ...variables } });
   cleanup(() => endProcess(child, 0));
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));

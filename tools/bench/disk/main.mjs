@@ -39,7 +39,6 @@ const definition = {
   },
   switches: {
     'without-kvrocks': 'leave Kvrocks out',
-    tuned: 'start Kiwi with the flags for Node.js from docs/performance.md',
   },
 };
 

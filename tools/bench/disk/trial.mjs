@@ -52,8 +52,9 @@ export class Trial {
   }
 
   async startKiwi(name, flags, checkout = undefined) {
-    const launch = { tuned: this.options.tuned, checkout };
-    const server = await this.add(name, (port, path) => Server.kiwi(port, path, flags, launch));
+    const server = await this.add(name, (port, path) =>
+      Server.kiwi(port, path, flags, { checkout }),
+    );
     await server.start();
     return server;
   }

@@ -79,6 +79,12 @@ export class EmptyProject {
     return startChild(process.execPath, [file, ...args], { cwd: this.folder, env: environment });
   }
 
+  /** Starts a command of an installed package, as a shell does. */
+  startCommand(name: string, args: readonly string[]): RunningProgram {
+    const command = join(this.folder, 'node_modules', '.bin', name);
+    return startChild(command, args, { cwd: this.folder, env: environment });
+  }
+
   remove(): Promise<void> {
     return rm(this.folder, { recursive: true, force: true });
   }

@@ -32,13 +32,20 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
 
   it('serves clients, runs scripts, and shows its status', async () => {
     const [port = 0] = await freePorts(1);
-    const server = project.start(program, ['serve', `--port=${port}`, '--data-dir=./data']);
+    const server = project.startCommand('kiwi', ['serve', `--port=${port}`, '--data-dir=./data']);
     let output = '';
     server.stdout.on('data', (chunk: Buffer) => void (output += chunk.toString()));
     await waitUntil(
       () => output,
       () => output.includes('Connect:'),
     );
+
+    // The command has tuned Node.js within its own process, whatever the version.
+    if (process.platform === 'linux') {
+      const ofProcess = (file: string) => readFileSync(`/proc/${server.pid}/${file}`, 'utf8');
+      expect(ofProcess('cmdline')).toContain('--max-semi-space-size=8');
+      expect(ofProcess('environ')).toContain('GLIBC_TUNABLES=glibc.malloc.hugetlb=1');
+    }
 
     const client = await RespClient.connect({ port });
     expect(plainReply(await client.command('SET', 'greeting', 'hello'))).toBe('OK');

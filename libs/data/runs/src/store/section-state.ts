@@ -8,6 +8,7 @@ import type { Outcome } from '../reading/run-lookup.ts';
 import { Merger } from '../records/merger.ts';
 import { compare, positionOf } from '../records/record-view.ts';
 import type { Position, RecordView, Room, StoredRecord } from '../records/record-view.ts';
+import type { PlaceRange } from '../writing/discarded-ranges.ts';
 import type { StoreCore } from './store-core.ts';
 
 const gapsMax = 4;
@@ -62,6 +63,9 @@ export class SectionState {
   active: Memtable;
   /** The changes before the open cut. It is empty between cuts. */
   frozen: Memtable;
+  /** The ranges that were discarded since the last cut began, and those of the open cut. */
+  discards: PlaceRange[] = [];
+  frozenDiscards: readonly PlaceRange[] = [];
   stacks = noStacks;
   isDropped = false;
   readonly #core: StoreCore;
@@ -131,14 +135,16 @@ export class SectionState {
 
   freeze(): void {
     [this.active, this.frozen] = [this.frozen, this.active];
+    [this.discards, this.frozenDiscards] = [[], this.discards];
   }
 
   /** Undoes `freeze`. It costs as much as the writes since then. */
   thaw(): void {
+    this.discards = this.discards.concat(this.frozenDiscards);
     if (this.frozen.isEmpty) return;
     this.frozen.absorb(this.active);
     this.active.release();
-    this.freeze();
+    [this.active, this.frozen] = [this.frozen, this.active];
   }
 
   #merger(stack: Stack, from: Position, to: Position | null, mode: ReadMode): Merger {

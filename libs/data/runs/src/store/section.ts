@@ -43,6 +43,15 @@ export class Section {
   }
 
   /**
+   * Gives up all records with a place in `[from, to)`. The caller never uses them again, and
+   * discards none twice. The next cut drops the pages within the range unread, and copies those
+   * across its ends. Until then, reads may still find the records.
+   */
+  discard(from: number, to: number): void {
+    this.#state.discards.push([from, to]);
+  }
+
+  /**
    * Visits the records from a position on, in order, while `visit` returns true. `visit` must not
    * call the store. A `PageMiss` may follow some visits: go on behind the last visited record, at
    * its place and `key + '\0'`.

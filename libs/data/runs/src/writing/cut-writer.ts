@@ -1,7 +1,7 @@
 import type { BlockReader } from '../format/block.ts';
 import type { Page } from '../format/page.ts';
 import { bytesOf, firstPlaceOf, lastPlaceOf, rangeOf, runOf } from '../format/stack.ts';
-import type { Extent, Stack } from '../format/stack.ts';
+import type { Extent, Run, Stack } from '../format/stack.ts';
 import { Summary } from '../format/summary.ts';
 import type { RunLimits } from '../limits.ts';
 import type { Memtable } from '../memtable/memtable.ts';
@@ -12,8 +12,11 @@ import { allocate } from '../records/bytes.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
 import { Merger } from '../records/merger.ts';
 import type { Cursor } from '../records/merger.ts';
+import { beforeAll } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
 import type { Counters } from '../statistics.ts';
+import { DiscardedRanges } from './discarded-ranges.ts';
+import type { PlaceRange } from './discarded-ranges.ts';
 import { chooseDepths } from './merge-policy.ts';
 import type { Demand } from './merge-policy.ts';
 import { RunOutput } from './run-writer.ts';
@@ -69,6 +72,7 @@ const recordOverheadBytes = 9;
 export interface FrozenSection {
   readonly stacks: readonly Stack[];
   readonly frozen: Memtable;
+  readonly frozenDiscards: readonly PlaceRange[];
 }
 
 export interface CutWriterOptions {
@@ -87,6 +91,7 @@ export interface CutWriterOptions {
 interface Job extends Demand, Stack {
   readonly memtable: Memtable;
   readonly range: [Position, Position | null];
+  readonly discarded: DiscardedRanges;
   /** How many runs are merged with the flushed records. */
   depth: number;
   result: readonly Stack[];
@@ -116,7 +121,10 @@ export class CutWriter {
     chooseDepths(jobs, limits).forEach((depth, index) => ((jobs[index] as Job).depth = depth));
 
     const busy = jobs
-      .filter(({ depth, flushed }) => depth > 0 || flushed.records > 0)
+      .filter(
+        ({ depth, flushed, runs, discarded }) =>
+          depth > 0 || flushed.records > 0 || runs.some((run) => discarded.touches(run)),
+      )
       .sort((a, b) => lifetimeOf(a) - lifetimeOf(b));
     let leftBytes = busy.reduce((sum, job) => sum + inputBytesOf(job), 0);
     let lifetime = 0;
@@ -153,29 +161,35 @@ export class CutWriter {
     }
   }
 
-  async #plan({ stacks, frozen: memtable }: FrozenSection): Promise<Job[]> {
+  async #plan(section: FrozenSection): Promise<Job[]> {
     const { pace, check } = this.#options;
+    const memtable = section.frozen;
+    const discarded = new DiscardedRanges(section.frozenDiscards);
+    const stacks = discarded.trim(section.stacks);
     const jobs: Job[] = [];
     for (const [index, stack] of stacks.entries()) {
       check();
       const range = rangeOf(stacks, index);
-      const cursor = memtable.cursor(...range);
+      const cursor = discarded.skipping(memtable.cursor(...range));
       const flushed = { bytes: 0, records: 0, tombstones: 0 };
       while (measure(cursor, flushed)) {
         if (pace.over) await pace.yield();
         check();
       }
-      jobs.push({ ...stack, memtable, range, flushed, depth: 0, result: [stack] });
+      jobs.push({ ...stack, memtable, range, discarded, flushed, depth: 0, result: [stack] });
       if (pace.over) await pace.yield();
     }
     return jobs;
   }
 
-  async #merge({ separator, runs, depth, memtable, range }: Job): Promise<Stack[]> {
+  async #merge({ separator, runs, depth, memtable, range, discarded }: Job): Promise<Stack[]> {
     const { limits, counters, read, check } = this.#options;
-    check();
     const merged = runs.slice(0, depth);
-    const older = runs.slice(depth);
+    const older: Run[] = [];
+    for (const run of runs.slice(depth)) {
+      older.push(...(await discarded.clean(run, (some) => this.#copy(some, discarded))));
+    }
+    check();
     const cursors = merged.map((run, index) => {
       const feed = (this.#feeds[index] ??= new MergeFeed(read));
       // A run that shares its pages must not read much beyond its own part of them.
@@ -183,7 +197,9 @@ export class CutWriter {
       return new RunCursor(run, range[0], feed);
     });
     const pages = await this.#output.write({
-      records: new Merger([memtable.cursor(...range), ...cursors]),
+      records: new Merger(
+        [memtable.cursor(...range), ...cursors].map((one) => discarded.skipping(one)),
+      ),
       load: async () => void (await Promise.all(this.#feeds.map((feed) => feed.load()))),
       older: [Math.min(...older.map(firstPlaceOf)), Math.max(...older.map(lastPlaceOf))],
     });
@@ -191,6 +207,18 @@ export class CutWriter {
     this.#fileBytes += bytesOf(pages);
     if (older.length === 0) return splitRun(separator, pages, limits);
     return [{ separator, runs: pages.length === 0 ? older : [runOf(pages), ...older] }];
+  }
+
+  /** Writes the records and tombstones of some pages again, without the discarded ones. */
+  #copy(run: Run, discarded: DiscardedRanges): Promise<Page[]> {
+    const { limits, read } = this.#options;
+    const feed = (this.#feeds[0] ??= new MergeFeed(read));
+    feed.readBytes = limits.readAheadBytes;
+    return this.#output.write({
+      records: new Merger([discarded.skipping(new RunCursor(run, beforeAll, feed))]),
+      load: async () => feed.load(),
+      older: [-Infinity, Infinity],
+    });
   }
 
   async #separate(followingBytes: number): Promise<void> {

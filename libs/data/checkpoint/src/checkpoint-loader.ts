@@ -1,8 +1,9 @@
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { convertToRuns, isRunsHeader, KeyspaceLoader, openRuns } from '@kiwi/keyspace';
-import type { DiskSettings, Keyspace, LoadedKeyspace, NamedPages } from '@kiwi/keyspace';
+import type { DiskSettings, Keyspace, LoadedKeyspace, NamedPages, Revision } from '@kiwi/keyspace';
 import type { PageSink } from '@kiwi/runs';
+import { revisionOf } from '@kiwi/state-machine';
 import type { StoredUpload } from '@kiwi/state-machine';
 import type {
   CheckpointFiles,
@@ -77,7 +78,7 @@ export class CheckpointLoader {
 
   /** Makes a checkpoint of parts of about this size the current one, as runs. */
   async convert(
-    { release, snapshot, uploads }: CheckpointMeta,
+    { release, snapshot, uploads, features }: CheckpointMeta,
     conversion: Pick<Conversion, 'source' | 'files' | 'slices'>,
     totalBytes: number,
   ): Promise<void> {
@@ -90,8 +91,9 @@ export class CheckpointLoader {
       status.pageLoaded(bytes);
       this.#tellProgress(progress);
     };
+    const [settings, revision] = [keyspace.diskSettings, revisionOf(features)];
     try {
-      await convertCheckpoint({ ...conversion, uploads, settings: keyspace.diskSettings, onRead });
+      await convertCheckpoint({ ...conversion, uploads, revision, settings, onRead });
     } catch (error) {
       throw namingRelease(error, release);
     }
@@ -153,6 +155,8 @@ export interface Conversion {
   };
   /** The uploads that the source's metadata lists. */
   readonly uploads: readonly UploadHead[];
+  /** The revision of the source's state. */
+  readonly revision: Revision;
   readonly files: CheckpointFiles;
   readonly settings: DiskSettings;
   readonly slices: Slices;
@@ -165,13 +169,13 @@ export interface Conversion {
  * commit, so a crash or an error leaves the old one in force.
  */
 async function convertCheckpoint(conversion: Conversion): Promise<void> {
-  const { source, uploads, files, settings, slices, onRead } = conversion;
+  const { source, uploads, revision, files, settings, slices, onRead } = conversion;
   const pages = source.openPages();
   let writer: CheckpointWriter | null = null;
   try {
     writer = await files.begin();
     await dropAll(files, writer);
-    const from = { header: source.header, pages: reporting(pages, onRead) };
+    const from = { header: source.header, pages: reporting(pages, onRead), revision };
     const header = await convertToRuns(from, separating(writer), slices, settings);
     for (const upload of await readUploads(uploads, pages)) {
       for (const { key, data } of pagesOf(upload)) await writer.put(key, data);

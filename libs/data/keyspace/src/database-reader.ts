@@ -16,7 +16,7 @@ import { keyUsage } from './table/key-usage.ts';
 import { drawKey, sampleExpiringKeys, sampleKeys } from './table/random-key.ts';
 import { heapKeyBytes, heapValueBytes } from './table/table-memory.ts';
 import type { Table } from './table/table.ts';
-import { codecWithTag } from './types/value-types.ts';
+import { lengthOf, typeWithTag } from './types/value-types.ts';
 import { typeOf } from './value.ts';
 import type { ReadonlyValue, Value, ValueType } from './value.ts';
 
@@ -238,14 +238,55 @@ export class DatabaseReader {
     return deadlineMs <= this.clock.nowMs && !this.clock.keepsExpired;
   }
 
+  /** Works like {@link has}, but counts as a hit or a miss, as in EXISTS and TTL. */
+  inspect(key: string): boolean {
+    const exists = this.has(key);
+    if (exists) this.lookups.hits += this.lookups.weight;
+    else this.missed(key);
+    return exists;
+  }
+
+  /** Works like {@link inspect}, but counts as an access too. */
+  touch(key: string): boolean {
+    const exists = this.inspect(key);
+    if (exists) this.accessed(this.expected.slotOf(key), key);
+    return exists;
+  }
+
+  /** The type of a visible key. It loads no large value, and does not count as an access. */
+  typeOf(key: string): ValueType | undefined {
+    if (!this.has(key)) return undefined;
+    const tag = storedOf(this.table)?.unloadedValue?.tag;
+    return tag === undefined ? typeOf(this.table.valueOf(key)) : typeWithTag(tag);
+  }
+
   /**
-   * Works like {@link peek}, but counts as a hit or a miss. Commands that ask about a key use it.
+   * The number of visible elements, or of a string's bytes: 0 without the key, and null if it has
+   * another type. It counts like {@link lookup}, and loads a large value only if its record cannot
+   * tell.
    */
-  inspect(key: string): ReadonlyValue | undefined {
-    const value = this.peek(key);
-    if (value === undefined) this.missed(key);
-    else this.lookups.hits += this.lookups.weight;
-    return value;
+  lookupLength(key: string, type: ValueType): number | null {
+    if (!this.touch(key)) return 0;
+    const unloaded = storedOf(this.table)?.unloadedValue ?? null;
+    if (unloaded !== null) {
+      if (typeWithTag(unloaded.tag) !== type) return null;
+      if (unloaded.length !== undefined && !this.hasPassed(unloaded.fieldMs))
+        return unloaded.length;
+    }
+    const value = this.table.valueOf(key);
+    if (typeOf(value) !== type) return null;
+    const isHash = typeof value === 'object' && value.type === 'hash';
+    return isHash ? this.visibleHash(value).size : lengthOf(value);
+  }
+
+  /**
+   * The elements of a visible collection, for statistics; otherwise 0. It loads no large value, and
+   * takes Infinity for one whose record cannot tell.
+   */
+  estimatedElements(key: string): number {
+    if ((this.typeOf(key) ?? 'string') === 'string') return 0;
+    const unloaded = storedOf(this.table)?.unloadedValue ?? null;
+    return unloaded === null ? lengthOf(this.table.valueOf(key)) : (unloaded.length ?? Infinity);
   }
 
   /** Whether the key exists. Does not count as an access. */
@@ -260,10 +301,10 @@ export class DatabaseReader {
 
   /** The fields of a hash that have expired but are not deleted yet. */
   overdueFields(key: string): readonly string[] {
-    const hash = this.peek(key);
-    const { nowMs, keepsExpired } = this.clock;
-    if (typeof hash !== 'object' || hash.type !== 'hash' || keepsExpired) return [];
-    if (hash.firstDeadline > nowMs) return [];
+    if (!this.has(key) || !this.hasPassed(this.table.cursor.firstDeadlineMs)) return [];
+    const hash = this.table.valueOf(key);
+    const { nowMs } = this.clock;
+    if (typeof hash !== 'object' || hash.type !== 'hash') return [];
     const fields: string[] = [];
     hash.forEach((_, field) => {
       if ((hash.deadlineOf(field) ?? Infinity) <= nowMs) fields.push(field);
@@ -362,12 +403,9 @@ export class DatabaseReader {
     return this.listener !== null;
   }
 
-  /** The type of a visible key, without loading a large value. Undefined while nobody listens. */
+  /** Works like {@link typeOf}, but returns undefined while nobody listens. */
   typeForEvents(key: string): ValueType | undefined {
-    if (this.listener === null || !this.has(key)) return undefined;
-    const tag = storedOf(this.table)?.unloadedValue?.tag;
-    if (tag === undefined) return typeOf(this.table.valueOf(key));
-    return tag === 0 ? 'string' : codecWithTag(tag).type;
+    return this.listener === null ? undefined : this.typeOf(key);
   }
 
   /**

@@ -37,4 +37,4 @@ export type { Steps } from './pages/steps.ts';
 export type { ContentCursor, ContentText, ContentVisitor } from './types/content-visitor.ts';
 export { heldKeys, nextFilledSlot } from './held-keys.ts';
 export type { HeldKey } from './held-keys.ts';
-export { elementsOf, visitContent } from './types/value-types.ts';
+export { visitContent } from './types/value-types.ts';

@@ -82,6 +82,7 @@ export class Keyspace {
     for (const { open } of this.#tables) open.close();
     this.#revision = rules;
     this.#tracker.isCompact = rules >= revision.third;
+    this.#tracker.revision = rules;
   }
 
   /** The records on disk. It is null while all keys are in memory. */
@@ -375,6 +376,7 @@ export class Keyspace {
   replaceWith(loaded: LoadedKeyspace): void {
     this.#cut = null;
     loaded.tracker.isCompact = this.#tracker.isCompact;
+    loaded.tracker.revision = this.#revision;
     for (const { contents } of this.databases)
       loaded.tracker.dropped.add(contents.entries.usedBytes);
     this.#tracker = loaded.tracker;

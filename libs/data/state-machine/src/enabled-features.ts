@@ -14,6 +14,12 @@ export function featureOfRevision(rules: Revision): LogFeature | undefined {
   return revisionFeatures.find(([, begun]) => begun === rules)?.[0];
 }
 
+/** The revision that these features enable. */
+export function revisionOf(features: readonly LogFeature[]): Revision {
+  const newest = revisionFeatures.findLast(([feature]) => features.includes(feature));
+  return newest?.[1] ?? revision.first;
+}
+
 /**
  * The log features that an entry has enabled, part of the replicated state. They stay enabled
  * whichever members are away, and they decide the revision of the rules that commands follow.
@@ -46,8 +52,7 @@ export class EnabledFeatures {
   /** Restores the features of a checkpoint. */
   replaceWith(features: readonly LogFeature[]): void {
     this.#features = new Set(features);
-    const newest = revisionFeatures.findLast(([feature]) => this.has(feature));
-    this.#keyspace.revision = newest?.[1] ?? revision.first;
+    this.#keyspace.revision = revisionOf(features);
     this.#keyspace.hasSizeLimits = this.has('sizeLimits');
   }
 }

@@ -23,7 +23,7 @@ export type { BatchCommand, UploadChunk } from './batches/batch-commands.ts';
 export type { Continuation } from './entry/entry-queue.ts';
 export type { ScriptOrder } from './entry/control-entries.ts';
 export type { ApplyPosition } from './faults/apply-position.ts';
-export { featureOfRevision } from './enabled-features.ts';
+export { featureOfRevision, revisionOf } from './enabled-features.ts';
 export { isLogFeature, logFeatures, logFeaturesOfShards } from '@kiwi/commands';
 export type { LogFeature } from '@kiwi/commands';
 export { ClusterIdentity } from './cluster-identity.ts';

@@ -14,6 +14,7 @@ import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { hashCommand, oneKey } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { hashAt } from './hash-at.ts';
 
 const ofOneField = {
@@ -131,9 +132,7 @@ export const hlen = hashCommand({
   summary: 'Returns the number of fields of a hash.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(hashAt(db, args[1] as string)?.size ?? 0);
-  },
+  ...lengthReader('hash'),
 });
 
 function writeRandomFields(

@@ -5,6 +5,7 @@ import { perElement } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, noSuchKey, syntaxError } from '../table/command-error.ts';
 import { listCommand, oneKey } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { deleteEmptyList, listAt, listForWrite } from './list-at.ts';
 
 export const lindex = listCommand({
@@ -256,5 +257,5 @@ export const llen = listCommand({
   summary: 'Returns the number of elements of a list.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => reply.integer(listAt(db, args[1] as string)?.size ?? 0),
+  ...lengthReader('list'),
 });

@@ -7,6 +7,7 @@ import {
 } from '../generic/iteration/scan-arguments.ts';
 import { perPage } from '../limits/work.ts';
 import { oneKey, setCommand } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { setAt } from './set-at.ts';
 
 export const smembers = setCommand({
@@ -37,9 +38,7 @@ export const scard = setCommand({
   summary: 'Returns the number of members of a set.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(setAt(db, args[1] as string)?.size ?? 0);
-  },
+  ...lengthReader('set'),
 });
 
 const common = {

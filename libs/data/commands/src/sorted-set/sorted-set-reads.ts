@@ -15,6 +15,7 @@ import { integerArgument, wrongArgumentCount } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { CommandContext, DataCommand } from '../table/command.ts';
 import { oneKey, sortedSetCommand } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { rangeArgument } from './range-bounds.ts';
 import type { RangeKind } from './range-bounds.ts';
 import { writeElement, writeElementCount, writeScore } from './score-reply.ts';
@@ -131,9 +132,7 @@ export const zcard = sortedSetCommand({
   summary: 'Returns the number of elements of a sorted set.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(sortedSetAt(db, args[1] as string)?.size ?? 0);
-  },
+  ...lengthReader('zset'),
 });
 
 function writeRandomElements(

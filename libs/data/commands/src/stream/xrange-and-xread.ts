@@ -12,6 +12,7 @@ import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext, CommandHandler } from '../table/command.ts';
 import { oneKey, streamCommand } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { idArgument, intervalEnd, intervalStart } from './id-arguments.ts';
 import { namesBlock, readArguments, streamKeys, withIds } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
@@ -79,9 +80,7 @@ export const xlen = streamCommand({
   summary: 'Returns the number of entries in a stream.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(streamAt(db, args[1] as string)?.length ?? 0);
-  },
+  ...lengthReader('stream'),
 });
 
 const newOnlyInGroups = new CommandError(

@@ -2,8 +2,9 @@ import { wrongType } from '../table/command-error.ts';
 import { deadlineArgument, setDeadlineOrDelete } from '../table/arguments.ts';
 import { keyAt, oneKey, stringCommand } from '../table/definition.ts';
 import { deadlineEffect } from '../table/effects.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { parseExtendedOptions } from './extended-options.ts';
-import { bytesOf, storedStringAt, stringAt } from './string-value.ts';
+import { stringAt } from './string-value.ts';
 
 export const get = stringCommand({
   name: 'get',
@@ -56,9 +57,7 @@ export const strlen = stringCommand({
   summary: 'Returns the length of the string at a key in bytes.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(bytesOf(storedStringAt(db, args[1] as string)));
-  },
+  ...lengthReader('string'),
 });
 
 export const getex = stringCommand({

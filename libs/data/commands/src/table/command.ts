@@ -322,7 +322,7 @@ export interface DataCommand extends CommandInfo {
   readonly work: Work | 'constant';
   /**
    * What a node with data on disk reads before a call. By default, it reads the keys with their
-   * values. A command that replaces or removes them needs no values.
+   * values. A command that replaces or removes them, or only asks about them, needs no values.
    */
   readonly prefetch?: 'withoutValues' | ((db: Database, args: readonly string[]) => Prefetch);
   /** Refuses a call that needs too much memory. Default: the check of `grownKeysOf`. */

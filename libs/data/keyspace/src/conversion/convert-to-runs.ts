@@ -17,6 +17,7 @@ import type { Steps } from '../pages/steps.ts';
 import { LargeValue } from '../reading/large-value.ts';
 import type { NamedPages, StoredKey } from '../reading/large-value.ts';
 import { describeCheckpoint, readKeys } from '../reading/read-keys.ts';
+import type { Revision } from '../revision.ts';
 import { KeyCounts } from '../table/key-counts.ts';
 import type { Value } from '../value.ts';
 
@@ -51,10 +52,11 @@ export function needsConversion(
  * Writes the keys of a checkpoint as runs, and resolves with their header. It holds a share of the
  * budget in memory, and one large value other than a long list or stream.
  *
+ * @param from the checkpoint, with the revision of its state
  * @param sink must have no pages of runs
  */
 export async function convertToRuns(
-  from: { readonly header: Uint8Array; readonly pages: NamedPages },
+  from: { readonly header: Uint8Array; readonly pages: NamedPages; readonly revision?: Revision },
   sink: PageSink,
   pace: ConversionPace,
   { memoryBytes, defaultBytes, limits = {} }: DiskSettings,
@@ -63,7 +65,7 @@ export async function convertToRuns(
   const shareBytes = (memoryBytes ?? defaultBytes) * spillShare;
   const spillBytes = Math.min(Math.max(shareBytes, spillBytesMin), spillBytesMax);
   const runs = new RunBuilder({ limits });
-  const tables = databases.map(({ tableId }) => new TableBuilder(runs, tableId));
+  const tables = databases.map(({ tableId }) => new TableBuilder(runs, tableId, from.revision));
   const keepUp = async (): Promise<void> => {
     if (runs.dirtyBytes >= 2 * spillBytes) await runs.spill(sink, pace);
     if (pace.over) await pace.yield();
@@ -114,10 +116,12 @@ class TableBuilder implements TableSummary {
   readonly #parts: Sink;
   readonly #record = new KeyRecord();
   readonly #inline = Buffer.alloc(inlineTextMax) as Latin1Buffer;
+  readonly #revision: Revision | undefined;
   #partWriter: PartWriter | null = null;
 
-  constructor(runs: RunBuilder, tableId: number) {
+  constructor(runs: RunBuilder, tableId: number, rules: Revision | undefined) {
     const names = sectionsOf(tableId);
+    this.#revision = rules;
     this.tableId = tableId;
     this.#keys = runs.section(names.keys);
     this.#firstDeadlines = runs.section(names.firstDeadlines);
@@ -182,6 +186,6 @@ class TableBuilder implements TableSummary {
   #largeRecordOf(value: HeapValue, deadlineMs: number): KeyRecord {
     const id = ++this.lastLargeId;
     (this.#partWriter ??= new PartWriter()).writeValue(this.#parts, id, value);
-    return this.#record.setLarge(deadlineMs, referenceTo(id, value));
+    return this.#record.setLarge(deadlineMs, referenceTo(id, value), this.#revision);
   }
 }

@@ -104,7 +104,11 @@ export class ChangedKeys {
     const { heapValue } = cursor;
     if (large !== null) this.#large.claimUnloaded(key, large);
     else if (heapValue !== null) {
-      record.setLarge(record.deadlineMs, this.#large.claim(key, heapValue));
+      record.setLarge(
+        record.deadlineMs,
+        this.#large.claim(key, heapValue),
+        this.#table.tracker.revision,
+      );
       // Its leaves may have moved to the cache of leaves.
       if (typeof heapValue === 'object') this.#table.memory.willChange(heapValue);
     }

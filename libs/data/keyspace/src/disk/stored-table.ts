@@ -117,7 +117,9 @@ export class StoredTable {
   /** Where the value of the key at the cursor is, if it is large and not loaded. Otherwise null. */
   get unloadedValue(): LargeReference | null {
     const { cursor } = this.table;
-    return cursor.kind === storedKind ? readLargeReference(cursor.bytes, cursor.valueStart) : null;
+    if (cursor.kind !== storedKind) return null;
+    const { bytes, valueStart, room } = cursor;
+    return readLargeReference(bytes, valueStart, valueStart + room);
   }
 
   /** Loads that value. Other keys may leave memory first. */

@@ -3,6 +3,8 @@ import { DroppedMemory } from '../arena/slab-memory.ts';
 import { Entries } from '../entries/entries.ts';
 import { piecesPerStep } from '../pages/steps.ts';
 import type { Steps } from '../pages/steps.ts';
+import { newestRevision } from '../revision.ts';
+import type { Revision } from '../revision.ts';
 import type { Collection } from '../value.ts';
 import { SlotPart } from './slot-part.ts';
 import { Slot } from './slot.ts';
@@ -30,6 +32,8 @@ export class ChangeTracker implements PartTracker {
   readonly hashSeed: number;
   /** Whether the third revision applies: small values are packed, and keys have no ranks. */
   isCompact = true;
+  /** The revision in force. It says which forms of records all members can read. */
+  revision: Revision = newestRevision;
   readonly dropped = new DroppedMemory();
   epoch = 1;
   /** The epoch that the current cut writes; 0 without a cut. */

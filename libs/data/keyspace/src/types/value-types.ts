@@ -52,6 +52,12 @@ export function elementsOf(value: ValueOfType<ValueType>): number {
   return (valueTypes[value.type] as TypeInKeyspace<ValueType>).elements(value);
 }
 
+/** The number of elements, or of a string's bytes. */
+export function lengthOf(value: ReadonlyValue): number {
+  if (typeof value !== 'object') return String(value).length;
+  return value.type === 'string' ? value.length : elementsOf(value);
+}
+
 /**
  * Shows a page of a value's content to a visitor. All digests are built on it. A page depends on
  * what clients can see of the value, never on its form in memory.
@@ -81,6 +87,11 @@ export function codecWithTag(tag: number): CollectionCodec {
     throw new UnknownFormat(`it holds a value of type ${tag}, which this release does not know`);
   }
   return codec;
+}
+
+/** The type of a large value, whose tag is 0 if it is a plain string. */
+export function typeWithTag(tag: number): ValueType {
+  return tag === 0 ? 'string' : codecWithTag(tag).type;
 }
 
 /** @throws MalformedPage if the parts do not fit together */

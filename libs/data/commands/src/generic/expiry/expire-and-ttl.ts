@@ -110,6 +110,7 @@ const setsDeadline = {
   complexity: 'O(1)',
   changesOnlyDeadline: true,
   work: 'constant',
+  prefetch: 'withoutValues',
 } as const;
 
 export const expire = genericCommand({
@@ -167,6 +168,7 @@ export const persist = genericCommand({
   complexity: 'O(1)',
   work: 'constant',
   changesOnlyDeadline: true,
+  prefetch: 'withoutValues',
   handler: ({ db }, args, reply) => {
     const key = args[1] as string;
     const hadDeadline = db.clearDeadline(key);
@@ -185,7 +187,7 @@ const noDeadline = -1;
 function deadlineReader(measure: (deadlineMs: number, nowMs: number) => number): CommandHandler {
   return ({ db, nowMs }, args, reply) => {
     const key = args[1] as string;
-    if (db.inspect(key) === undefined) return reply.integer(noKey);
+    if (!db.inspect(key)) return reply.integer(noKey);
     const deadlineMs = db.deadline(key);
     reply.integer(deadlineMs === null ? noDeadline : asInt64(measure(deadlineMs, nowMs)));
   };
@@ -211,6 +213,7 @@ const readsDeadline = {
   keys: oneKey('RO', 'access'),
   complexity: 'O(1)',
   work: 'constant',
+  prefetch: 'withoutValues',
 } as const;
 
 export const ttl = genericCommand({

@@ -1,4 +1,4 @@
-import { prefetchPage, typeOf } from '@kiwi/keyspace';
+import { prefetchPage } from '@kiwi/keyspace';
 import { ReplyBudget } from '../../limits/size-budget.ts';
 import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
@@ -28,11 +28,9 @@ export const scan = genericCommand({
     const cursor = scanCursor(args[1] as string);
     const { count, matches, type } = scanOptions(args, 2, true);
     const page = db.scan(cursor, count);
-    const found = page.keys.filter((key) => {
-      if (!matches(key)) return false;
-      const value = type === null ? undefined : db.lookup(key);
-      return value === undefined ? type === null : typeOf(value).toLowerCase() === type;
-    });
+    const found = page.keys.filter(
+      (key) => matches(key) && (type === null || db.typeOf(key)?.toLowerCase() === type),
+    );
     beginPage(reply, page.next, found.length);
     for (const key of found) reply.bulk(key);
   },

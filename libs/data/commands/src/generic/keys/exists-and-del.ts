@@ -1,4 +1,3 @@
-import { elementsOf, typeOf } from '@kiwi/keyspace';
 import type { CommandHandler } from '../../table/command.ts';
 import { allKeys, genericCommand, oneKey } from '../../table/definition.ts';
 
@@ -6,7 +5,7 @@ import { allKeys, genericCommand, oneKey } from '../../table/definition.ts';
 const countKeys: CommandHandler = ({ db }, args, reply) => {
   let found = 0;
   for (let i = 1; i < args.length; i++) {
-    if (db.inspect(args[i] as string) !== undefined) found++;
+    if (db.inspect(args[i] as string)) found++;
   }
   reply.integer(found);
 };
@@ -15,7 +14,7 @@ const countKeys: CommandHandler = ({ db }, args, reply) => {
 const touchKeys: CommandHandler = ({ db }, args, reply) => {
   let found = 0;
   for (let i = 1; i < args.length; i++) {
-    if (db.lookup(args[i] as string) !== undefined) found++;
+    if (db.touch(args[i] as string)) found++;
   }
   reply.integer(found);
 };
@@ -29,6 +28,7 @@ const counting = {
   tips: ['request_policy:multi_shard', 'response_policy:agg_sum'],
   work: 'constant',
   division: { width: 1, reply: 'count' },
+  prefetch: 'withoutValues',
 } as const;
 
 export const exists = genericCommand({
@@ -60,9 +60,10 @@ export const type = genericCommand({
   summary: 'Returns the data type of a key.',
   complexity: 'O(1)',
   work: 'constant',
+  prefetch: 'withoutValues',
   handler: ({ db }, args, reply) => {
-    const value = db.inspect(args[1] as string);
-    reply.simple(value === undefined ? 'none' : typeOf(value));
+    const key = args[1] as string;
+    reply.simple(db.inspect(key) ? (db.typeOf(key) as string) : 'none');
   },
 });
 
@@ -77,8 +78,7 @@ function deletion({ isLazy }: { readonly isLazy: boolean }): CommandHandler {
     let deleted = 0;
     for (let i = 1; i < args.length; i++) {
       const key = args[i] as string;
-      const value = isLazy ? db.peek(key) : undefined;
-      const isLarge = typeof value === 'object' && elementsOf(value) > freedAtOnceMax;
+      const isLarge = isLazy && db.estimatedElements(key) > freedAtOnceMax;
       if (!db.delete(key)) continue;
       if (isLarge) keyspace.lazyFreedObjects++;
       deleted++;

@@ -9,6 +9,8 @@ import {
   storedKind,
 } from '../../entries/entry.ts';
 import { MalformedPage } from '../../pages/page-reader.ts';
+import { revision } from '../../revision.ts';
+import type { Revision } from '../../revision.ts';
 import { bucketBytes, expiryIndexBytes } from '../../table/table-memory.ts';
 import { keyPlace } from './sections.ts';
 
@@ -33,23 +35,30 @@ export interface LargeReference {
   readonly bytes: number;
   /** The earliest deadline of a field; Infinity if there is none. */
   readonly fieldMs: number;
+  /** See `lengthOf`. Records from before the fourth revision lack it. */
+  readonly length?: number | undefined;
 }
 
-/** Layout: tag (1), id (6), parts (4), bytes (8), deadline of a field (8). */
+/** Layout: tag (1), id (6), parts (4), bytes (8), deadline of a field (8), perhaps length (6). */
 const largeReferenceBytes = 27;
+const lengthBytes = 6;
 
-export function readLargeReference(bytes: Latin1Buffer, at: number): LargeReference {
+export function readLargeReference(bytes: Latin1Buffer, at: number, to = at): LargeReference {
+  const lengthAt = at + largeReferenceBytes;
   return {
     tag: bytes[at] as number,
     id: bytes.readUIntLE(at + 1, 6),
     parts: bytes.readUInt32LE(at + 7),
     bytes: bytes.readDoubleLE(at + 11),
     fieldMs: bytes.readDoubleLE(at + 19),
+    length: to > lengthAt ? bytes.readUIntLE(lengthAt, lengthBytes) : undefined,
   };
 }
 
-export function encodeLargeReference(reference: LargeReference): Latin1Buffer {
-  const bytes = Buffer.allocUnsafe(largeReferenceBytes) as Latin1Buffer;
+export function encodeLargeReference(reference: LargeReference, length?: number): Latin1Buffer {
+  const size = largeReferenceBytes + (length === undefined ? 0 : lengthBytes);
+  const bytes = Buffer.allocUnsafe(size) as Latin1Buffer;
+  if (length !== undefined) bytes.writeUIntLE(length, largeReferenceBytes, lengthBytes);
   bytes[0] = reference.tag;
   bytes.writeUIntLE(reference.id, 1, 6);
   bytes.writeUInt32LE(reference.parts, 7);
@@ -70,7 +79,7 @@ export class KeyRecord {
 
   /** Null unless the kind is `storedKind`. */
   get large(): LargeReference | null {
-    return this.kind === storedKind ? readLargeReference(this.bytes, this.from) : null;
+    return this.kind === storedKind ? readLargeReference(this.bytes, this.from, this.to) : null;
   }
 
   /** The earliest deadline of the key or a field; Infinity if there is none. */
@@ -95,9 +104,11 @@ export class KeyRecord {
     return this;
   }
 
-  setLarge(deadlineMs: number, reference: LargeReference): this {
-    const bytes = encodeLargeReference(reference);
-    return this.set(storedKind, deadlineMs, bytes, 0, largeReferenceBytes);
+  /** @param rules the revision in force. Members without the fourth one cannot read a length. */
+  setLarge(deadlineMs: number, reference: LargeReference, rules: Revision = revision.third): this {
+    const length = rules >= revision.fourth ? reference.length : undefined;
+    const bytes = encodeLargeReference(reference, length);
+    return this.set(storedKind, deadlineMs, bytes, 0, bytes.length);
   }
 
   /** @throws MalformedPage */
@@ -106,9 +117,10 @@ export class KeyRecord {
     const kind = (bytes[record.from] as number) & kindMask;
     const deadlineMs = deadlineOfRecord(record);
     const from = record.from + (deadlineMs === Infinity ? 1 : 1 + deadlineBytes);
+    const extraBytes = to - from - largeReferenceBytes;
     const isValid = isInline(kind)
       ? from <= to && isValidInline(kind, bytes, from, to)
-      : kind === storedKind && to - from === largeReferenceBytes;
+      : kind === storedKind && (extraBytes === 0 || extraBytes === lengthBytes);
     if (!isValid) throw new MalformedPage('its value has the wrong form');
     return this.set(kind, deadlineMs, bytes, from, to);
   }

@@ -2,6 +2,7 @@ import { NameMap } from '@kiwi/datatypes';
 import type { Section } from '@kiwi/runs';
 import type { HeapValue } from '../../arena/heap-values.ts';
 import { heapValueBytes } from '../../table/table-memory.ts';
+import { lengthOf } from '../../types/value-types.ts';
 import { firstFieldDeadline, isPageable } from '../../value.ts';
 import type { PageableCollection } from '../../value.ts';
 import type { LargeReference } from '../format/key-record.ts';
@@ -198,5 +199,6 @@ export function referenceTo(id: number, value: HeapValue): LargeReference {
     parts: partCountOf(value),
     bytes: Math.round(heapValueBytes(value)),
     fieldMs: firstFieldDeadline(value),
+    length: lengthOf(value),
   };
 }

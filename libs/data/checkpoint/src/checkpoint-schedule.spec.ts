@@ -97,6 +97,19 @@ describe('checkpoints of data on disk', () => {
     expect(schedule.isDue).toBe(false);
   });
 
+  it('are due after a pause when deletions have freed much', async () => {
+    const { keyspace, schedule, world, save } = setUp(64 * mebibyte);
+    const keys = Array.from({ length: 200 }, (_, i) => `key ${i}`);
+    for (const key of keys) keyspace.databases[0]?.put(key, 'x'.repeat(16_000));
+    await save();
+    world.nowMs += 2000;
+    const isDueAfter = (deleted: number): boolean => {
+      for (const key of keys.splice(0, deleted)) keyspace.databases[0]?.delete(key);
+      return schedule.isDue;
+    };
+    expect([isDueAfter(10), isDueAfter(90)]).toEqual([false, true]);
+  });
+
   it('go on with pauses on an idle node, until no file is mostly dead', async () => {
     const { schedule, world, save } = setUp(0);
     world.sparsePages = ['page'];

@@ -19,6 +19,11 @@ const coldWritesMax = 32_768;
 /** The pause before a checkpoint that only merges runs or frees files. */
 const upkeepPauseMs = 2_000;
 
+/** Deletions make a checkpoint due when they free this share of the files, within these limits. */
+const freedShare = 1 / 8;
+const freedBytesMin = 1 << 20;
+const freedBytesMax = 16 << 20;
+
 /** Each checkpoint may rewrite this much, to free files that are mostly dead. */
 const rewriteBytesMin = 8 << 20;
 /** Checkpoints of data in memory are rare, so each may rewrite this share of the whole. */
@@ -72,8 +77,11 @@ export class CheckpointSchedule {
     if (disk.backlog >= 1 || !disk.hasPages) return true;
     const loadedKeys = disk.statistics.loadedKeys - this.#loadedKeysAtSave;
     if (loadedKeys >= coldWritesMax && this.#keyspace.changesSinceCut >= coldWritesMax) return true;
-    const needsUpkeep = this.#hasPagesToRewrite || disk.records.statistics.mergeBacklogBytes > 0;
-    return needsUpkeep && this.#now() - this.#savedMs >= upkeepPauseMs;
+    if (this.#now() - this.#savedMs < upkeepPauseMs) return false;
+    const { mergeBacklogBytes, storedBytes } = disk.records.statistics;
+    if (this.#hasPagesToRewrite || mergeBacklogBytes > 0) return true;
+    const dueBytes = Math.min(Math.max(storedBytes * freedShare, freedBytesMin), freedBytesMax);
+    return disk.records.freedBytes >= dueBytes;
   }
 
   /** Notes a checkpoint that wrote so many bytes. Returns the pages for the next one to copy. */

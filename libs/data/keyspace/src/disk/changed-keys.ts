@@ -13,6 +13,8 @@ interface Change {
   readonly hash: number;
   readonly firstDeadlineMs: number;
   readonly deadlineMs: number;
+  /** About the size of its record. */
+  readonly bytes: number;
 }
 
 /**
@@ -28,6 +30,8 @@ export class ChangedKeys {
   readonly #large: LargeValues;
   readonly #record = new KeyRecord();
   #changes: Change[] = [];
+  /** About the size of the record of the key that is changing. */
+  #formerBytes = 0;
 
   constructor(
     table: Table,
@@ -46,12 +50,20 @@ export class ChangedKeys {
   /** The key at the table's cursor has no record yet. */
   added(slotIndex: number, key: string, hash: number): void {
     this.#table.cursor.setFlag(changedFlag, true);
-    this.#changes.push({ slotIndex, key, hash, firstDeadlineMs: Infinity, deadlineMs: Infinity });
+    this.#changes.push({
+      slotIndex,
+      key,
+      hash,
+      firstDeadlineMs: Infinity,
+      deadlineMs: Infinity,
+      bytes: 0,
+    });
   }
 
   /** Must be called before the key at the table's cursor changes. */
   willChange(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this.#table;
+    this.#formerBytes = key.length + cursor.room;
     if (cursor.has(changedFlag)) return;
     cursor.setFlag(changedFlag, true);
     const record = this.#recordAtCursor();
@@ -65,12 +77,13 @@ export class ChangedKeys {
       hash,
       firstDeadlineMs: record.firstDeadlineMs,
       deadlineMs,
+      bytes: this.#formerBytes,
     });
   }
 
   /** This cannot wait, because the next lookup would load the key again. */
   removed(slotIndex: number, key: string): void {
-    this.#keys.delete(keyPlace(slotIndex, key), key);
+    this.#keys.delete(keyPlace(slotIndex, key), key, this.#formerBytes);
   }
 
   /** Writes all changes. No collection may be open. Returns the bytes of their values. */
@@ -83,11 +96,11 @@ export class ChangedKeys {
     return this.logicalBytes - before;
   }
 
-  #write({ slotIndex, key, hash, firstDeadlineMs, deadlineMs }: Change): void {
+  #write({ slotIndex, key, hash, firstDeadlineMs, deadlineMs, bytes }: Change): void {
     const table = this.#table;
     // A key that was removed and added again is listed twice. The first change writes it.
     const isDue = table.seekInMemory(slotIndex, key, hash) && table.cursor.has(changedFlag);
-    const record = isDue ? this.#writeAtCursor(slotIndex, key) : null;
+    const record = isDue ? this.#writeAtCursor(slotIndex, key, bytes) : null;
     const newMs = record?.firstDeadlineMs ?? Infinity;
     const newDeadlineMs = record?.deadlineMs ?? Infinity;
     if (newMs === firstDeadlineMs && (newMs === newDeadlineMs) === (firstDeadlineMs === deadlineMs))
@@ -96,7 +109,7 @@ export class ChangedKeys {
     if (newMs !== Infinity) this.#firstDeadlines.put(key, newMs, newDeadlineMs);
   }
 
-  #writeAtCursor(slotIndex: number, key: string): KeyRecord {
+  #writeAtCursor(slotIndex: number, key: string, formerBytes: number): KeyRecord {
     const { cursor } = this.#table;
     cursor.setFlag(changedFlag, false);
     const record = this.#recordAtCursor();
@@ -112,7 +125,7 @@ export class ChangedKeys {
       // Its leaves may have moved to the cache of leaves.
       if (typeof heapValue === 'object') this.#table.memory.willChange(heapValue);
     }
-    record.write(this.#keys, slotIndex, key);
+    record.write(this.#keys, slotIndex, key, formerBytes);
     this.logicalBytes += record.logicalBytes(key);
     return record;
   }

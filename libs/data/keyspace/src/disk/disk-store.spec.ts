@@ -57,6 +57,54 @@ describe('a keyspace on disk', () => {
     expect(disk.records.statistics.bytesChanged - bytesChanged).toBeLessThan(20_000);
   });
 
+  it.each<[string, number, (db: Database, key: string) => unknown]>([
+    ['deleted', 16_000, (db, key) => db.delete(key)],
+    ['deleted with their parts', 200_000, (db, key) => db.delete(key)],
+    ['overwritten with short ones', 16_000, (db, key) => db.put(key, 'short')],
+    ['expired', 16_000, (db, key) => db.setDeadline(key, 0)],
+  ])('frees the space of a few large values that are %s', async (_, bytes, remove) => {
+    const { keyspace, db, disk, runs } = start(64_000_000);
+    const keys = Array.from({ length: 8_000_000 / bytes }, (_, i) => `large${i}`);
+    for (let i = 0; i < 5000; i++) db.put(`small${i}`, i < 120 ? 'x'.repeat(17_000) : 1);
+    for (const key of keys) db.put(key, 'x'.repeat(bytes));
+    await runs.save(keyspace);
+    for (const key of keys) remove(db, key);
+    keyspace.expireDue(keys.length);
+    keyspace.settle();
+    expect(disk.records.freedBytes).toBeGreaterThan(6_000_000);
+    await runs.save(keyspace);
+    expect(disk.records.statistics.storedBytes).toBeLessThan(2_500_000);
+    expect(disk.records.freedBytes).toBe(0);
+  });
+
+  it('adds up dead bytes across checkpoints and restarts', async () => {
+    const { keyspace, db, runs } = start(64_000_000);
+    for (let i = 0; i < 5000; i++) db.put(`key${i}`, i < 100 ? 'x'.repeat(16_000) : 1);
+    await runs.save(keyspace);
+    for (let i = 0; i < 100; i++) {
+      db.delete(`key${i}`);
+      if (i % 5 < 4) continue;
+      await runs.save(keyspace);
+      runs.loadInto(keyspace);
+    }
+    expect(keyspace.disk?.records.statistics.storedBytes).toBeLessThan(200_000);
+  });
+
+  it('merges nothing for keys that come and go between two checkpoints', async () => {
+    const { keyspace, db, disk, runs } = start(64_000_000);
+    for (let i = 0; i < 5000; i++) db.put(`key${i}`, value);
+    await runs.save(keyspace);
+    for (let i = 0; i < 1000; i++) {
+      if (i % 2 === 0) db.put('job', 'x'.repeat(16_000));
+      else db.delete('job');
+      keyspace.settle();
+    }
+    await runs.save(keyspace);
+    expect(disk.records.statistics.merges).toBe(0);
+    keyspace.flushAll();
+    expect(disk.records.freedBytes).toBeGreaterThan(1_000_000);
+  });
+
   it('drops large values for the next, even if their keys are in memory', () => {
     const { keyspace, db } = start(1_000_000);
     const keys = Array.from({ length: 40 }, (_, i) => `key${i}`);

@@ -36,15 +36,17 @@ type RunRow = [
   to: PositionRow,
   pages: PageRow[],
 ];
-type StackRow = [section: string, separator: PositionRow, runs: RunRow[]];
+/** Earlier releases write no dead bytes, and ignore them. */
+type StackRow = [section: string, separator: PositionRow, runs: RunRow[], deadBytes?: number];
 
 /** Writes a byte with the version, `[nextPage, ...stacks]` as JSON, and a checksum. */
 export async function encodeCatalog(catalog: Catalog, pace: Pace): Promise<Uint8Array> {
   const parts = [Buffer.of(version), Buffer.from(`[${catalog.nextPage}`)];
   for (const [name, stacks] of catalog.sections) {
-    for (const { separator, runs } of stacks) {
+    for (const { separator, runs, deadBytes = 0 } of stacks) {
       if (runs.length === 0) continue;
       const row: StackRow = [name, positionRow(separator), runs.map(runRow)];
+      if (deadBytes > 0) row[3] = deadBytes;
       parts.push(Buffer.from(`,${JSON.stringify(row)}`));
       if (pace.over) await pace.yield();
     }
@@ -63,12 +65,13 @@ export function decodeCatalog(data: Uint8Array): Catalog {
   const [nextPage, ...rows] = JSON.parse(text) as [number, ...StackRow[]];
   const sections = new Map<string, Stack[]>();
   const pages = new Map<number, Page>();
-  for (const [name, separator, runs] of rows) {
+  for (const [name, separator, runs, deadBytes = 0] of rows) {
     const stacks = sections.get(name) ?? [];
     sections.set(name, stacks);
     stacks.push({
       separator: positionFrom(separator) ?? beforeAll,
       runs: runs.map((run) => runFrom(run, pages)),
+      deadBytes,
     });
   }
   return { nextPage, sections };

@@ -28,6 +28,8 @@ export interface Stack {
   readonly separator: Position;
   /** From the newest to the oldest. The oldest has no tombstones. */
   readonly runs: readonly Run[];
+  /** About the size of the records that newer ones hide, as far as their writers have told. */
+  readonly deadBytes?: number;
 }
 
 /** The stacks of a section without stored records. */

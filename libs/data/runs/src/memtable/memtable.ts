@@ -8,11 +8,17 @@ import type { MemtableMemory } from './record-heap.ts';
 
 /** Offsets within a page must fit into 31 bits. */
 const recordBytesMax = 1.5 * 2 ** 30;
+/** A smaller record takes little more than what replaces it, so it is not worth a note. */
+const hiddenBytesMin = 64;
 
 /** The changed records and tombstones of a section, in order. */
 export class Memtable {
+  /** The size of the older records that these ones hide. */
+  hiddenBytes = 0;
   readonly #heap: RecordHeap;
   readonly #index: OrderedIndex;
+  /** The place and the size of older records that these ones hide, in turn. */
+  #hidden: number[] = [];
 
   constructor(memory: MemtableMemory) {
     this.#heap = new RecordHeap(memory);
@@ -21,6 +27,12 @@ export class Memtable {
 
   get isEmpty(): boolean {
     return this.#index.leaves === 0;
+  }
+
+  /** Visits the older records that these ones hide. */
+  forEachHidden(visit: (place: number, bytes: number) => void): void {
+    const hidden = this.#hidden;
+    for (let i = 0; i < hidden.length; i += 2) visit(hidden[i] as number, hidden[i + 1] as number);
   }
 
   /** Points the view at the record or tombstone, if there is one. */
@@ -33,20 +45,22 @@ export class Memtable {
   }
 
   /** Points the view at the room for the value. */
-  put(target: Position, length: number, view: RecordView): void {
+  put(target: Position, length: number, view: RecordView, formerBytes = 0): void {
     if (length >>> 0 !== length || target.keyLength + length > recordBytesMax) {
       throw new RangeError(`A record cannot have a value of ${length} bytes.`);
     }
-    this.#heap.show(this.#write(target, length), view);
+    this.#heap.show(this.#write(target, length, formerBytes), view);
   }
 
-  delete(target: Position): void {
-    this.#write(target, tombstone);
+  delete(target: Position, formerBytes = 0): void {
+    this.#write(target, tombstone, formerBytes);
   }
 
   /** Applies all changes of a newer memtable. */
   absorb(newer: Memtable): void {
     const view = new RecordView();
+    this.#hidden = this.#hidden.concat(newer.#hidden);
+    this.hiddenBytes += newer.hiddenBytes;
     const cursor = newer.cursor(beforeAll, null);
     const { record } = cursor;
     while (cursor.next() === 'record') {
@@ -69,9 +83,12 @@ export class Memtable {
   release(): void {
     this.#heap.release();
     this.#index.release();
+    this.#hidden = [];
+    this.hiddenBytes = 0;
   }
 
-  #write(target: Position, length: number): number {
+  /** A former record in this memtable is overwritten, so only the first write hides one. */
+  #write(target: Position, length: number, formerBytes: number): number {
     if (!Number.isFinite(target.place))
       throw new RangeError('The place of a record must be finite.');
     const index = this.#index;
@@ -79,6 +96,10 @@ export class Memtable {
       const address = this.#heap.resize(index.addressAt(index.rank, index.slot), target, length);
       index.replace(address);
       return address;
+    }
+    if (formerBytes >= hiddenBytesMin) {
+      this.#hidden.push(target.place, formerBytes);
+      this.hiddenBytes += formerBytes;
     }
     const address = this.#heap.add(target, length);
     // The sum turns -0 into 0, as a page would.

@@ -95,6 +95,13 @@ export class RecordStore {
     return this.#frozenBytes;
   }
 
+  /** About how much less the data take than at the last cut. It is negative if they have grown. */
+  get freedBytes(): number {
+    let bytes = this.#core.droppedBytes - this.statistics.dirtyBytes;
+    for (const { active } of this.#states.values()) bytes += active.hiddenBytes;
+    return bytes;
+  }
+
   /** If false, an operation that needs the disk starts the read and throws a `PageMiss`. */
   get isBlocking(): boolean {
     return this.#core.isBlocking;
@@ -132,6 +139,7 @@ export class RecordStore {
   /** Empties a section at once. The next cut drops its pages. */
   dropSection(name: string): void {
     const state = this.#stateOf(name);
+    this.#core.droppedBytes += state.bytesWithin([-Infinity, Infinity]);
     state.isDropped = true;
     state.active.release();
     this.#states.delete(name);

@@ -1,5 +1,6 @@
 import { indexOf } from '../format/separator.ts';
-import { noStacks, rangeOf } from '../format/stack.ts';
+import type { Page } from '../format/page.ts';
+import { bytesOf, noStacks, rangeOf } from '../format/stack.ts';
 import type { Stack } from '../format/stack.ts';
 import { Memtable } from '../memtable/memtable.ts';
 import { RunCursor, ScanFeed } from '../reading/run-cursor.ts';
@@ -77,17 +78,17 @@ export class SectionState {
     this.frozen = new Memtable(core.memory);
   }
 
-  put(memtable: Memtable, place: number, key: string, length: number): Room {
+  put(memtable: Memtable, place: number, key: string, length: number, formerBytes = 0): Room {
     const { probe, view, counters } = this.#core;
     const target = probe.at(place, key);
-    memtable.put(target, length, view);
+    memtable.put(target, length, view, formerBytes);
     this.#gaps.fill(target);
     counters.bytesChanged += key.length + length;
     return view;
   }
 
-  delete(memtable: Memtable, place: number, key: string): void {
-    memtable.delete(this.#core.probe.at(place, key));
+  delete(memtable: Memtable, place: number, key: string, formerBytes = 0): void {
+    memtable.delete(this.#core.probe.at(place, key), formerBytes);
     this.#core.counters.bytesChanged += key.length;
   }
 
@@ -131,6 +132,15 @@ export class SectionState {
     }
     noteGap(gapTombstonesMin);
     return true;
+  }
+
+  /** The size of the pages that lie within a range of places. */
+  bytesWithin([from, to]: PlaceRange): number {
+    const { stacks } = this;
+    const [first, last] = [from, to].map((place) => indexOf(stacks, positionOf(place, '')));
+    const runs = stacks.slice(first, (last as number) + 1).flatMap((stack) => stack.runs);
+    const isWithin = (page: Page) => page.separator.place >= from && page.lastPlace < to;
+    return bytesOf(runs.flatMap(({ pages }) => pages.filter(isWithin)));
   }
 
   freeze(): void {

@@ -31,15 +31,20 @@ export class Section {
     return outcome === 'found' && !view.isTombstone ? view : null;
   }
 
-  /** Reserves room for a value, which the caller fills at once. */
-  put(place: number, key: string, length: number): Room {
+  /**
+   * Reserves room for a value, which the caller fills at once.
+   *
+   * @param formerBytes about the size of the record that this one replaces. Merges go by it.
+   */
+  put(place: number, key: string, length: number, formerBytes = 0): Room {
     const state = this.#state;
-    return state.put(state.active, place, key, length);
+    return state.put(state.active, place, key, length, formerBytes);
   }
 
-  delete(place: number, key: string): void {
+  /** @param formerBytes see {@link put} */
+  delete(place: number, key: string, formerBytes = 0): void {
     const state = this.#state;
-    state.delete(state.active, place, key);
+    state.delete(state.active, place, key, formerBytes);
   }
 
   /**
@@ -49,6 +54,7 @@ export class Section {
    */
   discard(from: number, to: number): void {
     this.#state.discards.push([from, to]);
+    this.#core.droppedBytes += this.#state.bytesWithin([from, to]);
   }
 
   /**

@@ -22,6 +22,8 @@ export class StoreCore {
   readonly probe = new Probe();
   readonly view = new RecordView();
   isBlocking = true;
+  /** The size of the pages that were discarded or dropped, until a cut has removed them. */
+  droppedBytes = 0;
   /** An abandoned cut does not give its numbers back, so a name never means two contents. */
   nextPage = 1;
   /** The pages of the last committed cut, by the names of their pieces. */
@@ -58,7 +60,7 @@ export class StoreCore {
     counters.stacks = stacks.length;
     counters.runs = stacks.reduce((sum, { runs }) => sum + runs.length, 0);
     counters.mergeBacklogBytes = stacks.reduce(
-      (sum, { runs }) => sum + backlogOf(runs, this.limits),
+      (sum, stack) => sum + backlogOf(stack, this.limits),
       0,
     );
   }

@@ -26,6 +26,7 @@ export class StoreCut {
   readonly #core: StoreCore;
   readonly #owner: CutOwner;
   readonly #newPages: Page[] = [];
+  readonly #droppedBytes: number;
   #rewritten: Page[] = [];
   #catalog: Catalog | null = null;
   #phase: Phase = 'open';
@@ -33,6 +34,7 @@ export class StoreCut {
   constructor(core: StoreCore, owner: CutOwner) {
     this.#core = core;
     this.#owner = owner;
+    this.#droppedBytes = core.droppedBytes;
   }
 
   /** Takes late writes that belong to the frozen state, until `write`. Newer writes still win. */
@@ -91,6 +93,7 @@ export class StoreCut {
       state.frozen.release();
     }
     for (const page of this.#rewritten) this.#core.toRewrite.delete(page);
+    this.#core.droppedBytes -= this.#droppedBytes;
     this.#core.adopt(catalog, pages);
     this.#end();
   }

@@ -1,5 +1,6 @@
 import type { BlockReader } from '../format/block.ts';
 import type { Page } from '../format/page.ts';
+import { indexOf } from '../format/separator.ts';
 import { bytesOf, firstPlaceOf, lastPlaceOf, rangeOf, runOf } from '../format/stack.ts';
 import type { Extent, Run, Stack } from '../format/stack.ts';
 import { Summary } from '../format/summary.ts';
@@ -12,7 +13,7 @@ import { allocate } from '../records/bytes.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
 import { Merger } from '../records/merger.ts';
 import type { Cursor } from '../records/merger.ts';
-import { beforeAll } from '../records/record-view.ts';
+import { beforeAll, RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
 import type { Counters } from '../statistics.ts';
 import { DiscardedRanges } from './discarded-ranges.ts';
@@ -88,7 +89,8 @@ export interface CutWriterOptions {
 }
 
 /** The work on one stack. */
-interface Job extends Demand, Stack {
+interface Job extends Demand {
+  readonly separator: Position;
   readonly memtable: Memtable;
   readonly range: [Position, Position | null];
   readonly discarded: DiscardedRanges;
@@ -166,6 +168,7 @@ export class CutWriter {
     const memtable = section.frozen;
     const discarded = new DiscardedRanges(section.frozenDiscards);
     const stacks = discarded.trim(section.stacks);
+    const dead = deadBytesOf(stacks, memtable);
     const jobs: Job[] = [];
     for (const [index, stack] of stacks.entries()) {
       check();
@@ -176,13 +179,15 @@ export class CutWriter {
         if (pace.over) await pace.yield();
         check();
       }
-      jobs.push({ ...stack, memtable, range, discarded, flushed, depth: 0, result: [stack] });
+      const planned = { ...stack, deadBytes: dead[index] as number };
+      jobs.push({ ...planned, memtable, range, discarded, flushed, depth: 0, result: [planned] });
       if (pace.over) await pace.yield();
     }
     return jobs;
   }
 
-  async #merge({ separator, runs, depth, memtable, range, discarded }: Job): Promise<Stack[]> {
+  async #merge(job: Job): Promise<Stack[]> {
+    const { separator, runs, depth, memtable, range, discarded } = job;
     const { limits, counters, read, check } = this.#options;
     const merged = runs.slice(0, depth);
     const older: Run[] = [];
@@ -206,7 +211,9 @@ export class CutWriter {
     if (depth > 0) counters.merges++;
     this.#fileBytes += bytesOf(pages);
     if (older.length === 0) return splitRun(separator, pages, limits);
-    return [{ separator, runs: pages.length === 0 ? older : [runOf(pages), ...older] }];
+    const removedBytes = depth === 0 ? 0 : Math.max(0, inputBytesOf(job) - bytesOf(pages));
+    const deadBytes = Math.max(0, job.deadBytes - removedBytes);
+    return [{ separator, runs: pages.length === 0 ? older : [runOf(pages), ...older], deadBytes }];
   }
 
   /** Writes the records and tombstones of some pages again, without the discarded ones. */
@@ -227,6 +234,18 @@ export class CutWriter {
     this.#fileBytes = 0;
     await sink.separate?.();
   }
+}
+
+/** The dead bytes of each stack, once a memtable is flushed. */
+function deadBytesOf(stacks: readonly Stack[], memtable: Memtable): number[] {
+  const dead = stacks.map(({ deadBytes = 0 }) => deadBytes);
+  const position = new RecordView();
+  memtable.forEachHidden((place, bytes) => {
+    position.place = place;
+    const index = indexOf(stacks, position);
+    dead[index] = (dead[index] as number) + bytes;
+  });
+  return dead;
 }
 
 /** Adds some records to an extent, and tells whether more may follow. */

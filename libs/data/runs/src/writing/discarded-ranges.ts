@@ -19,9 +19,9 @@ export class DiscardedRanges {
     if (this.#ranges.length === 0) return stacks;
     const isKept = ({ separator, lastPlace }: Page) =>
       lastPlace >= this.#endOfLastFrom(separator.place);
-    return stacks.map(({ separator, runs }) => ({
-      separator,
-      runs: runs.flatMap((run) => withPages(run, run.pages.filter(isKept))),
+    return stacks.map((stack) => ({
+      ...stack,
+      runs: stack.runs.flatMap((run) => withPages(run, run.pages.filter(isKept))),
     }));
   }
 

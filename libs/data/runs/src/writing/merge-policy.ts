@@ -1,11 +1,13 @@
 import { bytesOf } from '../format/stack.ts';
-import type { Extent, Run } from '../format/stack.ts';
+import type { Extent, Run, Stack } from '../format/stack.ts';
 import type { RunLimits } from '../limits.ts';
 
 /** A stack, and what a cut adds to it. */
 export interface Demand {
   readonly runs: readonly Run[];
   readonly flushed: Extent;
+  /** See `Stack`. It includes the records that the flushed ones hide. */
+  readonly deadBytes: number;
 }
 
 /** A merge of the flushed records with the newest `depth` runs. It is due from urgency 1 on. */
@@ -38,17 +40,23 @@ export function chooseDepths(demands: readonly Demand[], limits: RunLimits): num
 }
 
 /** The size of a stack's runs that are due for a merge. */
-export function backlogOf(runs: readonly Run[], limits: RunLimits): number {
-  const depths = dueMerges({ runs, flushed: nothing }, limits).map(({ depth }) => depth);
+export function backlogOf({ runs, deadBytes = 0 }: Stack, limits: RunLimits): number {
+  const depths = dueMerges({ runs, flushed: nothing, deadBytes }, limits).map(({ depth }) => depth);
   return bytesOf(runs.slice(0, Math.max(0, ...depths)));
 }
 
-function dueMerges({ runs, flushed }: Demand, limits: RunLimits): Merge[] {
+function dueMerges({ runs, flushed, deadBytes }: Demand, limits: RunLimits): Merge[] {
   const lowest = runs.at(-1);
   if (lowest === undefined) return [];
   const upper = [flushed, ...runs.slice(0, -1)];
   const tombstones = upper.reduce((sum, extent) => sum + extent.tombstones, 0);
-  const share = Math.max(bytesOf(upper) / lowest.bytes, tombstones / lowest.records);
+  const upperBytes = bytesOf(upper);
+  const liveBytes = Math.max(1, upperBytes + lowest.bytes - deadBytes);
+  const share = Math.max(
+    upperBytes / lowest.bytes,
+    tombstones / lowest.records,
+    deadBytes / liveBytes,
+  );
   const urgency = Math.max(share / limits.upperShare, runs.length / (limits.runsMax + 1));
   const merges = urgency >= 1 ? [{ depth: runs.length, urgency }] : [];
   // Runs are similar enough if merging them multiplies the size of even the largest.

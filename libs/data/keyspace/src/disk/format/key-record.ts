@@ -67,6 +67,11 @@ export function encodeLargeReference(reference: LargeReference, length?: number)
   return bytes;
 }
 
+/** About the size of the record of one part. */
+export function partBytesOf({ bytes, parts }: LargeReference): number {
+  return Math.floor(bytes / Math.max(1, parts));
+}
+
 /** The record of a key, taken apart. One object serves many records in turn. */
 export class KeyRecord {
   kind = 0;
@@ -125,11 +130,11 @@ export class KeyRecord {
     return this.set(kind, deadlineMs, bytes, from, to);
   }
 
-  write(keys: Pick<Section, 'put'>, slotIndex: number, key: string): void {
+  write(keys: Pick<Section, 'put'>, slotIndex: number, key: string, formerBytes = 0): void {
     const hasDeadline = this.deadlineMs !== Infinity;
     const headBytes = hasDeadline ? 1 + deadlineBytes : 1;
     const length = headBytes + this.to - this.from;
-    const { bytes, from } = keys.put(keyPlace(slotIndex, key), key, length);
+    const { bytes, from } = keys.put(keyPlace(slotIndex, key), key, length, formerBytes);
     bytes[from] = hasDeadline ? this.kind | deadlineFlag : this.kind;
     if (hasDeadline) bytes.writeDoubleLE(this.deadlineMs, from + 1);
     this.bytes.copy(bytes, from + headBytes, this.from, this.to);

@@ -5,6 +5,7 @@ import { heapValueBytes } from '../../table/table-memory.ts';
 import { lengthOf } from '../../types/value-types.ts';
 import { firstFieldDeadline, isPageable } from '../../value.ts';
 import type { PageableCollection } from '../../value.ts';
+import { partBytesOf } from '../format/key-record.ts';
 import type { LargeReference } from '../format/key-record.ts';
 import { partKey, partPlace } from '../format/sections.ts';
 import type { BusyOwner, BusyValues } from './busy-values.ts';
@@ -177,7 +178,7 @@ export class LargeValues implements BusyOwner {
 
   #deleteParts({ id, reference }: LargeValue, from: number): void {
     for (let number = from; number < reference.parts; number++) {
-      this.#section.delete(partPlace(id, number), partKey(id, number));
+      this.#section.delete(partPlace(id, number), partKey(id, number), partBytesOf(reference));
     }
   }
 

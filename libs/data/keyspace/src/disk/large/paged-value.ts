@@ -8,6 +8,7 @@ import type { CollectionCodec } from '../../types/collection-codec.ts';
 import { buildCollection, codecWithTag } from '../../types/value-types.ts';
 import { isPageable } from '../../value.ts';
 import type { PageableCollection } from '../../value.ts';
+import { partBytesOf } from '../format/key-record.ts';
 import type { LargeReference } from '../format/key-record.ts';
 import { partKey, partPlace } from '../format/sections.ts';
 import { chunkCountFor, chunkOf, chunkPosition, readDirectory, writeChunk } from './directory.ts';
@@ -255,6 +256,6 @@ export class PagedValue implements Pager, LeafWriter {
 
   #deleteRecord(record: number): void {
     const { id } = this.#reference;
-    this.#section.delete(partPlace(id, record), partKey(id, record));
+    this.#section.delete(partPlace(id, record), partKey(id, record), partBytesOf(this.#reference));
   }
 }

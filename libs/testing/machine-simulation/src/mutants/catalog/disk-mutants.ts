@@ -32,7 +32,7 @@ export const diskMutants: readonly Mutant[] = [
     mistake: 'A deleted key leaves memory, but its record stays.',
     scenario: deletedKeyOnDisk,
     file: 'libs/data/keyspace/src/disk/changed-keys.ts',
-    find: 'this.#keys.delete(keyPlace(slotIndex, key), key);',
+    find: 'this.#keys.delete(keyPlace(slotIndex, key), key, this.#formerBytes);',
     replace: ';',
   },
   {

@@ -78,6 +78,16 @@ describe('checkpoints of data on disk', () => {
     expect(schedule.isDue).toBe(false);
   });
 
+  it('wait while the keys move to disk', () => {
+    const { keyspace, schedule } = setUp(null);
+    for (let i = 0; i < 100; i++) keyspace.databases[0]?.put(`key ${i}`, 'value');
+    keyspace.diskSettings = { ...inMemory, memoryBytes: 0, movedPerStep: 60 };
+    keyspace.settle();
+    expect([schedule.isDue, schedule.logBytes(mebibyte) > 1e15]).toEqual([false, true]);
+    keyspace.tidy();
+    expect([schedule.isDue, schedule.logBytes(mebibyte)]).toEqual([true, mebibyte]);
+  });
+
   it('are due after many writes to keys from disk, but not after reads or hot writes', async () => {
     const { keyspace, schedule, save } = setUp(1024 * mebibyte);
     const { statistics } = keyspace.disk as DiskStore;

@@ -65,6 +65,8 @@ export class CheckpointSchedule {
    * share of checkpoints in the work stays small. On disk it does not, so that restarts stay short.
    */
   logBytes(configuredBytes: number): number {
+    // A checkpoint would have to move all remaining keys at once.
+    if (this.#keyspace.disk?.isMoving) return Number.MAX_SAFE_INTEGER;
     if (this.#keyspace.disk !== null) return configuredBytes;
     const share = this.#isIdle() ? logPerIdleCheckpoint : logPerCheckpoint;
     return Math.max(configuredBytes, this.#checkpointBytes * share);
@@ -73,7 +75,7 @@ export class CheckpointSchedule {
   /** Whether data on disk need a checkpoint, however short the log is. */
   get isDue(): boolean {
     const { disk } = this.#keyspace;
-    if (disk === null) return false;
+    if (disk === null || disk.isMoving) return false;
     if (disk.backlog >= 1 || !disk.hasPages) return true;
     const loadedKeys = disk.statistics.loadedKeys - this.#loadedKeysAtSave;
     if (loadedKeys >= coldWritesMax && this.#keyspace.changesSinceCut >= coldWritesMax) return true;

@@ -1,6 +1,7 @@
 import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
+import { isInline } from './entries/entry.ts';
 import type { KeyObserver } from './key-observer.ts';
 import { Table } from './table/table.ts';
 import { typeOf } from './value.ts';
@@ -123,6 +124,11 @@ export class Database extends DatabaseReader {
    */
   take(key: string): Value | undefined {
     const slotIndex = this.expected.slotOf(key);
+    const stored = storedOf(this.table);
+    // A large value that has records may need them, so it must not get a key that has none.
+    if (stored?.disk.isMoving && stored.hasRecords(slotIndex) && this.seek(slotIndex, key)) {
+      if (!isInline(this.table.cursor.kind)) stored.disk.moveKeys(Infinity);
+    }
     const value = this.find(slotIndex, key);
     if (value === undefined) return undefined;
     this.table.remove(slotIndex, key, this.expected.hashOf(key));

@@ -40,7 +40,7 @@ export function* heldKeys(
   from: number,
 ): Generator<HeldKey, void, undefined> {
   const stored = storedOf(contents);
-  if (stored !== null) return yield* heldOnDisk(stored, slotIndex, from);
+  if (stored?.hasRecords(slotIndex)) return yield* heldOnDisk(stored, slotIndex, from);
   for (const { key, place, deadlineMs } of keysByPlace(contents, slotIndex, from)) {
     // A key that is listed and cannot be found is a difference like any other missing key.
     if (!contents.seek(slotIndex, key, keyHash(key, contents.hashSeed))) continue;

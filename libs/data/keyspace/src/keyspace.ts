@@ -9,7 +9,7 @@ import { inMemory } from './disk/disk-settings.ts';
 import type { DiskSettings } from './disk/disk-settings.ts';
 import type { DiskStore } from './disk/disk-store.ts';
 import { writeRunsHead } from './disk/format/runs-header.ts';
-import { moveToDisk } from './disk/move-to-disk.ts';
+import { beginMoveToDisk } from './disk/move-to-disk.ts';
 import type { LoadedKeyspace } from './disk/open-runs.ts';
 import { RunsCut } from './disk/runs-cut.ts';
 import { storedOf } from './disk/stored-table.ts';
@@ -30,6 +30,8 @@ export const databaseCount = 16;
 
 /** With more changes between two calls of `tidy`, time counts for more than memory. */
 const busyChanges = 1000;
+/** Moving this many keys to disk takes 10 to 20 ms. */
+const movedPerStep = 16_384;
 
 /** Everything a node stores: sixteen databases and their shared clock. */
 export class Keyspace {
@@ -58,6 +60,7 @@ export class Keyspace {
   /** The value of `changes` at the last committed cut. */
   #changesAtCut = 0;
   #tidiedChanges = 0;
+  #movedChanges = 0;
 
   /**
    * @param hashSeed 32 random bits that clients do not know, so that they cannot choose colliding
@@ -94,7 +97,7 @@ export class Keyspace {
     return this.#diskSettings;
   }
 
-  /** A budget moves the data to disk, as soon as the third revision applies. They stay there. */
+  /** From the third revision on, a budget moves the data to disk for good, in steps. */
   set diskSettings(settings: DiskSettings) {
     this.#diskSettings = settings;
     this.#disk?.configure(settings);
@@ -114,6 +117,7 @@ export class Keyspace {
     if (this.#disk === null) return;
     for (const database of this.databases) database.releaseChanged();
     this.#disk.writeChanges();
+    if (this.#disk.isMoving) this.#moveKeys(0);
     this.#disk.trim();
   }
 
@@ -128,9 +132,20 @@ export class Keyspace {
 
   #moveToDisk(): void {
     if (!this.#tracker.isCompact || this.#cut !== null) return;
-    this.#disk = moveToDisk(this.#tracker, this.#tables, this.#diskSettings);
+    this.#disk = beginMoveToDisk(this.#tracker, this.#tables, this.#diskSettings);
     this.#disk.configure(this.#diskSettings);
+    this.#movedChanges = this.changes;
+    this.#moveKeys(1);
     this.#beginAccess();
+  }
+
+  /** Each change adds to the work, so that the move ends however fast new keys come. */
+  #moveKeys(steps: number): void {
+    const { changes } = this;
+    const perStep = this.#diskSettings.movedPerStep ?? movedPerStep;
+    const owed = Math.min(2 * (changes - this.#movedChanges), perStep);
+    this.#movedChanges = changes;
+    this.#disk?.moveKeys(steps * perStep + Math.max(0, owed));
   }
 
   get #tables(): Table[] {
@@ -144,6 +159,7 @@ export class Keyspace {
   tidy(): void {
     this.#disk?.busy.tick();
     this.settle();
+    if (this.#disk?.isMoving) this.#moveKeys(1);
     const { changes } = this;
     // A node with a budget must keep to it under any load.
     const isBusy = changes - this.#tidiedChanges > busyChanges && this.#disk === null;
@@ -182,7 +198,7 @@ export class Keyspace {
   get contentBytes(): number {
     let bytes = 0;
     for (const { contents } of this.databases) {
-      bytes += storedOf(contents)?.changes.logicalBytes ?? contents.memory.contentBytes;
+      bytes += storedOf(contents)?.contentBytes ?? contents.memory.contentBytes;
     }
     return bytes;
   }
@@ -346,6 +362,7 @@ export class Keyspace {
     this.#prepareCut();
     const disk = this.#disk;
     if (disk === null) return null;
+    disk.moveKeys(Infinity);
     const summaries = this.#tables.map(({ stored }) => (stored as StoredTable).summary);
     const head = writeRunsHead(this.clock.appliedMs, summaries);
     return this.#open((ended) => new RunsCut(disk, head, ended));

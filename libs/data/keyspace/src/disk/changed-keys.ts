@@ -1,5 +1,6 @@
 import type { Section } from '@kiwi/runs';
 import { changedFlag, isOnHeap } from '../entries/entry.ts';
+import { slotCount } from '../key-slot.ts';
 import type { Table } from '../table/table.ts';
 import { KeyRecord } from './format/key-record.ts';
 import { keyPlace } from './format/sections.ts';
@@ -24,6 +25,11 @@ interface Change {
 export class ChangedKeys {
   /** The sum of `KeyRecord.logicalBytes` over all keys, without those that are marked. */
   logicalBytes: number;
+  /**
+   * While the data move to disk, only the slots below this one have records. The others are in
+   * memory alone, so their changes need no writing.
+   */
+  recordedSlots: number = slotCount;
   readonly #table: Table;
   readonly #keys: Section;
   readonly #firstDeadlines: StoredDeadlines;
@@ -49,6 +55,7 @@ export class ChangedKeys {
 
   /** The key at the table's cursor has no record yet. */
   added(slotIndex: number, key: string, hash: number): void {
+    if (slotIndex >= this.recordedSlots) return;
     this.#table.cursor.setFlag(changedFlag, true);
     this.#changes.push({
       slotIndex,
@@ -64,7 +71,7 @@ export class ChangedKeys {
   willChange(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this.#table;
     this.#formerBytes = key.length + cursor.room;
-    if (cursor.has(changedFlag)) return;
+    if (cursor.has(changedFlag) || slotIndex >= this.recordedSlots) return;
     cursor.setFlag(changedFlag, true);
     const record = this.#recordAtCursor();
     const { large, deadlineMs } = record;
@@ -83,6 +90,7 @@ export class ChangedKeys {
 
   /** This cannot wait, because the next lookup would load the key again. */
   removed(slotIndex: number, key: string): void {
+    if (slotIndex >= this.recordedSlots) return;
     this.#keys.delete(keyPlace(slotIndex, key), key, this.#formerBytes);
   }
 

@@ -11,6 +11,8 @@ export interface DiskSettings {
   readonly heapBytes: number;
   /** Opens a file for the changes of a burst that do not fit into memory. */
   readonly openScratch?: (() => ScratchFile) | null;
+  /** The keys that one step of the move to disk takes. Specs make it small. */
+  readonly movedPerStep?: number;
   /** Specs make runs small with them. */
   readonly limits?: Partial<RunLimits>;
 }

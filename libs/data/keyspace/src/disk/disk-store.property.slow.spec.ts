@@ -91,6 +91,24 @@ describe('a keyspace on disk', () => {
     );
   });
 
+  it('holds the same values while its keys move to disk', async () => {
+    const steps = fc.array(operation, { maxLength: 40, size: 'max' });
+    await fc.assert(
+      fc.asyncProperty(fc.nat(25), steps, async (movedAt, steps) => {
+        const twins = new Twins();
+        twins.each((keyspace) => playRound(keyspace, new SeededRandom(movedAt), 1));
+        for (const [i, step] of steps.entries()) {
+          if (i === movedAt) twins.stored.diskSettings = { ...onDisk(0), movedPerStep: 1 };
+          twins.each((keyspace) => change(keyspace, step, i));
+          if (i % 3 !== 0) twins.each((keyspace) => keyspace.settle());
+        }
+        twins.each((keyspace) => playRound(keyspace, new SeededRandom(movedAt), 9));
+        await twins.finish();
+      }),
+      { numRuns: Math.ceil(runs / 2) },
+    );
+  });
+
   it('lists, draws and expires the same keys in the same order', async () => {
     await fc.assert(
       fc.asyncProperty(budget, fc.nat(), async (bytes, seed) => {

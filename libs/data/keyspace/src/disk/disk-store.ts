@@ -108,11 +108,29 @@ export class DiskStore {
     return this.#pages !== null;
   }
 
+  /** Whether some keys have no records yet. Until they have, the cache is not trimmed. */
+  get isMoving(): boolean {
+    return this.#pages === null && this.#tables.some((stored) => stored.isMoving);
+  }
+
+  /** Gives this many keys their first records, in whole slots. It writes the changes first. */
+  moveKeys(count: number): void {
+    if (!this.isMoving) return;
+    this.writeChanges();
+    let left = count;
+    for (const stored of this.#tables) {
+      while (left > 0 && stored.isMoving) left -= stored.moveSlot();
+    }
+    this.configure(this.#settings);
+  }
+
   configure(settings: DiskSettings): void {
     this.#settings = settings;
     this.paging.leaves.bytesMax = this.cachedHeapBytesMax * leafShare;
     this.records.memtableBytes = 2 * this.#changedBytesDue;
-    this.records.overflowTo(settings.openScratch ?? null, 2 * this.#changedBytesDue + burstBytes);
+    // Records that take the place of keys in memory are no burst.
+    const openScratch = this.isMoving ? null : (settings.openScratch ?? null);
+    this.records.overflowTo(openScratch, 2 * this.#changedBytesDue + burstBytes);
     this.busy.budgetBytes = this.budgetBytes;
     this.records.cacheBytesMax = Math.max(runCacheBytesMin, this.budgetBytes * runCacheShare);
   }
@@ -177,6 +195,7 @@ export class DiskStore {
     const workBytes = trimWorkBytesMin + this.#admittedBytes * workPerAdmittedByte;
     this.#admittedBytes = 0;
     this.paging.leaves.trim();
+    if (this.isMoving) return;
     for (const stored of this.#tables) stored.trimBegins();
     for (let work = 0; work < workBytes; work += handStepBytes) {
       const stored = this.#tableToTrim();

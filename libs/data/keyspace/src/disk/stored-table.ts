@@ -6,7 +6,7 @@ import { oldestSlab, Sweep } from '../arena/sweep.ts';
 import type { SlabChoice } from '../arena/sweep.ts';
 import { changedFlag, heapKind, referenceBytes, storedKind, usedFlag } from '../entries/entry.ts';
 import { keyHash } from '../entries/key-hash.ts';
-import { keySlot } from '../key-slot.ts';
+import { keySlot, slotCount } from '../key-slot.ts';
 import { namedPageError } from '../pages/page-reader.ts';
 import { sweptEntries } from '../table/compaction.ts';
 import type { ListedKey } from '../table/key-order.ts';
@@ -93,6 +93,46 @@ export class StoredTable {
     return this.#keptKeys >= 2 * this.table.memory.keys;
   }
 
+  /** Whether some keys have no records yet. */
+  get isMoving(): boolean {
+    return this.changes.recordedSlots < slotCount;
+  }
+
+  /** The memory of all keys and values if they were loaded. It is too low while they move. */
+  get contentBytes(): number {
+    const { logicalBytes } = this.changes;
+    return this.isMoving ? Math.max(logicalBytes, this.table.memory.contentBytes) : logicalBytes;
+  }
+
+  /** Whether the keys of a slot are in records. */
+  hasRecords(slotIndex: number): boolean {
+    return slotIndex < this.changes.recordedSlots;
+  }
+
+  /**
+   * Turns the keys of the first slot without records into records, and returns their number. They
+   * leave the arena, so the data are never in memory twice. No change may be unwritten.
+   */
+  moveSlot(): number {
+    const { table, changes } = this;
+    const slotIndex = changes.recordedSlots;
+    const slot = table.slots[slotIndex];
+    const keys: string[] = [];
+    for (const part of slot?.parts() ?? []) part.sample(0, part.size, keys);
+    if (slot !== undefined) slot.largeStrings = null;
+    table.open.packKeys(slotIndex, keys);
+    changes.recordedSlots = table.counts.nextFilledSlot(slotIndex + 1);
+    for (const key of keys) {
+      const hash = keyHash(key, table.hashSeed);
+      table.seekInMemory(slotIndex, key, hash);
+      this.added(slotIndex, key, hash);
+      changes.write();
+      this.unload(slotIndex, key);
+    }
+    table.compaction.keepUp();
+    return keys.length;
+  }
+
   /** A lookup has found the key at the cursor in memory. */
   hit(): void {
     this.table.cursor.setFlag(usedFlag, true);
@@ -104,6 +144,7 @@ export class StoredTable {
    */
   load(slotIndex: number, key: string, hash: number): boolean {
     if (key === this.#absentKey || this.table.counts.inSlot(slotIndex) === 0) return false;
+    if (!this.hasRecords(slotIndex)) return false;
     this.disk.makeRoom();
     return this.#read(slotIndex, key, hash);
   }

@@ -22,7 +22,7 @@ export function* keysByPlace(
   from: number,
 ): Generator<ListedKey, void, undefined> {
   if (table.counts.inSlot(slotIndex) === 0) return;
-  if (table.stored !== null) return yield* table.stored.keysByPlace(slotIndex, from);
+  if (table.stored?.hasRecords(slotIndex)) return yield* table.stored.keysByPlace(slotIndex, from);
   const slot = table.slots[slotIndex];
   if (slot === undefined) return;
   const { entries } = table;

@@ -66,8 +66,13 @@ export class OpenValues {
     this.looseSlot = this.loosePart = 0;
   }
 
-  packAll(): void {
-    while (this.looseSlot < slotCount) this.packLoose();
+  /** Moves these values of a slot into the arena, if they are among them. */
+  packKeys(slotIndex: number, keys: readonly string[]): void {
+    if (slotIndex < this.looseSlot) return;
+    for (const key of keys) this.pack(slotIndex, key);
+    this.close();
+    this.looseSlot = this.table.counts.nextFilledSlot(slotIndex + 1);
+    this.loosePart = 0;
   }
 
   /** Moves a few of these values into the arena. */
@@ -95,6 +100,7 @@ export class OpenValues {
     const { table } = this;
     const hash = keyHash(key, table.hashSeed);
     table.seekInMemory(slotIndex, key, hash);
+    if (table.cursor.kind !== heapKind) return;
     const value = table.valueOf(key);
     if (typeof value === 'object') {
       if (packedLengthOf(value) >= 0) table.openValue(slotIndex, key, hash, value);

@@ -41,6 +41,7 @@ export interface Backing {
     willChange(slotIndex: number, key: string, hash: number): void;
     removed(slotIndex: number, key: string): void;
   };
+  hasRecords(slotIndex: number): boolean;
   hit(): void;
   load(slotIndex: number, key: string, hash: number): boolean;
   loadValue(key: string): Value;

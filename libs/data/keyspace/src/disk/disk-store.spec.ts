@@ -105,6 +105,20 @@ describe('a keyspace on disk', () => {
     expect(disk.records.freedBytes).toBeGreaterThan(1_000_000);
   });
 
+  it('knows its largest value of a type without loading it, also after a restart', async () => {
+    const { keyspace, runs } = start(0);
+    keyspace.databases[0]?.put('smaller', 'x'.repeat(9_000_000));
+    keyspace.databases[3]?.put('larger', 'x'.repeat(10_000_000));
+    await runs.save(keyspace);
+    runs.loadInto(keyspace);
+    const disk = keyspace.disk as DiskStore;
+    expect(disk.largestBytes('string') / 1e6).toBeCloseTo(10);
+    expect(disk.largestBytes('ReJSON-RL')).toBe(0);
+    expect(disk.records.statistics.bytesRead).toBeLessThan(1_000_000);
+    keyspace.databases[3]?.delete('larger');
+    expect(disk.largestBytes('string') / 1e6).toBeCloseTo(9);
+  });
+
   it('drops large values for the next, even if their keys are in memory', () => {
     const { keyspace, db } = start(1_000_000);
     const keys = Array.from({ length: 40 }, (_, i) => `key${i}`);

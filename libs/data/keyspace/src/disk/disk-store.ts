@@ -1,6 +1,7 @@
 import type { PageSource, RecordStore } from '@kiwi/runs';
 import type { ChangeTracker } from '../table/change-tracker.ts';
 import type { Table } from '../table/table.ts';
+import type { ValueType } from '../value.ts';
 import { inMemory } from './disk-settings.ts';
 import type { DiskSettings } from './disk-settings.ts';
 import { sectionsOf } from './format/sections.ts';
@@ -133,6 +134,11 @@ export class DiskStore {
     this.records.overflowTo(openScratch, 2 * this.#changedBytesDue + burstBytes);
     this.busy.budgetBytes = this.budgetBytes;
     this.records.cacheBytesMax = Math.max(runCacheBytesMin, this.budgetBytes * runCacheShare);
+  }
+
+  /** The size of the largest value of a type, or 0 if none is huge. It may read the disk once. */
+  largestBytes(type: ValueType): number {
+    return Math.max(0, ...this.#tables.map(({ large }) => large.huge.largestBytes(type)));
   }
 
   /** Makes a table the cache of its records. */

@@ -82,6 +82,9 @@ describe('kiwi doctor', () => {
     expect(codesWith({ runs_per_stack: 4 })).toEqual([]);
     expect(codesWith({ on_disk: 0 })).toEqual(['storage_budget_waits']);
     expect(codesWith({ runs_per_stack: 10 })).toEqual(['storage_merges_lag']);
+    expect(codesWith({ largest_json_ratio: 0.7, largest_bloom_ratio: 0.3 })).toEqual([]);
+    expect(codesWith({ largest_json_ratio: 0.8 })).toEqual(['storage_value_near_limit']);
+    expect(codesWith({ largest_bloom_ratio: 0.5 })).toEqual(['storage_value_near_limit']);
     expect(codesWith(cold)).toEqual(['storage_hit_rate_low']);
     expect(codesWith(cold, 60_000)).toEqual([]);
     expect(codesWith(cold, 1e8)).toEqual([]);

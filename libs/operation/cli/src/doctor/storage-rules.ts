@@ -11,6 +11,24 @@ const warmUpMs = 600_000;
 /** Merges that keep up leave about four runs in a stack. At twelve, they delay checkpoints. */
 const runsPerStackMax = 8;
 
+/** The values that move between disk and memory as a whole, and so have a limit. */
+const limitedValues = [
+  {
+    metric: 'kiwi_storage_largest_json_ratio',
+    name: 'JSON document',
+    type: 'ReJSON-RL',
+    shareMax: 0.75,
+    why: 'At the limit, commands that grow it get -OOM.',
+  },
+  {
+    metric: 'kiwi_storage_largest_bloom_ratio',
+    name: 'Bloom filter',
+    type: 'MBbloom--',
+    shareMax: 0.4,
+    why: 'A filter that scales more than doubles when it is full. Beyond the limit, new items get -OOM.',
+  },
+] as const;
+
 /** Whether a member with data on disk has enough memory, and a disk that keeps up. */
 export function storageFindings(one: MemberView): readonly Finding[] {
   const storage = storageStateOf(one);
@@ -44,6 +62,16 @@ export function storageFindings(one: MemberView): readonly Finding[] {
       `has ${Math.round(storage.runs_per_stack)} runs per stack that wait for merges.`,
       'Its files grow, and reads and writes get slower.',
       'Raise storage.memory_bytes, which makes merges more efficient, or use a faster disk.',
+    );
+  }
+  for (const { metric, name, type, shareMax, why } of limitedValues) {
+    const share = one.metrics?.get(metric) ?? 0;
+    if (share < shareMax) continue;
+    warn(
+      'storage_value_near_limit',
+      `has a ${name} at ${Math.round(share * 100)} % of its limit of size.`,
+      why,
+      `Find it with SCAN 0 TYPE ${type} and MEMORY USAGE, and spread it over several keys.`,
     );
   }
   return findings;

@@ -193,6 +193,8 @@ export interface StorageSample {
   readonly changedBytes: number;
   readonly mergeBacklogBytes: number;
   readonly runsPerStack: number;
+  readonly largestJsonShare?: number;
+  readonly largestBloomShare?: number;
   readonly hits: number;
   readonly misses: number;
   readonly reads: number;

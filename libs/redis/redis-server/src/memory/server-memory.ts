@@ -1,6 +1,7 @@
 import type { MemoryGuard, Coordinator } from '@kiwi/coordinator';
 import type { Logger } from '@kiwi/kernel';
-import type { DiskSettings, Keyspace } from '@kiwi/keyspace';
+import { isUnreadable, wholeValueBytesMax } from '@kiwi/keyspace';
+import type { DiskSettings, Keyspace, ValueType } from '@kiwi/keyspace';
 import type { ProcessView } from '../environment/process-view.ts';
 import type { Backlog } from '../replication/backlog.ts';
 import type { ClientStateMemory } from './client-state-memory.ts';
@@ -172,5 +173,22 @@ export function storageFigures(keyspace: Keyspace) {
     blockingReads: runs?.blockingReads ?? 0,
     readBytes: runs?.bytesRead ?? 0,
     writtenBytes: runs?.bytesWritten ?? 0,
+    /** The largest value of each type with a limit, as a share of it. Only metrics ask for them. */
+    get largestJsonShare() {
+      return shareOfLimit(keyspace, 'ReJSON-RL');
+    },
+    get largestBloomShare() {
+      return shareOfLimit(keyspace, 'MBbloom--');
+    },
   };
+}
+
+function shareOfLimit({ disk }: Keyspace, type: ValueType): number {
+  try {
+    return (disk?.largestBytes(type) ?? 0) / wholeValueBytesMax;
+  } catch (error) {
+    // The other metrics matter most when the disk fails.
+    if (isUnreadable(error)) return 0;
+    throw error;
+  }
 }

@@ -1,6 +1,6 @@
 import { NameMap, packedUsageBytes } from '@kiwi/datatypes';
 import type { Section } from '@kiwi/runs';
-import { codecWithTag } from '../../types/value-types.ts';
+import { typeWithTag } from '../../types/value-types.ts';
 import type { ReadonlyValue, ValueType } from '../../value.ts';
 import { encodeLargeReference, readLargeReference } from '../format/key-record.ts';
 import type { LargeReference } from '../format/key-record.ts';
@@ -57,7 +57,16 @@ export class HugeKeys {
   get(key: string): HugeValue | undefined {
     const found = this.#all.get(key);
     if (found === undefined) return undefined;
-    return { type: found.tag === 0 ? 'string' : codecWithTag(found.tag).type, bytes: found.bytes };
+    return { type: typeWithTag(found.tag), bytes: found.bytes };
+  }
+
+  /** The size of the largest huge value of a type, or 0. */
+  largestBytes(type: ValueType): number {
+    let largest = 0;
+    this.#all.forEach(({ tag, bytes }) => {
+      if (typeWithTag(tag) === type) largest = Math.max(largest, bytes);
+    });
+    return largest;
   }
 
   /** The record of a key says this from now on. */

@@ -99,6 +99,14 @@ export const storageMetrics: readonly MetricDefinition[] = [
       'runsPerStack',
       'Mean number of runs in which a key may be. It rises to 12 when merges fall behind.',
     ],
+    kiwi_storage_largest_json_ratio: [
+      ({ largestJsonShare = 0 }) => largestJsonShare,
+      'The largest JSON document as a share of its limit. It is 0 below an eighth.',
+    ],
+    kiwi_storage_largest_bloom_ratio: [
+      ({ largestBloomShare = 0 }) => largestBloomShare,
+      'The largest Bloom filter as a share of its limit. It is 0 below an eighth.',
+    ],
     kiwi_storage_hits_total: ['hits', 'Lookups that found their key in memory.'],
     kiwi_storage_misses_total: ['misses', 'Lookups that had to load their key.'],
     kiwi_storage_reads_total: ['reads', 'Reads from disk for lookups and scans.'],

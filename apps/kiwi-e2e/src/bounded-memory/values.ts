@@ -13,7 +13,7 @@ export interface Shape {
 export const shapes = {
   /** Together they exceed the heap. */
   many: { keys: 44, elements: 250, elementBytes: 16_000 },
-  /** As large as the type may be. Each list and stream exceeds the heap. */
+  /** As large as the type may be. Each collection that loads in pieces exceeds the heap. */
   largest: { keys: 3, elements: 11_000, elementBytes: 16_000 },
   /** Its elements cost far more as objects than as bytes. */
   crowded: { keys: 2, elements: 1_000_000, elementBytes: 8 },

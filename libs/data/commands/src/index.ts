@@ -47,3 +47,4 @@ export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replica
 export { copyOf } from './generic/keys/rename-and-copy.ts';
 export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-budget.ts';
 export { refusalOfSize, refusalOnArrival } from './limits/size-refusal.ts';
+export { isIndexedType } from './table/value-types.ts';

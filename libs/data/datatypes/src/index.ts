@@ -49,6 +49,12 @@ export {
   isHyperLogLog,
   mergeRegisters,
 } from './hyperloglog/hyperloglog.ts';
+export { areas } from './indexed/element-store.ts';
+export type { Area, ElementStore, Piece, RecordBytes } from './indexed/element-store.ts';
+export { IndexedHash } from './indexed/indexed-hash.ts';
+export { IndexedSet } from './indexed/indexed-set.ts';
+export { IndexedSortedSet } from './indexed/indexed-sorted-set.ts';
+export { IndexedValue } from './indexed/indexed-value.ts';
 export { estimateJson, jsonBytesBound } from './json/estimate-json.ts';
 export { floatTypes, shownFloat } from './json/float-types.ts';
 export type { FloatType } from './json/float-types.ts';
@@ -114,7 +120,7 @@ export type { PageableValue, Pager } from './part/pager.ts';
 export { PagedLeaf } from './part/pager.ts';
 export type { Part, PartOwner, PartTracker } from './part/part.ts';
 export type { SetChunk } from './set/set-chunk.ts';
-export { SetPeaks } from './set/set-peaks.ts';
+export { areIntegers, SetPeaks } from './set/set-peaks.ts';
 export { SetValue } from './set/set-value.ts';
 export type { ReadonlySetValue } from './set/set-value.ts';
 export { Leaf } from './part/leaf.ts';

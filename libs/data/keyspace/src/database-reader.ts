@@ -305,11 +305,7 @@ export class DatabaseReader {
     const hash = this.table.valueOf(key);
     const { nowMs } = this.clock;
     if (typeof hash !== 'object' || hash.type !== 'hash') return [];
-    const fields: string[] = [];
-    hash.forEach((_, field) => {
-      if ((hash.deadlineOf(field) ?? Infinity) <= nowMs) fields.push(field);
-    });
-    return fields;
+    return hash.firstDeadline > nowMs ? [] : hash.dueFields(nowMs);
   }
 
   /** The deadline of a visible key in Unix milliseconds; null if it has none or does not exist. */

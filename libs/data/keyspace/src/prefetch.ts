@@ -3,6 +3,8 @@ import { KeyRecord } from './disk/format/key-record.ts';
 import type { LargeReference } from './disk/format/key-record.ts';
 import { keyPlace, partKey, partPlace, sectionsOf, slotPlace } from './disk/format/sections.ts';
 import { chunkCountFor, chunkPosition } from './disk/large/directory.ts';
+import { headerPosition } from './disk/large/element-records.ts';
+import { isIndexed } from './disk/large/indexing.ts';
 import { isPaged } from './disk/large/paged-value.ts';
 import { allOf, prefetchScan } from './disk/prefetch-scan.ts';
 import type { Prefetch } from './disk/prefetch-scan.ts';
@@ -42,12 +44,14 @@ export function prefetchPage({ contents }: Database, cursor: number, count: numb
   return prefetchScan(records, section, start, '', () => --left > 0);
 }
 
-/** Reads the directory of a paged value, and all of another one if the cache can hold it. */
+/** Reads what opens a paged or indexed value, and all of another if the cache can hold it. */
 function prefetchValue(stored: StoredTable, reference: LargeReference | null): Prefetch {
   if (reference === null) return null;
   const { records } = stored.disk;
   const { id, parts } = reference;
-  const section = records.section(sectionsOf(stored.table.pages.id).parts);
+  const names = sectionsOf(stored.table.pages.id);
+  if (isIndexed(reference)) return records.section(names.elements).prefetch(...headerPosition(id));
+  const section = records.section(names.parts);
   if (isPaged(reference)) {
     const length = Math.min(chunkCountFor(parts), records.prefetchesMax);
     const reads = Array.from({ length }, (_, i) => section.prefetch(...chunkPosition(id, i)));

@@ -14,7 +14,10 @@ export const revision = {
    * and keep keys on disk.
    */
   third: 3,
-  /** Every logged command obeys the limits of memory, and results follow Redis 8.8, not 7.2. */
+  /**
+   * Every logged command obeys the limits of memory, and results follow Redis 8.8, not 7.2. Hashes,
+   * sets and sorted sets may be larger than memory.
+   */
   fourth: 4,
 } as const;
 

@@ -1,7 +1,11 @@
+import { IndexedValue } from '@kiwi/datatypes';
 import type {
   BloomFilter,
   ChunkedString,
   HashValue,
+  IndexedHash,
+  IndexedSet,
+  IndexedSortedSet,
   JsonValue,
   ListValue,
   PageableValue,
@@ -23,13 +27,21 @@ export type Collection =
   | BloomFilter
   | ChunkedString
   | HashValue
+  | IndexedCollection
   | JsonValue
   | ListValue
   | SetValue
   | SortedSetValue
   | StreamValue;
 
-/** The collections that may be larger than memory. */
+/** The forms of hashes, sets and sorted sets that may be larger than memory. */
+export type IndexedCollection = IndexedHash | IndexedSet | IndexedSortedSet;
+
+export function isIndexedCollection(value: unknown): value is IndexedCollection {
+  return value instanceof IndexedValue;
+}
+
+/** The collections whose leaves load one by one. */
 export type PageableCollection = PageableValue & (ListValue | StreamValue);
 
 export function isPageable(value: ReadonlyValue): value is PageableCollection {

@@ -1,6 +1,6 @@
-import { firstKeyOf, replyBytesMax, replyTooLarge } from '@kiwi/commands';
+import { firstKeyOf, isIndexedType, replyBytesMax, replyTooLarge } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
-import { wholeValueBytesMax } from '@kiwi/keyspace';
+import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Database, DiskStore, Keyspace } from '@kiwi/keyspace';
 import type { ReplyLimit } from '@kiwi/resp-protocol';
 import type { RewindableReply } from './executor.ts';
@@ -84,8 +84,9 @@ export class PendingReplies implements ReplyLimit {
   #wholeValueBytes(command: DataCommand): number {
     const key = firstKeyOf(command, this.#args);
     const value = key === undefined ? undefined : this.#db.hugeValue(key);
-    const isPaged = value?.type === 'list' || value?.type === 'stream';
-    return value === undefined || isPaged ? 0 : value.bytes;
+    if (value === undefined || value.type === 'list' || value.type === 'stream') return 0;
+    const isIndexed = isIndexedType(value.type) && this.#keyspace.revision >= revision.fourth;
+    return isIndexed ? 0 : value.bytes;
   }
 }
 

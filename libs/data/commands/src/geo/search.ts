@@ -9,6 +9,8 @@ import {
 } from '@kiwi/datatypes';
 import type { Position, ReadonlySortedSetValue, SearchShape } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { exceedsLimit } from '../limits/gathering.ts';
+import { SizeBudget, sizeLimit } from '../limits/size-budget.ts';
 import { storeEffects, storeSortedSet } from '../sorted-set/sorted-set-at.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
@@ -22,6 +24,12 @@ const tooManyEdgeTests = new CommandError(
   `ERR the vertices of the polygon times the members near it exceed ${edgeTestsMax}`,
 );
 
+const tooManyMembers = `ERR the members within the area take more than ${sizeLimit}. Search a smaller area, or use COUNT with ANY.`;
+/** The memory of a `Found` beyond its member. */
+const foundBytes = 200;
+/** A search with ANY ends after so many further members at most. */
+const readAtOnce = 1024;
+
 /** A member within the shape. */
 interface Found {
   readonly member: string;
@@ -32,7 +40,12 @@ interface Found {
 }
 
 /** The members within a shape, cell by cell. Stops after `limit` members, unless that is 0. */
-function membersWithin(set: ReadonlySortedSetValue, shape: SearchShape, limit: number): Found[] {
+function membersWithin(
+  set: ReadonlySortedSetValue,
+  shape: SearchShape,
+  limit: number,
+  budget: SizeBudget | null,
+): Found[] {
   const found: Found[] = [];
   const ranges = cellsCovering(shape).map((cell) => {
     const start = set.countBefore(belowScore(scoreOfCell(cell)));
@@ -40,21 +53,34 @@ function membersWithin(set: ReadonlySortedSetValue, shape: SearchShape, limit: n
   });
   const near = ranges.reduce((sum, { count }) => sum + count, 0);
   if ('vertices' in shape && near * shape.vertices.length > edgeTestsMax) throw tooManyEdgeTests;
+  const isComplete = () => limit > 0 && found.length >= limit;
+  const visit = (member: string, score: number) => {
+    if (isComplete()) return;
+    const position = positionOfScore(score);
+    if (!isWithin(shape, position)) return;
+    budget?.spend(member);
+    found.push({ member, score, position, distance: 0 });
+  };
   for (const { start, count } of ranges) {
-    set.forRange(start, count, (member, score) => {
-      if (limit > 0 && found.length >= limit) return;
-      const position = positionOfScore(score);
-      if (isWithin(shape, position)) found.push({ member, score, position, distance: 0 });
-    });
+    for (let done = 0; done < count && !isComplete(); done += readAtOnce) {
+      set.forRange(start + done, Math.min(readAtOnce, count - done), visit);
+    }
   }
   return found;
 }
 
 /** The requested members in the requested order. */
-function results(set: ReadonlySortedSetValue, request: SearchRequest): Found[] {
+function results(
+  context: CommandContext,
+  set: ReadonlySortedSetValue,
+  request: SearchRequest,
+): Found[] {
   const { shape, order, count, any, withDistance, storesDistance } = request;
   if (shape === null) return [];
-  const found = membersWithin(set, shape, any ? count : 0);
+  const budget = exceedsLimit(context, set)
+    ? new SizeBudget(context, () => tooManyMembers, foundBytes)
+    : null;
+  const found = membersWithin(set, shape, any ? count : 0, budget);
   if (order !== null || withDistance || storesDistance) {
     for (const one of found) one.distance = distanceBetween(shape.center, one.position);
   }
@@ -67,12 +93,13 @@ function results(set: ReadonlySortedSetValue, request: SearchRequest): Found[] {
 
 /** Replies to a search, or stores its result. */
 export function answerSearch(
-  { db, effects }: CommandContext,
+  context: CommandContext,
   set: ReadonlySortedSetValue | undefined,
   request: SearchRequest,
   reply: ReplySink,
 ): void {
-  const found = set === undefined ? [] : results(set, request);
+  const { db, effects } = context;
+  const found = set === undefined ? [] : results(context, set, request);
   const { target, storesDistance, unit } = request;
   if (target === null) {
     reply.array(found.length);

@@ -1,7 +1,9 @@
 import { HashValue } from '@kiwi/datatypes';
-import type { ReadonlyHashValue } from '@kiwi/datatypes';
+import type { IndexedHash, ReadonlyHashValue } from '@kiwi/datatypes';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { wrongType } from '../table/command-error.ts';
+
+export type WritableHash = HashValue | IndexedHash;
 
 /**
  * A read-only view of the hash at a key, without expired fields. Undefined when the key does not
@@ -19,9 +21,9 @@ export function hashAt(db: Database, key: string): ReadonlyHashValue | undefined
  * Works like {@link hashAt}, for a command that changes the hash. Expired fields are still
  * included; see {@link dropDueField}. Call {@link hashChanged} after changing deadlines.
  */
-export function hashForWrite(db: Database, key: string): HashValue | undefined {
+export function hashForWrite(db: Database, key: string): WritableHash | undefined {
   const value = db.lookupForWrite(key, 'hash');
-  if (value === undefined || value instanceof HashValue) return value;
+  if (value === undefined || (typeof value === 'object' && value.type === 'hash')) return value;
   throw wrongType;
 }
 
@@ -30,12 +32,12 @@ function isHash(value: ReadonlyValue): value is ReadonlyHashValue {
 }
 
 /** Deletes a field if it is expired, so that the rest of the command treats it as missing. */
-function dropDueField(db: Database, hash: HashValue, field: string): void {
+function dropDueField(db: Database, hash: WritableHash, field: string): void {
   if (hash.expiring > 0 && hash.has(field) && !db.visibleHash(hash).has(field)) hash.delete(field);
 }
 
 /** Call after removing fields or changing deadlines. Deletes the key when no field is left. */
-export function hashChanged(db: Database, key: string, hash: HashValue): void {
+export function hashChanged(db: Database, key: string, hash: WritableHash): void {
   if (hash.size > 0) db.fieldDeadlinesChanged(key);
   else if (db.delete(key)) db.notify('g', 'del', key);
 }

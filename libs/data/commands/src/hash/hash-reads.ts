@@ -1,6 +1,7 @@
 import { countedPage } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { checkRandomCount, fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -148,10 +149,10 @@ function writeRandomFields(
     : hash.entriesAt(distinctPositions(Math.min(count, hash.size), hash.size, random));
   const pairs = withValues && reply.protocol === 3;
   reply.array(withValues && !pairs ? 2 * found.length : found.length);
-  for (const [field, value] of found) {
+  for (const entry of found) {
     if (pairs) reply.array(2);
-    reply.bulk(field);
-    if (withValues) reply.bulk(value);
+    reply.bulk(entry[0]);
+    if (withValues) reply.bulk(entry[1]);
   }
 }
 
@@ -189,8 +190,9 @@ export const hrandfield = hashCommand({
     }
     const count = randomCount(countText, withValues);
     const hash = hashAt(context.db, key);
-    if (hash === undefined) reply.array(0);
-    else writeRandomFields(context, hash, count, withValues, reply);
+    if (hash === undefined) return reply.array(0);
+    checkRandomCount(context, key, hash, count.count);
+    writeRandomFields(context, hash, count, withValues, reply);
   },
 });
 
@@ -210,15 +212,16 @@ export const hscan = hashCommand({
     const hash = hashAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (hash === undefined) return beginPage(reply, 0, 0);
-    const { count, matches, noValues } = scanOptions(args, 3, false, 'novalues');
+    const { count: wanted, matches, noValues } = scanOptions(args, 3, false, 'novalues');
+    const count = fittingPage(context, args[1] as string, hash, wanted);
     const page = honoursCount(context, hash)
       ? countedPage(hash.scan.bind(hash), ([field]) => field, cursor, count)
       : hash.scan(cursor, count);
     const found = page.entries.filter(([field]) => matches(field));
     beginPage(reply, page.next, (noValues ? 1 : 2) * found.length);
-    for (const [field, value] of found) {
-      reply.bulk(field);
-      if (!noValues) reply.bulk(value);
+    for (const entry of found) {
+      reply.bulk(entry[0]);
+      if (!noValues) reply.bulk(entry[1]);
     }
   },
 });

@@ -1,15 +1,21 @@
 import { wholeValueBytesMax } from '@kiwi/keyspace';
-import type { Database, HugeValue } from '@kiwi/keyspace';
+import type { Database, HugeValue, ValueType } from '@kiwi/keyspace';
 import { keyArguments, keysOf } from '../table/command-keys.ts';
 import type { HugeValueAt, SizeCheck } from '../table/command.ts';
 import { quoted, sizeLimit, tooManyElements } from './size-budget.ts';
 
 /** For the commands that hold all of their first key in memory. */
-export const holdingAll: SizeCheck = (db, [, key = ''], hugeValueAt, { name }) => {
-  const value = hugeValueAt(db, key);
-  if (!isAboveLimit(value) || (value.type !== 'list' && value.type !== 'stream')) return null;
-  return `ERR ${name.toUpperCase()} needs all of ${quoted(key)} at once, and that takes more than ${sizeLimit}. Read it in ranges, or trim it first.`;
-};
+export const holdingAll = holdingAllOf('list', 'stream', 'hash', 'set', 'zset');
+/** Before the fourth revision, only these types can be larger than memory. */
+export const formerHoldingAll = holdingAllOf('list', 'stream');
+
+function holdingAllOf(...types: readonly ValueType[]): SizeCheck {
+  return (db, [, key = ''], hugeValueAt, { name }) => {
+    const value = hugeValueAt(db, key);
+    if (!isAboveLimit(value) || !types.includes(value.type)) return null;
+    return `ERR ${name.toUpperCase()} needs all of ${quoted(key)} at once, and that takes more than ${sizeLimit}. Read it in ranges, or trim it first.`;
+  };
+}
 
 /** For a union that is stored. */
 export const uniting: SizeCheck = (db, args, hugeValueAt, command) => {

@@ -2,7 +2,7 @@ import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Database, Keyspace } from '@kiwi/keyspace';
 import { keyArguments } from '../table/command-keys.ts';
 import type { CommandContext, DataCommand, HugeValueAt, SizeCheck } from '../table/command.ts';
-import { typeGrownWholeBy } from '../table/value-types.ts';
+import { isIndexedType, typeGrownWholeBy } from '../table/value-types.ts';
 import { obeysSizeLimits, quoted, sizeLimit } from './size-budget.ts';
 
 /** About what an argument takes in a collection beyond its bytes. */
@@ -61,7 +61,8 @@ const checks = new WeakMap<DataCommand, SizeCheck | null>();
 function checkOf(command: DataCommand): SizeCheck | null {
   let check = checks.get(command);
   if (check === undefined) {
-    check = command.sizeCheck ?? growthCheckOf(command);
+    const growsFreely = isIndexedType(typeGrownWholeBy(command.group));
+    check = command.sizeCheck ?? (growsFreely ? null : growthCheckOf(command));
     checks.set(command, check);
   }
   return check;
@@ -109,6 +110,6 @@ export function refusalOnArrival(
     return checkOf(command)?.(db, args, hugeValueAt, command) ?? null;
   }
   if (disk === null) return null;
-  const check = command.formerSizeCheck ?? checkOf(command);
+  const check = command.formerSizeCheck ?? checkOf(command) ?? growthCheckOf(command);
   return check?.(db, args, byRecords, command) ?? null;
 }

@@ -1,3 +1,4 @@
+import { isIndexedCollection } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import type { CommandContext } from '../table/command.ts';
 
@@ -53,6 +54,7 @@ function reloaded<Value>(
 }
 
 function bytesOf(value: ReadonlyValue | undefined): number {
+  if (isIndexedCollection(value)) return 0;
   if (typeof value === 'object') return value.memoryBytes;
   return typeof value === 'string' ? value.length : 0;
 }

@@ -59,7 +59,7 @@ function listPop(
 ): Pop<string> {
   return {
     type: 'list',
-    take: (db, key, count, reply) => {
+    take: ({ db }, key, count, reply) => {
       const elements = popAt(db, key, end, count);
       reply.array(2);
       reply.bulk(key);

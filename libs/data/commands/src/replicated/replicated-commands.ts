@@ -1,6 +1,5 @@
 import { revision, slotCount } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import { zreturn } from '../sorted-set/zpopmin.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { allKeys, genericCommand } from '../table/definition.ts';
@@ -66,8 +65,8 @@ export function trimmedSlots(args: readonly string[]): ReadonlySet<number> {
   return slots;
 }
 
-/** These come from a followed server, an append-only file or a node, never from a client. */
-export const replicatedCommands: readonly DataCommand[] = [leaveOut, trimSlots, zreturn];
+/** These come from a followed server or an append-only file, never from a client. */
+export const replicatedCommands: readonly DataCommand[] = [leaveOut, trimSlots];
 
 /** Returns the effects. */
 function deleteKeys(db: Database, keys: readonly string[]): (readonly string[])[] {

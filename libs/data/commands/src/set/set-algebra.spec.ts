@@ -40,8 +40,8 @@ describe('set algebra', () => {
         const [first = new Set<string>(), ...others] = sets;
         const inAll = [...first].filter((member) => others.every((set) => set.has(member)));
         const inNone = [...first].filter((member) => !others.some((set) => set.has(member)));
-        expect(membersOf(intersection(given))).toEqual(sorted(inAll));
-        expect(membersOf(difference(given))).toEqual(sorted(inNone));
+        expect(membersOf(intersection(given, context))).toEqual(sorted(inAll));
+        expect(membersOf(difference(given, context))).toEqual(sorted(inNone));
         expect(membersOf(union(given, context))).toEqual(
           sorted(new Set(sets.flatMap((set) => [...set]))),
         );
@@ -53,9 +53,9 @@ describe('set algebra', () => {
 
   it('accepts the same set several times', () => {
     const set = operandOf(setOf(['a', 'b']), 0);
-    expect(membersOf(intersection([set, set]))).toEqual(['a', 'b']);
+    expect(membersOf(intersection([set, set], context))).toEqual(['a', 'b']);
     expect(membersOf(union([set, set], context))).toEqual(['a', 'b']);
-    expect(membersOf(difference([set, set]))).toEqual([]);
+    expect(membersOf(difference([set, set], context))).toEqual([]);
   });
 
   it('changes none of the sets', () => {

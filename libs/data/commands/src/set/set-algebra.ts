@@ -1,8 +1,8 @@
 import { SetValue, unshared } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
-import { wholeValueBytesMax } from '@kiwi/keyspace';
+import { exceedsLimit } from '../limits/gathering.ts';
 import { uniting } from '../limits/huge-value-checks.ts';
-import { obeysSizeLimits, resultTooLarge } from '../limits/size-budget.ts';
+import { resultTooLarge, SizeBudget, stringOverheadBytes } from '../limits/size-budget.ts';
 import { heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
 import { perElement, perElementOfSmallest, whenStoring } from '../limits/work.ts';
@@ -27,41 +27,48 @@ function operandsAt(context: CommandContext, keys: readonly string[]): Operand[]
   return sourcesAt(context, keys, setKind);
 }
 
+/** What a member takes in a set beyond its bytes. */
+const memberOverheadBytes = 19;
+/** So much of a set is gathered to be looked up in those that are not held. */
+const batchBytes = 32 * 1024 * 1024;
+
+/** An empty set, and a function that adds a member. It throws if the set exceeds the limit. */
+function limitedResult(sets: readonly Operand[], context: CommandContext) {
+  const result = new SetValue();
+  const budget = new SizeBudget(context, () => resultTooLarge(sets), memberOverheadBytes);
+  return { result, add: (member: string) => result.add(member) && budget.spend(member) };
+}
+
 /** The members that all sets contain. */
-export function intersection(sets: readonly Operand[]): SetValue {
-  return commonMembers(sets, Infinity);
+export function intersection(sets: readonly Operand[], context: CommandContext): SetValue {
+  const { result, add } = limitedResult(sets, context);
+  for (const member of commonMembers(sets)) add(member);
+  return result;
 }
 
 export function intersectionSize(sets: readonly Operand[], limit: number): number {
-  return commonMembers(sets, limit).size;
+  const members = commonMembers(sets);
+  let size = 0;
+  while (size < limit && members.next().done !== true) size++;
+  return size;
 }
 
-/**
- * The members that all sets contain, up to `limit` of them. Looks up the members of the smallest
- * set in the others, starting with the next smallest.
- */
-function commonMembers(sets: readonly Operand[], limit: number): SetValue {
-  const result = new SetValue();
+/** Looks up the members of the smallest set in the others, starting with the next smallest. */
+function* commonMembers(sets: readonly Operand[]): Generator<string, void, undefined> {
   const [smallest, ...others] = [...sets].sort((a, b) => a.size - b.size);
   const held = heldValues(others);
   for (const member of sifted(smallest as Operand, others, true)) {
-    if (!held.every((set) => set?.has(member) === true)) continue;
-    result.add(member);
-    if (result.size >= limit) break;
+    if (held.every((set) => set?.has(member) === true)) yield member;
   }
-  return result;
 }
 
 /** The members of any of the sets. */
 export function union(sets: readonly Operand[], context: CommandContext): SetValue {
-  const result = new SetValue();
+  const { result, add } = limitedResult(sets, context);
   for (const operand of sets) {
     const set = operand.value();
     const isShared = set?.isPacked === true;
-    set?.forEach((member) => result.add(isShared ? unshared(member) : member));
-    if (obeysSizeLimits(context) && result.usageBytes > wholeValueBytesMax) {
-      throw new CommandError(resultTooLarge(sets));
-    }
+    set?.forEach((member) => add(isShared ? unshared(member) : member));
   }
   return result;
 }
@@ -71,16 +78,16 @@ export function union(sets: readonly Operand[], context: CommandContext): SetVal
  * the other sets, or removes all of their members from a copy, whichever is less work. A look-up
  * counts half, because it stops at the first set that contains the member.
  */
-export function difference(sets: readonly Operand[]): SetValue {
+export function difference(sets: readonly Operand[], context: CommandContext): SetValue {
   const [first, ...others] = sets as [Operand, ...Operand[]];
   const lookups = (first.size * (others.length + 1)) / 2;
   const removals = first.size + others.reduce((sum, { size }) => sum + size, 0);
-  const result = new SetValue();
+  const { result, add } = limitedResult(sets, context);
   if (first.size === 0 || others.some(({ key }) => key === first.key)) return result;
-  if (lookups <= removals) {
+  if (lookups <= removals || exceedsLimit(context, first.value() as ReadonlySetValue)) {
     const largestFirst = heldValues(others.sort((a, b) => b.size - a.size));
     for (const member of sifted(first, others, false)) {
-      if (!largestFirst.some((set) => set?.has(member) === true)) result.add(member);
+      if (!largestFirst.some((set) => set?.has(member) === true)) add(member);
     }
     return result;
   }
@@ -91,15 +98,30 @@ export function difference(sets: readonly Operand[]): SetValue {
 
 /** The members of a set that all or none of those others contain that are not held. */
 function sifted(first: Operand, others: readonly Operand[], isWanted: boolean): Iterable<string> {
-  let members: Iterable<string> = first.value()?.members() ?? [];
-  for (const other of first.size === 0 ? [] : others) {
-    if (other.isHeld) continue;
-    const kept: string[] = [];
-    const set = other.value();
-    for (const member of members) if ((set?.has(member) === true) === isWanted) kept.push(member);
-    members = kept;
+  const members = first.value()?.members() ?? [];
+  const unheld = others.filter(({ isHeld }) => !isHeld);
+  return unheld.length === 0 ? members : siftedInBatches(members, unheld, isWanted);
+}
+
+function* siftedInBatches(
+  members: Iterable<string>,
+  others: readonly Operand[],
+  isWanted: boolean,
+) {
+  const sift = (all: string[]) =>
+    others.reduce((kept, other) => {
+      const set = kept.length === 0 ? undefined : other.value();
+      return kept.filter((member) => (set?.has(member) === true) === isWanted);
+    }, all);
+  let batch: string[] = [];
+  let bytes = 0;
+  for (const member of members) {
+    batch.push(member);
+    if ((bytes += member.length + stringOverheadBytes) < batchBytes) continue;
+    yield* sift(batch);
+    [batch, bytes] = [[], 0];
   }
-  return members;
+  yield* sift(batch);
 }
 
 type Operation = (sets: readonly Operand[], context: CommandContext) => SetValue;
@@ -176,16 +198,14 @@ export const sdiffstore = storing(difference, 'OW', {
 const perSmallest =
   'O(N*M) where N is the number of members of the smallest set and M the number of sets.';
 
-const inter: Operation = (sets) => intersection(sets);
-
-export const sinter = reading(inter, {
+export const sinter = reading(intersection, {
   name: 'sinter',
   summary: 'Returns the intersection of several sets.',
   complexity: perSmallest,
   work: perElementOfSmallest(60),
 });
 
-export const sinterstore = storing(inter, 'RW', {
+export const sinterstore = storing(intersection, 'RW', {
   name: 'sinterstore',
   summary: 'Stores the intersection of several sets.',
   complexity: perSmallest,

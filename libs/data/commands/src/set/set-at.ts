@@ -1,5 +1,5 @@
 import { SetValue } from '@kiwi/datatypes';
-import type { ReadonlySetValue } from '@kiwi/datatypes';
+import type { IndexedSet, ReadonlySetValue } from '@kiwi/datatypes';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { wrongType } from '../table/command-error.ts';
 
@@ -14,9 +14,9 @@ export function setAt(db: Database, key: string): ReadonlySetValue | undefined {
 }
 
 /** Works like {@link setAt}, for a command that changes the set. */
-export function setForWrite(db: Database, key: string): SetValue | undefined {
+export function setForWrite(db: Database, key: string): SetValue | IndexedSet | undefined {
   if (setAt(db, key) === undefined) return undefined;
-  return db.lookupForWrite(key) as SetValue;
+  return db.lookupForWrite(key) as SetValue | IndexedSet;
 }
 
 export function isSet(value: ReadonlyValue): value is ReadonlySetValue {
@@ -60,7 +60,7 @@ export function removeMembers(
   members: readonly string[],
   event: 'srem' | 'spop' = 'srem',
 ): number {
-  const set = setForWrite(db, key) as SetValue;
+  const set = setForWrite(db, key) as SetValue | IndexedSet;
   let removed = 0;
   for (const member of members) if (set.delete(member)) removed++;
   db.notify('s', event, key);

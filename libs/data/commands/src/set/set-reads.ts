@@ -1,4 +1,5 @@
 import { countedPage } from '@kiwi/datatypes';
+import { fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -94,7 +95,8 @@ export const sscan = setCommand({
     const set = setAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (set === undefined) return beginPage(reply, 0, 0);
-    const { count, matches } = scanOptions(args, 3, false);
+    const { count: asked, matches } = scanOptions(args, 3, false);
+    const count = fittingPage(context, args[1] as string, set, asked);
     const scan = (from: number, wanted: number) => {
       const { next, members } = set.scan(from, wanted);
       return { next, entries: members };

@@ -1,5 +1,6 @@
 import { int64Max } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
+import { checkRandomCount } from '../limits/gathering.ts';
 import { distinctPositions, randomCount, randomPositions } from '../random/random-picks.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
@@ -84,6 +85,7 @@ function popMembers(
   count: number,
 ): string[] {
   const { db } = context;
+  checkRandomCount(context, key, found, count);
   if (count >= found.size) {
     const all = [...found.members()];
     db.notify('s', 'spop', key);
@@ -164,6 +166,7 @@ export const srandmember = setCommand({
     }
     const { count, repeat } = randomCount(countText);
     const set = setAt(context.db, key);
+    if (set !== undefined) checkRandomCount(context, key, set, count);
     const size = set?.size ?? 0;
     let positions: readonly number[] = [];
     if (size > 0 && repeat) positions = randomPositions(count, size, random);

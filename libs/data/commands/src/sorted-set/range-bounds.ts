@@ -6,7 +6,9 @@ import {
   upToMember,
   upToScore,
 } from '@kiwi/datatypes';
-import type { IsBefore, ReadonlySortedSetValue } from '@kiwi/datatypes';
+import type { IsBefore, ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 
@@ -45,14 +47,14 @@ export interface Range {
 export type RangeKind = 'rank' | 'score' | 'lex';
 
 /** Reads the ends of a range, the lower one first. Throws the error of its kind. */
-export function rangeArgument(kind: RangeKind, min: string, max: string): Range {
+export function rangeArgument(kind: RangeKind, min: string, max: string, rules: Revision): Range {
   switch (kind) {
     case 'rank':
       return rankRange(Number(integerArgument(min)), Number(integerArgument(max)));
     case 'score':
       return between(scoreBound(min, false), scoreBound(max, true));
     case 'lex':
-      return between(lexBound(min, false), lexBound(max, true));
+      return between(lexBound(min, false), lexBound(max, true), rules >= revision.fourth);
   }
 }
 
@@ -67,13 +69,37 @@ function rankRange(first: number, last: number): Range {
   };
 }
 
-function between(isBelow: IsBefore, isWithin: IsBefore): Range {
+/** @param needsEqualScores whether the boundaries follow the order only among equal scores */
+function between(isBelow: IsBefore, isWithin: IsBefore, needsEqualScores = false): Range {
   return {
     stretchOf(set) {
-      const start = set.countBefore(isBelow);
-      return { start, count: Math.max(0, set.countBefore(isWithin) - start) };
+      const isUnordered = needsEqualScores && set.at(0)?.[1] !== set.at(set.size - 1)?.[1];
+      const start = isUnordered ? countUnordered(set, isBelow) : set.countBefore(isBelow);
+      const end = isUnordered ? countUnordered(set, isWithin) : set.countBefore(isWithin);
+      return { start, count: Math.max(0, end - start) };
     },
   };
+}
+
+const countedMax = 128;
+
+/**
+ * Redis leaves the result open if the scores differ, but members must agree on it. A search in a
+ * tree would depend on its shape, so this one goes by positions.
+ */
+function countUnordered(set: ReadonlySortedSetValue, isBefore: IsBefore): number {
+  let low = 0;
+  if (set.size <= countedMax) {
+    set.forRange(0, set.size, (member, score) => (low += Number(isBefore(score, member))));
+    return low;
+  }
+  for (let high = set.size; low < high;) {
+    const middle = Math.floor((low + high) / 2);
+    const [member, score] = set.at(middle) as ScoredMember;
+    if (isBefore(score, member)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /**

@@ -1,7 +1,14 @@
 import { formatDouble, sortedSetOf } from '@kiwi/datatypes';
-import type { ReadonlySortedSetValue, ScoredMember, SortedSetValue } from '@kiwi/datatypes';
+import type {
+  IndexedSortedSet,
+  ReadonlySortedSetValue,
+  ScoredMember,
+  SortedSetValue,
+} from '@kiwi/datatypes';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { wrongType } from '../table/command-error.ts';
+
+export type WritableSortedSet = SortedSetValue | IndexedSortedSet;
 
 /**
  * A read-only view of the sorted set at a key, or undefined when the key does not exist. Throws
@@ -14,9 +21,9 @@ export function sortedSetAt(db: Database, key: string): ReadonlySortedSetValue |
 }
 
 /** Works like {@link sortedSetAt}, for a command that changes the set. */
-export function sortedSetForWrite(db: Database, key: string): SortedSetValue | undefined {
+export function sortedSetForWrite(db: Database, key: string): WritableSortedSet | undefined {
   if (sortedSetAt(db, key) === undefined) return undefined;
-  return db.lookupForWrite(key) as SortedSetValue;
+  return db.lookupForWrite(key) as WritableSortedSet;
 }
 
 export function isSortedSet(value: ReadonlyValue): value is ReadonlySortedSetValue {

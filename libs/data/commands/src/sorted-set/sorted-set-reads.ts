@@ -2,6 +2,7 @@ import { countedPage, formatDouble } from '@kiwi/datatypes';
 import type { ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { checkRandomCount, fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -110,9 +111,9 @@ function counting(name: string, kind: RangeKind, since: string): DataCommand {
     summary: `Counts the elements of a sorted set within a range of ${kind === 'score' ? 'scores' : 'members of equal scores'}.`,
     complexity: 'O(log N) where N is the number of elements.',
     work: 'constant',
-    handler: ({ db }, args, reply) => {
+    handler: ({ db, keyspace }, args, reply) => {
       const [, key = '', min = '', max = ''] = args;
-      const range = rangeArgument(kind, min, max);
+      const range = rangeArgument(kind, min, max, keyspace.revision);
       const set = sortedSetAt(db, key);
       reply.integer(set === undefined ? 0 : range.stretchOf(set, false).count);
     },
@@ -179,8 +180,9 @@ export const zrandmember = sortedSetCommand({
     }
     const count = randomCount(countText, withScores);
     const set = sortedSetAt(context.db, key);
-    if (set === undefined) reply.array(0);
-    else writeRandomElements(context, set, count, withScores, reply);
+    if (set === undefined) return reply.array(0);
+    checkRandomCount(context, key, set, count.count);
+    writeRandomElements(context, set, count, withScores, reply);
   },
 });
 
@@ -207,7 +209,8 @@ export const zscan = sortedSetCommand({
     // As in Redis, the options are not checked when the key does not exist.
     if (set === undefined) return beginPage(reply, 0, 0);
     const namesOnly = context.keyspace.revision >= revision.second ? 'noscores' : undefined;
-    const { count, matches, noValues } = scanOptions(args, 3, false, namesOnly);
+    const { count: wanted, matches, noValues } = scanOptions(args, 3, false, namesOnly);
+    const count = fittingPage(context, args[1] as string, set, wanted);
     const page = honoursCount(context, set)
       ? countedPage(set.scan.bind(set), ([member]) => member, cursor, count)
       : set.scan(cursor, count);

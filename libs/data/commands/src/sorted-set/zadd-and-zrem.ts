@@ -8,6 +8,7 @@ import { rangeArgument } from './range-bounds.ts';
 import type { RangeKind } from './range-bounds.ts';
 import { writeScore } from './score-reply.ts';
 import { removeRangeAt, sortedSetAt, sortedSetForWrite } from './sorted-set-at.ts';
+import type { WritableSortedSet } from './sorted-set-at.ts';
 
 const nxWithXx = new CommandError('ERR XX and NX options at the same time are not compatible');
 const conflictingComparisons = new CommandError(
@@ -85,7 +86,7 @@ export function addElements(
   let added = 0;
   let updated = 0;
   let last: number | null = null;
-  let set: SortedSetValue | undefined;
+  let set: WritableSortedSet | undefined;
   for (const { member, score } of elements) {
     const former: number | undefined = (set ?? existing)?.scoreOf(member);
     last = newScore(former, score, options);
@@ -184,9 +185,9 @@ function removing(name: string, kind: RangeKind, since: string, what: string): D
     summary: `Removes the elements of a sorted set within a range of ${what}.`,
     complexity: 'O(log N + M) where N is the number of elements and M that of those removed.',
     work: 'constant',
-    handler: ({ db }, args, reply) => {
+    handler: ({ db, keyspace }, args, reply) => {
       const [, key = '', min = '', max = ''] = args;
-      const range = rangeArgument(kind, min, max);
+      const range = rangeArgument(kind, min, max, keyspace.revision);
       const set = sortedSetAt(db, key);
       const { start, count } = set === undefined ? nothing : range.stretchOf(set, false);
       removeRangeAt(db, key, start, count, name);

@@ -1,18 +1,15 @@
 import { formatDouble } from '@kiwi/datatypes';
 import type { ScoredMember } from '@kiwi/datatypes';
-import { revision } from '@kiwi/keyspace';
-import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { obeysSizeLimits } from '../limits/size-budget.ts';
+import { gatheringBudget } from '../limits/gathering.ts';
 import { countArgument, timeoutArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
-import type { DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand } from '../table/command.ts';
 import { oneKey, sortedSetCommand } from '../table/definition.ts';
 import { multiPopArguments, popOfFirst, popOrWait } from '../table/pop-first.ts';
 import type { Pop } from '../table/pop-first.ts';
 import { writeElement, writeElementCount, writeScore } from './score-reply.ts';
 import { removeRangeAt, sortedSetAt } from './sorted-set-at.ts';
-import { zadd } from './zadd-and-zrem.ts';
 
 /** An end of a sorted set. */
 type ScoreEnd = 'min' | 'max';
@@ -21,13 +18,17 @@ type ScoreEnd = 'min' | 'max';
  * Removes up to `count` elements from one end of an existing set. Deletes the key when the set
  * becomes empty.
  */
-function popAt(db: Database, key: string, end: ScoreEnd, count: number): ScoredMember[] {
+function popAt(context: CommandContext, key: string, end: ScoreEnd, count: number): ScoredMember[] {
+  const { db } = context;
   const set = sortedSetAt(db, key);
   if (set === undefined) return [];
   const taken = Math.min(count, set.size);
   const start = end === 'min' ? 0 : set.size - taken;
   const popped: ScoredMember[] = [];
-  set.forRange(start, taken, (member, score) => popped.push([member, score]));
+  const budget = gatheringBudget(context, key, set);
+  set.forRange(start, taken, (member, score) =>
+    popped.push([budget?.spend(member) ?? member, score]),
+  );
   removeRangeAt(db, key, start, taken, end === 'min' ? 'zpopmin' : 'zpopmax');
   return end === 'min' ? popped : popped.reverse();
 }
@@ -43,10 +44,10 @@ function popping(name: string, end: ScoreEnd): DataCommand {
     summary: `Takes the elements with the ${end === 'min' ? 'lowest' : 'highest'} scores out of a sorted set.`,
     complexity: 'O(M*log N) where N is the number of elements and M that of those returned.',
     work: 'constant',
-    handler: ({ db }, args, reply) => {
+    handler: (context, args, reply) => {
       if (args.length > 3) throw syntaxError;
       const count = args[2] === undefined ? null : countArgument(args[2]);
-      const elements = popAt(db, args[1] as string, end, count ?? 1);
+      const elements = popAt(context, args[1] as string, end, count ?? 1);
       if (count !== null) {
         writeElementCount(reply, elements.length, true);
         for (const [member, score] of elements) writeElement(reply, member, score, true);
@@ -98,20 +99,6 @@ export const bzpopmin = blockingPop('bzpopmin', 'min');
 
 export const bzpopmax = blockingPop('bzpopmax', 'max');
 
-/** Works like ZADD, but no limit of size refuses it, because popped elements must not get lost. */
-export const zreturn: DataCommand = {
-  ...zadd,
-  name: 'zreturn',
-  flags: ['write'],
-  revision: revision.fourth,
-  summary: 'Returns elements that a blocking pop took for a client that has left.',
-  work: 'constant',
-  handler: (context, args, reply) => {
-    zadd.handler(context, args, reply);
-    context.effects?.replace(['ZADD', ...args.slice(1)]);
-  },
-};
-
 /** Pops from one end of a sorted set. `write` writes the reply. */
 function sortedSetPop(
   end: ScoreEnd,
@@ -119,14 +106,14 @@ function sortedSetPop(
 ): Pop<ScoredMember> {
   return {
     type: 'zset',
-    take: (db, key, count, reply) => {
-      const elements = popAt(db, key, end, count);
+    take: (context, key, count, reply) => {
+      const elements = popAt(context, key, end, count);
       write(key, elements, reply);
       return elements;
     },
-    putBack: (key, elements, context) => {
+    putBack: (key, elements) => {
       // NX keeps a score that another client has set in the meantime.
-      const args = [obeysSizeLimits(context) ? 'ZRETURN' : 'ZADD', key, 'NX'];
+      const args = ['ZADD', key, 'NX'];
       for (const [member, score] of elements) args.push(formatDouble(score), member);
       return args;
     },

@@ -1,5 +1,7 @@
 import type { ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import type { Revision } from '@kiwi/keyspace';
+import { gatheringBudget } from '../limits/gathering.ts';
 import { perElement, whenStoring } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
@@ -36,7 +38,12 @@ interface RangeForm {
 }
 
 /** Reads `min max [options]` from argument `first` on. */
-function rangeRequest(args: readonly string[], first: number, form: RangeForm): RangeRequest {
+function rangeRequest(
+  rules: Revision,
+  args: readonly string[],
+  first: number,
+  form: RangeForm,
+): RangeRequest {
   let { kind, isReverse } = form;
   let withScores = false;
   let offset = 0;
@@ -59,7 +66,9 @@ function rangeRequest(args: readonly string[], first: number, form: RangeForm): 
   // A reverse range of scores or members has its upper end first.
   const swapped = isReverse && kind !== 'rank';
   const [low, high] = [args[first], args[first + 1]] as [string, string];
-  const range = swapped ? rangeArgument(kind, high, low) : rangeArgument(kind, low, high);
+  const range = swapped
+    ? rangeArgument(kind, high, low, rules)
+    : rangeArgument(kind, low, high, rules);
   return { range, isReverse, withScores, offset, limit };
 }
 
@@ -95,8 +104,8 @@ function writeRange(reply: ReplySink, set: ReadonlySortedSetValue, request: Rang
 }
 
 function rangeHandler(form: RangeForm): CommandHandler {
-  return ({ db }, args, reply) => {
-    const request = rangeRequest(args, 2, form);
+  return ({ db, keyspace }, args, reply) => {
+    const request = rangeRequest(keyspace.revision, args, 2, form);
     const set = sortedSetAt(db, args[1] as string);
     if (set === undefined) reply.array(0);
     else writeRange(reply, set, request);
@@ -137,14 +146,18 @@ export const zrangestore = sortedSetCommand({
   summary: 'Stores the elements of a sorted set within a range of positions, scores or members.',
   complexity: 'O(log N + M) where N is the number of elements and M that of those stored.',
   work: whenStoring(() => 0, perElement(40)),
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, keyspace } = context;
     const [, target = '', source = ''] = args;
-    const request = rangeRequest(args, 3, { isStored: true });
+    const request = rangeRequest(keyspace.revision, args, 3, { isStored: true });
     const set = sortedSetAt(db, source);
     const result: ScoredMember[] = [];
     if (set !== undefined) {
       const { start, count } = requestedStretch(set, request);
-      set.forRange(start, count, (member, score) => result.push([member, score]));
+      const budget = gatheringBudget(context, source, set);
+      set.forRange(start, count, (member, score) =>
+        result.push([budget?.spend(member) ?? member, score]),
+      );
     }
     reply.integer(storeSortedSet(db, target, result, 'zrangestore'));
   },

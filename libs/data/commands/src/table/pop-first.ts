@@ -1,5 +1,4 @@
 import { typeOf } from '@kiwi/keyspace';
-import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from './arguments.ts';
 import { CommandError, syntaxError, wrongType } from './command-error.ts';
@@ -9,9 +8,9 @@ import type { CommandContext } from './command.ts';
 export interface Pop<T> {
   readonly type: 'list' | 'zset';
   /** Removes up to `count` elements and writes the reply. The value exists and has the type. */
-  take(db: Database, key: string, count: number, reply: ReplySink): readonly T[];
+  take(context: CommandContext, key: string, count: number, reply: ReplySink): readonly T[];
   /** The command that returns these elements to their places. */
-  putBack(key: string, elements: readonly T[], context: CommandContext): readonly string[];
+  putBack(key: string, elements: readonly T[]): readonly string[];
 }
 
 /** The keys that a call tries in turn, and how many elements it wants. */
@@ -46,8 +45,8 @@ export function popOfFirst<T>(
     }
     const count = blocking?.grant(key, '', wanted, () => (value as Sized).size) ?? wanted;
     if (count === 0) continue;
-    const elements = pop.take(db, key, count, reply);
-    blocking?.took(pop.putBack(key, elements, context));
+    const elements = pop.take(context, key, count, reply);
+    blocking?.took(pop.putBack(key, elements));
     return { key, count };
   }
   return null;

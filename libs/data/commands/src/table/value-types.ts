@@ -18,7 +18,7 @@ interface TypeInCommands<Type extends ValueType> {
   readonly encoding: (value: ValueOfType<Type>, limits: EncodingLimits) => string;
   /** The number of elements that a script pays for. A change needs a new revision. */
   readonly paidSize: (value: ValueOfType<Type>) => number;
-  /** If a value moves between disk and memory as a whole, the groups of commands that grow it. */
+  /** If a value may move between disk and memory as a whole, the command groups that grow it. */
   readonly grownWholeBy: readonly CommandGroup[];
 }
 
@@ -75,6 +75,11 @@ export function paidSizeOf(value: ReadonlyValue | undefined): number {
   if (value === undefined || typeof value === 'number') return 0;
   if (typeof value === 'string') return byLength(value);
   return (valueTypes[value.type] as TypeInCommands<ValueType>).paidSize(value);
+}
+
+/** Whether values of a type are indexed on disk, which they are from the fourth revision on. */
+export function isIndexedType(type: ValueType | undefined): boolean {
+  return type === 'hash' || type === 'set' || type === 'zset';
 }
 
 export function typeGrownWholeBy(group: CommandGroup): ValueType | undefined {

@@ -126,12 +126,10 @@ export class HashValue extends PartitionedMap<string> {
 
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
-    const { size } = this;
-    // The text of a larger hash includes the headers of its strings.
-    let { textBytes } = this;
-    if (size <= usageModel.packedElementsMax) textBytes = this.sumOf(({ length }) => length);
-    else if (this.isUnpackedText) textBytes = this.sumOf(memoryOf);
-    return usageBytes(usageModel, size, textBytes) + this.expiring * deadlineBytes;
+    return hashUsageBytes(this, (isSmall) => {
+      if (isSmall) return this.sumOf(({ length }) => length);
+      return this.isUnpackedText ? this.sumOf(memoryOf) : this.textBytes;
+    });
   }
 
   /** Inserts or replaces a value. Returns true if the field is new. Keeps the field's deadline. */
@@ -188,6 +186,15 @@ export class HashValue extends PartitionedMap<string> {
   /** The number of fields whose deadline is not after a time. It takes that many steps. */
   dueCount(timeMs: number): number {
     return this.deadlines === null ? 0 : this.deadlines.countUntil(timeMs);
+  }
+
+  /** These fields, in the order of iteration. */
+  dueFields(timeMs: number): string[] {
+    const fields: string[] = [];
+    this.forEach((_, field) => {
+      if ((this.deadlineOf(field) ?? Infinity) <= timeMs) fields.push(field);
+    });
+    return fields;
   }
 
   /** Sets the deadline of an existing field. Throws a RangeError if the field does not exist. */
@@ -340,6 +347,19 @@ export class HashValue extends PartitionedMap<string> {
     deadlines.delete(field);
     if (deadlines.size === 0) this.deadlines = null;
   }
+}
+
+/**
+ * The figure of `HashValue.usageBytes`.
+ *
+ * @param textBytesOf the length of a small hash's strings, and the memory of a larger one's
+ */
+export function hashUsageBytes(
+  { size, expiring }: { readonly size: number; readonly expiring: number },
+  textBytesOf: (isSmall: boolean) => number,
+): number {
+  const textBytes = textBytesOf(size <= usageModel.packedElementsMax);
+  return usageBytes(usageModel, size, textBytes) + expiring * deadlineBytes;
 }
 
 function memoryOf({ length }: string): number {

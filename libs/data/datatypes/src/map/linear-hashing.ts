@@ -74,6 +74,11 @@ export function pageEnd(
   return { last, next: last + 1 };
 }
 
+/** The start of a part's range in cursor order. */
+export function rangeStart(index: number): number {
+  return reverseBits(index);
+}
+
 /** The end of a part's range in cursor order: its start plus 2^32 divided by its modulus. */
 export function rangeEnd(index: number, count: number): number {
   const half = powerOfTwoUpTo(count);

@@ -15,12 +15,12 @@ import type { EntriesPart } from './map-part.ts';
 /**
  * A map with several parts grows by one part when its parts hold more entries than this on average.
  */
-const partEntriesMax = 512;
+export const partEntriesMax = 512;
 /**
  * The map shrinks by one part below this average. A quarter of the maximum, so that small changes
  * of the size do not split and merge repeatedly.
  */
-const partEntriesMin = partEntriesMax / 4;
+export const partEntriesMin = partEntriesMax / 4;
 
 /** One page of `PartitionedMap.scan`. */
 export interface MapPage<V> {

@@ -17,6 +17,8 @@ const headerBytes = 3;
 const elementsMax = 128;
 const textBytesMax = 8 * 1024;
 const scoredMemberBytesMax = 255;
+/** So few elements with this usage exceed `textBytesMax`, which saves reading them from a disk. */
+const surelyLongBytes = 1024 * 1024;
 
 type Elements = ReadonlyHashValue | ReadonlyListValue | ReadonlySetValue | ReadonlySortedSetValue;
 
@@ -50,7 +52,7 @@ function textBytesOf(collection: Elements): number {
     const ends = [collection.at(0) as string, collection.at(size - 1) as string];
     return (size * integerText(ends).length) / ends.length;
   }
-  if (collection.size > elementsMax) return Infinity;
+  if (collection.size > elementsMax || collection.usageBytes > surelyLongBytes) return Infinity;
   let bytes = 0;
   const count = (element: string) => (bytes += packedLength(element));
   switch (collection.type) {

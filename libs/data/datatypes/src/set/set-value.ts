@@ -27,7 +27,7 @@ import { SetTable } from './set-table.ts';
 const packedMembersMax = 64;
 const packedBytesMax = 4096;
 /** Up to this size, a scan returns one page for any count, as with Redis's small encodings. */
-const singlePageMax = 512;
+export const singlePageMax = 512;
 
 /** One page of `SetValue.scan`. */
 export interface SetPage {
@@ -99,8 +99,7 @@ export class SetValue extends CompactValue<SetTable> {
     const { body, size } = this;
     let textBytes = typeof body === 'string' ? 0 : body.packedBytes;
     if (typeof body === 'string') this.forEach((member) => (textBytes += packedLength(member)));
-    const model = areIntegers(this.peaks) ? integersUsageModel : usageModel;
-    return usageBytes(model, size, textBytes);
+    return setUsageBytes(this.peaks, size, textBytes);
   }
 
   /** The present peaks, for OBJECT ENCODING. */
@@ -148,9 +147,7 @@ export class SetValue extends CompactValue<SetTable> {
    * already, but all count as new: Redis chooses its encoding by this number.
    */
   expect(count: number, member: string): void {
-    if (this.size === 0) this.raisePeaks(count, member);
-    else if (this.peaks.isIntegers) this.raisePeaks(count, '0');
-    else this.raisePeaks(count, '');
+    this.raisePeaks(count, expectedMember(this, member));
   }
 
   /** Returns true if the member existed. */
@@ -310,6 +307,17 @@ export class SetValue extends CompactValue<SetTable> {
     }
     return peaks;
   }
+}
+
+/** The figure of `SetValue.usageBytes`. */
+export function setUsageBytes(peaks: SetFigures, size: number, packedBytes: number): number {
+  return usageBytes(areIntegers(peaks) ? integersUsageModel : usageModel, size, packedBytes);
+}
+
+/** The member by which `expect` raises the peaks. Only the first of a set decides its encoding. */
+export function expectedMember(set: ReadonlySetValue, member: string): string {
+  if (set.size === 0) return member;
+  return set.peaks.isIntegers ? '0' : '';
 }
 
 /** The packed members without one, whose position the last one takes; null if it does not exist. */

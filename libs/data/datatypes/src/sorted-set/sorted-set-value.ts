@@ -32,7 +32,7 @@ import { ScoreTree } from './score-tree.ts';
 export const sortedSetContentHeader = 3;
 
 /** Up to this size a scan has one page, like a `PartitionedMap` with one part. */
-const onePageMax = 512;
+export const onePageMax = 512;
 
 const setBytes = objectBytes(compactValueFields + 2);
 const usageModel = {
@@ -79,7 +79,7 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     const { body, size } = this;
     let textBytes = typeof body === 'string' ? 0 : body.memberBytes;
     if (typeof body === 'string') this.forRange(0, size, ({ length }) => (textBytes += length));
-    return usageBytes(usageModel, size, textBytes);
+    return sortedSetUsageBytes(size, textBytes);
   }
 
   /** The largest size so far, for OBJECT ENCODING. */
@@ -184,10 +184,7 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
       return { next: 0, entries };
     }
     const { next, entries } = body.scan(cursor, count);
-    return {
-      next,
-      entries: [...entries].sort((a, b) => (before(b[1], b[0])(a[1], a[0]) ? -1 : 1)),
-    };
+    return { next, entries: inScoreOrder(entries) };
   }
 
   /** An independent copy. */
@@ -327,6 +324,15 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     peaks.raiseTo(size, memberBytes);
     this.storedPeaks = storedSizePeaks(peaks);
   }
+}
+
+/** The figure of `SortedSetValue.usageBytes`. */
+export function sortedSetUsageBytes(size: number, memberBytes: number): number {
+  return usageBytes(usageModel, size, memberBytes);
+}
+
+export function inScoreOrder(elements: readonly ScoredMember[]): ScoredMember[] {
+  return elements.toSorted((a, b) => (before(b[1], b[0])(a[1], a[0]) ? -1 : 1));
 }
 
 /** A sorted set that may be read but not changed. */

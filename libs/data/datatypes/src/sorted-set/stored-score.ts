@@ -1,5 +1,5 @@
 import { SortedSetValue } from './sorted-set-value.ts';
-import type { ScoredMember } from './sorted-set-value.ts';
+import type { ReadonlySortedSetValue, ScoredMember } from './sorted-set-value.ts';
 
 /**
  * Up to these default sizes, Redis keeps a sorted set as a listpack, which does not store the sign
@@ -12,7 +12,7 @@ const unsignedMemberBytesMax = 64;
  * A score as it is stored for a member of a set. As in Redis, -0 becomes 0 unless the set is or
  * ever was large.
  */
-export function storedScore(set: SortedSetValue, member: string, score: number): number {
+export function storedScore(set: ReadonlySortedSetValue, member: string, score: number): number {
   if (!Object.is(score, -0)) return score;
   const { entries, elementBytes } = set.peaks;
   const added = set.scoreOf(member) === undefined ? 1 : 0;

@@ -9,6 +9,8 @@ import { isRunsHeader, writeRunsHead } from '../disk/format/runs-header.ts';
 import type { TableSummary } from '../disk/format/runs-header.ts';
 import { deadlineKey, partKey, partPlace, sectionsOf } from '../disk/format/sections.ts';
 import { writeIfHuge } from '../disk/large/huge-keys.ts';
+import type { ElementRecords } from '../disk/large/element-records.ts';
+import { indexedBytesMin, indexedCopy, shouldBeIndexed } from '../disk/large/indexing.ts';
 import { referenceTo } from '../disk/large/large-values.ts';
 import { PartWriter } from '../disk/large/part-records.ts';
 import { inlineTextMax, numberBytes, numberKind, packedKind, textKind } from '../entries/entry.ts';
@@ -17,9 +19,11 @@ import type { Steps } from '../pages/steps.ts';
 import { LargeValue } from '../reading/large-value.ts';
 import type { NamedPages, StoredKey } from '../reading/large-value.ts';
 import { describeCheckpoint, readKeys } from '../reading/read-keys.ts';
+import { revision } from '../revision.ts';
 import type { Revision } from '../revision.ts';
 import { KeyCounts } from '../table/key-counts.ts';
-import type { Value } from '../value.ts';
+import type { IndexedCollection, Value } from '../value.ts';
+import { indexParts, unreadRecords } from './index-parts.ts';
 
 const mebibyte = 1024 * 1024;
 /** Records are written when they take this share of the budget, within these limits. */
@@ -30,6 +34,8 @@ const spillBytesMax = 64 * mebibyte;
 const loadedShareMax = 1 / 2;
 /** A list or stream with this many parts may not fit into memory. */
 const copiedPartsMin = 64;
+/** The same for a hash, set or sorted set, whose parts have no limit in bytes. */
+const indexedPartsMin = 16;
 
 export interface ConversionPace extends Pace {
   run<T>(steps: Steps<T>): Promise<T>;
@@ -50,7 +56,7 @@ export function needsConversion(
 
 /**
  * Writes the keys of a checkpoint as runs, and resolves with their header. It holds a share of the
- * budget in memory, and one large value other than a long list or stream.
+ * budget in memory, and one large value of a type that moves as a whole.
  *
  * @param from the checkpoint, with the revision of its state
  * @param sink must have no pages of runs
@@ -64,8 +70,10 @@ export async function convertToRuns(
   const { appliedMs, databases } = describeCheckpoint(from.header);
   const shareBytes = (memoryBytes ?? defaultBytes) * spillShare;
   const spillBytes = Math.min(Math.max(shareBytes, spillBytesMin), spillBytesMax);
+  const rules = from.revision ?? revision.third;
+  const indexedMin = indexedBytesMin(memoryBytes ?? defaultBytes, rules);
   const runs = new RunBuilder({ limits });
-  const tables = databases.map(({ tableId }) => new TableBuilder(runs, tableId, from.revision));
+  const tables = databases.map(({ tableId }) => new TableBuilder(runs, tableId, rules, indexedMin));
   const keepUp = async (): Promise<void> => {
     if (runs.dirtyBytes >= 2 * spillBytes) await runs.spill(sink, pace);
     if (pace.over) await pace.yield();
@@ -79,6 +87,14 @@ export async function convertToRuns(
       if (runs.dirtyBytes >= dueBytes) await runs.spill(sink, pace);
       lastSlot = slot;
       const table = tables[database] as TableBuilder;
+      if (value instanceof LargeValue && rules >= revision.fourth && isIndexedInParts(value)) {
+        await table
+          .index(slot, key, value, deadlineMs ?? Infinity, keepUp)
+          .catch((error: unknown) => {
+            throw value.named(error);
+          });
+        continue;
+      }
       if (isCopied(value)) {
         await table
           .copy(slot, key, value, deadlineMs ?? Infinity, keepUp)
@@ -100,6 +116,10 @@ function isCopied(value: StoredKey['value']): value is LargeValue & { type: 'lis
   return (value.type === 'list' || value.type === 'stream') && value.partCount >= copiedPartsMin;
 }
 
+function isIndexedInParts({ type, partCount }: LargeValue): boolean {
+  return (type === 'hash' || type === 'set' || type === 'zset') && partCount >= indexedPartsMin;
+}
+
 /** About the memory of a leaf beyond its record. The next change of the value counts exactly. */
 const loadedPartBytes = 200;
 
@@ -116,12 +136,16 @@ class TableBuilder implements TableSummary {
   readonly #parts: Sink;
   readonly #record = new KeyRecord();
   readonly #inline = Buffer.alloc(inlineTextMax) as Latin1Buffer;
-  readonly #revision: Revision | undefined;
+  readonly #elements: Sink;
+  readonly #revision: Revision;
+  readonly #indexedBytesMin: number;
   #partWriter: PartWriter | null = null;
 
-  constructor(runs: RunBuilder, tableId: number, rules: Revision | undefined) {
+  constructor(runs: RunBuilder, tableId: number, rules: Revision, indexedMin: number) {
     const names = sectionsOf(tableId);
     this.#revision = rules;
+    this.#indexedBytesMin = indexedMin;
+    this.#elements = runs.section(names.elements);
     this.tableId = tableId;
     this.#keys = runs.section(names.keys);
     this.#firstDeadlines = runs.section(names.firstDeadlines);
@@ -159,6 +183,25 @@ class TableBuilder implements TableSummary {
     this.#addRecord(slotIndex, key, this.#record.setLarge(deadlineMs, reference));
   }
 
+  /** Works like {@link copy} for a hash, set or sorted set. */
+  async index(
+    slotIndex: number,
+    key: string,
+    value: LargeValue,
+    deadlineMs: number,
+    written: () => Promise<void>,
+  ): Promise<void> {
+    const records = unreadRecords(this.#elements, ++this.lastLargeId);
+    const indexed = await indexParts(value, records, written);
+    this.#addRecord(slotIndex, key, this.#indexedRecordOf(indexed, records, deadlineMs));
+  }
+
+  #indexedRecordOf(value: IndexedCollection, records: ElementRecords, deadlineMs: number) {
+    value.writeHeader();
+    records.releaseAll();
+    return this.#record.setLarge(deadlineMs, referenceTo(this.lastLargeId, value), this.#revision);
+  }
+
   #addRecord(slotIndex: number, key: string, record: KeyRecord): void {
     record.write(this.#keys, slotIndex, key);
     const { firstDeadlineMs, deadlineMs, large } = record;
@@ -185,6 +228,10 @@ class TableBuilder implements TableSummary {
 
   #largeRecordOf(value: HeapValue, deadlineMs: number): KeyRecord {
     const id = ++this.lastLargeId;
+    if (shouldBeIndexed(value, this.#indexedBytesMin)) {
+      const records = unreadRecords(this.#elements, id);
+      return this.#indexedRecordOf(indexedCopy(value, records), records, deadlineMs);
+    }
     (this.#partWriter ??= new PartWriter()).writeValue(this.#parts, id, value);
     return this.#record.setLarge(deadlineMs, referenceTo(id, value), this.#revision);
   }

@@ -1,5 +1,6 @@
 import type { Section } from '@kiwi/runs';
-import { changedFlag, isOnHeap } from '../entries/entry.ts';
+import type { HeapValue } from '../arena/heap-values.ts';
+import { changedFlag, heapKind, isOnHeap, referenceBytes } from '../entries/entry.ts';
 import { slotCount } from '../key-slot.ts';
 import type { Table } from '../table/table.ts';
 import { KeyRecord } from './format/key-record.ts';
@@ -34,6 +35,7 @@ export class ChangedKeys {
   readonly #keys: Section;
   readonly #firstDeadlines: StoredDeadlines;
   readonly #large: LargeValues;
+  readonly #indexedBytesMin: () => number;
   readonly #record = new KeyRecord();
   #changes: Change[] = [];
   /** About the size of the record of the key that is changing. */
@@ -45,7 +47,9 @@ export class ChangedKeys {
     firstDeadlines: StoredDeadlines,
     large: LargeValues,
     logicalBytes: number,
+    indexedBytesMin: () => number,
   ) {
+    this.#indexedBytesMin = indexedBytesMin;
     this.#table = table;
     this.#keys = keys;
     this.#firstDeadlines = firstDeadlines;
@@ -104,6 +108,13 @@ export class ChangedKeys {
     return this.logicalBytes - before;
   }
 
+  /** Writes the key at the table's cursor anew, unless it has changed and so is written soon. */
+  rewrite(slotIndex: number, key: string, hash: number): void {
+    if (this.#table.cursor.has(changedFlag)) return;
+    this.willChange(slotIndex, key, hash);
+    this.#write(this.#changes.pop() as Change);
+  }
+
   #write({ slotIndex, key, hash, firstDeadlineMs, deadlineMs, bytes }: Change): void {
     const table = this.#table;
     // A key that was removed and added again is listed twice. The first change writes it.
@@ -120,9 +131,9 @@ export class ChangedKeys {
   #writeAtCursor(slotIndex: number, key: string, formerBytes: number): KeyRecord {
     const { cursor } = this.#table;
     cursor.setFlag(changedFlag, false);
+    const heapValue = this.#heapValueInItsForm();
     const record = this.#recordAtCursor();
     const { large } = record;
-    const { heapValue } = cursor;
     if (large !== null) this.#large.claimUnloaded(key, large);
     else if (heapValue !== null) {
       record.setLarge(
@@ -136,6 +147,19 @@ export class ChangedKeys {
     record.write(this.#keys, slotIndex, key, formerBytes);
     this.logicalBytes += record.logicalBytes(key);
     return record;
+  }
+
+  #heapValueInItsForm(): HeapValue | null {
+    const { cursor, memory, tracker } = this.#table;
+    const { heapValue } = cursor;
+    if (heapValue === null) return null;
+    const form = this.#large.formOf(heapValue, this.#indexedBytesMin());
+    if (typeof form === 'string' || form === heapValue) return form;
+    memory.valueRemoved(heapValue);
+    cursor.write(heapKind, referenceBytes, form);
+    memory.valueAdded(form);
+    form.trackBy(tracker);
+    return form;
   }
 
   #recordAtCursor(): KeyRecord {

@@ -11,6 +11,7 @@ import { change, operation } from '../testing/random-operations.ts';
 import type { RunsCut } from './runs-cut.ts';
 
 const runs = Number(process.env['RUNS'] ?? 20);
+const contentOf = (keyspace: Keyspace) => snapshotOf(keyspace, { hasScoreLeaves: false });
 
 /** A keyspace on disk, and one in memory that gets the same changes. */
 class Twins {
@@ -26,7 +27,7 @@ class Twins {
   begin(): void {
     if (this.#cut !== null) return;
     const cut = this.stored.beginRunsCut();
-    if (cut !== null) this.#cut = { cut, expected: snapshotOf(this.plain) };
+    if (cut !== null) this.#cut = { cut, expected: contentOf(this.plain) };
   }
 
   /** Commits the cut, which must hold the state of its beginning. */
@@ -35,7 +36,7 @@ class Twins {
     await this.runs.write(this.#cut.cut);
     const opened = new Keyspace(3);
     this.runs.loadInto(opened);
-    expect(snapshotOf(opened) === this.#cut.expected).toBe(true);
+    expect(contentOf(opened) === this.#cut.expected).toBe(true);
     this.#cut = null;
   }
 
@@ -53,12 +54,14 @@ class Twins {
 
   /** Compares both, and then sees that deleting every key leaves no record. */
   async finish(): Promise<void> {
-    expect(snapshotOf(this.stored) === snapshotOf(this.plain)).toBe(true);
+    expect(contentOf(this.stored) === contentOf(this.plain)).toBe(true);
     await this.restart();
     for (const db of this.stored.databases) for (const key of [...db.keys()]) db.delete(key);
     this.stored.expireDue(Infinity);
     this.stored.settle();
     expect(this.stored.contentBytes).toBe(0);
+    // The records of indexed values go with the next cut.
+    if (this.stored.disk !== null) await this.runs.save(this.stored);
     const records = this.stored.disk?.records;
     const left: string[] = [];
     for (const name of records?.sectionNames() ?? []) {

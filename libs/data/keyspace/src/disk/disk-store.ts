@@ -29,7 +29,7 @@ const burstBytes = 8 * mebibyte;
 /** The summaries and blocks of runs may take this share of the budget, and at least this much. */
 const runCacheShare = 0.4;
 const runCacheBytesMin = mebibyte / 4;
-/** The leaves of lists and streams may take this share of the budget, and of the heap's. */
+/** The pieces of large collections may take this share of the budget, and of the heap's. */
 const leafShare = 1 / 4;
 /**
  * The buffers of log, connections and merges, and their garbage, get this share of what exceeds a
@@ -153,8 +153,8 @@ export class DiskStore {
   replace({ table, large }: StoredTable, empty: Table): void {
     // A value may have moved from here to another table.
     this.writeChanges();
-    const { keys, firstDeadlines, parts } = sectionsOf(table.pages.id);
-    for (const name of [keys, firstDeadlines, parts]) this.records.dropSection(name);
+    const { keys, firstDeadlines, parts, elements } = sectionsOf(table.pages.id);
+    for (const name of [keys, firstDeadlines, parts, elements]) this.records.dropSection(name);
     large.forgetAll();
     this.#tables = this.#tables.filter((stored) => stored.table !== table);
     this.add(empty);

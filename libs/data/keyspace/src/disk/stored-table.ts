@@ -18,6 +18,7 @@ import { deadlineOfRecord, KeyRecord, readLargeReference } from './format/key-re
 import type { LargeReference } from './format/key-record.ts';
 import type { TableSummary } from './format/runs-header.ts';
 import { keyPlace, sectionsOf, slotPlace } from './format/sections.ts';
+import { indexedBytesMin, isIndexed, shouldBeIndexed } from './large/indexing.ts';
 import { LargeValues } from './large/large-values.ts';
 import { isPaged } from './large/paged-value.ts';
 import { StoredDeadlines } from './stored-deadlines.ts';
@@ -59,14 +60,14 @@ export class StoredTable {
     this.firstDeadlines = new StoredDeadlines(firstDeadlines, table.entries.expiries, (key) =>
       this.#seek(key),
     );
-    const parts = records.section(names.parts);
-    this.large = new LargeValues(names.parts, parts, disk, lastLargeId);
+    this.large = new LargeValues(names, disk, lastLargeId);
     this.changes = new ChangedKeys(
       table,
       this.#keys,
       this.firstDeadlines,
       this.large,
       logicalBytes,
+      () => this.#indexedBytesMin,
     );
     const passHand = (slotIndex: number, key: string): void => this.#passHand(slotIndex, key);
     this.#hand = new Sweep(table.entries, sweptEntries(table, passHand));
@@ -167,13 +168,17 @@ export class StoredTable {
   loadValue(key: string): HeapValue {
     const reference = this.unloadedValue as LargeReference;
     const { cursor, memory, tracker } = this.table;
-    if (this.disk.makeRoom(isPaged(reference) ? 0 : reference.bytes)) this.#seek(key);
+    const isWhole = !isPaged(reference) && !isIndexed(reference);
+    if (this.disk.makeRoom(isWhole ? reference.bytes : 0)) this.#seek(key);
     try {
       const value = this.large.load(key, reference);
       if (typeof value === 'object') value.trackBy(tracker);
       cursor.write(heapKind, referenceBytes, value);
       memory.valueAdded(value);
-      return value;
+      if (!shouldBeIndexed(value, this.#indexedBytesMin)) return value;
+      // It was stored before the fourth revision, or with a larger budget.
+      this.changes.rewrite(keySlot(key), key, keyHash(key, this.table.hashSeed));
+      return cursor.heapValue as HeapValue;
     } catch (error) {
       throw namedPageError(`value ${reference.id}`, error);
     }
@@ -223,6 +228,10 @@ export class StoredTable {
     memory.keyRemoved(key, heapValue);
     (slots[slotIndex] as Slot).remove(key);
     this.#keptKeys = 0;
+  }
+
+  get #indexedBytesMin(): number {
+    return indexedBytesMin(this.disk.budgetBytes, this.table.tracker.revision);
   }
 
   /** A key that was used gets another round. */

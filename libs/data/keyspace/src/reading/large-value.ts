@@ -5,7 +5,7 @@ import { namedPageError, PageReader } from '../pages/page-reader.ts';
 import { finish } from '../pages/steps.ts';
 import type { Steps } from '../pages/steps.ts';
 import { buildCollection, codecWithTag } from '../types/value-types.ts';
-import type { Value, ValueType } from '../value.ts';
+import type { IndexedCollection, Value, ValueType } from '../value.ts';
 
 /** The bytes of a part. They are valid until the next read. */
 export type PartBytes = (number: number) => Uint8Array | Promise<Uint8Array>;
@@ -16,6 +16,8 @@ export class LargeValue {
   readonly #id: number;
   readonly tag: number;
   readonly bytesOf: PartBytes;
+  /** Opens an indexed value, which has no parts. Its reads block. It is null for any other. */
+  openIndexed: (() => IndexedCollection) | null = null;
 
   /** @param tag that of the collection's codec; 0 for a string */
   constructor(id: number, tag: number, partCount: number | (() => number), bytesOf: PartBytes) {
@@ -41,6 +43,7 @@ export class LargeValue {
    */
   async load(run: <T>(steps: Steps<T>) => T | Promise<T> = finish): Promise<Value> {
     try {
+      if (this.openIndexed !== null) return this.openIndexed().clone();
       if (this.tag === 0) {
         let text = '';
         for (let i = 0; i < this.partCount; i++) text += latin1Text(await this.bytesOf(i));

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ChunkedString, HashValue, ListValue, StreamValue } from '@kiwi/datatypes';
 import { MemoryPages, unpaced } from '@kiwi/runs/testing';
+import { newestRevision } from '../revision.ts';
 import { convertToRuns, needsConversion } from '../conversion/convert-to-runs.ts';
 import type { Database } from '../database.ts';
 import { inMemory } from '../disk/disk-settings.ts';
@@ -113,7 +114,12 @@ describe('A checkpoint of parts', () => {
   it('becomes the runs that a keyspace would make after loading it', async () => {
     const pages = new Pages();
     const pace = { ...unpaced, run: async <T>(steps: Steps<T>) => finish(steps) };
-    const header = await convertToRuns(asParts(filled()), pages, pace, onDisk(0));
+    const header = await convertToRuns(
+      { ...asParts(filled()), revision: newestRevision },
+      pages,
+      pace,
+      onDisk(0),
+    );
     const converted = new Keyspace();
     converted.diskSettings = onDisk(0);
     converted.replaceWith(openRuns(header, pages, converted));

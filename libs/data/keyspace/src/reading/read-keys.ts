@@ -18,6 +18,9 @@ import type { LargeReference } from '../disk/format/key-record.ts';
 import { isRunsHeader, readRunsHeader } from '../disk/format/runs-header.ts';
 import type { RunsHeader } from '../disk/format/runs-header.ts';
 import { partKey, partPlace, sectionsOf } from '../disk/format/sections.ts';
+import { ElementRecords } from '../disk/large/element-records.ts';
+import { isIndexed } from '../disk/large/indexing.ts';
+import { LeafCache } from '../disk/large/leaf-cache.ts';
 import { isPaged, readPagedValue } from '../disk/large/paged-value.ts';
 import { PartWriter } from '../disk/large/part-records.ts';
 import { entryEnd, isInline, readInline, readKey, valueStart } from '../entries/entry.ts';
@@ -182,18 +185,26 @@ function largeCollection(id: number, tag: number, pages: NamedPages): LargeValue
 /** The large values of one table in runs. */
 class StoredParts {
   readonly #section: Section;
+  readonly #elements: Section;
+  readonly #pieces = new LeafCache();
   #writer: PartWriter | null = null;
   /** Only one directory is in memory, however many values the caller holds. */
   #open: { readonly id: number; readonly value: PageableCollection } | null = null;
 
-  constructor(section: Section) {
+  constructor(section: Section, elements: Section) {
+    this.#elements = elements;
     this.#section = section;
   }
 
   /** It reads nothing yet. */
   valueOf(reference: LargeReference): LargeValue {
     const { id, tag, parts } = reference;
-    if (!isPaged(reference)) return new LargeValue(id, tag, parts, (n) => this.#record(id, n));
+    if (!isPaged(reference)) {
+      const value = new LargeValue(id, tag, parts, (number) => this.#record(id, number));
+      const records = () => new ElementRecords(this.#elements, this.#pieces, id);
+      if (isIndexed(reference)) value.openIndexed = () => records().valueOf(value.type).open();
+      return value;
+    }
     const countParts = () => this.#paged(reference).partCount;
     return new LargeValue(id, tag, countParts, (number) => {
       // The record lacks the present order of the leaves, and a stream's present header.
@@ -228,9 +239,10 @@ async function* keysOfRuns({ tables, catalog }: RunsHeader, pages: NamedPages): 
   const store = RecordStore.open(catalog, pages);
   store.cacheBytesMax = cacheBytes;
   for (const [database, { tableId }] of tables.entries()) {
-    const { keys, parts } = sectionsOf(tableId);
+    const { keys, parts, elements } = sectionsOf(tableId);
+    const large = new StoredParts(store.section(parts), store.section(elements));
     try {
-      yield* keysOfTable(database, store.section(keys), new StoredParts(store.section(parts)));
+      yield* keysOfTable(database, store.section(keys), large);
     } catch (error) {
       throw namedPageError(`a key of database ${database}`, error);
     }

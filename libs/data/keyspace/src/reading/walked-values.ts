@@ -1,7 +1,14 @@
 import { Leaf, streamIdMin, StreamNode } from '@kiwi/datatypes';
-import type { ListLeaf, ReadonlyStreamValue, StreamId, StreamPart } from '@kiwi/datatypes';
+import type {
+  ListLeaf,
+  ReadonlyStreamValue,
+  ScoreLeaf,
+  StreamId,
+  StreamPart,
+} from '@kiwi/datatypes';
 import { MalformedPage } from '../pages/page-reader.ts';
 import { finish } from '../pages/steps.ts';
+import type { ReadSortedSetPart } from '../types/sorted-set-codec.ts';
 import { streamCodec } from '../types/stream-codec.ts';
 import { buildCollection } from '../types/value-types.ts';
 import type { LargeValue } from './large-value.ts';
@@ -36,6 +43,17 @@ export async function walkValue(value: LargeValue): Promise<WalkedValue | null> 
   } catch (error) {
     throw value.named(error);
   }
+}
+
+/** Reads a sorted set once, to learn the order of its leaves. */
+export async function scoreLeavesOf(value: LargeValue): Promise<Leaves<ScoreLeaf>> {
+  const leafAt = async (number: number) => ((await value.part(number)) as ReadSortedSetPart).leaf;
+  const chain = new Chain(value, leafAt);
+  for (let i = 0; i < value.partCount; i++) {
+    const leaf = await leafAt(i);
+    chain.add(leaf, leaf.size);
+  }
+  return chain.leaves();
 }
 
 async function walkList(value: LargeValue): Promise<WalkedList> {
@@ -84,13 +102,13 @@ const [isLeaf, isFilled, isNamed] = [1, 2, 4];
 
 /** The order of leaves. It takes a few bytes for each part. */
 class Chain<L extends Leaf> {
-  readonly #value: LargeValue;
+  readonly #leafAt: (number: number) => Promise<L>;
   readonly #storedNext: Uint32Array;
   readonly #flags: Uint8Array;
   #length = 0;
 
-  constructor(value: LargeValue) {
-    this.#value = value;
+  constructor(value: LargeValue, leafAt = (number: number) => value.part(number) as Promise<L>) {
+    this.#leafAt = leafAt;
     this.#storedNext = new Uint32Array(value.partCount);
     this.#flags = new Uint8Array(value.partCount);
   }
@@ -115,11 +133,11 @@ class Chain<L extends Leaf> {
     if (passed < this.#length || number !== -1) {
       throw new MalformedPage('the parts do not form a chain');
     }
-    const value = this.#value;
+    const leafAt = this.#leafAt;
     return {
       count: numbers.length,
       async *[Symbol.asyncIterator]() {
-        for (const one of numbers) yield (await value.part(one)) as L;
+        for (const one of numbers) yield await leafAt(one);
       },
     };
   }

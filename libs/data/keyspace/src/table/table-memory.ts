@@ -3,7 +3,7 @@ import type { HeapValue } from '../arena/heap-values.ts';
 import { firstDeadlineBytes, entryHeaderBytes, inlineKeyMax } from '../entries/entry.ts';
 import { directoryBytes } from '../entries/slot-directory.ts';
 import { slotCount } from '../key-slot.ts';
-import { isPageable } from '../value.ts';
+import { isIndexedCollection, isPageable } from '../value.ts';
 import type { Collection, ReadonlyValue } from '../value.ts';
 import type { Table } from './table.ts';
 
@@ -32,7 +32,8 @@ export function heapValueBytes(value: Exclude<ReadonlyValue, number>): number {
 
 /** The same without the leaves that load one by one. The `LeafCache` counts those. */
 export function residentValueBytes(value: HeapValue): number {
-  return heapValueBytes(value) - (isPageable(value) ? value.pagedBytes : 0);
+  const loadsInPieces = isPageable(value) || isIndexedCollection(value);
+  return heapValueBytes(value) - (loadsInPieces ? value.pagedBytes : 0);
 }
 
 export function heapKeyBytes(key: string): number {

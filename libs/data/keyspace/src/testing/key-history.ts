@@ -1,4 +1,5 @@
 import { HashValue } from '@kiwi/datatypes';
+import { hasType } from './has-type.ts';
 import type { Database } from '../database.ts';
 import type { Value } from '../value.ts';
 
@@ -28,7 +29,7 @@ export function changeSomeKey(db: Database, random: () => number, keys: number):
   else if (what === 8) db.delete(key);
   else {
     const hash = db.lookupForWrite(key);
-    if (!(hash instanceof HashValue)) return;
+    if (!hasType(hash, 'hash')) return;
     hash.set(`f${pick(3)}`, 'v'.repeat(pick(30)));
     if (pick(4) === 0) hash.setDeadline('field', 2000 + pick(1000));
     db.fieldDeadlinesChanged(key);

@@ -6,6 +6,7 @@ import type { Keyspace } from '../keyspace.ts';
 import { finish } from '../pages/steps.ts';
 import { keysOfSlot } from '../table/key-order.ts';
 import type { Table } from '../table/table.ts';
+import { isIndexedCollection } from '../value.ts';
 
 /**
  * The committed pages of a keyspace in memory, for specs. It replaces the files of
@@ -72,16 +73,17 @@ export function drawRest(cut: KeyspaceCut): [key: string, data: Uint8Array][] {
 
 /**
  * A text with everything that commands can see of a keyspace, and with the parts that determine
- * future orders. A text, because specs compare large ones.
+ * future orders. A text, because specs compare large ones. The leaves of a sorted set determine
+ * nothing, and an indexed one has others.
  */
-export function snapshotOf(keyspace: Keyspace): string {
+export function snapshotOf(keyspace: Keyspace, { hasScoreLeaves = true } = {}): string {
   const databases = keyspace.databases.map(({ contents, size, expiring }) => {
     const slots = [];
     // Most slots are empty, and specs compare often.
     let index = contents.counts.nextFilledSlot(0);
     while (index < slotCount) {
       const parts = contents.tracker.isCompact ? 0 : contents.slots[index]?.partCount;
-      slots.push({ index, parts, keys: slotContent(contents, index) });
+      slots.push({ index, parts, keys: slotContent(contents, index, hasScoreLeaves) });
       index = contents.counts.nextFilledSlot(index + 1);
     }
     return { size, expiring, slots };
@@ -89,11 +91,16 @@ export function snapshotOf(keyspace: Keyspace): string {
   return JSON.stringify({ databases, appliedMs: keyspace.clock.appliedMs });
 }
 
-function slotContent(table: Table, slotIndex: number): unknown {
+function slotContent(table: Table, slotIndex: number, hasScoreLeaves: boolean): unknown {
   return [...keysOfSlot(table, slotIndex)].map(({ key, deadlineMs }) => {
     table.seek(slotIndex, key, keyHash(key, table.hashSeed));
-    const value = table.valueOf(key);
+    const found = table.valueOf(key);
+    const value = isIndexedCollection(found) ? found.clone() : found;
     if (typeof value !== 'object') return [key, deadlineMs, value];
+    if (value.type === 'zset' && !hasScoreLeaves) {
+      const elements = Array.from({ length: value.size }, (_, position) => value.at(position));
+      return [key, deadlineMs, value.peaks, elements];
+    }
     return [key, deadlineMs, value.type, value.parts().map((part) => value.contentOf(part))];
   });
 }

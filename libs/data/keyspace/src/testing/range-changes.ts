@@ -9,6 +9,7 @@ import {
   StreamValue,
 } from '@kiwi/datatypes';
 import type { BloomLayout, StreamId } from '@kiwi/datatypes';
+import { hasType } from './has-type.ts';
 import type { Database } from '../database.ts';
 
 /** Operations on a range of a value's elements or of a slot's keys. */
@@ -147,21 +148,21 @@ export function changeRange(target: Database, step: RangeChange, i: number): voi
       return target.putUntil(step.key, 'y'.repeat(step.count * 400), i + 100);
     case 'setFields': {
       const found = target.lookupForWrite(step.key);
-      const hash = found instanceof HashValue ? found : new HashValue();
+      const hash = hasType(found, 'hash') ? found : new HashValue();
       for (let f = step.from; f < step.from + step.count; f++) hash.set(`f${f}`, `${text(f)}:${i}`);
       if (found !== hash) target.putKeepingTtl(step.key, hash);
       return;
     }
     case 'deleteFields': {
       const hash = target.lookupForWrite(step.key);
-      if (!(hash instanceof HashValue)) return;
+      if (!hasType(hash, 'hash')) return;
       for (let f = step.from; f < step.from + step.count; f++) hash.delete(`f${f}`);
       if (hash.size === 0) target.delete(step.key);
       return;
     }
     case 'fieldDeadlines': {
       const hash = target.lookupForWrite(step.key);
-      if (!(hash instanceof HashValue)) return;
+      if (!hasType(hash, 'hash')) return;
       for (let f = step.from; f < step.from + step.count; f++) {
         if (hash.has(`f${f}`)) hash.setDeadline(`f${f}`, i + (f % 20));
       }
@@ -170,7 +171,7 @@ export function changeRange(target: Database, step: RangeChange, i: number): voi
     }
     case 'addMembers': {
       const found = target.lookupForWrite(step.key);
-      const set = found instanceof SetValue ? found : new SetValue();
+      const set = hasType(found, 'set') ? found : new SetValue();
       for (let m = step.from; m < step.from + step.count; m++)
         set.add(m % 3 === 0 ? `${m}` : text(m));
       if (found !== set) target.putKeepingTtl(step.key, set);
@@ -178,7 +179,7 @@ export function changeRange(target: Database, step: RangeChange, i: number): voi
     }
     case 'deleteMembers': {
       const set = target.lookupForWrite(step.key);
-      if (!(set instanceof SetValue)) return;
+      if (!hasType(set, 'set')) return;
       for (let m = step.from; m < step.from + step.count; m++)
         set.delete(m % 3 === 0 ? `${m}` : text(m));
       if (set.size === 0) target.delete(step.key);
@@ -186,21 +187,21 @@ export function changeRange(target: Database, step: RangeChange, i: number): voi
     }
     case 'addScores': {
       const found = target.lookupForWrite(step.key);
-      const set = found instanceof SortedSetValue ? found : new SortedSetValue();
+      const set = hasType(found, 'zset') ? found : new SortedSetValue();
       for (let m = step.from; m < step.from + step.count; m++) set.set(`m${m}`, (m * 7 + i) % 100);
       if (found !== set) target.putKeepingTtl(step.key, set);
       return;
     }
     case 'deleteScores': {
       const set = target.lookupForWrite(step.key);
-      if (!(set instanceof SortedSetValue)) return;
+      if (!hasType(set, 'zset')) return;
       for (let m = step.from; m < step.from + step.count; m++) set.delete(`m${m}`);
       if (set.size === 0) target.delete(step.key);
       return;
     }
     case 'removeRange': {
       const set = target.lookupForWrite(step.key);
-      if (!(set instanceof SortedSetValue)) return;
+      if (!hasType(set, 'zset')) return;
       const position = Math.min(step.from, set.size);
       set.removeRange(position, Math.min(step.count, set.size - position));
       if (set.size === 0) target.delete(step.key);

@@ -10,7 +10,7 @@ const peaksFlag = 1;
 const deadlinesFlag = 2;
 
 /** A part that was read, until the hash is built. */
-interface ReadHashPart extends Part {
+export interface ReadHashPart extends Part {
   readonly fields: MapPart<string>;
   readonly peaks: readonly [entries: number, elementBytes: number] | null;
   readonly deadlines: readonly (readonly [field: string, deadlineMs: number])[];

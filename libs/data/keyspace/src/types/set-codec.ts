@@ -7,7 +7,7 @@ import type { CollectionCodec } from './collection-codec.ts';
 const peakCount = 3;
 
 /** A part that was read, until the set is built. */
-interface ReadSetPart extends Part {
+export interface ReadSetPart extends Part {
   readonly chunk: SetChunk;
   /** Only part 0 has peaks. */
   readonly peaks: readonly number[];

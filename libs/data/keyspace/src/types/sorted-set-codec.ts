@@ -4,7 +4,7 @@ import { MalformedPage } from '../pages/page-reader.ts';
 import type { CollectionCodec } from './collection-codec.ts';
 
 /** A part that was read, until the set is built. */
-interface ReadSortedSetPart extends Part {
+export interface ReadSortedSetPart extends Part {
   readonly leaf: ScoreLeaf;
   /** Only part 0 has peaks. */
   readonly peaks: SizePeaks | null;

@@ -1,6 +1,7 @@
-import type { ReadonlyValue, WalkedValue } from '@kiwi/keyspace';
+import type { IndexedCollection, ReadonlyValue, WalkedValue } from '@kiwi/keyspace';
 import { Crc64 } from '../primitives/crc64.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
+import { writeIndexed } from '../values/indexed-serializer.ts';
 import { writeListHead, writeListNode } from '../values/list-serializer.ts';
 import { baseVersion } from '../values/rdb-types.ts';
 import { packedNodeOf } from '../values/stream-node-codec.ts';
@@ -13,6 +14,7 @@ import {
 import { writeValue } from '../values/value-types.ts';
 import { opcodes } from './file-header.ts';
 
+const pieceBytes = 64 * 1024;
 const expectedBytesMax = 4 * 1024 * 1024;
 
 /** Names the field after a stream that lacks a part of its state. The field holds the key. */
@@ -99,6 +101,21 @@ export class RdbFileWriter {
     this.#writer.isForRedis7 = !this.#hasWholeStreams;
     writeStreamTail(this.#writer, value.rest, value);
     this.#endKey(key, value.rest);
+  }
+
+  /** Works like {@link walkedKey} for a large hash, set or sorted set. */
+  async indexedKey(
+    { database, key, deadlineMs }: { database: number; key: string; deadlineMs: number | null },
+    value: IndexedCollection,
+    onPiece: () => Promise<void>,
+  ): Promise<void> {
+    this.#beginKey(database, key, deadlineMs);
+    const elements = writeIndexed(this.#writer, value);
+    for (let start = this.length; elements.next().done !== true;) {
+      if (this.length - start < pieceBytes) continue;
+      await onPiece();
+      start = this.length;
+    }
   }
 
   #beginKey(database: number, key: string, deadlineMs: number | null): void {

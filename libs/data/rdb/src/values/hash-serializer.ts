@@ -12,16 +12,25 @@ import { listpackElementBytesMax, listpackEntriesMax, rdbTypes } from './rdb-typ
  * later know.
  */
 export function writeHash(writer: RdbWriter, hash: ReadonlyHashValue): void {
-  if (hash.expiring > 0) writeWithDeadlines(writer, hash);
-  else if (isSmall(hash)) writeSmall(writer, hash);
-  else {
-    writer.type(rdbTypes.hash);
-    writer.size(hash.size);
-    hash.forEach((value, field) => {
-      writer.string(field);
-      writer.string(value);
-    });
-  }
+  if (hash.expiring === 0 && isSmall(hash)) writeSmall(writer, hash);
+  else hash.forEach(beginHash(writer, hash));
+}
+
+/** Writes what precedes the fields of a large hash. Returns the function that writes each. */
+export function beginHash(
+  writer: RdbWriter,
+  hash: ReadonlyHashValue,
+): (value: string, field: string) => void {
+  const { firstDeadline: firstMs, expiring } = hash;
+  writer.type(expiring > 0 ? rdbTypes.hashWithDeadlines : rdbTypes.hash);
+  if (expiring > 0) writer.uint64(BigInt(firstMs));
+  writer.size(hash.size);
+  return (value, field) => {
+    // Deadlines are relative to the earliest one minus 1; 0 means none.
+    if (expiring > 0) writer.size((hash.deadlineOf(field) ?? firstMs - 1) - firstMs + 1);
+    writer.string(field);
+    writer.string(value);
+  };
 }
 
 function isSmall({ peaks }: ReadonlyHashValue): boolean {
@@ -33,20 +42,6 @@ function writeSmall(writer: RdbWriter, hash: ReadonlyHashValue): void {
   hash.forEach((value, field) => elements.push(field, value));
   writer.type(rdbTypes.hashListpack);
   writer.string(writeListpack(elements));
-}
-
-/** Deadlines are relative to the earliest one minus 1; 0 means none. */
-function writeWithDeadlines(writer: RdbWriter, hash: ReadonlyHashValue): void {
-  const firstMs = hash.firstDeadline;
-  writer.type(rdbTypes.hashWithDeadlines);
-  writer.uint64(BigInt(firstMs));
-  writer.size(hash.size);
-  hash.forEach((value, field) => {
-    const deadlineMs = hash.deadlineOf(field);
-    writer.size(deadlineMs === undefined ? 0 : deadlineMs - firstMs + 1);
-    writer.string(field);
-    writer.string(value);
-  });
 }
 
 export function readHash(reader: RdbReader): HashValue {

@@ -47,7 +47,10 @@ describe('the limits of size in apply', () => {
   const sets = large.map((_, i) => `set${i}`).join(' ');
 
   it.each([
-    ['ZADD zset 1 new', /^-OOM the value of 'zset' would take more than 64 MiB/],
+    ['COPY zset copy', /^-ERR COPY needs all of 'zset'/],
+    ['ZPOPMIN zset 70', /^-ERR the elements of 'zset'/],
+    ['ZRANGESTORE copy zset 0 -1', /^-ERR the elements of 'zset'/],
+    ['ZRANDMEMBER zset 70', /^-ERR the elements of 'zset'/],
     ['BF.RESERVE filter 0.001 40000000', /^-OOM the value of 'filter'/],
     ['COPY list copy', /^-ERR COPY needs all of 'list'/],
     ['SORT list ALPHA STORE copy', /^-ERR SORT needs all of 'list'/],
@@ -80,10 +83,20 @@ describe('the limits of size in apply', () => {
     expect(member.call(...claim, '2')).toBe('*3');
   });
 
-  it('let a script run that does not grow the full key', () => {
+  it('let a sorted set grow, and a script move its members', () => {
+    expect(member.call('ZADD', 'zset', '1', 'job')).toBe(':1');
     const script = "redis.call('LPUSH', KEYS[2], 'job') return redis.call('ZREM', KEYS[1], 'job')";
-    expect(member.call('EVAL', script, '2', 'zset', 'ready')).toBe(':0');
+    expect(member.call('EVAL', script, '2', 'zset', 'ready')).toBe(':1');
     expect(member.call('RPOP', 'list', '1000')).toBe('*1000');
+  });
+
+  it('come with lexical ranges that do not depend on the history of a set', () => {
+    const elements = Array.from({ length: 3000 }, (_, i) => [`${i}`, `${(i * 7919) % 3001}`]);
+    member.call('ZADD', 'up', ...elements.flat());
+    member.call('ZADD', 'down', ...elements.toReversed().flat());
+    const counts = (key: string) =>
+      ['[15', '[2', '(5', '[77'].map((max) => member.call('ZLEXCOUNT', key, '-', max));
+    expect(counts('down')).toEqual(counts('up'));
   });
 
   it('follow a key that the same entry renames', () => {
@@ -113,6 +126,7 @@ describe('the limits of size in apply', () => {
     const former = new FullMember('fourthRevision');
     expect(former.call('EVAL', callArguments, '0', 'ZADD', 'zset', '1', 'new')).toBe(':1');
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'list', 'copy')).toMatch(/^-ERR COPY/);
+    expect(former.call('EVAL', callArguments, '0', 'COPY', 'zset', 'other')).toBe(':1');
     expect(former.call('COPY', 'list', 'copy')).toBe(':1');
     expect(former.call('LPOP', 'list', '70')).toBe('*70');
   });

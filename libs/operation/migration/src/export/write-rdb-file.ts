@@ -24,7 +24,7 @@ export interface WrittenFile {
 
 /**
  * Writes a checkpoint as an RDB file. Keeps a few pages in memory, and one large value unless that
- * is a list or stream. The file gets its name when it is complete and durable.
+ * is a list, a stream or indexed. The file gets its name when it is complete and durable.
  */
 export async function writeRdbFile(
   checkpoint: CheckpointStorage,
@@ -90,7 +90,11 @@ async function writeKeys(
   };
   const writeLarge = async (stored: StoredKey, value: LargeValue) => {
     const walked = value.partCount > loadedPartsMax ? await walkValue(value) : null;
-    if (walked === null) write(stored, await value.load());
+    const indexed = value.openIndexed?.();
+    if (indexed !== undefined && indexed.memoryBytes > pieceBytes) {
+      await writer.indexedKey(stored, indexed, flush);
+      keys++;
+    } else if (walked === null) write(stored, await value.load());
     else {
       await writer.walkedKey(stored, walked, flush);
       keys++;

@@ -47,24 +47,17 @@ describe('the limits of values on a node with data on disk', () => {
     await server.stop();
   });
 
-  it('lets a hash at the limit shrink, but not grow', async () => {
-    expect(await call('HSET', 'hash', 'new', 'v')).toBe(
-      "OOM the value of 'hash' would take more than 64 MiB of memory, which is the limit while data are on disk. Remove elements, or spread them over several keys.",
-    );
+  it('lets a hash grow beyond the limit, but not be read or copied at once', async () => {
+    expect(await call('HSET', 'hash', 'new', 'v')).toBe(1);
     expect(await call('RENAME', 'hash', 'other')).toBe('OK');
-    expect(await call('HINCRBY', 'other', 'n', '1')).toMatch(/^OOM the value of 'other'/);
-    expect(await call('EVAL', "redis.call('HSET', KEYS[1], 'n', 1)", '1', 'other')).toMatch(
-      /^OOM the value of 'other'/,
-    );
-    expect(await call('EVAL', "return redis.call('SET', 'k', 1)", '1', 'other')).toBe('OK');
+    expect(await call('EVAL', "return redis.call('HSET', KEYS[1], 'n', 1)", '1', 'other')).toBe(1);
+    expect(await call('HGETALL', 'other')).toMatch(/^ERR the reply would take more than 64 MiB/);
     await call('MULTI');
-    await call('DEL', 'k');
-    expect(await call('HSET', 'other', 'n', '1')).toMatch(/^OOM the value of 'other'/);
+    expect(await call('HSET', 'other', 'm', '1')).toBe('QUEUED');
+    expect(await call('COPY', 'other', 'copy')).toMatch(/^ERR COPY needs all of 'other'/);
     expect(await call('EXEC')).toMatch(/^EXECABORT/);
     expect(await call('SADD', 'other', 'm')).toMatch(/^WRONGTYPE/);
-    expect(await call('HSET', 'hash', 'new', 'v')).toBe(1);
-    expect(await call('HDEL', 'other', 'f1', 'f2', 'f3')).toBe(3);
-    expect(await call('HSET', 'other', 'new', 'v')).toBe(1);
+    expect(await call('HDEL', 'other', 'f1', 'f2', 'm')).toBe(2);
   });
 
   it('refuses a Bloom filter that would be too large from the start', async () => {

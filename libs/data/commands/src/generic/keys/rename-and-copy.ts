@@ -1,5 +1,5 @@
 import type { Database, Keyspace, ReadonlyValue, Value } from '@kiwi/keyspace';
-import { holdingAll } from '../../limits/huge-value-checks.ts';
+import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
 import { perElement, whenStoring } from '../../limits/work.ts';
 import { noSuchKey, syntaxError } from '../../table/command-error.ts';
 import type { KeyFlag, KeySpec } from '../../table/command.ts';
@@ -84,6 +84,7 @@ export const move = genericCommand({
   summary: 'Moves a key to another database unless a key of that name exists there.',
   databasesOf: (args) => args.slice(2),
   sizeCheck: holdingAll,
+  formerSizeCheck: formerHoldingAll,
   handler: ({ db, keyspace }, args, reply) => {
     const key = args[1] as string;
     const target = databaseArgument(keyspace, args[2] as string);
@@ -132,6 +133,7 @@ export const copy = genericCommand({
   work: whenStoring(perElement(20), perElement(40)),
   databasesOf: (args) => args.filter((_, i) => i > 3 && args[i - 1]?.toLowerCase() === 'db'),
   sizeCheck: holdingAll,
+  formerSizeCheck: formerHoldingAll,
   transfer: 'copy',
   handler: ({ db, keyspace }, args, reply) => {
     const source = args[1] as string;

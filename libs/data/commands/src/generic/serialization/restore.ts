@@ -12,7 +12,7 @@ import {
 } from '@kiwi/rdb';
 import { tooMuchMemory } from '../../json/json-memory.ts';
 import { units } from '../../json/json-work.ts';
-import { holdingAll } from '../../limits/huge-value-checks.ts';
+import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
 import { perElement } from '../../limits/work.ts';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
@@ -31,6 +31,7 @@ export const dump = genericCommand({
   tips: ['nondeterministic_output'],
   work: perElement(8),
   sizeCheck: holdingAll,
+  formerSizeCheck: formerHoldingAll,
   handler: ({ db, keyspace }, args, reply) => {
     const value = db.lookup(args[1] as string);
     reply.bulkOrNull(value === undefined ? null : serialize(value, keyspace.revision));

@@ -1,7 +1,7 @@
 import { ListValue, unshared } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { serialize } from '@kiwi/rdb';
-import { holdingAll } from '../../limits/huge-value-checks.ts';
+import { formerHoldingAll } from '../../limits/huge-value-checks.ts';
 import { quoted, SizeBudget, sizeLimit } from '../../limits/size-budget.ts';
 import { perElement } from '../../limits/work.ts';
 import type { CommandContext, CommandHandler, KeySpec } from '../../table/command.ts';
@@ -111,7 +111,7 @@ function sortPatterns(args: readonly string[]): string[] {
 const common = {
   arity: -2,
   keyPatternsOf: sortPatterns,
-  formerSizeCheck: holdingAll,
+  formerSizeCheck: formerHoldingAll,
   complexity:
     'O(N+M*log(M)) where N is the number of elements and M the number of elements in the reply.',
   work: perElement(60),

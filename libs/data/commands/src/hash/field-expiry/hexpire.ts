@@ -1,4 +1,3 @@
-import type { HashValue } from '@kiwi/datatypes';
 import type { Database, Keyspace } from '@kiwi/keyspace';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
@@ -7,6 +6,7 @@ import { hashCommand, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { followsRedis8 } from '../../table/later-commands.ts';
 import { hashAt, hashChanged, hashForWrite } from '../hash-at.ts';
+import type { WritableHash } from '../hash-at.ts';
 import {
   fieldDeadline,
   fieldsBlock,
@@ -83,7 +83,7 @@ function allows(condition: Condition | null, currentMs: number | undefined, dead
 /** Sets the deadline of an existing field. A deadline that has passed deletes the field. */
 export function expireField(
   db: Database,
-  hash: HashValue,
+  hash: WritableHash,
   field: string,
   deadlineMs: number,
 ): 1 | 2 {
@@ -102,7 +102,7 @@ export function expireField(
 export function fieldsExpired(
   db: Database,
   key: string,
-  hash: HashValue,
+  hash: WritableHash,
   { set, deleted }: ExpiredFields,
 ): void {
   if (deleted.length > 0) db.notify('h', 'hdel', key, deleted);

@@ -30,6 +30,7 @@ export interface LargeReference {
   readonly tag: number;
   /** It is unique within the table. */
   readonly id: number;
+  /** It is 0 for an indexed value. */
   readonly parts: number;
   /** The memory that the value takes when all of it is loaded. */
   readonly bytes: number;

@@ -1,22 +1,29 @@
 import { cursorEnd, cursorOf } from '@kiwi/datatypes';
 
 /**
- * Each table has three sections in the store of records:
+ * Each table has four sections in the store of records:
  *
  * | Section | Place | Key | Value |
  * | --- | --- | --- | --- |
  * | keys | slot and hash | the key | see `key-record.ts` |
  * | first deadlines | the first deadline | whether it is a field's, and the key | nothing |
  * | parts | id and number | usually nothing | one part of a large value |
+ * | elements | id, area and number | a name, or nothing | see `large/element-records.ts` |
  */
 export interface SectionNames {
   readonly keys: string;
   readonly firstDeadlines: string;
   readonly parts: string;
+  readonly elements: string;
 }
 
 export function sectionsOf(tableId: number): SectionNames {
-  return { keys: `k${tableId}`, firstDeadlines: `a${tableId}`, parts: `p${tableId}` };
+  return {
+    keys: `k${tableId}`,
+    firstDeadlines: `a${tableId}`,
+    parts: `p${tableId}`,
+    elements: `e${tableId}`,
+  };
 }
 
 /** The place of a slot's first possible key. */

@@ -1,23 +1,27 @@
 import { NameMap } from '@kiwi/datatypes';
-import type { Section } from '@kiwi/runs';
+import type { RecordStore, Section } from '@kiwi/runs';
 import type { HeapValue } from '../../arena/heap-values.ts';
 import { heapValueBytes } from '../../table/table-memory.ts';
-import { lengthOf } from '../../types/value-types.ts';
-import { firstFieldDeadline, isPageable } from '../../value.ts';
-import type { PageableCollection } from '../../value.ts';
+import { lengthOf, typeWithTag } from '../../types/value-types.ts';
+import { firstFieldDeadline, isIndexedCollection, isPageable } from '../../value.ts';
+import type { IndexedCollection, PageableCollection } from '../../value.ts';
 import { partBytesOf } from '../format/key-record.ts';
 import type { LargeReference } from '../format/key-record.ts';
 import { partKey, partPlace } from '../format/sections.ts';
+import type { SectionNames } from '../format/sections.ts';
 import type { BusyOwner, BusyValues } from './busy-values.ts';
 import type { ChangedParts, PartsHome } from './changed-parts.ts';
 import { chunkCountFor, chunkPosition } from './directory.ts';
+import { elementPlaces, ElementRecords } from './element-records.ts';
 import { HugeKeys } from './huge-keys.ts';
+import { indexedCopy, isIndexed, shouldBeIndexed, shouldBeWhole } from './indexing.ts';
 import { isPaged, PagedValue, shouldBePaged } from './paged-value.ts';
 import type { Paging } from './paged-value.ts';
 import { partCountOf, readLargeValue, tagOf } from './part-records.ts';
 
 /** What the large values of all tables have in common. */
 interface SharedByTables {
+  readonly records: RecordStore;
   readonly busy: BusyValues;
   readonly changedParts: ChangedParts;
   readonly paging: Paging;
@@ -44,24 +48,28 @@ export class LargeValues implements BusyOwner {
   readonly huge: HugeKeys;
   readonly #name: string;
   readonly #section: Section;
+  readonly #elements: Section;
   readonly #disk: SharedByTables;
   /** The loaded values of unchanged keys. */
   readonly #held = new NameMap<LargeValue>();
   readonly #released = new Map<number, LargeValue>();
   readonly #releasedByValue = new Map<HeapValue, LargeValue>();
 
-  constructor(name: string, section: Section, disk: SharedByTables, lastId: number) {
-    this.#name = name;
-    this.#section = section;
+  constructor(names: SectionNames, disk: SharedByTables, lastId: number) {
+    this.#name = names.parts;
+    this.#section = disk.records.section(names.parts);
+    this.#elements = disk.records.section(names.elements);
     this.#disk = disk;
     this.lastId = lastId;
-    this.huge = new HugeKeys(section);
+    this.huge = new HugeKeys(this.#section);
   }
 
   /** Reads the value of a key. */
   load(key: string, reference: LargeReference): HeapValue {
     const paged = isPaged(reference) ? this.#pagerFor(reference) : null;
-    const value = paged?.read() ?? readLargeValue(this.#section, reference);
+    const value = isIndexed(reference)
+      ? this.#recordsFor(reference.id).valueOf(typeWithTag(reference.tag)).open()
+      : (paged?.read() ?? readLargeValue(this.#section, reference));
     const released = this.#released.get(reference.id);
     const large = released ?? this.#valueOf(reference, value);
     large.value = value;
@@ -76,6 +84,7 @@ export class LargeValues implements BusyOwner {
   unload(key: string): void {
     const { value, paged } = this.#take(key);
     if (paged !== null) paged.unload();
+    else if (isIndexedCollection(value)) recordsOf(value).releaseAll();
     else if (value !== null && typeof value === 'object') {
       this.#disk.changedParts.writeBack(this.#section, value);
     }
@@ -94,6 +103,30 @@ export class LargeValues implements BusyOwner {
   releaseUnloaded(key: string, reference: LargeReference): void {
     this.huge.remove(key, reference);
     this.#released.set(reference.id, this.#valueOf(reference, null));
+  }
+
+  /**
+   * The form in which the value of a changed key must be claimed. That is the value itself, unless
+   * it has crossed the size from which values are indexed, or is indexed in another table.
+   */
+  formOf(value: HeapValue, indexedBytesMin: number): HeapValue {
+    let form = value;
+    if (shouldBeIndexed(value, indexedBytesMin)) {
+      form = this.#index((records) => indexedCopy(value, records));
+    } else if (!isIndexedCollection(value)) return value;
+    else if (shouldBeWhole(value, indexedBytesMin)) form = value.clone();
+    else if (!this.#releasedByValue.has(value)) {
+      value.writeHeader();
+      form = this.#index((records) => {
+        recordsOf(value).copyTo(records);
+        return records.valueOf(value.type).open();
+      });
+    } else return value;
+    // One command may convert many values, so the former ones must not pile up.
+    const former = this.#releasedByValue.get(value);
+    if (former !== undefined) this.#drop(former);
+    this.#disk.busy.forget(value);
+    return form;
   }
 
   /** A changed key holds this value. Returns what its record must say. */
@@ -117,18 +150,7 @@ export class LargeValues implements BusyOwner {
   /** Deletes the records of all values that no key has claimed. */
   dropReleased(): void {
     if (this.#released.size === 0) return;
-    for (const large of this.#released.values()) {
-      const { value, paged, reference } = large;
-      if (value !== null) this.#disk.busy.forget(value);
-      if (value !== null && typeof value === 'object') this.#disk.changedParts.forget(value, large);
-      if (paged !== null) paged.delete();
-      else this.#deleteParts(large, 0);
-      if (paged !== null || !isPaged(reference)) continue;
-      for (let chunk = 0; chunk < chunkCountFor(reference.parts); chunk++) {
-        this.#section.delete(...chunkPosition(large.id, chunk));
-      }
-    }
-    this.#released.clear();
+    for (const large of this.#released.values()) this.#drop(large);
     this.#releasedByValue.clear();
   }
 
@@ -137,8 +159,39 @@ export class LargeValues implements BusyOwner {
     this.#disk.changedParts.forgetSection(this.#name);
     for (const { value, paged } of this.#held.values()) {
       if (value !== null) this.#disk.busy.forget(value);
+      if (isIndexedCollection(value)) recordsOf(value).forgetAll();
       paged?.forget();
     }
+  }
+
+  #drop(large: LargeValue): void {
+    const { id, value, paged, reference } = large;
+    this.#released.delete(id);
+    if (value !== null) {
+      this.#releasedByValue.delete(value);
+      this.#disk.busy.forget(value);
+      if (typeof value === 'object') this.#disk.changedParts.forget(value, large);
+      if (isIndexedCollection(value)) recordsOf(value).forgetAll();
+    }
+    if (isIndexed(reference)) return this.#elements.discard(...elementPlaces(id));
+    if (paged !== null) return paged.delete();
+    this.#deleteParts(large, 0);
+    for (let chunk = 0; isPaged(reference) && chunk < chunkCountFor(reference.parts); chunk++) {
+      this.#section.delete(...chunkPosition(id, chunk));
+    }
+  }
+
+  /** Makes an indexed value, which waits for its key like a released one. */
+  #index(fill: (records: ElementRecords) => IndexedCollection): IndexedCollection {
+    const value = fill(this.#recordsFor(++this.lastId));
+    const large = this.#valueOf(referenceTo(this.lastId, value), value);
+    this.#released.set(large.id, large);
+    this.#releasedByValue.set(value, large);
+    return value;
+  }
+
+  #recordsFor(id: number): ElementRecords {
+    return new ElementRecords(this.#elements, this.#disk.paging.leaves, id);
   }
 
   /** The records that a value had before its key changed; null if it needs new ones. */
@@ -152,7 +205,8 @@ export class LargeValues implements BusyOwner {
     const reference = referenceTo(large.id, value);
     this.#deleteParts(large, reference.parts);
     large.reference = reference;
-    if (typeof value === 'object') this.#disk.changedParts.add(value, large);
+    if (isIndexedCollection(value)) value.writeHeader();
+    else if (typeof value === 'object') this.#disk.changedParts.add(value, large);
     return large;
   }
 
@@ -191,6 +245,10 @@ export class LargeValues implements BusyOwner {
   #valueOf(reference: LargeReference, value: HeapValue | null): LargeValue {
     return { section: this.#name, id: reference.id, reference, value, paged: null };
   }
+}
+
+function recordsOf({ store }: IndexedCollection): ElementRecords {
+  return store as ElementRecords;
 }
 
 export function referenceTo(id: number, value: HeapValue): LargeReference {

@@ -1,14 +1,17 @@
-import type { PagedLeaf } from '@kiwi/datatypes';
+import type { Piece } from '@kiwi/datatypes';
+
+/** A leaf of a list or stream, or a piece of an indexed value. */
+type CachedLeaf = Pick<Piece, 'contentBytes' | 'unload'>;
 
 /** Who can bring the record of a leaf up to date. */
-export interface LeafWriter {
+export interface LeafWriter<Leaf extends CachedLeaf = CachedLeaf> {
   /** Its leaves in the cache. The cache maintains this set. */
-  readonly loaded: Set<PagedLeaf>;
-  writeLeaf(leaf: PagedLeaf): void;
+  readonly loaded: Set<Leaf>;
+  writeLeaf(leaf: Leaf): void;
 }
 
 interface LoadedLeaf {
-  readonly leaf: PagedLeaf;
+  readonly leaf: CachedLeaf;
   readonly writer: LeafWriter;
   bytes: number;
   isUsed: boolean;
@@ -23,10 +26,10 @@ const changedBytesMax = 8 * 1024 * 1024;
 /** Leaves go in batches, because finding the first entry of a map is slow after deletions. */
 const keptShare = 7 / 8;
 
-/** The leaves of lists and streams that have their content. The oldest unused ones lose it. */
+/** The leaves of large values that have their content. The oldest unused ones lose it. */
 export class LeafCache {
   bytesMax = 0;
-  readonly #loaded = new Map<PagedLeaf, LoadedLeaf>();
+  readonly #loaded = new Map<CachedLeaf, LoadedLeaf>();
   /** These are newer than their records. */
   readonly #changed = new Set<LoadedLeaf>();
   #bytes = 0;
@@ -40,7 +43,7 @@ export class LeafCache {
   }
 
   /** Returns false if the leaf is not loaded. */
-  use(leaf: PagedLeaf, willChange: boolean): boolean {
+  use(leaf: CachedLeaf, willChange: boolean): boolean {
     const loaded = this.#loaded.get(leaf);
     if (loaded === undefined) return false;
     loaded.isUsed = true;
@@ -49,8 +52,13 @@ export class LeafCache {
   }
 
   /** Registers a leaf that has got its content. No other leaf goes. */
-  add(leaf: PagedLeaf, writer: LeafWriter, isChanged: boolean): void {
-    const loaded = { leaf, writer, bytes: entryBytes + leaf.contentBytes, isUsed: false };
+  add<Leaf extends CachedLeaf>(leaf: Leaf, writer: LeafWriter<Leaf>, isChanged: boolean): void {
+    const loaded: LoadedLeaf = {
+      leaf,
+      writer,
+      bytes: entryBytes + leaf.contentBytes,
+      isUsed: false,
+    };
     this.#loaded.set(leaf, loaded);
     writer.loaded.add(leaf);
     this.#bytes += loaded.bytes;
@@ -58,7 +66,7 @@ export class LeafCache {
   }
 
   /** Stops following a leaf, without writing it. */
-  forget(leaf: PagedLeaf): void {
+  forget(leaf: CachedLeaf): void {
     const loaded = this.#loaded.get(leaf);
     if (loaded === undefined) return;
     this.#setUnchanged(loaded);
@@ -68,7 +76,7 @@ export class LeafCache {
   }
 
   /** Writes a leaf if it has changed, and drops its content. */
-  unload(leaf: PagedLeaf): void {
+  unload(leaf: CachedLeaf): void {
     const loaded = this.#loaded.get(leaf);
     if (loaded === undefined) return;
     if (this.#changed.has(loaded)) loaded.writer.writeLeaf(leaf);

@@ -3,6 +3,7 @@ import { HashValue, ListValue, streamIdMax, streamIdMin, StreamValue } from '@ki
 import { PageMiss } from '@kiwi/runs';
 import type { Database } from '../../database.ts';
 import { Keyspace } from '../../keyspace.ts';
+import { revision } from '../../revision.ts';
 import { MemoryRuns } from '../../testing/memory-runs.ts';
 import { inMemory } from '../disk-settings.ts';
 import type { DiskStore } from '../disk-store.ts';
@@ -154,6 +155,7 @@ describe('a list or stream that is larger than the budget', () => {
 describe('a value that moves as a whole and exceeds the budget', () => {
   it('stays in memory while it is in use, and no longer', () => {
     const { db, keyspace } = new Node(1_000_000);
+    keyspace.revision = revision.third;
     const hash = new HashValue();
     for (let i = 0; i < 5000; i++) hash.set(`field ${i}`, element(i));
     db.put('hash', hash);

@@ -67,7 +67,7 @@ export function readPagedValue(section: Section, reference: LargeReference): Pag
  * part is removed, but a part keeps its record, so removing a leaf reads and moves no other. The
  * directory connects both numbers, and has the order of the leaves.
  */
-export class PagedValue implements Pager, LeafWriter {
+export class PagedValue implements Pager, LeafWriter<PagedLeaf> {
   readonly epoch = changedEpoch;
   readonly loaded = new Set<PagedLeaf>();
   readonly #paging: Paging;
@@ -135,7 +135,7 @@ export class PagedValue implements Pager, LeafWriter {
       const cause = error instanceof RangeError ? new MalformedPage(error.message) : error;
       throw namedPageError(`value ${this.#reference.id}`, cause);
     }
-    leaves.add(leaf, this, willChange);
+    leaves.add<PagedLeaf>(leaf, this, willChange);
     this.#paging.loadedLeaves++;
   }
 
@@ -149,7 +149,7 @@ export class PagedValue implements Pager, LeafWriter {
     this.#records.push(this.#free.pop() ?? this.#recordsEnd++);
     if (!(part instanceof PagedLeaf)) return;
     part.pager = this;
-    this.#paging.leaves.add(part, this, true);
+    this.#paging.leaves.add<PagedLeaf>(part, this, true);
   }
 
   removed(part: Part): void {

@@ -1,6 +1,7 @@
 import { uploadOutlivesCheckpoints } from '../../scenarios/stories/checkpoints.ts';
 import {
   deletedKeyOnDisk,
+  elementsOnDisk,
   expiryOnDisk,
   failureWithWaitingClient,
   flippedBitInValue,
@@ -33,6 +34,22 @@ export const diskMutants: readonly Mutant[] = [
     scenario: deletedKeyOnDisk,
     file: 'libs/data/keyspace/src/disk/changed-keys.ts',
     find: 'this.#keys.delete(keyPlace(slotIndex, key), key, this.#formerBytes);',
+    replace: ';',
+  },
+  {
+    name: 'disk-header-not-written',
+    mistake: 'An indexed value changes, but its header keeps the old size and roots.',
+    scenario: elementsOnDisk,
+    file: 'libs/data/keyspace/src/disk/large/large-values.ts',
+    find: 'if (isIndexedCollection(value)) value.writeHeader();',
+    replace: 'if (isIndexedCollection(value)) value.size % 2 === 0 && value.writeHeader();',
+  },
+  {
+    name: 'disk-moved-member-not-indexed',
+    mistake: 'The member that fills a gap in a set on disk keeps its old position in the index.',
+    scenario: elementsOnDisk,
+    file: 'libs/data/datatypes/src/indexed/indexed-set.ts',
+    find: 'this.names.put(memberEntry(last, entry.number));',
     replace: ';',
   },
   {

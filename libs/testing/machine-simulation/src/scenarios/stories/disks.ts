@@ -29,6 +29,28 @@ export const deletedKeyOnDisk: Scenario = {
   },
 };
 
+/** Collections on disk keep their elements and their order when they leave memory. */
+export const elementsOnDisk: Scenario = {
+  machines: 1,
+  settings,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    const names = Array.from({ length: 600 }, (_, i) => `name-${i}`);
+    await client.demand(['ZADD', 'jobs', ...names.flatMap((name, i) => [`${i}`, name])]);
+    await client.demand(['SADD', 'set', ...names]);
+    await moveToDisk(stage, leader);
+    await expectReply(client, 'ZADD jobs -1 name-300', 0);
+    await expectReply(client, 'SREM set name-5', 1);
+    await moveToDisk(stage, leader);
+    await expectReply(client, 'ZRANK jobs name-299', 300);
+    // It has taken the position of the removed member.
+    await expectReply(client, 'SREM set name-599', 1);
+    const members = JSON.stringify(await client.demand(['SMEMBERS', 'set']));
+    const left = names.filter((name) => name !== 'name-5' && name !== 'name-599');
+    assert.deepEqual(members.match(/name-\d+/g)?.sort(), left.sort());
+  },
+};
+
 /** A key that has left memory is removed when it expires, although nobody reads it. */
 export const expiryOnDisk: Scenario = {
   machines: 1,

@@ -1,0 +1,137 @@
+import { SizePeaks } from '../encoding/size-peaks.ts';
+import { cursorEnd } from '../map/linear-hashing.ts';
+import type { MapPage } from '../map/partitioned-map.ts';
+import { atOnce } from '../part/part.ts';
+import type { ScoreLeaf } from '../sorted-set/score-leaf.ts';
+import { before } from '../sorted-set/score-order.ts';
+import type { IsBefore } from '../sorted-set/score-order.ts';
+import {
+  inScoreOrder,
+  onePageMax,
+  sortedSetUsageBytes,
+  SortedSetValue,
+} from '../sorted-set/sorted-set-value.ts';
+import type { ReadonlySortedSetValue, ScoredMember } from '../sorted-set/sorted-set-value.ts';
+import { areas } from './element-store.ts';
+import { ElementTree } from './element-tree.ts';
+import { IndexedValue } from './indexed-value.ts';
+import { memberEntry } from './name-index.ts';
+
+/** A copy has leaves of this many elements. */
+const copiedPerLeaf = 64;
+
+/** Works like `SortedSetValue`. A tree has the order, and the index each member's score. */
+export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetValue {
+  readonly type = 'zset';
+  readonly peaks = new SizePeaks();
+  private readonly order = new ElementTree(this.store, areas.order, true);
+  private memberBytes = 0;
+
+  get size(): number {
+    return this.order.size;
+  }
+
+  get usageBytes(): number {
+    return sortedSetUsageBytes(this.size, this.memberBytes);
+  }
+
+  /** Takes the content of a set in memory. This one must be empty. */
+  fill(set: ReadonlySortedSetValue): this {
+    set.forRange(0, set.size, (member, score) => this.append(member, score));
+    this.peaks.raiseTo(set.peaks.entries, set.peaks.elementBytes);
+    return this;
+  }
+
+  /** Adds a new element that comes after all others. It reads nothing. */
+  append(member: string, score: number): void {
+    this.order.append(member, score);
+    this.names.put(memberEntry(member, score));
+    this.memberBytes += member.length;
+  }
+
+  scoreOf(member: string): number | undefined {
+    return this.names.get(member)?.number;
+  }
+
+  set(member: string, score: number): boolean {
+    const former = this.scoreOf(member);
+    if (former === score) return false;
+    if (former === undefined) this.memberBytes += member.length;
+    else this.order.delete(member, former);
+    this.order.insert(member, score);
+    this.names.put(memberEntry(member, score));
+    this.peaks.raiseTo(this.size, member.length);
+    return former === undefined;
+  }
+
+  delete(member: string): boolean {
+    const score = this.scoreOf(member);
+    if (score === undefined) return false;
+    this.order.delete(member, score);
+    this.removed(member, score);
+    return true;
+  }
+
+  removeRange(position: number, count: number): void {
+    this.order.removeRange(position, count, (member, score) => this.removed(member, score));
+  }
+
+  rankOf(member: string): number | undefined {
+    const score = this.scoreOf(member);
+    return score === undefined ? undefined : this.countBefore(before(score, member));
+  }
+
+  countBefore(isBefore: IsBefore): number {
+    return this.order.countBefore(isBefore);
+  }
+
+  forRange(position: number, count: number, visit: (member: string, score: number) => void): void {
+    this.order.forRange(position, count, visit);
+  }
+
+  at(position: number): ScoredMember | undefined {
+    return position < this.size ? this.order.at(position) : undefined;
+  }
+
+  scan(cursor: number, count: number): MapPage<number> {
+    const entries: ScoredMember[] = [];
+    if (this.size <= onePageMax) {
+      this.forRange(0, this.size, (member, score) => entries.push([member, score]));
+      return { next: 0, entries };
+    }
+    const page = this.names.page(cursor, count);
+    for (const { name, number } of page.entries) entries.push([name, number]);
+    return { next: page.next % cursorEnd, entries: inScoreOrder(entries) };
+  }
+
+  /** A copy in memory. */
+  clone(): SortedSetValue {
+    const leaves: ScoreLeaf[] = [];
+    for (let from = 0; from < this.size; from += copiedPerLeaf) {
+      const [members, scores]: [string[], number[]] = [[], []];
+      this.forRange(from, copiedPerLeaf, (member, score) => {
+        members.push(member);
+        scores.push(score);
+      });
+      const nextNumber = from + copiedPerLeaf < this.size ? leaves.length + 2 : 0;
+      leaves.push(SortedSetValue.leafOf(leaves.length, nextNumber, members, scores));
+    }
+    return atOnce(SortedSetValue.of(leaves, this.peaks));
+  }
+
+  protected get figures(): number[] {
+    const { peaks } = this;
+    return [peaks.entries, peaks.elementBytes, this.memberBytes, ...this.order.figures];
+  }
+
+  protected restore(next: () => number): void {
+    this.peaks.raiseTo(next(), next());
+    this.memberBytes = next();
+    this.order.restore(next);
+  }
+
+  private removed(member: string, score: number): void {
+    this.names.delete(memberEntry(member, score));
+    this.memberBytes -= member.length;
+  }
+}

@@ -110,7 +110,7 @@ export class RdbFileWriter {
     onPiece: () => Promise<void>,
   ): Promise<void> {
     this.#beginKey(database, key, deadlineMs);
-    const elements = writeIndexed(this.#writer, value);
+    const elements = writeIndexed(() => this.#writer, value);
     for (let start = this.length; elements.next().done !== true;) {
       if (this.length - start < pieceBytes) continue;
       await onPiece();

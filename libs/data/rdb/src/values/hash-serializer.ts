@@ -12,20 +12,21 @@ import { listpackElementBytesMax, listpackEntriesMax, rdbTypes } from './rdb-typ
  * later know.
  */
 export function writeHash(writer: RdbWriter, hash: ReadonlyHashValue): void {
-  if (hash.expiring === 0 && isSmall(hash)) writeSmall(writer, hash);
-  else hash.forEach(beginHash(writer, hash));
+  if (hash.expiring === 0 && isSmall(hash)) return writeSmall(writer, hash);
+  const write = beginHash(writer, hash);
+  hash.forEach((value, field) => write(writer, field, value));
 }
 
 /** Writes what precedes the fields of a large hash. Returns the function that writes each. */
 export function beginHash(
-  writer: RdbWriter,
+  head: RdbWriter,
   hash: ReadonlyHashValue,
-): (value: string, field: string) => void {
+): (writer: RdbWriter, field: string, value: string) => void {
   const { firstDeadline: firstMs, expiring } = hash;
-  writer.type(expiring > 0 ? rdbTypes.hashWithDeadlines : rdbTypes.hash);
-  if (expiring > 0) writer.uint64(BigInt(firstMs));
-  writer.size(hash.size);
-  return (value, field) => {
+  head.type(expiring > 0 ? rdbTypes.hashWithDeadlines : rdbTypes.hash);
+  if (expiring > 0) head.uint64(BigInt(firstMs));
+  head.size(hash.size);
+  return (writer, field, value) => {
     // Deadlines are relative to the earliest one minus 1; 0 means none.
     if (expiring > 0) writer.size((hash.deadlineOf(field) ?? firstMs - 1) - firstMs + 1);
     writer.string(field);

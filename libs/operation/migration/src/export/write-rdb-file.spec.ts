@@ -23,18 +23,25 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-/** The list and the stream have too many parts to be loaded, and their parts are out of order. */
+/**
+ * The list and the stream have too many parts to be loaded, and their parts are out of order.
+ * Each of the other collections spans several pieces of the file.
+ */
 function* commands(): Generator<string[]> {
   for (let i = 1; i <= 400; i++) {
     const text = `${i}`.padEnd(2100, '.');
     yield [i % 3 === 0 ? 'LPUSH' : 'RPUSH', 'list', i === 200 ? text.repeat(9) : text];
     yield ['XADD', 'stream', `${i}-1`, 'field', text.slice(0, 900)];
     yield ['SET', `key${i}`, text, 'PXAT', `${9e12 + i}`];
+    yield ['HSET', 'hash', `f${i}`, text.repeat(3)];
+    yield ['SADD', 'set', text.repeat(3)];
+    yield ['ZADD', 'zset', `${i % 7}`, text.repeat(3)];
     if (i === 100) yield ['XGROUP', 'CREATE', 'stream', 'group', '0'];
     if (i > 100) yield ['XCLAIM', 'stream', 'group', 'c', '0', `${i}-1`, 'TIME', '5', 'FORCE'];
   }
   yield ['XTRIM', 'stream', 'MINID', '50'];
   yield ['XDEL', 'stream', '50-1', '77-1', '200-1', '201-1', '202-1', '203-1', '204-1'];
+  yield ['HPEXPIREAT', 'hash', `${9e12}`, 'FIELDS', '2', 'f3', 'f399'];
   yield ['LTRIM', 'list', '20', '-20'];
   yield ['PEXPIREAT', 'list', `${9e12}`];
 }
@@ -73,10 +80,10 @@ it.each([null, 0])('an export has all data of a node with the budget %p', async 
   pace.hurry();
   const written = await writeRdbFile(files, path, () => undefined, pace);
   await files.close();
-  expect(written).toMatchObject({ keys: 402, index: 7 });
+  expect(written).toMatchObject({ keys: 405, index: 7 });
   const rows = await rowsOf(readRdbInBatches(createReadStream(path)));
   expect(rows.filter((row) => !expected.includes(row)).map((row) => row.slice(0, 20))).toEqual([]);
-  expect(rows).toHaveLength(402);
+  expect(rows).toHaveLength(405);
 });
 
 it('an append-only file that exceeds the memory is replayed on disk', async () => {
@@ -87,7 +94,7 @@ it('an append-only file that exceeds the memory is replayed on disk', async () =
   const bounded = await appendOnlySource(path, false, { memoryBytes: 1000, parent: folder });
   expect(await readdir(folder)).toHaveLength(2);
   const [expected, rows] = [await rowsOf(whole.batches), await rowsOf(bounded.batches)];
-  expect([rows.length, rows.join() === expected.join()]).toEqual([402, true]);
+  expect([rows.length, rows.join() === expected.join()]).toEqual([405, true]);
   bounded.close?.();
   expect(await readdir(folder)).toEqual(['appendonly.aof']);
 });

@@ -7,7 +7,13 @@ export { isRunsHeader } from './disk/format/runs-header.ts';
 export { wholeValueBytesMax } from './disk/large/huge-keys.ts';
 export type { HugeValue } from './disk/large/huge-keys.ts';
 export { openRuns, isUnreadable, unreadableLine } from './disk/open-runs.ts';
-export { hasDueOnDisk, prefetchDue, prefetchPage, prefetchWithValue } from './prefetch.ts';
+export {
+  hasDueOnDisk,
+  loadIfQuick,
+  prefetchDue,
+  prefetchPage,
+  prefetchWithValue,
+} from './prefetch.ts';
 export { allOf } from './disk/prefetch-scan.ts';
 export type { Prefetch } from './disk/prefetch-scan.ts';
 export type { RunsCut } from './disk/runs-cut.ts';

@@ -10,6 +10,7 @@ import { allOf, prefetchScan } from './disk/prefetch-scan.ts';
 import type { Prefetch } from './disk/prefetch-scan.ts';
 import { storedOf } from './disk/stored-table.ts';
 import type { StoredTable } from './disk/stored-table.ts';
+import { isInline } from './entries/entry.ts';
 import { keySlot, slotCount } from './key-slot.ts';
 import type { Keyspace } from './keyspace.ts';
 import { slotOfScanCursor } from './table/key-order.ts';
@@ -28,6 +29,17 @@ export function prefetchWithValue(database: Database, key: string): Prefetch {
   if (stored.large.lastId === 0) return read;
   const readValue = () => prefetchValue(stored, referenceOf(stored, slotIndex, key));
   return read === null ? readValue() : read.then(readValue);
+}
+
+/**
+ * While the disk is quick, this loads a key for the command that runs next. That takes one lookup,
+ * and no promise or cached block. Returns true if that leaves nothing to prefetch.
+ */
+export function loadIfQuick(database: Database, key: string): boolean {
+  const stored = storedOf(database.contents);
+  if (stored === null) return true;
+  const isLoaded = database.isInMemory(key) || stored.loadAhead(keySlot(key), key);
+  return isLoaded && isInline(database.contents.cursor.kind);
 }
 
 /** Reads what a page of `Database.scan` will need. */

@@ -4,6 +4,8 @@ import type { StorageError } from '@kiwi/kernel';
 export interface PageSource {
   readSync(page: string, offset: number, target: Uint8Array): void;
   read(page: string, offset: number, target: Uint8Array): Promise<void>;
+  /** Whether a small `readSync` now costs less than a `read`, and holds nobody up for long. */
+  isQuick?(): boolean;
   /** Learns of a wrong checksum in a page. The store throws the result. */
   damaged?(page: string, error: StorageError): StorageError;
 }

@@ -70,6 +70,11 @@ export class OpenPages {
     }
   }
 
+  /** Whether a small `readSync` now costs less than a `read`, and holds nobody up for long. */
+  isQuick(): boolean {
+    return this.#core.files.fileSystem.isQuick?.() ?? false;
+  }
+
   /** As `readSync`, without blocking. */
   async read(page: string, offset: number, target: Uint8Array): Promise<void> {
     const entry = this.#entryOf(page);

@@ -1,4 +1,5 @@
 import { cursorEnd } from '@kiwi/datatypes';
+import { StorageError } from '@kiwi/kernel';
 import type { Section } from '@kiwi/runs';
 import { viewOf } from '../arena/bytes.ts';
 import type { HeapValue } from '../arena/heap-values.ts';
@@ -48,6 +49,8 @@ export class StoredTable {
   #keptKeys = 0;
   /** The last key that was not found. A command often asks before it adds one. */
   #absentKey: string | null = null;
+  /** Whether the next hit is the lookup for which {@link loadAhead} has loaded its key. */
+  #isLoadedAhead = false;
 
   constructor(disk: DiskStore, table: Table, logicalBytes = 0, lastLargeId = 0) {
     const { records } = disk;
@@ -136,6 +139,7 @@ export class StoredTable {
 
   /** A lookup has found the key at the cursor in memory. */
   hit(): void {
+    if (this.#isLoadedAhead) return void (this.#isLoadedAhead = false);
     this.table.cursor.setFlag(usedFlag, true);
     this.disk.statistics.hits++;
   }
@@ -150,9 +154,23 @@ export class StoredTable {
     return this.#read(slotIndex, key, hash);
   }
 
+  /** Works like {@link load} for the command that runs next, but only if the disk is quick. */
+  loadAhead(slotIndex: number, key: string): boolean {
+    this.#isLoadedAhead = false;
+    try {
+      this.disk.records.ifQuick(() => {
+        this.#isLoadedAhead = this.load(slotIndex, key, keyHash(key, this.table.hashSeed));
+      });
+    } catch (error) {
+      // The command meets the error itself.
+      if (!(error instanceof StorageError)) throw error;
+    }
+    return this.#isLoadedAhead;
+  }
+
   /** Reads what {@link load} will need. Returns null if that is nothing. It never rejects. */
   prefetch(slotIndex: number, key: string): Promise<void> | null {
-    if (this.table.counts.inSlot(slotIndex) === 0) return null;
+    if (key === this.#absentKey || this.table.counts.inSlot(slotIndex) === 0) return null;
     return this.#keys.prefetch(keyPlace(slotIndex, key), key);
   }
 

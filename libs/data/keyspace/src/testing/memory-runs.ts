@@ -15,6 +15,7 @@ export function onDisk(memoryBytes: number): DiskSettings {
 /** The committed runs of a keyspace in memory, for specs. It works like `MemoryCheckpoint`. */
 export class MemoryRuns {
   pages = new MemoryPages();
+  isQuick = false;
   #header: Uint8Array = new Uint8Array();
 
   /** Writes a cut and commits it. */
@@ -39,6 +40,7 @@ export class MemoryRuns {
     return {
       readSync: (page, offset, target) => pages.readSync(page, offset, target),
       read: (page, offset, target) => pages.read(page, offset, target),
+      isQuick: () => this.isQuick,
       release: () => Promise.resolve(),
     };
   }

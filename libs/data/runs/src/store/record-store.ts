@@ -111,6 +111,18 @@ export class RecordStore {
     this.#core.isBlocking = isBlocking;
   }
 
+  /** Runs a lookup only if the source is quick. Its reads do not count as blocking ones. */
+  ifQuick(lookup: () => void): void {
+    const { counters, pages, reader } = this.#core;
+    if (pages.size === 0 || reader.source.isQuick?.() !== true) return;
+    const { blockingReads } = counters;
+    try {
+      lookup();
+    } finally {
+      counters.blockingReads = blockingReads;
+    }
+  }
+
   /** The sections that may have records. */
   sectionNames(): string[] {
     return [...this.#states]

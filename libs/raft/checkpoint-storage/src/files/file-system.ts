@@ -19,6 +19,8 @@ export interface FileSystem {
    * `OpenPages` opens its file again.
    */
   openSync?(path: string): RandomAccessFile;
+  /** Whether a small `readSync` now costs less than a `read`, and holds nobody up for long. */
+  isQuick?(): boolean;
   /** Atomic; durable only after `syncDirectory`. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;

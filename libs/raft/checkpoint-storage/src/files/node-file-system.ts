@@ -28,6 +28,7 @@ export const nodeFileSystem: FileSystem = {
     };
   },
   openSync: (path) => new NodeRandomAccessFile(openSync(path, 'r')),
+  isQuick: () => quickReads.isAllowed,
   rename: (from, to) => rename(from, to),
   remove: removeInSteps,
   syncDirectory,
@@ -80,7 +81,7 @@ class NodeRandomAccessFile implements RandomAccessFile {
 
   read(target: Uint8Array, position: number): Promise<number> {
     return new Promise((resolve, reject) => {
-      const quick = quickReads.attempt(target.length, () => this.readSync(target, position));
+      const quick = quickReads.attempt(target.length, () => this.#fill(target, position));
       if (quick !== null) return resolve(quick);
       const readFrom = (filled: number): void => {
         const rest = target.length - filled;
@@ -95,6 +96,10 @@ class NodeRandomAccessFile implements RandomAccessFile {
   }
 
   readSync(target: Uint8Array, position: number): number {
+    return quickReads.run(() => this.#fill(target, position));
+  }
+
+  #fill(target: Uint8Array, position: number): number {
     let filled = 0;
     while (filled < target.length) {
       const rest = target.length - filled;

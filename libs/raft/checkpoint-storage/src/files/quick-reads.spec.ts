@@ -35,6 +35,16 @@ describe('quick reads', () => {
     expect(blocks(10)).toBe(true);
   });
 
+  it('count the time of blocking reads too', () => {
+    let nowMs = 0;
+    const reads = new QuickReads(
+      () => nowMs,
+      () => undefined,
+    );
+    const isAllowedAfter = (ms: number) => reads.run(() => (nowMs += ms)) > 0 && reads.isAllowed;
+    expect([isAllowedAfter(0.15), isAllowedAfter(0.15)]).toEqual([true, false]);
+  });
+
   it('leave large reads to the threads', () => {
     expect(disk().blocks(0, 1024 * 1024)).toBe(false);
   });

@@ -22,11 +22,19 @@ export class QuickReads {
     this.#afterTurn = afterTurn;
   }
 
+  /** Whether a small read may run on the main thread now. */
+  get isAllowed(): boolean {
+    return (this.#spentMs ?? 0) < blockingMsPerTurn && this.#now() >= this.#slowUntilMs;
+  }
+
   /** Returns the result of `read`, or null if a thread must do it. */
   attempt(bytes: number, read: () => number): number | null {
-    if (bytes > bytesMax || (this.#spentMs ?? 0) >= blockingMsPerTurn) return null;
+    return bytes <= bytesMax && this.isAllowed ? this.run(read) : null;
+  }
+
+  /** Runs a read on the main thread, and counts its time. */
+  run(read: () => number): number {
     const beginMs = this.#now();
-    if (beginMs < this.#slowUntilMs) return null;
     if (this.#spentMs === null) this.#afterTurn(() => (this.#spentMs = null));
     try {
       return read();

@@ -39,6 +39,22 @@ describe('a read of keys that are only on disk', () => {
     expect(runs.blockingReads).toBe(0);
   });
 
+  it('does not wait while the disk is quick, except for a large value', async () => {
+    const long = 'x'.repeat(20_000);
+    await disks.store([['SET', 'long', long]]);
+    runs.isQuick = runs.isHeld = true;
+    const { statistics } = disks.leader.keyspace.disk ?? {};
+    const [hits, loadedKeys] = [statistics?.hits, statistics?.loadedKeys ?? NaN];
+    expect(await client.run('GET', 'key1')).toBe(bulk('key1'));
+    expect(statistics).toMatchObject({ hits, loadedKeys: loadedKeys + 1 });
+    client.submit('GET', 'long');
+    await disks.cluster.sleep(10);
+    expect(client.output).toBe('');
+    runs.isHeld = false;
+    expect(await client.answers()).toBe(bulk(long));
+    expect(runs.blockingReads).toBe(0);
+  });
+
   it('never blocks for a long pipeline', async () => {
     for (const key of keys) client.submit('GET', key);
     expect(await client.answers()).toBe(keys.map(bulk).join(''));

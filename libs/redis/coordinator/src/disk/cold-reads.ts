@@ -1,3 +1,4 @@
+import { loadIfQuick } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { prefetchCommand } from '@kiwi/state-machine';
 import type { CoordinatorClient } from '../operations/client.ts';
@@ -42,6 +43,15 @@ export class ColdReads {
   begin(operation: Operation): boolean {
     const { disk, databases } = this.#keyspace;
     if (disk === null || operation.isPrefetched) return false;
+    const key = onlyKeyOf(operation);
+    const database = databases[operation.db];
+    if (key !== undefined && database !== undefined && loadIfQuick(database, key)) return false;
+    return this.#prefetch(operation);
+  }
+
+  #prefetch(operation: Operation): boolean {
+    const { disk, databases } = this.#keyspace;
+    if (disk === null || operation.isPrefetched) return false;
     const { command, args, db, effect } = operation;
     const { prefetchesMax } = disk.records;
     const reads = this.#reads;
@@ -66,7 +76,8 @@ export class ColdReads {
   follow(operation: Operation): void {
     const wait = this.#waits.get(operation.client);
     if (wait === undefined || wait.started >= readsPerPipelineMax) return;
-    if (this.#started < (this.#keyspace.disk?.records.prefetchesMax ?? 0)) this.begin(operation);
+    if (this.#started < (this.#keyspace.disk?.records.prefetchesMax ?? 0))
+      this.#prefetch(operation);
   }
 
   #await(client: CoordinatorClient, reads: readonly Promise<unknown>[]): void {
@@ -83,4 +94,9 @@ export class ColdReads {
     };
     for (const read of reads) void read.then(ended);
   }
+}
+
+function onlyKeyOf({ command, args }: Operation): string | undefined {
+  const spec = command?.keys.length === 1 ? command.keys[0] : undefined;
+  return spec?.type === 'range' && spec.first === spec.last ? args[spec.first] : undefined;
 }

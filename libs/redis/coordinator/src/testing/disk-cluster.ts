@@ -21,6 +21,10 @@ export class SlowRuns {
     return this.#keyspace.disk?.records.statistics.blockingReads ?? 0;
   }
 
+  set isQuick(isQuick: boolean) {
+    this.#runs.isQuick = isQuick;
+  }
+
   get reads(): number {
     return this.#keyspace.disk?.records.statistics.reads ?? 0;
   }

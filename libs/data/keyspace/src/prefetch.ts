@@ -3,7 +3,7 @@ import { KeyRecord } from './disk/format/key-record.ts';
 import type { LargeReference } from './disk/format/key-record.ts';
 import { keyPlace, partKey, partPlace, sectionsOf, slotPlace } from './disk/format/sections.ts';
 import { chunkCountFor, chunkPosition } from './disk/large/directory.ts';
-import { headerPosition } from './disk/large/element-records.ts';
+import { elementPlaces, headerPosition } from './disk/large/element-records.ts';
 import { isIndexed } from './disk/large/indexing.ts';
 import { isPaged } from './disk/large/paged-value.ts';
 import { allOf, prefetchScan } from './disk/prefetch-scan.ts';
@@ -19,15 +19,19 @@ import { slotOfScanCursor } from './table/key-order.ts';
 const listedAheadMin = 32;
 const slotKeysMax = 512;
 
-/** Works like `Database.prefetch`, and then reads the records of a large value. */
-export function prefetchWithValue(database: Database, key: string): Prefetch {
+/**
+ * Works like `Database.prefetch`, and then reads the records of a large value.
+ *
+ * @param isWhole whether the command visits all elements
+ */
+export function prefetchWithValue(database: Database, key: string, isWhole = false): Prefetch {
   const stored = storedOf(database.contents);
   if (stored === null) return null;
-  if (database.isInMemory(key)) return prefetchValue(stored, stored.unloadedValue);
+  if (database.isInMemory(key)) return prefetchValue(stored, stored.unloadedValue, isWhole);
   const slotIndex = keySlot(key);
   const read = stored.prefetch(slotIndex, key);
   if (stored.large.lastId === 0) return read;
-  const readValue = () => prefetchValue(stored, referenceOf(stored, slotIndex, key));
+  const readValue = () => prefetchValue(stored, referenceOf(stored, slotIndex, key), isWhole);
   return read === null ? readValue() : read.then(readValue);
 }
 
@@ -57,12 +61,22 @@ export function prefetchPage({ contents }: Database, cursor: number, count: numb
 }
 
 /** Reads what opens a paged or indexed value, and all of another if the cache can hold it. */
-function prefetchValue(stored: StoredTable, reference: LargeReference | null): Prefetch {
+function prefetchValue(
+  stored: StoredTable,
+  reference: LargeReference | null,
+  isWhole: boolean,
+): Prefetch {
   if (reference === null) return null;
   const { records } = stored.disk;
   const { id, parts } = reference;
   const names = sectionsOf(stored.table.pages.id);
-  if (isIndexed(reference)) return records.section(names.elements).prefetch(...headerPosition(id));
+  if (isIndexed(reference)) {
+    const elements = records.section(names.elements);
+    const fits = reference.bytes <= records.prefetchBytesMax;
+    if (!isWhole || !fits) return elements.prefetch(...headerPosition(id));
+    const [from, to] = elementPlaces(id);
+    return prefetchScan(records, elements, from, '', ({ place }) => place < to);
+  }
   const section = records.section(names.parts);
   if (isPaged(reference)) {
     const length = Math.min(chunkCountFor(parts), records.prefetchesMax);

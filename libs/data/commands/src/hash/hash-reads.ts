@@ -85,6 +85,7 @@ const ofAllFields = {
   complexity: 'O(N) where N is the number of fields.',
   tips: ['nondeterministic_output_order'],
   work: 'constant',
+  prefetch: 'wholeValues',
 } as const;
 
 export const hgetall = hashCommand({

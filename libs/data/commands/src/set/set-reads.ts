@@ -22,6 +22,7 @@ export const smembers = setCommand({
   complexity: 'O(N) where N is the number of members.',
   tips: ['nondeterministic_output_order'],
   work: 'constant',
+  prefetch: 'wholeValues',
   handler: ({ db }, args, reply) => {
     const set = setAt(db, args[1] as string);
     reply.set(set?.size ?? 0);

@@ -323,8 +323,12 @@ export interface DataCommand extends CommandInfo {
   /**
    * What a node with data on disk reads before a call. By default, it reads the keys with their
    * values. A command that replaces or removes them, or only asks about them, needs no values.
+   * One that visits all elements needs more than what opens a value.
    */
-  readonly prefetch?: 'withoutValues' | ((db: Database, args: readonly string[]) => Prefetch);
+  readonly prefetch?:
+    | 'withoutValues'
+    | 'wholeValues'
+    | ((db: Database, args: readonly string[]) => Prefetch);
   /** Refuses a call that needs too much memory. Default: the check of `grownKeysOf`. */
   readonly sizeCheck?: SizeCheck;
   /** The check before the fourth revision, from which on the handler counts elements instead. */

@@ -50,15 +50,16 @@ export function prefetchCommand(
   const spec = keys[0];
   if (spec === undefined) return;
   const prefetch = command.prefetch === 'withoutValues' ? prefetchKey : prefetchWithValue;
+  const isWhole = command.prefetch === 'wholeValues';
   // Most commands have one key, and hot ones must not pay for a list.
   if (keys.length === 1 && spec.type === 'range' && spec.first === spec.last) {
     const key = args[spec.first];
-    if (key !== undefined) add(reads, prefetch(database, key));
+    if (key !== undefined) add(reads, prefetch(database, key, isWhole));
     return;
   }
   for (const key of keysOf(command, args)) {
     if (reads.length >= readsMax) return;
-    add(reads, prefetch(database, key));
+    add(reads, prefetch(database, key, isWhole));
   }
 }
 

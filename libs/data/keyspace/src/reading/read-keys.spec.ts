@@ -1,5 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { ChunkedString, HashValue, ListValue, StreamValue } from '@kiwi/datatypes';
+import {
+  ChunkedString,
+  HashValue,
+  ListValue,
+  SetValue,
+  SortedSetValue,
+  StreamValue,
+} from '@kiwi/datatypes';
 import { MemoryPages, unpaced } from '@kiwi/runs/testing';
 import { newestRevision } from '../revision.ts';
 import { convertToRuns, needsConversion } from '../conversion/convert-to-runs.ts';
@@ -111,6 +118,29 @@ describe('The keys of a checkpoint', () => {
 });
 
 describe('A checkpoint of parts', () => {
+  it('becomes indexed values part by part, if its revision has them', async () => {
+    const keyspace = new Keyspace();
+    const [hash, set, zset] = [new HashValue(), new SetValue(), new SortedSetValue()];
+    for (let i = 0; i < 9000; i++) {
+      const name = `name ${(i * 7919) % 9001}`;
+      hash.set(name, `${i}`);
+      if (i % 9 === 0) hash.setDeadline(name, 9e12 - i);
+      set.add(name);
+      zset.set(name, i % 100);
+    }
+    for (const value of [hash, set, zset]) keyspace.databases[0]?.put(value.type, value);
+    const from = { ...asParts(keyspace), revision: newestRevision };
+    const [pages, converted] = [new Pages(), new Keyspace()];
+    const pace = { ...unpaced, run: async <T>(steps: Steps<T>) => finish(steps) };
+    const header = await convertToRuns(from, pages, pace, onDisk(0));
+    converted.replaceWith(openRuns(header, pages, converted));
+    const [found, expected] = [converted, keyspace].map((one) =>
+      snapshotOf(one, { hasScoreLeaves: false }),
+    );
+    expect(found === expected).toBe(true);
+    expect(converted.disk?.records.sectionNames().join()).not.toMatch(/p\d/);
+  });
+
   it('becomes the runs that a keyspace would make after loading it', async () => {
     const pages = new Pages();
     const pace = { ...unpaced, run: async <T>(steps: Steps<T>) => finish(steps) };

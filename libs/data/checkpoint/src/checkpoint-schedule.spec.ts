@@ -78,6 +78,16 @@ describe('checkpoints of data on disk', () => {
     expect(schedule.isDue).toBe(false);
   });
 
+  it('wait while the keys move to disk', () => {
+    const { keyspace, schedule } = setUp(null);
+    for (let i = 0; i < 100; i++) keyspace.databases[0]?.put(`key ${i}`, 'value');
+    keyspace.diskSettings = { ...inMemory, memoryBytes: 0, movedPerStep: 60 };
+    keyspace.settle();
+    expect([schedule.isDue, schedule.logBytes(mebibyte) > 1e15]).toEqual([false, true]);
+    keyspace.tidy();
+    expect([schedule.isDue, schedule.logBytes(mebibyte)]).toEqual([true, mebibyte]);
+  });
+
   it('are due after many writes to keys from disk, but not after reads or hot writes', async () => {
     const { keyspace, schedule, save } = setUp(1024 * mebibyte);
     const { statistics } = keyspace.disk as DiskStore;
@@ -95,6 +105,19 @@ describe('checkpoints of data on disk', () => {
     await save();
     statistics.loadedKeys += 40_000;
     expect(schedule.isDue).toBe(false);
+  });
+
+  it('are due after a pause when deletions have freed much', async () => {
+    const { keyspace, schedule, world, save } = setUp(64 * mebibyte);
+    const keys = Array.from({ length: 200 }, (_, i) => `key ${i}`);
+    for (const key of keys) keyspace.databases[0]?.put(key, 'x'.repeat(16_000));
+    await save();
+    world.nowMs += 2000;
+    const isDueAfter = (deleted: number): boolean => {
+      for (const key of keys.splice(0, deleted)) keyspace.databases[0]?.delete(key);
+      return schedule.isDue;
+    };
+    expect([isDueAfter(10), isDueAfter(90)]).toEqual([false, true]);
   });
 
   it('go on with pauses on an idle node, until no file is mostly dead', async () => {

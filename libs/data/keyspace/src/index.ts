@@ -7,7 +7,13 @@ export { isRunsHeader } from './disk/format/runs-header.ts';
 export { wholeValueBytesMax } from './disk/large/huge-keys.ts';
 export type { HugeValue } from './disk/large/huge-keys.ts';
 export { openRuns, isUnreadable, unreadableLine } from './disk/open-runs.ts';
-export { hasDueOnDisk, prefetchDue, prefetchPage, prefetchWithValue } from './prefetch.ts';
+export {
+  hasDueOnDisk,
+  loadIfQuick,
+  prefetchDue,
+  prefetchPage,
+  prefetchWithValue,
+} from './prefetch.ts';
 export { allOf } from './disk/prefetch-scan.ts';
 export type { Prefetch } from './disk/prefetch-scan.ts';
 export type { RunsCut } from './disk/runs-cut.ts';
@@ -20,8 +26,8 @@ export { newestRevision, revision } from './revision.ts';
 export type { Revision } from './revision.ts';
 export { slotOfScanCursor } from './table/key-order.ts';
 export { expectedKeysMax } from './entries/key-warmer.ts';
-export { typeOf } from './value.ts';
-export type { ReadonlyValue, Value, ValueOfType, ValueType } from './value.ts';
+export { isIndexedCollection, typeOf } from './value.ts';
+export type { IndexedCollection, ReadonlyValue, Value, ValueOfType, ValueType } from './value.ts';
 export { convertToRuns, needsConversion } from './conversion/convert-to-runs.ts';
 export { LargeValue } from './reading/large-value.ts';
 export { describeCheckpoint, readKeys } from './reading/read-keys.ts';
@@ -37,4 +43,4 @@ export type { Steps } from './pages/steps.ts';
 export type { ContentCursor, ContentText, ContentVisitor } from './types/content-visitor.ts';
 export { heldKeys, nextFilledSlot } from './held-keys.ts';
 export type { HeldKey } from './held-keys.ts';
-export { elementsOf, visitContent } from './types/value-types.ts';
+export { visitContent } from './types/value-types.ts';

@@ -3,11 +3,14 @@ import { KeyRecord } from './disk/format/key-record.ts';
 import type { LargeReference } from './disk/format/key-record.ts';
 import { keyPlace, partKey, partPlace, sectionsOf, slotPlace } from './disk/format/sections.ts';
 import { chunkCountFor, chunkPosition } from './disk/large/directory.ts';
+import { elementPlaces, headerPosition } from './disk/large/element-records.ts';
+import { isIndexed } from './disk/large/indexing.ts';
 import { isPaged } from './disk/large/paged-value.ts';
 import { allOf, prefetchScan } from './disk/prefetch-scan.ts';
 import type { Prefetch } from './disk/prefetch-scan.ts';
 import { storedOf } from './disk/stored-table.ts';
 import type { StoredTable } from './disk/stored-table.ts';
+import { isInline } from './entries/entry.ts';
 import { keySlot, slotCount } from './key-slot.ts';
 import type { Keyspace } from './keyspace.ts';
 import { slotOfScanCursor } from './table/key-order.ts';
@@ -16,16 +19,31 @@ import { slotOfScanCursor } from './table/key-order.ts';
 const listedAheadMin = 32;
 const slotKeysMax = 512;
 
-/** Works like `Database.prefetch`, and then reads the records of a large value. */
-export function prefetchWithValue(database: Database, key: string): Prefetch {
+/**
+ * Works like `Database.prefetch`, and then reads the records of a large value.
+ *
+ * @param isWhole whether the command visits all elements
+ */
+export function prefetchWithValue(database: Database, key: string, isWhole = false): Prefetch {
   const stored = storedOf(database.contents);
   if (stored === null) return null;
-  if (database.isInMemory(key)) return prefetchValue(stored, stored.unloadedValue);
+  if (database.isInMemory(key)) return prefetchValue(stored, stored.unloadedValue, isWhole);
   const slotIndex = keySlot(key);
   const read = stored.prefetch(slotIndex, key);
   if (stored.large.lastId === 0) return read;
-  const readValue = () => prefetchValue(stored, referenceOf(stored, slotIndex, key));
+  const readValue = () => prefetchValue(stored, referenceOf(stored, slotIndex, key), isWhole);
   return read === null ? readValue() : read.then(readValue);
+}
+
+/**
+ * While the disk is quick, this loads a key for the command that runs next. That takes one lookup,
+ * and no promise or cached block. Returns true if that leaves nothing to prefetch.
+ */
+export function loadIfQuick(database: Database, key: string): boolean {
+  const stored = storedOf(database.contents);
+  if (stored === null) return true;
+  const isLoaded = database.isInMemory(key) || stored.loadAhead(keySlot(key), key);
+  return isLoaded && isInline(database.contents.cursor.kind);
 }
 
 /** Reads what a page of `Database.scan` will need. */
@@ -42,12 +60,24 @@ export function prefetchPage({ contents }: Database, cursor: number, count: numb
   return prefetchScan(records, section, start, '', () => --left > 0);
 }
 
-/** Reads the directory of a paged value, and all of another one if the cache can hold it. */
-function prefetchValue(stored: StoredTable, reference: LargeReference | null): Prefetch {
+/** Reads what opens a paged or indexed value, and all of another if the cache can hold it. */
+function prefetchValue(
+  stored: StoredTable,
+  reference: LargeReference | null,
+  isWhole: boolean,
+): Prefetch {
   if (reference === null) return null;
   const { records } = stored.disk;
   const { id, parts } = reference;
-  const section = records.section(sectionsOf(stored.table.pages.id).parts);
+  const names = sectionsOf(stored.table.pages.id);
+  if (isIndexed(reference)) {
+    const elements = records.section(names.elements);
+    const fits = reference.bytes <= records.prefetchBytesMax;
+    if (!isWhole || !fits) return elements.prefetch(...headerPosition(id));
+    const [from, to] = elementPlaces(id);
+    return prefetchScan(records, elements, from, '', ({ place }) => place < to);
+  }
+  const section = records.section(names.parts);
   if (isPaged(reference)) {
     const length = Math.min(chunkCountFor(parts), records.prefetchesMax);
     const reads = Array.from({ length }, (_, i) => section.prefetch(...chunkPosition(id, i)));

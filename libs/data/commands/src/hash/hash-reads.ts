@@ -1,6 +1,7 @@
 import { countedPage } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { checkRandomCount, fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -14,6 +15,7 @@ import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { hashCommand, oneKey } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { hashAt } from './hash-at.ts';
 
 const ofOneField = {
@@ -83,6 +85,7 @@ const ofAllFields = {
   complexity: 'O(N) where N is the number of fields.',
   tips: ['nondeterministic_output_order'],
   work: 'constant',
+  prefetch: 'wholeValues',
 } as const;
 
 export const hgetall = hashCommand({
@@ -131,9 +134,7 @@ export const hlen = hashCommand({
   summary: 'Returns the number of fields of a hash.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(hashAt(db, args[1] as string)?.size ?? 0);
-  },
+  ...lengthReader('hash'),
 });
 
 function writeRandomFields(
@@ -149,10 +150,10 @@ function writeRandomFields(
     : hash.entriesAt(distinctPositions(Math.min(count, hash.size), hash.size, random));
   const pairs = withValues && reply.protocol === 3;
   reply.array(withValues && !pairs ? 2 * found.length : found.length);
-  for (const [field, value] of found) {
+  for (const entry of found) {
     if (pairs) reply.array(2);
-    reply.bulk(field);
-    if (withValues) reply.bulk(value);
+    reply.bulk(entry[0]);
+    if (withValues) reply.bulk(entry[1]);
   }
 }
 
@@ -190,8 +191,9 @@ export const hrandfield = hashCommand({
     }
     const count = randomCount(countText, withValues);
     const hash = hashAt(context.db, key);
-    if (hash === undefined) reply.array(0);
-    else writeRandomFields(context, hash, count, withValues, reply);
+    if (hash === undefined) return reply.array(0);
+    checkRandomCount(context, key, hash, count.count);
+    writeRandomFields(context, hash, count, withValues, reply);
   },
 });
 
@@ -211,15 +213,16 @@ export const hscan = hashCommand({
     const hash = hashAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (hash === undefined) return beginPage(reply, 0, 0);
-    const { count, matches, noValues } = scanOptions(args, 3, false, 'novalues');
+    const { count: wanted, matches, noValues } = scanOptions(args, 3, false, 'novalues');
+    const count = fittingPage(context, args[1] as string, hash, wanted);
     const page = honoursCount(context, hash)
       ? countedPage(hash.scan.bind(hash), ([field]) => field, cursor, count)
       : hash.scan(cursor, count);
     const found = page.entries.filter(([field]) => matches(field));
     beginPage(reply, page.next, (noValues ? 1 : 2) * found.length);
-    for (const [field, value] of found) {
-      reply.bulk(field);
-      if (!noValues) reply.bulk(value);
+    for (const entry of found) {
+      reply.bulk(entry[0]);
+      if (!noValues) reply.bulk(entry[1]);
     }
   },
 });

@@ -1,4 +1,5 @@
 import { countedPage } from '@kiwi/datatypes';
+import { fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -7,6 +8,7 @@ import {
 } from '../generic/iteration/scan-arguments.ts';
 import { perPage } from '../limits/work.ts';
 import { oneKey, setCommand } from '../table/definition.ts';
+import { lengthReader } from '../table/length-reader.ts';
 import { setAt } from './set-at.ts';
 
 export const smembers = setCommand({
@@ -20,6 +22,7 @@ export const smembers = setCommand({
   complexity: 'O(N) where N is the number of members.',
   tips: ['nondeterministic_output_order'],
   work: 'constant',
+  prefetch: 'wholeValues',
   handler: ({ db }, args, reply) => {
     const set = setAt(db, args[1] as string);
     reply.set(set?.size ?? 0);
@@ -37,9 +40,7 @@ export const scard = setCommand({
   summary: 'Returns the number of members of a set.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    reply.integer(setAt(db, args[1] as string)?.size ?? 0);
-  },
+  ...lengthReader('set'),
 });
 
 const common = {
@@ -95,7 +96,8 @@ export const sscan = setCommand({
     const set = setAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (set === undefined) return beginPage(reply, 0, 0);
-    const { count, matches } = scanOptions(args, 3, false);
+    const { count: asked, matches } = scanOptions(args, 3, false);
+    const count = fittingPage(context, args[1] as string, set, asked);
     const scan = (from: number, wanted: number) => {
       const { next, members } = set.scan(from, wanted);
       return { next, entries: members };

@@ -1,5 +1,7 @@
 import type { Section } from '@kiwi/runs';
-import { changedFlag, isOnHeap } from '../entries/entry.ts';
+import type { HeapValue } from '../arena/heap-values.ts';
+import { changedFlag, heapKind, isOnHeap, referenceBytes } from '../entries/entry.ts';
+import { slotCount } from '../key-slot.ts';
 import type { Table } from '../table/table.ts';
 import { KeyRecord } from './format/key-record.ts';
 import { keyPlace } from './format/sections.ts';
@@ -13,6 +15,8 @@ interface Change {
   readonly hash: number;
   readonly firstDeadlineMs: number;
   readonly deadlineMs: number;
+  /** About the size of its record. */
+  readonly bytes: number;
 }
 
 /**
@@ -22,12 +26,20 @@ interface Change {
 export class ChangedKeys {
   /** The sum of `KeyRecord.logicalBytes` over all keys, without those that are marked. */
   logicalBytes: number;
+  /**
+   * While the data move to disk, only the slots below this one have records. The others are in
+   * memory alone, so their changes need no writing.
+   */
+  recordedSlots: number = slotCount;
   readonly #table: Table;
   readonly #keys: Section;
   readonly #firstDeadlines: StoredDeadlines;
   readonly #large: LargeValues;
+  readonly #indexedBytesMin: () => number;
   readonly #record = new KeyRecord();
   #changes: Change[] = [];
+  /** About the size of the record of the key that is changing. */
+  #formerBytes = 0;
 
   constructor(
     table: Table,
@@ -35,7 +47,9 @@ export class ChangedKeys {
     firstDeadlines: StoredDeadlines,
     large: LargeValues,
     logicalBytes: number,
+    indexedBytesMin: () => number,
   ) {
+    this.#indexedBytesMin = indexedBytesMin;
     this.#table = table;
     this.#keys = keys;
     this.#firstDeadlines = firstDeadlines;
@@ -45,14 +59,23 @@ export class ChangedKeys {
 
   /** The key at the table's cursor has no record yet. */
   added(slotIndex: number, key: string, hash: number): void {
+    if (slotIndex >= this.recordedSlots) return;
     this.#table.cursor.setFlag(changedFlag, true);
-    this.#changes.push({ slotIndex, key, hash, firstDeadlineMs: Infinity, deadlineMs: Infinity });
+    this.#changes.push({
+      slotIndex,
+      key,
+      hash,
+      firstDeadlineMs: Infinity,
+      deadlineMs: Infinity,
+      bytes: 0,
+    });
   }
 
   /** Must be called before the key at the table's cursor changes. */
   willChange(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this.#table;
-    if (cursor.has(changedFlag)) return;
+    this.#formerBytes = key.length + cursor.room;
+    if (cursor.has(changedFlag) || slotIndex >= this.recordedSlots) return;
     cursor.setFlag(changedFlag, true);
     const record = this.#recordAtCursor();
     const { large, deadlineMs } = record;
@@ -65,12 +88,14 @@ export class ChangedKeys {
       hash,
       firstDeadlineMs: record.firstDeadlineMs,
       deadlineMs,
+      bytes: this.#formerBytes,
     });
   }
 
   /** This cannot wait, because the next lookup would load the key again. */
   removed(slotIndex: number, key: string): void {
-    this.#keys.delete(keyPlace(slotIndex, key), key);
+    if (slotIndex >= this.recordedSlots) return;
+    this.#keys.delete(keyPlace(slotIndex, key), key, this.#formerBytes);
   }
 
   /** Writes all changes. No collection may be open. Returns the bytes of their values. */
@@ -83,11 +108,18 @@ export class ChangedKeys {
     return this.logicalBytes - before;
   }
 
-  #write({ slotIndex, key, hash, firstDeadlineMs, deadlineMs }: Change): void {
+  /** Writes the key at the table's cursor anew, unless it has changed and so is written soon. */
+  rewrite(slotIndex: number, key: string, hash: number): void {
+    if (this.#table.cursor.has(changedFlag)) return;
+    this.willChange(slotIndex, key, hash);
+    this.#write(this.#changes.pop() as Change);
+  }
+
+  #write({ slotIndex, key, hash, firstDeadlineMs, deadlineMs, bytes }: Change): void {
     const table = this.#table;
     // A key that was removed and added again is listed twice. The first change writes it.
     const isDue = table.seekInMemory(slotIndex, key, hash) && table.cursor.has(changedFlag);
-    const record = isDue ? this.#writeAtCursor(slotIndex, key) : null;
+    const record = isDue ? this.#writeAtCursor(slotIndex, key, bytes) : null;
     const newMs = record?.firstDeadlineMs ?? Infinity;
     const newDeadlineMs = record?.deadlineMs ?? Infinity;
     if (newMs === firstDeadlineMs && (newMs === newDeadlineMs) === (firstDeadlineMs === deadlineMs))
@@ -96,21 +128,38 @@ export class ChangedKeys {
     if (newMs !== Infinity) this.#firstDeadlines.put(key, newMs, newDeadlineMs);
   }
 
-  #writeAtCursor(slotIndex: number, key: string): KeyRecord {
+  #writeAtCursor(slotIndex: number, key: string, formerBytes: number): KeyRecord {
     const { cursor } = this.#table;
     cursor.setFlag(changedFlag, false);
+    const heapValue = this.#heapValueInItsForm();
     const record = this.#recordAtCursor();
     const { large } = record;
-    const { heapValue } = cursor;
     if (large !== null) this.#large.claimUnloaded(key, large);
     else if (heapValue !== null) {
-      record.setLarge(record.deadlineMs, this.#large.claim(key, heapValue));
+      record.setLarge(
+        record.deadlineMs,
+        this.#large.claim(key, heapValue),
+        this.#table.tracker.revision,
+      );
       // Its leaves may have moved to the cache of leaves.
       if (typeof heapValue === 'object') this.#table.memory.willChange(heapValue);
     }
-    record.write(this.#keys, slotIndex, key);
+    record.write(this.#keys, slotIndex, key, formerBytes);
     this.logicalBytes += record.logicalBytes(key);
     return record;
+  }
+
+  #heapValueInItsForm(): HeapValue | null {
+    const { cursor, memory, tracker } = this.#table;
+    const { heapValue } = cursor;
+    if (heapValue === null) return null;
+    const form = this.#large.formOf(heapValue, this.#indexedBytesMin());
+    if (typeof form === 'string' || form === heapValue) return form;
+    memory.valueRemoved(heapValue);
+    cursor.write(heapKind, referenceBytes, form);
+    memory.valueAdded(form);
+    form.trackBy(tracker);
+    return form;
   }
 
   #recordAtCursor(): KeyRecord {

@@ -1,6 +1,7 @@
 import type { PageSource, RecordStore } from '@kiwi/runs';
 import type { ChangeTracker } from '../table/change-tracker.ts';
 import type { Table } from '../table/table.ts';
+import type { ValueType } from '../value.ts';
 import { inMemory } from './disk-settings.ts';
 import type { DiskSettings } from './disk-settings.ts';
 import { sectionsOf } from './format/sections.ts';
@@ -28,7 +29,7 @@ const burstBytes = 8 * mebibyte;
 /** The summaries and blocks of runs may take this share of the budget, and at least this much. */
 const runCacheShare = 0.4;
 const runCacheBytesMin = mebibyte / 4;
-/** The leaves of lists and streams may take this share of the budget, and of the heap's. */
+/** The pieces of large collections may take this share of the budget, and of the heap's. */
 const leafShare = 1 / 4;
 /**
  * The buffers of log, connections and merges, and their garbage, get this share of what exceeds a
@@ -108,13 +109,36 @@ export class DiskStore {
     return this.#pages !== null;
   }
 
+  /** Whether some keys have no records yet. Until they have, the cache is not trimmed. */
+  get isMoving(): boolean {
+    return this.#pages === null && this.#tables.some((stored) => stored.isMoving);
+  }
+
+  /** Gives this many keys their first records, in whole slots. It writes the changes first. */
+  moveKeys(count: number): void {
+    if (!this.isMoving) return;
+    this.writeChanges();
+    let left = count;
+    for (const stored of this.#tables) {
+      while (left > 0 && stored.isMoving) left -= stored.moveSlot();
+    }
+    this.configure(this.#settings);
+  }
+
   configure(settings: DiskSettings): void {
     this.#settings = settings;
     this.paging.leaves.bytesMax = this.cachedHeapBytesMax * leafShare;
     this.records.memtableBytes = 2 * this.#changedBytesDue;
-    this.records.overflowTo(settings.openScratch ?? null, 2 * this.#changedBytesDue + burstBytes);
+    // Records that take the place of keys in memory are no burst.
+    const openScratch = this.isMoving ? null : (settings.openScratch ?? null);
+    this.records.overflowTo(openScratch, 2 * this.#changedBytesDue + burstBytes);
     this.busy.budgetBytes = this.budgetBytes;
     this.records.cacheBytesMax = Math.max(runCacheBytesMin, this.budgetBytes * runCacheShare);
+  }
+
+  /** The size of the largest value of a type, or 0 if none is huge. It may read the disk once. */
+  largestBytes(type: ValueType): number {
+    return Math.max(0, ...this.#tables.map(({ large }) => large.huge.largestBytes(type)));
   }
 
   /** Makes a table the cache of its records. */
@@ -129,8 +153,8 @@ export class DiskStore {
   replace({ table, large }: StoredTable, empty: Table): void {
     // A value may have moved from here to another table.
     this.writeChanges();
-    const { keys, firstDeadlines, parts } = sectionsOf(table.pages.id);
-    for (const name of [keys, firstDeadlines, parts]) this.records.dropSection(name);
+    const { keys, firstDeadlines, parts, elements } = sectionsOf(table.pages.id);
+    for (const name of [keys, firstDeadlines, parts, elements]) this.records.dropSection(name);
     large.forgetAll();
     this.#tables = this.#tables.filter((stored) => stored.table !== table);
     this.add(empty);
@@ -177,6 +201,7 @@ export class DiskStore {
     const workBytes = trimWorkBytesMin + this.#admittedBytes * workPerAdmittedByte;
     this.#admittedBytes = 0;
     this.paging.leaves.trim();
+    if (this.isMoving) return;
     for (const stored of this.#tables) stored.trimBegins();
     for (let work = 0; work < workBytes; work += handStepBytes) {
       const stored = this.#tableToTrim();

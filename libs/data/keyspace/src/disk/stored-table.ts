@@ -1,4 +1,5 @@
 import { cursorEnd } from '@kiwi/datatypes';
+import { StorageError } from '@kiwi/kernel';
 import type { Section } from '@kiwi/runs';
 import { viewOf } from '../arena/bytes.ts';
 import type { HeapValue } from '../arena/heap-values.ts';
@@ -6,7 +7,7 @@ import { oldestSlab, Sweep } from '../arena/sweep.ts';
 import type { SlabChoice } from '../arena/sweep.ts';
 import { changedFlag, heapKind, referenceBytes, storedKind, usedFlag } from '../entries/entry.ts';
 import { keyHash } from '../entries/key-hash.ts';
-import { keySlot } from '../key-slot.ts';
+import { keySlot, slotCount } from '../key-slot.ts';
 import { namedPageError } from '../pages/page-reader.ts';
 import { sweptEntries } from '../table/compaction.ts';
 import type { ListedKey } from '../table/key-order.ts';
@@ -18,6 +19,7 @@ import { deadlineOfRecord, KeyRecord, readLargeReference } from './format/key-re
 import type { LargeReference } from './format/key-record.ts';
 import type { TableSummary } from './format/runs-header.ts';
 import { keyPlace, sectionsOf, slotPlace } from './format/sections.ts';
+import { indexedBytesMin, isIndexed, shouldBeIndexed } from './large/indexing.ts';
 import { LargeValues } from './large/large-values.ts';
 import { isPaged } from './large/paged-value.ts';
 import { StoredDeadlines } from './stored-deadlines.ts';
@@ -47,6 +49,8 @@ export class StoredTable {
   #keptKeys = 0;
   /** The last key that was not found. A command often asks before it adds one. */
   #absentKey: string | null = null;
+  /** Whether the next hit is the lookup for which {@link loadAhead} has loaded its key. */
+  #isLoadedAhead = false;
 
   constructor(disk: DiskStore, table: Table, logicalBytes = 0, lastLargeId = 0) {
     const { records } = disk;
@@ -59,14 +63,14 @@ export class StoredTable {
     this.firstDeadlines = new StoredDeadlines(firstDeadlines, table.entries.expiries, (key) =>
       this.#seek(key),
     );
-    const parts = records.section(names.parts);
-    this.large = new LargeValues(names.parts, parts, disk, lastLargeId);
+    this.large = new LargeValues(names, disk, lastLargeId);
     this.changes = new ChangedKeys(
       table,
       this.#keys,
       this.firstDeadlines,
       this.large,
       logicalBytes,
+      () => this.#indexedBytesMin,
     );
     const passHand = (slotIndex: number, key: string): void => this.#passHand(slotIndex, key);
     this.#hand = new Sweep(table.entries, sweptEntries(table, passHand));
@@ -93,8 +97,49 @@ export class StoredTable {
     return this.#keptKeys >= 2 * this.table.memory.keys;
   }
 
+  /** Whether some keys have no records yet. */
+  get isMoving(): boolean {
+    return this.changes.recordedSlots < slotCount;
+  }
+
+  /** The memory of all keys and values if they were loaded. It is too low while they move. */
+  get contentBytes(): number {
+    const { logicalBytes } = this.changes;
+    return this.isMoving ? Math.max(logicalBytes, this.table.memory.contentBytes) : logicalBytes;
+  }
+
+  /** Whether the keys of a slot are in records. */
+  hasRecords(slotIndex: number): boolean {
+    return slotIndex < this.changes.recordedSlots;
+  }
+
+  /**
+   * Turns the keys of the first slot without records into records, and returns their number. They
+   * leave the arena, so the data are never in memory twice. No change may be unwritten.
+   */
+  moveSlot(): number {
+    const { table, changes } = this;
+    const slotIndex = changes.recordedSlots;
+    const slot = table.slots[slotIndex];
+    const keys: string[] = [];
+    for (const part of slot?.parts() ?? []) part.sample(0, part.size, keys);
+    if (slot !== undefined) slot.largeStrings = null;
+    table.open.packKeys(slotIndex, keys);
+    changes.recordedSlots = table.counts.nextFilledSlot(slotIndex + 1);
+    for (const key of keys) {
+      const hash = keyHash(key, table.hashSeed);
+      table.seekInMemory(slotIndex, key, hash);
+      this.added(slotIndex, key, hash);
+      changes.write();
+      this.unload(slotIndex, key);
+    }
+    table.compaction.keepUp();
+    return keys.length;
+  }
+
   /** A lookup has found the key at the cursor in memory. */
   hit(): void {
+    if (this.#isLoadedAhead) return void (this.#isLoadedAhead = false);
     this.table.cursor.setFlag(usedFlag, true);
     this.disk.statistics.hits++;
   }
@@ -104,33 +149,54 @@ export class StoredTable {
    */
   load(slotIndex: number, key: string, hash: number): boolean {
     if (key === this.#absentKey || this.table.counts.inSlot(slotIndex) === 0) return false;
+    if (!this.hasRecords(slotIndex)) return false;
     this.disk.makeRoom();
     return this.#read(slotIndex, key, hash);
   }
 
+  /** Works like {@link load} for the command that runs next, but only if the disk is quick. */
+  loadAhead(slotIndex: number, key: string): boolean {
+    this.#isLoadedAhead = false;
+    try {
+      this.disk.records.ifQuick(() => {
+        this.#isLoadedAhead = this.load(slotIndex, key, keyHash(key, this.table.hashSeed));
+      });
+    } catch (error) {
+      // The command meets the error itself.
+      if (!(error instanceof StorageError)) throw error;
+    }
+    return this.#isLoadedAhead;
+  }
+
   /** Reads what {@link load} will need. Returns null if that is nothing. It never rejects. */
   prefetch(slotIndex: number, key: string): Promise<void> | null {
-    if (this.table.counts.inSlot(slotIndex) === 0) return null;
+    if (key === this.#absentKey || this.table.counts.inSlot(slotIndex) === 0) return null;
     return this.#keys.prefetch(keyPlace(slotIndex, key), key);
   }
 
   /** Where the value of the key at the cursor is, if it is large and not loaded. Otherwise null. */
   get unloadedValue(): LargeReference | null {
     const { cursor } = this.table;
-    return cursor.kind === storedKind ? readLargeReference(cursor.bytes, cursor.valueStart) : null;
+    if (cursor.kind !== storedKind) return null;
+    const { bytes, valueStart, room } = cursor;
+    return readLargeReference(bytes, valueStart, valueStart + room);
   }
 
   /** Loads that value. Other keys may leave memory first. */
   loadValue(key: string): HeapValue {
     const reference = this.unloadedValue as LargeReference;
     const { cursor, memory, tracker } = this.table;
-    if (this.disk.makeRoom(isPaged(reference) ? 0 : reference.bytes)) this.#seek(key);
+    const isWhole = !isPaged(reference) && !isIndexed(reference);
+    if (this.disk.makeRoom(isWhole ? reference.bytes : 0)) this.#seek(key);
     try {
       const value = this.large.load(key, reference);
       if (typeof value === 'object') value.trackBy(tracker);
       cursor.write(heapKind, referenceBytes, value);
       memory.valueAdded(value);
-      return value;
+      if (!shouldBeIndexed(value, this.#indexedBytesMin)) return value;
+      // It was stored before the fourth revision, or with a larger budget.
+      this.changes.rewrite(keySlot(key), key, keyHash(key, this.table.hashSeed));
+      return cursor.heapValue as HeapValue;
     } catch (error) {
       throw namedPageError(`value ${reference.id}`, error);
     }
@@ -180,6 +246,10 @@ export class StoredTable {
     memory.keyRemoved(key, heapValue);
     (slots[slotIndex] as Slot).remove(key);
     this.#keptKeys = 0;
+  }
+
+  get #indexedBytesMin(): number {
+    return indexedBytesMin(this.disk.budgetBytes, this.table.tracker.revision);
   }
 
   /** A key that was used gets another round. */

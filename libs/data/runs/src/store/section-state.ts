@@ -1,5 +1,6 @@
 import { indexOf } from '../format/separator.ts';
-import { noStacks, rangeOf } from '../format/stack.ts';
+import type { Page } from '../format/page.ts';
+import { bytesOf, noStacks, rangeOf } from '../format/stack.ts';
 import type { Stack } from '../format/stack.ts';
 import { Memtable } from '../memtable/memtable.ts';
 import { RunCursor, ScanFeed } from '../reading/run-cursor.ts';
@@ -8,6 +9,7 @@ import type { Outcome } from '../reading/run-lookup.ts';
 import { Merger } from '../records/merger.ts';
 import { compare, positionOf } from '../records/record-view.ts';
 import type { Position, RecordView, Room, StoredRecord } from '../records/record-view.ts';
+import type { PlaceRange } from '../writing/discarded-ranges.ts';
 import type { StoreCore } from './store-core.ts';
 
 const gapsMax = 4;
@@ -62,6 +64,9 @@ export class SectionState {
   active: Memtable;
   /** The changes before the open cut. It is empty between cuts. */
   frozen: Memtable;
+  /** The ranges that were discarded since the last cut began, and those of the open cut. */
+  discards: PlaceRange[] = [];
+  frozenDiscards: readonly PlaceRange[] = [];
   stacks = noStacks;
   isDropped = false;
   readonly #core: StoreCore;
@@ -73,17 +78,17 @@ export class SectionState {
     this.frozen = new Memtable(core.memory);
   }
 
-  put(memtable: Memtable, place: number, key: string, length: number): Room {
+  put(memtable: Memtable, place: number, key: string, length: number, formerBytes = 0): Room {
     const { probe, view, counters } = this.#core;
     const target = probe.at(place, key);
-    memtable.put(target, length, view);
+    memtable.put(target, length, view, formerBytes);
     this.#gaps.fill(target);
     counters.bytesChanged += key.length + length;
     return view;
   }
 
-  delete(memtable: Memtable, place: number, key: string): void {
-    memtable.delete(this.#core.probe.at(place, key));
+  delete(memtable: Memtable, place: number, key: string, formerBytes = 0): void {
+    memtable.delete(this.#core.probe.at(place, key), formerBytes);
     this.#core.counters.bytesChanged += key.length;
   }
 
@@ -129,16 +134,27 @@ export class SectionState {
     return true;
   }
 
+  /** The size of the pages that lie within a range of places. */
+  bytesWithin([from, to]: PlaceRange): number {
+    const { stacks } = this;
+    const [first, last] = [from, to].map((place) => indexOf(stacks, positionOf(place, '')));
+    const runs = stacks.slice(first, (last as number) + 1).flatMap((stack) => stack.runs);
+    const isWithin = (page: Page) => page.separator.place >= from && page.lastPlace < to;
+    return bytesOf(runs.flatMap(({ pages }) => pages.filter(isWithin)));
+  }
+
   freeze(): void {
     [this.active, this.frozen] = [this.frozen, this.active];
+    [this.discards, this.frozenDiscards] = [[], this.discards];
   }
 
   /** Undoes `freeze`. It costs as much as the writes since then. */
   thaw(): void {
+    this.discards = this.discards.concat(this.frozenDiscards);
     if (this.frozen.isEmpty) return;
     this.frozen.absorb(this.active);
     this.active.release();
-    this.freeze();
+    [this.active, this.frozen] = [this.frozen, this.active];
   }
 
   #merger(stack: Stack, from: Position, to: Position | null, mode: ReadMode): Merger {

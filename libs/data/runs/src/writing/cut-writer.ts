@@ -1,7 +1,8 @@
 import type { BlockReader } from '../format/block.ts';
 import type { Page } from '../format/page.ts';
+import { indexOf } from '../format/separator.ts';
 import { bytesOf, firstPlaceOf, lastPlaceOf, rangeOf, runOf } from '../format/stack.ts';
-import type { Extent, Stack } from '../format/stack.ts';
+import type { Extent, Run, Stack } from '../format/stack.ts';
 import { Summary } from '../format/summary.ts';
 import type { RunLimits } from '../limits.ts';
 import type { Memtable } from '../memtable/memtable.ts';
@@ -12,8 +13,11 @@ import { allocate } from '../records/bytes.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
 import { Merger } from '../records/merger.ts';
 import type { Cursor } from '../records/merger.ts';
+import { beforeAll, RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
 import type { Counters } from '../statistics.ts';
+import { DiscardedRanges } from './discarded-ranges.ts';
+import type { PlaceRange } from './discarded-ranges.ts';
 import { chooseDepths } from './merge-policy.ts';
 import type { Demand } from './merge-policy.ts';
 import { RunOutput } from './run-writer.ts';
@@ -69,6 +73,7 @@ const recordOverheadBytes = 9;
 export interface FrozenSection {
   readonly stacks: readonly Stack[];
   readonly frozen: Memtable;
+  readonly frozenDiscards: readonly PlaceRange[];
 }
 
 export interface CutWriterOptions {
@@ -84,9 +89,11 @@ export interface CutWriterOptions {
 }
 
 /** The work on one stack. */
-interface Job extends Demand, Stack {
+interface Job extends Demand {
+  readonly separator: Position;
   readonly memtable: Memtable;
   readonly range: [Position, Position | null];
+  readonly discarded: DiscardedRanges;
   /** How many runs are merged with the flushed records. */
   depth: number;
   result: readonly Stack[];
@@ -116,7 +123,10 @@ export class CutWriter {
     chooseDepths(jobs, limits).forEach((depth, index) => ((jobs[index] as Job).depth = depth));
 
     const busy = jobs
-      .filter(({ depth, flushed }) => depth > 0 || flushed.records > 0)
+      .filter(
+        ({ depth, flushed, runs, discarded }) =>
+          depth > 0 || flushed.records > 0 || runs.some((run) => discarded.touches(run)),
+      )
       .sort((a, b) => lifetimeOf(a) - lifetimeOf(b));
     let leftBytes = busy.reduce((sum, job) => sum + inputBytesOf(job), 0);
     let lifetime = 0;
@@ -153,29 +163,38 @@ export class CutWriter {
     }
   }
 
-  async #plan({ stacks, frozen: memtable }: FrozenSection): Promise<Job[]> {
+  async #plan(section: FrozenSection): Promise<Job[]> {
     const { pace, check } = this.#options;
+    const memtable = section.frozen;
+    const discarded = new DiscardedRanges(section.frozenDiscards);
+    const stacks = discarded.trim(section.stacks);
+    const dead = deadBytesOf(stacks, memtable);
     const jobs: Job[] = [];
     for (const [index, stack] of stacks.entries()) {
       check();
       const range = rangeOf(stacks, index);
-      const cursor = memtable.cursor(...range);
+      const cursor = discarded.skipping(memtable.cursor(...range));
       const flushed = { bytes: 0, records: 0, tombstones: 0 };
       while (measure(cursor, flushed)) {
         if (pace.over) await pace.yield();
         check();
       }
-      jobs.push({ ...stack, memtable, range, flushed, depth: 0, result: [stack] });
+      const planned = { ...stack, deadBytes: dead[index] as number };
+      jobs.push({ ...planned, memtable, range, discarded, flushed, depth: 0, result: [planned] });
       if (pace.over) await pace.yield();
     }
     return jobs;
   }
 
-  async #merge({ separator, runs, depth, memtable, range }: Job): Promise<Stack[]> {
+  async #merge(job: Job): Promise<Stack[]> {
+    const { separator, runs, depth, memtable, range, discarded } = job;
     const { limits, counters, read, check } = this.#options;
-    check();
     const merged = runs.slice(0, depth);
-    const older = runs.slice(depth);
+    const older: Run[] = [];
+    for (const run of runs.slice(depth)) {
+      older.push(...(await discarded.clean(run, (some) => this.#copy(some, discarded))));
+    }
+    check();
     const cursors = merged.map((run, index) => {
       const feed = (this.#feeds[index] ??= new MergeFeed(read));
       // A run that shares its pages must not read much beyond its own part of them.
@@ -183,14 +202,30 @@ export class CutWriter {
       return new RunCursor(run, range[0], feed);
     });
     const pages = await this.#output.write({
-      records: new Merger([memtable.cursor(...range), ...cursors]),
+      records: new Merger(
+        [memtable.cursor(...range), ...cursors].map((one) => discarded.skipping(one)),
+      ),
       load: async () => void (await Promise.all(this.#feeds.map((feed) => feed.load()))),
       older: [Math.min(...older.map(firstPlaceOf)), Math.max(...older.map(lastPlaceOf))],
     });
     if (depth > 0) counters.merges++;
     this.#fileBytes += bytesOf(pages);
     if (older.length === 0) return splitRun(separator, pages, limits);
-    return [{ separator, runs: pages.length === 0 ? older : [runOf(pages), ...older] }];
+    const removedBytes = depth === 0 ? 0 : Math.max(0, inputBytesOf(job) - bytesOf(pages));
+    const deadBytes = Math.max(0, job.deadBytes - removedBytes);
+    return [{ separator, runs: pages.length === 0 ? older : [runOf(pages), ...older], deadBytes }];
+  }
+
+  /** Writes the records and tombstones of some pages again, without the discarded ones. */
+  #copy(run: Run, discarded: DiscardedRanges): Promise<Page[]> {
+    const { limits, read } = this.#options;
+    const feed = (this.#feeds[0] ??= new MergeFeed(read));
+    feed.readBytes = limits.readAheadBytes;
+    return this.#output.write({
+      records: new Merger([discarded.skipping(new RunCursor(run, beforeAll, feed))]),
+      load: async () => feed.load(),
+      older: [-Infinity, Infinity],
+    });
   }
 
   async #separate(followingBytes: number): Promise<void> {
@@ -199,6 +234,18 @@ export class CutWriter {
     this.#fileBytes = 0;
     await sink.separate?.();
   }
+}
+
+/** The dead bytes of each stack, once a memtable is flushed. */
+function deadBytesOf(stacks: readonly Stack[], memtable: Memtable): number[] {
+  const dead = stacks.map(({ deadBytes = 0 }) => deadBytes);
+  const position = new RecordView();
+  memtable.forEachHidden((place, bytes) => {
+    position.place = place;
+    const index = indexOf(stacks, position);
+    dead[index] = (dead[index] as number) + bytes;
+  });
+  return dead;
 }
 
 /** Adds some records to an extent, and tells whether more may follow. */

@@ -37,7 +37,7 @@ export const deletedKeyOnDisk: Scenario = {
 /** Collections on disk keep their elements and their order when they leave memory. */
 export const elementsOnDisk: Scenario = {
   machines: 1,
-  settings,
+  settings: noMemory,
   async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     const names = Array.from({ length: 600 }, (_, i) => `name-${i}`);

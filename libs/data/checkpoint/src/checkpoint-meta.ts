@@ -1,7 +1,8 @@
 import { User } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import { StorageError } from '@kiwi/kernel';
-import { databaseCount } from '@kiwi/keyspace';
+import { databaseCount, feedEvents } from '@kiwi/keyspace';
+import type { StoredFeeds } from '@kiwi/keyspace';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 import { isLogFeature, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
 import type {
@@ -89,6 +90,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     effects: meta.effects,
     following: meta.following,
     receipts: meta.receipts,
+    feeds: meta.feeds,
     features: unlessEmpty(meta.features),
     skipped: unlessEmpty(meta.skipped),
   };
@@ -155,6 +157,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
     receipts: decodeReceipts(value['receipts']),
+    feeds: decodeFeeds(value['feeds']),
     features: format < formatVersionWithFeatures ? [] : decodeFeatures(value['features'], release),
   };
 }
@@ -192,6 +195,34 @@ function decodeReceipts(value: unknown): StoredReceipts | null {
     throw corrupt('has no valid receipts');
   }
   return value as StoredReceipts;
+}
+
+function decodeFeeds(value: unknown): StoredFeeds | null {
+  if (value === undefined) return null;
+  const { clock, feeds } = isObject(value) ? value : {};
+  if (areIndexes(clock, 2) && Array.isArray(feeds) && feeds.every(isFeed))
+    return value as StoredFeeds;
+  throw corrupt('has no valid feeds');
+}
+
+function isFeed(value: unknown): boolean {
+  const { definition, part, segments } = isObject(value) ? value : {};
+  const { name, db, prefix, events, ...limits } = isObject(definition) ? definition : {};
+  return (
+    areTexts([name, prefix]) &&
+    isIndex(db) &&
+    db < databaseCount &&
+    areTexts(events) &&
+    events.every((event) => feedEvents.some((known) => known === event)) &&
+    areIndexes(Object.values(limits), 3) &&
+    (part === null || isIndex(part)) &&
+    Array.isArray(segments) &&
+    segments.every((segment) => areIndexes(segment, 4))
+  );
+}
+
+function areIndexes(value: unknown, length: number): boolean {
+  return Array.isArray(value) && value.length === length && value.every(isIndex);
 }
 
 function decodeEffects(value: unknown): StoredEffectStream | null {

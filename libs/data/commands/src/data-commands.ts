@@ -1,5 +1,6 @@
 import { bitmapCommands } from './bitmap/bitmap-commands.ts';
 import { bloomCommands } from './bloom/bloom-commands.ts';
+import { feed } from './feed/feed-command.ts';
 import { genericCommands } from './generic/generic-commands.ts';
 import { geoCommands } from './geo/geo-commands.ts';
 import { hashCommands } from './hash/hash-commands.ts';
@@ -17,6 +18,7 @@ import { heldUntilItsRevision } from './table/later-commands.ts';
 export const dataCommands: readonly DataCommand[] = [
   ...bitmapCommands,
   ...bloomCommands,
+  feed,
   ...genericCommands,
   ...geoCommands,
   ...hashCommands,

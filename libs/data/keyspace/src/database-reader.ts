@@ -279,6 +279,12 @@ export class DatabaseReader {
     return isHash ? this.visibleHash(value).size : lengthOf(value);
   }
 
+  /** The stored elements or bytes of a key. It is no access, and seldom loads a large value. */
+  peekLength(key: string): number {
+    if (!this.has(key)) return 0;
+    return storedOf(this.table)?.unloadedValue?.length ?? lengthOf(this.table.valueOf(key));
+  }
+
   /**
    * The elements of a visible collection, for statistics; otherwise 0. It loads no large value, and
    * takes Infinity for one whose record cannot tell.

@@ -2,7 +2,7 @@ import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
 import { isInline } from './entries/entry.ts';
-import type { KeyObserver } from './key-observer.ts';
+import type { ChangeListener, KeyObserver } from './key-observer.ts';
 import { Table } from './table/table.ts';
 import { typeOf } from './value.ts';
 import type { Value, ValueType } from './value.ts';
@@ -19,6 +19,7 @@ import type { Value, ValueType } from './value.ts';
 export class Database extends DatabaseReader {
   private readonly changeCounter = new ChangeCounter();
   private observer: KeyObserver | null = null;
+  changeListener: ChangeListener | null = null;
   /** The number of fields that have expired. It belongs to the node, which may reset it. */
   expiredFields = 0;
   /** The fields of one hash that have just expired, for one event. */
@@ -57,7 +58,10 @@ export class Database extends DatabaseReader {
     this.accessed(slotIndex, key);
     if (typeof value === 'object') {
       this.table.openValue(slotIndex, key, this.expected.hashOf(key), value);
-      if (type === undefined || value.type === type) this.changeCounter.willChange(value);
+      if (type === undefined || value.type === type) {
+        this.changeCounter.willChange(value);
+        this.changeListener?.keyOpened(this.index, key);
+      }
       if (this.observer !== null) this.observer.keyChanged(this.index, key);
     }
     return value;
@@ -111,6 +115,12 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     if (!this.seek(slotIndex, key)) return false;
     const hidden = this.isHidden();
+    // A followed Redis deletes its expired keys with DEL.
+    if (this.changeListener !== null) {
+      const isOverdue = this.table.cursor.deadlineMs <= this.clock.nowMs;
+      if (isOverdue) this.willExpire(slotIndex, key);
+      else this.changeListener.keyChanged(this.index, key);
+    }
     this.table.remove(slotIndex, key, this.expected.hashOf(key));
     this.changeCounter.keyDeleted();
     if (hidden) this.expired(key);
@@ -133,7 +143,13 @@ export class Database extends DatabaseReader {
     if (value === undefined) return undefined;
     this.table.remove(slotIndex, key, this.expected.hashOf(key));
     if (this.observer !== null) this.observer.keyChanged(this.index, key);
+    this.changeListener?.keyChanged(this.index, key);
     return value;
+  }
+
+  /** Tells the observer of a change to something that has this name, but is kept elsewhere. */
+  signal(key: string): void {
+    if (this.observer !== null) this.observer.keyChanged(this.index, key);
   }
 
   /**
@@ -162,6 +178,7 @@ export class Database extends DatabaseReader {
   /** Works like {@link clear}, without notifying observers; `Keyspace.flushAll` does that. */
   empty(): void {
     const { tracker } = this.table;
+    this.changeListener?.keysReplaced(this.index);
     if (this.size === 0) return;
     this.changeCounter.add(this.size);
     const { pages } = this.table;
@@ -190,6 +207,7 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     this.seek(slotIndex, key);
     if (isKey) {
+      if (this.changeListener !== null) this.willExpire(slotIndex, key);
       this.table.remove(slotIndex, key, this.expected.hashOf(key));
       this.expired(key);
     } else this.deleteFirstField(slotIndex, key);
@@ -210,6 +228,7 @@ export class Database extends DatabaseReader {
     else table.setDeadline(slotIndex, key, this.expected.hashOf(key), table.cursor.deadlineMs);
     this.changeCounter.add(1);
     if (this.observer !== null) this.observer.keyExpired(this.index, key, field);
+    this.changeListener?.keyChanged(this.index, key);
     this.expiredFields++;
     if (this.listener === null) return;
     if (this.unreported?.key !== key) this.reportExpiredFields();
@@ -227,6 +246,7 @@ export class Database extends DatabaseReader {
 
   /** Exchanges all keys with another database in O(1). */
   swapContents(other: Database): void {
+    for (const { index } of [this, other]) this.changeListener?.keysReplaced(index);
     [this.table, other.table] = [other.table, this.table];
     this.changeCounter.add(1);
   }
@@ -250,6 +270,12 @@ export class Database extends DatabaseReader {
     if (isExpired || !exists) this.notify('n', 'new', key);
   }
 
+  /** Leaves the table's cursor at the key. */
+  private willExpire(slotIndex: number, key: string): void {
+    this.changeListener?.keyWillExpire(this.index, key);
+    this.seek(slotIndex, key);
+  }
+
   private expired(key: string): void {
     if (this.observer !== null) this.observer.keyExpired(this.index, key);
     this.notify('x', 'expired', key);
@@ -265,6 +291,7 @@ export class Database extends DatabaseReader {
       if (deadlineMs !== null) this.notifyOverwritten(key, this.typeForEvents(key), typeOf(value));
     }
     if (table.seek(slotIndex, key, hash)) {
+      if (this.changeListener !== null && this.isHidden()) this.willExpire(slotIndex, key);
       const untilMs = deadlineMs ?? (this.isHidden() ? Infinity : table.cursor.deadlineMs);
       table.replace(slotIndex, key, hash, value, untilMs);
       this.accessed(slotIndex, key);
@@ -279,5 +306,6 @@ export class Database extends DatabaseReader {
   private changed(key: string): void {
     this.changeCounter.add(1);
     if (this.observer !== null) this.observer.keyChanged(this.index, key);
+    this.changeListener?.keyChanged(this.index, key);
   }
 }

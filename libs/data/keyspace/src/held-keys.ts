@@ -21,9 +21,9 @@ export interface HeldKey {
 }
 
 /** The first slot from `slot` on that has keys in any database, or 16384. */
-export function nextFilledSlot({ databases }: Keyspace, slot: number): number {
+export function nextFilledSlot({ allDatabases }: Keyspace, slot: number): number {
   let first = slotCount;
-  for (const { contents, size } of databases) {
+  for (const { contents, size } of allDatabases) {
     if (size > 0) first = Math.min(first, contents.counts.nextFilledSlot(slot));
   }
   return first;

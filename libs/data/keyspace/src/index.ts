@@ -44,3 +44,12 @@ export type { ContentCursor, ContentText, ContentVisitor } from './types/content
 export { heldKeys, nextFilledSlot } from './held-keys.ts';
 export type { HeldKey } from './held-keys.ts';
 export { visitContent } from './types/value-types.ts';
+export type { ChangeListener } from './key-observer.ts';
+export { isRecordId } from './feeds/feed-clock.ts';
+export type { FeedId } from './feeds/feed-clock.ts';
+export { feedAddress, feedKey, isFeedKey } from './feeds/feed-key.ts';
+export { joinFeedSummaries, summarizeFeed } from './feeds/feed-summary.ts';
+export type { FeedSummary } from './feeds/feed-summary.ts';
+export { feedEvents, recordBytes } from './feeds/feed.ts';
+export type { Feed, FeedDefinition, FeedEvent } from './feeds/feed.ts';
+export type { StoredFeeds } from './feeds/feeds.ts';

@@ -48,6 +48,18 @@ export interface KeyObserver {
   databasesSwapped(a: number, b: number): void;
 }
 
+/** Hears of changes in the way that feeds need, which is the same on every member. */
+export interface ChangeListener {
+  /** The value or deadline of a key has changed, or the key was removed. */
+  keyChanged(db: number, key: string): void;
+  /** A command may change a collection in place. */
+  keyOpened(db: number, key: string): void;
+  /** An overdue key is about to be deleted or replaced. Only this method may use the keyspace. */
+  keyWillExpire(db: number, key: string): void;
+  /** All keys of a database are about to be deleted or exchanged. */
+  keysReplaced(db: number): void;
+}
+
 /** Forwards to several observers. */
 export class KeyObservers implements KeyObserver {
   readonly #observers: readonly KeyObserver[];

@@ -16,8 +16,9 @@ import { storedOf } from './disk/stored-table.ts';
 import type { StoredTable } from './disk/stored-table.ts';
 import { partSeed } from './entries/key-hash.ts';
 import { KeyWarmer } from './entries/key-warmer.ts';
+import { Feeds } from './feeds/feeds.ts';
 import { KeyObservers } from './key-observer.ts';
-import type { KeyEventListener, KeyObserver } from './key-observer.ts';
+import type { ChangeListener, KeyEventListener, KeyObserver } from './key-observer.ts';
 import { KeyspaceClock } from './keyspace-clock.ts';
 import { LookupCounter } from './lookup-counter.ts';
 import { newestRevision, revision } from './revision.ts';
@@ -33,7 +34,7 @@ const busyChanges = 1000;
 /** Moving this many keys to disk takes 10 to 20 ms. */
 const movedPerStep = 16_384;
 
-/** Everything a node stores: sixteen databases and their shared clock. */
+/** Everything a node stores: sixteen databases, their feeds and their shared clock. */
 export class Keyspace {
   readonly clock = new KeyspaceClock();
   readonly lookups = new LookupCounter();
@@ -46,6 +47,9 @@ export class Keyspace {
   hasSizeLimits = false;
   readonly #expected: KeyWarmer;
   readonly databases: readonly Database[];
+  readonly feeds: Feeds;
+  /** The databases of the clients, and then the hidden one of the feeds. */
+  readonly allDatabases: readonly Database[];
 
   /** The seed of the hash tables. It affects only their speed. */
   readonly hashSeed: number;
@@ -70,10 +74,12 @@ export class Keyspace {
     this.hashSeed = hashSeed | 0;
     this.#expected = new KeyWarmer(this.hashSeed);
     this.#tracker = new ChangeTracker(this.hashSeed);
-    this.databases = Array.from({ length: databaseCount }, (_, i) => {
+    this.allDatabases = Array.from({ length: databaseCount + 1 }, (_, i) => {
       const table = new Table(this.#tracker, this.#tracker.takeTableId());
       return new Database(i, this.clock, this.lookups, this.#expected, table);
     });
+    this.databases = this.allDatabases.slice(0, databaseCount);
+    this.feeds = new Feeds(this.allDatabases.at(-1) as Database, this.databases, this.clock);
   }
 
   /** The rules that commands follow. It is replicated state, which the state machine sets. */
@@ -108,14 +114,14 @@ export class Keyspace {
    * Call it after each log entry. Nobody may hold a collection for writing across this call.
    */
   settle(): void {
-    for (const { contents } of this.databases) {
+    for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
       contents.open.close();
       contents.compaction.keepUp();
     }
     if (this.#disk === null && this.#diskSettings.memoryBytes !== null) this.#moveToDisk();
     if (this.#disk === null) return;
-    for (const database of this.databases) database.releaseChanged();
+    for (const database of this.allDatabases) database.releaseChanged();
     this.#disk.writeChanges();
     if (this.#disk.isMoving) this.#moveKeys(0);
     this.#disk.trim();
@@ -149,7 +155,12 @@ export class Keyspace {
   }
 
   get #tables(): Table[] {
-    return this.databases.map((database) => database.contents);
+    return this.allDatabases.map((database) => database.contents);
+  }
+
+  /** Earlier releases know no feeds, and must be able to read the checkpoint. */
+  get #savedTables(): Table[] {
+    return this.#tables.slice(0, this.#revision < revision.fourth ? databaseCount : undefined);
   }
 
   /**
@@ -164,7 +175,7 @@ export class Keyspace {
     // A node with a budget must keep to it under any load.
     const isBusy = changes - this.#tidiedChanges > busyChanges && this.#disk === null;
     this.#tidiedChanges = changes;
-    for (const { contents } of this.databases) {
+    for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
       if (this.#tracker.isCompact) contents.open.packLoose();
       contents.compaction.step(this.#tracker.dropped, isBusy);
@@ -190,14 +201,14 @@ export class Keyspace {
   /** Estimated memory of all databases, in bytes. Keys that are only on disk take none. */
   get memoryBytes(): number {
     let bytes = this.#disk?.recordBytes ?? 0;
-    for (const database of this.databases) bytes += database.memoryBytes;
+    for (const database of this.allDatabases) bytes += database.memoryBytes;
     return bytes;
   }
 
   /** The memory of all keys and values, as if those on disk were loaded. */
   get contentBytes(): number {
     let bytes = 0;
-    for (const { contents } of this.databases) {
+    for (const { contents } of this.allDatabases) {
       bytes += storedOf(contents)?.contentBytes ?? contents.memory.contentBytes;
     }
     return bytes;
@@ -206,7 +217,7 @@ export class Keyspace {
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
     let bytes = this.#disk?.paging.leaves.bytes ?? 0;
-    for (const { contents } of this.databases) bytes += contents.memory.heapBytes;
+    for (const { contents } of this.allDatabases) bytes += contents.memory.heapBytes;
     return bytes;
   }
 
@@ -286,6 +297,11 @@ export class Keyspace {
     for (const database of this.databases) database.listenToEvents(listener);
   }
 
+  /** Reports changes to the writer of feeds from now on; null stops it. */
+  listenToChanges(listener: ChangeListener | null): void {
+    for (const database of this.databases) database.changeListener = listener;
+  }
+
   flushAll(): void {
     for (const observer of this.#observers) observer.keysCleared(null);
     for (const database of this.databases) database.empty();
@@ -316,6 +332,7 @@ export class Keyspace {
    * otherwise they would reappear. Access times are reset, because they could be in the future.
    */
   setClock(nowMs: number): void {
+    if (this.feeds.clock.hasRun) this.feeds.clock.catchUp();
     this.clock.appliedMs = this.clock.nowMs = nowMs;
     for (const { contents } of this.databases) {
       const { accessedMs } = contents;
@@ -340,7 +357,7 @@ export class Keyspace {
     this.#prepareCut();
     if (this.#disk !== null) throw new Error('the data are on disk, so a cut consists of runs');
     const tracker = this.#tracker;
-    const tables = this.#tables;
+    const tables = this.#savedTables;
     const header = writeHeader({
       appliedMs: this.clock.appliedMs,
       isCompact: tracker.isCompact,
@@ -363,7 +380,7 @@ export class Keyspace {
     const disk = this.#disk;
     if (disk === null) return null;
     disk.moveKeys(Infinity);
-    const summaries = this.#tables.map(({ stored }) => (stored as StoredTable).summary);
+    const summaries = this.#savedTables.map(({ stored }) => (stored as StoredTable).summary);
     const head = writeRunsHead(this.clock.appliedMs, summaries);
     return this.#open((ended) => new RunsCut(disk, head, ended));
   }
@@ -394,7 +411,7 @@ export class Keyspace {
     this.#cut = null;
     loaded.tracker.isCompact = this.#tracker.isCompact;
     loaded.tracker.revision = this.#revision;
-    for (const { contents } of this.databases)
+    for (const { contents } of this.allDatabases)
       loaded.tracker.dropped.add(contents.entries.usedBytes);
     this.#tracker = loaded.tracker;
     this.#disk?.close();
@@ -402,12 +419,18 @@ export class Keyspace {
     this.#disk = loaded.disk;
     this.#disk?.configure(this.#diskSettings);
     this.clock.appliedMs = this.clock.nowMs = loaded.appliedMs;
-    for (const database of this.databases) {
-      database.replaceContents(loaded.tables[database.index] as Table);
+    for (const database of this.allDatabases) {
+      database.replaceContents(loaded.tables[database.index] ?? this.#newTable());
     }
     this.#changesAtCut = this.changes;
     for (const observer of this.#observers) observer.keysReplaced();
     this.#beginAccess();
+  }
+
+  #newTable(): Table {
+    const table = new Table(this.#tracker, this.#tracker.takeTableId());
+    this.#disk?.add(table);
+    return table;
   }
 
   /**
@@ -437,7 +460,7 @@ export class Keyspace {
   }
 
   #markSlotPart(tableId: number, slotIndex: number, partIndex: number): void {
-    const table = this.databases.find(({ contents }) => contents.pages.id === tableId)?.contents;
+    const table = this.allDatabases.find(({ contents }) => contents.pages.id === tableId)?.contents;
     const slot = table?.slots[slotIndex];
     const part = slot?.partAt(partIndex);
     if (slot !== undefined && part !== undefined) this.#touch(slot, part);

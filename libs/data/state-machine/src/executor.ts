@@ -9,6 +9,7 @@ import { EntryRandom } from './entry-random.ts';
 import { isEngineLimit } from './faults/apply-error.ts';
 import { ApplyPosition } from './faults/apply-position.ts';
 import type { SkippedCommands } from './faults/skipped-commands.ts';
+import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { likelyFirstKey } from './first-key.ts';
 import { PendingReplies } from './pending-replies.ts';
 import type { ScriptWork } from './script-work.ts';
@@ -80,7 +81,10 @@ export class Executor {
    * Says why a command must not run on the present data, as an error line. Null: every command may
    * run.
    */
-  refusalOf: ((command: DataCommand) => string | null) | null = null;
+  refusalOf: ((command: DataCommand, args: readonly string[]) => string | null) | null = null;
+  /** Null while there is no feed. */
+  feeds: FeedRecorder | null = null;
+  #isInTransaction = false;
   scriptWork: ScriptWork | null = null;
   readonly position = new ApplyPosition();
   /** Null unless the running entry has commands to skip. */
@@ -143,11 +147,14 @@ export class Executor {
   beginTransaction(): void {
     this.scriptWork?.transactionBegins();
     this.#effects?.beginTransaction();
+    this.#isInTransaction = true;
   }
 
   endTransaction(): void {
     this.scriptWork?.transactionEnds();
     this.#effects?.endTransaction();
+    this.#isInTransaction = false;
+    this.#endStep();
   }
 
   /** States whether the next commands are those of a followed server. */
@@ -172,6 +179,12 @@ export class Executor {
     this.#context.nowMs = clock.nowMs;
     this.#entryRandom.reseed(seed);
     this.messagesAfter = '';
+  }
+
+  /** Forgets a logged command that has paused, because the state is replaced. */
+  forgetPaused(): void {
+    this.#pausedArgs = null;
+    this.#isInTransaction = false;
   }
 
   /** Forgets a read that has paused, because it will run elsewhere. */
@@ -294,7 +307,7 @@ export class Executor {
     this.#clientReply = reply;
     const refusal = logged
       ? this.#admit(command, args, this.#pausedArgs === args)
-      : this.#refusal(command);
+      : this.#refusal(command, args);
     if (refusal !== null) {
       reply.error(refusal);
       return;
@@ -398,7 +411,7 @@ export class Executor {
     this.#isContinued = isContinued;
     position.commandBegins(command.name, isContinued);
     const isSkipped = skips !== null && skips.skips(position.id ?? '', position.command, args);
-    const refusal = isSkipped ? skippedError : this.#refusal(command);
+    const refusal = isSkipped ? skippedError : this.#refusal(command, args);
     if (refusal !== null) position.commandEnds();
     return refusal;
   }
@@ -408,6 +421,7 @@ export class Executor {
     const refusal = this.#keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
     if (refusal !== null) throw new CommandError(refusal);
     command.handler(context, args, reply);
+    if (this.feeds !== null) this.feeds.commandEnded(this.#wait === null);
   }
 
   #handleOnDisk(command: DataCommand, args: readonly string[], reply: RewindableReply): void {
@@ -421,8 +435,8 @@ export class Executor {
     }
   }
 
-  #refusal(command: DataCommand): string | null {
-    return this.refusalOf === null ? null : this.refusalOf(command);
+  #refusal(command: DataCommand, args: readonly string[]): string | null {
+    return this.refusalOf === null ? null : this.refusalOf(command, args);
   }
 
   /** The effects of a command that continues belong to those before its pause. */
@@ -432,7 +446,17 @@ export class Executor {
     if (effects !== null && !this.#isContinued) effects.begin(command, args);
   }
 
+  /**
+   * A step of the feeds is a command, a script or a transaction, on every member alike. A pause
+   * does not end it.
+   */
+  #endStep(): void {
+    if (this.feeds === null || this.#isInTransaction || this.#pausedArgs !== null) return;
+    this.feeds.endStep();
+  }
+
   #end(): void {
+    this.#endStep();
     this.#keyspace.makeRoom();
     this.position.commandEnds();
   }
@@ -448,6 +472,7 @@ export class Executor {
    * become a reply. Logs of the first revision hold such commands, and they must still replay.
    */
   #errorLine(command: DataCommand, error: unknown): string {
+    this.feeds?.commandEnded(!(error instanceof CommandError));
     if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
     if (isUnreadable(error)) {
       if (this.isLogged) throw error;

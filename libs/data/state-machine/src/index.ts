@@ -97,6 +97,7 @@ export {
   severalSlots,
   slotOfCall,
   slotsOfCall,
+  feedPartOf,
   isPinnedCall,
   refusalOfCrossing,
 } from './shards/call-slot.ts';

@@ -1,5 +1,5 @@
 import { Users } from '@kiwi/access-control';
-import { CommandTable, replicatedCommands } from '@kiwi/commands';
+import { CommandTable, feedPage, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
@@ -29,6 +29,7 @@ import type { CommandFaultListener } from './executor.ts';
 import { expireDue } from './expire-due.ts';
 import { ApplyError, applyErrorAt, formatAdvice } from './faults/apply-error.ts';
 import { SkippedCommands } from './faults/skipped-commands.ts';
+import { FeedRecorder } from './feeds/feed-recorder.ts';
 import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import { AppliedSequences } from './applied-sequences.ts';
@@ -43,6 +44,7 @@ import type { LocalWaiters } from './sessions/waiter-service.ts';
 import { Waiters } from './sessions/waiters.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation } from './sessions/watches.ts';
+import { feedPartOf } from './shards/call-slot.ts';
 import { fenceCommand } from './shards/fence-command.ts';
 import type { Fence } from './shards/fence-command.ts';
 import { onceCommand } from './shards/once-command.ts';
@@ -137,6 +139,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly #onEvicted: (keys: number) => void;
   readonly #remote = new RemoteBatches(this);
   readonly #recording: EffectRecording;
+  readonly #feedRecorder: FeedRecorder;
   /** Receives the messages that transactions publish, except those of this node's clients. */
   onPublished: (publication: Publication) => void = () => undefined;
   /** Called at the end of `apply` when an entry has paused, and when it went on or ended. */
@@ -178,6 +181,8 @@ export class KiwiStateMachine implements StateMachine {
     }
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
+    this.#feedRecorder = new FeedRecorder(options.keyspace);
+    this.#connectFeeds();
     this.followed = new FollowedData({
       ...sources,
       endWritingWaits: () => this.waits.endWritingWaits(),
@@ -185,7 +190,13 @@ export class KiwiStateMachine implements StateMachine {
       endOwnStream: () => this.#restoreEffects(null),
     });
     this.replicaOf = replicaOf(this.followed);
-    const system = new CommandTable([this.replicaOf, this.once, this.fence, ...replicatedCommands]);
+    const system = new CommandTable([
+      this.replicaOf,
+      this.once,
+      this.fence,
+      feedPage,
+      ...replicatedCommands,
+    ]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
     const { waiters, taken, commands, features } = this;
     this.waits = new WaiterService({ ...options, waiters, taken, executor, commands, features });
@@ -223,6 +234,7 @@ export class KiwiStateMachine implements StateMachine {
       effects: this.effects.stored(),
       receipts: this.receipts.stored(),
       taken: this.taken.stored(),
+      feeds: this.#keyspace.feeds.stored(),
     };
   }
 
@@ -233,6 +245,8 @@ export class KiwiStateMachine implements StateMachine {
     this.diskGate.clear();
     this.scripts?.control.forget();
     this.effects.dropGroup();
+    this.executor.forgetPaused();
+    this.#feedRecorder.clear();
     this.#appliedIndex = index;
     // The features come first, because they decide the rules by which the other parts load.
     const loaders: Record<keyof StoredState, () => void> = {
@@ -250,6 +264,7 @@ export class KiwiStateMachine implements StateMachine {
       effects: () => this.#restoreEffects(state.effects),
       receipts: () => this.receipts.replaceWith(state.receipts),
       taken: () => this.taken.replaceWith(state.taken),
+      feeds: () => this.#keyspace.feeds.replaceWith(state.feeds),
     };
     for (const load of Object.values(loaders)) load();
     if (wasPaused) this.onPause();
@@ -354,6 +369,7 @@ export class KiwiStateMachine implements StateMachine {
 
   #endEntry(): null {
     const expired = this.#expireDue(this.#expiredPerEntryMax);
+    this.#keyspace.feeds.trim(this.#keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();
     if (this.waiters.timed.nextMs <= this.#keyspace.clock.appliedMs) this.#serveDueWaiters();
     this.#keyspace.settle();
@@ -381,7 +397,25 @@ export class KiwiStateMachine implements StateMachine {
 
   /** Returns the number of keys. A Redis that the cluster follows deletes them itself. */
   #expireDue(limit: number): number {
-    return this.followed.isFollowing ? 0 : expireDue(this.#keyspace, this.executor, limit);
+    if (this.followed.isFollowing) return 0;
+    const keys = expireDue(this.#keyspace, this.executor, limit);
+    this.executor.feeds?.endExpiry();
+    return keys;
+  }
+
+  /** Nothing is recorded while there is no feed, because it slows down every write. */
+  #connectFeeds(): void {
+    const { executor, scripts, pinned } = this;
+    const { feeds } = this.#keyspace;
+    const shard = scripts?.shard ?? null;
+    feeds.partOf = (db) => feedPartOf(shard, pinned.list, db);
+    feeds.onChanged = () => {
+      const recorder = feeds.list.length > 0 ? this.#feedRecorder : null;
+      if (recorder === null) this.#feedRecorder.clear();
+      this.#keyspace.listenToChanges(recorder);
+      executor.feeds = recorder;
+      if (scripts !== null) scripts.feeds = recorder;
+    };
   }
 
   /** Runs a command that was submitted while memory was full: see `DataCommand.runsScript`. */
@@ -417,6 +451,7 @@ export class KiwiStateMachine implements StateMachine {
       if (database?.delete(key) !== true) continue;
       database.notify('e', 'evicted', key);
       if (this.effects.isActive) this.effects.add(db, ['DEL', key]);
+      this.executor.feeds?.endStep('evicted');
       evicted++;
       this.#keyspace.makeRoom();
     }

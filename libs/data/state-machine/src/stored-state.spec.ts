@@ -32,6 +32,19 @@ const state: StoredState = {
     serial: 11,
     pops: [{ ...run, forwarder: 0, serial: 11, db: 0, name: 'pop', putBack: ['LPUSH', 'a', 'b'] }],
   },
+  feeds: {
+    clock: [12, 13],
+    feeds: [
+      {
+        definition: {
+          ...{ name: 'orders', db: 0, prefix: 'order:', events: ['set'] },
+          ...{ valueBytesMax: 14, bytesMax: 15, ageMaxSeconds: 16 },
+        },
+        part: null,
+        segments: [[11, 12, 1, 10]],
+      },
+    ],
+  },
 };
 
 function newMachine(): KiwiStateMachine {

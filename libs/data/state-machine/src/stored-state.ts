@@ -1,5 +1,6 @@
 import type { StoredUser } from '@kiwi/access-control';
 import type { LogFeature } from '@kiwi/commands';
+import type { StoredFeeds } from '@kiwi/keyspace';
 import type { PinnedList } from '@kiwi/sharding';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
@@ -36,6 +37,8 @@ export interface StoredState {
   /** Only shards have receipts. */
   readonly receipts: StoredReceipts | null;
   readonly taken: StoredTaken | null;
+  /** Null until the first feed. */
+  readonly feeds: StoredFeeds | null;
 }
 
 /** The state before the first entry. */
@@ -54,4 +57,5 @@ export const emptyState = {
   effects: null,
   receipts: null,
   taken: null,
+  feeds: null,
 } as const satisfies StoredState;

@@ -66,7 +66,7 @@ export async function restoreGroup(
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
     const { state, files } = await load(withBudget, first, directory.checkpointDirectory);
-    let { timeMs, loss } = state;
+    let { timeMs, loss, feeds } = state;
     const pinnedDatabases =
       target.index > 0 ? pinnedBefore : (job.pinnedDatabases ?? state.pinnedDatabases);
     state.pinnedDatabases = pinnedDatabases;
@@ -78,9 +78,11 @@ export async function restoreGroup(
       await state.copySlots(other.state, slots);
       timeMs = Math.max(timeMs, other.state.timeMs);
       loss ??= other.state.loss;
+      feeds = [...feeds, ...other.state.feeds];
       await other.files.close();
       await job.world.disk.removeAll(folder);
     }
+    state.restartFeeds(feeds, target, job.world.clock.wallClock());
     const { clusterId } = directory;
     const snapshot = await state.saveFor(clusterId, members);
     await files.close();

@@ -3,13 +3,19 @@ import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
 import { release, operationError } from '@kiwi/kernel';
 import { inMemory, isRunsHeader, Keyspace, slotCount } from '@kiwi/keyspace';
-import type { Database, ReadonlyValue } from '@kiwi/keyspace';
+import type { Database, FeedDefinition, ReadonlyValue } from '@kiwi/keyspace';
 import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
 import { sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
 import type { PinnedList, Shard, SlotRange } from '@kiwi/sharding';
-import { emptyState, encodeScriptEntry, KiwiStateMachine, ScriptEngine } from '@kiwi/state-machine';
+import {
+  emptyState,
+  encodeScriptEntry,
+  feedPartOf,
+  KiwiStateMachine,
+  ScriptEngine,
+} from '@kiwi/state-machine';
 import type { Route } from './locate.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { realRestoreWorld } from './restore-world.ts';
@@ -18,6 +24,11 @@ import { realRestoreWorld } from './restore-world.ts';
 const defaultBytes = 128 * 1024 * 1024;
 /** Checkpoints on the way are never opened, but each must name a member. */
 const nobody = [{ id: '1', address: '' }];
+
+interface KeptFeed {
+  readonly definition: FeedDefinition;
+  readonly groups: readonly string[];
+}
 
 /** The slots that a new shard has of each database. */
 export type SlotsIn = (db: number) => SlotRange;
@@ -168,6 +179,34 @@ export class RestoredState {
     }
   }
 
+  /**
+   * Begins the feeds anew, with a floor above the present. A reader of the old cluster thereby
+   * learns that history was undone.
+   *
+   * @param feeds those of all shards that this one has keys of
+   */
+  restartFeeds(feeds: readonly KeptFeed[], target: Shard, nowMs: number): void {
+    const own = this.keyspace.feeds;
+    const pinned = this.pinnedDatabases;
+    if (feeds.length === 0) return;
+    for (const feed of own.list) own.drop(feed);
+    own.partOf = (db) => feedPartOf(target, pinned, db);
+    own.clock.raise({ ms: Math.max(Math.ceil(nowMs), own.clock.position.ms) + 1, seq: 0 });
+    for (const { definition, groups } of feeds) {
+      const isElsewhere = target.index > 0 && pinned.includes(definition.db);
+      if (isElsewhere || own.find(definition.name) !== undefined) continue;
+      own.create(definition, groups);
+    }
+  }
+
+  /** What a restore keeps of each feed. */
+  get feeds(): KeptFeed[] {
+    return this.keyspace.feeds.list.map(({ definition, stream }) => ({
+      definition,
+      groups: stream.groups.map(({ name }) => name),
+    }));
+  }
+
   /** Opening runs reads no page, and the node may have copied a file that was damaged. */
   async #verifyRuns(): Promise<void> {
     const { current } = this.#files;
@@ -200,12 +239,12 @@ export class RestoredState {
   }
 
   /**
-   * Writes the state as the first checkpoint of a new cluster. It keeps data, scripts and users,
-   * but nothing about the clients, nodes and replication of the old cluster.
+   * Writes the state as the first checkpoint of a new cluster. It keeps data, scripts, users and
+   * feeds, but nothing about the clients, nodes and replication of the old cluster.
    */
   async saveFor(clusterId: string, members: readonly NewMember[]): Promise<SnapshotMeta> {
-    const { scripts, users, features, skipped, pinnedDatabases } = this.#stateMachine.save();
-    const kept = { scripts, users, features, skipped, pinnedDatabases };
+    const { scripts, users, features, skipped, pinnedDatabases, feeds } = this.#stateMachine.save();
+    const kept = { scripts, users, features, skipped, pinnedDatabases, feeds };
     this.#stateMachine.load(this.#index, { ...emptyState, ...kept, clusterId });
     const snapshot = foundingSnapshot(this.#index, Math.max(1, this.#term), members);
     await this.#store.save(snapshot);

@@ -53,8 +53,8 @@ export class Housekeeping {
   }
 
   /**
-   * Only entries delete keys and serve waiting commands. When one of these is due and nobody
-   * writes, the leader appends an empty batch.
+   * Only entries delete keys, trim feeds and serve waiting commands. When one of these is due and
+   * nobody writes, the leader appends an empty batch.
    */
   #tickWhenDue(): void {
     const { consensus, stateMachine, keyspace, openBatches, clocks } = this.#host;
@@ -62,7 +62,11 @@ export class Housekeeping {
     // A followed Redis decides when keys end.
     if (stateMachine.followed.isFollowing) return;
     const nowMs = Math.max(clocks.now(), keyspace.clock.appliedMs);
-    const dueMs = Math.min(nextDeadlineOf(keyspace), stateMachine.waiters.timed.nextMs);
+    const dueMs = Math.min(
+      nextDeadlineOf(keyspace),
+      stateMachine.waiters.timed.nextMs,
+      keyspace.feeds.nextTrimMs,
+    );
     if (dueMs <= nowMs) openBatches.requestTick(0);
   }
 

@@ -4,7 +4,7 @@ export type { UserFile } from './access/configured-users.ts';
 export { idsIn } from './commands/connection/client-filters.ts';
 export type { Asker } from './commands/connection/client-filters.ts';
 export { clientLines, hasOnlyIds, killByFilters } from './commands/connection/client-list.ts';
-export { unblockForDistant } from './commands/connection/client-unblock.ts';
+export { unblockedError, unblockForDistant } from './commands/connection/client-unblock.ts';
 export { digestOf as dataDigestOf } from './commands/debug/data-digest.ts';
 export { humanBytes, memoryFields, percent, ratio } from './commands/memory/memory-info.ts';
 export { countedShareOf } from './commands/pubsub/counted-share.ts';
@@ -56,6 +56,7 @@ export type { ServerContext } from './session/server-context.ts';
 export { executeSessionCommand } from './session/session-command.ts';
 export type { SessionCommand } from './session/session-command.ts';
 export { lastReplyMs, Session } from './session/session.ts';
+export type { UnblockReason } from './session/session.ts';
 export type {
   CountedShare,
   Guest,

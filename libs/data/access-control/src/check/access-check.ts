@@ -1,4 +1,4 @@
-import { keyArguments } from '@kiwi/commands';
+import { feedKeysOf, keyArguments } from '@kiwi/commands';
 import type { CommandInfo, CommandTable, KeyFlag } from '@kiwi/commands';
 import type { Databases } from '../user/databases.ts';
 import { keyAccess } from '../user/patterns.ts';
@@ -91,7 +91,12 @@ const order = ['database', 'command', 'key', 'channel'] as const;
 interface KeyUse {
   readonly key: string;
   readonly access: number;
+  /** For a feed, the prefix of the keys that it shows. The user must be able to read them all. */
+  readonly prefix?: string;
 }
+
+/** The prefix of the feed that a key names, or null if there is no such feed. */
+export type FeedPrefixOf = (key: string) => string | null;
 
 interface Refusal extends Denial {
   /** The position of the denied key or channel in the call. */
@@ -110,15 +115,23 @@ export class AccessCheck {
   /**
    * Why a user may not make this call, or null if it is allowed.
    * @param db the database in which the call runs
+   * @param feeds without it, the key of a feed is like any other. With `later`, the caller makes
+   *   sure that a node that knows the feed checks the call again.
    */
-  denialOf(user: User, command: CommandInfo, args: readonly string[], db = 0): Denial | null {
+  denialOf(
+    user: User,
+    command: CommandInfo,
+    args: readonly string[],
+    db = 0,
+    feeds: FeedPrefixOf | 'later' | null = null,
+  ): Denial | null {
     if (user.isUnrestricted) return null;
     let denial: Refusal | null = null;
     let keys: readonly KeyUse[] | null = null;
     for (const selector of user.selectors) {
       const found =
         this.#deniedCommand(selector, command, args, db) ??
-        deniedKey(selector, (keys ??= keysOf(command, args))) ??
+        deniedKey(selector, (keys ??= feedsOf(command, args, feeds) ?? keysOf(command, args))) ??
         deniedChannel(selector, command, args);
       if (found === null) return null;
       if (denial === null || isMoreRelevant(found, denial)) denial = found;
@@ -193,6 +206,18 @@ function keysOf(command: CommandInfo, args: readonly string[]): readonly KeyUse[
     .map(({ key, flags }) => ({ key, access: accessOf(flags) }));
 }
 
+/** Null for a call without feeds. An unknown feed may exist a moment later, with any prefix. */
+function feedsOf(
+  command: CommandInfo,
+  args: readonly string[],
+  feeds: FeedPrefixOf | 'later' | null,
+): readonly KeyUse[] | null {
+  const keys = feeds === null ? [] : feedKeysOf(command, args);
+  if (feeds === null || keys.length === 0) return null;
+  if (feeds === 'later') return [];
+  return keys.map((key) => ({ key, access: keyAccess.read, prefix: feeds(key) ?? '' }));
+}
+
 function accessOf(flags: readonly KeyFlag[]): number {
   const isRead = flags.includes('access');
   const isWrite = ['insert', 'delete', 'update'].some((flag) => flags.includes(flag as KeyFlag));
@@ -200,7 +225,11 @@ function accessOf(flags: readonly KeyFlag[]): number {
 }
 
 function deniedKey(selector: Selector, keys: readonly KeyUse[]): Refusal | null {
-  const position = keys.findIndex(({ key, access }) => !selector.keys.allows(key, access));
+  const position = keys.findIndex(({ key, access, prefix }) =>
+    prefix === undefined
+      ? !selector.keys.allows(key, access)
+      : !selector.keys.allowsPrefix(prefix, access),
+  );
   return position < 0 ? null : { reason: 'key', object: keys[position]?.key ?? '', position };
 }
 

@@ -5,6 +5,8 @@ import { allowsName, hasSpaces } from './words.ts';
 export const keyAccess = { none: 0, read: 1, write: 2, all: 3 } as const;
 
 const prefixes = ['', '%R~', '%W~', '~'] as const;
+/** Matches a pattern whose last `*` is neither escaped nor in a class. */
+const endsWithWildcard = /^(?:[^\\[]|\\.|\[(?:[^\\\]]|\\.)*\])*\*$/s;
 
 /** The keys that a selector allows. */
 export class KeyPatterns {
@@ -48,6 +50,16 @@ export class KeyPatterns {
     if (this.isAll) return true;
     for (const [pattern, allowed] of this.#patterns) {
       if ((allowed & access) === access && allowsName(pattern, key)) return true;
+    }
+    return false;
+  }
+
+  /** Whether one pattern allows this access for every key that begins with a prefix. */
+  allowsPrefix(prefix: string, access: number): boolean {
+    if (this.allowsEvery(access)) return true;
+    for (const [pattern, allowed] of this.#patterns) {
+      if ((allowed & access) !== access || !endsWithWildcard.test(pattern)) continue;
+      if (prefix !== '' && allowsName(pattern, prefix)) return true;
     }
     return false;
   }

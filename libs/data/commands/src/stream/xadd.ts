@@ -11,7 +11,7 @@ import { revision } from '@kiwi/keyspace';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { keyAt, streamCommand } from '../table/definition.ts';
+import { keyAt } from '../table/definition.ts';
 import { hasLaterStreams } from './deliveries.ts';
 import { newIdArgument } from './id-arguments.ts';
 import {
@@ -20,6 +20,7 @@ import {
   messageNameOf,
 } from './idempotence/idempotent-messages.ts';
 import { streamAt, streamForWrite, streamForWriteOrNew } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { trimmingWork } from './stream-work.ts';
 import { TrimArguments, trimEffects } from './trim-arguments.ts';
 

@@ -11,12 +11,13 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
 import { checkClaim } from './delivery-limit.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import { intervalStart } from './id-arguments.ts';
 import { consumerOf, groupAt, streamForWrite } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { writeEntryWithId } from './write-entries.ts';
 
 const invalidMinIdle = new CommandError('ERR Invalid min-idle-time argument for XAUTOCLAIM');
@@ -122,6 +123,7 @@ export const xautoclaim = streamCommand({
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'delete'),
   since: '6.2.0',
+  onFeeds: true,
   summary: 'Transfers entries that have been pending for some time to another consumer.',
   complexity: 'O(1) if COUNT is small.',
   tips: ['nondeterministic_output'],

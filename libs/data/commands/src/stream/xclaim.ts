@@ -10,12 +10,13 @@ import type {
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
 import { checkClaim } from './delivery-limit.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import { idArgument, idArgumentOrNull } from './id-arguments.ts';
 import { consumerOf, cString, groupAt, streamForWrite } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { writeEntryWithId } from './write-entries.ts';
 
 const invalid = (what: string) => new CommandError(`ERR Invalid ${what} argument for XCLAIM`);
@@ -122,6 +123,7 @@ export const xclaim = streamCommand({
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
   since: '5.0.0',
+  onFeeds: true,
   summary: 'Transfers pending entries to another consumer of the group.',
   complexity: 'O(log N) with N being the number of messages in the PEL of the consumer group.',
   tips: ['nondeterministic_output'],

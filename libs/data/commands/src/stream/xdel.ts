@@ -5,10 +5,11 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { hasLaterStreams } from './deliveries.ts';
 import { idArgument } from './id-arguments.ts';
 import { streamAt, streamForWrite } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { deletingWork, trimmingWork } from './stream-work.ts';
 import { TrimArguments, trimEffects } from './trim-arguments.ts';
 
@@ -106,6 +107,7 @@ export const xack = streamCommand({
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'update'),
   since: '5.0.0',
+  onFeeds: true,
   summary: 'Acknowledges entries that were delivered to a consumer of a group.',
   complexity: 'O(1) for each message ID processed.',
   work: 'constant',

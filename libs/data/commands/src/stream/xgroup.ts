@@ -12,11 +12,13 @@ import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { containerOf, helpOf, wrongSubcommandCall } from '../table/container.ts';
-import { keyAt, streamCommand } from '../table/definition.ts';
+import { keyAt } from '../table/definition.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
+import { groupPositionOnFeed } from './feed-positions.ts';
 import { releaseEffects } from './group-effects.ts';
 import { idArgument, idOrEdgeArgument } from './id-arguments.ts';
 import { noSuchGroup, streamAt, streamForWrite, streamForWriteOrNew } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 
 const keyMissing = new CommandError(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM ' +
@@ -85,6 +87,7 @@ const create = streamCommand({
   arity: -5,
   flags: ['write', 'denyoom'],
   keys: [keyAt(2, 'RW', 'insert')],
+  onFeeds: groupPositionOnFeed,
   summary: 'Creates a consumer group.',
   handler: ({ db, keyspace }, args, reply) => {
     const { mayCreate, entriesRead } = groupOptions(args, true);
@@ -109,6 +112,7 @@ const setid = streamCommand({
   arity: -5,
   flags: ['write'],
   keys: [keyAt(2, 'RW', 'update')],
+  onFeeds: groupPositionOnFeed,
   summary: 'Sets the last delivered id of a consumer group.',
   handler: ({ db, keyspace }, args, reply) => {
     const { entriesRead } = groupOptions(args, false);
@@ -133,6 +137,7 @@ const destroy = streamCommand({
   arity: 4,
   flags: ['write'],
   keys: [keyAt(2, 'RW', 'delete')],
+  onFeeds: true,
   summary: 'Deletes a consumer group.',
   complexity: "O(N) where N is the number of entries in the group's pending entries list (PEL).",
   handler: ({ db }, args, reply) => {
@@ -154,6 +159,7 @@ const createconsumer = streamCommand({
   flags: ['write', 'denyoom'],
   keys: [keyAt(2, 'RW', 'insert')],
   since: '6.2.0',
+  onFeeds: true,
   summary: 'Creates a consumer of a group.',
   handler: ({ db, nowMs }, args, reply) => {
     const [, , key = '', name = '', consumer = ''] = args;
@@ -174,6 +180,7 @@ const delconsumer = streamCommand({
   arity: 5,
   flags: ['write'],
   keys: [keyAt(2, 'RW', 'delete')],
+  onFeeds: true,
   summary: 'Deletes a consumer of a group and returns the number of its pending entries.',
   handler: ({ db, effects }, args, reply) => {
     const [, , key = '', name = '', consumerName = ''] = args;

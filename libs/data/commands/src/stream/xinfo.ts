@@ -6,8 +6,9 @@ import { integerArgument } from '../table/arguments.ts';
 import { noSuchKey } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { containerOf, helpOf, wrongSubcommandCall } from '../table/container.ts';
-import { keyAt, streamCommand } from '../table/definition.ts';
+import { keyAt } from '../table/definition.ts';
 import { noSuchGroup, streamAt } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { perStream } from './stream-work.ts';
 import { entriesBudget, signed, writeEntries, writeEntry, writeFacts } from './write-entries.ts';
 import { writeFullGroup, writeProgress } from './write-group.ts';
@@ -89,6 +90,7 @@ const stream = streamCommand({
     ['8.8.0', 'Shows nacked-count with FULL.'],
   ],
   arity: -3,
+  onFeeds: true,
   summary: 'Describes a stream and, with FULL, its groups, consumers and pending entries.',
   work: perStream(({ producers }) => producers?.size ?? 0),
   handler: (context, args, reply) => {
@@ -123,6 +125,7 @@ const groups = streamCommand({
   syntax: 'key',
   history: [['7.0.0', 'Shows entries-read and lag.']],
   arity: 3,
+  onFeeds: true,
   summary: 'Describes the consumer groups of a stream.',
   work: 'constant',
   handler: ({ db, keyspace }, args, reply) => {
@@ -146,6 +149,7 @@ const consumers = streamCommand({
   syntax: 'key group',
   history: [['7.2.0', 'Shows inactive.']],
   arity: 4,
+  onFeeds: true,
   summary: 'Describes the consumers of a group.',
   tips: ['nondeterministic_output'],
   work: 'constant',

@@ -3,11 +3,12 @@ import type { ConsumerGroup, StreamId, StreamValue, Uint64 } from '@kiwi/datatyp
 import { revision } from '@kiwi/keyspace';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { fatalCount } from './deliveries.ts';
 import { releaseEffects } from './group-effects.ts';
 import { idArgument } from './id-arguments.ts';
 import { cString, groupAt, streamForWrite } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 
 const invalidMode = new CommandError('ERR mode must be SILENT, FAIL, or FATAL');
 const invalidIdCount = new CommandError('ERR numids must be a positive integer');
@@ -66,6 +67,7 @@ export const xnack = streamCommand({
   keys: oneKey('RW', 'update'),
   since: '8.8.0',
   revision: revision.second,
+  onFeeds: true,
   summary:
     'Gives pending entries back to their group, so that any consumer can claim them at once.',
   complexity: 'O(1) for each message ID processed.',

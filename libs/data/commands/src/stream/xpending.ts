@@ -10,10 +10,11 @@ import type {
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { isIdleFor } from './deliveries.ts';
 import { intervalEnd, intervalStart } from './id-arguments.ts';
 import { groupAt } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { signed } from './write-entries.ts';
 
 /** The requested pending entries. */
@@ -105,6 +106,7 @@ export const xpending = streamCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   since: '5.0.0',
+  onFeeds: true,
   summary:
     'Returns the entries that were delivered to the consumers of a group and are not acknowledged.',
   complexity:

@@ -11,16 +11,18 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext, CommandHandler } from '../table/command.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { lengthReader } from '../table/length-reader.ts';
+import { findsRecords, rangeOnFeed, readOnFeeds } from './feed-positions.ts';
 import { idArgument, intervalEnd, intervalStart } from './id-arguments.ts';
 import { namesBlock, readArguments, streamKeys, withIds } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { streamAt } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { beginStream, beginStreams, entriesBudget, writeEntries } from './write-entries.ts';
 
 /** Reads any number of `COUNT count`. Infinity without one. Negative counts mean 0. */
-function countOption(args: readonly string[], from: number): number {
+export function countOption(args: readonly string[], from: number): number {
   let count = Infinity;
   for (let i = from; i < args.length; i += 2) {
     const value = args[i + 1];
@@ -57,6 +59,7 @@ export const xrange = streamCommand({
   name: 'xrange',
   syntax: 'key start end [COUNT count:integer]',
   history: [['6.2.0', 'Ranges may leave out their ends.']],
+  onFeeds: rangeOnFeed(2),
   summary: 'Returns the entries of a stream between two ids.',
   handler: rangeHandler(false),
 });
@@ -66,6 +69,7 @@ export const xrevrange = streamCommand({
   name: 'xrevrange',
   syntax: 'key end start [COUNT count:integer]',
   history: [['6.2.0', 'Ranges may leave out their ends.']],
+  onFeeds: rangeOnFeed(3),
   summary: 'Returns the entries of a stream between two ids, the last one first.',
   handler: rangeHandler(true),
 });
@@ -77,13 +81,14 @@ export const xlen = streamCommand({
   flags: ['readonly', 'fast'],
   keys: oneKey('RO'),
   since: '5.0.0',
+  onFeeds: true,
   summary: 'Returns the number of entries in a stream.',
   complexity: 'O(1)',
   work: 'constant',
   ...lengthReader('stream'),
 });
 
-const newOnlyInGroups = new CommandError(
+export const newOnlyInGroups = new CommandError(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
 );
 
@@ -119,10 +124,12 @@ export const xread = streamCommand({
   flags: ['readonly', 'blocking', 'movablekeys'],
   keys: streamKeys(1),
   since: '5.0.0',
+  onFeeds: readOnFeeds,
   summary: 'Returns the entries of streams that follow the given ids.',
   complexity:
     'For each stream mentioned: O(N) with N being the number of elements being returned, it means that XREAD-ing with a fixed COUNT is O(1). Note that when the BLOCK option is used, XADD will pay O(M) time in order to serve the M clients blocked on the stream getting new data.',
   mayBlock: namesBlock,
+  needsNoWait: findsRecords,
   waitsFor: { type: 'stream' },
   work: 'constant',
   handler: (context, args, reply) => {

@@ -5,7 +5,7 @@ import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { streamCommand } from '../table/definition.ts';
+import { groupReadOnFeeds } from './feed-positions.ts';
 import { beginDeliveries, hasLaterStreams } from './deliveries.ts';
 import { checkGroupRead, claimTimeOf, readingForGroup } from './delivery-limit.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
@@ -16,6 +16,7 @@ import { idArgument } from './id-arguments.ts';
 import { namesBlock, namesClaim, readArguments, streamKeys } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { consumerOf, cString, streamAt, streamForWrite } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 import { claimingWork } from './stream-work.ts';
 import { beginStream, beginStreams, signed, writeFields } from './write-entries.ts';
 
@@ -153,6 +154,7 @@ export const xreadgroup = streamCommand({
   flags: ['write', 'blocking', 'movablekeys'],
   keys: streamKeys(4),
   since: '5.0.0',
+  onFeeds: groupReadOnFeeds,
   summary: 'Returns new entries of streams for a consumer of a group, or its pending entries.',
   complexity:
     'For each stream mentioned: O(M) with M being the number of elements returned. If M is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1). On the other side when XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients blocked on the stream getting new data.',

@@ -2,9 +2,10 @@ import { compareStreamIds, streamIdMin } from '@kiwi/datatypes';
 import type { ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, noSuchKey, syntaxError } from '../table/command-error.ts';
-import { oneKey, streamCommand } from '../table/definition.ts';
+import { oneKey } from '../table/definition.ts';
 import { idArgument } from './id-arguments.ts';
 import { streamAt, streamForWrite } from './stream-at.ts';
+import { streamCommand } from './stream-command.ts';
 
 const negativeEntriesAdded = new CommandError('ERR entries_added must be positive');
 const belowGivenDeleted = new CommandError(

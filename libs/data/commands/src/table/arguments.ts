@@ -131,3 +131,17 @@ function blockOption(args: readonly string[]): number {
   const place = args.findIndex((arg) => arg.toLowerCase() === 'block');
   return place < 0 ? 0 : Number(integerArgument(args[place + 1] ?? ''));
 }
+
+const memoryUnits = new Map(
+  Object.entries({ '': 1, b: 1, k: 1e3, kb: 2 ** 10, m: 1e6, mb: 2 ** 20, g: 1e9, gb: 2 ** 30 }),
+);
+
+/**
+ * Reads a number of bytes with an optional memory unit of Redis (1k = 1000, 1kb = 1024 …). Null for
+ * any other text.
+ */
+export function parseMemoryValue(text: string): number | null {
+  const match = /^(\d{1,15})([a-z]{0,2})$/i.exec(text);
+  const unit = memoryUnits.get((match?.[2] ?? '').toLowerCase());
+  return match === null || unit === undefined ? null : Number(match[1]) * unit;
+}

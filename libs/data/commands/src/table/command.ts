@@ -371,6 +371,8 @@ export interface DataCommand extends CommandInfo {
    * may.
    */
   readonly mayBlock?: (args: readonly string[]) => boolean;
+  /** Whether a call that may wait will find its data, so that it can run as a read instead. */
+  readonly needsNoWait?: (keyspace: Keyspace, args: readonly string[]) => boolean;
   /**
    * For a command whose short calls can need much memory or work. A node refuses a call whose
    * memory does not fit, and with `work: byDemand` a script pays for both.

@@ -1,11 +1,11 @@
 import type { CommandFlag, CommandGroup, DataCommand, KeyFlag, KeySpec } from './command.ts';
 
 /** A command without what follows from its group and its flags. */
-type Definition = Omit<DataCommand, 'group' | 'categories'> &
+export type Definition = Omit<DataCommand, 'group' | 'categories'> &
   Partial<Pick<DataCommand, 'categories'>>;
 
 /** @param category the ACL category of the group's commands */
-function commandOf(group: CommandGroup, category: string = group) {
+export function commandOf(group: CommandGroup, category: string = group) {
   return (definition: Definition): DataCommand => {
     const has = (flag: CommandFlag) => definition.flags.includes(flag);
     const access = [...(has('readonly') ? ['read'] : []), ...(has('write') ? ['write'] : [])];
@@ -27,7 +27,6 @@ export const hyperLogLogCommand = commandOf('hyperloglog');
 export const listCommand = commandOf('list');
 export const setCommand = commandOf('set');
 export const sortedSetCommand = commandOf('sorted-set', 'sortedset');
-export const streamCommand = commandOf('stream');
 export const stringCommand = commandOf('string');
 
 type KeyRange = Extract<KeySpec, { type: 'range' }>;

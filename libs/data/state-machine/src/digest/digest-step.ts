@@ -60,7 +60,7 @@ export function isDigestCursor(value: unknown): value is DigestCursor {
   const { area, db, place, done, type, page, pass } = (value ?? {}) as Record<string, unknown>;
   return (
     isBelow(area, areaCount + 1) &&
-    isBelow(db, databaseCount) &&
+    isBelow(db, databaseCount + 1) &&
     [place, done, pass].every((one) => isBelow(one, 2 ** 32)) &&
     typeof type === 'string' &&
     Array.isArray(page) &&
@@ -129,7 +129,7 @@ function prefetchStep({ databases }: Keyspace, { area, place }: DigestCursor): v
  * digested and not at the next key, because another member may have keys in between.
  */
 function digestSlot(keyspace: Keyspace, from: DigestCursor, hash: ContentHash) {
-  for (const database of keyspace.databases.slice(from.db)) {
+  for (const database of keyspace.allDatabases.slice(from.db)) {
     if (database.countInSlot(from.area) === 0) continue;
     const start = database.index === from.db ? from : { ...startOf(from.area), db: database.index };
     let place = -1;
@@ -139,7 +139,12 @@ function digestSlot(keyspace: Keyspace, from: DigestCursor, hash: ContentHash) {
       place = held.place;
       if (place === start.place && done < start.done) continue;
       const isBegun = place === start.place && done === start.done && start.type !== '';
-      const rest = digestKey(held, start.db, isBegun ? start : null, hash);
+      const rest = digestKey(
+        held,
+        ownerOf(keyspace, start.db, held.key),
+        isBegun ? start : null,
+        hash,
+      );
       if (rest !== null) return { ...start, place, done, ...rest };
       if (hash.work >= workPerStep) {
         return { ...startOf(start.area), db: start.db, place, done: done + 1 };
@@ -149,11 +154,17 @@ function digestSlot(keyspace: Keyspace, from: DigestCursor, hash: ContentHash) {
   return null;
 }
 
+/** The database of a key, or the definition and the size of its feed. */
+function ownerOf({ feeds }: Keyspace, db: number, key: string): string {
+  const feed = db < databaseCount ? undefined : feeds.list.find((one) => one.key === key);
+  return feed === undefined ? String(db) : JSON.stringify([feed.definition, feed.bytes]);
+}
+
 type PlaceInValue = Pick<DigestCursor, 'type' | 'page' | 'pass'>;
 
 function digestKey(
   { key, value, deadlineMs }: HeldKey,
-  db: number,
+  owner: string,
   begun: PlaceInValue | null,
   hash: ContentHash,
 ): PlaceInValue | null {
@@ -161,7 +172,7 @@ function digestKey(
   let page: ContentCursor | null = begun?.page ?? [];
   let pass = begun?.pass ?? 0;
   for (;;) {
-    hash.beginPage(pass, key, `${db} ${type} ${deadlineMs}`);
+    hash.beginPage(pass, key, `${owner} ${type} ${deadlineMs}`);
     // The key got another type since the last step. The next round reads its new value.
     if (begun !== null && begun.type !== type) return null;
     const following: ContentCursor | null = visitContent(value, page, hash);

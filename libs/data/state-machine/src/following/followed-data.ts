@@ -1,4 +1,4 @@
-import { CommandError, firstKeyOf } from '@kiwi/commands';
+import { CommandError, feedKeysOf, firstKeyOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace, Revision } from '@kiwi/keyspace';
@@ -67,9 +67,12 @@ export class FollowedData {
   }
 
   /** Why a client's command must not run on the present data, as an error line. Null: it may. */
-  refusalOf({ flags, runsScript }: Pick<DataCommand, 'flags' | 'runsScript'>): string | null {
+  refusalOf(command: DataCommand, args: readonly string[]): string | null {
+    const { flags, runsScript } = command;
     const { state } = this;
     if (state === null) return null;
+    // Feeds and their groups belong to Kiwi.
+    if (this.revision >= revision.fourth && feedKeysOf(command, args).length > 0) return null;
     if (flags.includes('write')) return readOnlyReplica;
     const isReader = flags.includes('readonly') || runsScript === true;
     return state.data === 'partial' && isReader ? loading : null;
@@ -86,6 +89,7 @@ export class FollowedData {
       // The address may belong to this cluster. It would delete its own data.
       const isItself = second !== '' && second === this.#host.ownStream();
       if (!isItself && following.beginResync(first)) this.#deleteAll();
+      this.#host.executor.feeds?.endStep();
     } else if (name === syncedFrame) {
       const position = { offset: Number(second), database: Number(third), replicationId: fourth };
       following.synchronized(first, position, nowMs);
@@ -164,7 +168,7 @@ export class FollowedData {
 
   #guard(): void {
     const { executor, scripts } = this.#host;
-    executor.refusalOf = this.isFollowing ? (command) => this.refusalOf(command) : null;
+    executor.refusalOf = this.isFollowing ? (command, args) => this.refusalOf(command, args) : null;
     if (scripts !== null) scripts.isReplica = this.isFollowing;
   }
 }

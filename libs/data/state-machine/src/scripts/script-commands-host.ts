@@ -1,6 +1,12 @@
 import { denialText } from '@kiwi/access-control';
-import type { AccessCheck, Denial, User } from '@kiwi/access-control';
-import { checkArity, CommandError, defaultEncodingLimits, refusalOfSize } from '@kiwi/commands';
+import type { AccessCheck, Denial, FeedPrefixOf, User } from '@kiwi/access-control';
+import {
+  checkArity,
+  CommandError,
+  defaultEncodingLimits,
+  feedKeysOf,
+  refusalOfSize,
+} from '@kiwi/commands';
 import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -8,6 +14,7 @@ import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
 import type { PinnedList, Shard } from '@kiwi/sharding';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
+import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
 import { readOnlyReplica } from './callable-commands.ts';
@@ -48,6 +55,7 @@ export interface ScriptCommandsOptions {
   readonly log: (level: number, text: string) => void;
   readonly observer: ScriptCallObserver | null;
   readonly effects: EffectRecorder | null;
+  readonly feeds: FeedRecorder | null;
   /** The user whose permissions apply to the script. Null: no restrictions. */
   readonly user: User | null;
   readonly access: AccessCheck;
@@ -104,7 +112,8 @@ export class ScriptCommandsHost implements ScriptHost {
     const command = this.#resolve(args);
     if (command === undefined) return null;
     return (
-      user === null || access.denialOf(user, command.info, args, this.#context.db.index) === null
+      user === null ||
+      access.denialOf(user, command.info, args, this.#context.db.index, this.#feedPrefixOf) === null
     );
   }
 
@@ -115,6 +124,12 @@ export class ScriptCommandsHost implements ScriptHost {
 
   log(level: number, text: string): void {
     this.#options.log(level, text);
+  }
+
+  /** Before there were feeds, their keys were like any other. */
+  get #feedPrefixOf(): FeedPrefixOf | null {
+    const { keyspace } = this.#context;
+    return keyspace.revision < revision.fourth ? null : (key) => keyspace.feeds.prefixOf(key);
   }
 
   get #isFirstRevision(): boolean {
@@ -147,7 +162,7 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReadOnly && this.#hasEffects(command)) {
       return 'ERR Write commands are not allowed from read-only scripts.';
     }
-    if (isReplica && command.isWrite) return readOnlyReplica;
+    if (isReplica && command.isWrite && feedKeysOf(info, args).length === 0) return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
     const { db, keyspace } = this.#context;
@@ -165,7 +180,7 @@ export class ScriptCommandsHost implements ScriptHost {
     const { user, access, onDenied } = this.#options;
     if (user === null) return null;
     const db = this.#context.db.index;
-    const denial = access.denialOf(user, command, args, db);
+    const denial = access.denialOf(user, command, args, db, this.#feedPrefixOf);
     if (denial === null) return access.optionDenialOf(user, command, args, db);
     onDenied(denial);
     return `ERR ACL failure in script: ${denialText(denial, user, command)}`;
@@ -199,7 +214,11 @@ export class ScriptCommandsHost implements ScriptHost {
     this.#hasWritten = true;
     const deferred = (this.#deferred ??= new DeferredReply());
     deferred.start(reply.protocol);
-    this.#handle(command, args, deferred, this.#options.effects);
+    const { effects, feeds } = this.#options;
+    feeds?.takeWork();
+    this.#handle(command, args, deferred, effects);
+    if (feeds !== null)
+      this.#context.unpaidWork = (this.#context.unpaidWork ?? 0) + feeds.takeWork();
     this.#context.keyspace.makeRoom();
     deferred.writeTo(reply);
   }
@@ -214,8 +233,10 @@ export class ScriptCommandsHost implements ScriptHost {
     try {
       command.handler(this.#context, args, reply);
       effects?.end(command, args, this.#context.db);
+      this.#options.feeds?.commandEnded(true);
     } catch (error) {
       effects?.failed();
+      this.#options.feeds?.commandEnded(!(error instanceof CommandError));
       if (!(error instanceof CommandError)) throw error;
       reply.error(error.message);
     }

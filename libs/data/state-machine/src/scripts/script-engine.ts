@@ -8,6 +8,7 @@ import { ScriptVm, sha1 } from '@kiwi/scripting';
 import type { ScriptCall, WasmModule } from '@kiwi/scripting';
 import type { Shard } from '@kiwi/sharding';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
+import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { commandPaused } from '../executor.ts';
 import { ScriptWork } from '../script-work.ts';
 import type { Publication } from '../sessions/transaction.ts';
@@ -74,6 +75,9 @@ export class ScriptEngine {
   onDenied: (denial: Denial) => void = () => undefined;
   /** Records the effects of the commands that scripts call. Null while nobody follows. */
   effects: EffectRecorder | null = null;
+  /** Null while there is no feed. */
+  feeds: FeedRecorder | null = null;
+  readonly shard: Shard | null;
   /** Whether the running command is logged, so that every node runs it. */
   isLogged: () => boolean = () => true;
   /** Whether a call that is not logged could be logged instead, if it takes long. */
@@ -98,6 +102,7 @@ export class ScriptEngine {
 
   constructor(options: ScriptEngineOptions) {
     this.#options = options;
+    this.shard = options.shard ?? null;
     this.#callable = new CallableCommands(options.commands);
     this.#access = new AccessCheck(options.commands);
     this.commands = [...scriptCommands(this), ...functionCommands(this)];
@@ -248,7 +253,7 @@ export class ScriptEngine {
     const host = new ScriptCommandsHost({
       context,
       commands: this.#callable,
-      shard: this.#options.shard ?? null,
+      shard: this.shard,
       pinned: this.pinned.list,
       isReadOnly: writesNothing,
       isMemoryFull,
@@ -257,6 +262,7 @@ export class ScriptEngine {
       publish: this.#publish,
       log: this.#options.onLog ?? ignore,
       effects: this.effects,
+      feeds: this.feeds,
       user: this.#user,
       access: this.#access,
       onDenied: this.#deny,

@@ -55,10 +55,15 @@ export class TimedWaiters {
     this.#nextMs = Infinity;
     for (const [waiter, timer] of this.#timers) {
       if (timer.notBeforeMs <= nowMs) {
-        timer.notBeforeMs = timer.dueTime(this.#keyspace.databases[waiter.db] as Database, nowMs);
+        timer.notBeforeMs = timer.dueTime(this.#databaseOf(waiter), nowMs);
         if (timer.notBeforeMs <= nowMs) yield waiter;
       }
       if (this.#timers.has(waiter)) this.#nextMs = Math.min(this.#nextMs, timer.notBeforeMs);
     }
+  }
+
+  #databaseOf({ db, keys: [key = ''] }: Waiter): Database {
+    const { feeds, databases } = this.#keyspace;
+    return feeds.database.has(key) ? feeds.database : (databases[db] as Database);
   }
 }

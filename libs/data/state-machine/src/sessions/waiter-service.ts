@@ -1,5 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
-import { typeOf } from '@kiwi/keyspace';
+import { isFeedKey, revision, typeOf } from '@kiwi/keyspace';
 import type { Keyspace, ValueType } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { EnabledFeatures } from '../enabled-features.ts';
@@ -209,7 +209,15 @@ export class WaiterService {
   }
 
   #typeAt({ db, key }: ReadyKey): ValueType | null {
-    const value = this.#host.keyspace.databases[db]?.peek(key);
+    const { keyspace } = this.#host;
+    // A command that waits for a feed runs again even if that is dropped, and gets its error.
+    if (
+      isFeedKey(key) &&
+      keyspace.revision >= revision.fourth &&
+      keyspace.databases[db]?.has(key) !== true
+    )
+      return 'stream';
+    const value = keyspace.databases[db]?.peek(key);
     return value === undefined ? null : typeOf(value);
   }
 }

@@ -77,6 +77,11 @@ export function refusalInShard(
   return 'ERR Script attempted to access a non local key in a cluster node. Pass a key to the script, and give all its keys the same {hash tag}';
 }
 
+/** The part that a shard has of a feed in a database. Null if it has all keys of that database. */
+export function feedPartOf(shard: Shard | null, pinned: PinnedList, db: number): number | null {
+  return shard === null || shard.count === 1 || pinned.includes(db) ? null : shard.index;
+}
+
 /** Only a hash tag before the `*` fixes the slot. */
 function slotOfPattern(pattern: string): number {
   return /^[^{*]*\{[^}*]+\}/.test(pattern) ? keySlot(pattern) : severalSlots;

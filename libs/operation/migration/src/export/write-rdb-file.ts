@@ -2,7 +2,7 @@ import { open, rename, rm } from 'node:fs/promises';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { operationError } from '@kiwi/kernel';
-import { LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
+import { databaseCount, LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
 import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
 import { Pace } from './pace.ts';
@@ -103,7 +103,9 @@ async function writeKeys(
   };
   for await (const batch of batches) {
     for (const stored of batch) {
-      const { value } = stored;
+      const { database, value } = stored;
+      // The records of feeds are in a database that Redis does not have.
+      if (database >= databaseCount) continue;
       if (value instanceof LargeValue) await writeLarge(stored, value);
       else write(stored, value);
     }

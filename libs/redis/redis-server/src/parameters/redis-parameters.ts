@@ -1,3 +1,4 @@
+import { parseMemoryValue } from '@kiwi/commands';
 import { configNameOf, declaredSettings, runningNameOf } from '@kiwi/cluster-config';
 import type { Setting } from '@kiwi/cluster-config';
 import { defaultEncodingLimits } from '@kiwi/commands';
@@ -10,7 +11,6 @@ import {
   oneOf,
   orUnlimited,
   outputBufferLimit,
-  parseMemoryValue,
   percentiles,
   textOf,
   yesOrNo,

@@ -66,7 +66,12 @@ export class Admission {
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
     if (command.noMulti && transactions.isOpen) return notInTransaction;
     if (!access.isFree) {
-      const refusal = access.refusalOf(command, args);
+      // With shards, only the process that runs a command knows its feeds.
+      const refusal = access.refusalOf(
+        command,
+        args,
+        session.router === null ? access.feedPrefixOf : 'later',
+      );
       if (refusal !== null) return refusal;
     }
     if (subscriptions.isExclusive && command.session?.inSubscribedMode !== true) {
@@ -102,6 +107,10 @@ export class Admission {
     const session = this.#session;
     const { context } = session;
     if (session.isMonitor) return monitorError;
+    if (!session.access.isFree && session.router !== null && command.info.group === 'stream') {
+      const denial = session.access.refusalOf(command, args);
+      if (denial !== null) return denial;
+    }
     const moved = session.mode === 'redirect' ? redirectionOf(session, command, args) : null;
     if (moved !== null) return moved;
     if (!context.node.isMember) return notAMember;
@@ -110,7 +119,7 @@ export class Admission {
       // Another member may have confirmed a takeover already, so apply decides about a write.
       const isForApply =
         command.write && !session.transactions.isOpen && context.node.members.length > 1;
-      const refusal = isForApply ? null : executor.refusalOf(command.data);
+      const refusal = isForApply ? null : executor.refusalOf(command.data, args);
       if (refusal !== null) return refusal;
     }
     if (context.keyspace.revision < newestRevision && command.data !== null) {

@@ -129,7 +129,8 @@ export class CommandDispatcher {
     const logged = session.access.isFree ? null : loggedCallOf(session, command, args);
     if (ticket !== null) session.guest?.writeOnce(ticket, [logged?.args ?? args]);
     else if (logged !== null) this.#submit(logged, command.write);
-    else if (command.mayBlock(args)) this.#block(command, args);
+    else if (command.mayBlock(args) && !this.#needsNoWait(command, args))
+      this.#block(command, args);
     else if (command.write) this.#writeOrRead(command, args);
     else if (command.data !== null) this.#read(command.data, args);
   }
@@ -165,6 +166,11 @@ export class CommandDispatcher {
       return;
     }
     session.answer(() => executeSessionCommand(session, command, args));
+  }
+
+  /** A reader that is behind costs no log entry. */
+  #needsNoWait({ data }: RegisteredCommand, args: readonly string[]): boolean {
+    return data?.needsNoWait?.(this.#session.context.keyspace, args) === true;
   }
 
   /** Submits a command that may wait. */

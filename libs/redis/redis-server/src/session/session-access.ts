@@ -1,5 +1,6 @@
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
-import type { Denial, User } from '@kiwi/access-control';
+import type { Denial, FeedPrefixOf, User } from '@kiwi/access-control';
+import { feedKeysOf } from '@kiwi/commands';
 import { clientLine } from './client-line.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
@@ -16,6 +17,8 @@ export class SessionAccess {
   #isProvisional = false;
   /** The password of a login that the node has accepted before it had caught up. */
   #unconfirmedPassword: string | null = null;
+
+  readonly feedPrefixOf: FeedPrefixOf = (key) => this.#session.context.keyspace.feeds.prefixOf(key);
 
   constructor(session: Session) {
     this.#session = session;
@@ -85,11 +88,15 @@ export class SessionAccess {
   }
 
   /** Why the user may not make this call, as an error line. Null if it is allowed. */
-  refusalOf(command: RegisteredCommand, args: readonly string[]): string | null {
+  refusalOf(
+    command: RegisteredCommand,
+    args: readonly string[],
+    feeds: FeedPrefixOf | 'later' = this.feedPrefixOf,
+  ): string | null {
     const { check } = this.#session.context.access;
     const { transactions, db: selected } = this.#session;
     const db = transactions.queued?.databaseAfter(selected) ?? selected;
-    const denial = check.denialOf(this.#user, command.info, args, db);
+    const denial = check.denialOf(this.#user, command.info, args, db, feeds);
     if (denial === null) return check.optionDenialOf(this.#user, command.info, args, db);
     this.#denied(denial);
     return `NOPERM ${denialText(denial, this.#user, command.info)}`;
@@ -101,7 +108,8 @@ export class SessionAccess {
     args: readonly string[],
     db: number,
   ): string | null {
-    const denial = this.#session.context.access.check.denialOf(this.#user, info, args, db);
+    const { check } = this.#session.context.access;
+    const denial = check.denialOf(this.#user, info, args, db, this.feedPrefixOf);
     if (denial === null) return null;
     this.#denied(denial, true);
     return `NOPERM ${denialTextInTransaction(denial)}`;
@@ -155,7 +163,10 @@ export class SessionAccess {
     const session = this.#session;
     if (session.blocked === null || session.closed) return;
     const { command, args } = session.blocked;
-    const refusal = this.refusalOf(command, args);
+    // This process may not know the feed of a command that waits in another one.
+    const { feeds } = session.context.keyspace;
+    const isKnown = feedKeysOf(command.info, args).every((key) => feeds.prefixOf(key) !== null);
+    const refusal = this.refusalOf(command, args, isKnown ? this.feedPrefixOf : 'later');
     if (refusal === null) return;
     session.endBlock((reply) => {
       const { failedCalls } = command.timing;

@@ -1,3 +1,4 @@
+import type { FeedId } from '@kiwi/keyspace';
 import { decodePositions, splitStamp, subscriptionKinds } from '@kiwi/redis-server';
 import type { Publisher, Session } from '@kiwi/redis-server';
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
@@ -33,6 +34,8 @@ export class SessionChannels implements ChannelOwner {
   stateVersion = 0;
   /** The shard whose guest watches keys for the client, or null. */
   watchingShard: number | null = null;
+  /** Hears of a new record of a feed, or with null that a shard must be asked again. */
+  onFeedNews: ((id: FeedId | null) => void) | null = null;
   readonly #session: Session;
   readonly #channels: ShardChannel[] = [];
   readonly #paused = new Set<ShardChannel>();
@@ -178,6 +181,7 @@ export class SessionChannels implements ChannelOwner {
     const { subscriptions } = session;
     const [kind, content] = [notice[0], notice.slice(1)];
     if (kind === guestNotice.invalidation) this.#invalidate(JSON.parse(content) as string[] | null);
+    else if (kind === guestNotice.feedNews) this.onFeedNews?.(JSON.parse(content) as FeedId | null);
     else if (kind === guestNotice.published) this.publisher.adopt(content);
     else if (!this.isDistant(shard)) return;
     else if (kind === guestNotice.stampedMessage) {
@@ -209,6 +213,7 @@ export class SessionChannels implements ChannelOwner {
   }
 
   guestLost(shard: number): void {
+    this.onFeedNews?.(null);
     if (this.isDistant(shard)) this.#session.subscriptions.memberChanged(shard);
     if (this.#session.tracking !== null) this.#invalidate(null);
   }

@@ -6,7 +6,8 @@ import { describedUser } from '@kiwi/state-machine';
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `info`, `introduce`, `fence` and `putBack` have a reply.
+ * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `putBack` and `feedPage` have a
+ * reply.
  */
 export const guestRequest = {
   /** `GuestState` as JSON. */
@@ -40,6 +41,10 @@ export const guestRequest = {
   pop: '@pop',
   /** The name of a pop whose reply was lost. Answers when its elements are back. */
   putBack: '@putBack',
+  /** A call of `feedPage` as JSON, and then the client's command, for the check of its user. */
+  feedPage: '@feedPage',
+  /** Names of feeds, each with an id. One `guestNotice.feedNews` follows when any has more. */
+  feedNews: '@feedNews',
 } as const;
 
 /** What a guest takes over from the client's connection. */
@@ -84,6 +89,8 @@ export const guestNotice = {
   published: 'p',
   /** A route, and the position up to which none of its messages follow any more. */
   reached: 'r',
+  /** The id of a feed's newest record as JSON. It is null if the feed is gone. */
+  feedNews: 'f',
 } as const;
 
 export function encodeNotice(kind: string, content = ''): string {

@@ -6,6 +6,7 @@ import type { ShardStream } from '@kiwi/sharding';
 import { fenceArguments, onceArguments, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence, Ticket } from '@kiwi/state-machine';
 import { GuestConnection, GuestForwarder } from './guest-connection.ts';
+import { GuestFeeds } from './guest-feeds.ts';
 import { GuestMessages } from './guest-messages.ts';
 import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
 import type { GuestState } from './guest-protocol.ts';
@@ -22,6 +23,7 @@ export class GuestSession implements Guest {
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
   #serialBefore = Infinity;
   #reportsWaits = false;
+  #feeds: GuestFeeds | null = null;
   /** The watchers of the transactions that were submitted with a ticket and have no reply yet. */
   readonly #watchers: number[] = [];
 
@@ -29,7 +31,10 @@ export class GuestSession implements Guest {
     this.#stream = stream;
     this.#connection = new GuestConnection(stream, context.clock, {
       endRequested: () => this.dismiss(),
-      closed: onClosed,
+      closed: () => {
+        this.#feeds?.stopListening();
+        onClosed();
+      },
     });
     this.session = new Session(context, this.#connection, { guest: this });
     this.messages = new GuestMessages(this.session);
@@ -110,6 +115,12 @@ export class GuestSession implements Guest {
         return true;
       case guestRequest.putBack:
         session.context.coordinator.handOvers.putBackFor(session, first);
+        return true;
+      case guestRequest.feedPage:
+        (this.#feeds ??= new GuestFeeds(session)).page(JSON.parse(first) as string[], rest);
+        return true;
+      case guestRequest.feedNews:
+        (this.#feeds ??= new GuestFeeds(session)).listen([first, ...rest]);
         return true;
       default:
         return false;

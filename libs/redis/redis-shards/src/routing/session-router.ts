@@ -25,13 +25,14 @@
  * in this same process, and so do further ones while replies are outstanding. A single command, a
  * blocking command and a client with tracking take no detour.
  */
+import { feedKeysOf } from '@kiwi/commands';
 import type { Divisible } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import { encodedReply, movedTo, ownFrame, shardOfRoute } from '@kiwi/redis-server';
 import type { Placement, RegisteredCommand, Router, Session } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
-import { allShards, shardOfSlot } from '@kiwi/sharding';
+import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import {
   isPinnedCall,
   noSlot,
@@ -52,6 +53,7 @@ import type { ShardNetwork } from '../shard-network.ts';
 import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts';
 import type { ClusterFigures } from '../totals/cluster-figures.ts';
 import { unblockDistant } from '../totals/question.ts';
+import { placeOfFeeds } from './feed-route.ts';
 import {
   crossSlot,
   crossSlotInTransaction,
@@ -146,6 +148,8 @@ export class SessionRouter implements Router {
     if (pinned !== null) return pinned;
     const { info } = command;
     if (info.keys.length === 0) return this.#routeWithoutKeys(command, args);
+    const feedKeys = feedKeysOf(info, args);
+    if (feedKeys.length > 0) return this.#routeOfFeeds(command, feedKeys);
     const slot = slotOfCall(info, args);
     if (slot === severalSlots && info.division !== undefined) {
       return this.#routeOfBatch(info.division, { command, args });
@@ -153,8 +157,18 @@ export class SessionRouter implements Router {
     return this.#routeOfCall(command, slot);
   }
 
-  #routeOfCall({ blocking }: RegisteredCommand, slot: number): Route {
-    const route = this.routeOfSlot(slot, !blocking);
+  #routeOfFeeds(command: RegisteredCommand, keys: readonly string[]): Route {
+    const { transactions, isMonitor } = this.#session;
+    const place = placeOfFeeds(command.info.name, keys, this.network.count, transactions.isOpen);
+    if (typeof place === 'string') return place;
+    if (isMonitor) return this.whenAnswered(here);
+    if (place === spanning) return this.whenAnswered(spanning);
+    const { first } = slotsOf({ index: place, count: this.network.count });
+    return this.#routeOfCall(command, first, true);
+  }
+
+  #routeOfCall({ blocking }: RegisteredCommand, slot: number, isPinned?: boolean): Route {
+    const route = this.routeOfSlot(slot, !blocking, isPinned);
     // A command that waits for a key must not have earlier ones waiting behind it.
     return blocking && route !== here ? this.whenAnswered(route) : route;
   }
@@ -198,16 +212,19 @@ export class SessionRouter implements Router {
     return divided;
   }
 
-  /** @param mayDetour whether a guest in this process may run it in the client's place */
-  routeOfSlot(slot: number, mayDetour: boolean): Route {
+  /**
+   * @param mayDetour whether a guest in this process may run it in the client's place
+   * @param isPinned whether the keys are not where a cluster client expects them
+   */
+  routeOfSlot(slot: number, mayDetour: boolean, isPinned = slot === pinnedSlot): Route {
     if (slot === severalSlots) return crossSlot;
     const session = this.#session;
     const { index, isServing } = this.network;
     const shard = this.shardOf(slot);
-    this.isPlacedAsPinned = slot === pinnedSlot;
+    this.isPlacedAsPinned = isPinned;
     if (shard !== index || !isServing) {
       this.#detoursLeft = detours;
-      if (slot === noSlot || slot === pinnedSlot || !this.redirects) return shard;
+      if (slot === noSlot || isPinned || !this.redirects) return shard;
       this.#detoursLeft = 0;
       return movedTo(session, this.network.map, slot);
     }

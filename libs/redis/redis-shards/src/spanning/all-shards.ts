@@ -2,8 +2,8 @@ import { sumOf } from '@kiwi/kernel';
 import { slotOfScanCursor } from '@kiwi/keyspace';
 import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import { isError } from '../replies.ts';
-import { askAll, numberOf, runHere } from './spanning-call.ts';
-import type { SpanningCommand } from './spanning-call.ts';
+import { askAll, numberOf, runHere } from '../spanning-call.ts';
+import type { SpanningCommand } from '../spanning-call.ts';
 
 function joinArrays(arrays: readonly string[]): string {
   const items = arrays.map((array) => array.slice(array.indexOf('\n') + 1));
@@ -65,7 +65,8 @@ export const scan: SpanningCommand = async ({ router, args }) => {
 };
 
 /** A shard has what the command asks for already, from another client or an earlier attempt. */
-const doneBefore = /^-ERR (?:Library .*(?:already exists|not found)|Background .* in progress)/;
+const doneBefore =
+  /^-ERR (?:Library .*(?:already exists|not found)|Background .* in progress|There is no feed)/;
 
 /** Each shard makes the change in its own log. So it is not atomic, and may succeed in part. */
 export const changeAll: SpanningCommand = async (call) => {

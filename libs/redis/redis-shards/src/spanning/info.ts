@@ -4,8 +4,8 @@ import { allShards } from '@kiwi/sharding';
 import { guestRequest } from '../guest/guest-protocol.ts';
 import { isError } from '../replies.ts';
 import { figuresOf, hasTotals, withTotals } from '../totals/info-totals.ts';
-import { runHere, unlessLate } from './spanning-call.ts';
-import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
+import { runHere, unlessLate } from '../spanning-call.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 const keyspaceSection = /# Keyspace\r\n(?:.+\r\n)*/;
 const databaseLines = /^db(\d+):keys=(\d+),expires=(\d+),avg_ttl=(\d+)(?:,subexpiry=(\d+))?/gm;

@@ -1,8 +1,8 @@
 import type { SubscriptionKind } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { guestRequest } from '../guest/guest-protocol.ts';
-import { runHere, unlessLate } from './spanning-call.ts';
-import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
+import { runHere, unlessLate } from '../spanning-call.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 /** CLIENT TRACKING and MONITOR. */
 export const listen: SpanningCommand = async (call) => {

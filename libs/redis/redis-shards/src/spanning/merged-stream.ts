@@ -5,7 +5,7 @@ import { sendSignsOfLife } from '@kiwi/redis-server';
 import type { Shards } from '@kiwi/redis-server';
 import { allShards } from '@kiwi/sharding';
 import { rdbEndBytes, ShardFeed } from './shard-feed.ts';
-import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 /** A checksum of zero means that there is none. */
 const rdbEnd = Buffer.alloc(rdbEndBytes).fill(0xff, 0, 1);

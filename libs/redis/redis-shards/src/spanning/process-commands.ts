@@ -16,8 +16,8 @@ import { isError } from '../replies.ts';
 import { slowCallIn, slowRowsOf } from '../totals/answer-question.ts';
 import { askProcesses } from '../totals/question.ts';
 import type { Answers, Topic } from '../totals/question.ts';
-import { numberOf, runHere } from './spanning-call.ts';
-import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
+import { numberOf, runHere } from '../spanning-call.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 export const clientList = allowingGaps('CLIENT LIST', async (call) => {
   const own = runHere(call);

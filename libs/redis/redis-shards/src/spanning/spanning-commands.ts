@@ -1,4 +1,6 @@
-import type { RegisteredCommand, Session } from '@kiwi/redis-server';
+import { feedKeysOf } from '@kiwi/commands';
+import type { RegisteredCommand, Session, UnblockReason } from '@kiwi/redis-server';
+import { createFeed, feedInfo, wholeFeedCommands } from '../feeds/whole-feeds.ts';
 import {
   changeAll,
   changeUsers,
@@ -15,7 +17,7 @@ import { info } from './info.ts';
 import { listen, subscribe, unsubscribe } from './listening.ts';
 import { sendMergedStream } from './merged-stream.ts';
 import { clientKill, clientList, resetAll, slowCalls, slowCount } from './process-commands.ts';
-import type { SpanningCall, SpanningCommand } from './spanning-call.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 const table = (commands: Record<string, SpanningCommand>) => new Map(Object.entries(commands));
 
@@ -25,6 +27,9 @@ const always = table({
   'acl|setuser': changeUsers,
   'client|tracking': listen,
   'config|set': configSet,
+  'feed|create': createFeed,
+  'feed|drop': changeAll,
+  'feed|info': feedInfo,
   monitor: listen,
   psubscribe: subscribe('pattern'),
   punsubscribe: unsubscribe('pattern'),
@@ -35,6 +40,8 @@ const always = table({
   sunsubscribe: unsubscribe('shard'),
   swapdb: changeAll,
   unsubscribe: unsubscribe('channel'),
+  // These come here only with the key of a whole feed.
+  ...wholeFeedCommands,
 });
 
 /** Cluster clients send these to every shard themselves, and combine the replies. */
@@ -87,10 +94,21 @@ export function runSpanning(
   const { name } = command.info;
   const run = spanningCommandOf(name, false) as SpanningCommand;
   session.flush();
-  const written = run({ session, router, command, args }).then(
-    (reply) => () => session.reply.raw(reply),
+  const ending: SpanningCall['ending'] = { reason: null, onEnd: null };
+  const written = run({ session, router, command, args, ending }).then(
+    (reply) => () => {
+      session.reply.raw(reply);
+      // No shard tracks a whole feed, so a client must not cache what it has read of one.
+      const feeds = feedKeysOf(command.info, args);
+      if (feeds.length > 0) session.tracking?.invalidate(feeds);
+    },
     (error: Error) => () => session.reply.error(`ERR ${error.message}`),
   );
-  const unblock = name.startsWith('wait') ? () => router.channels.replaceGuests() : null;
-  session.replyLater(written, { unblock });
+  const unblock = (reason: UnblockReason) => {
+    ending.reason = reason;
+    ending.onEnd?.();
+    if (name.startsWith('wait')) router.channels.replaceGuests();
+  };
+  const mayWait = name.startsWith('wait') || command.mayBlock(args);
+  session.replyLater(written, { unblock: mayWait ? unblock : null });
 }

@@ -4,9 +4,10 @@ import { revision } from '@kiwi/keyspace';
 import type { Database, Keyspace } from '@kiwi/keyspace';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, noSuchKey, syntaxError } from '../../table/command-error.ts';
-import { oneKey, streamCommand } from '../../table/definition.ts';
+import { oneKey } from '../../table/definition.ts';
 import { idArgument } from '../id-arguments.ts';
 import { streamAt, streamForWrite } from '../stream-at.ts';
+import { streamCommand } from '../stream-command.ts';
 
 /**
  * The name that IDMPAUTO gives a message: 16 bytes that depend on its fields and values, but not on

@@ -86,14 +86,16 @@ export const aclDryRun: ServerCommand = {
   since: '7.0.0',
   summary: 'Checks whether a user may run a command, without running it.',
   run({ reply, context, db }, args) {
-    const { access, commands } = context;
+    const { access, commands, keyspace } = context;
     const [, , name = '', ...call] = args;
     const user = access.find(name);
     if (user === undefined) throw new CommandError(`ERR User '${name}' not found`);
     const command = commands.table.resolve(call);
     if (command === undefined) throw new CommandError(`ERR Command '${call[0]}' not found`);
     if (!checkArity(command, call.length)) throw new CommandError(wrongArity(command));
-    const denial = access.check.denialOf(user, command, call, db);
+    const denial = access.check.denialOf(user, command, call, db, (key) =>
+      keyspace.feeds.prefixOf(key),
+    );
     if (denial === null) reply.ok();
     else reply.bulk(detailedDenialText(denial, user, command));
   },

@@ -1,11 +1,11 @@
 import { executeSessionCommand } from '@kiwi/redis-server';
-import type { RegisteredCommand, Session, SessionCommand } from '@kiwi/redis-server';
+import type { RegisteredCommand, Session, SessionCommand, UnblockReason } from '@kiwi/redis-server';
 import { textOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
-import type { CallKind } from '../forwarding/forwarded-call.ts';
-import type { SessionChannels } from '../forwarding/session-channels.ts';
-import type { ShardNetwork } from '../shard-network.ts';
-import type { ClusterFigures } from '../totals/cluster-figures.ts';
+import type { CallKind } from './forwarding/forwarded-call.ts';
+import type { SessionChannels } from './forwarding/session-channels.ts';
+import type { ShardNetwork } from './shard-network.ts';
+import type { ClusterFigures } from './totals/cluster-figures.ts';
 
 /** How long a command that can do without a shard waits for it. */
 const patienceMs = 2_000;
@@ -21,6 +21,8 @@ export interface SpanningCall {
   };
   readonly command: RegisteredCommand;
   readonly args: readonly string[];
+  /** Tells a command that waits why it must end, and calls its listener. */
+  readonly ending: { reason: UnblockReason | null; onEnd: (() => void) | null };
 }
 
 /** Resolves with the encoded reply. */

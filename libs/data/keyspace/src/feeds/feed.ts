@@ -1,0 +1,150 @@
+import { compareStreamIds, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import type { ReadonlyStreamValue, StreamId, StreamValue } from '@kiwi/datatypes';
+import type { Database } from '../database.ts';
+import type { FeedId } from './feed-clock.ts';
+import { feedKey } from './feed-key.ts';
+
+/** The kinds of records. */
+export const feedEvents = ['set', 'del', 'expired', 'evicted', 'reset'] as const;
+
+export type FeedEvent = (typeof feedEvents)[number];
+
+/** What FEED CREATE decides. */
+export interface FeedDefinition {
+  readonly name: string;
+  readonly db: number;
+  readonly prefix: string;
+  readonly events: readonly FeedEvent[];
+  /** A record has no value if that is longer. */
+  readonly valueBytesMax: number;
+  readonly bytesMax: number;
+  /** With 0, records do not age. */
+  readonly ageMaxSeconds: number;
+}
+
+/** Whole steps that are trimmed together, so that trimming need not read their records. */
+export type FeedSegment = [firstMs: number, lastMs: number, lastSeq: number, bytes: number];
+
+export interface StoredFeed {
+  readonly definition: FeedDefinition;
+  /** See `FeedAddress`. */
+  readonly part: number | null;
+  readonly segments: readonly FeedSegment[];
+}
+
+/** A segment ends at this share of the limits, or at this size, which takes about 1 ms to trim. */
+const segmentsPerFeed = 64;
+const segmentBytesMax = 4 * 1024 * 1024;
+const exactly = { isApproximate: false, limit: 0 };
+
+/** What a record counts towards the limit of its feed. It follows from the content alone. */
+export function recordBytes(fields: readonly string[]): number {
+  let bytes = 0;
+  for (const { length } of fields) bytes += length + 2;
+  return bytes;
+}
+
+/** The records of one feed in this shard. They are a stream in the hidden database. */
+export class Feed {
+  readonly definition: FeedDefinition;
+  readonly part: number | null;
+  /** The key of its stream. */
+  readonly key: string;
+  /** The sum of {@link recordBytes}. */
+  bytes = 0;
+  readonly #database: Database;
+  #segments: FeedSegment[];
+
+  constructor(database: Database, { definition, part, segments }: StoredFeed) {
+    this.#database = database;
+    this.definition = definition;
+    this.part = part;
+    this.key = feedKey({ name: definition.name, part });
+    this.#segments = segments.map((segment) => [...segment]);
+    for (const [, , , bytes] of segments) this.bytes += bytes;
+  }
+
+  get stream(): ReadonlyStreamValue {
+    return this.#database.peek(this.key) as ReadonlyStreamValue;
+  }
+
+  /** The feed has every record after this id. It is that of the last trimmed one, or the first. */
+  get floor(): StreamId {
+    return this.stream.maxDeletedId;
+  }
+
+  /** The time at which the oldest records are too old, in Unix ms. */
+  get nextTrimMs(): number {
+    const { ageMaxSeconds } = this.definition;
+    const [first] = this.#segments;
+    return first === undefined || ageMaxSeconds === 0 ? Infinity : first[1] + ageMaxSeconds * 1000;
+  }
+
+  /** The id of the newest record, or null. It reads no disk. */
+  get newestId(): FeedId | null {
+    const last = this.#segments.at(-1);
+    return last === undefined ? null : { ms: last[1], seq: last[2] };
+  }
+
+  hasRecordsAfter(id: StreamId): boolean {
+    const { newestId } = this;
+    return newestId !== null && compareStreamIds(newestId, id) > 0;
+  }
+
+  covers(db: number, key: string): boolean {
+    return this.definition.db === db && key.startsWith(this.definition.prefix);
+  }
+
+  /** Adds a record. Call {@link endStep} after the last one of its step. */
+  append(id: FeedId, fields: readonly string[]): void {
+    this.#streamForWrite.append(id, fields, 0);
+  }
+
+  /** Completes a step that ends with this id, and keeps the feed within its size. */
+  endStep({ ms, seq }: FeedId, bytes: number): void {
+    const last = this.#segments[this.#segments.length - 1];
+    if (last === undefined || !this.#hasRoom(last, ms, bytes))
+      this.#segments.push([ms, ms, seq, bytes]);
+    else {
+      last[1] = ms;
+      last[2] = seq;
+      last[3] += bytes;
+    }
+    this.bytes += bytes;
+    while (this.bytes > this.definition.bytesMax) this.trimOldest();
+  }
+
+  trimOldest(): void {
+    const [, ms, seq, bytes] = this.#segments.shift() as FeedSegment;
+    this.bytes -= bytes;
+    this.raiseFloor({ ms, seq });
+  }
+
+  /** Removes the records up to this id. */
+  raiseFloor(floor: StreamId): void {
+    const stream = this.#streamForWrite;
+    stream.trimBefore(streamIdAfter(floor) ?? streamIdMax, exactly);
+    stream.setCounts(
+      compareStreamIds(floor, stream.lastId) > 0 ? floor : stream.lastId,
+      null,
+      floor,
+    );
+  }
+
+  stored(): StoredFeed {
+    const segments = this.#segments.map((segment): FeedSegment => [...segment]);
+    return { definition: this.definition, part: this.part, segments };
+  }
+
+  get #streamForWrite(): StreamValue {
+    return this.#database.lookupForWrite(this.key) as StreamValue;
+  }
+
+  #hasRoom(segment: FeedSegment, ms: number, bytes: number): boolean {
+    const { bytesMax, ageMaxSeconds } = this.definition;
+    return (
+      segment[3] + bytes <= Math.min(bytesMax / segmentsPerFeed, segmentBytesMax) &&
+      (ageMaxSeconds === 0 || ms - segment[0] <= (ageMaxSeconds * 1000) / segmentsPerFeed)
+    );
+  }
+}

@@ -1,0 +1,125 @@
+import { streamIdMin, StreamValue } from '@kiwi/datatypes';
+import type { Database } from '../database.ts';
+import type { KeyspaceClock } from '../keyspace-clock.ts';
+import { FeedClock } from './feed-clock.ts';
+import type { StoredFeedClock } from './feed-clock.ts';
+import { feedAddress } from './feed-key.ts';
+import { Feed } from './feed.ts';
+import type { FeedDefinition, StoredFeed } from './feed.ts';
+
+/** The feeds without their streams, which are keys. */
+export interface StoredFeeds {
+  readonly clock: StoredFeedClock;
+  readonly feeds: readonly StoredFeed[];
+}
+
+/** The change feeds, part of the replicated state. The state machine writes their records. */
+export class Feeds {
+  /** Holds the streams. Clients cannot select it. */
+  readonly database: Database;
+  readonly clock: FeedClock;
+  /** In the order of their creation. */
+  list: readonly Feed[] = [];
+  /** The part that this shard has of a feed in a database. Null if it has the whole feed. */
+  partOf: (db: number) => number | null = () => null;
+  /** Called when the list has changed. */
+  onChanged: () => void = () => undefined;
+  readonly #databases: readonly Database[];
+  /** Those on this node who wait for news of a feed, by its name. */
+  readonly #listeners = new Map<string, Set<() => void>>();
+
+  /** @param databases those of the clients */
+  constructor(database: Database, databases: readonly Database[], clock: KeyspaceClock) {
+    this.database = database;
+    this.#databases = databases;
+    this.clock = new FeedClock(clock);
+  }
+
+  find(name: string): Feed | undefined {
+    return this.list.find(({ definition }) => definition.name === name);
+  }
+
+  /** The prefix of the feed that a key names, or null if there is no such feed. */
+  prefixOf(key: string): string | null {
+    return this.find(feedAddress(key).name)?.definition.prefix ?? null;
+  }
+
+  /**
+   * The name must be new.
+   * @param groups the names of groups, which begin below the floor
+   */
+  create(definition: FeedDefinition, groups: readonly string[] = []): void {
+    const part = this.partOf(definition.db);
+    const feed = new Feed(this.database, { definition, part, segments: [] });
+    const stream = new StreamValue();
+    for (const name of groups) stream.createGroup(name, streamIdMin, null);
+    this.database.put(feed.key, stream);
+    this.clock.catchUp();
+    feed.raiseFloor(this.clock.position);
+    this.#replaceList([...this.list, feed]);
+  }
+
+  drop(feed: Feed): void {
+    this.database.delete(feed.key);
+    this.#replaceList(this.list.filter((one) => one !== feed));
+    this.changed(feed);
+  }
+
+  /** Wakes those who wait for a feed, or watch or track its key. */
+  changed({ definition: { db, name }, key }: Feed): void {
+    this.#databases[db]?.signal(key);
+    if (this.#listeners.size > 0) this.#tell(name);
+  }
+
+  /**
+   * Calls the listener once, at the next change of a feed. It must not access the keyspace.
+   * @returns a function that cancels it
+   */
+  listen(name: string, listener: () => void): () => void {
+    const listeners = this.#listeners.get(name) ?? new Set();
+    this.#listeners.set(name, listeners.add(listener));
+    return () => {
+      listeners.delete(listener);
+      const isUnused = listeners.size === 0 && this.#listeners.get(name) === listeners;
+      if (isUnused) this.#listeners.delete(name);
+    };
+  }
+
+  /** The time at which a feed has records that are too old, in Unix ms. */
+  get nextTrimMs(): number {
+    return this.list.reduce((ms, { nextTrimMs }) => Math.min(ms, nextTrimMs), Infinity);
+  }
+
+  /** Trims a bounded number of the records that are too old. */
+  trim(nowMs: number): void {
+    for (const feed of this.list) {
+      if (feed.nextTrimMs > nowMs) continue;
+      feed.trimOldest();
+      this.changed(feed);
+    }
+  }
+
+  /** Null if there has never been a feed. */
+  stored(): StoredFeeds | null {
+    if (!this.clock.hasRun && this.list.length === 0) return null;
+    return { clock: this.clock.stored(), feeds: this.list.map((feed) => feed.stored()) };
+  }
+
+  /** The streams must be in the database already. */
+  replaceWith(stored: StoredFeeds | null): void {
+    this.clock.replaceWith(stored?.clock ?? [0, 0]);
+    this.#replaceList(stored?.feeds.map((feed) => new Feed(this.database, feed)) ?? []);
+    for (const name of [...this.#listeners.keys()]) this.#tell(name);
+  }
+
+  #replaceList(list: readonly Feed[]): void {
+    this.list = list;
+    this.onChanged();
+  }
+
+  #tell(name: string): void {
+    const listeners = this.#listeners.get(name) ?? [];
+    this.#listeners.delete(name);
+    for (const listener of listeners) listener();
+  }
+}

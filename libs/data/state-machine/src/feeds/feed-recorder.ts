@@ -1,0 +1,194 @@
+import { feedValueOf } from '@kiwi/commands';
+import { recordBytes } from '@kiwi/keyspace';
+import type { ChangeListener, Database, Feed, FeedEvent, FeedId, Keyspace } from '@kiwi/keyspace';
+
+interface ChangedKey {
+  readonly db: number;
+  readonly key: string;
+  /** Whether the key has its record already. */
+  readonly hasExpired?: true;
+}
+
+interface Change extends ChangedKey {
+  readonly event: FeedEvent;
+}
+
+/** Repeated keys are removed when this many have gathered. */
+const keysBeforeSorting = 1024;
+/** What a script pays for a record, and for the value that it may have. */
+const workPerRecord = 100;
+const valueBytesPerWork = 16;
+
+/**
+ * Writes the records of all feeds. It gathers the keys that a step changes, and reads their values
+ * when the step has ended. The `Executor` decides where that is.
+ */
+export class FeedRecorder implements ChangeListener {
+  readonly #keyspace: Keyspace;
+  #changed: ChangedKey[] = [];
+  #changedMax = keysBeforeSorting;
+  /** The collections that the running command may change in place. */
+  #opened: ChangedKey[] = [];
+  /** The databases whose keys the step has replaced. */
+  #reset: number[] = [];
+  #unpaidWork = 0;
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
+
+  keyChanged(db: number, key: string): void {
+    if (this.#isCovered(db, key)) this.#add({ db, key });
+  }
+
+  keyOpened(db: number, key: string): void {
+    if (this.#isCovered(db, key)) this.#opened.push({ db, key });
+  }
+
+  /** An expiry is a step of its own, and comes before the step that finds the key overdue. */
+  keyWillExpire(db: number, key: string): void {
+    if (!this.#isCovered(db, key)) return;
+    if (this.#changed.length > 0) this.#add({ db, key, hasExpired: true });
+    this.#asStored(() => this.#writeStep([{ db, key, event: 'expired' }]));
+  }
+
+  keysReplaced(db: number): void {
+    this.commandEnded(true);
+    this.#changed = this.#changed.filter((one) => one.db !== db);
+    if (!this.#reset.includes(db)) this.#reset.push(db);
+  }
+
+  /** A command that fails or waits has not changed the collections that it has opened. */
+  commandEnded(hasRun: boolean): void {
+    if (this.#opened.length === 0) return;
+    if (hasRun) for (const opened of this.#opened) this.#add(opened);
+    this.#opened = [];
+  }
+
+  /** The work for the records since the last call, in the units of scripts. */
+  takeWork(): number {
+    const work = this.#unpaidWork;
+    this.#unpaidWork = 0;
+    return work;
+  }
+
+  /** @param absent the event of a key that is gone */
+  endStep(absent: FeedEvent = 'del'): void {
+    if (this.#changed.length + this.#reset.length === 0) return;
+    this.#asStored(() => this.#writeStep(this.#takeChanges(absent), true));
+  }
+
+  /** Ends the expiry of fields, in which each hash is a step. */
+  endExpiry(): void {
+    this.#asStored(() => {
+      for (const change of this.#takeChanges('del')) this.#writeStep([change], true);
+    });
+  }
+
+  /** Forgets a step that will not end. */
+  clear(): void {
+    [this.#changed, this.#opened, this.#reset] = [[], [], []];
+    this.#changedMax = keysBeforeSorting;
+  }
+
+  #isCovered(db: number, key: string): boolean {
+    let isCovered = false;
+    for (const feed of this.#keyspace.feeds.list) {
+      if (!feed.covers(db, key)) continue;
+      this.#unpaidWork +=
+        workPerRecord + Math.floor(feed.definition.valueBytesMax / valueBytesPerWork);
+      isCovered = true;
+    }
+    return isCovered;
+  }
+
+  #add(changed: ChangedKey): void {
+    if (this.#changed.push(changed) < this.#changedMax) return;
+    this.#changed = distinct(this.#changed);
+    this.#changedMax = keysBeforeSorting + 2 * this.#changed.length;
+  }
+
+  #takeChanges(absent: FeedEvent): Change[] {
+    const changes = this.#reset.map((db): Change => ({ db, key: '', event: 'reset' }));
+    for (const { db, key, hasExpired } of distinct(this.#changed)) {
+      if (hasExpired === true) continue;
+      changes.push({ db, key, event: this.#database(db).has(key) ? 'set' : absent });
+    }
+    this.#changed = [];
+    this.#changedMax = keysBeforeSorting;
+    if (this.#reset.length > 0) this.#reset = [];
+    return changes;
+  }
+
+  /** Records show overdue keys and fields, because each gets a record when it is deleted. */
+  #asStored(action: () => void): void {
+    const { clock } = this.#keyspace;
+    const { keepsExpired } = clock;
+    clock.keepsExpired = true;
+    action();
+    clock.keepsExpired = keepsExpired;
+  }
+
+  /** @param mayMakeRoom whether no command holds a collection for writing */
+  #writeStep(changes: readonly Change[], mayMakeRoom = false): void {
+    const { feeds } = this.#keyspace;
+    for (const feed of feeds.list) {
+      let rest = 0;
+      for (const change of changes) if (isFor(feed, change)) rest++;
+      if (rest === 0) continue;
+      let bytes = 0;
+      for (const change of changes) {
+        if (!isFor(feed, change)) continue;
+        const id: FeedId = feeds.clock.nextId(feed.part ?? 0);
+        rest--;
+        // A step that exceeds the feed is trimmed as a whole, so its other records are never seen.
+        if (bytes <= feed.definition.bytesMax) {
+          const fields = this.#fieldsOf(feed, change, rest);
+          feed.append(id, fields);
+          bytes += recordBytes(fields);
+        }
+        if (rest === 0) feed.endStep(id, bytes);
+        else if (mayMakeRoom) this.#keyspace.makeRoom();
+      }
+      feeds.clock.endStep();
+      feeds.changed(feed);
+    }
+  }
+
+  #fieldsOf({ definition }: Feed, { db, key, event }: Change, rest: number): string[] {
+    const fields = event === 'reset' ? ['op', event] : ['op', event, 'key', key];
+    const database = this.#database(db);
+    const type = event === 'set' || event === 'expired' ? database.typeOf(key) : undefined;
+    if (type !== undefined) {
+      fields.push('type', type);
+      const deadlineMs = database.deadline(key);
+      if (deadlineMs !== null) fields.push('deadline', String(deadlineMs));
+      const value = feedValueOf(database, key, type, definition.valueBytesMax);
+      if (value !== null) fields.push('value', value);
+    }
+    fields.push('rest', String(rest));
+    return fields;
+  }
+
+  #database(db: number): Database {
+    return this.#keyspace.databases[db] as Database;
+  }
+}
+
+function isFor(feed: Feed, { db, key, event }: Change): boolean {
+  const { definition } = feed;
+  const isCovered = event === 'reset' ? definition.db === db : feed.covers(db, key);
+  return isCovered && definition.events.includes(event);
+}
+
+function compare(a: ChangedKey, b: ChangedKey): number {
+  return a.db - b.db || (a.key === b.key ? 0 : a.key < b.key ? -1 : 1);
+}
+
+/** Sorts the keys, and keeps the last mention of each. */
+function distinct(keys: ChangedKey[]): ChangedKey[] {
+  if (keys.length < 2) return keys;
+  return keys
+    .sort(compare)
+    .filter((one, i) => i === keys.length - 1 || compare(one, keys[i + 1] as ChangedKey) !== 0);
+}

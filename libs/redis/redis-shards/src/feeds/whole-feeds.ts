@@ -1,0 +1,187 @@
+import { CommandError, feedRangeOf, feedReadOf, writeFeedInfo } from '@kiwi/commands';
+import type { FeedRange, PageRecord } from '@kiwi/commands';
+import { compareStreamIds, formatStreamId, streamIdMin } from '@kiwi/datatypes';
+import type { StreamId } from '@kiwi/datatypes';
+import { feedAddress } from '@kiwi/keyspace';
+import { encodedReply, unblockedError } from '@kiwi/redis-server';
+import { allShards } from '@kiwi/sharding';
+import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
+import { isError } from '../replies.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
+import { FeedParts, highestOf } from './feed-parts.ts';
+import { mergeRecords } from './merge-records.ts';
+import type { MergedRange } from './merge-records.ts';
+
+/** A member that is cut off hears of no record, so a waiting reader asks again this often. */
+const askAgainMs = 1000;
+
+/** Turns the error of a shard or of an argument into the reply. */
+function replying(run: SpanningCommand): SpanningCommand {
+  return (call) =>
+    run(call).catch((error: unknown) => {
+      if (error instanceof CommandError) return `-${error.message}\r\n`;
+      throw error;
+    });
+}
+
+/** A range whose start is an id. */
+interface Reading {
+  readonly key: string;
+  readonly feed: FeedParts;
+  range: MergedRange;
+  /** Whether the client has asked for the oldest records, whichever those are. */
+  readonly isFromFloor: boolean;
+}
+
+async function beginReading(
+  call: SpanningCall,
+  { key, after, ...rest }: FeedRange,
+): Promise<Reading> {
+  const feed = new FeedParts(call, feedAddress(key).name);
+  const isFromFloor = typeof after !== 'string' && compareStreamIds(after, streamIdMin) === 0;
+  const reading = (id: StreamId) => ({ key, feed, range: { ...rest, after: id }, isFromFloor });
+  if (after === '$') return reading((await feed.present()).position);
+  if (after !== '+') return reading(isFromFloor ? await floorOf(feed) : after);
+  const pages = await feed.pages({ after: streamIdMin, count: 1, isReverse: true });
+  const newest = highestOf(pages.flatMap(({ records }) => records.map(({ id }) => id)));
+  const before = { ms: newest.ms, seq: Math.max(0, Number(newest.seq) - 1) };
+  return reading(highestOf([before, ...pages.map(({ floor }) => floor)]));
+}
+
+async function floorOf(feed: FeedParts): Promise<StreamId> {
+  return highestOf((await feed.pages({})).map(({ floor }) => floor));
+}
+
+/** The floor may rise between two questions. A feed that is trimmed faster gives its error. */
+async function recordsOf(
+  { session }: SpanningCall,
+  reading: Reading,
+  attempts = 1,
+): Promise<PageRecord[]> {
+  for (let left = reading.isFromFloor ? attempts : 1; ;) {
+    try {
+      return await mergeRecords(reading.feed, reading.range, session.context.clock.wallClock());
+    } catch (error) {
+      if (--left === 0 || !(error as Error).message.startsWith('TRIMMED')) throw error;
+      reading.range = { ...reading.range, after: await floorOf(reading.feed) };
+    }
+  }
+}
+
+const firstAttempts = 8;
+
+function encodeRecords(records: readonly PageRecord[]): string {
+  return records.reduce((text, { encoded }) => text + encoded, `*${records.length}\r\n`);
+}
+
+function rangeCommand(isReverse: boolean): SpanningCommand {
+  return replying(async (call) => {
+    const range = feedRangeOf(call.args, isReverse);
+    const records = await recordsOf(call, await beginReading(call, range), firstAttempts);
+    return range.count === 0 ? noRecords(call) : encodeRecords(records);
+  });
+}
+
+function noRecords({ session }: SpanningCall): string {
+  return encodedReply(session.reply.protocol, (reply) => reply.nullArray());
+}
+
+const xread = replying(async (call) => {
+  const { session, ending } = call;
+  const { clock } = session.context;
+  const { ranges, blockMs } = feedReadOf(call.args);
+  const endMs = blockMs === 0 ? Infinity : clock.now() + (blockMs ?? -Infinity);
+  const readings = await Promise.all(ranges.map((range) => beginReading(call, range)));
+  for (let attempts = firstAttempts; ; attempts = 1) {
+    const found = await Promise.all(readings.map((one) => recordsOf(call, one, attempts)));
+    const streams = readings.flatMap(({ key }, i) => {
+      const records = found[i] ?? [];
+      return records.length === 0 ? [] : [`$${key.length}\r\n${key}\r\n${encodeRecords(records)}`];
+    });
+    if (streams.length > 0) {
+      const [type, each] = session.reply.protocol === 3 ? ['%', ''] : ['*', '*2\r\n'];
+      return `${type}${streams.length}\r\n${streams.map((one) => each + one).join('')}`;
+    }
+    const leftMs = endMs - clock.now();
+    const hasNews =
+      leftMs > 0 &&
+      ending.reason === null &&
+      (await news(call, readings, Math.min(leftMs, askAgainMs)));
+    if (ending.reason === 'error') return `-${unblockedError}\r\n`;
+    if (ending.reason !== null || session.closed) return noRecords(call);
+    if (!hasNews && leftMs <= askAgainMs) return noRecords(call);
+  }
+});
+
+/**
+ * Waits until a member tells of a record, or for this long. That is only a hint, and costs no log
+ * entry. Returns whether one has.
+ */
+function news(call: SpanningCall, readings: readonly Reading[], waitMs: number): Promise<boolean> {
+  const { session, router, ending } = call;
+  const { channels } = router;
+  const wanted = readings.flatMap(({ feed, range }) => [feed.name, formatStreamId(range.after)]);
+  const request = encodeRequest(guestRequest.feedNews, ...wanted);
+  return new Promise((resolve) => {
+    const end = (hasNews: boolean) => {
+      cancel();
+      channels.onFeedNews = ending.onEnd = null;
+      resolve(hasNews);
+    };
+    const cancel = session.context.clock.schedule(waitMs, () => end(false));
+    ending.onEnd = () => end(false);
+    channels.onFeedNews = (reached) => {
+      // All feeds of a shard have the same clock.
+      if (reached !== null) for (const one of readings) one.range = { ...one.range, reached };
+      end(true);
+    };
+    for (const shard of allShards(router.network.count)) channels.to(shard).tell(request);
+  });
+}
+
+const xlen = replying(async (call) => {
+  const { length } = await new FeedParts(call, feedAddress(call.args[1] as string).name).summary();
+  return `:${length}\r\n`;
+});
+
+/** The stream commands that merge the parts of a feed. */
+export const wholeFeedCommands = {
+  xlen,
+  xrange: rangeCommand(false),
+  xread,
+  xrevrange: rangeCommand(true),
+};
+
+export const feedInfo = replying(async (call) => {
+  const feed = new FeedParts(call, call.args[2] as string);
+  const present = await feed.present();
+  const summary = await feed.summary();
+  return encodedReply(call.session.reply.protocol, (reply) =>
+    writeFeedInfo(summary, present, reply),
+  );
+});
+
+/**
+ * Shard 0 decides first, because it knows the feeds of pinned databases too. At the end, no shard
+ * can give a record an id below the floor of another.
+ */
+export const createFeed = replying(async (call) => {
+  const { router, args } = call;
+  const ask = (shard: number) => router.channels.ask(shard, 'write', args);
+  const isThere = (reply: string) => !isError(reply) || reply.endsWith('already exists\r\n');
+  const first = await ask(0);
+  if (!isThere(first)) return first;
+  const replies = [
+    first,
+    ...(await Promise.all(allShards(router.network.count).slice(1).map(ask))),
+  ];
+  const unfinished = (line: string) =>
+    `-INDETERMINATE The feed exists in some shards. Send the command again. The error was: ${line}`;
+  const failure = replies.find((reply) => !isThere(reply));
+  if (failure !== undefined) return unfinished(failure.slice(1));
+  const line = await new FeedParts(call, args[2] as string).present().then(
+    () => null,
+    (error: Error) => `${error.message}\r\n`,
+  );
+  return line === null ? (replies.find((reply) => !isError(reply)) ?? first) : unfinished(line);
+});

@@ -206,7 +206,7 @@ function decodeFeeds(value: unknown): StoredFeeds | null {
 }
 
 function isFeed(value: unknown): boolean {
-  const { definition, part, segments } = isObject(value) ? value : {};
+  const { definition, part, segments, renewedMs } = isObject(value) ? value : {};
   const { name, db, prefix, events, ...limits } = isObject(definition) ? definition : {};
   return (
     areTexts([name, prefix]) &&
@@ -214,7 +214,8 @@ function isFeed(value: unknown): boolean {
     db < databaseCount &&
     areTexts(events) &&
     events.every((event) => feedEvents.some((known) => known === event)) &&
-    areIndexes(Object.values(limits), 3) &&
+    areIndexes(Object.values(limits), 4) &&
+    typeof renewedMs === 'number' &&
     (part === null || isIndex(part)) &&
     Array.isArray(segments) &&
     segments.every((segment) => areIndexes(segment, 4))

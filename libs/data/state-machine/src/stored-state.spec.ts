@@ -38,10 +38,11 @@ const state: StoredState = {
       {
         definition: {
           ...{ name: 'orders', db: 0, prefix: 'order:', events: ['set'] },
-          ...{ valueBytesMax: 14, bytesMax: 15, ageMaxSeconds: 16 },
+          ...{ valueBytesMax: 14, bytesMax: 15, ageMaxSeconds: 16, ttlSeconds: 17 },
         },
         part: null,
         segments: [[11, 12, 1, 10]],
+        renewedMs: 18,
       },
     ],
   },

@@ -25,15 +25,20 @@ const create: DataCommand = {
   ...common,
   name: 'feed|create',
   syntax:
-    'name [PREFIX prefix] [EVENTS event...] [VALUES bytes] [MAXBYTES bytes] [MAXAGE seconds:integer]',
+    'name [PREFIX prefix] [EVENTS event...] [VALUES bytes] [MAXBYTES bytes] [MAXAGE seconds:integer] [TTL seconds:integer]',
   arity: -3,
   isLogged: true,
   summary: 'Begins to record the changes of the keys with a prefix in a stream.',
-  handler: ({ keyspace: { feeds }, db }, args, reply) => {
+  handler: ({ keyspace: { feeds, clock }, db }, args, reply) => {
     const definition = feedDefinitionOf(args, db.index);
-    const known = feeds.find(definition.name)?.definition;
-    if (known !== undefined) {
+    const existing = feeds.find(definition.name);
+    if (existing !== undefined) {
+      const known = existing.definition;
       const isSame = JSON.stringify(known) === JSON.stringify(definition);
+      if (isSame && known.ttlSeconds > 0) {
+        existing.renewedMs = clock.appliedMs;
+        return reply.ok();
+      }
       const where = known.db === db.index ? 'with other options' : `in database ${known.db}`;
       throw new CommandError(
         `ERR The feed '${known.name}' already exists${isSame ? '' : ` ${where}`}`,
@@ -86,7 +91,7 @@ const info: DataCommand = {
 
 const lines = [
   'CREATE <name> [PREFIX <prefix>] [EVENTS <event> ...] [VALUES <bytes>] [MAXBYTES <bytes>]',
-  '       [MAXAGE <seconds>]',
+  '       [MAXAGE <seconds>] [TTL <seconds>]',
   '    Record the changes of keys in the stream __feed__:<name>.',
   'DROP <name>',
   '    Delete a feed with its records and groups.',

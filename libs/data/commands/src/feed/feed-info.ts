@@ -18,6 +18,7 @@ export function writeFeedInfo(
     values: feed.valueBytesMax,
     maxbytes: feed.bytesMax,
     maxage: feed.ageMaxSeconds,
+    ttl: feed.ttlSeconds,
     position: formatStreamId(position),
     floor: formatStreamId(floor),
     length: feed.length,

@@ -19,6 +19,7 @@ export function feedDefinitionOf(args: readonly string[], db: number): FeedDefin
   let valueBytesMax = 4 * kibibyte;
   let bytesMax = 64 * kibibyte ** 2;
   let ageMaxSeconds = secondsPerDay;
+  let ttlSeconds = 0;
   for (let i = 3; i < args.length; i++) {
     const option = (args[i] as string).toUpperCase();
     const value = args[++i];
@@ -26,7 +27,8 @@ export function feedDefinitionOf(args: readonly string[], db: number): FeedDefin
     if (option === 'PREFIX') prefix = value;
     else if (option === 'VALUES') valueBytesMax = bytesOf(option, value, '0', '64kb');
     else if (option === 'MAXBYTES') bytesMax = bytesOf(option, value, '1', '64gb');
-    else if (option === 'MAXAGE') ageMaxSeconds = secondsOf(value);
+    else if (option === 'MAXAGE') ageMaxSeconds = secondsOf(option, value);
+    else if (option === 'TTL') ttlSeconds = secondsOf(option, value);
     else if (option === 'EVENTS') {
       const words = value.split(',');
       while (eventOf(args[i + 1] ?? '') !== undefined) words.push(args[++i] as string);
@@ -36,12 +38,12 @@ export function feedDefinitionOf(args: readonly string[], db: number): FeedDefin
   if (prefix.length > prefixBytesMax) {
     throw new CommandError(`ERR PREFIX may have up to ${prefixBytesMax} bytes`);
   }
-  return { name, db, prefix, events, valueBytesMax, bytesMax, ageMaxSeconds };
+  return { name, db, prefix, events, valueBytesMax, bytesMax, ageMaxSeconds, ttlSeconds };
 }
 
 function unknownOption(option: string): CommandError {
   return new CommandError(
-    `ERR syntax error at ${quoted(option)}. The options are PREFIX, EVENTS, VALUES, MAXBYTES and MAXAGE, each with a value`,
+    `ERR syntax error at ${quoted(option)}. The options are PREFIX, EVENTS, VALUES, MAXBYTES, MAXAGE and TTL, each with a value`,
   );
 }
 
@@ -51,9 +53,9 @@ function bytesOf(option: string, text: string, min: string, max: string): number
   throw new CommandError(`ERR ${option} must be a size from ${min} to ${max}`);
 }
 
-function secondsOf(text: string): number {
+function secondsOf(option: string, text: string): number {
   if (/^\d{1,10}$/.test(text)) return Number(text);
-  throw new CommandError('ERR MAXAGE must be a number of seconds, or 0 for no limit');
+  throw new CommandError(`ERR ${option} must be a number of seconds, or 0 for no limit`);
 }
 
 function eventOf(word: string): FeedEvent | undefined {

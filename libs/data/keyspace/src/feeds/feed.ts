@@ -20,6 +20,8 @@ export interface FeedDefinition {
   readonly bytesMax: number;
   /** With 0, records do not age. */
   readonly ageMaxSeconds: number;
+  /** The feed is dropped this long after it was created or renewed. With 0, it stays. */
+  readonly ttlSeconds: number;
 }
 
 /** Whole steps that are trimmed together, so that trimming need not read their records. */
@@ -30,6 +32,8 @@ export interface StoredFeed {
   /** See `FeedAddress`. */
   readonly part: number | null;
   readonly segments: readonly FeedSegment[];
+  /** When it was created or renewed, by the log's clock. */
+  readonly renewedMs: number;
 }
 
 /** A segment ends at this share of the limits, or at this size, which takes about 1 ms to trim. */
@@ -52,13 +56,15 @@ export class Feed {
   readonly key: string;
   /** The sum of {@link recordBytes}. */
   bytes = 0;
+  renewedMs: number;
   readonly #database: Database;
   #segments: FeedSegment[];
 
-  constructor(database: Database, { definition, part, segments }: StoredFeed) {
+  constructor(database: Database, { definition, part, segments, renewedMs }: StoredFeed) {
     this.#database = database;
     this.definition = definition;
     this.part = part;
+    this.renewedMs = renewedMs;
     this.key = feedKey({ name: definition.name, part });
     this.#segments = segments.map((segment) => [...segment]);
     for (const [, , , bytes] of segments) this.bytes += bytes;
@@ -78,6 +84,12 @@ export class Feed {
     const { ageMaxSeconds } = this.definition;
     const [first] = this.#segments;
     return first === undefined || ageMaxSeconds === 0 ? Infinity : first[1] + ageMaxSeconds * 1000;
+  }
+
+  /** The time at which the feed is dropped, in Unix ms. */
+  get endMs(): number {
+    const { ttlSeconds } = this.definition;
+    return ttlSeconds === 0 ? Infinity : this.renewedMs + ttlSeconds * 1000;
   }
 
   /** The id of the newest record, or null. It reads no disk. */
@@ -133,7 +145,7 @@ export class Feed {
 
   stored(): StoredFeed {
     const segments = this.#segments.map((segment): FeedSegment => [...segment]);
-    return { definition: this.definition, part: this.part, segments };
+    return { definition: this.definition, part: this.part, segments, renewedMs: this.renewedMs };
   }
 
   get #streamForWrite(): StreamValue {

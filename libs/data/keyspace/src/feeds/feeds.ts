@@ -24,6 +24,7 @@ export class Feeds {
   partOf: (db: number) => number | null = () => null;
   /** Called when the list has changed. */
   onChanged: () => void = () => undefined;
+  readonly #log: KeyspaceClock;
   readonly #databases: readonly Database[];
   /** Those on this node who wait for news of a feed, by its name. */
   readonly #listeners = new Map<string, Set<() => void>>();
@@ -32,6 +33,7 @@ export class Feeds {
   constructor(database: Database, databases: readonly Database[], clock: KeyspaceClock) {
     this.database = database;
     this.#databases = databases;
+    this.#log = clock;
     this.clock = new FeedClock(clock);
   }
 
@@ -50,7 +52,8 @@ export class Feeds {
    */
   create(definition: FeedDefinition, groups: readonly string[] = []): void {
     const part = this.partOf(definition.db);
-    const feed = new Feed(this.database, { definition, part, segments: [] });
+    const renewedMs = this.#log.appliedMs;
+    const feed = new Feed(this.database, { definition, part, segments: [], renewedMs });
     const stream = new StreamValue();
     for (const name of groups) stream.createGroup(name, streamIdMin, null);
     this.database.put(feed.key, stream);
@@ -85,17 +88,19 @@ export class Feeds {
     };
   }
 
-  /** The time at which a feed has records that are too old, in Unix ms. */
+  /** The time at which a feed ends or has records that are too old, in Unix ms. */
   get nextTrimMs(): number {
-    return this.list.reduce((ms, { nextTrimMs }) => Math.min(ms, nextTrimMs), Infinity);
+    return this.list.reduce((ms, feed) => Math.min(ms, feed.nextTrimMs, feed.endMs), Infinity);
   }
 
-  /** Trims a bounded number of the records that are too old. */
+  /** Drops the feeds that have ended, and trims a bounded number of old records. */
   trim(nowMs: number): void {
     for (const feed of this.list) {
-      if (feed.nextTrimMs > nowMs) continue;
-      feed.trimOldest();
-      this.changed(feed);
+      if (feed.endMs <= nowMs) this.drop(feed);
+      else if (feed.nextTrimMs <= nowMs) {
+        feed.trimOldest();
+        this.changed(feed);
+      }
     }
   }
 

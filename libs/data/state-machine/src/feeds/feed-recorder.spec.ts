@@ -167,6 +167,18 @@ describe('a feed that is trimmed', () => {
   });
 });
 
+it('a feed with a TTL is dropped unless the same call renews it', () => {
+  member.apply('FEED CREATE f TTL 10', 'FEED CREATE other', 'SET k 1');
+  member.nowMs += 9000;
+  member.apply('FEED CREATE f TTL 10');
+  member.nowMs += 9999;
+  member.apply('FEED CREATE f TTL 20');
+  expect(lines()).toEqual(['set k 1 0']);
+  expect(member.keyspace.feeds.nextTrimMs).toBe(++member.nowMs);
+  member.apply();
+  expect(member.read('FEED LIST')).toBe('*1\r\n$5\r\nother\r\n');
+});
+
 it('a read after a time that the log has not reached asks for an entry', () => {
   member.apply('FEED CREATE f');
   member.nowMs += 1000;

@@ -2,6 +2,7 @@ import { backupMutants } from './catalog/backup-mutants.ts';
 import { checkpointMutants, diskMutants } from './catalog/disk-mutants.ts';
 import { clockMutants, expiryMutants } from './catalog/time-mutants.ts';
 import { dataMutants, scriptMutants } from './catalog/data-mutants.ts';
+import { feedMutants } from './catalog/feed-mutants.ts';
 import { forwardingMutants, pinnedMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { messageMutants } from './catalog/message-mutants.ts';
@@ -18,6 +19,7 @@ export const allMutants: readonly Mutant[] = [
   forwardingMutants,
   pinnedMutants,
   waitingMutants,
+  feedMutants,
   backupMutants,
   memberMutants,
   cachingMutants,

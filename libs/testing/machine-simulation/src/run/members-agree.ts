@@ -53,6 +53,8 @@ function stateOf({ keyspace, coordinator }: NodeComponents): Map<string, string>
     receipts: receipts.stored(),
     features: features.list(),
     'pinned databases': pinned.list,
+    feeds: keyspace.feeds.stored(),
+    'records of feeds': dataDigestOf({ databases: [keyspace.feeds.database] }),
   };
   return new Map(Object.entries(state).map(([name, value]) => [name, JSON.stringify(value)]));
 }
@@ -96,9 +98,12 @@ export class Lockstep {
 function countsOf({ keyspace, coordinator }: NodeComponents): string {
   const { waiters, taken, watches, uploads, receipts } = coordinator.stateMachine;
   const keys = keyspace.databases.reduce((sum, { size }) => sum + size, 0);
+  const { feeds } = keyspace;
+  const feedBytes = feeds.list.reduce((sum, { bytes }) => sum + bytes, 0);
   return (
     `${keys} keys, ${waiters.size} waits, ${taken.size} pops on their way, ` +
     `${watches.list().length} watches, ${uploads.totalBytes} bytes of uploads, receipt ${receipts.serial} ` +
+    `${feedBytes} bytes of feeds at ${feeds.clock.stored().join('-')} ` +
     `and the time ${keyspace.clock.appliedMs}`
   );
 }

@@ -13,6 +13,7 @@ import { scripts } from './data/scripts.ts';
 import { restore } from './restore/restore.ts';
 import { expiry, locks } from './deadlines/expiry-and-locks.ts';
 import { massExpiry } from './deadlines/mass-expiry.ts';
+import { feeds } from './feeds/feeds.ts';
 import { caching } from './listening/caching.ts';
 import { messages } from './listening/messages.ts';
 import { allClients } from './operators/all-clients.ts';
@@ -53,4 +54,5 @@ export const allWorkloads: readonly Workload[] = [
   queues,
   streamGroups,
   streams,
+  feeds,
 ];

@@ -27,7 +27,7 @@ const typeNumbers = {
  * `computeDatasetDigest`). Elements with a meaningful order are mixed in; the others are combined
  * by XOR.
  */
-export function digestOf({ databases }: Keyspace): string {
+export function digestOf({ databases }: Pick<Keyspace, 'databases'>): string {
   const whole = new Digest();
   for (const database of databases) {
     if (database.size === 0) continue;

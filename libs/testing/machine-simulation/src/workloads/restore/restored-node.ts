@@ -2,6 +2,7 @@ import { restoreBackup } from '@kiwi/restore';
 import type { RestoreOptions, RestoreResult } from '@kiwi/restore';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import { withClient } from '../../clients/simulated-client.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { Cluster } from '../../machines/cluster.ts';
 import type { Machine } from '../../machines/machine.ts';
 import { randomnessOf } from '../../machines/process-world.ts';
@@ -14,18 +15,30 @@ import type { Lists } from './journal.ts';
 
 export type Wish = Pick<RestoreOptions, 'point' | 'orEarlier'>;
 
-/**
- * Restores a backup onto the empty disk of a new machine, cuts its power, starts it and reads the
- * lists. By default, the new cluster sometimes has another number of shards.
- *
- * @throws KiwiError when the restore refuses
- */
+/** Reads the lists of a restored machine. By default, it sometimes has another number of shards. */
 export async function restoreAndRead(
   outer: Stage,
   store: SimulatedBackupStore,
   wish: Wish,
   shards = outer.random.pick([outer.plan.shards, 1, 1, 1, 1, 2]),
 ): Promise<{ result: RestoreResult; lists: Lists }> {
+  const [result, lists] = await withRestored(outer, store, wish, shards, readLists);
+  return { result, lists };
+}
+
+/**
+ * Restores a backup onto the empty disk of a new machine, cuts its power, starts it, and runs the
+ * action with a client of it.
+ *
+ * @throws KiwiError when the restore refuses
+ */
+export async function withRestored<T>(
+  outer: Stage,
+  store: SimulatedBackupStore,
+  wish: Wish,
+  shards: number,
+  action: (client: SimulatedClient) => Promise<T>,
+): Promise<[RestoreResult, T]> {
   const stage = stageOfOneMachine(outer, shards);
   const machine = stage.cluster.machines[0] as Machine;
   const loop = new EventLoop(stage.scheduler);
@@ -44,9 +57,9 @@ export async function restoreAndRead(
   machine.losePower();
   machine.start();
   await untilServing(stage);
-  const lists = await withClient(stage, 'restored-reader', {}, readLists);
+  const found = await withClient(stage, 'restored-reader', {}, action);
   machine.kill();
-  return { result, lists };
+  return [result, found];
 }
 
 /** The machine has a network of its own, so it never meets the cluster. */

@@ -4,6 +4,7 @@ import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
+import { featureOfRevision } from '@kiwi/state-machine';
 import { MemoryServer } from '../testing/memory-server.ts';
 
 const syntaxError = 'ERR syntax error';
@@ -42,10 +43,12 @@ describe('Commands and options of a later revision', () => {
     const script = "local r = redis.pcall(unpack(ARGV)) return type(r) == 'table' and r.err";
     return plainReply(await client.command('EVAL', script, '0', ...args));
   };
+  /** @param isSupported whether all members support the next revision */
   const switchTo = (current: Revision, isSupported = current === revision.second) => {
     const { keyspace, coordinator } = server.redis.context;
     keyspace.revision = current;
-    coordinator.logFeatures.isSupported = (feature) => feature !== 'secondRevision' || isSupported;
+    const next = featureOfRevision((current + 1) as Revision);
+    coordinator.logFeatures.isSupported = (feature) => feature !== next || isSupported;
   };
 
   beforeAll(async () => {
@@ -63,19 +66,20 @@ describe('Commands and options of a later revision', () => {
   const calls = dataCommands
     .filter((command) => command.revision !== undefined)
     .flatMap((command) => command.subcommands ?? [command])
-    .map(({ name, arity }) => {
+    .map(({ name, arity, revision: needed = revision.first }) => {
       const words = name.split('|');
-      return { name, args: Array.from({ length: Math.abs(arity) }, (_, i) => words[i] ?? '1') };
+      const args = Array.from({ length: Math.abs(arity) }, (_, i) => words[i] ?? '1');
+      return { name, args, needed };
     });
 
-  it.each(calls)('$name waits for all members and for the switch', async ({ args }) => {
+  it.each(calls)('$name waits for all members and for the switch', async ({ args, needed }) => {
     const unknown = 'ERR Unknown Redis command called from script';
     for (const isSupported of [false, true]) {
-      switchTo(revision.first, isSupported);
+      switchTo((needed - 1) as Revision, isSupported);
       expect(await errorOf(...args)).toBe(notEveryMember);
       expect(await errorInScript(args)).toBe(unknown);
     }
-    switchTo(revision.second);
+    switchTo(needed, true);
     expect(await errorOf(...args)).not.toBe(notEveryMember);
     expect(await errorInScript(args)).not.toBe(unknown);
   });

@@ -265,6 +265,23 @@ describe('CheckpointStore', () => {
     expect(other.node.stateMachine.appliedIndex).toBe(9);
   });
 
+  it('drops its feeds with that state, because their records take memory too', async () => {
+    const { files, set, save } = setUp();
+    set('of the peer', 300);
+    await save(9);
+    const { node } = setUp();
+    const { feeds } = node.keyspace;
+    const limits = { valueBytesMax: 0, bytesMax: 1e9, ageMaxSeconds: 0, ttlSeconds: 0 };
+    feeds.create({ name: 'own', db: 0, prefix: '', events: ['set'], ...limits });
+    node.hasRoom = false;
+    const receiver = await node.store.receive(meta(9));
+    await receiver.write((await files.read()?.next(1e9)) ?? new Uint8Array());
+    const installing = receiver.install();
+    while (node.store.status.loading === null) await node.turn();
+    expect([feeds.list.length, feeds.database.size]).toEqual([0, 0]);
+    await node.finish(installing);
+  });
+
   it('never continues without a state if the disk refuses the new one', async () => {
     const { files, set, save } = setUp();
     set('of the peer', 300);

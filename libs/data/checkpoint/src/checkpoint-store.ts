@@ -327,6 +327,7 @@ export class CheckpointStore implements SnapshotStore {
     const drop = (): void => {
       this.#logger.info('state_dropped', { reason: 'no memory for two', incomingBytes: bytes });
       this.status.loadingBegun(bytes);
+      this.#options.keyspace.feeds.clear();
       this.#options.keyspace.flushAll();
       isDropped = true;
     };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { checkArity, CommandTable, dataCommands } from '@kiwi/commands';
+import { checkArity, CommandTable, dataCommands, logFeatures } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { Keyspace } from '@kiwi/keyspace';
 import { drawPage, drawRest, MemoryCheckpoint, snapshotOf } from '@kiwi/keyspace/testing';
@@ -10,10 +10,15 @@ import { loadLua } from '@kiwi/scripting/node';
 import { EntryRandom } from './entry-random.ts';
 import { BatchBuilder } from './entry/batch-builder.ts';
 import { stampBatch } from './entry/batch-header.ts';
-import { encodeClockEntry, encodeScriptEntry } from './entry/control-entries.ts';
+import {
+  encodeClockEntry,
+  encodeFeaturesEntry,
+  encodeScriptEntry,
+} from './entry/control-entries.ts';
 import { KiwiStateMachine } from './kiwi-state-machine.ts';
 import { ScriptEngine } from './scripts/script-engine.ts';
 import { encodeBlock, encodeEffects, encodeFull } from './sessions/session-frames.ts';
+import { batchEntry } from './testing/random-commands.ts';
 import { randomScript } from './testing/random-scripts.ts';
 
 // The same entries give the same state on every node: on one that only applies them, on one that
@@ -24,6 +29,8 @@ const table = new CommandTable(dataCommands);
 const batchCount = 480;
 const scriptsPerEntry = 1;
 const firstMs = 1_767_225_600_000;
+/** This seed has the newest revision, and feeds. */
+const seedWithFeeds = 5;
 
 interface Call {
   readonly command: DataCommand;
@@ -108,6 +115,7 @@ class Member {
     const parts = [
       ...[appliedIndex, deadline, origins.list(), waiters.list(), this.scripts.list()],
       this.machine.effects.stored(),
+      this.keyspace.feeds.stored(),
     ];
     return JSON.stringify(parts).concat(snapshotOf(this.keyspace));
   }
@@ -195,11 +203,23 @@ function* logOf(seed: number, leader: Member): Generator<Entry> {
       yield { index: ++index, term: 1, kind: 'command', data: encodeScriptEntry(order, firstMs) };
     }
   }
+  for (const data of seed === seedWithFeeds ? feedEntries() : [])
+    yield { index: ++index, term: 1, kind: 'command', data };
   for (const entry of entries(seed)) {
     yield { ...entry, index: ++index };
     yield* orders(1 + (index % 8));
   }
   yield* orders(Infinity);
+}
+
+function feedEntries(): Buffer[] {
+  const creations = [
+    { db: 0, args: ['FEED', 'CREATE', 'all'] },
+    { db: 0, args: ['FEED', 'CREATE', 'tiny', 'MAXBYTES', '9kb', 'MAXAGE', '1'] },
+    { db: 1, args: ['FEED', 'CREATE', 'other', 'VALUES', '20'] },
+  ];
+  const origin = { node: 4, incarnation: 1, sequence: 1 };
+  return [encodeFeaturesEntry(logFeatures, firstMs), batchEntry(creations, origin, firstMs, 0)];
 }
 
 /** Rules that allow more or less to the scripts of this user. */
@@ -213,7 +233,7 @@ function next(calls: Generator<Call>): Call {
 }
 
 describe('three state machines with the same entries', () => {
-  it.each([1, 2, 3, 4])('are the same at every step (seed %i)', (seed) => {
+  it.each([1, 2, 3, 4, seedWithFeeds])('are the same at every step (seed %i)', (seed) => {
     const [applies, answers] = [new Member(), new Member()];
     const reads = randomCalls(seed + 500);
     const log: Entry[] = [];
@@ -262,6 +282,8 @@ describe('three state machines with the same entries', () => {
     expect(answers.machine.users.list()).toEqual(applies.machine.users.list());
     expect(restored.machine.users.list()).toEqual(applies.machine.users.list());
     expect(applies.machine.isPaused).toBe(false);
+    const records = applies.keyspace.feeds.find('all')?.stream.length ?? 0;
+    expect(records > batchCount).toBe(seed === seedWithFeeds);
     const digest = applies.digest();
     expect(answers.digest() === digest).toBe(true);
     expect(restored.digest() === digest).toBe(true);

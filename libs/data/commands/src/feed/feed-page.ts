@@ -1,4 +1,10 @@
-import { compareStreamIds, formatStreamId, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import {
+  compareStreamIds,
+  formatStreamId,
+  streamIdAfter,
+  streamIdMax,
+  streamIdMin,
+} from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
 import { summarizeFeed } from '@kiwi/keyspace';
 import type { Feed, FeedId, FeedSummary, Keyspace } from '@kiwi/keyspace';
@@ -26,7 +32,7 @@ export interface PageRecord {
 }
 
 export interface FeedPage {
-  readonly position: FeedId;
+  readonly position: StreamId;
   readonly floor: FeedId;
   /** Whether further records are in the range. */
   readonly hasMore: boolean;
@@ -66,9 +72,13 @@ export function pageArguments(request: PageRequest): string[] {
   return [feedPage.name, name, ...ids, ...numbers];
 }
 
-/** Whether a call of {@link feedPage} must be logged. The clock of a later state is no lower. */
-export function raisesFeedClock({ feeds }: Keyspace, args: readonly string[]): boolean {
-  return compareStreamIds(readPageRequest(args).clockMin, feeds.clock.position) > 0;
+/**
+ * Whether a call of {@link feedPage} must be logged. A read runs on a later state, whose clock is
+ * no lower. That holds only from the first feed on.
+ */
+export function raisesFeedClock({ feeds: { clock } }: Keyspace, args: readonly string[]): boolean {
+  const reached = clock.hasRun ? clock.position : streamIdMin;
+  return compareStreamIds(readPageRequest(args).clockMin, reached) > 0;
 }
 
 function readPageRequest(args: readonly string[]): PageRequest {

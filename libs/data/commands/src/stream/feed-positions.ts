@@ -87,7 +87,9 @@ export function findsRecords({ feeds }: Keyspace, args: readonly string[]): bool
     const { keys, ids } = readArguments(args, 'xread');
     return keys.some((key, i) => {
       const id = idArgumentOrNull(ids[i] as string);
-      return id !== null && feeds.find(feedAddress(key).name)?.hasRecordsAfter(id) === true;
+      // After `0`, records that are trimmed meanwhile give no error, so the call may still wait.
+      if (id === null || compareStreamIds(id, streamIdMin) === 0) return false;
+      return feeds.find(feedAddress(key).name)?.hasRecordsAfter(id) === true;
     });
   } catch (error) {
     if (error instanceof CommandError) return false;

@@ -64,6 +64,12 @@ export class FeedClock {
     this.#nextStep();
   }
 
+  /** Moves the position on without a record. */
+  skipStep(): void {
+    this.catchUp();
+    this.#nextStep();
+  }
+
   /** The id of the next record in the running step. */
   nextId(shard: number): FeedId {
     if (this.#place === 0) this.catchUp();

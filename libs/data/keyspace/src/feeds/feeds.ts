@@ -64,8 +64,16 @@ export class Feeds {
 
   drop(feed: Feed): void {
     this.database.delete(feed.key);
+    // A new feed of this name must begin above every position that a reader of this one has.
+    this.clock.skipStep();
     this.#replaceList(this.list.filter((one) => one !== feed));
     this.changed(feed);
+  }
+
+  /** Frees the memory of all feeds on a node that gives up its state. */
+  clear(): void {
+    this.database.empty();
+    this.#replaceList([]);
   }
 
   /** Wakes those who wait for a feed, or watch or track its key. */

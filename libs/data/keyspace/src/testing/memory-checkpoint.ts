@@ -77,7 +77,7 @@ export function drawRest(cut: KeyspaceCut): [key: string, data: Uint8Array][] {
  * nothing, and an indexed one has others.
  */
 export function snapshotOf(keyspace: Keyspace, { hasScoreLeaves = true } = {}): string {
-  const databases = keyspace.databases.map(({ contents, size, expiring }) => {
+  const databases = keyspace.allDatabases.map(({ contents, size, expiring }) => {
     const slots = [];
     // Most slots are empty, and specs compare often.
     let index = contents.counts.nextFilledSlot(0);

@@ -1,10 +1,13 @@
 import { expect, it } from '@jest/globals';
-import { feedValueOf } from '@kiwi/commands';
+import { checkArity, feedValueOf } from '@kiwi/commands';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { Database } from '@kiwi/keyspace';
 import { MemoryCheckpoint, MemoryRuns, onDisk } from '@kiwi/keyspace/testing';
+import { randomGroupCommands } from '@kiwi/redis-oracle';
+import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { FeedMember } from '../testing/feed-member.ts';
+import type { FeedRecord } from '../testing/feed-member.ts';
 import { randomCommands } from '../testing/random-commands.ts';
 
 const firstSeed = Number(process.env['TEST_SEED'] ?? 1);
@@ -28,14 +31,16 @@ class Copy {
   keys = new Map<string, string>();
   #known = 0;
 
-  follow(member: FeedMember): void {
-    const records = member.records('all').slice(this.#known);
+  /** Returns the new records. */
+  follow(member: FeedMember): FeedRecord[] {
+    const records = member.records('all', this.#known);
     this.#known += records.length;
     for (const { op, key = '', type, deadline, value } of records) {
       if (op === 'set') this.keys.set(key, [type, deadline, value].join());
       else this.keys.delete(key);
     }
     if (records.some(({ op }) => op === 'reset')) this.keys = contentOf(member);
+    return records;
   }
 }
 
@@ -76,5 +81,37 @@ it.each(seeds)('members write the same records, from which the data follow (%i)'
   for (const member of [restarting, cold]) {
     for (const name of ['all', 'tiny']) expect(member.records(name)).toEqual(steady.records(name));
     expect(member.keyspace.feeds.stored()).toEqual(steady.keyspace.feeds.stored());
+  }
+});
+
+/** Calls that meet the same few keys, whose deadlines and those of their fields soon pass. */
+function denseCalls(random: SeededRandom): string[][] {
+  const calls = [1, 2, 3, 4].flatMap(() => randomGroupCommands(random.below(2 ** 31), 80));
+  return calls.flatMap((args) => {
+    const [key = '', field = '', ms] = [args[1], args[2], String(1 + random.below(8))];
+    if (!random.chance(0.2)) return [args];
+    const deadline = ['HPEXPIRE', key, ms, 'FIELDS', '3', field, 'f', 'g'];
+    return [args, random.chance(0.3) ? ['PEXPIRE', key, ms] : deadline];
+  });
+}
+
+it.each(seeds)('every change has a record, and a refused command none (%i)', (seed) => {
+  const random = new SeededRandom(seed);
+  const [member, copy] = [new FeedMember(loadLua), new Copy()];
+  const { commands, executor } = member.machine;
+  member.apply(`FEED CREATE all VALUES ${valueBytesMax}`);
+  for (const args of denseCalls(random)) {
+    const command = commands.clientCommandOf(args);
+    if (command?.flags.includes('write') !== true || !checkArity(command, args.length)) continue;
+    const reply = new ReplyEncoder();
+    // The command comes before the expiry of its entry, so it meets overdue keys and fields.
+    executor.beginEntry((member.nowMs += random.below(3)), 1);
+    executor.runFor(command, args, 0, reply, true);
+    const changes = copy.follow(member).filter(({ op }) => op !== 'expired');
+    const isRefused = [reply.take()].flat().join('').startsWith('-');
+    expect([args, isRefused ? changes : []]).toEqual([args, []]);
+    expect([args, copy.keys]).toEqual([args, contentOf(member)]);
+    if (random.chance(0.5)) member.apply();
+    copy.follow(member);
   }
 });

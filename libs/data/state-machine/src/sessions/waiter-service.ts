@@ -147,14 +147,16 @@ export class WaiterService {
     for (let ready = waiters.takeReady(); ready !== undefined; ready = waiters.takeReady()) {
       let type = this.#typeAt(ready);
       const wasThere = type !== null;
+      const isFeed = isFeedKey(ready.key) && this.#host.keyspace.revision >= revision.fourth;
       for (const waiter of waiters.waitingFor(ready)) {
         const waitsFor = waiter.command?.waitsFor;
         if (waiter.reservation !== undefined) continue;
-        if (waitsFor !== undefined && waitsFor.type !== type && waitsFor.orNothing !== true)
-          continue;
+        // A feed is no key, and a reader of one that was dropped must get its error.
+        const isThere = waitsFor?.type === type || (isFeed && waitsFor?.type === 'stream');
+        if (waitsFor !== undefined && !isThere && waitsFor.orNothing !== true) continue;
         const hasFound = this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
         // All elements are reserved. Only the readers of a stream do not compete for the same.
-        if (!hasFound && type !== 'stream' && waitsFor?.type === type) break;
+        if (!hasFound && type !== 'stream' && waitsFor?.type === type && !isFeed) break;
         type = this.#typeAt(ready);
         // Nothing is left for the other waiting commands. If the deletion ends their wait, it has
         // marked the key as ready again.
@@ -209,15 +211,7 @@ export class WaiterService {
   }
 
   #typeAt({ db, key }: ReadyKey): ValueType | null {
-    const { keyspace } = this.#host;
-    // A command that waits for a feed runs again even if that is dropped, and gets its error.
-    if (
-      isFeedKey(key) &&
-      keyspace.revision >= revision.fourth &&
-      keyspace.databases[db]?.has(key) !== true
-    )
-      return 'stream';
-    const value = keyspace.databases[db]?.peek(key);
+    const value = this.#host.keyspace.databases[db]?.peek(key);
     return value === undefined ? null : typeOf(value);
   }
 }

@@ -52,10 +52,11 @@ export class FeedMember {
     return [reply.take()].flat().join('');
   }
 
-  records(name: string): FeedRecord[] {
+  records(name: string, skipped = 0): FeedRecord[] {
     const cursor = this.keyspace.feeds.find(name)?.stream.entries(streamIdMin, streamIdMax);
     const records: FeedRecord[] = [];
-    while (cursor?.next() === true) {
+    for (let i = 0; cursor?.next() === true; i++) {
+      if (i < skipped) continue;
       const fields = cursor.fields();
       const pairs = fields.flatMap((field, i) => (i % 2 === 0 ? [[field, fields[i + 1]]] : []));
       records.push({ ...(Object.fromEntries(pairs) as object), id: formatStreamId(cursor.id) });

@@ -83,3 +83,17 @@ it.each([false, true])(
     }
   },
 );
+
+it('a read ends after an id that no double can hold', async () => {
+  const idle = {
+    position: { ms: 1, seq: 0 },
+    floor: { ms: 1, seq: 0 },
+    hasMore: false,
+    records: [],
+  };
+  let left = 10;
+  const page = () => (left-- > 0 ? Promise.resolve(idle) : Promise.reject(new Error('it spins')));
+  const feed = { shards: [0], page, pages: () => Promise.all([page()]) };
+  const range = { after: { ms: 2, seq: 2n ** 53n + 1n }, upTo: streamIdMax };
+  expect(await mergeRecords(feed, { ...range, count: 1, isReverse: false }, 3)).toEqual([]);
+});

@@ -116,6 +116,6 @@ async function readAgain(feed: Parts, part: Part, range: MergedRange) {
   const page = await feed.page(part.shard, { after, upTo, count, isReverse, clockMin: upTo });
   checkFloor([page], after);
   // The shard may have more records behind the range, so its part is known only up to there.
-  part.page = { ...page, position: { ms: Number(upTo.ms), seq: Number(upTo.seq) } };
+  part.page = { ...page, position: upTo };
   part.records = part.records.concat(page.records);
 }

@@ -1,6 +1,7 @@
 /** Where commands write. */
 export interface Output {
-  write(text: string): void;
+  /** @param done is called when the text has left, or with the reason why it cannot */
+  write(text: string, done?: (error?: Error | null) => void): void;
 }
 
 /** Prints a result as JSON for programs, or as text for people. */

@@ -17,7 +17,12 @@ export async function runKiwi(
   const refuse = () => Promise.reject(new Error('This test must not start a node.'));
   result.exitCode = await runCommand(argv, {
     env: {},
-    stdout: { write: (text) => void (result.stdout += text) },
+    stdout: {
+      write(text, done) {
+        result.stdout += text;
+        done?.();
+      },
+    },
     stderr: { write: (text) => void (result.stderr += text) },
     stdin: () => new PassThrough(),
     stopSignal: () => new Promise(() => undefined),

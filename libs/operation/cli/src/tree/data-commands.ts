@@ -4,6 +4,7 @@ import type { BenchFlags } from '../commands/bench.ts';
 import type { ExportFlags } from '../commands/export.ts';
 import type { ImportFlags } from '../commands/import.ts';
 import type { RestoreFlags } from '../commands/restore.ts';
+import type { WatchFlags } from '../commands/watch.ts';
 import { withNodeOptions } from './node-options.ts';
 
 const importHelp = `
@@ -44,7 +45,18 @@ The password comes from the variable REDISCLI_AUTH.
 
 Exit codes: 0 = success, 1 = the measurement has failed, also when no node answers.`;
 
-/** Adds the commands that move or generate data. */
+const watchHelp = `
+It prints each change once and in order, until Ctrl-C. If its node is lost, it continues at another
+member. If changes are missing, it says so and ends.
+
+It reads a feed that has all changes of these keys. Without one, it creates its own, which ends with
+the command, or a minute after that is killed.
+
+The password comes from the variable REDISCLI_AUTH or from the terminal.
+
+Exit codes: 0 = success, 1 = a refusal or missing changes, 2 = no node answers at the start.`;
+
+/** Adds the commands that move, show or generate data. */
 export function addDataCommands(program: Command, environment: CliEnvironment): void {
   const command = (name: string, summary: string): Command =>
     program
@@ -63,6 +75,10 @@ export function addDataCommands(program: Command, environment: CliEnvironment): 
   restoreOptions(command('restore', 'Creates a new cluster from a backup.')).action(
     async (backup: string, flags: RestoreFlags) =>
       (await import('../commands/restore.ts')).runRestore(backup, flags, environment),
+  );
+  watchOptions(program.command('watch').description('Prints the changes of keys.')).action(
+    async (prefix: string, flags: WatchFlags) =>
+      (await import('../commands/watch.ts')).runWatch(prefix, flags, environment),
   );
   benchOptions(command('bench', 'Measures how quickly a cluster answers.')).action(
     async (flags: BenchFlags) =>
@@ -142,6 +158,14 @@ function restoreOptions(command: Command): Command {
     .option('--endpoint <url>', 'where the S3-compatible store is; default: AWS_ENDPOINT_URL')
     .option('--region <name>', 'the region of the store; default: AWS_REGION')
     .addHelpText('after', restoreHelp);
+}
+
+function watchOptions(command: Command): Command {
+  return withNodeOptions(command)
+    .argument('<prefix>', 'what the keys begin with; "" for all keys')
+    .option('-n, --database <number>', 'default: that of the address, as in redis://host/1, or 0')
+    .option('--json', 'print one line of JSON for each change')
+    .addHelpText('after', watchHelp);
 }
 
 function benchOptions(command: Command): Command {

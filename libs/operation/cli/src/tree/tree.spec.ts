@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { runKiwi } from '../testing/run-kiwi.ts';
 
 const commands =
-  'serve status members doctor add remove rebalance transfer backup import export restore bench completion'.split(
+  'serve status members doctor add remove rebalance transfer backup import export restore watch bench completion'.split(
     ' ',
   );
 
@@ -60,6 +60,8 @@ describe('The tree of commands', () => {
     [['restore', 'a'], 'restore needs --data-dir'],
     [['restore', 'a', '--dry-run', '--shards', 'x'], '--shards x: use a number from 1 to'],
     [['bench', '--value-bytes', '0'], '--value-bytes 0: must be an integer'],
+    [['watch'], "missing required argument 'prefix'"],
+    [['watch', 'a', '-n', 'x'], 'The database "x" must be a number'],
     [['full-sync'], 'full-sync is for nodes only'],
   ])('refuses %j with exit code 1', async (argv, message) => {
     const { exitCode, stderr } = await runKiwi(argv);

@@ -64,11 +64,12 @@ export class ConsoleView implements ConsolePort {
 
   state(): NodeState {
     const { admin, metrics, redis } = this.#options;
-    const { version, uptimeMs } = admin.status();
+    const { version, uptimeMs, role } = admin.status();
     const { peers } = metrics.raft();
     const persistence = metrics.persistence();
     const data = metrics.data();
     const storage = metrics.storage();
+    const feeds = role === 'leader' ? metrics.feeds() : [];
     const known = peers.flatMap(({ id, lagEntries }) =>
       lagEntries === null ? [] : [[id, lagEntries] as const],
     );
@@ -85,6 +86,7 @@ export class ConsoleView implements ConsolePort {
       diskBytes: data.disk?.bytes ?? null,
       diskUsedBytes: data.disk?.usedBytes ?? null,
       ...(storage !== null && { storage }),
+      ...(feeds.length > 0 && { feeds }),
       hits: data.hits,
       misses: data.misses,
       evicted: data.evicted,

@@ -18,6 +18,7 @@ import type {
   CommandSample,
   ComparisonSample,
   DataSample,
+  FeedSample,
   FollowingSample,
   LogSample,
   MetricsSource,
@@ -33,6 +34,7 @@ import type { Clocks, CoordinatorObserver } from '@kiwi/coordinator';
 import { pendingMoves } from '@kiwi/shard-node';
 import type { ShardNode } from '@kiwi/shard-node';
 import type { DiskWatch } from './disk-watch.ts';
+import { FeedFigures } from './feed-figures.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
 /** The components that provide figures for a scrape. */
@@ -64,6 +66,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   readonly #entryBytes = new FastHistogram(bytesBounds);
   #elections = 0;
   #leaderChanges = 0;
+  #feeds: FeedFigures | null = null;
   #components: MeasuredComponents | null = null;
 
   /** Sets the components to read from. */
@@ -224,6 +227,13 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
 
   storage(): StorageSample | null {
     return storageFigures(this.#attached().server.context.keyspace);
+  }
+
+  feeds(): readonly FeedSample[] {
+    const { server, clock } = this.#attached();
+    const { keyspace, coordinator } = server.context;
+    const isPaused = () => coordinator.stateMachine.isPaused;
+    return (this.#feeds ??= new FeedFigures({ feeds: keyspace.feeds, isPaused }, clock)).sample();
   }
 
   /** One process of each machine reports them, because planning takes time in a large cluster. */

@@ -20,6 +20,7 @@ export type {
   CommandSample,
   ComparisonSample,
   DataSample,
+  FeedSample,
   FollowingSample,
   LogSample,
   MetricsSource,

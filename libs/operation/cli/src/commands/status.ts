@@ -11,6 +11,7 @@ import {
   viewCluster,
 } from '../cluster-view.ts';
 import type { BackupState, ClusterView, MemberView, Metrics } from '../cluster-view.ts';
+import { feedsOf, feedTable } from '../feed-view.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 import type { Print } from '../output.ts';
@@ -27,8 +28,10 @@ export async function showStatus(target: Target, print: Print): Promise<void> {
   if (sharded !== null) return showShards(sharded, print);
   const view = await viewCluster(target);
   const backup = backupStateOf(view);
-  print(statusJson(view, backup), () =>
-    [headline(view), '', memberTables(view), '', `Backup: ${backupText(backup)}`].join('\n'),
+  print({ ...statusJson(view, backup), ...feedsJson([view]) }, () =>
+    [headline(view), memberTables(view), feedTable([view]) ?? [], `Backup: ${backupText(backup)}`]
+      .flat()
+      .join('\n\n'),
   );
 }
 
@@ -36,21 +39,30 @@ async function showShards(cluster: ShardedCluster, print: Print): Promise<void> 
   const { layout } = cluster;
   const views = await viewShards(cluster);
   const summary = summarize(layout, views);
-  const shards = views.map(({ group }) => group && statusJson(group, backupStateOf(group)));
+  const groups = views.map(({ group }) => group);
+  const shards = groups.map((group) => group && statusJson(group, backupStateOf(group)));
   const sections = layout.shards.map(({ shard, slots }) => {
     const title = `Shard ${shard}, slots ${slots.first}-${slots.last}`;
     const view = views[shard]?.group;
     if (!view) return `${title}: no voter answers`;
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;
   });
-  print({ machines: layout.machines, ...summaryJson(summary), shards }, () =>
+  print({ machines: layout.machines, ...summaryJson(summary), shards, ...feedsJson(groups) }, () =>
     [
       summaryLines(summary).join('\n'),
       summaryTable(summary),
       machineTable(layout),
-      ...sections,
-    ].join('\n\n'),
+      feedTable(groups) ?? [],
+      sections,
+    ]
+      .flat()
+      .join('\n\n'),
   );
+}
+
+function feedsJson(shards: readonly (ClusterView | null)[]): object {
+  const feeds = feedsOf(shards);
+  return feeds.length === 0 ? {} : { feeds };
 }
 
 function headline({ status, members }: ClusterView): string {
@@ -119,7 +131,7 @@ function backupText({ state, lagSeconds, lastSuccessSeconds }: BackupState): str
   }
 }
 
-function statusJson(view: ClusterView, backup: BackupState): unknown {
+function statusJson(view: ClusterView, backup: BackupState): object {
   return {
     mode: view.status.mode,
     term: view.status.term,

@@ -78,14 +78,15 @@ export class AdminClient {
     return JSON.parse(text) as Readiness;
   }
 
-  /** Sums the values of each metric over its labels. */
+  /** Sums the values of each metric over its labels. Those of feeds keep their labels. */
   async metrics(): Promise<ReadonlyMap<string, number>> {
     const answer = await this.#send('/metrics');
     if (answer.status !== 200) throw new CliError(refusalOf(answer));
     const sums = new Map<string, number>();
     for (const line of answer.text.split('\n')) {
-      const [, name, value] = /^([a-z_]+)(?:\{[^}]*\})? (\S+)/.exec(line) ?? [];
-      if (name !== undefined) sums.set(name, (sums.get(name) ?? 0) + Number(value));
+      const [, name, labels = '', value] = /^([a-z_]+)(\{[^}]*\})? (\S+)/.exec(line) ?? [];
+      const key = name?.startsWith('kiwi_feed_') === true ? name + labels : name;
+      if (key !== undefined) sums.set(key, (sums.get(key) ?? 0) + Number(value));
     }
     return sums;
   }

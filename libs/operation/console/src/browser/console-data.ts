@@ -43,6 +43,8 @@ export interface NodeState {
   readonly diskBytes: number | null;
   /** It is missing if the node keeps all data in memory. */
   readonly storage?: StorageState;
+  /** Only a leader tells them, and only if there are any. */
+  readonly feeds?: readonly FeedState[];
   readonly hits: number;
   readonly misses: number;
   readonly evicted: number;
@@ -63,6 +65,19 @@ export interface StorageState {
   readonly hits: number;
   readonly misses: number;
   readonly reads: number;
+}
+
+/** A change feed, or its part in one shard. */
+export interface FeedState {
+  readonly name: string;
+  readonly records: number;
+  readonly bytes: number;
+  /** The few that are furthest behind. */
+  readonly groups: readonly {
+    readonly name: string;
+    readonly lag: number;
+    readonly isTrimmed: boolean;
+  }[];
 }
 
 export interface ConsoleMember {

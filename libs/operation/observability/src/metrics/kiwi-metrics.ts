@@ -76,6 +76,7 @@ export class KiwiMetrics {
       access: this.#source.access?.(),
       data: this.#source.data?.(),
       storage: this.#source.storage?.(),
+      feeds: this.#source.feeds?.(),
       shards: this.#source.shards?.(),
     };
   }

@@ -203,6 +203,20 @@ export interface StorageSample {
   readonly writtenBytes: number;
 }
 
+/** A change feed, or its part in this shard. */
+export interface FeedSample {
+  readonly name: string;
+  readonly records: number;
+  readonly bytes: number;
+  readonly groupCount: number;
+  /** The few that are furthest behind. */
+  readonly groups: readonly {
+    readonly name: string;
+    readonly lag: number;
+    readonly isTrimmed: boolean;
+  }[];
+}
+
 /** A cluster with shards as a whole. */
 export interface ShardsSample {
   readonly count: number;
@@ -235,6 +249,8 @@ export interface MetricsSource {
   data?(): DataSample;
   /** Null or omitted if all data stay in memory. Then there are no such series. */
   storage?(): StorageSample | null;
+  /** Omitted by a source without data. Then there are no such series. */
+  feeds?(): readonly FeedSample[];
   /** Null or omitted without shards. Then there are no such series. */
   shards?(): ShardsSample | null;
 }

@@ -5,6 +5,7 @@ import { verdictOf } from '../live/verdict.ts';
 import type { Verdict } from '../live/verdict.ts';
 import { bytes, count, time, unknown } from '../view/format.ts';
 import { latestOf } from './chart-paths.ts';
+import { FeedTable } from './feed-table.ts';
 import { MemberTable } from './member-table.ts';
 import { hitNote, limitNote, OverviewPanels } from './overview-panels.ts';
 import { StorageTable } from './storage-table.ts';
@@ -17,10 +18,11 @@ export class Overview {
   readonly #history = new ClusterHistory();
   readonly #members = new MemberTable();
   readonly #storage = new StorageTable();
+  readonly #feeds = new FeedTable();
   readonly #panels: OverviewPanels;
 
   constructor(session: ConsoleSession) {
-    this.#panels = new OverviewPanels(session, [this.#members, this.#storage]);
+    this.#panels = new OverviewPanels(session, [this.#members, this.#storage, this.#feeds]);
     this.root = this.#panels.root;
   }
 
@@ -37,6 +39,7 @@ export class Overview {
     this.#showData(update);
     this.#members.show(update, history);
     this.#storage.show(members.map(({ id, state }) => [`Node ${id}`, state]));
+    this.#feeds.show([members.find(({ isLeader }) => isLeader)?.state]);
     this.#panels.events.show(tell(history.events), atMs);
     const slowCallId = members.find(({ isSelf }) => isSelf)?.state?.slowCallId;
     if (slowCallId !== undefined) {

@@ -1,6 +1,7 @@
 import type { ConsoleSession } from '../console-data.ts';
 import { ClusterHistory } from '../live/cluster-history.ts';
 import type { Verdict } from '../live/verdict.ts';
+import { FeedTable } from '../overview/feed-table.ts';
 import { hitNote, limitNote, OverviewPanels } from '../overview/overview-panels.ts';
 import { StorageTable } from '../overview/storage-table.ts';
 import { shardEventsMax } from '../shards-data.ts';
@@ -26,6 +27,7 @@ export class ShardsOverview {
   readonly #grid = new ShardGrid();
   readonly #machines = new MachineTable();
   readonly #storage = new StorageTable();
+  readonly #feeds = new FeedTable();
   readonly #panels: OverviewPanels;
 
   constructor(session: ConsoleSession) {
@@ -34,6 +36,7 @@ export class ShardsOverview {
       this.#grid,
       this.#machines,
       this.#storage,
+      this.#feeds,
     ]);
     this.root = this.#panels.root;
   }
@@ -59,6 +62,9 @@ export class ShardsOverview {
           .filter(({ role }) => role !== 'forwarder')
           .map(({ machine, state }) => [`Shard ${index} on machine ${machine}`, state] as const),
       ),
+    );
+    this.#feeds.show(
+      shards.map(({ processes }) => processes.find(({ role }) => role === 'leader')?.state),
     );
     this.#panels.events.show(tellShards(history.events, shards.length), atMs);
     const slowCalls = [

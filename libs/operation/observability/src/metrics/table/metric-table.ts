@@ -1,3 +1,4 @@
+import { feedMetrics } from './feed-metrics.ts';
 import { numbersOf, ofRaft } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 import { persistenceMetrics, storageMetrics } from './persistence-metrics.ts';
@@ -29,5 +30,6 @@ export const metricTable: readonly MetricDefinition[] = [
   ...persistenceMetrics,
   ...storageMetrics,
   ...serviceMetrics,
+  ...feedMetrics,
   ...shardMetrics,
 ];

@@ -23,6 +23,7 @@ const soaks = [
   (n) => `${e2e}/determinism-main.js --calls=100000 --seed=${n}`,
   (n) => `${e2e}/rebalance-main.js --seed=${n}`,
   (n) => `${e2e}/queues-main.js --kills=6 --shards=${n % 2 === 0 ? 1 : 4}`,
+  (n) => `${e2e}/feeds-main.js --kills=10 --shards=${n % 2 === 0 ? 1 : 4}`,
   (n) => `${e2e}/memory-main.js --types=${valueTypes[n % valueTypes.length]}`,
 ];
 

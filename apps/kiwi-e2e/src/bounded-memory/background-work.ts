@@ -19,6 +19,7 @@ export function backgroundWork(type: ValueType): BackgroundWork[] {
   const works: BackgroundWork[] = [
     { name: 'expiry of keys', cause: expire('PEXPIREAT KEY DEADLINE', 'DBSIZE') },
     { name: 'eviction', cause: evict },
+    { name: 'records of feeds', cause: record },
     {
       name: 'snapshots and digests',
       cause: (_, databases, heap) => catchUp(type, databases, heap),
@@ -47,6 +48,19 @@ function expire(setting: string, counting: string): BackgroundWork['cause'] {
       await until(node, 'all has expired', async () => (await send(node, db, last))[1] === '0');
     }
   };
+}
+
+/** Feeds look at the large values when these expire. Then one step fills many feeds. */
+async function record(node: KiwiProcess, databases: Databases, heap: number): Promise<void> {
+  const create = (name: string) => ['FEED', 'CREATE', name, 'VALUES', '64kb'];
+  for (const db of databases.keys()) await send(node, db, [create(`of-${db}`)]);
+  await expire('PEXPIREAT KEY DEADLINE', 'DBSIZE')(node, databases, heap);
+  const numbers = Array.from({ length: 50 }, (_, i) => `${i}`);
+  const step = ['MSET', ...numbers.flatMap((key) => [key, key.padEnd(65_000, 'x')])];
+  await send(node, 14, [...numbers.map(create), step]);
+  await send(node, 14, [
+    ['XREAD', 'STREAMS', ...numbers.map((name) => `__feed__:${name}`), ...numbers.map(() => '0')],
+  ]);
 }
 
 async function evict(node: KiwiProcess): Promise<void> {

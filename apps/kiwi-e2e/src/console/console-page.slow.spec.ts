@@ -68,6 +68,20 @@ withChromium('the web console in a browser', () => {
   );
 
   it(
+    'shows the size of a feed and the lag of its groups',
+    async () => {
+      await redis.call('FEED', 'CREATE', 'orders', 'PREFIX', 'order:');
+      await redis.xgroup('CREATE', '__feed__:orders', 'mail', '0');
+      await redis.multi().set('order:1', 'paid').set('order:2', 'paid').exec();
+      await redis.del('order:1', 'order:2');
+      const page = await open('/');
+      await page.getByRole('row', { name: /^orders 4 \d+\sB mail: 4$/ }).waitFor();
+      await page.context().close();
+    },
+    testMs,
+  );
+
+  it(
     'shows text of users as text, whatever it contains',
     async () => {
       const evil = `<img src=x onerror="alert('key')">`;

@@ -48,6 +48,14 @@ describe('startKiwi', () => {
     expect(await ask(b, 'GET', 'key')).toBeNull();
   });
 
+  it('has change feeds', async () => {
+    const kiwi = await kiwiWith();
+    await ask(kiwi, 'FEED', 'CREATE', 'f', 'EVENTS', 'expired');
+    await ask(kiwi, 'SET', 'key', 'last', 'PX', '1');
+    const records = await ask(kiwi, 'XREAD', 'BLOCK', '0', 'STREAMS', '__feed__:f', '0');
+    expect(String(records)).toMatch(/,op,expired,key,key,.*,value,last,/);
+  });
+
   it('frees its port and forgets its data when it is closed, however often', async () => {
     const kiwi = await kiwiWith();
     await ask(kiwi, 'SET', 'key', 'value');

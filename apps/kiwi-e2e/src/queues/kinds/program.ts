@@ -1,27 +1,14 @@
-import { realpathSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { findProgram } from '@kiwi/test-needs';
-import type { Program } from '@kiwi/test-needs';
 import { startChild } from '../../harness/child-process.ts';
 import type { RunningProgram } from '../../harness/child-process.ts';
+import { pathOf, pythonOf } from '../../harness/programs.ts';
 import type { Place, QueueKind, Reports, Running } from '../queue-kind.ts';
 import { repeat } from '../queue-kind.ts';
 
 const folder = fileURLToPath(new URL('../../../queue-programs', import.meta.url));
 const restartMs = 3000;
-
-function pathOf(program: Program): string {
-  const path = findProgram(program);
-  if (path !== null) return path;
-  throw new Error(`${program} is missing: run "sudo tools/test-programs/install.sh" first`);
-}
-
-/** The Python whose environment has this program. */
-const pythonOf = (program: Program): string =>
-  join(dirname(realpathSync(pathOf(program))), 'python3');
 
 const urlOf = ({ port, database }: Place): string => `redis://127.0.0.1:${port}/${database}`;
 

@@ -9,6 +9,7 @@ const benchmarks = {
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
   idle: ['idle/main.mjs', 'processor time and memory of processes that have nothing to do'],
   json: ['json/main.mjs', 'one field of a JSON document, beside a hash and Kvrocks'],
+  feeds: ['feeds/main.mjs', 'what a change feed costs its writers and readers'],
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   restart: ['operation/restart.mjs', 'how long a node takes to serve again'],

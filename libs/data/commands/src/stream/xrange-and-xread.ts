@@ -6,7 +6,7 @@ import {
   streamIdMax,
   streamIdMin,
 } from '@kiwi/datatypes';
-import type { ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
+import type { EntryCursor, ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
@@ -138,13 +138,15 @@ export const xread = streamCommand({
     const { keys, ids, count, blockMs } = request;
     if (blockMs !== null && blockMs > int64Max - context.nowMs) throw timeoutOutOfRange;
     const starts: StreamId[] = [];
-    const found: { key: string; stream: ReadonlyStreamValue; after: StreamId }[] = [];
+    const found: { key: string; cursor: EntryCursor }[] = [];
     for (const [i, key] of keys.entries()) {
       const stream = streamAt(db, key);
       const after = readAfter(ids[i] as string, stream);
       starts.push(after);
-      if (stream === undefined || stream.length === 0) continue;
-      if (compareStreamIds(stream.lastEntryId, after) > 0) found.push({ key, stream, after });
+      // A reader that has everything costs no search.
+      if (stream === undefined || compareStreamIds(stream.lastId, after) <= 0) continue;
+      const cursor = stream.entries(streamIdAfter(after) ?? streamIdMax, streamIdMax);
+      if (cursor.countUpTo(1) > 0) found.push({ key, cursor });
     }
     if (found.length === 0) {
       waitOrNull(context, args, request, starts, reply);
@@ -152,10 +154,9 @@ export const xread = streamCommand({
     }
     const budget = entriesBudget(context);
     beginStreams(found.length, reply);
-    for (const { key, stream, after } of found) {
+    for (const { key, cursor } of found) {
       beginStream(key, reply);
-      const start = streamIdAfter(after) ?? streamIdMax;
-      writeEntries(stream.entries(start, streamIdMax), count, budget, reply);
+      writeEntries(cursor, count, budget, reply);
     }
   },
 });

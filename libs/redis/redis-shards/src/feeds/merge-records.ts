@@ -63,7 +63,6 @@ export async function mergeRecords(
   const end = isBelow(position, upTo) ? position : upTo;
   for (;;) {
     const records = firstOf(parts, range);
-    const last = records.length < range.count ? undefined : records.at(-1)?.id;
     const newest = isReverse ? records[0] : records.at(-1);
     const target = highestOf([after, newest?.id ?? after]);
     const asked = parts.map((part) => {
@@ -71,9 +70,10 @@ export async function mergeRecords(
         return readAgain(feed, part, { ...range, upTo: target, count });
       const edge = part.records.at(-1)?.id;
       if (!part.page.hasMore || edge === undefined) return null;
-      const isEnough =
-        last !== undefined && (isReverse ? !isBelow(last, edge) : !isBelow(edge, last));
-      return isEnough ? null : readOn(feed, part, edge, { ...range, upTo: end, count });
+      // The shard can have at most the places of the reply that come after its page.
+      const known = records.findLastIndex(({ id }) => id === edge) + 1;
+      if (known === 0 || known === range.count) return null;
+      return readOn(feed, part, edge, { ...range, upTo: end, count: range.count - known });
     });
     if (asked.every((one) => one === null)) return records;
     await Promise.all(asked.filter((one) => one !== null));

@@ -1,6 +1,6 @@
 import { viewOf } from './bytes.ts';
 import type { Latin1Buffer } from './bytes.ts';
-import { mappedSlabBytesMin, slabMemory } from './slab-memory.ts';
+import { fittedSlabBytes, mappedSlabBytesMin, slabMemory } from './slab-memory.ts';
 
 /** Bits of an offset in a slab, and of a slab's number. */
 export const offsetBits = 26;
@@ -129,7 +129,7 @@ export class Arena {
     const least = this.liveBytes < smallArenaBytes ? smallSlabBytes : mappedSlabBytesMin;
     const share = Math.min(Math.max(this.liveBytes * this.slabShare, least), slabBytesMax);
     const needed = slabStart + itemBytes;
-    const length = Math.ceil(Math.max(share, needed) / 8) * 8;
+    const length = Math.ceil(Math.max(fittedSlabBytes(share), needed) / 8) * 8;
     const number = this.freeNumbers.pop() ?? this.numbered.length;
     if (length > 2 ** offsetBits || number >= 2 ** slabBits) {
       throw new RangeError('the arena is full');

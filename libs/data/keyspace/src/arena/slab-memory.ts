@@ -1,12 +1,16 @@
 import type { Latin1Buffer } from './bytes.ts';
 
+const hugePageBytes = 2 * 1024 * 1024;
+/** The C library puts a header of less than this size in front of an area. */
+const headerBytes = 4096;
 /**
- * The C library maps an area of this size directly from the system, and returns it when it is
- * freed. It may keep smaller ones for good. Pages that are never touched cost nothing.
+ * The C library maps an area of more than 32 MiB directly from the system, and returns it when it
+ * is freed. It may keep smaller ones for good. Pages that are never touched cost nothing. Linux
+ * begins a mapping at a huge page if its length is a multiple of one.
  */
-const mappedBytes = 32 * 1024 * 1024;
+const mappedBytes = 17 * hugePageBytes - headerBytes;
 /** Smaller slabs are not worth an area of their own. */
-export const mappedSlabBytesMin = 2 * 1024 * 1024;
+export const mappedSlabBytesMin = hugePageBytes - headerBytes;
 const collectedBytesMin = 2 * mappedSlabBytesMin;
 /** While writes go on, dropped slabs may amount to this share of the data. */
 const droppedShareMax = 1 / 4;
@@ -15,6 +19,12 @@ const collectionBytes = 64 * 1024 * 1024;
 
 /** The bytes of mapped slabs since the last request for a collection, in the whole process. */
 let unreportedBytes = 0;
+
+/** Lets a mapped slab end with a huge page, because a part of one costs as much as the whole. */
+export function fittedSlabBytes(length: number): number {
+  if (length < mappedSlabBytesMin) return length;
+  return Math.floor((length + headerBytes) / hugePageBytes) * hugePageBytes - headerBytes;
+}
 
 /** Memory for a slab, with arbitrary content. */
 export function slabMemory(length: number): Latin1Buffer {

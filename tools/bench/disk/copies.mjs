@@ -1,6 +1,7 @@
 // The operations that go through all data. Each must stay within the memory of a node.
+// `data` is what the node holds: the `Keys` or the `Values`.
 import { once } from 'node:events';
-import { mkdirSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { endProcess } from '../../cluster/end-process.mjs';
 import { startNode } from '../../cluster/kiwi-node.mjs';
@@ -19,27 +20,27 @@ import { peaksDuring } from './peak.mjs';
 const saveTimeoutMs = 600_000;
 const lagWaitMs = 60_000;
 
-export async function measureCheckpoint(trial) {
-  const { node, keys } = trial;
-  // After a restart these keys are cold, so writing them takes far longer than the checkpoint.
-  await keys.hot.fill(node.port);
+export async function measureCheckpoint(trial, data) {
+  const { node } = trial;
+  // After a restart the data are cold, so changing them takes far longer than the checkpoint.
+  await data.change(node.port);
   await reportPeaks(trial, 'a checkpoint', { node }, async () => {
     const reply = await request(node.port, ['SAVE'], saveTimeoutMs);
     if (reply !== '+OK') throw new Error(`SAVE was answered with ${reply}.`);
   });
 }
 
-export async function measureExport(trial) {
-  const { node, keys } = trial;
+export async function measureExport(trial, data) {
+  const { node } = trial;
   const file = join(trial.directory, 'dump.rdb');
   const command = runCommand(trial, ['export', file, `--address=127.0.0.1:${node.port}`]);
   await reportPeaks(trial, 'an export', { node, command }, () => command.ended);
   const { size } = statSync(file);
   rmSync(file);
-  if (size < keys.dataBytes) throw new Error(`The export has only ${megabytes(size)}.`);
+  if (size < data.dataBytes) throw new Error(`The export has only ${megabytes(size)}.`);
 }
 
-export async function measureTransfer(trial) {
+export async function measureTransfer(trial, data) {
   const { node, flags } = trial;
   const peer = await trial.add('peer', (port, path) =>
     Server.node(port, path, [...joinFlags(2, port, node.port, path), ...flags]),
@@ -50,8 +51,8 @@ export async function measureTransfer(trial) {
       caughtUp(2, peer.port, node.port, performance.now()),
     );
     // After READONLY, the new node answers from its own data.
-    await trial.keys.all.verify(peer.port, { setUp: ['READONLY'] });
-    await withoutPageCache([node, peer], () => measureLag(trial, peer));
+    await data.verify(peer.port, { setUp: ['READONLY'] });
+    if (data === trial.keys) await withoutPageCache([node, peer], () => measureLag(trial, peer));
     await leave(2, node.port);
   } finally {
     await trial.remove(peer);
@@ -83,10 +84,9 @@ async function measureLag(trial, peer) {
 }
 
 /** The node gets its backup only now, because the copying would slow all other steps down. */
-export async function measureRestore(trial) {
-  const { keys, flags } = trial;
-  const target = join(trial.directory, 'backup');
-  mkdirSync(target);
+export async function measureRestore(trial, data) {
+  const { flags } = trial;
+  const target = mkdtempSync(join(trial.directory, 'backup-'));
   await trial.node.stop();
   const node = (trial.node = await trial.startKiwi('node', [
     ...flags,
@@ -95,12 +95,12 @@ export async function measureRestore(trial) {
   const backup = runCommand(trial, ['backup', `--address=127.0.0.1:${node.port}`]);
   await reportPeaks(trial, 'a backup', { node }, () => backup.ended);
 
-  const data = join(trial.directory, 'restored', 'data');
-  mkdirSync(join(data, '..'));
-  const command = runCommand(trial, ['restore', target, `--data-dir=${data}`]);
+  const directory = join(trial.directory, 'restored', 'data');
+  mkdirSync(join(directory, '..'));
+  const command = runCommand(trial, ['restore', target, `--data-dir=${directory}`]);
   await reportPeaks(trial, 'a restore', { command }, () => command.ended);
   const restored = await trial.startKiwi('restored', flags);
-  await keys.all.verify(restored.port);
+  await data.verify(restored.port);
   trial.reportMemory('  of the restored node', restored.memory().highest);
   await trial.remove(restored);
 }

@@ -26,13 +26,20 @@ export class Keys {
     this.all = new Dataset([strings(valueBytes), count]);
     this.hot = this.all.scaled(hotShare);
     this.#coldCount = Math.floor(count * (1 - recentShare)) - this.hot.keys;
-    // Steps of the golden ratio stay far from all earlier positions.
-    this.#step = Math.floor(this.#coldCount * 0.618034);
-    while (commonDivisor(this.#step, this.#coldCount) !== 1) this.#step++;
+    this.#step = scatteringStep(this.#coldCount);
   }
 
   get dataBytes() {
     return this.all.keys * recordBytes;
+  }
+
+  /** Gives the next checkpoint something to write. */
+  change(port) {
+    return this.hot.fill(port);
+  }
+
+  verify(port, options) {
+    return this.all.verify(port, options);
   }
 
   /** A `commandsOf` for random keys among the first `count` hot ones. */
@@ -47,6 +54,13 @@ export class Keys {
       return commands[name](this.hot.keys + this.#position);
     });
   }
+}
+
+/** Steps of the golden ratio reach all positions, and stay far from the earlier ones. */
+export function scatteringStep(count) {
+  let step = Math.floor(count * 0.618034);
+  while (commonDivisor(step, count) !== 1) step++;
+  return step;
 }
 
 function commonDivisor(a, b) {

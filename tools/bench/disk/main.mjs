@@ -5,16 +5,24 @@ import { measureCollections } from './collections.mjs';
 import { measureCheckpoint, measureExport, measureRestore, measureTransfer } from './copies.mjs';
 import { fillServers, reportFiles } from './fill.mjs';
 import { measureHotKeys } from './hot.mjs';
+import { measureJobs } from './jobs.mjs';
 import { withoutPageCache } from './page-cache.mjs';
+import { fillValues, measureColdPieces } from './pieces.mjs';
 import { measureRestarts } from './restart.mjs';
-import { Trial } from './trial.mjs';
+import { memoryTargets, Trial } from './trial.mjs';
 
 const loads = { hot: measureHotKeys, cold: measureColdReads, overwrites: measureColdWrites };
+const ofKeys = ['fill', ...Object.keys(loads), 'restart'];
+const usual = [...ofKeys, 'collections'];
 const copies = {
   checkpoint: measureCheckpoint,
   export: measureExport,
   transfer: measureTransfer,
   restore: measureRestore,
+};
+const largeValues = {
+  values: ['A hash, a set and a sorted set', measureValues],
+  jobs: ['Scheduled jobs', measureJobs],
 };
 
 const definition = {
@@ -22,10 +30,13 @@ const definition = {
   summary:
     'Fills a node with more keys of 100 bytes than its budget of memory holds. Measures its memory,\n' +
     'hot and cold keys, files and restarts, beside Kvrocks with synced writes if it is on the PATH.\n' +
+    'With --only values,jobs it measures a large hash, set and sorted set, and a schedule of jobs.\n' +
     'It needs python3, which keeps the files out of the page cache while keys should be cold.',
   numbers: {
     keys: [40_000_000, 1_000, 1e10, 'keys, of which 3 % are hot'],
-    scale: [1, 0.001, 100, 'multiplies the keys and the budget'],
+    elements: [2_000_000, 100_000, 5e7, 'elements of 1 kB in each of the three large values'],
+    jobs: [20_000_000, 1_000, 1e9, 'scheduled jobs'],
+    scale: [1, 0.001, 100, 'multiplies these numbers and the budget'],
     rounds: [3, 1, 100, 'rounds of each rate, after one that warms the servers up'],
     seconds: [1, 0.1, 600, 'duration of an average run'],
   },
@@ -34,8 +45,8 @@ const definition = {
     against: [null, 'compare a node without a budget with another checkout, which is built'],
   },
   lists: {
-    only: [['fill', ...Object.keys(loads), 'restart', 'collections'], 'measurements'],
-    with: [Object.keys(copies), 'long measurements to add, or all', []],
+    only: [[...usual, 'values', 'jobs'], 'measurements', usual],
+    with: [Object.keys(copies), 'long measurements to add for keys and values, or all', []],
   },
   switches: {
     'without-kvrocks': 'leave Kvrocks out',
@@ -50,7 +61,8 @@ await runProgram(definition, async (tools) => {
   await withoutPageCache([]);
   say(`Rates and latencies are medians of ${options.rounds} rounds.`);
   say("In parentheses: Kiwi's figure divided by the other one.");
-  if (options.with.length > 0 || options.only.some((name) => name !== 'collections')) {
+  const hasCopiesOfKeys = options.with.length > 0 && !options.only.includes('values');
+  if (hasCopiesOfKeys || options.only.some((name) => ofKeys.includes(name))) {
     await trial.startKvrocks();
     card.section(`${grouped(trial.keys.all.keys)} keys with ${budget}`);
     await measureKeys(trial);
@@ -58,6 +70,15 @@ await runProgram(definition, async (tools) => {
   if (options.only.includes('collections')) {
     card.section(`A list and a stream with ${budget}`);
     await attempt(trial, 'collections', measureCollections);
+  }
+  trial.memoryTarget = memoryTargets.manual;
+  for (const [name, [title, step]] of Object.entries(largeValues)) {
+    if (!options.only.includes(name)) continue;
+    await trial.startKvrocks();
+    trial.node = await trial.startKiwi('node', trial.flags);
+    card.section(`${title} with ${budget}`);
+    await attempt(trial, name, step);
+    for (const server of trial.stores) await trial.remove(server);
   }
   card.summarize();
 });
@@ -73,18 +94,30 @@ async function measureKeys(trial) {
   }
   await trial.remove(trial.inMemory);
   if (options.only.includes('restart')) await attempt(trial, 'restart', measureRestarts);
-  for (const name of options.with) await attempt(trial, name, copies[name]);
+  for (const name of options.with) await attempt(trial, name, copies[name], keys);
   await attempt(trial, 'the check of the values', async () => {
-    for (const { port } of trial.stores) await keys.all.verify(port);
+    for (const { port } of trial.stores) await keys.verify(port);
     card.add(['a sample of the values', 'correct']);
   });
   for (const server of trial.stores) await trial.remove(server);
 }
 
+async function measureValues(trial) {
+  const { options, card, values } = trial;
+  await fillValues(trial);
+  await measureColdPieces(trial);
+  await values.verify(trial.node.port);
+  card.add(['all elements', 'correct']);
+  trial.reportMemory('most memory of the node so far', trial.node.memory().highest);
+  // The copies need its room on the disk.
+  if (trial.kvrocks !== null) await trial.remove(trial.kvrocks);
+  for (const name of options.with) await attempt(trial, name, copies[name], values);
+}
+
 /** A step that fails ends only itself, because the fill before it has taken minutes. */
-async function attempt(trial, name, step) {
+async function attempt(trial, name, step, data = undefined) {
   try {
-    await step(trial);
+    await step(trial, data);
   } catch (error) {
     trial.card.add([name, 'FAILED'], { text: 'no error', isMet: false });
     say(error.message);

@@ -7,21 +7,29 @@ import { medianOf, ratioOf } from '../common/turns.mjs';
 import { grouped, megabytes, say } from '../common/program.mjs';
 import { Server } from '../common/server.mjs';
 import { Keys } from './keys.mjs';
+import { Values } from './values.mjs';
 
 const mebibyte = 1024 ** 2;
 const usualBudget = 512 * mebibyte;
-/** What a process may need beyond its budget: 670 MB in all with the usual one. */
-const allowanceBytes = 670e6 - usualBudget;
+
+/** What a process may need with a budget. */
+export const memoryTargets = {
+  /** That is 670 MB with the usual budget. */
+  tight: (budget) => budget + 670e6 - usualBudget,
+  /** The rule for sizing a machine in docs/storage.md. */
+  manual: (budget) => 1.7 * budget + 300 * mebibyte,
+};
 
 /** What the steps of the benchmark share: the servers, the keys and the table of results. */
 export class Trial {
-  card = new Scorecard({ figure: 46, Kiwi: 11, 'compared with': 42 });
-  /** The node with the budget and all keys. */
+  card = new Scorecard({ figure: 52, Kiwi: 11, 'compared with': 42 });
+  /** The node with the budget and all data. */
   node;
   /** A node without a budget that holds only the hot keys. */
   inMemory;
   /** Null when it is left out. */
   kvrocks = null;
+  memoryTarget = memoryTargets.tight;
 
   constructor({ options, directory, cleanup }) {
     const isBounded = options.memory !== 'none';
@@ -29,6 +37,7 @@ export class Trial {
     this.directory = directory;
     this.cleanup = cleanup;
     this.keys = new Keys(Math.max(1_000, Math.round(options.keys * options.scale)));
+    this.values = new Values(options.elements * options.scale);
     this.budget = Math.round(options.scale * (isBounded ? bytesOf(options.memory) : usualBudget));
     /** As variables, the budget also reaches commands such as `kiwi restore`. */
     this.variables = isBounded ? { KIWI_STORAGE_MEMORY_BYTES: `${this.budget}` } : {};
@@ -38,7 +47,7 @@ export class Trial {
     ];
   }
 
-  /** The servers that hold all keys, Kiwi first. */
+  /** The servers that hold all data, Kiwi first. */
   get stores() {
     return this.kvrocks === null ? [this.node] : [this.node, this.kvrocks];
   }
@@ -76,7 +85,7 @@ export class Trial {
   }
 
   reportMemory(name, bytes, remark = '') {
-    const target = atMost(bytes, this.budget + allowanceBytes, megabytes);
+    const target = atMost(bytes, this.memoryTarget(this.budget), megabytes);
     this.card.add([name, megabytes(bytes), remark], target);
   }
 

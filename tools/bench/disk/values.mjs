@@ -1,0 +1,135 @@
+// A hash, a set and a sorted set that are each far larger than the budget.
+import { withClient } from '../common/client.mjs';
+import { frame, keyOf, randomBelow, valueOf } from '../common/commands.mjs';
+import { scatteringStep } from './keys.mjs';
+
+const elementBytes = 1_000;
+const perCommand = 100;
+const perPage = '1000';
+const samples = 200;
+const rangeLength = 10;
+
+const fieldOf = (n) => keyOf(n, 'fld');
+/** It begins with random text and ends with its number, which is also its score and its rank. */
+const elementOf = (n) => valueOf(n, elementBytes - fieldOf(n).length) + fieldOf(n);
+const numberIn = (name) => Number(name.slice(name.lastIndexOf(':') + 1));
+const rangeFrom = (n) => Array.from({ length: rangeLength }, (_, i) => elementOf(n + i));
+
+/** `argsOf` gives the arguments that add element n. `listed` gives what a scan returns for it. */
+export const types = {
+  hash: {
+    letter: 'H',
+    add: 'HSET',
+    argsOf: (n) => [fieldOf(n), elementOf(n)],
+    listed: (n) => [fieldOf(n), elementOf(n)],
+  },
+  set: { letter: 'S', add: 'SADD', argsOf: (n) => [elementOf(n)], listed: (n) => [elementOf(n)] },
+  'sorted set': {
+    letter: 'Z',
+    add: 'ZADD',
+    argsOf: (n) => [`${n}`, elementOf(n)],
+    listed: (n) => [elementOf(n), `${n}`],
+  },
+};
+
+/** Each read of element n, with its reply. */
+export const reads = {
+  HGET: (n) => [['HGET', 'hash', fieldOf(n)], elementOf(n)],
+  SISMEMBER: (n) => [['SISMEMBER', 'set', elementOf(n)], 1],
+  ZSCORE: (n) => [['ZSCORE', 'sorted set', elementOf(n)], `${n}`],
+  ZRANK: (n) => [['ZRANK', 'sorted set', elementOf(n)], n],
+  'ZRANGE of ten': (n) => [
+    ['ZRANGE', 'sorted set', `${n}`, `${n + rangeLength - 1}`],
+    rangeFrom(n),
+  ],
+  'ZRANGE of ten by score': (n) => [
+    ['ZRANGE', 'sorted set', `${n}`, '+inf', 'BYSCORE', 'LIMIT', '0', `${rangeLength}`],
+    rangeFrom(n),
+  ],
+};
+
+/** The content of the three values. Each has the name of its type as its key. */
+export class Values {
+  /** The commands that fill one value. */
+  commands;
+  #step;
+
+  constructor(elements) {
+    this.commands = Math.ceil(elements / perCommand);
+    this.#step = scatteringStep(this.length);
+  }
+
+  /** The elements of each value. */
+  get length() {
+    return this.commands * perCommand;
+  }
+
+  get bytesEach() {
+    return this.length * elementBytes;
+  }
+
+  get dataBytes() {
+    return this.bytesEach * Object.keys(types).length;
+  }
+
+  /** The elements arrive in a scattered order, which is the hardest one for a tree. */
+  frameOf(key, command) {
+    const { add, argsOf } = types[key];
+    const numberAt = (i) => ((command * perCommand + i) * this.#step) % this.length;
+    return frame(
+      add,
+      key,
+      ...Array.from({ length: perCommand }, (_, i) => argsOf(numberAt(i))).flat(),
+    );
+  }
+
+  randomRead(name) {
+    return reads[name](randomBelow(this.length - rangeLength));
+  }
+
+  /** Gives the next checkpoint something to write, and leaves the content as it is. */
+  change(port) {
+    return withClient(port, async (client) => {
+      for (let i = 0; i < 10 * samples; i++) {
+        const n = randomBelow(this.length);
+        for (const [key, { letter, add, argsOf, listed }] of Object.entries(types)) {
+          const remove = letter === 'H' ? 'HDEL' : `${letter}REM`;
+          await client.multi().call(remove, key, listed(n)[0]).call(add, key, argsOf(n)).exec();
+        }
+      }
+    });
+  }
+
+  /** Checks every element, and a sample of each read. */
+  verify(port, { setUp } = {}) {
+    return withClient(port, async (client) => {
+      if (setUp) await client.call(...setUp);
+      for (const key of Object.keys(types)) await this.#verifyAll(client, key);
+      for (const name of Object.keys(reads)) {
+        for (let i = 0; i < samples; i++) {
+          const [command, reply] = this.randomRead(name);
+          if (`${await client.call(...command)}` === `${reply}`) continue;
+          throw new Error(`${name} gives a wrong reply on port ${port}.`);
+        }
+      }
+    });
+  }
+
+  async #verifyAll(client, key) {
+    const { letter, listed } = types[key];
+    const seen = new Uint8Array(this.length);
+    let cursor = '0';
+    do {
+      const [next, page] = await client.call(`${letter}SCAN`, key, cursor, 'COUNT', perPage);
+      for (let at = 0; at < page.length;) {
+        const n = numberIn(page[at]);
+        if (n >= this.length || !listed(n).every((text) => text === page[at++])) {
+          throw new Error(`Element ${n} of the ${key} is wrong.`);
+        }
+        seen[n] = 1;
+      }
+      cursor = next;
+    } while (cursor !== '0');
+    if (seen.includes(0)) throw new Error(`Element ${seen.indexOf(0)} of the ${key} is missing.`);
+  }
+}

@@ -131,6 +131,15 @@ export class Summary {
     return isAmbiguous(this.#separatorOf(block), target);
   }
 
+  /** The number within the page of a block's first record. */
+  firstRecordOf(block: number): number {
+    return this.#view.getUint16(this.#rowsAt + rowBytes * block + 4, true);
+  }
+
+  fingerprintAt(record: number): number {
+    return this.#view.getUint16(this.#fingerprintsAt + 2 * record, true);
+  }
+
   hasFingerprint(block: number, fingerprint: number): boolean {
     const view = this.#view;
     const row = this.#rowsAt + rowBytes * block;

@@ -93,6 +93,9 @@ export class RunCursor implements Cursor {
   #summary: Summary | null = null;
   /** The next block to open. */
   #block = 0;
+  /** The summary of the open block, and the number of the next record in its page. */
+  #opened: Summary | null = null;
+  #number = 0;
 
   constructor(run: Run, from: Position, feed: BlockFeed) {
     const start = run.from !== null && compare(from, run.from) < 0 ? run.from : from;
@@ -110,7 +113,11 @@ export class RunCursor implements Cursor {
       if (!this.#reader.next(record)) {
         const step = this.#openBlock();
         if (step !== 'record') return step;
-      } else if (this.#start === null || compare(record, this.#start) >= 0) {
+        continue;
+      }
+      // A merge would otherwise hash every key again.
+      record.fingerprint = (this.#opened as Summary).fingerprintAt(this.#number++);
+      if (this.#start === null || compare(record, this.#start) >= 0) {
         this.#start = null;
         const { to } = this.#run;
         return to !== null && compare(record, to) >= 0 ? 'end' : 'record';
@@ -127,6 +134,8 @@ export class RunCursor implements Cursor {
       this.#block = this.#start === null ? 0 : firstBlock(this.#summary, this.#start);
     }
     if (!this.#feed.open(this.#summary, this.#block, this.#reader)) return 'stalled';
+    this.#opened = this.#summary;
+    this.#number = this.#summary.firstRecordOf(this.#block);
     if (++this.#block === this.#summary.page.blocks) {
       this.#summary = null;
       this.#page++;

@@ -6,10 +6,17 @@ export type Latin1Buffer = Buffer & {
 
 /** Up to this length, a loop is faster than a call into Node.js. */
 const loopBytes = 32;
+/** The same for a loop over words. `copy` also makes a view for each call, which is garbage. */
+const wordLoopBytes = 384;
+
+/** Memory from {@link allocate} keeps a view of itself, which costs more to make than a copy. */
+type Memory = Buffer & { words?: DataView };
 
 /** Returns memory with any content. It is outside the pool, so it keeps nothing else alive. */
 export function allocate(bytes: number): Latin1Buffer {
-  return Buffer.allocUnsafeSlow(bytes) as Latin1Buffer;
+  const memory: Memory = Buffer.allocUnsafeSlow(bytes);
+  memory.words = new DataView(memory.buffer, memory.byteOffset, bytes);
+  return memory as Latin1Buffer;
 }
 
 export const noBytes = allocate(0);
@@ -20,7 +27,15 @@ export function writeText(bytes: Latin1Buffer, at: number, text: string): void {
   else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i);
 }
 
-export function copyBytes(source: Buffer, from: number, to: number, target: Buffer, at: number) {
+export function copyBytes(source: Memory, from: number, to: number, target: Memory, at: number) {
+  const { words } = source;
+  const targetWords = target.words;
+  if (words !== undefined && targetWords !== undefined && to - from <= wordLoopBytes) {
+    for (; from + 8 <= to; from += 8, at += 8) {
+      targetWords.setInt32(at, words.getInt32(from, true), true);
+      targetWords.setInt32(at + 4, words.getInt32(from + 4, true), true);
+    }
+  }
   if (to - from > loopBytes) source.copy(target, at, from, to);
   else for (let i = from; i < to; i++) target[at++] = source[i] as number;
 }

@@ -25,6 +25,8 @@ export class RecordView implements StoredRecord {
   from = 0;
   to = 0;
   isTombstone = false;
+  /** The fingerprint if it is known already, and otherwise -1. */
+  fingerprint = -1;
 
   get key(): string {
     return this.bytes.latin1Slice(this.keyFrom, this.from);
@@ -58,6 +60,8 @@ export function lastingPosition(place: number, key: string): Position {
 export class Probe {
   readonly #position = new RecordView();
   readonly #bytes: Latin1Buffer;
+  /** The key in those bytes. A write often follows a lookup of its key. */
+  #key = '';
 
   constructor(keyBytes = 1024) {
     this.#bytes = keyBytes === 0 ? noBytes : allocate(keyBytes);
@@ -71,7 +75,7 @@ export class Probe {
     position.place = place;
     position.bytes = this.#bytes;
     position.from = position.to = key.length;
-    writeText(this.#bytes, 0, key);
+    if (key !== this.#key) writeText(this.#bytes, 0, (this.#key = key));
     return position;
   }
 }

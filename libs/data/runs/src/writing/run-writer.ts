@@ -153,7 +153,8 @@ class RunWriter {
     const isFirst = this.#blockAt < 0;
     if (isFirst) this.#beginBlock(record);
     this.#at = writeRecord(this.#bytes, this.#at, record, isFirst ? 0 : last.place);
-    this.#fingerprints[this.#records++] = fingerprintOf(record);
+    const { fingerprint } = record;
+    this.#fingerprints[this.#records++] = fingerprint < 0 ? fingerprintOf(record) : fingerprint;
     if (record.isTombstone) this.#tombstones++;
     last.place = record.place;
     last.bytes = this.#bytes;

@@ -26,6 +26,11 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
   readonly peaks = new SizePeaks();
   private readonly order = new ElementTree(this.store, areas.order, true);
   private memberBytes = 0;
+  /**
+   * Where the last range began, until another member is asked for. Schedulers list the due members
+   * and then remove them in turn, so the tree has their scores without a read of the index.
+   */
+  private listedAt = Infinity;
 
   get size(): number {
     return this.order.size;
@@ -50,7 +55,7 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
   }
 
   scoreOf(member: string): number | undefined {
-    return this.names.get(member)?.number;
+    return this.listedScoreOf(member) ?? this.names.get(member)?.number;
   }
 
   set(member: string, score: number): boolean {
@@ -87,6 +92,7 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
 
   forRange(position: number, count: number, visit: (member: string, score: number) => void): void {
     this.order.forRange(position, count, visit);
+    this.listedAt = position;
   }
 
   at(position: number): ScoredMember | undefined {
@@ -128,6 +134,13 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
     this.peaks.raiseTo(next(), next());
     this.memberBytes = next();
     this.order.restore(next);
+  }
+
+  private listedScoreOf(member: string): number | undefined {
+    const listed = this.at(this.listedAt);
+    if (listed?.[0] === member) return listed[1];
+    this.listedAt = Infinity;
+    return undefined;
   }
 
   private removed(member: string, score: number): void {

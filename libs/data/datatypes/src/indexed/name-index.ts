@@ -43,6 +43,8 @@ export class NameIndex {
   /** The name that was last asked for or changed. A command often asks before it writes. */
   private recentName: string | null = null;
   private recent: NameEntry | undefined;
+  /** Its cursor, or -1. Hashing a long name is a large part of a write. */
+  private recentCursor = -1;
 
   constructor(store: ElementStore) {
     this.store = store;
@@ -50,15 +52,17 @@ export class NameIndex {
 
   get(name: string): NameEntry | undefined {
     if (name === this.recentName) return this.recent;
-    const cached = this.cached.get(name);
+    const cached = this.cachedAs(name);
     if (cached !== undefined) {
       this.store.use(cached, false);
       return cached.entry;
     }
-    const record = this.store.get(areas.names, cursorOf(name), name);
+    const cursor = cursorOf(name);
+    const record = this.store.get(areas.names, cursor, name);
     const entry = record === null ? undefined : entryOf(name, record);
     if (entry !== undefined) this.cache(entry);
     this.remember(name, entry);
+    this.recentCursor = cursor;
     return entry;
   }
 
@@ -66,7 +70,7 @@ export class NameIndex {
   textOf(entry: NameEntry): string {
     const { name, length } = entry;
     if (entry.text !== null) return entry.text;
-    const record = this.store.get(areas.longTexts, cursorOf(name), name);
+    const record = this.store.get(areas.longTexts, this.cursorOf(name), name);
     if (record === null) throw this.store.missing('the value of a field');
     const text = new RecordReader(record).text(length);
     if (length <= cachedTextMax && this.uncache(name)) {
@@ -83,7 +87,7 @@ export class NameIndex {
     const writer = new RecordWriter(3 * numberBytesMax + text.length).number(number);
     if (length > 0 || deadlineMs !== undefined) writer.number(length).text(text);
     if (deadlineMs !== undefined) writer.number(deadlineMs);
-    this.store.put(areas.names, cursorOf(name), name, writer);
+    this.store.put(areas.names, this.cursorOf(name), name, writer);
     const kept = length > cachedTextMax ? { ...entry, text: null } : entry;
     if (this.uncache(name)) this.cache(kept);
     this.remember(name, kept);
@@ -94,7 +98,7 @@ export class NameIndex {
     const { name, length } = entry;
     if (length > inlineTextMax) {
       const content = new RecordWriter(length).text(entry.text as string);
-      this.store.put(areas.longTexts, cursorOf(name), name, content, former?.length);
+      this.store.put(areas.longTexts, this.cursorOf(name), name, content, former?.length);
     } else if (former !== undefined) this.deleteText(former);
     this.put(entry);
   }
@@ -102,7 +106,7 @@ export class NameIndex {
   delete(entry: NameEntry): void {
     const { name } = entry;
     const formerBytes = name.length > inlineTextMax ? name.length : 0;
-    this.store.delete(areas.names, cursorOf(name), name, formerBytes);
+    this.store.delete(areas.names, this.cursorOf(name), name, formerBytes);
     this.deleteText(entry);
     this.uncache(name);
     this.remember(name, undefined);
@@ -110,6 +114,7 @@ export class NameIndex {
 
   /** Lets the next {@link get} of this name do without a read. */
   remember(name: string, entry: NameEntry | undefined): void {
+    if (name !== this.recentName) this.recentCursor = -1;
     this.recentName = name;
     this.recent = entry;
   }
@@ -142,8 +147,18 @@ export class NameIndex {
     return { next: isCut ? last + 1 : end, entries };
   }
 
+  private cursorOf(name: string): number {
+    return name === this.recentName && this.recentCursor >= 0 ? this.recentCursor : cursorOf(name);
+  }
+
+  /** The engine hashes a name even for an empty map. */
+  private cachedAs(name: string): CachedEntry | undefined {
+    return this.cached.size === 0 ? undefined : this.cached.get(name);
+  }
+
   private deleteText({ name, length }: NameEntry): void {
-    if (length > inlineTextMax) this.store.delete(areas.longTexts, cursorOf(name), name, length);
+    if (length > inlineTextMax)
+      this.store.delete(areas.longTexts, this.cursorOf(name), name, length);
   }
 
   private cache(entry: NameEntry): void {
@@ -155,7 +170,7 @@ export class NameIndex {
 
   /** Returns whether the name was cached. */
   private uncache(name: string): boolean {
-    const cached = this.cached.get(name);
+    const cached = this.cachedAs(name);
     if (cached !== undefined) this.store.release(cached);
     return cached !== undefined;
   }

@@ -68,6 +68,15 @@ const playSortedSet: Play = (db, random, grows) => {
     if (i % 9 === 0) seen.push(set.rankOf(nameOf(random)), set.countBefore(belowScore(i - 1)));
     if (!grows && i > set.size / 8) break;
   }
+  const listed: string[] = [];
+  set.forRange(random.below(set.size), 3, (member) => listed.push(member));
+  for (const member of listed) {
+    seen.push(
+      set.scoreOf(member),
+      grows ? set.set(member, -1) : set.size > 1 && set.delete(member),
+    );
+    seen.push(set.scoreOf(member));
+  }
   const count = Math.floor(set.size / (grows ? 100 : 10));
   set.removeRange(random.below(2) * random.below(set.size - count), count);
   return [...seen, set.scan(random.below(2 ** 32), 1 + random.below(400)).entries];
@@ -153,6 +162,19 @@ describe('a sorted set on disk', () => {
     const rank = bytesReadBy((set) => expect(set().rankOf(member(7000))).toBe(7000));
     expect(rank).toBeLessThan(64 * 1024);
     expect(bytesReadBy(() => dbOf(keyspace).delete('key'))).toBeLessThanOrEqual(4096);
+  });
+
+  it('removes the members that it has just listed without reading their scores', async () => {
+    const { keyspace, bytesReadBy } = await stored(revision.fourth);
+    const due: string[] = [];
+    bytesReadBy((set) => set().forRange(0, 200, (name) => due.push(name)));
+    const set = dbOf(keyspace).lookupForWrite('key') as SortedSetValue;
+    expect(bytesReadBy(() => expect(due.every((name) => set.delete(name))).toBe(true))).toBe(0);
+    expect([set.size, set.scoreOf(member(199)), set.rankOf(member(200))]).toEqual([
+      19_800,
+      undefined,
+      0,
+    ]);
   });
 
   it('keeps the form that older members read until the fourth revision, then converts', async () => {

@@ -50,7 +50,13 @@ export {
   mergeRegisters,
 } from './hyperloglog/hyperloglog.ts';
 export { areas } from './indexed/element-store.ts';
-export type { Area, ElementStore, Piece, RecordBytes } from './indexed/element-store.ts';
+export type {
+  Area,
+  ElementStore,
+  Piece,
+  RecentElement,
+  RecordBytes,
+} from './indexed/element-store.ts';
 export { IndexedHash } from './indexed/indexed-hash.ts';
 export { IndexedSet } from './indexed/indexed-set.ts';
 export { IndexedSortedSet } from './indexed/indexed-sorted-set.ts';

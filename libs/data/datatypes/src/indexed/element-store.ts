@@ -33,11 +33,24 @@ export interface Piece {
   unload(): void;
 }
 
+/** The element that was last asked for or changed. The store may drop it at any time. */
+export interface RecentElement {
+  last: {
+    readonly index: object;
+    readonly name: string;
+    readonly entry: unknown;
+    /** The cursor of the name, or -1. Hashing a long name is a large part of a write. */
+    readonly cursor: number;
+  } | null;
+}
+
 /**
  * The records of one value, and a cache of its pieces. Within an area, the records are ordered by a
  * number below 2^32, and then by key.
  */
 export interface ElementStore {
+  /** All values share it, so that together they keep one element beside their pieces at most. */
+  readonly recent: RecentElement;
   get(area: Area, number: number, key: string): RecordBytes | null;
   /** @param formerBytes the size of a large record that goes, so that the store frees it soon */
   put(area: Area, number: number, key: string, content: RecordBytes, formerBytes?: number): void;

@@ -7,7 +7,7 @@ import { numberBytesMax, RecordReader, RecordWriter } from './record-bytes.ts';
 
 /** A longer text has a record of its own, so that listing the names reads little. */
 const inlineTextMax = 2048;
-/** A longer text is read for each use. */
+/** A longer text is read for each command. */
 const cachedTextMax = 64 * 1024;
 /** The memory of a cached entry beyond its strings. */
 const entryBytes = 250;
@@ -40,18 +40,15 @@ export function memberEntry(name: string, number: number): NameEntry {
 export class NameIndex {
   private readonly store: ElementStore;
   private readonly cached = new NameMap<CachedEntry>();
-  /** The name that was last asked for or changed. A command often asks before it writes. */
-  private recentName: string | null = null;
-  private recent: NameEntry | undefined;
-  /** Its cursor, or -1. Hashing a long name is a large part of a write. */
-  private recentCursor = -1;
 
   constructor(store: ElementStore) {
     this.store = store;
   }
 
   get(name: string): NameEntry | undefined {
-    if (name === this.recentName) return this.recent;
+    // A command often asks before it writes, and may name one long field many times.
+    const { last } = this.store.recent;
+    if (last?.index === this && last.name === name) return last.entry as NameEntry | undefined;
     const cached = this.cachedAs(name);
     if (cached !== undefined) {
       this.store.use(cached, false);
@@ -61,8 +58,7 @@ export class NameIndex {
     const record = this.store.get(areas.names, cursor, name);
     const entry = record === null ? undefined : entryOf(name, record);
     if (entry !== undefined) this.cache(entry);
-    this.remember(name, entry);
-    this.recentCursor = cursor;
+    this.store.recent.last = { index: this, name, entry, cursor };
     return entry;
   }
 
@@ -73,10 +69,9 @@ export class NameIndex {
     const record = this.store.get(areas.longTexts, this.cursorOf(name), name);
     if (record === null) throw this.store.missing('the value of a field');
     const text = new RecordReader(record).text(length);
-    if (length <= cachedTextMax && this.uncache(name)) {
-      this.cache({ ...entry, text });
-      this.recentName = null;
-    }
+    const whole = { ...entry, text };
+    if (length <= cachedTextMax && this.uncache(name)) this.cache(whole);
+    this.remember(name, whole);
     return text;
   }
 
@@ -114,9 +109,9 @@ export class NameIndex {
 
   /** Lets the next {@link get} of this name do without a read. */
   remember(name: string, entry: NameEntry | undefined): void {
-    if (name !== this.recentName) this.recentCursor = -1;
-    this.recentName = name;
-    this.recent = entry;
+    const { recent } = this.store;
+    const cursor = recent.last?.name === name ? recent.last.cursor : -1;
+    recent.last = { index: this, name, entry, cursor };
   }
 
   /** Visits the entries from a cursor on while `visit` is true. It must not call the index. */
@@ -148,7 +143,8 @@ export class NameIndex {
   }
 
   private cursorOf(name: string): number {
-    return name === this.recentName && this.recentCursor >= 0 ? this.recentCursor : cursorOf(name);
+    const { last } = this.store.recent;
+    return last?.name === name && last.cursor >= 0 ? last.cursor : cursorOf(name);
   }
 
   /** The engine hashes a name even for an empty map. */

@@ -1,5 +1,5 @@
 import { areas, IndexedHash, IndexedSet, IndexedSortedSet } from '@kiwi/datatypes';
-import type { Area, ElementStore, Piece, RecordBytes } from '@kiwi/datatypes';
+import type { Area, ElementStore, Piece, RecentElement, RecordBytes } from '@kiwi/datatypes';
 import type { Section } from '@kiwi/runs';
 import { MalformedPage, namedPageError } from '../../pages/page-reader.ts';
 import type { IndexedCollection, ValueType } from '../../value.ts';
@@ -34,6 +34,7 @@ function stepOf(id: number): number {
  */
 export class ElementRecords implements ElementStore, LeafWriter<Piece> {
   readonly loaded = new Set<Piece>();
+  readonly recent: RecentElement;
   readonly #section: ElementSection;
   readonly #cache: LeafCache;
   readonly #id: number;
@@ -42,6 +43,7 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
   constructor(section: ElementSection, cache: LeafCache, id: number) {
     this.#section = section;
     this.#cache = cache;
+    this.recent = cache.recent;
     this.#id = id;
     this.#step = stepOf(id);
   }

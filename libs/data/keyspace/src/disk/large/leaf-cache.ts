@@ -1,4 +1,4 @@
-import type { Piece } from '@kiwi/datatypes';
+import type { Piece, RecentElement } from '@kiwi/datatypes';
 
 /** A leaf of a list or stream, or a piece of an indexed value. */
 type CachedLeaf = Pick<Piece, 'contentBytes' | 'unload'>;
@@ -29,6 +29,7 @@ const keptShare = 7 / 8;
 /** The leaves of large values that have their content. The oldest unused ones lose it. */
 export class LeafCache {
   bytesMax = 0;
+  readonly recent: RecentElement = { last: null };
   readonly #loaded = new Map<CachedLeaf, LoadedLeaf>();
   /** These are newer than their records. */
   readonly #changed = new Set<LoadedLeaf>();
@@ -91,6 +92,7 @@ export class LeafCache {
 
   /** Call it between commands. */
   trim(): void {
+    this.recent.last = null;
     this.#shrinkTo(this.bytesMax);
     if (this.#changedBytes > changedBytesMax) this.writeChanged(changedBytesMax * keptShare);
   }

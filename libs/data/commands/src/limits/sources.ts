@@ -4,6 +4,8 @@ import type { CommandContext } from '../table/command.ts';
 
 /** With data on disk, a command holds sources up to this share of the budget until its end. */
 const heldShare = 1 / 4;
+/** So much of a source is gathered at a time, to be looked up in those that are not held. */
+export const batchBytes = 32 * 1024 * 1024;
 
 /** One of the keys that a command combines. */
 export interface Source<Value> {

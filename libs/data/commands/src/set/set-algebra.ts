@@ -3,7 +3,7 @@ import type { ReadonlySetValue } from '@kiwi/datatypes';
 import { exceedsLimit } from '../limits/gathering.ts';
 import { uniting } from '../limits/huge-value-checks.ts';
 import { resultTooLarge, SizeBudget, stringOverheadBytes } from '../limits/size-budget.ts';
-import { heldValues, sourcesAt } from '../limits/sources.ts';
+import { batchBytes, heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
 import { perElement, perElementOfSmallest, whenStoring } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
@@ -29,8 +29,6 @@ function operandsAt(context: CommandContext, keys: readonly string[]): Operand[]
 
 /** What a member takes in a set beyond its bytes. */
 const memberOverheadBytes = 19;
-/** So much of a set is gathered to be looked up in those that are not held. */
-const batchBytes = 32 * 1024 * 1024;
 
 /** An empty set, and a function that adds a member. It throws if the set exceeds the limit. */
 function limitedResult(sets: readonly Operand[], context: CommandContext) {

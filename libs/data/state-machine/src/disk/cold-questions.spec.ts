@@ -59,6 +59,28 @@ class ColdMember extends FaultyMember {
   }
 }
 
+describe('a command on a large value on disk', () => {
+  it('reads a long field once, however often it names it, and keeps nothing of it', async () => {
+    const member = await new ColdMember().write(['HSET', 'hash', 'f', 'x'.repeat(1_000_000)]);
+    const bytesRead = () => member.keyspace.disk?.records.statistics.bytesRead;
+    await member.ask(`HMGET hash${' f'.repeat(10)}`);
+    expect(bytesRead()).toBeLessThan(2_000_000);
+    expect(member.keyspace.disk?.paging.leaves.recent.last).toBeNull();
+  });
+
+  it('ends ZINTERCARD at its limit', async () => {
+    const members = Array.from({ length: 4000 }, (_, i) => String(i).padEnd(500));
+    const member = await new ColdMember().write(
+      ['ZADD', 'zset', ...members.flatMap((one) => ['1', one])],
+      ['SADD', 'set', ...members],
+    );
+    for (const key of ['zset', 'set']) {
+      expect((await member.ask(`ZINTERCARD 1 ${key} LIMIT 5`))[0]).toBe(':5');
+      expect(member.keyspace.disk?.records.statistics.bytesRead).toBeLessThan(500_000);
+    }
+  });
+});
+
 describe('questions about a large value on disk', () => {
   const filled = new ColdMember().write(...filling);
 

@@ -1,6 +1,7 @@
 import { NameMap } from '@kiwi/datatypes';
+import type { ScoredMember } from '@kiwi/datatypes';
 import type { ReadonlyValue } from '@kiwi/keyspace';
-import { sourcesAt } from '../../limits/sources.ts';
+import { batchBytes, sourcesAt } from '../../limits/sources.ts';
 import type { Source, SourceKind } from '../../limits/sources.ts';
 import { isSet } from '../../set/set-at.ts';
 import { wrongType } from '../../table/command-error.ts';
@@ -14,8 +15,14 @@ import type { Aggregate, AlgebraRequest, WeightedInput } from './algebra-argumen
 export interface Input {
   readonly size: number;
   scoreOf(member: string): number | undefined;
-  forEach(visit: (member: string, score: number) => void): void;
+  /** It ends soon after `isDone` returns true. */
+  forEach(visit: (member: string, score: number) => void, isDone?: () => boolean): void;
 }
+
+/** A visit that may end early asks after this many members. */
+const visitedAtOnce = 128;
+/** The memory of an element in a batch beyond its member's bytes. */
+const batchedBytes = 200;
 
 const emptyInput: Input = { size: 0, scoreOf: () => undefined, forEach: () => undefined };
 
@@ -34,14 +41,26 @@ function inputOf(value: ReadonlyValue): Input {
     return {
       size: value.size,
       scoreOf: (member) => (value.has(member) ? 1 : undefined),
-      forEach: (visit) => value.forEach((member) => visit(member, 1)),
+      forEach: (visit, isDone) => {
+        if (isDone === undefined) return value.forEach((member) => visit(member, 1));
+        for (const member of value.members()) {
+          if (isDone()) return;
+          visit(member, 1);
+        }
+      },
     };
   }
   if (!isSortedSet(value)) throw wrongType;
   return {
     size: value.size,
     scoreOf: (member) => value.scoreOf(member),
-    forEach: (visit) => value.forRange(0, value.size, visit),
+    forEach: (visit, isDone) => {
+      const { size } = value;
+      if (isDone === undefined) return value.forRange(0, size, visit);
+      for (let from = 0; from < size && !isDone(); from += visitedAtOnce) {
+        value.forRange(from, Math.min(visitedAtOnce, size - from), visit);
+      }
+    },
   };
 }
 
@@ -100,50 +119,57 @@ export function union({ inputs, aggregate, budget }: AlgebraRequest, emit: Emit)
 type Step = (sum: number, score: number | undefined, weight: number) => number | undefined;
 
 /**
- * Takes the members of the first input through the others in their order. It gathers them only
- * before an input that is not held, so that it needs one of those at a time.
+ * Takes the members of the first input through the others in their order, until `isDone`. It needs
+ * one input that is not held at a time, so with several of those it takes the members in batches.
  */
 function sift(
   [first, ...others]: readonly WeightedInput[],
   start: Step,
   step: Step,
   emit: Emit,
+  isDone?: () => boolean,
 ): void {
   const { input, weight: firstWeight } = first as WeightedInput;
   if (input.size === 0) return;
-  let visit = (next: Emit) =>
+  const visit = (next: Emit) =>
     input.value().forEach((member, score) => {
       const sum = start(0, score, firstWeight);
       if (sum !== undefined) next(member, sum);
-    });
-  let open: (readonly [Input, number])[] = [];
-  const run = (next: Emit) =>
-    visit((member, score) => {
-      let sum: number | undefined = score;
-      for (const [other, weight] of open) {
-        sum = step(sum, other.scoreOf(member), weight);
-        if (sum === undefined) return;
-      }
-      next(member, sum);
-    });
-  let hasUnheld = false;
-  for (const { input: other, weight } of others) {
-    if (hasUnheld && !other.isHeld) [visit, open] = [gathered(run), []];
-    hasUnheld ||= !other.isHeld;
-    open.push([other.value(), weight]);
+    }, isDone);
+  if (others.filter((other) => !other.input.isHeld).length <= 1) {
+    return visit(through(others, step, emit));
   }
-  run(emit);
+  let batch: ScoredMember[] = [];
+  let bytes = 0;
+  const siftBatch = () => {
+    for (const other of others) {
+      if (batch.length === 0) break;
+      const kept: ScoredMember[] = [];
+      const next = through([other], step, (member, sum) => kept.push([member, sum]));
+      for (const [member, sum] of batch) next(member, sum);
+      batch = kept;
+    }
+    for (const [member, sum] of batch) emit(member, sum);
+    [batch, bytes] = [[], 0];
+  };
+  visit((member, sum) => {
+    batch.push([member, sum]);
+    if ((bytes += member.length + batchedBytes) >= batchBytes) siftBatch();
+  });
+  siftBatch();
 }
 
-/** Runs a visit now, and returns a function that repeats it. */
-function gathered(visit: (emit: Emit) => void): (emit: Emit) => void {
-  const members: string[] = [];
-  const scores: number[] = [];
-  visit((member, score) => {
-    members.push(member);
-    scores.push(score);
-  });
-  return (emit) => members.forEach((member, i) => emit(member, scores[i] as number));
+/** Opens some inputs. Returns the function that takes a member through them. */
+function through(inputs: readonly WeightedInput[], step: Step, emit: Emit): Emit {
+  const open = inputs.map(({ input, weight }) => [input.value(), weight] as const);
+  return (member, score) => {
+    let sum: number | undefined = score;
+    for (const [other, weight] of open) {
+      sum = step(sum, other.scoreOf(member), weight);
+      if (sum === undefined) return;
+    }
+    emit(member, sum);
+  };
 }
 
 /** The members that all inputs contain. */
@@ -160,12 +186,13 @@ export function intersection({ inputs, aggregate, budget }: AlgebraRequest, emit
 /** The number of members that all inputs contain. Stops counting at `limit`, unless that is 0. */
 export function intersectionSize({ inputs, limit }: AlgebraRequest): number {
   let size = 0;
-  const start: Step = () => (limit > 0 && size >= limit ? undefined : 0);
+  const isDone = () => size >= limit;
   sift(
     bySize(inputs),
-    start,
+    () => 0,
     (_, score) => score,
     () => size++,
+    limit > 0 ? isDone : undefined,
   );
   return limit > 0 ? Math.min(size, limit) : size;
 }

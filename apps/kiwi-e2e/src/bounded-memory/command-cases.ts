@@ -29,7 +29,7 @@ const cases = (keeping: string, consuming = ''): Cases => ({
 /** For values of every type. */
 export const genericCases = cases(
   `EXISTS KEYS; TOUCH KEYS; TYPE KEY; DUMP KEY; MEMORY USAGE KEY SAMPLES 0; OBJECT ENCODING KEY
-   SCAN 0 COUNT ALL TYPE hash`,
+   SCAN 0 COUNT ALL TYPE hash; DEBUG OBJECT KEY`,
   `COPY KEY NEW; MOVE KEY 15; RENAME KEY NEW; UNLINK KEYS`,
 );
 

@@ -1,5 +1,6 @@
 import { encodingOf, noSuchKey } from '@kiwi/commands';
 import type { CommandHandler, DataCommand } from '@kiwi/commands';
+import { wholeValueBytesMax } from '@kiwi/keyspace';
 import { serialize } from '@kiwi/rdb';
 import { administrative } from '../definitions.ts';
 import { digestOf, valueDigestOf } from './data-digest.ts';
@@ -36,11 +37,14 @@ export const debugReads: ReadonlyMap<string, DataCommand> = new Map([
     const key = args[2] as string;
     const value = db.peek(key);
     if (value === undefined) throw noSuchKey;
+    // A value that may not fit into memory gets an estimate.
+    const { bytes = 0 } = db.hugeValue(key) ?? {};
+    const length = bytes > wholeValueBytesMax ? bytes : serialize(value).length - framingBytes;
     const idleS = Math.floor(db.idleMs(key) / 1000);
     const accessedS = Math.floor(nowMs / 1000) - idleS;
     reply.simple(
       `Value at:memory refcount:1 encoding:${encodingOf(value, encodingLimits)} ` +
-        `serializedlength:${serialize(value).length - framingBytes} ` +
+        `serializedlength:${length} ` +
         `lru:${accessedS % 2 ** 24} lru_seconds_idle:${idleS}`,
     );
   }),

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
@@ -38,6 +38,29 @@ async function digestOf(client: RespClient): Promise<unknown> {
   return plainReply(await client.command('DEBUG', 'DIGEST'));
 }
 
+/** An import sends each of these in pieces. */
+async function addLargeValues(client: RespClient): Promise<void> {
+  const texts = Array.from({ length: 50 }, (_, i) => String(i).padEnd(100_000, '.'));
+  await client.command('HSET', 'pieces:hash', ...texts.flatMap((text, i) => [`f${i}`, text]));
+  await client.command('RPUSH', 'pieces:}list', ...texts);
+  await client.command('SADD', 'pieces:set', ...texts);
+  await client.command('ZADD', 'pieces:zset', ...texts.flatMap((text, i) => [`${i / 7}`, text]));
+}
+
+it('an import that ends within a large value leaves none of it, and can be resumed', async () => {
+  await addLargeValues(kiwi);
+  const digest = await digestOf(kiwi);
+  const [whole, cut] = [join(folder, 'whole.rdb'), join(folder, 'cut.rdb')];
+  expect(await run('export', whole)).toMatchObject({ code: 0 });
+  await writeFile(cut, (await readFile(whole)).subarray(0, 9_700_000));
+  await kiwi.command('FLUSHALL');
+  const { code, output } = await run('import', cut);
+  expect([code, plainReply(await kiwi.command('DBSIZE'))]).toEqual([1, 1]);
+  const [, position = ''] = /--resume (\d+)/.exec(output) ?? [];
+  expect(await run('import', whole, '--resume', position)).toMatchObject({ code: 0 });
+  expect(await digestOf(kiwi)).toBe(digest);
+}, 60_000);
+
 itWithRedis(
   'data move from Redis to Kiwi by file, directory and connection, and back',
   async () => {
@@ -48,11 +71,14 @@ itWithRedis(
     const fields = Array.from({ length: 3000 }, (_, i) => [`field:${i}`, `value:${i}`]).flat();
     await redis.command('HSET', 'large', ...fields);
     await redis.command('SET', 'long', 'x'.repeat(2_000_000));
+    await addLargeValues(redis);
     // Nothing may expire while the data are compared.
     for (const key of plainReply(await redis.command('KEYS', '*')) as string[]) {
       await redis.command('PERSIST', key);
     }
-    await redis.command('PEXPIREAT', 'long', '4102444800000');
+    for (const key of ['long', 'pieces:set']) {
+      await redis.command('PEXPIREAT', key, '4102444800000');
+    }
     await redis.command('SAVE');
     const digest = await digestOf(redis);
 

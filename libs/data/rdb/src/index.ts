@@ -1,3 +1,4 @@
+export { addingCalls } from './file/adding-calls.ts';
 export { decodeValue, isStream, payloadOf, recordOfPayload } from './file/decode-value.ts';
 export { incompleteStreamAux, RdbFileWriter } from './file/rdb-file-writer.ts';
 export { RdbParser, readRdb, readRdbInBatches } from './file/rdb-parser.ts';
@@ -10,6 +11,7 @@ export type {
   RdbSizes,
   RdbUnsupported,
 } from './file/rdb-record.ts';
+export { piecesOf } from './file/value-pieces.ts';
 export {
   portableFunctionPayload,
   readFunctionPayload,

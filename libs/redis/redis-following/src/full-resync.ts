@@ -1,7 +1,7 @@
 import { lackingDataOfRecord } from '@kiwi/commands';
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { payloadOf, RdbParser } from '@kiwi/rdb';
+import { addingCalls, decodeValue, payloadOf, RdbParser } from '@kiwi/rdb';
 import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { SourceConnection } from '@kiwi/redis-client';
 import type { FollowedStep } from '@kiwi/coordinator';
@@ -30,7 +30,7 @@ export async function loadSnapshot(
   if (length === undefined && mark === undefined) {
     throw new Error(`it sent no RDB file: ${announced.replace(/^-/, '')}`);
   }
-  const parser = new RdbParser();
+  const parser = new RdbParser({ splitsValues: true });
   const next = () => lasting(() => parser.next());
   let steps: FollowedStep[] = [];
   let bytes = 0;
@@ -48,14 +48,15 @@ export async function loadSnapshot(
       if (record.kind === 'aux' && record.name === 'repl-stream-db') {
         database = Math.max(0, Number(record.value));
       }
-      const step = lasting(() => stepOf(record, commands));
-      if (step === null && record.kind === 'module' && record.key === null) {
-        logger.warn('module_data_ignored', { module: record.module });
+      for (const step of lasting(() => stepsOf(record, commands))) {
+        if (step === null && record.kind === 'module' && record.key === null) {
+          logger.warn('module_data_ignored', { module: record.module });
+        }
+        if (step === null) continue;
+        steps.push(step);
+        bytes += step.frame.length;
+        if (bytes >= pieceBytes || steps.length >= pieceSteps) await submit();
       }
-      if (step === null) continue;
-      steps.push(step);
-      bytes += step.frame.length;
-      if (bytes >= pieceBytes || steps.length >= pieceSteps) await submit();
     }
   }
   await submit();
@@ -64,6 +65,15 @@ export async function loadSnapshot(
   if (mark !== undefined) await skipMark(connection, mark);
   else if (parser.offset !== Number(length)) throw new Error('it sent an RDB file of wrong length');
   return database;
+}
+
+/** The first piece of a large value creates its key. Nobody reads it before the file has ended. */
+function stepsOf(record: RdbRecord, commands: SourceCommands): (FollowedStep | null)[] {
+  if (record.kind !== 'key' || (record.piece ?? 'first') === 'first') {
+    return [stepOf(record, commands)];
+  }
+  const calls = addingCalls(record.key, decodeValue(record));
+  return calls.map((call) => commands.step(call, record.database));
 }
 
 function stepOf(record: RdbRecord, commands: SourceCommands): FollowedStep | null {

@@ -103,17 +103,16 @@ export class RdbFileWriter {
     this.#endKey(key, value.rest);
   }
 
-  /** Works like {@link walkedKey} for a large hash, set or sorted set. */
-  async indexedKey(
+  /** Writes a large hash, set or sorted set. Whenever it yields, the caller may `take` a piece. */
+  *indexedKey(
     { database, key, deadlineMs }: { database: number; key: string; deadlineMs: number | null },
     value: IndexedCollection,
-    onPiece: () => Promise<void>,
-  ): Promise<void> {
+  ): Generator<void, void, undefined> {
     this.#beginKey(database, key, deadlineMs);
     const elements = writeIndexed(() => this.#writer, value);
     for (let start = this.length; elements.next().done !== true;) {
       if (this.length - start < pieceBytes) continue;
-      await onPiece();
+      yield;
       start = this.length;
     }
   }

@@ -17,11 +17,18 @@ export class RdbInput {
   /** The buffer holds everything from here on. */
   #kept = 0;
   #summed = 0;
+  /** What compression has saved in the strings so far. */
+  #savedBytes = 0;
   readonly #checksum = new Crc64();
 
   /** The position in the file. */
   get offset(): number {
     return this.#base + this.#at;
+  }
+
+  /** The position that the file would have if no string were compressed. */
+  get expandedOffset(): number {
+    return this.offset + this.#savedBytes;
   }
 
   /** Where the record that is being read begins. */
@@ -114,7 +121,9 @@ export class RdbInput {
     } else if (first === stringEncodings.lzf) {
       this.#at++;
       const packed = this.size();
-      if (packed !== null && this.size() !== null && this.skip(stringLength(packed))) {
+      const length = packed === null ? null : this.size();
+      if (packed !== null && length !== null && this.skip(stringLength(packed))) {
+        this.#savedBytes += Math.min(Math.max(0, Number(length) - Number(packed)), stringBytesMax);
         return true;
       }
     } else {

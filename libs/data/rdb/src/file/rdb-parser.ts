@@ -19,6 +19,7 @@ import {
   skipValue,
 } from './skip-value.ts';
 import type { Waiting } from './skip-value.ts';
+import { isSplittable, readInPieces } from './value-pieces.ts';
 
 /** The first version with a checksum at the end. */
 const checksumVersion = 5;
@@ -46,6 +47,12 @@ export class RdbParser {
   readonly #records = this.#read();
   #isDone = false;
   #failure: unknown = null;
+  readonly #splitsValues: boolean;
+
+  /** With `splitsValues`, it keeps about 4 MiB of a large collection; see `RdbKey.piece`. */
+  constructor({ splitsValues = false }: { readonly splitsValues?: boolean } = {}) {
+    this.#splitsValues = splitsValues;
+  }
 
   /** Whether the end of the file was read. */
   get isDone(): boolean {
@@ -187,20 +194,25 @@ export class RdbParser {
           }
           const { offset } = input;
           const laterType = header.isValkey ? undefined : earlyHashTypes.get(type);
-          if (laterType === undefined) yield* skipValue(input, type);
-          else yield* skipFieldsWithDeadlines(input, laterType);
-          const value = input.since(offset);
-          yield {
-            kind: 'key',
-            database,
-            key,
-            deadlineMs,
-            idleSeconds,
-            frequency,
-            type: laterType ?? type,
-            value: laterType === undefined ? value : Buffer.concat([firstMillisecond, value]),
-            offset,
-          };
+          if (this.#splitsValues && laterType === undefined && isSplittable(type)) {
+            const use = { deadlineMs, idleSeconds, frequency };
+            yield* readInPieces(input, { kind: 'key', database, key, ...use, type });
+          } else {
+            if (laterType === undefined) yield* skipValue(input, type);
+            else yield* skipFieldsWithDeadlines(input, laterType);
+            const value = input.since(offset);
+            yield {
+              kind: 'key',
+              database,
+              key,
+              deadlineMs,
+              idleSeconds,
+              frequency,
+              type: laterType ?? type,
+              value: laterType === undefined ? value : Buffer.concat([firstMillisecond, value]),
+              offset,
+            };
+          }
           if (hasMetadata) yield { kind: 'unsupported', what: moduleMetadata, database, key };
         }
       }

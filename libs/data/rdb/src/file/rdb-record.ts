@@ -17,6 +17,11 @@ export interface RdbKey {
   readonly value: Buffer;
   /** Where the value begins in the file. */
   readonly offset: number;
+  /**
+   * With `splitsValues`, a large hash, list, set or sorted set comes as several records in a row.
+   * The value of each has the next elements.
+   */
+  readonly piece?: 'first' | 'middle' | 'last';
 }
 
 /** Data of a Redis module. A JSON document or a Bloom filter is a key instead. */

@@ -29,38 +29,6 @@ const singleStrings: ReadonlySet<number> = new Set([
 export function* skipValue(input: RdbInput, type: number): Waiting {
   if (singleStrings.has(type)) return yield* strings(input, 1);
   switch (type) {
-    case rdbTypes.list:
-    case rdbTypes.set:
-    case rdbTypes.listQuicklistOfZiplists:
-      return yield* strings(input, yield* count(input));
-    case rdbTypes.hash:
-      return yield* strings(input, 2 * (yield* count(input)));
-    case rdbTypes.zset:
-      for (let rest = yield* count(input); rest > 0; rest--) {
-        yield* strings(input, 1);
-        yield* bytes(input, 8);
-      }
-      return;
-    case rdbTypes.zsetText:
-      for (let rest = yield* count(input); rest > 0; rest--) {
-        yield* strings(input, 1);
-        const length = yield* arrived(() => input.byte());
-        // Greater numbers mean an infinity or "not a number".
-        if (length < 253) yield* bytes(input, length);
-      }
-      return;
-    case rdbTypes.listQuicklist:
-      for (let rest = yield* count(input); rest > 0; rest--) {
-        yield* sizes(input, 1);
-        yield* strings(input, 1);
-      }
-      return;
-    case rdbTypes.hashWithAbsoluteDeadlines:
-      for (let rest = yield* count(input); rest > 0; rest--) {
-        yield* strings(input, 2);
-        yield* bytes(input, 8);
-      }
-      return;
     case rdbTypes.hashWithDeadlines:
     case rdbTypes.hashListpackWithDeadlines:
       yield* bytes(input, 8);
@@ -72,17 +40,58 @@ export function* skipValue(input: RdbInput, type: number): Waiting {
     case rdbTypes.streamListpacks5:
       return yield* skipStream(input, type);
     default:
-      throw new MalformedPayload(`a value of the unknown type ${type}`);
+      return yield* skipElements(input, type);
   }
+}
+
+export type SkipElement = (input: RdbInput) => Waiting;
+
+const oneString: SkipElement = (input) => strings(input, 1);
+
+/** The encodings that are a count and so many elements. A node of a list counts as one. */
+const elementSkippers: Readonly<Record<number, SkipElement>> = {
+  [rdbTypes.list]: oneString,
+  [rdbTypes.set]: oneString,
+  [rdbTypes.listQuicklistOfZiplists]: oneString,
+  [rdbTypes.hash]: (input) => strings(input, 2),
+  *[rdbTypes.zset](input) {
+    yield* strings(input, 1);
+    yield* bytes(input, 8);
+  },
+  *[rdbTypes.zsetText](input) {
+    yield* strings(input, 1);
+    const length = yield* arrived(() => input.byte());
+    // Greater numbers mean an infinity or "not a number".
+    if (length < 253) yield* bytes(input, length);
+  },
+  *[rdbTypes.listQuicklist](input) {
+    yield* sizes(input, 1);
+    yield* strings(input, 1);
+  },
+  *[rdbTypes.hashWithAbsoluteDeadlines](input) {
+    yield* strings(input, 2);
+    yield* bytes(input, 8);
+  },
+  *[rdbTypes.hashWithDeadlines](input) {
+    yield* sizes(input, 1);
+    yield* strings(input, 2);
+  },
+};
+
+export function elementSkipperOf(type: number): SkipElement | undefined {
+  return elementSkippers[type];
+}
+
+function* skipElements(input: RdbInput, type: number): Waiting {
+  const skipElement = elementSkipperOf(type);
+  if (skipElement === undefined) throw new MalformedPayload(`a value of the unknown type ${type}`);
+  for (let rest = yield* count(input); rest > 0; rest--) yield* skipElement(input);
 }
 
 /** Skips what follows the earliest deadline of a hash. */
 export function* skipFieldsWithDeadlines(input: RdbInput, type: number): Waiting {
   if (type === rdbTypes.hashListpackWithDeadlines) return yield* strings(input, 1);
-  for (let rest = yield* count(input); rest > 0; rest--) {
-    yield* sizes(input, 1);
-    yield* strings(input, 2);
-  }
+  yield* skipElements(input, type);
 }
 
 export function* skipArray(input: RdbInput): Waiting {

@@ -20,7 +20,7 @@ export async function downloadRdb(
   try {
     await requestData(connection);
     const file = await open(unfinished, 'w');
-    const parser = new RdbParser();
+    const parser = new RdbParser({ splitsValues: true });
     let keys = 0;
     const incompleteStreams: string[] = [];
     const moduleKeys = new ModuleKeys();
@@ -31,7 +31,7 @@ export async function downloadRdb(
         parser.feed(chunk);
         for (let record = parser.next(); record !== null; record = parser.next()) {
           if (record.kind === 'key' && record.type === moduleType) moduleKeys.add(record.key);
-          if (record.kind === 'key') keys++;
+          if (record.kind === 'key' && (record.piece ?? 'last') === 'last') keys++;
           else if (record.kind === 'aux' && record.name === incompleteStreamAux) {
             incompleteStreams.push(record.value);
           }

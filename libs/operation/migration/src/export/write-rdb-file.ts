@@ -92,7 +92,7 @@ async function writeKeys(
     const walked = value.partCount > loadedPartsMax ? await walkValue(value) : null;
     const indexed = value.openIndexed?.();
     if (indexed !== undefined && indexed.memoryBytes > pieceBytes) {
-      await writer.indexedKey(stored, indexed, flush);
+      for (const steps = writer.indexedKey(stored, indexed); !steps.next().done;) await flush();
       keys++;
     } else if (walked === null) write(stored, await value.load());
     else {

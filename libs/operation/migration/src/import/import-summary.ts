@@ -7,6 +7,7 @@ const examplesMax = 100;
 const existingExamplesMax = 5;
 
 export const keyExists = 'the key exists; --replace overwrites';
+export const damaged = 'the value is damaged';
 
 interface Skipped {
   count: number;

@@ -6,9 +6,10 @@ import { StorageError, operationError } from '@kiwi/kernel';
 import { databaseCount } from '@kiwi/keyspace';
 import { decodeValue, payloadOf, writeFunctionPayload } from '@kiwi/rdb';
 import type { RdbKey } from '@kiwi/rdb';
-import { keyExists, lackingText, nameOf } from './import-summary.ts';
+import { damaged, keyExists, lackingText, nameOf } from './import-summary.ts';
 import type { ImportSummary } from './import-summary.ts';
 import type { LineConnection } from './line-connection.ts';
+import { PieceRestorer } from './piece-restorer.ts';
 import type { Deletion, ImportRecord } from './sources/import-source.ts';
 
 export interface RestoreOptions {
@@ -25,8 +26,6 @@ export interface RestoreOptions {
   readonly stoppedBy: () => string | null;
 }
 
-const damaged = 'the value is damaged';
-
 /** Replies that concern one key. After any other error the import ends. */
 const reasons: readonly (readonly [start: string, reason: string])[] = [
   ['-BUSYKEY', keyExists],
@@ -42,6 +41,19 @@ export async function restoreKeys(
   options: RestoreOptions,
 ): Promise<void> {
   const restorer = new Restorer(connection, options);
+  try {
+    await restoreAll(batches, restorer, options);
+  } finally {
+    // If the connection is lost, the next import of the key removes the rest.
+    await restorer.pieces.abandon().catch(() => undefined);
+  }
+}
+
+async function restoreAll(
+  batches: AsyncIterable<Iterable<ImportRecord>>,
+  restorer: Restorer,
+  options: RestoreOptions,
+): Promise<void> {
   for await (const records of batches) {
     for (const record of records) {
       // Most keys only fill a buffer. A promise for each would take as long as the rest.
@@ -56,6 +68,7 @@ export async function restoreKeys(
 }
 
 class Restorer {
+  readonly pieces: PieceRestorer;
   readonly #connection: LineConnection;
   readonly #options: RestoreOptions;
   readonly #startMs = performance.now();
@@ -67,6 +80,8 @@ class Restorer {
   constructor(connection: LineConnection, options: RestoreOptions) {
     this.#connection = connection;
     this.#options = options;
+    const onRefusal = (line: string, name: string) => this.#refuse(line, name);
+    this.pieces = new PieceRestorer(connection, { ...options, onRefusal });
   }
 
   get isStopped(): boolean {
@@ -114,8 +129,9 @@ class Restorer {
   }
 
   #restoreKey(record: RdbKey): Promise<void> | null {
-    const { key, deadlineMs, offset } = record;
+    const { key, deadlineMs, offset, piece } = record;
     const { summary, rate } = this.#options;
+    if (piece === 'middle' || piece === 'last') return this.#restorePiece(record);
     if (deadlineMs !== null && deadlineMs <= Date.now()) {
       summary.expired++;
       return this.#options.isFollowing ? this.#delete(record) : null;
@@ -127,6 +143,7 @@ class Restorer {
     if (record.database !== this.#database) {
       return this.#select(record.database).then(() => this.#restoreKey(record) ?? undefined);
     }
+    if (piece === 'first') return this.#restorePiece(record);
     const frame = this.#frameOf(record);
     if (frame === null) return null;
     this.#connection.sendFrame(frame, (line) => {
@@ -137,6 +154,15 @@ class Restorer {
     this.#sent++;
     if (rate !== Infinity) return this.#keepRate(rate);
     return this.#connection.isFull ? this.#connection.drained() : null;
+  }
+
+  async #restorePiece(record: RdbKey): Promise<void> {
+    if (record.piece === 'first') await this.pieces.begin(record);
+    await this.pieces.add(record);
+    if (record.piece !== 'last') return;
+    await this.#connection.settled();
+    if (this.#refusal === null) this.#options.summary.position = record.offset;
+    this.#sent++;
   }
 
   /** Returns null for a key that is skipped. */

@@ -110,7 +110,7 @@ export class ShardFeed {
     let line = await connection.ask(...request);
     if (line.startsWith('+')) line = await connection.line();
     if (!line.startsWith('$')) throw new Error(`shard ${this.#shard} answered: ${line.slice(1)}`);
-    const parser = new RdbParser();
+    const parser = new RdbParser({ splitsValues: true });
     const chunks: Buffer[] = [];
     let headBytes = 0;
     for (let record = parser.next(); !parser.isDone; record = parser.next()) {

@@ -2,7 +2,8 @@ import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { operationError } from '@kiwi/kernel';
-import { RdbFileWriter, readRdbInBatches } from '@kiwi/rdb';
+import { isIndexedCollection } from '@kiwi/keyspace';
+import { RdbFileWriter, RdbParser, readRdbInBatches } from '@kiwi/rdb';
 import { CommandReplay } from './command-replay.ts';
 import type { ImportRecord, ImportSource } from './import-source.ts';
 import { ScratchDisk } from './scratch-disk.ts';
@@ -46,7 +47,11 @@ export async function appendOnlySource(
       for (const key of database.keys()) {
         const value = database.peek(key);
         if (value === undefined) continue;
-        writer.key(database.index, key, value, database.deadline(key));
+        const deadlineMs = database.deadline(key);
+        if (isIndexedCollection(value)) {
+          const steps = writer.indexedKey({ database: database.index, key, deadlineMs }, value);
+          while (!steps.next().done) yield writer.take();
+        } else writer.key(database.index, key, value, deadlineMs);
         written++;
         if (writer.length >= pieceBytes) yield writer.take();
       }
@@ -62,7 +67,7 @@ export async function appendOnlySource(
       what,
       keys: key === null ? [] : [key],
     }));
-    yield* readRdbInBatches(rdbFile());
+    yield* readRdbInBatches(rdbFile(), new RdbParser({ splitsValues: true }));
   }
 
   return {

@@ -15,7 +15,7 @@ import type { CommandContext, DataCommand, LackingData } from '@kiwi/commands';
 import { messageOf, operationError } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import { decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
+import { addingCalls, decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
 import type { RdbRecord } from '@kiwi/rdb';
 import { NullReply, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import { lackingText } from '../import-summary.ts';
@@ -75,7 +75,7 @@ export class CommandReplay {
   feed(piece: Buffer, file: string): void {
     this.keyspace.settle();
     if (this.#commands === null && this.#rdb === null) {
-      if (piece[0] === 0x52 || piece[0] === 0x56) this.#rdb = new RdbParser();
+      if (piece[0] === 0x52 || piece[0] === 0x56) this.#rdb = new RdbParser({ splitsValues: true });
       else this.#commands = new RequestParser(replayRequestLimits);
     }
     let rest = piece;
@@ -120,8 +120,14 @@ export class CommandReplay {
     }
     if (record.kind !== 'key') return;
     const database = this.#database(record.database, file);
-    if (record.deadlineMs === null) database.put(record.key, decodeValue(record));
-    else database.putUntil(record.key, decodeValue(record), record.deadlineMs);
+    const { key, deadlineMs, piece = 'first' } = record;
+    const value = decodeValue(record);
+    if (piece !== 'first') {
+      for (const args of addingCalls(key, value)) {
+        this.#write(this.#table.resolve(args) as DataCommand, args, database.index);
+      }
+    } else if (deadlineMs === null) database.put(key, value);
+    else database.putUntil(key, value, deadlineMs);
   }
 
   #run(bytes: Buffer, file: string): void {

@@ -1,5 +1,5 @@
 import { operationError } from '@kiwi/kernel';
-import { portableFunctionPayload, readFunctionPayload, recordOfPayload } from '@kiwi/rdb';
+import { piecesOf, portableFunctionPayload, readFunctionPayload, recordOfPayload } from '@kiwi/rdb';
 import { ReplyError } from '@kiwi/redis-client';
 import type { RedisClient } from '@kiwi/redis-client';
 import { nameOf } from '../import-summary.ts';
@@ -16,12 +16,13 @@ export async function databaseSizes(redis: RedisClient): Promise<ReadonlyMap<num
 }
 
 /** Reads keys of the selected database with DUMP. */
-export function readKeys(
+export async function readKeys(
   redis: RedisClient,
   database: number,
   names: readonly string[],
 ): Promise<readonly ImportRecord[]> {
-  return Promise.all(names.map((key) => readKey(redis, database, key)));
+  const records = await Promise.all(names.map((key) => readKey(redis, database, key)));
+  return records.flatMap<ImportRecord>((one) => (one.kind === 'key' ? piecesOf(one) : one));
 }
 
 async function readKey(redis: RedisClient, database: number, key: string): Promise<ImportRecord> {

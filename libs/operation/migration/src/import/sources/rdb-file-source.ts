@@ -9,7 +9,7 @@ const pieceBytes = 1024 * 1024;
 
 export async function rdbFileSource(name: string): Promise<ImportSource> {
   const { size } = await stat(name);
-  const parser = new RdbParser();
+  const parser = new RdbParser({ splitsValues: true });
   return {
     batches: batchesOf(name, size, parser),
     canResume: true,

@@ -72,7 +72,7 @@ export class ScriptMember {
 
   /** A hash of everything that later entries depend on. */
   digest(): string {
-    const hash = createHash('sha256').update(snapshotOf(this.#keyspace));
+    const hash = createHash('sha256').update(snapshotOf(this.#keyspace, { hasScoreLeaves: false }));
     return hash.update(JSON.stringify(this.#scripts.list())).digest('hex');
   }
 }
@@ -85,6 +85,14 @@ const shortScripts = [
   `if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) else return 0 end`,
   `return redis.call('SET', KEYS[1], ARGV[1] .. math.random(1000), 'NX', 'PX', 700)`,
   `return redis.call('RPUSH', 'list', KEYS[1]) > 50 and redis.call('LPOP', 'list', 25)`,
+  // What a script sees of the large values decides how they change.
+  `local one, cursor = redis.call('SPOP', 'large:set'), math.random(2 ^ 31 - 1)
+   local field = redis.call('HSCAN', 'large:hash', cursor)[2][1] or KEYS[1]
+   redis.call('SADD', 'large:set', one .. ARGV[1], redis.call('HRANDFIELD', 'large:hash'))
+   redis.call('HSETEX', 'large:hash', 'PX', 900, 'FIELDS', 1, one, field)
+   redis.call('ZINCRBY', 'large:zset', redis.call('ZRANK', 'large:zset', field) or 1, field)
+   redis.call('ZREM', 'large:zset', redis.call('ZRANDMEMBER', 'large:zset'))
+   return redis.call('SCARD', 'large:set') > 900 and redis.call('SPOP', 'large:set', 300)`,
 ];
 /** Part of the calls, and how many different other scripts there are. */
 const shortCalls = 0.9;
@@ -93,11 +101,17 @@ const otherScripts = 200;
 const newScripts = 0.1;
 const firstMs = 1_767_225_600_000;
 
+/** A member on disk keeps values with so many elements in pieces. */
+const many = Array.from({ length: 600 }, (_, i) => `element:${i}`);
+
 /** Collections from which the scripts take elements. */
 const filling = [
   ...shortScripts.map((source) => ['SCRIPT', 'LOAD', source]),
   ['SADD', 'chosen:set', ...Array.from({ length: 40 }, (_, i) => `member:${i}`)],
   ['HSET', 'chosen:hash', ...Array.from({ length: 40 }, (_, i) => [`field:${i}`, 'v']).flat()],
+  ['SADD', 'large:set', ...many],
+  ['HSET', 'large:hash', ...many.flatMap((one) => [one, 'v'])],
+  ['ZADD', 'large:zset', ...many.flatMap((one, i) => [String(i % 50), one])],
 ];
 
 /** Log entries with random calls of scripts and functions. They depend only on the seed. */

@@ -9,6 +9,7 @@ import {
   OptionCoverage,
   oracleCases,
   randomGroupCommands,
+  randomLargeCommands,
   randomLuaCalls,
   randomScriptedCommands,
 } from '@kiwi/redis-oracle';
@@ -27,6 +28,8 @@ const differencesMax = 20;
 const luaEvery = 5;
 /** A prime, so that the cases for the later servers do so too. */
 const laterEvery = 7;
+/** The same for the cases with large values. */
+const largeEvery = 11;
 /** Valkey's, which is above that of every command and option. */
 const newestRelease = '9.1';
 
@@ -151,7 +154,8 @@ export function handWrittenCases(): readonly Script[] {
 
 /** A short sequence of random commands. The same seed gives the same commands. */
 export function randomCase(seed: number): Script {
-  const commands = forNewestRedis(randomGroupCommands(seed, randomCaseCommands));
+  const draw = seed % largeEvery === 0 ? randomLargeCommands : randomGroupCommands;
+  const commands = forNewestRedis(draw(seed, randomCaseCommands));
   return { name: `seed ${seed}`, commands, server: newestRedis };
 }
 

@@ -169,6 +169,7 @@ export const uncomparedDifferences: readonly string[] = [
   'DBSIZE counts keys whose time has come until they are deleted, which each server does when it sees fit.',
   'SPOP takes other members than redis-server does, so that what follows on such a set is compared only where all or none of them go.',
   'HRANDFIELD, SRANDMEMBER and ZRANDMEMBER with a count below -16777216 are refused (`value is out of range`); redis-server runs out of memory and dies.',
+  'A few doubles have one more digit in redis-server than the shortest form that reads back: 39.970298048304024 is 39.97029804830402 here.',
   'Deadlines after the year 287396 (2^53 ms) are rounded to what a double holds.',
   'OBJECT ENCODING: a string that APPEND or SETRANGE made short is embstr or int, not raw; a list that shrank is a listpack as soon as it fits, in 7.2 below half of the limit; a hash is listpackex only while a field has a deadline; a string of up to 44 bytes is embstr whatever the length of its key.',
   'OBJECT IDLETIME is that of the key in the same hash slot that was accessed last on the node that answers.',

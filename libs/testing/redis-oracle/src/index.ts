@@ -11,6 +11,7 @@ export {
   randomCommands,
   randomDatabases,
   randomGroupCommands,
+  randomLargeCommands,
   randomLuaCalls,
   randomScriptedCommands,
   randomWrites,

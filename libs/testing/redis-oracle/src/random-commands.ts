@@ -7,6 +7,7 @@ import type { Grammar } from './grammar/choice.ts';
 import { hashGrammar, listGrammar, setGrammar } from './grammar/collection-grammar.ts';
 import { genericGrammar } from './grammar/generic-grammar.ts';
 import { geoGrammar } from './grammar/geo-grammar.ts';
+import { largeValuesOf } from './grammar/large-values.ts';
 import { groupProgressGrammar, laterStreamGrammar } from './grammar/later-stream-grammar.ts';
 import { randomLuaBody } from './grammar/lua-grammar.ts';
 import {
@@ -65,6 +66,16 @@ export function randomGroupCommands(seed: number, count: number): string[][] {
   return Array.from({ length: count }, () =>
     randomCall(pick, pick.chance(0.15) ? randomCommandNames : names),
   ).flat();
+}
+
+/** As `randomGroupCommands`, on values that a node on disk keeps in pieces. */
+export function randomLargeCommands(seed: number, count: number): string[][] {
+  const pick = new Choice(seed);
+  const grammar = groupOfCommand.get(pick.of('hset', 'sadd', 'zadd', 'zlexcount', 'geoadd'));
+  const { group, commands } = grammar as Grammar;
+  const names = Object.keys(commands);
+  const calls = Array.from({ length: count }, () => randomCall(pick, names));
+  return [...largeValuesOf(pick, group), ...calls.flat()];
 }
 
 /**

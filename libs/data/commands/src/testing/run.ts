@@ -22,6 +22,8 @@ export class CommandRunner {
   readonly keyspace = new Keyspace();
   readonly table: CommandTable;
   readonly encodingLimits: EncodingLimits = { ...defaultEncodingLimits };
+  /** While this is true, the next command belongs to the same log entry. */
+  isWithinEntry = false;
   #isWaiting = false;
   readonly #context: CommandContext;
   readonly #random = new SeededRandom(1);
@@ -105,7 +107,7 @@ export class CommandRunner {
       if (error instanceof CommandError) return error.message;
       throw error;
     } finally {
-      this.keyspace.settle();
+      if (!this.isWithinEntry) this.keyspace.settle();
     }
   }
 }

@@ -5,6 +5,7 @@ import { dividedTransactions } from './data/divided-transactions.ts';
 import { idempotentProducers } from './data/idempotent-producers.ts';
 import { jsonArrays, jsonFields } from './data/json-documents.ts';
 import { keyPairs } from './data/key-pairs.ts';
+import { largeCollections } from './data/large-collections.ts';
 import { largeValues } from './data/large-values.ts';
 import { lateReaders, patientWriters } from './data/slow-clients.ts';
 import { lists, pipelines, transactions } from './data/lists.ts';
@@ -32,6 +33,7 @@ export const allWorkloads: readonly Workload[] = [
   jsonArrays,
   jsonFields,
   keyPairs,
+  largeCollections,
   largeValues,
   lateReaders,
   lists,

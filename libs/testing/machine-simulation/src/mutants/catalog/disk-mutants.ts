@@ -46,6 +46,30 @@ export const diskMutants: readonly Mutant[] = [
     replace: ';',
   },
   {
+    name: 'disk-length-in-record-stale',
+    mistake: 'A large value changes, but the record of its key keeps the old length.',
+    scenario: disks.answersFromRecord,
+    file: 'libs/data/keyspace/src/disk/large/large-values.ts',
+    find: 'large.reference = reference;',
+    replace: 'large.reference = { ...reference, length: large.reference.length };',
+  },
+  {
+    name: 'disk-move-hides-waiting-keys',
+    mistake: 'While the keys move to disk, a listing reads only the records.',
+    scenario: disks.budgetInSteps,
+    file: 'libs/data/keyspace/src/table/key-order.ts',
+    find: 'if (table.stored?.hasRecords(slotIndex))',
+    replace: 'if (table.stored !== null)',
+  },
+  {
+    name: 'disk-move-unfinished-at-cut',
+    mistake: 'A checkpoint during the move to disk lacks the keys that wait for their turn.',
+    scenario: disks.budgetInSteps,
+    file: 'libs/data/keyspace/src/keyspace.ts',
+    find: 'disk.moveKeys(Infinity);',
+    replace: ';',
+  },
+  {
     name: 'disk-deadline-not-rewound',
     mistake:
       'A key that leaves memory is behind the cursor of the first deadlines, so it never expires there.',

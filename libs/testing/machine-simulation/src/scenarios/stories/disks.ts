@@ -12,6 +12,7 @@ import {
   expectReply,
   keyOf,
   noMemory,
+  restartFromCheckpoint,
 } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
@@ -53,6 +54,42 @@ export const elementsOnDisk: Scenario = {
     const members = JSON.stringify(await client.demand(['SMEMBERS', 'set']));
     const left = names.filter((name) => name !== 'name-5' && name !== 'name-599');
     assert.deepEqual(members.match(/name-\d+/g)?.sort(), left.sort());
+  },
+};
+
+/** The record of a key answers for a value that has changed and then left memory. */
+export const answersFromRecord: Scenario = {
+  machines: 1,
+  settings: noMemory,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    await client.demand(['SADD', 'set', ...Array.from({ length: 600 }, (_, i) => `name-${i}`)]);
+    await moveToDisk(stage, leader);
+    await expectReply(client, 'SADD set new', 1);
+    await moveToDisk(stage, leader);
+    await expectReply(client, 'SCARD set', 601);
+    await expectReply(client, 'TYPE set', 'set');
+  },
+};
+
+/** While a budget begins, listings and checkpoints have the keys that still wait for their turn. */
+export const budgetInSteps: Scenario = {
+  machines: 1,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    // Each of these slots takes a step, and that of the last key comes after them.
+    for (const tag of ['b', 'c']) {
+      const keys = Array.from({ length: 16_400 }, (_, i) => `{${tag}}${i}`);
+      await client.demand(['MSET', ...keys.flatMap((key) => [key, '1'])]);
+    }
+    await expectReply(client, 'SET {a}last 1', 'OK');
+    await expectReply(client, 'CONFIG SET kiwi-storage-memory-bytes 64mb', 'OK');
+    await expectReply(client, 'INCR {a}last', 2);
+    await expectReply(client, 'CLUSTER GETKEYSINSLOT 15495 9', ['{a}last']);
+    assert.ok(leader.server?.components.keyspace.disk?.isMoving, 'the move has ended too soon');
+    await checkpoint(leader);
+    await restartFromCheckpoint(stage, leader);
+    await expectReply(await clientAt(stage, leader), 'MGET {b}0 {a}last', ['1', '2']);
   },
 };
 

@@ -29,6 +29,16 @@ export interface ScanPage {
   readonly keys: string[];
 }
 
+export interface KeyFacts {
+  readonly type: ValueType;
+  /** The stored elements, or the bytes of a string. */
+  readonly length: number;
+  /** It is Infinity without a deadline. */
+  readonly deadlineMs: number;
+  /** It is null if the value is only on disk. */
+  readonly value: ReadonlyValue | null;
+}
+
 /**
  * The part of a `Database` that changes no key: lookups, scans and the statistics of accesses.
  * Expired keys are hidden from every method except where noted.
@@ -279,10 +289,14 @@ export class DatabaseReader {
     return isHash ? this.visibleHash(value).size : lengthOf(value);
   }
 
-  /** The stored elements or bytes of a key. It is no access, and seldom loads a large value. */
-  peekLength(key: string): number {
-    if (!this.has(key)) return 0;
-    return storedOf(this.table)?.unloadedValue?.length ?? lengthOf(this.table.valueOf(key));
+  /** Describes a visible key with one lookup. It is no access, and seldom loads a large value. */
+  factsOf(key: string): KeyFacts | undefined {
+    if (!this.has(key)) return undefined;
+    const { deadlineMs } = this.table.cursor;
+    const { tag = 0, length } = storedOf(this.table)?.unloadedValue ?? {};
+    if (length !== undefined) return { type: typeWithTag(tag), length, deadlineMs, value: null };
+    const value = this.table.valueOf(key);
+    return { type: typeOf(value), length: lengthOf(value), deadlineMs, value };
   }
 
   /**

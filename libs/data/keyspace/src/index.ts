@@ -1,4 +1,5 @@
 export { Database } from './database.ts';
+export type { KeyFacts } from './database-reader.ts';
 export { cutPressure } from './disk/runs-cut.ts';
 export { inMemory } from './disk/disk-settings.ts';
 export type { DiskSettings } from './disk/disk-settings.ts';

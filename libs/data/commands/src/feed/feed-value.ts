@@ -7,7 +7,7 @@ import {
   streamIdMax,
   streamIdMin,
 } from '@kiwi/datatypes';
-import type { Database, ValueOfType, ValueType } from '@kiwi/keyspace';
+import type { Database, KeyFacts, ValueOfType, ValueType } from '@kiwi/keyspace';
 
 /** No element takes less in RESP. */
 const elementBytesMin = '$0\r\n\r\n'.length;
@@ -114,13 +114,13 @@ function within<Item>(items: Iterable<Item>, bytesMax: number, bytesOf: (item: I
 export function feedValueOf(
   db: Database,
   key: string,
-  type: ValueType,
+  { type, length, value: loaded }: KeyFacts,
   bytesMax: number,
 ): string | null {
   if (bytesMax === 0 || type === 'MBbloom--') return null;
   const bytesPerUnit = type === 'string' ? 1 : elementBytesMin;
-  if (type !== 'ReJSON-RL' && db.peekLength(key) * bytesPerUnit > bytesMax) return null;
-  const value = db.peek(key);
+  if (type !== 'ReJSON-RL' && length * bytesPerUnit > bytesMax) return null;
+  const value = loaded ?? db.peek(key);
   if (typeof value !== 'object') return decodeString(value ?? '');
   return (encoders[type] as Encoder<ValueType>)(value, bytesMax);
 }

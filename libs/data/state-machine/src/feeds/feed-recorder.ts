@@ -109,15 +109,18 @@ export class FeedRecorder implements ChangeListener {
   }
 
   #takeChanges(absent: FeedEvent): Change[] {
-    const changes = this.#reset.map((db): Change => ({ db, key: '', event: 'reset' }));
-    for (const { db, key, hasExpired } of distinct(this.#changed)) {
-      if (hasExpired === true) continue;
-      changes.push({ db, key, event: this.#database(db).has(key) ? 'set' : absent });
-    }
-    this.#changed = [];
+    const changeOf = ({ db, key }: ChangedKey): Change => {
+      return { db, key, event: this.#database(db).has(key) ? 'set' : absent };
+    };
+    // Most steps change one key, and need no new list.
+    const isSingle = this.#changed.length === 1 && this.#reset.length === 0;
+    if (isSingle && this.#changed[0]?.hasExpired !== true)
+      return [changeOf(this.#changed.pop() as ChangedKey)];
+    const resets = this.#reset.map((db): Change => ({ db, key: '', event: 'reset' }));
+    const keys = distinct(this.#changed).filter(({ hasExpired }) => hasExpired !== true);
+    [this.#changed, this.#reset] = [[], []];
     this.#changedMax = keysBeforeSorting;
-    if (this.#reset.length > 0) this.#reset = [];
-    return changes;
+    return resets.concat(keys.map(changeOf));
   }
 
   /** Records show overdue keys and fields, because each gets a record when it is deleted. */
@@ -156,17 +159,20 @@ export class FeedRecorder implements ChangeListener {
   }
 
   #fieldsOf({ definition }: Feed, { db, key, event }: Change, rest: number): string[] {
-    const fields = event === 'reset' ? ['op', event] : ['op', event, 'key', key];
+    const left = String(rest);
+    if (event === 'reset') return ['op', event, 'rest', left];
     const database = this.#database(db);
-    const type = event === 'set' || event === 'expired' ? database.typeOf(key) : undefined;
-    if (type !== undefined) {
-      fields.push('type', type);
-      const deadlineMs = database.deadline(key);
-      if (deadlineMs !== null) fields.push('deadline', String(deadlineMs));
-      const value = feedValueOf(database, key, type, definition.valueBytesMax);
-      if (value !== null) fields.push('value', value);
-    }
-    fields.push('rest', String(rest));
+    const facts = event === 'set' || event === 'expired' ? database.factsOf(key) : undefined;
+    if (facts === undefined) return ['op', event, 'key', key, 'rest', left];
+    const { type, deadlineMs } = facts;
+    const value = feedValueOf(database, key, facts, definition.valueBytesMax);
+    // Most records take this path, on which the array never grows.
+    if (deadlineMs === Infinity && value !== null)
+      return ['op', event, 'key', key, 'type', type, 'value', value, 'rest', left];
+    const fields = ['op', event, 'key', key, 'type', type];
+    if (deadlineMs !== Infinity) fields.push('deadline', String(deadlineMs));
+    if (value !== null) fields.push('value', value);
+    fields.push('rest', left);
     return fields;
   }
 

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { checkArity, feedValueOf } from '@kiwi/commands';
 import { SeededRandom } from '@kiwi/kernel/testing';
-import type { Database } from '@kiwi/keyspace';
+import type { Database, KeyFacts } from '@kiwi/keyspace';
 import { MemoryCheckpoint, MemoryRuns, onDisk } from '@kiwi/keyspace/testing';
 import { randomGroupCommands } from '@kiwi/redis-oracle';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
@@ -19,8 +19,8 @@ function contentOf({ keyspace }: FeedMember): Map<string, string> {
   const db = keyspace.databases[0] as Database;
   keyspace.clock.keepsExpired = true;
   const content = [...db.keys()].map((key): [string, string] => {
-    const type = db.typeOf(key) ?? 'string';
-    return [key, [type, db.deadline(key), feedValueOf(db, key, type, valueBytesMax)].join()];
+    const value = feedValueOf(db, key, db.factsOf(key) as KeyFacts, valueBytesMax);
+    return [key, [db.typeOf(key), db.deadline(key), value].join()];
   });
   keyspace.clock.keepsExpired = false;
   return new Map(content);

@@ -4,7 +4,11 @@ export type { UserFile } from './access/configured-users.ts';
 export { idsIn } from './commands/connection/client-filters.ts';
 export type { Asker } from './commands/connection/client-filters.ts';
 export { clientLines, hasOnlyIds, killByFilters } from './commands/connection/client-list.ts';
-export { unblockedError, unblockForDistant } from './commands/connection/client-unblock.ts';
+export {
+  shuttingDown,
+  unblockedError,
+  unblockForDistant,
+} from './commands/connection/client-unblock.ts';
 export { digestOf as dataDigestOf } from './commands/debug/data-digest.ts';
 export { humanBytes, memoryFields, percent, ratio } from './commands/memory/memory-info.ts';
 export { countedShareOf } from './commands/pubsub/counted-share.ts';

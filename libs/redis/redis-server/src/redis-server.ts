@@ -5,6 +5,7 @@ import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
 import type { UserFile } from './access/configured-users.ts';
+import { shuttingDown } from './commands/connection/client-unblock.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { InProcessConnection } from './connection/in-process-connection.ts';
 import type { InProcessClient, InProcessLine } from './connection/in-process-connection.ts';
@@ -100,7 +101,6 @@ const noAudit: Audit = { authenticationFailed: ignore, parameterSet: ignore, cli
 const usersWaitMs = 5_000;
 const usersLookMs = 50;
 const usersUnknown = 'LOADING This node has not reached shard 0 yet';
-const shuttingDown = 'UNBLOCKED this node is shutting down';
 const idleSweepMs = 1_000;
 const switchNoticeMs = 2_000;
 
@@ -329,7 +329,7 @@ export class RedisServer {
     for (const session of sessions) {
       session.router?.unblock((reply) => reply.error(shuttingDown));
       // WAIT answers with the number of nodes that it has reached.
-      session.unblock('timeout');
+      session.unblock('shutdown');
       session.end();
     }
     const clock = this.#clock;

@@ -22,8 +22,8 @@ import { SessionTracking } from './session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
 import type { Guest, Router } from './shards.ts';
 
-/** How CLIENT UNBLOCK ends a wait: like a time-out, or with an error. */
-export type UnblockReason = 'timeout' | 'error';
+/** CLIENT UNBLOCK ends a wait like a time-out or with an error. A node that stops ends it too. */
+export type UnblockReason = 'timeout' | 'error' | 'shutdown';
 
 /** How long a client may be idle before it has read its last replies. */
 export const lastReplyMs = 10_000;

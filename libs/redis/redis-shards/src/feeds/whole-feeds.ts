@@ -3,7 +3,7 @@ import type { FeedRange, PageRecord } from '@kiwi/commands';
 import { compareStreamIds, formatStreamId, streamIdMin } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
 import { feedAddress } from '@kiwi/keyspace';
-import { encodedReply, unblockedError } from '@kiwi/redis-server';
+import { encodedReply, shuttingDown, unblockedError } from '@kiwi/redis-server';
 import { allShards } from '@kiwi/sharding';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
 import { isError } from '../replies.ts';
@@ -108,6 +108,7 @@ const xread = replying(async (call) => {
       ending.reason === null &&
       (await news(call, readings, Math.min(leftMs, askAgainMs)));
     if (ending.reason === 'error') return `-${unblockedError}\r\n`;
+    if (ending.reason === 'shutdown') return `-${shuttingDown}\r\n`;
     if (ending.reason !== null || session.closed) return noRecords(call);
     if (!hasNews && leftMs <= askAgainMs) return noRecords(call);
   }

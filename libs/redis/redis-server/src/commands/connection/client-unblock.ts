@@ -6,11 +6,13 @@ import { forAdmins } from './client-command.ts';
 
 /** The reply of a command whose wait another client ended with an error. */
 export const unblockedError = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
+export const shuttingDown = 'UNBLOCKED this node is shutting down';
 
 /** How to end a wait that is in the log. */
 const endings = {
   timeout: (reply: RewindableReply) => reply.nullArray(),
   error: (reply: RewindableReply) => reply.error(unblockedError),
+  shutdown: (reply: RewindableReply) => reply.error(shuttingDown),
 };
 
 /** Returns the session and the requested ending, or an error line. */

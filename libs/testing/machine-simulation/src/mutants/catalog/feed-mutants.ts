@@ -1,7 +1,7 @@
 import * as feeds from '../../scenarios/stories/feeds.ts';
 import type { Mutant } from '../mutant.ts';
 
-/** Mistakes that make a reader of a feed miss a change without being told. */
+/** Mistakes that mislead a reader of a feed. */
 export const feedMutants: readonly Mutant[] = [
   {
     name: 'feed-floor-off-by-one',
@@ -34,6 +34,14 @@ export const feedMutants: readonly Mutant[] = [
     file: 'libs/redis/redis-shards/src/feeds/merge-records.ts',
     find: '(isReverse || !part.page.hasMore)',
     replace: 'false',
+  },
+  {
+    name: 'feed-wait-times-out-at-shutdown',
+    mistake: 'A node that stops tells a reader of all shards that its time is up.',
+    scenario: feeds.readerAtShutdown,
+    file: 'libs/redis/redis-server/src/redis-server.ts',
+    find: "session.unblock('shutdown');",
+    replace: "session.unblock('timeout');",
   },
   {
     name: 'feed-restore-keeps-floor',

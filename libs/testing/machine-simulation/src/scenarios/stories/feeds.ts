@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { describeOutcome } from '../../clients/call.ts';
 import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { mayBeTrimmed, recordsOf, trimmedAt } from '../../workloads/feeds/records.ts';
@@ -89,6 +90,20 @@ export const shardWithLowerClock: Scenario = {
     const [last = ''] = await expectAfter(client, '0', keyOf(0));
     await expectReply(client, `SET ${keyOf(1)} value`, 'OK');
     await expectAfter(client, last, keyOf(1));
+  },
+};
+
+/** A reader of all shards learns that its node stops, and does not take that for a time-out. */
+export const readerAtShutdown: Scenario = {
+  machines: 1,
+  shards: 2,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    await expectReply(client, 'FEED CREATE f', 'OK');
+    const waiting = client.send(['XREAD', 'BLOCK', '0', 'STREAMS', '__feed__:f', '$']);
+    await stage.scheduler.sleep(300);
+    void leader.machine.stop();
+    assert.match(describeOutcome((await waiting).outcome), /this node is shutting down/);
   },
 };
 

@@ -58,6 +58,9 @@ async function record(node: KiwiProcess, databases: Databases, heap: number): Pr
   const numbers = Array.from({ length: 50 }, (_, i) => `${i}`);
   const step = ['MSET', ...numbers.flatMap((key) => [key, key.padEnd(65_000, 'x')])];
   await send(node, 14, [...numbers.map(create), step]);
+  const length = await send(node, 14, [['XLEN', '__feed__:49']]);
+  if (!node.running) await deathOf(node);
+  if (!length.startsWith(':50')) throw new Error(`the step has no records: ${length}`);
   await send(node, 14, [
     ['XREAD', 'STREAMS', ...numbers.map((name) => `__feed__:${name}`), ...numbers.map(() => '0')],
   ]);

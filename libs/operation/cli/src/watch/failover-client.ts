@@ -75,7 +75,8 @@ export class FailoverClient {
       if (learnt.length > 0) this.#members = [...new Map(all).values()];
       return true;
     } catch (error) {
-      if (error instanceof ReplyError) return false;
+      // Without a connection, the refusal is that of SELECT.
+      if (error instanceof ReplyError && this.#client !== null) return false;
       throw error;
     }
   }

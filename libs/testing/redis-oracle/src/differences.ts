@@ -99,6 +99,11 @@ export const groupsWithoutServer: Readonly<Record<string, string>> = {
   bf: "a module of Redis has them; their own specs follow Redis's documentation",
 };
 
+/** Whether Kiwi has added this command or subcommand, so that no server has it. */
+export function isKiwisOwn(name: string): boolean {
+  return /^(?:raft\.|feed(?:\||$))/.test(name);
+}
+
 /** Whether Redis refuses a call that Kiwi accepts as Valkey does. */
 export function isOnlyValkeys([name = '', ...rest]: readonly string[]): boolean {
   return name.toLowerCase() === 'bitcount' && rest.length === 2;

@@ -3,7 +3,7 @@ import type { CommandInfo } from '@kiwi/commands';
 import { parseSyntax } from '@kiwi/commands/testing';
 import type { Argument } from '@kiwi/commands/testing';
 import { followedRelease, isAmong, isKnownTo } from '@kiwi/redis-recording';
-import { groupsWithoutServer, incomparableCommands } from '../differences.ts';
+import { groupsWithoutServer, incomparableCommands, isKiwisOwn } from '../differences.ts';
 
 /** HELP subcommands are excluded, because their text is our own. */
 const isHelp = ({ name }: CommandInfo): boolean => name.endsWith('|help');
@@ -33,7 +33,7 @@ export class OptionCoverage {
       .flatMap((command) => command.subcommands ?? [command])
       .filter((command) => isKnownTo(release, command) && !isHelp(command))
       .filter(({ group }) => !(group in groupsWithoutServer))
-      .filter(({ name }) => !name.startsWith('raft.') && isComparable(name));
+      .filter(({ name }) => !isKiwisOwn(name) && isComparable(name));
     for (const command of this.#commands) {
       this.#syntaxes.set(command, parseSyntax(command.syntax ?? ''));
     }

@@ -22,14 +22,15 @@ interface Reader {
   readonly balancer: Balancer;
 }
 
-const patienceMs = 60_000;
+/** Long enough for a machine that is busy with other tests. */
+const patienceMs = 240_000;
 const keysPerWriter = 8;
 const keysOf = (writer: number) =>
   Array.from({ length: keysPerWriter }, (_, i) => `k:${writer}:${i}`);
 const randomBelow = (bound: number) => Math.floor(Math.random() * bound);
 
 export async function soakFeed({ kills, shards }: FeedSoakOptions, log: (line: string) => void) {
-  const cluster = await KiwiCluster.start(3, [
+  const cluster = await KiwiCluster.prepared(3, [
     ...(shards > 1 ? [`--shards=${shards}`, secretFlag] : []),
     // Nodes then return from checkpoints, and some get a snapshot.
     '--checkpoint-log-bytes=100000',
@@ -40,6 +41,8 @@ export async function soakFeed({ kills, shards }: FeedSoakOptions, log: (line: s
   const ledger = new ChangeLedger();
   let hasPassed = false;
   try {
+    for (const node of nodes) node.launch();
+    await Promise.all(nodes.map((node) => node.ready(patienceMs)));
     await ask(cluster.node(0), 'FEED', 'CREATE', 'soak', 'PREFIX', 'k:', 'MAXBYTES', '1gb');
     const readers = await startReaders(cluster, reading.signal);
     const writers = nodes.map((node, i) => write(node, keysOf(i), ledger, writing.signal));

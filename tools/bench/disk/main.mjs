@@ -10,6 +10,7 @@ import { withoutPageCache } from './page-cache.mjs';
 import { fillValues, measureColdPieces } from './pieces.mjs';
 import { measureRestarts } from './restart.mjs';
 import { memoryTargets, Trial } from './trial.mjs';
+import { types } from './values.mjs';
 
 const loads = { hot: measureHotKeys, cold: measureColdReads, overwrites: measureColdWrites };
 const ofKeys = ['fill', ...Object.keys(loads), 'restart'];
@@ -21,7 +22,7 @@ const copies = {
   restore: measureRestore,
 };
 const largeValues = {
-  values: ['A hash, a set and a sorted set', measureValues],
+  values: ['Large values', measureValues],
   jobs: ['Scheduled jobs', measureJobs],
 };
 
@@ -34,7 +35,7 @@ const definition = {
     'It needs python3, which keeps the files out of the page cache while keys should be cold.',
   numbers: {
     keys: [40_000_000, 1_000, 1e10, 'keys, of which 3 % are hot'],
-    elements: [2_000_000, 100_000, 5e7, 'elements of 1 kB in each of the three large values'],
+    elements: [2_000_000, 100_000, 5e7, 'elements of 1 kB in each large value'],
     jobs: [20_000_000, 1_000, 1e9, 'scheduled jobs'],
     scale: [1, 0.001, 100, 'multiplies these numbers and the budget'],
     rounds: [3, 1, 100, 'rounds of each rate, after one that warms the servers up'],
@@ -46,6 +47,7 @@ const definition = {
   },
   lists: {
     only: [[...usual, 'values', 'jobs'], 'measurements', usual],
+    types: [Object.keys(types), 'the large values'],
     with: [Object.keys(copies), 'long measurements to add for keys and values, or all', []],
   },
   switches: {

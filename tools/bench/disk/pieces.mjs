@@ -7,7 +7,6 @@ import { inTurn } from '../common/statistics.mjs';
 import { measure, medianOf, ratioOf, settle } from '../common/turns.mjs';
 import { withoutPageCache } from './page-cache.mjs';
 import { peaksDuring } from './peak.mjs';
-import { reads, types } from './values.mjs';
 
 const mergesPatienceMs = 60_000;
 const readBytesMax = 32 * 1024;
@@ -16,7 +15,7 @@ const readsPerRound = 2_000;
 
 export async function fillValues(trial) {
   const { node, stores, values, card } = trial;
-  for (const key of Object.keys(types)) {
+  for (const key of values.keys) {
     const rates = [];
     const [peak] = await peaksDuring([node], async () => {
       for (const server of stores) {
@@ -33,8 +32,8 @@ export async function fillValues(trial) {
 }
 
 export async function measureColdPieces(trial) {
-  const { stores, card } = trial;
-  for (const name of Object.keys(reads)) {
+  const { stores, values, card } = trial;
+  for (const name of values.reads) {
     const runs = await withoutPageCache(stores, () => readInTurns(trial, name));
     const [own, kvrocks] = runs;
     const cells = [`cold ${name}, p50 of one client`, milliseconds(medianOf(own, 'p50Ms'))];

@@ -24,7 +24,7 @@ export const types = {
     listed: (n) => [fieldOf(n), elementOf(n)],
   },
   set: { letter: 'S', add: 'SADD', argsOf: (n) => [elementOf(n)], listed: (n) => [elementOf(n)] },
-  'sorted set': {
+  zset: {
     letter: 'Z',
     add: 'ZADD',
     argsOf: (n) => [`${n}`, elementOf(n)],
@@ -33,28 +33,27 @@ export const types = {
 };
 
 /** Each read of element n, with its reply. */
-export const reads = {
+const reads = {
   HGET: (n) => [['HGET', 'hash', fieldOf(n)], elementOf(n)],
   SISMEMBER: (n) => [['SISMEMBER', 'set', elementOf(n)], 1],
-  ZSCORE: (n) => [['ZSCORE', 'sorted set', elementOf(n)], `${n}`],
-  ZRANK: (n) => [['ZRANK', 'sorted set', elementOf(n)], n],
-  'ZRANGE of ten': (n) => [
-    ['ZRANGE', 'sorted set', `${n}`, `${n + rangeLength - 1}`],
-    rangeFrom(n),
-  ],
+  ZSCORE: (n) => [['ZSCORE', 'zset', elementOf(n)], `${n}`],
+  ZRANK: (n) => [['ZRANK', 'zset', elementOf(n)], n],
+  'ZRANGE of ten': (n) => [['ZRANGE', 'zset', `${n}`, `${n + rangeLength - 1}`], rangeFrom(n)],
   'ZRANGE of ten by score': (n) => [
-    ['ZRANGE', 'sorted set', `${n}`, '+inf', 'BYSCORE', 'LIMIT', '0', `${rangeLength}`],
+    ['ZRANGE', 'zset', `${n}`, '+inf', 'BYSCORE', 'LIMIT', '0', `${rangeLength}`],
     rangeFrom(n),
   ],
 };
 
-/** The content of the three values. Each has the name of its type as its key. */
+/** The content of the values. Each has the name of its type as its key. */
 export class Values {
   /** The commands that fill one value. */
   commands;
+  keys;
   #step;
 
-  constructor(elements) {
+  constructor(keys, elements) {
+    this.keys = keys;
     this.commands = Math.ceil(elements / perCommand);
     this.#step = scatteringStep(this.length);
   }
@@ -69,7 +68,7 @@ export class Values {
   }
 
   get dataBytes() {
-    return this.bytesEach * Object.keys(types).length;
+    return this.bytesEach * this.keys.length;
   }
 
   /** The elements arrive in a scattered order, which is the hardest one for a tree. */
@@ -83,6 +82,11 @@ export class Values {
     );
   }
 
+  /** The names of the reads that these values answer. */
+  get reads() {
+    return Object.keys(reads).filter((name) => this.keys.includes(reads[name](0)[0][1]));
+  }
+
   randomRead(name) {
     return reads[name](randomBelow(this.length - rangeLength));
   }
@@ -92,7 +96,8 @@ export class Values {
     return withClient(port, async (client) => {
       for (let i = 0; i < 10 * samples; i++) {
         const n = randomBelow(this.length);
-        for (const [key, { letter, add, argsOf, listed }] of Object.entries(types)) {
+        for (const key of this.keys) {
+          const { letter, add, argsOf, listed } = types[key];
           const remove = letter === 'H' ? 'HDEL' : `${letter}REM`;
           await client.multi().call(remove, key, listed(n)[0]).call(add, key, argsOf(n)).exec();
         }
@@ -104,8 +109,8 @@ export class Values {
   verify(port, { setUp } = {}) {
     return withClient(port, async (client) => {
       if (setUp) await client.call(...setUp);
-      for (const key of Object.keys(types)) await this.#verifyAll(client, key);
-      for (const name of Object.keys(reads)) {
+      for (const key of this.keys) await this.#verifyAll(client, key);
+      for (const name of this.reads) {
         for (let i = 0; i < samples; i++) {
           const [command, reply] = this.randomRead(name);
           if (`${await client.call(...command)}` === `${reply}`) continue;

@@ -1,4 +1,5 @@
 import { isFeedKey, revision } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
 import { keysOf } from '../table/command-keys.ts';
 import type { CommandContext, CommandInfo, DataCommand } from '../table/command.ts';
@@ -29,23 +30,32 @@ export function feedKeysOf(command: CommandInfo, args: readonly string[]): reado
   return keys.some(isFeedKey) ? keys : none;
 }
 
+/** Works like {@link feedKeysOf} in apply, where keys name feeds from the fourth revision on. */
+export function feedKeysIn(
+  keyspace: Keyspace,
+  command: CommandInfo,
+  args: readonly string[],
+): readonly string[] {
+  return keyspace.revision < revision.fourth ? none : feedKeysOf(command, args);
+}
+
 /** Defines a command for streams. It finds the stream of a feed in the hidden database. */
 export function streamCommand({ onFeeds, ...definition }: StreamDefinition): DataCommand {
   const command = commandOf('stream')(definition);
   const { name, handler, work, flags } = command;
-  const feedKeysIn = ({ keyspace, isRepeating }: CommandContext, args: readonly string[]) =>
-    keyspace.revision < revision.fourth || isRepeating === true ? none : feedKeysOf(command, args);
+  const keysIn = ({ keyspace, isRepeating }: CommandContext, args: readonly string[]) =>
+    isRepeating === true ? none : feedKeysIn(keyspace, command, args);
   return {
     ...command,
     work:
       work === 'constant'
         ? work
         : (context, args) =>
-            feedKeysIn(context, args).length === 0
+            keysIn(context, args).length === 0
               ? work(context, args, command)
               : amongFeeds(context, () => work(context, args, command)),
     handler(context, args, reply) {
-      const keys = feedKeysIn(context, args);
+      const keys = keysIn(context, args);
       if (keys.length === 0) return handler(context, args, reply);
       if (onFeeds === undefined) {
         throw new CommandError(`ERR Only Kiwi writes the records of a feed, so '${name}' cannot`);

@@ -189,3 +189,11 @@ it('a read after a time that the log has not reached asks for an entry', () => {
   member.apply();
   expect(member.read(`XREAD STREAMS __feed__:f ${member.nowMs}`)).toBe('*-1\r\n');
 });
+
+it('before the switch, a script of a follower cannot write a stream named like a feed', () => {
+  member.machine.features.replaceWith(['secondRevision', 'thirdRevision']);
+  member.apply('REPLICAOF redis 6379');
+  member.apply(script('redis.pcall("XADD", "__feed__:f", "1-1", "a", "b")'));
+  expect(member.machine.followed.isFollowing).toBe(true);
+  expect(member.keyspace.databases[0]?.size).toBe(0);
+});

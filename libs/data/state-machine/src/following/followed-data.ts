@@ -1,4 +1,4 @@
-import { CommandError, feedKeysOf, firstKeyOf } from '@kiwi/commands';
+import { CommandError, feedKeysIn, firstKeyOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace, Revision } from '@kiwi/keyspace';
@@ -72,7 +72,7 @@ export class FollowedData {
     const { state } = this;
     if (state === null) return null;
     // Feeds and their groups belong to Kiwi.
-    if (this.revision >= revision.fourth && feedKeysOf(command, args).length > 0) return null;
+    if (feedKeysIn(this.#host.keyspace, command, args).length > 0) return null;
     if (flags.includes('write')) return readOnlyReplica;
     const isReader = flags.includes('readonly') || runsScript === true;
     return state.data === 'partial' && isReader ? loading : null;

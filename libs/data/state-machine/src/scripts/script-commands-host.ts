@@ -4,7 +4,7 @@ import {
   checkArity,
   CommandError,
   defaultEncodingLimits,
-  feedKeysOf,
+  feedKeysIn,
   refusalOfSize,
 } from '@kiwi/commands';
 import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
@@ -162,10 +162,11 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReadOnly && this.#hasEffects(command)) {
       return 'ERR Write commands are not allowed from read-only scripts.';
     }
-    if (isReplica && command.isWrite && feedKeysOf(info, args).length === 0) return readOnlyReplica;
+    const { db, keyspace } = this.#context;
+    if (isReplica && command.isWrite && feedKeysIn(keyspace, info, args).length === 0)
+      return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
-    const { db, keyspace } = this.#context;
     const misplaced = shard === null ? null : refusalInShard(shard, pinned, db.index, info, args);
     if (misplaced !== null || data === null || !keyspace.hasSizeLimits) return misplaced;
     return refusalOfSize(this.#context, data, args);

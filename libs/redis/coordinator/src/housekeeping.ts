@@ -59,14 +59,12 @@ export class Housekeeping {
   #tickWhenDue(): void {
     const { consensus, stateMachine, keyspace, openBatches, clocks } = this.#host;
     if (!consensus.isLeader || !this.#isLogIdle || consensus.isFrozen) return;
-    // A followed Redis decides when keys end.
-    if (stateMachine.followed.isFollowing) return;
     const nowMs = Math.max(clocks.now(), keyspace.clock.appliedMs);
-    const dueMs = Math.min(
-      nextDeadlineOf(keyspace),
-      stateMachine.waiters.timed.nextMs,
-      keyspace.feeds.nextTrimMs,
-    );
+    // A followed Redis decides when keys end, but feeds belong to Kiwi.
+    const ofKeysMs = stateMachine.followed.isFollowing
+      ? Infinity
+      : Math.min(nextDeadlineOf(keyspace), stateMachine.waiters.timed.nextMs);
+    const dueMs = Math.min(ofKeysMs, keyspace.feeds.nextTrimMs);
     if (dueMs <= nowMs) openBatches.requestTick(0);
   }
 

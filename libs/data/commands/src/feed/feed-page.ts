@@ -8,8 +8,10 @@ import {
 import type { StreamId } from '@kiwi/datatypes';
 import { summarizeFeed } from '@kiwi/keyspace';
 import type { Feed, FeedId, FeedSummary, Keyspace } from '@kiwi/keyspace';
+import { ReplyEncoder, textOf } from '@kiwi/resp-protocol';
 import { feedNamed } from '../stream/feed-positions.ts';
 import { idArgument } from '../stream/id-arguments.ts';
+import { writeEntry } from '../stream/write-entries.ts';
 import type { DataCommand } from '../table/command.ts';
 
 /** What a reader of a whole feed asks of one shard. */
@@ -99,26 +101,17 @@ function encodePage(feed: Feed, request: PageRequest, position: FeedId): string 
   const { after, upTo, count, isReverse, wantsSummary } = request;
   const cursor = feed.stream.entries(streamIdAfter(after) ?? streamIdMax, upTo, isReverse);
   const index: number[] = [];
-  let records = '';
+  const records = new ReplyEncoder();
   let hasMore = cursor.next();
-  for (
-    ;
-    hasMore && index.length < 3 * count && records.length < pageBytesMax;
-    hasMore = cursor.next()
-  ) {
-    const { id } = cursor;
-    const fields = cursor.fields();
-    let encoded = `*2\r\n${bulk(formatStreamId(id))}*${fields.length}\r\n`;
-    for (const text of fields) encoded += bulk(text);
-    index.push(Number(id.ms), Number(id.seq), encoded.length);
-    records += encoded;
+  while (hasMore && index.length < 3 * count && records.length < pageBytesMax) {
+    const before = records.length;
+    writeEntry(cursor, records);
+    index.push(Number(cursor.id.ms), Number(cursor.id.seq), records.length - before);
+    hasMore = cursor.next();
   }
   const summary = wantsSummary ? summarizeFeed(feed) : undefined;
-  return `${JSON.stringify({ position, floor: feed.floor, hasMore, summary, index })}\n${records}`;
-}
-
-function bulk(text: string): string {
-  return `$${text.length}\r\n${text}\r\n`;
+  const head = JSON.stringify({ position, floor: feed.floor, hasMore, summary, index });
+  return `${head}\n${textOf(records.take())}`;
 }
 
 /** @param text the content of the reply to {@link feedPage} */

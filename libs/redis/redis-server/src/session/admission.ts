@@ -1,4 +1,4 @@
-import { checkArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
+import { checkArity, feedKeysOf, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
 import { pause } from '@kiwi/kernel';
 import { newestRevision } from '@kiwi/keyspace';
 import { featureOfRevision } from '@kiwi/state-machine';
@@ -107,7 +107,11 @@ export class Admission {
     const session = this.#session;
     const { context } = session;
     if (session.isMonitor) return monitorError;
-    if (!session.access.isFree && session.router !== null && command.info.group === 'stream') {
+    if (
+      !session.access.isFree &&
+      session.router !== null &&
+      feedKeysOf(command.info, args).length > 0
+    ) {
       const denial = session.access.refusalOf(command, args);
       if (denial !== null) return denial;
     }

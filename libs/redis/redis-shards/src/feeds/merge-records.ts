@@ -64,7 +64,7 @@ export async function mergeRecords(
   for (;;) {
     const records = firstOf(parts, range);
     const newest = isReverse ? records[0] : records.at(-1);
-    const target = highestOf([after, newest?.id ?? after]);
+    const target = newest?.id ?? after;
     const asked = parts.map((part) => {
       if (isBelow(part.page.position, target) && (isReverse || !part.page.hasMore))
         return readAgain(feed, part, { ...range, upTo: target, count });

@@ -1,4 +1,11 @@
-import { CommandError, feedRangeOf, feedReadOf, writeFeedInfo } from '@kiwi/commands';
+import {
+  beginStream,
+  beginStreams,
+  CommandError,
+  feedRangeOf,
+  feedReadOf,
+  writeFeedInfo,
+} from '@kiwi/commands';
 import type { FeedRange, PageRecord } from '@kiwi/commands';
 import { compareStreamIds, formatStreamId, streamIdMin } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
@@ -14,6 +21,8 @@ import type { MergedRange } from './merge-records.ts';
 
 /** A member that is cut off hears of no record, so a waiting reader asks again this often. */
 const askAgainMs = 1000;
+/** A read from the floor tries this often, unless it has waited already. */
+const firstAttempts = 8;
 
 /** Turns the error of a shard or of an argument into the reply. */
 function replying(run: SpanningCommand): SpanningCommand {
@@ -56,7 +65,7 @@ async function floorOf(feed: FeedParts): Promise<StreamId> {
 async function recordsOf(
   { session }: SpanningCall,
   reading: Reading,
-  attempts = 1,
+  attempts: number,
 ): Promise<PageRecord[]> {
   for (let left = reading.isFromFloor ? attempts : 1; ;) {
     try {
@@ -67,8 +76,6 @@ async function recordsOf(
     }
   }
 }
-
-const firstAttempts = 8;
 
 function encodeRecords(records: readonly PageRecord[]): string {
   return records.reduce((text, { encoded }) => text + encoded, `*${records.length}\r\n`);
@@ -94,13 +101,17 @@ const xread = replying(async (call) => {
   const readings = await Promise.all(ranges.map((range) => beginReading(call, range)));
   for (let attempts = firstAttempts; ; attempts = 1) {
     const found = await Promise.all(readings.map((one) => recordsOf(call, one, attempts)));
-    const streams = readings.flatMap(({ key }, i) => {
-      const records = found[i] ?? [];
-      return records.length === 0 ? [] : [`$${key.length}\r\n${key}\r\n${encodeRecords(records)}`];
-    });
+    const streams = readings
+      .map(({ key }, i) => ({ key, records: found[i] ?? [] }))
+      .filter(({ records }) => records.length > 0);
     if (streams.length > 0) {
-      const [type, each] = session.reply.protocol === 3 ? ['%', ''] : ['*', '*2\r\n'];
-      return `${type}${streams.length}\r\n${streams.map((one) => each + one).join('')}`;
+      return encodedReply(session.reply.protocol, (reply) => {
+        beginStreams(streams.length, reply);
+        for (const { key, records } of streams) {
+          beginStream(key, reply);
+          reply.raw(encodeRecords(records));
+        }
+      });
     }
     const leftMs = endMs - clock.now();
     const hasNews =

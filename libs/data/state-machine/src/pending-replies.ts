@@ -64,6 +64,8 @@ export class PendingReplies implements ReplyLimit {
   }
 
   check(length: number): void {
+    // The rest of a lost reply must not pile up, because a long reply has its values copied.
+    if (this.#isLost) return this.#reply.rewind(this.#mark);
     const bytesMax = this.#bytesMax;
     if (length <= bytesMax) return;
     if (this.#read !== null) {

@@ -43,7 +43,7 @@ class BusyParts {
     if (wanted.isReverse === true) ids.reverse();
     // A page also ends at a size in bytes.
     const taken = ids.slice(0, Math.min(count, 1 + this.#random.below(30)));
-    const records = taken.map((id) => ({ id, encoded: '' }));
+    const records = taken.map((id) => ({ id, encoded: 'x' }));
     const hasMore = taken.length < ids.length;
     return { position: { ms, seq: 0 }, floor: { ms: 0, seq: 0 }, hasMore, records };
   }
@@ -96,4 +96,15 @@ it('a read ends after an id that no double can hold', async () => {
   const feed = { shards: [0], page, pages: () => Promise.all([page()]) };
   const range = { after: { ms: 2, seq: 2n ** 53n + 1n }, upTo: streamIdMax };
   expect(await mergeRecords(feed, { ...range, count: 1, isReverse: false }, 3)).toEqual([]);
+});
+
+it('a reply ends at the wanted size without a gap', async () => {
+  for (let seed = firstSeed; seed < firstSeed + 100; seed++) {
+    const feed = new BusyParts(new SeededRandom(seed));
+    feed.write(200);
+    const range = { after: streamIdMin, upTo: streamIdMax, count: Infinity, isReverse: false };
+    const records = await mergeRecords(feed, { ...range, bytesWanted: 70 }, 0);
+    feed.write(100);
+    expect(records.map(({ id }) => id)).toEqual(feed.all.slice(0, 70));
+  }
 });

@@ -18,6 +18,7 @@ import { beyondClockError, CommandError, trimmedError } from '@kiwi/commands';
 import type { FeedPage, FeedRange, PageRecord } from '@kiwi/commands';
 import { compareStreamIds, streamIdBefore, streamIdMin } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
+import { wholeValueBytesMax } from '@kiwi/keyspace';
 import { highestOf } from './feed-parts.ts';
 import type { FeedParts } from './feed-parts.ts';
 
@@ -25,12 +26,13 @@ export interface MergedRange extends Pick<FeedRange, 'upTo' | 'count' | 'isRever
   readonly after: StreamId;
   /** An id that some shard's clock has reached. The others may raise theirs to it at once. */
   readonly reached?: StreamId;
+  /** Lets the reply end at this size, for a reader that goes on from its last record. */
+  readonly bytesWanted?: number;
 }
 
-/** A reply must fit into a string. */
-const replyBytesMax = 256 * 1024 * 1024;
+/** The records wait on the heap, which may be small beside feeds that are on disk. */
 const tooLarge = new CommandError(
-  'ERR the reply would take more than 256 MiB of memory. Ask for fewer entries with COUNT.',
+  `ERR the reply would take more than ${wholeValueBytesMax / 2 ** 20} MiB of memory. Ask for fewer entries with COUNT.`,
 );
 
 type Parts = Pick<FeedParts, 'shards' | 'page' | 'pages'>;
@@ -62,7 +64,7 @@ export async function mergeRecords(
   // What is written during the call can wait for the next one.
   const end = isBelow(position, upTo) ? position : upTo;
   for (;;) {
-    const records = firstOf(parts, range);
+    const { records, isFull } = firstOf(parts, range);
     const newest = isReverse ? records[0] : records.at(-1);
     const target = newest?.id ?? after;
     const asked = parts.map((part) => {
@@ -72,7 +74,7 @@ export async function mergeRecords(
       if (!part.page.hasMore || edge === undefined) return null;
       // The shard can have at most the places of the reply that come after its page.
       const known = records.findLastIndex(({ id }) => id === edge) + 1;
-      if (known === 0 || known === range.count) return null;
+      if (known === 0 || (isFull && known === records.length)) return null;
       return readOn(feed, part, edge, { ...range, upTo: end, count: range.count - known });
     });
     if (asked.every((one) => one === null)) return records;
@@ -86,13 +88,18 @@ function checkFloor(pages: readonly FeedPage[], after: StreamId): void {
 }
 
 /** The records that the reply would have if the shards had no others. */
-function firstOf(parts: readonly Part[], { count, isReverse }: MergedRange): PageRecord[] {
+function firstOf(
+  parts: readonly Part[],
+  { count, isReverse, bytesWanted = Infinity }: MergedRange,
+) {
   const order = isReverse ? -1 : 1;
   const all = parts.flatMap((part) => part.records);
-  const records = all.sort((a, b) => order * (a.id.ms - b.id.ms || a.id.seq - b.id.seq));
-  if (records.length > count) records.length = count;
-  if (records.reduce((sum, { encoded }) => sum + encoded.length, 0) > replyBytesMax) throw tooLarge;
-  return records;
+  all.sort((a, b) => order * (a.id.ms - b.id.ms || a.id.seq - b.id.seq));
+  let [taken, bytes] = [0, 0];
+  const isFull = () => taken === count || bytes >= bytesWanted;
+  while (taken < all.length && !isFull()) bytes += (all[taken++] as PageRecord).encoded.length;
+  if (bytes > wholeValueBytesMax) throw tooLarge;
+  return { records: all.slice(0, taken), isFull: isFull() };
 }
 
 /** Takes the next page of a shard. */

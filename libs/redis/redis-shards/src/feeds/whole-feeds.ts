@@ -23,6 +23,8 @@ import type { MergedRange } from './merge-records.ts';
 const askAgainMs = 1000;
 /** A read from the floor tries this often, unless it has waited already. */
 const firstAttempts = 8;
+/** A reader that is further behind gets the rest with its next XREAD. */
+const readBytes = 16 * 1024 * 1024;
 
 /** Turns the error of a shard or of an argument into the reply. */
 function replying(run: SpanningCommand): SpanningCommand {
@@ -44,7 +46,7 @@ interface Reading {
 
 async function beginReading(
   call: SpanningCall,
-  { key, after, ...rest }: FeedRange,
+  { key, after, ...rest }: FeedRange & Pick<MergedRange, 'bytesWanted'>,
 ): Promise<Reading> {
   const feed = new FeedParts(call, feedAddress(key).name);
   const isFromFloor = typeof after !== 'string' && compareStreamIds(after, streamIdMin) === 0;
@@ -98,7 +100,10 @@ const xread = replying(async (call) => {
   const { clock } = session.context;
   const { ranges, blockMs } = feedReadOf(call.args);
   const endMs = blockMs === 0 ? Infinity : clock.now() + (blockMs ?? -Infinity);
-  const readings = await Promise.all(ranges.map((range) => beginReading(call, range)));
+  const bytesWanted = readBytes / ranges.length;
+  const readings = await Promise.all(
+    ranges.map((range) => beginReading(call, { ...range, bytesWanted })),
+  );
   for (let attempts = firstAttempts; ; attempts = 1) {
     const found = await Promise.all(readings.map((one) => recordsOf(call, one, attempts)));
     const streams = readings

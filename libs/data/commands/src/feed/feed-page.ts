@@ -96,32 +96,44 @@ function readPageRequest(args: readonly string[]): PageRequest {
   };
 }
 
-/** A line of JSON comes first. It has three numbers for each record: its id and its length. */
+/** The index has the two numbers of each record's id, and its length. */
+const indexBytesPerRecord = 20;
+
+/** A line of JSON comes first, then the index, and then the records. */
 function encodePage(feed: Feed, request: PageRequest, position: FeedId): string {
   const { after, upTo, count, isReverse, wantsSummary } = request;
   const cursor = feed.stream.entries(streamIdAfter(after) ?? streamIdMax, upTo, isReverse);
-  const index: number[] = [];
+  const found: [id: StreamId, bytes: number][] = [];
   const records = new ReplyEncoder();
   let hasMore = cursor.next();
-  while (hasMore && index.length < 3 * count && records.length < pageBytesMax) {
+  while (hasMore && found.length < count && records.length < pageBytesMax) {
     const before = records.length;
     writeEntry(cursor, records);
-    index.push(Number(cursor.id.ms), Number(cursor.id.seq), records.length - before);
+    found.push([cursor.id, records.length - before]);
     hasMore = cursor.next();
   }
+  // Numbers of this size are slow to print and to parse.
+  const index = Buffer.allocUnsafe(found.length * indexBytesPerRecord);
+  let at = 0;
+  for (const [{ ms, seq }, bytes] of found) {
+    at = index.writeDoubleLE(Number(ms), at);
+    at = index.writeDoubleLE(Number(seq), at);
+    at = index.writeUInt32LE(bytes, at);
+  }
   const summary = wantsSummary ? summarizeFeed(feed) : undefined;
-  const head = JSON.stringify({ position, floor: feed.floor, hasMore, summary, index });
-  return `${head}\n${textOf(records.take())}`;
+  const head = { position, floor: feed.floor, hasMore, summary, indexBytes: at };
+  return `${JSON.stringify(head)}\n${index.toString('latin1')}${textOf(records.take())}`;
 }
 
 /** @param text the content of the reply to {@link feedPage} */
 export function decodePage(text: string): FeedPage {
   let at = text.indexOf('\n') + 1;
-  const { index, ...head } = JSON.parse(text.slice(0, at)) as FeedPage & { index: number[] };
+  const head = JSON.parse(text.slice(0, at)) as FeedPage & { indexBytes: number };
+  const index = Buffer.from(text.slice(at, (at += head.indexBytes)), 'latin1');
   const records: PageRecord[] = [];
-  for (let i = 0; i < index.length; i += 3) {
-    const id = { ms: index[i] as number, seq: index[i + 1] as number };
-    records.push({ id, encoded: text.slice(at, (at += index[i + 2] as number)) });
+  for (let i = 0; i < index.length; i += indexBytesPerRecord) {
+    const id = { ms: index.readDoubleLE(i), seq: index.readDoubleLE(i + 8) };
+    records.push({ id, encoded: text.slice(at, (at += index.readUInt32LE(i + 16))) });
   }
   return { ...head, records };
 }

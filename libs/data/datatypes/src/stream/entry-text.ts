@@ -20,11 +20,27 @@ export function integerText(value: Uint64): string {
     rest >>= 7n;
     if (rest <= Number.MAX_SAFE_INTEGER) rest = Number(rest);
   }
+  // Four groups at once spare the small strings between them, and the division of a large number.
+  while (rest >= 2 ** 28) {
+    const low = rest | 0;
+    text += String.fromCharCode(
+      groupOf(low),
+      groupOf(low >> 7),
+      groupOf(low >> 14),
+      groupOf(low >> 21),
+    );
+    rest = Math.floor(rest / 2 ** 28);
+  }
   while (rest >= 0x80) {
-    text += oneCharacter[(rest % 0x80) | 0x80] as string;
-    rest = Math.floor(rest / 0x80);
+    text += oneCharacter[groupOf(rest)] as string;
+    rest >>= 7;
   }
   return text + (oneCharacter[rest] as string);
+}
+
+/** The lowest seven bits, and the bit that says that more follow. */
+function groupOf(bits: number): number {
+  return (bits & 0x7f) | 0x80;
 }
 
 /** The length and characters of a byte string. */

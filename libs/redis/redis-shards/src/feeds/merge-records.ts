@@ -93,13 +93,31 @@ function firstOf(
   { count, isReverse, bytesWanted = Infinity }: MergedRange,
 ) {
   const order = isReverse ? -1 : 1;
-  const all = parts.flatMap((part) => part.records);
-  all.sort((a, b) => order * (a.id.ms - b.id.ms || a.id.seq - b.id.seq));
-  let [taken, bytes] = [0, 0];
-  const isFull = () => taken === count || bytes >= bytesWanted;
-  while (taken < all.length && !isFull()) bytes += (all[taken++] as PageRecord).encoded.length;
+  const taken = parts.map(() => 0);
+  const records: PageRecord[] = [];
+  let bytes = 0;
+  const isFull = () => records.length === count || bytes >= bytesWanted;
+  while (!isFull()) {
+    let first: PageRecord | undefined;
+    let from = 0;
+    for (const { shard, records: own } of parts) {
+      const next = own[taken[shard] as number];
+      if (next === undefined) continue;
+      if (
+        first !== undefined &&
+        order * (next.id.ms - first.id.ms || next.id.seq - first.id.seq) > 0
+      )
+        continue;
+      first = next;
+      from = shard;
+    }
+    if (first === undefined) break;
+    (taken[from] as number)++;
+    records.push(first);
+    bytes += first.encoded.length;
+  }
   if (bytes > wholeValueBytesMax) throw tooLarge;
-  return { records: all.slice(0, taken), isFull: isFull() };
+  return { records, isFull: isFull() };
 }
 
 /** Takes the next page of a shard. */

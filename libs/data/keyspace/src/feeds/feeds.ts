@@ -60,6 +60,7 @@ export class Feeds {
     this.clock.catchUp();
     feed.raiseFloor(this.clock.position);
     this.#replaceList([...this.list, feed]);
+    this.#tell(definition.name);
   }
 
   drop(feed: Feed): void {

@@ -1,6 +1,7 @@
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
 import type { Denial, FeedPrefixOf, User } from '@kiwi/access-control';
 import { feedKeysOf } from '@kiwi/commands';
+import { CheckedFeeds } from './checked-feeds.ts';
 import { clientLine } from './client-line.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
@@ -17,8 +18,10 @@ export class SessionAccess {
   #isProvisional = false;
   /** The password of a login that the node has accepted before it had caught up. */
   #unconfirmedPassword: string | null = null;
+  #checkedFeeds: CheckedFeeds | null = null;
 
-  readonly feedPrefixOf: FeedPrefixOf = (key) => this.#session.context.keyspace.feeds.prefixOf(key);
+  readonly feedPrefixOf: FeedPrefixOf = (key) =>
+    (this.#checkedFeeds ??= new CheckedFeeds(this.#session)).prefixOf(key);
 
   constructor(session: Session) {
     this.#session = session;
@@ -157,6 +160,10 @@ export class SessionAccess {
     const isSame = JSON.stringify(after?.account) === JSON.stringify(this.#user.account);
     if (this.#hasLoggedIn && !isSame) this.#session.destroy();
     else this.usersChanged();
+  }
+
+  closed(): void {
+    this.#checkedFeeds?.clear();
   }
 
   #checkBlocked(): void {

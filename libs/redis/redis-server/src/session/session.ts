@@ -477,6 +477,7 @@ export class Session implements Client, CoordinatorClient {
     this.#closed = true;
     this.#closing = true;
     this.#input.closed();
+    this.access.closed();
     this.output.discard();
     if (this.postponed !== null) this.context.coordinator.takePostponed(this);
     this.transactions.reset();

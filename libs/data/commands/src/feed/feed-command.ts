@@ -7,7 +7,7 @@ import { containerOf, helpOf } from '../table/container.ts';
 import { writeFeedInfo } from './feed-info.ts';
 import { feedDefinitionOf } from './feed-options.ts';
 
-const feedsMax = 64;
+export const feedsMax = 64;
 
 /** None has the flag `write`, so a cluster that follows a Redis can have feeds too. */
 const common = {

@@ -4,6 +4,11 @@ import { idBeforeRange } from '../stream/feed-positions.ts';
 import { idArgument, intervalEnd } from '../stream/id-arguments.ts';
 import { readArguments } from '../stream/read-arguments.ts';
 import { countOption, newOnlyInGroups } from '../stream/xrange-and-xread.ts';
+import { CommandError } from '../table/command-error.ts';
+import { feedsMax } from './feed-command.ts';
+
+/** A merged read holds a page of every shard for each key. */
+const tooManyKeys = new CommandError(`ERR With shards, one XREAD reads up to ${feedsMax} feeds`);
 
 /** The records of one feed that a call asks for. */
 export interface FeedRange {
@@ -25,6 +30,7 @@ export function feedRangeOf(args: readonly string[], isReverse: boolean): FeedRa
 /** Reads a call of XREAD. It throws the errors of that command. */
 export function feedReadOf(args: readonly string[]) {
   const { keys, ids, count, blockMs } = readArguments(args, 'xread');
+  if (keys.length > feedsMax) throw tooManyKeys;
   const ranges = ids.map((text, i): FeedRange => {
     if (text === '>') throw newOnlyInGroups;
     const after = text === '$' || text === '+' ? text : idArgument(text);

@@ -1,6 +1,14 @@
 import { feedValueOf } from '@kiwi/commands';
 import { recordBytes } from '@kiwi/keyspace';
-import type { ChangeListener, Database, Feed, FeedEvent, FeedId, Keyspace } from '@kiwi/keyspace';
+import type {
+  ChangeListener,
+  Database,
+  Feed,
+  FeedEvent,
+  FeedId,
+  KeyFacts,
+  Keyspace,
+} from '@kiwi/keyspace';
 
 interface ChangedKey {
   readonly db: number;
@@ -11,6 +19,8 @@ interface ChangedKey {
 
 interface Change extends ChangedKey {
   readonly event: FeedEvent;
+  /** What has been looked up already. */
+  readonly facts?: KeyFacts | undefined;
 }
 
 /** Repeated keys are removed when this many have gathered. */
@@ -109,13 +119,16 @@ export class FeedRecorder implements ChangeListener {
   }
 
   #takeChanges(absent: FeedEvent): Change[] {
+    // Most steps change one key, and need no new list and no second lookup.
+    const isSingle = this.#changed.length === 1 && this.#reset.length === 0;
+    if (isSingle && this.#changed[0]?.hasExpired !== true) {
+      const { db, key } = this.#changed.pop() as ChangedKey;
+      const facts = this.#database(db).factsOf(key);
+      return [{ db, key, event: facts === undefined ? absent : 'set', facts }];
+    }
     const changeOf = ({ db, key }: ChangedKey): Change => {
       return { db, key, event: this.#database(db).has(key) ? 'set' : absent };
     };
-    // Most steps change one key, and need no new list.
-    const isSingle = this.#changed.length === 1 && this.#reset.length === 0;
-    if (isSingle && this.#changed[0]?.hasExpired !== true)
-      return [changeOf(this.#changed.pop() as ChangedKey)];
     const resets = this.#reset.map((db): Change => ({ db, key: '', event: 'reset' }));
     const keys = distinct(this.#changed).filter(({ hasExpired }) => hasExpired !== true);
     [this.#changed, this.#reset] = [[], []];
@@ -158,11 +171,13 @@ export class FeedRecorder implements ChangeListener {
     }
   }
 
-  #fieldsOf({ definition }: Feed, { db, key, event }: Change, rest: number): string[] {
+  #fieldsOf({ definition }: Feed, change: Change, rest: number): string[] {
+    const { db, key, event } = change;
     const left = String(rest);
     if (event === 'reset') return ['op', event, 'rest', left];
     const database = this.#database(db);
-    const facts = event === 'set' || event === 'expired' ? database.factsOf(key) : undefined;
+    const facts =
+      event === 'set' || event === 'expired' ? (change.facts ?? database.factsOf(key)) : undefined;
     if (facts === undefined) return ['op', event, 'key', key, 'rest', left];
     const { type, deadlineMs } = facts;
     const value = feedValueOf(database, key, facts, definition.valueBytesMax);

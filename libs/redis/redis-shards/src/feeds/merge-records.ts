@@ -75,7 +75,9 @@ export async function mergeRecords(
       // The shard can have at most the places of the reply that come after its page.
       const known = records.findLastIndex(({ id }) => id === edge) + 1;
       if (known === 0 || (isFull && known === records.length)) return null;
-      return readOn(feed, part, edge, { ...range, upTo: end, count: range.count - known });
+      // The target of a full reply can only fall.
+      const last = isFull && !isReverse ? target : end;
+      return readOn(feed, part, edge, { ...range, upTo: last, count: range.count - known });
     });
     if (asked.every((one) => one === null)) return records;
     await Promise.all(asked.filter((one) => one !== null));

@@ -186,6 +186,16 @@ describe.each([
   });
 });
 
+it('one merged read names no more feeds than a cluster can have', async () => {
+  server = shards.server(0);
+  client = await connect();
+  await run('FEED CREATE f');
+  const read = (times: number) =>
+    `XREAD STREAMS${' __feed__:f'.repeat(times)}${' 0'.repeat(times)}`;
+  expect(await run(read(64))).toBeNull();
+  expect(await run(read(65))).toEqual(error(/^ERR With shards, one XREAD reads up to 64 feeds/));
+});
+
 it('a shard that cannot be reached stops the whole feed', async () => {
   server = shards.server(0);
   client = await connect();

@@ -4,6 +4,7 @@
 const benchmarks = {
   sustained: ['sustained/main.mjs', 'lasting loads, beside Redis and other builds (default)'],
   gate: ['sustained/gate.mjs', 'fails if a load costs a tenth more than in the previous release'],
+  figures: ['figures/main.mjs', 'measures and rewrites the figures of docs/performance.md'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   'large-values': ['large-values/main.mjs', 'how long large values delay other clients'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],

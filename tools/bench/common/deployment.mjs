@@ -25,6 +25,11 @@ export class Deployment {
     return new Deployment([Server.durableRedis(port, directory)]);
   }
 
+  static async kvrocks(directory) {
+    const [port] = await freePorts(1);
+    return new Deployment([Server.kvrocks(port, directory)]);
+  }
+
   /** @param launch for `Server.node` */
   static async kiwi(directory, nodes, flags, launch) {
     const ports = await freePorts(nodes);

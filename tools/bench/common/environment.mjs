@@ -30,6 +30,12 @@ export function newestRedis() {
   return newest;
 }
 
+export function kvrocksVersion() {
+  const version = /version ([\d.]+)/.exec(versionOf('kvrocks') ?? '')?.[1];
+  if (version === undefined) throw new Error('There is no kvrocks on the PATH.');
+  return version;
+}
+
 /** Describes the machine and the versions used for the figures. */
 export function describeEnvironment() {
   return {

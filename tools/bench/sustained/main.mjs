@@ -1,13 +1,16 @@
 // Measures what a user gets from a server under a lasting load: npm run bench.
 import { writeFileSync } from 'node:fs';
 import { buildHelp, buildOf } from '../common/builds.mjs';
-import { describeEnvironment, newestRedis } from '../common/environment.mjs';
+import { describeEnvironment, kvrocksVersion, newestRedis } from '../common/environment.mjs';
 import { runProgram, say } from '../common/program.mjs';
 import { inTurn } from '../common/statistics.mjs';
 import { renderChart } from './chart.mjs';
 import { loads } from './loads.mjs';
 import { legend, renderResult, summarize, titleOf } from './results.mjs';
 import { runTrial } from './trial.mjs';
+
+/** Kvrocks syncs after each command of a pipeline, so a whole load would take it very long. */
+const kvrocksShare = 1 / 50;
 
 const definition = {
   command: 'bench --',
@@ -29,6 +32,7 @@ const definition = {
   },
   switches: {
     'without-redis': 'leave Redis out',
+    'with-kvrocks': 'add Kvrocks with synced writes, which gets a fiftieth of each load',
     profile: "write a CPU profile of the leader's main thread to bench-results, which slows it",
   },
 };
@@ -60,11 +64,16 @@ async function compare(load, builds, program) {
     }),
   );
   if (!options['without-redis']) {
-    entrants.push({ name: `Redis ${newestRedis().version}`, build: null, rounds: [] });
+    entrants.push({ name: `Redis ${newestRedis().version}`, rival: 'redis', rounds: [] });
+  }
+  // The first phase of BullMQ has a fixed size, so Kvrocks could not get a share of it.
+  if (options['with-kvrocks'] && load !== 'bullmq') {
+    const name = `Kvrocks ${kvrocksVersion()}`;
+    entrants.push({ name, rival: 'kvrocks', scale: scale * kvrocksShare, rounds: [] });
   }
   for (let round = 0; round < options.rounds * (load === 'start' ? 5 : 1); round++) {
     for (const entrant of inTurn(round, entrants)) {
-      entrant.rounds.push(await runTrial({ ...entrant, load, scale, clients }, program));
+      entrant.rounds.push(await runTrial({ load, scale, clients, ...entrant }, program));
     }
   }
   return sizes.map((nodes) => {

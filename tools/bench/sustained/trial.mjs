@@ -12,16 +12,16 @@ import { profilingVariables, recordProfile } from './profile.mjs';
  * Starts an empty server, runs one load on it, and removes it.
  *
  * @param trial the name of the `load`, its `scale`, `clients` and `nodes`, the `build` of Kiwi or
- *   null for Redis, and whether to `profile` it
+ *   the `rival` (`redis` or `kvrocks`), and whether to `profile` it
  * @param program what `runProgram` provides
  * @returns the figures of each phase, and last those of the whole load
  */
 export async function runTrial(trial, { options, directory, cleanup }) {
-  const { nodes, build } = trial;
+  const { nodes, build, rival } = trial;
   const folder = mkdtempSync(join(directory, 'trial-'));
   const variables = trial.profile ? profilingVariables(folder) : {};
-  const deployment = await (build === null
-    ? Deployment.redis(folder)
+  const deployment = await (rival !== undefined
+    ? Deployment[rival](folder)
     : Deployment.kiwi(folder, nodes, options.nodeFlags, { ...build, variables }));
   cleanup(() => deployment.kill());
   const startMs = await deployment.start();

@@ -1,0 +1,53 @@
+// Measures all figures of docs/performance.md at one commit: npm run bench -- figures.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { describeEnvironment, kvrocksVersion, newestRedis } from '../common/environment.mjs';
+import { runProgram, say } from '../common/program.mjs';
+import { sections } from './sections.mjs';
+
+const page = 'docs/performance.md';
+
+const definition = {
+  command: 'bench -- figures',
+  summary:
+    `Runs the benchmarks behind ${page}, and rewrites its tables and docs/speed.svg.\n` +
+    'It needs a quiet machine for half an hour, and redis-server and kvrocks on the PATH.',
+  numbers: {},
+  lists: { only: [Object.keys(sections), 'tables to print, without changing the page'] },
+};
+
+await runProgram(definition, async ({ options }) => {
+  const isWhole = Object.keys(sections).every((name) => options.only.includes(name));
+  const environment = describeEnvironment();
+  if (isWhole && environment.uncommittedChanges) {
+    throw new Error('The page names the commit of its figures, so commit your changes first.');
+  }
+  const results = { method: { text: methodOf(environment) } };
+  for (const name of options.only) {
+    results[name] = await sections[name]();
+    say(`\n${results[name].text}`);
+  }
+  if (!isWhole) return;
+  let markdown = readFileSync(page, 'utf8');
+  for (const [name, { text, files = {} }] of Object.entries(results)) {
+    markdown = withBlock(markdown, name, text);
+    for (const [path, content] of Object.entries(files)) writeFileSync(path, content);
+  }
+  writeFileSync(page, markdown);
+  say(`${page} has the new figures. Run npm run format, and check its sentences against them.`);
+});
+
+function methodOf({ commit, date, cores, cpu, node }) {
+  return (
+    `\`npm run bench -- figures\` measured every table at commit ${commit.slice(0, 8)} on ` +
+    `${date.slice(0, 10)}, with ${cores} cores (${cpu}), Node.js ${node.slice(1)}, ` +
+    `Redis ${newestRedis().version} and Kvrocks ${kvrocksVersion()}.\n`
+  );
+}
+
+/** Replaces what stands between `<!-- name -->` and `<!-- /name -->`. */
+function withBlock(markdown, name, text) {
+  const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
+  const [from, to] = [markdown.indexOf(begin), markdown.indexOf(end)];
+  if (from < 0 || to < from) throw new Error(`${page} lacks ${begin} or ${end}.`);
+  return `${markdown.slice(0, from)}${begin}\n\n${text}\n${markdown.slice(to)}`;
+}

@@ -1,0 +1,115 @@
+import { readFileSync } from 'node:fs';
+import { grouped } from '../common/program.mjs';
+import { renderTable } from '../common/report.mjs';
+import { renderChart } from './chart.mjs';
+import { Output } from './output.mjs';
+
+/** By the load of `bench -- sustained`: its label, and the phase that counts. */
+const loads = {
+  set: ['SET', 'all'],
+  'set-no-pipeline': ['SET, no pipeline', 'SET'],
+  get: ['GET', 'GET'],
+  queue: ['LPUSH and RPOP', 'all'],
+  mixed: ['Mixed writes', 'writes'],
+  bullmq: ['BullMQ jobs', 'warm'],
+};
+
+/** Each measures one block of the page, and returns its `text` and further `files` by path. */
+export const sections = { speed, memory, disk, latency, feeds, shards };
+
+function table(head, rows) {
+  return { text: renderTable([head, ...rows]) };
+}
+
+async function speed() {
+  const output = await Output.of(`sustained --with-kvrocks --loads ${Object.keys(loads).join()}`);
+  const { results } = JSON.parse(readFileSync(output.find(/Every run is in (\S+\.json)/), 'utf8'));
+  const groups = Object.values(loads).map(([label, phase], i) => {
+    const [[one, redis, kvrocks], [three]] = results
+      .slice(2 * i, 2 * i + 2)
+      .map(({ rows }) => rows.filter((row) => row.phase.startsWith(phase)));
+    return { label, one, three, redis, kvrocks };
+  });
+  const rate = (row) => (row === undefined ? '' : grouped(row.medians.rate));
+  const rows = groups.map(({ label, one, three, redis, kvrocks }) => [
+    label,
+    ...[one, three, redis, kvrocks].map(rate),
+    ...[redis.ratios.rate, redis.ratios.p99Ms].map((ratio) => ratio.toFixed(2)),
+  ]);
+  const head = ['Per second', 'One node', 'Three', 'Redis', 'Kvrocks', 'Rate', 'p99'];
+  return { ...table(head, rows), files: { 'docs/speed.svg': renderChart(groups) } };
+}
+
+async function memory() {
+  const output = await Output.of(
+    'datasets --rows strings,hashes,mixed --only memory,restart --idle-seconds 30',
+  );
+  const rows = [
+    ['strings', '10 million strings of 100 bytes'],
+    ['hashes', '500,000 hashes of 10 fields'],
+    ['mixed', 'The mixed data'],
+  ].map(([name, label]) => {
+    const own = output.from(`(${name})`);
+    return [label, ...['memory beyond', 'restart'].flatMap((start) => own.row(start).slice(0, 2))];
+  });
+  return table(['Data', 'Memory', 'Redis', 'Restart', 'Redis'], rows);
+}
+
+async function disk() {
+  const keys = await Output.of('disk --memory 128mb --keys 4000000 --only hot,cold');
+  const values = await Output.of('disk --memory 128mb --scale 0.1 --only values,jobs');
+  const hot = (name) => keys.row(`hot ${name} per second, pipelines`);
+  const againstKvrocks = (start) => keys.from(start).row('  against Kvrocks');
+  const rows = [
+    ['New keys per second', keys.row('new keys')],
+    ['Hot GETs per second', hot('GET')],
+    ['Hot SETs per second', hot('SET')],
+    ['Cold GET', againstKvrocks('cold GET, p50')],
+    ['Cold GETs per second', againstKvrocks('cold GET per second')],
+    ['Highest resident memory', keys.row('most memory of the node')],
+    ['Cold HGET', values.row('cold HGET')],
+    ['Cold ZSCORE', values.row('cold ZSCORE')],
+    ['Cold ZRANK', values.row('cold ZRANK')],
+    ['Ten cold elements by score', values.row('cold ZRANGE of ten by score')],
+    ['Hash fields of 1 kB per second', values.row('elements per second into a hash')],
+    ['Jobs scheduled per second', values.row('jobs per second into')],
+    ['Jobs taken per second', values.row('jobs per second out')],
+  ];
+  return table(
+    ['Figure', 'Kiwi', 'Compared with'],
+    rows.map(([label, cells]) => [label, ...cells.slice(0, 2)]),
+  );
+}
+
+async function latency() {
+  const latencies = await Output.of('latency --only one,three,redis --rounds 3 --seconds 4');
+  const failover = await Output.of('failover --rounds 11');
+  const rows = Object.entries({ one: 'One node', three: 'Three nodes', redis: 'Redis' }).map(
+    ([name, label]) => [label, ...latencies.row(name).slice(0, 3)],
+  );
+  const { text } = table(['Milliseconds', 'p50', 'p99', 'p99.9'], rows);
+  const pause = `After \`kill -9\` of the leader of three nodes, the next write succeeds in ${failover.find(/median_ms=(\d+)/)} ms (the median of 11 kills).`;
+  return { text: `${text}\n${pause}\n` };
+}
+
+async function feeds() {
+  const output = await Output.of('feeds');
+  const across = output.from('Readers of 2 shards');
+  const ratio = (part, start) => part.row(start)[2];
+  const both = (start) => [output, across].map((part) => ratio(part, start));
+  return table(
+    ['Figure', 'One node', 'Two shards'],
+    [
+      ['Rate of SETs beside a feed, against none', ratio(output, 'Beside'), ''],
+      ['Rate of SETs into a feed, against none', ratio(output, 'Into'), ''],
+      ['Time from a write to its reader, against BLPOP', ...both('Write to reader')],
+      ['Rate of catching up, against XRANGE', ...both('Pages')],
+    ],
+  );
+}
+
+async function shards() {
+  const output = await Output.of('shards --depths 16 --rounds 5 --seconds 1');
+  const rows = ['SET', 'GET'].map((name) => [name, ...output.row(`${name}, 16`).slice(2)]);
+  return table(['Per command', 'Four nodes', 'Four shards', 'Forwarded'], rows);
+}

@@ -144,10 +144,13 @@ export class Summary {
     const view = this.#view;
     const row = this.#rowsAt + rowBytes * block;
     const end = this.#fingerprintsAt + 2 * view.getUint16(row + rowBytes + 4, true);
-    for (let at = this.#fingerprintsAt + 2 * view.getUint16(row + 4, true); at < end; at += 2) {
-      if (view.getUint16(at, true) === fingerprint) return true;
+    let at = this.#fingerprintsAt + 2 * view.getUint16(row + 4, true);
+    // Every new key asks each run, so the loop takes two fingerprints at a time.
+    for (; at + 2 < end; at += 4) {
+      const both = view.getInt32(at, true);
+      if ((both & 0xffff) === fingerprint || both >>> 16 === fingerprint) return true;
     }
-    return false;
+    return at < end && view.getUint16(at, true) === fingerprint;
   }
 
   /**

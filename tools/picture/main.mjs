@@ -1,0 +1,25 @@
+// Draws docs/failover.svg from a real failover: npm run picture.
+import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { runProgram, say } from '../bench/common/program.mjs';
+import { Nodes } from '../bench/failover/nodes.mjs';
+import { drawFailover } from './draw-failover.mjs';
+import { recordFailover } from './record-failover.mjs';
+
+const target = fileURLToPath(new URL('../../docs/failover.svg', import.meta.url));
+
+const definition = {
+  command: 'picture --',
+  summary:
+    'Kills the leader of three nodes with kill -9 while a client counts, and draws what happened\n' +
+    'into docs/failover.svg. Fails if the client gets an error, or a write is lost or doubled.',
+  numbers: {},
+};
+
+await runProgram(definition, async ({ options, directory, cleanup }) => {
+  const nodes = await Nodes.start(directory, options.nodeFlags);
+  cleanup(() => nodes.stop());
+  const failover = await recordFailover(nodes);
+  writeFileSync(target, drawFailover(failover));
+  say(`All ${failover.counter} acknowledged writes are in the counter. Wrote ${target}.`);
+});

@@ -117,6 +117,20 @@ describe('kiwi', () => {
     expect(received.every(({ authorization }) => authorization === basic)).toBe(true);
   });
 
+  it('takes the password that an address lacks from REDISCLI_AUTH', async () => {
+    await runKiwi(['members', '--address', address], { env: { REDISCLI_AUTH: 'secret' } });
+    const basic = `Basic ${Buffer.from('default:secret').toString('base64')}`;
+    expect(new Set(received.map(({ authorization }) => authorization))).toEqual(new Set([basic]));
+  });
+
+  it('doctor does not take a refused question for a member that is not ready', async () => {
+    const error = { code: 'misdirected', message: 'This port serves gRPC only.' };
+    answers['GET /readyz'] = { status: 421, body: { error } };
+    expect((await kiwi('doctor')).stdout).not.toContain('does not serve clients');
+    answers['GET /readyz'] = { status: 503, body: { status: 'loading' } };
+    expect((await kiwi('doctor')).stdout).toContain('does not serve clients: loading');
+  });
+
   it('backup asks the leader', async () => {
     const leader = { node_id: 1, address, leader_id: 1, leader_address: address };
     answers['GET /cluster/status'] = { body: leader };
@@ -142,7 +156,7 @@ describe('kiwi', () => {
     const message = 'This needs a password. Send it by Basic authentication (curl --user …).';
     answers['POST /cluster/leave'] = { status: 401, body: { error: { code: 'x', message } } };
     expect((await kiwi('remove', '1')).stderr).toBe(
-      'kiwi: This needs a password. Use --address redis://user:password@host:port, or --config.\n',
+      'kiwi: This needs a password. Set REDISCLI_AUTH, or use --address redis://user:password@host:port, or --config.\n',
     );
   });
 

@@ -53,7 +53,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
       'storage_hit_rate_low',
       `has found ${Math.round(hitRate * 100)} % of the keys in memory since its start, with ${Math.round(readsPerSecond)} disk reads per second.`,
       'Most commands wait for the disk.',
-      'Raise storage.memory_bytes until the keys in use fit. See docs/storage.md.',
+      'Raise storage.memory_bytes until the keys in use fit. See docs/disk.md.',
     );
   }
   if (storage.runs_per_stack >= runsPerStackMax) {

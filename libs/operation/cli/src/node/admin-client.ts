@@ -74,8 +74,8 @@ export class AdminClient {
    * @param hasShards whether the node could answer for other processes too, which it must not
    */
   async readiness(hasShards = false): Promise<Readiness> {
-    const { text } = await this.#send(hasShards ? '/readyz?scope=process' : '/readyz');
-    return JSON.parse(text) as Readiness;
+    const answer = await this.#send(hasShards ? '/readyz?scope=process' : '/readyz');
+    return answer.status === 503 ? (JSON.parse(answer.text) as Readiness) : acceptedJson(answer);
   }
 
   /** Sums the values of each metric over its labels. Those of feeds keep their labels. */
@@ -135,7 +135,8 @@ function refusalOf({ status, text }: HttpAnswer): string {
     if (status !== 401 && status !== 403) return `${error.message} (${error.code})`;
     // The other sentences are for other programs, such as curl.
     const [reason = error.message] = /^.*?\.(?= |$)/.exec(error.message) ?? [];
-    const hint = ' Use --address redis://user:password@host:port, or --config.';
+    const hint =
+      ' Set REDISCLI_AUTH, or use --address redis://user:password@host:port, or --config.';
     return status === 401 ? `${reason}${hint}` : reason;
   } catch {
     return `The node answered with status ${status}: ${text.slice(0, 200)}`;

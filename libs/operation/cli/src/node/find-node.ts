@@ -2,13 +2,17 @@ import type { CliEnvironment } from '../cli-environment.ts';
 import { firstToAnswer } from './admin-client.ts';
 import { namedNode } from './named-node.ts';
 import type { NodeOptions } from './named-node.ts';
+import { kiwiPassword } from './password.ts';
 import { parseTarget } from './target.ts';
 import type { Target } from './target.ts';
 
 /** Finds the HTTP API of the node that a command line names. */
 export async function findNode(options: NodeOptions, environment: CliEnvironment): Promise<Target> {
   const named = namedNode(options, environment.env);
-  if ('address' in named) return parseTarget(named.address);
+  if ('address' in named) {
+    const target = parseTarget(named.address);
+    return { ...target, password: target.password ?? environment.env[kiwiPassword] ?? null };
+  }
   // The settings are loaded only here, because the status should come at once.
   const { loadClientConfiguration } = await import('../load-configuration.ts');
   const { configuredTargets } = await import('./own-node.ts');

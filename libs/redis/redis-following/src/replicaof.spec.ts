@@ -46,6 +46,12 @@ it('ends the waits of commands that would write', async () => {
   await waiting.close();
 });
 
+it('drops a feed at the end of its TTL while the Redis is silent', async () => {
+  await ask('REPLICAOF', '127.0.0.1', '1');
+  expect(await ask('FEED', 'CREATE', 'f', 'TTL', '1')).toBe('OK');
+  await until(() => kiwi.redis.context.keyspace.feeds.list.length === 0);
+});
+
 it('never shows a part of the data', async () => {
   const writer = new RdbFileWriter();
   for (let i = 0; i < 5000; i++) writer.key(0, `key:${i}`, 'value', null);

@@ -109,10 +109,7 @@ export interface MembershipChange {
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader' | 'learner';
 
-/**
- * How the leader sends to a peer: see `docs/architecture.md` and the etcd-raft term of the same
- * name.
- */
+/** How the leader sends to a peer. etcd-raft has terms of the same names. */
 export type PeerMode = 'probe' | 'replicate' | 'snapshot';
 
 /** A stored entry of kind `membership`. */

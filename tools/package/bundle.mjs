@@ -36,6 +36,8 @@ export const commonOptions = {
   external: otherProjects,
   plugins: [inlineVersions],
   logLevel: 'warning',
+  absWorkingDir: root,
+  metafile: true,
 };
 
 /** The files of the web console are for browsers, so they are only copied. */
@@ -63,12 +65,12 @@ function completeIndex(folder) {
 /**
  * Puts the compiled server and its libraries into a few files: the program `kiwi.js`, `index.js`
  * for other programs, and what they load. They start in half the time. Packages of other projects
- * stay separate.
+ * stay separate. Returns the files that it bundles.
  */
 export async function bundleServer(folder) {
   copyConsole(folder);
   completeIndex(folder);
-  await build({
+  const { metafile } = await build({
     ...commonOptions,
     entryPoints: {
       ...threads,
@@ -83,4 +85,5 @@ export async function bundleServer(folder) {
   const [launcher] = /^#!.*\n(?:\/\/usr.*\n)+/.exec(readFileSync(join(server, 'main.js'), 'utf8'));
   const program = join(folder, 'kiwi.js');
   writeFileSync(program, launcher + readFileSync(program, 'utf8').replace(/^#!.*\n/, ''));
+  return Object.keys(metafile.inputs);
 }

@@ -10,6 +10,7 @@ import {
 import { join } from 'node:path';
 import { compile, npmPack } from './programs.mjs';
 import { publishedManifest } from './published-manifest.mjs';
+import { writeLicenses } from './third-party-licenses.mjs';
 import { folderOf, manifestOf, root } from './workspace.mjs';
 
 /**
@@ -34,11 +35,12 @@ export function packLibraries(names, destination) {
 function stageLibrary(name, folder) {
   const library = folderOf(name);
   const manifest = manifestOf(name);
-  mkdirSync(folder);
+  mkdirSync(join(folder, 'dist'), { recursive: true });
   writeJson(join(folder, 'package.json'), publishedManifest(manifest));
   writeJson(join(folder, 'tsconfig.json'), projectOf(library, manifest, folder));
   cpSync(join(library, 'README.md'), join(folder, 'README.md'));
   cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
+  writeLicenses(join(folder, 'dist'), { dependencies: Object.keys(manifest.dependencies ?? {}) });
   // A library reads the nearest `proto/`, which in the repository is the one at the root.
   const extras = { proto: join(root, 'proto'), docs: join(library, 'docs') };
   for (const [extra, source] of Object.entries(extras)) {

@@ -2,10 +2,11 @@
 // few files. npm runs this before it packs the repository, and after it fetched it by a git URL.
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundleServer } from './bundle.mjs';
+import { bundleServer, otherProjects } from './bundle.mjs';
 import { missingDependencies } from './missing-dependencies.mjs';
 import { compile } from './programs.mjs';
 import { buildScript } from './script.mjs';
+import { writeLicenses } from './third-party-licenses.mjs';
 import { root } from './workspace.mjs';
 
 const output = join(root, 'dist');
@@ -22,8 +23,8 @@ async function main() {
   for (const file of readdirSync(output, { withFileTypes: true })) {
     if (file.isFile() && file.name.endsWith('.js')) rmSync(join(output, file.name));
   }
-  await bundleServer(output);
-  await buildScript(join(output, 'script'));
+  const bundled = [...(await bundleServer(output)), ...(await buildScript(join(output, 'script')))];
+  writeLicenses(output, { bundled, dependencies: otherProjects });
 }
 
 await main();

@@ -1,9 +1,10 @@
 // Puts the compiled program and all packages that it uses into one script, for which V8 can keep a
 // code cache. `main.ts` of kiwi-server loads it.
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { commonOptions, copyConsole, otherProjects, server, threads } from './bundle.mjs';
+import { packagePattern } from './third-party-licenses.mjs';
 import { root } from './workspace.mjs';
 
 /** Packages with native code that other packages bring along, and who brings them. */
@@ -20,9 +21,6 @@ const packageFolder = (...names) => names.reduce((from, name) => {
   if (found === undefined) throw new Error('The package ' + name + ' is not installed.');
   return realpathSync.native(found);
 }, __dirname);`;
-
-/** The folder and the name of the package of another project that a file belongs to. */
-const packagePattern = /^.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/;
 
 /** Packages find their protos and native code where they are installed. */
 const keepFolders = {
@@ -63,18 +61,17 @@ const importAtOnce = {
 
 /**
  * Writes the script into `folder`, with the threads and the console that it looks for beside it.
- * It counts as current while none of the `inputs` changes.
+ * It counts as current while none of the `inputs` changes. Returns the files that it bundles.
  */
 export async function buildScript(folder, inputs = []) {
   const times = inputs.map((file) => [relative(folder, file), statSync(file).mtimeMs]);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   copyConsole(folder);
-  await build({ ...commonOptions, entryPoints: threads, outdir: folder });
+  const ofThreads = await build({ ...commonOptions, entryPoints: threads, outdir: folder });
   const { metafile, outputFiles } = await build({
     ...commonOptions,
     entryPoints: [join(server, 'cli.js')],
-    absWorkingDir: root,
     format: 'cjs',
     external: [],
     define: { 'import.meta.url': 'scriptUrl' },
@@ -84,7 +81,6 @@ export async function buildScript(folder, inputs = []) {
     footer: { js: '})' },
     legalComments: 'none',
     plugins: [...commonOptions.plugins, keepFolders, importAtOnce],
-    metafile: true,
     write: false,
   });
   // ASCII loads faster, and needs half the memory. The bundler has escaped all but the comments.
@@ -92,19 +88,7 @@ export async function buildScript(folder, inputs = []) {
     comment.replace(/\P{ASCII}/gu, '?'),
   );
   writeFileSync(join(folder, 'kiwi.cjs'), text);
-  writeFileSync(join(folder, 'licenses.txt'), licensesOf(Object.keys(metafile.inputs)));
   // This comes last, so that an unfinished script is never loaded.
   writeFileSync(join(folder, 'inputs.json'), JSON.stringify(Object.fromEntries(times)));
-}
-
-/** The licenses of other projects ask that copies of their code include them. */
-function licensesOf(files) {
-  const folders = new Set(files.flatMap((file) => packagePattern.exec(file)?.[0] ?? []));
-  const texts = [...folders].sort().map((folder) => {
-    const read = (file) => readFileSync(join(root, folder, file), 'utf8');
-    const { name, version, license } = JSON.parse(read('package.json'));
-    const notices = readdirSync(join(root, folder)).filter((file) => /^(licen|notice)/i.test(file));
-    return [`==== ${name} ${version} (${license})`, ...notices.map(read)].join('\n\n');
-  });
-  return texts.join('\n\n');
+  return Object.keys({ ...ofThreads.metafile.inputs, ...metafile.inputs });
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
@@ -28,6 +28,26 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
     const commands = await project.files('node_modules/.bin');
     expect(commands).toEqual(expect.arrayContaining(['kiwi', 'kiwi-server']));
     expect(project.node(program, '--version').trim()).toBe(`kiwi ${manifest.version}`);
+  });
+
+  it("has Kiwi's license, that of Lua, and that of each package in its code", async () => {
+    expect(await project.read('node_modules/kiwi/LICENSE')).toBe(fileOfRepository('LICENSE'));
+    const dist = join(project.folder, 'node_modules/kiwi/dist');
+    // The bundler names each file in a comment before its code.
+    const folders = readdirSync(dist, { recursive: true, encoding: 'utf8' })
+      .filter((file) => /\.c?js$/.test(file))
+      .map((file) => readFileSync(join(dist, file), 'utf8'))
+      .flatMap((code) => code.match(/(?<=^ *\/\/ )\S*node_modules\/(@[^/]+\/)?[^/]+/gm) ?? []);
+    expect(folders).toContain('node_modules/fastify');
+    const titles = [...new Set(folders)].map((folder) => {
+      const { name, version } = JSON.parse(fileOfRepository(`${folder}/package.json`));
+      return `${name} ${version} `;
+    });
+    const sections = readFileSync(join(dist, 'third-party-licenses.txt'), 'utf8').split('\n==== ');
+    const terms = /Permission (is hereby granted|to use)|Redistribution and use|Apache License/;
+    const textOf = (title: string) => sections.find((text) => text.startsWith(title)) ?? '';
+    expect(titles.filter((title) => !terms.test(textOf(title)))).toEqual([]);
+    expect(textOf('Lua 5.1 ')).toMatch(/Lua\.org, PUC-Rio\.\s+Permission is hereby granted/);
   });
 
   it('serves clients, runs scripts, and shows its status', async () => {

@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import type { RunningProgram } from '../harness/child-process.ts';
 import { freePorts } from '../harness/free-ports.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { EmptyProject, exampleBelow, firstExample, pack } from './empty-project.ts';
+import { EmptyProject, exampleBelow, firstExample, pack, root } from './empty-project.ts';
 
 /** The libraries for other projects, and what the first example of each README prints. */
 const printed = {
@@ -58,6 +60,11 @@ describe.each(Object.entries(printed))('@kiwi/%s, installed from its tarball', (
     expect(project.node(`${name}.mjs`)).toContain(output);
   }, 60_000);
 
+  it("has Kiwi's license", async () => {
+    const license = await project.read(`node_modules/@kiwi/${name}/LICENSE`);
+    expect(license).toBe(readFileSync(join(root, 'LICENSE'), 'utf8'));
+  });
+
   it('names the tarballs that it needs, and asks no registry for them', async () => {
     const needed = new Set([name]);
     for (const library of needed) {
@@ -71,6 +78,11 @@ describe.each(Object.entries(printed))('@kiwi/%s, installed from its tarball', (
 });
 
 describe('the libraries, installed from their tarballs', () => {
+  it('have the license of Lua where they run its WebAssembly', async () => {
+    const text = await project.read('node_modules/@kiwi/scripting/dist/third-party-licenses.txt');
+    expect(text).toMatch(/==== wasmoon-lua5\.1 [^]*Lua\.org, PUC-Rio\.\s+Permission is hereby/);
+  });
+
   it('load and type-check with all their exports', async () => {
     const lines: string[] = [];
     for (const name of await project.files('node_modules/@kiwi')) {

@@ -8,7 +8,7 @@ const coresPerCluster = 2;
 const portRanges = 4;
 /** These specs of kiwi-e2e put no load on a cluster while they watch the clock. */
 const lightSpecs =
-  /^(deployment|docs|examples|oracle|package|quick-start|security(?!.tls)|stored-data|users)\b/;
+  /^(deployment|docs|examples|oracle|package|quick-start|releases|security(?!.tls)|users)\b/;
 
 function laneOf({ path }) {
   const [, name] = path.split(/[/\\]kiwi-e2e[/\\]src[/\\]/);

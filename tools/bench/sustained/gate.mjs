@@ -1,4 +1,5 @@
 // Fails if Kiwi has become slower since the previous release: npm run bench:gate.
+import { previousRelease } from '../../../apps/kiwi-e2e/dist/releases/release-list.js';
 import { buildHelp, buildOf } from '../common/builds.mjs';
 import { runProgram, say } from '../common/program.mjs';
 import { microseconds, ratio } from '../common/scorecard.mjs';
@@ -6,8 +7,6 @@ import { inTurn, median } from '../common/statistics.mjs';
 import { titleOf } from './results.mjs';
 import { runTrial } from './trial.mjs';
 import { ratioMax, verdictOf } from './verdict.mjs';
-
-const previousRelease = 'a0638ac';
 
 /** Each takes a few seconds. */
 const shortForms = [
@@ -32,7 +31,7 @@ const definition = {
   lists: { loads: [[...new Set(shortForms.map(({ load }) => load))], 'loads'] },
   texts: {
     kiwi: ['.', 'the build to judge'],
-    against: [previousRelease, 'the older build'],
+    against: [previousRelease().commit, 'the older build'],
   },
 };
 

@@ -7,15 +7,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * get the port of a node that is being restarted, or a peer that connects to a dead node's port
  * could connect to itself. The cluster ports of machines with shards lie 10,000 lower. The
  * ports between the two ranges are for stored data that contains its ports.
+ * `TEST_PORTS=32000-32400` chooses another range, whose end is not used.
  */
-const [lowest, highest] = [22_800, 31_900];
+const [lowest = 22_800, highest = 31_900] = process.env['TEST_PORTS']?.split('-').map(Number) ?? [];
 
 /**
  * Specs that run at the same time take their ports from different parts of the range. The port of a
  * killed node is free, but will be needed again.
  */
 const parts = 4;
-const partSize = (highest - lowest) / parts;
+const partSize = Math.floor((highest - lowest) / parts);
 /** A process claims a part by listening on its first port. */
 let claim: Promise<Server> | null = null;
 /** Ports are given out in turn, so that none is given twice before its node has started. */

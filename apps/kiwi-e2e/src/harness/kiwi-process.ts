@@ -5,6 +5,7 @@ import { waitUntil } from './wait-until.ts';
 
 export interface ClusterStatus {
   readonly node_id: number;
+  readonly version: string;
   readonly role: string;
   readonly term: number;
   readonly leader_id: number | null;
@@ -27,6 +28,8 @@ export class KiwiProcess {
   readonly port: number;
   /** One for each shard. */
   readonly ports: readonly number[];
+  /** The `main.js` that the next start runs. */
+  program = serverProgram;
   readonly #flags: readonly string[];
   #child: RunningProgram | null = null;
   #output = '';
@@ -62,11 +65,11 @@ export class KiwiProcess {
    * run.
    */
   launch(extra: readonly string[] = [], { openFilesMax, heapMebibytes }: ProcessLimits = {}): void {
-    if (!existsSync(serverProgram))
-      throw new Error(`${serverProgram} is missing: run "npm run build" first`);
+    if (!existsSync(this.program))
+      throw new Error(`${this.program} is missing: run "npm run build" first`);
     const flags = [...this.#flags, ...extra];
     const heap = heapMebibytes === undefined ? [] : [`--max-old-space-size=${heapMebibytes}`];
-    const command = [process.execPath, ...heap, serverProgram, ...flags];
+    const command = [process.execPath, ...heap, this.program, ...flags];
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
     const child = startChild(command[0] as string, command.slice(1), {
       // Node.js would parse the certificates of this machine at every start.

@@ -1,0 +1,28 @@
+import { mkdirSync, rmSync } from 'node:fs';
+import { killChildren } from './harness/child-process.ts';
+import { exitAtSignals } from './harness/command-line.ts';
+import { listPresentRelease, presentNumber, recordOf, releases } from './releases/release-list.ts';
+import { checkData, recordData } from './releases/stored-data.ts';
+import { recordSurface } from './releases/surface.ts';
+
+/**
+ * Records the surface, data directories and backups of the present version: `npm run
+ * release:record`. It replaces the record until the release has its commit.
+ */
+if (releases.some(({ number, commit }) => number === presentNumber && commit !== null)) {
+  console.error(`Release ${presentNumber} is complete, so its record stays. Raise the version.`);
+  process.exit(1);
+}
+exitAtSignals(killChildren);
+
+const record = recordOf(presentNumber);
+rmSync(record, { recursive: true, force: true });
+mkdirSync(record);
+await recordSurface(record);
+for (const kind of ['three', 'leveldb', 'disk', 'pinned', 'backup', 'disk-backup'] as const) {
+  await recordData(record, kind);
+  await checkData(record, kind);
+  console.log(`Recorded and opened again: ${kind}`);
+}
+listPresentRelease();
+console.log(`The record of release ${presentNumber} is in ${record}.`);

@@ -1,0 +1,56 @@
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import ts from 'typescript';
+import { root } from '../docs/repository-files.ts';
+
+interface Manifest {
+  readonly name: string;
+  readonly exports: Record<string, string | { readonly types?: string }>;
+}
+
+type EntryPoint = readonly [specifier: string, declarations: string];
+
+/** Each export of the packages for other projects, and each public member of these. */
+export function librarySurface(): string[] {
+  // The reference has a page for each library that is packed.
+  const libraries = readdirSync(join(root, 'docs/reference/api'));
+  const entryPoints: readonly EntryPoint[] = [
+    ['kiwi', join(root, 'apps/kiwi-server/dist/embedded/index.d.ts')],
+    ...libraries.flatMap((page) => entryPointsOf(basename(page, '.md'))),
+  ];
+  const program = ts.createProgram(
+    entryPoints.map(([, file]) => file),
+    { module: ts.ModuleKind.NodeNext, noLib: true, types: [] },
+  );
+  const checker = program.getTypeChecker();
+  return entryPoints.flatMap(([specifier, file]) => {
+    const source = program.getSourceFile(file);
+    const module = source && checker.getSymbolAtLocation(source);
+    if (module === undefined) throw new Error(`${file} is missing: run "npm run build" first`);
+    return checker.getExportsOfModule(module).flatMap((exported) => {
+      const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
+      const members = publicMembersOf(isAlias ? checker.getAliasedSymbol(exported) : exported);
+      const line = `export ${specifier} ${exported.name}`;
+      return [line, ...members.map((member) => `${line}.${member}`)];
+    });
+  });
+}
+
+function entryPointsOf(library: string): EntryPoint[] {
+  const folder = realpathSync(join(root, 'node_modules/@kiwi', library));
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+  return Object.entries(manifest.exports).flatMap(([path, target]): EntryPoint[] =>
+    typeof target === 'string' || target.types === undefined
+      ? []
+      : [[`${manifest.name}${path.slice(1)}`, join(folder, target.types)]],
+  );
+}
+
+function publicMembersOf({ members }: ts.Symbol): string[] {
+  return [...(members ?? [])].flatMap(([key, member]) => {
+    const declaration = member.declarations?.[0];
+    const modifiers = declaration === undefined ? 0 : ts.getCombinedModifierFlags(declaration);
+    const isPrivate = (modifiers & ts.ModifierFlags.Private) !== 0;
+    return isPrivate || /^(__#|#|__constructor$)/.test(String(key)) ? [] : [String(key)];
+  });
+}

@@ -1,0 +1,36 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { release as version } from '@kiwi/kernel';
+
+export interface Release {
+  /** The version without a last `.0`, as the manual names it. */
+  readonly number: string;
+  /** Null until the release is tagged, because a commit cannot name itself. */
+  readonly commit: string | null;
+}
+
+const records = fileURLToPath(new URL('../../releases', import.meta.url));
+const listFile = join(records, 'releases.json');
+
+/** All releases that have a record, oldest first. */
+export const releases = JSON.parse(readFileSync(listFile, 'utf8')) as readonly Release[];
+
+export const presentNumber = version.replace(/\.0$/, '');
+
+/** The folder with the surface of a release, and with the data that it wrote. */
+export const recordOf = (number: string): string => join(records, number);
+
+/** The newest release that is complete. */
+export function previousRelease(): { readonly number: string; readonly commit: string } {
+  for (const { number, commit } of releases.toReversed()) {
+    if (commit !== null) return { number, commit };
+  }
+  throw new Error(`No release in ${listFile} has a commit.`);
+}
+
+export function listPresentRelease(): void {
+  const earlier = releases.filter(({ number }) => number !== presentNumber);
+  const all = [...earlier, { number: presentNumber, commit: null }];
+  writeFileSync(listFile, `${JSON.stringify(all, null, 2)}\n`);
+}

@@ -1,0 +1,148 @@
+// What a release writes for its record. Add each new kind of stored state here.
+import { createHash } from 'node:crypto';
+import type { Command, Question } from './stored-state.ts';
+
+const words = (line: string): Command => line.split(' ');
+const commands = (...lines: readonly string[]): Command[] => lines.map(words);
+const times = <T>(count: number, make: (n: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => make(i + 1));
+/** One command with many elements, which keeps the log short. */
+const long = (start: string, count: number, element: (n: number) => string): Command =>
+  words(`${start} ${times(count, element).join(' ')}`);
+
+const farDeadline = 4_102_444_800_000;
+const script = 'return redis.call("GET", KEYS[1])';
+const library = `#!lua name=sample
+redis.register_function{
+  function_name = 'size',
+  callback = function(keys) return redis.call('LLEN', keys[1]) end,
+  flags = {'no-writes'},
+}`;
+
+/**
+ * With shards, groups work on a whole feed only in a pinned database, so the feed is in this one.
+ */
+const selectOther = words('SELECT 5');
+const feed = '__feed__:orders';
+
+/** This reaches the next release through a checkpoint. On disk, the big values are in pieces. */
+export const beforeCheckpoint: readonly Command[] = [
+  ...times(300, (n) => words(`SET key:${n} value-${n}`)),
+  long('HSET bighash', 1500, (n) => `f${n} v${n}`),
+  long('ZADD bigzset', 1500, (n) => `${n}.5 m${n}`),
+  long('SADD bigset', 1500, (n) => `m${n}`),
+  long('RPUSH biglist', 1500, (n) => `e${n}`),
+  ...times(300, (n) => words(`XADD bigstream ${n}-1 field value-${n}`)),
+  ...times(9, (n) =>
+    commands(
+      ...[`XADD stream ${n}-1 f v${n}`, `HSET hash f${n} ${n}`, `RPUSH list ${n}`],
+      ...[`SADD ints ${n}`, `SADD words w${n}`, `ZADD zset ${n} m${n}`],
+      ...[`PFADD hll x${n}`, `GEOADD geo 1${n}.5 4${n}.25 p${n}`],
+    ),
+  ).flat(),
+  ...commands(
+    'XGROUP CREATE stream g 0',
+    'XREADGROUP GROUP g c1 COUNT 3 STREAMS stream >',
+    'XACK stream g 2-1',
+    `HPEXPIREAT hash ${farDeadline} FIELDS 1 f1`,
+    `HPEXPIREAT bighash ${farDeadline} FIELDS 1 f700`,
+    `SET late x PXAT ${farDeadline}`,
+    'SETBIT bits 100000 1',
+    'INCRBYFLOAT float 0.1',
+    'BF.RESERVE seen 0.001 100',
+    'XADD receipts IDMP shop m1 * n 1',
+    'ACL SETUSER reader on >sample ~key:* +@read',
+  ),
+  ['SET', 'binary \x00\xff\r\n', '\x00\x01\xfe'],
+  ['SET', 'large', 'k'.repeat(3_000_000)],
+  ['JSON.SET', 'doc', '$', '{"price":7.25,"tags":["a",null,true],"name":"caf\\u00e9"}'],
+  ['JSON.SET', 'bigdoc', '$', JSON.stringify({ items: times(1500, (n) => ({ n })) })],
+  long('BF.MADD seen', 600, (n) => `i${n}`),
+  ['SCRIPT', 'LOAD', script],
+  selectOther,
+  words('FEED CREATE orders PREFIX order: MAXAGE 0'),
+  ...times(9, (n) => words(`SET order:${n} paid`)),
+  words(`XGROUP CREATE ${feed} billing 0`),
+  words(`XREADGROUP GROUP billing c1 COUNT 3 STREAMS ${feed} >`),
+];
+
+/** The next release replays this from the log, so the results must never change. */
+export const afterCheckpoint: readonly Command[] = [
+  ...times(20, (n) =>
+    commands(
+      ...[`SET after:${n} the-checkpoint`, `DEL key:${n}`, `LPUSH biglist front${n}`],
+      ...[`HDEL bighash f${n * 7}`, `HSET bighash late${n} v`, `ZINCRBY bigzset 0.1 m${n * 11}`],
+    ),
+  ).flat(),
+  ['FUNCTION', 'LOAD', library],
+  [
+    'EVAL',
+    'for i = 1, 50 do redis.call("RPUSH", KEYS[1], math.random(1000), cjson.encode({i / 3})) end',
+    ...words('1 scripted'),
+  ],
+  [
+    'EVAL',
+    'redis.call("SET", KEYS[2], table.concat(redis.call("HKEYS", KEYS[1]), ","))',
+    ...words('2 bighash {bighash}order'),
+  ],
+  ...commands(
+    'SPOP bigset 40',
+    'ZPOPMIN bigzset 5',
+    'JSON.NUMINCRBY doc $.price 0.1',
+    'JSON.DEL bigdoc $.items[3]',
+    'BF.ADD seen late',
+    'SET key:200 newer IFEQ value-200',
+    'DELEX key:201 IFEQ value-201',
+    'XADD receipts IDMP shop m1 * n 1',
+  ),
+  selectOther,
+  // Only the fourth revision records these.
+  ...commands(
+    'DEL order:1',
+    'HSET order:10 state open',
+    `XREADGROUP GROUP billing c2 COUNT 2 STREAMS ${feed} >`,
+    'FEED CREATE later PREFIX order: EVENTS del MAXAGE 0',
+    'DEL order:2',
+  ),
+];
+
+/** The digest covers all values. The other questions reach what it lacks, or read single pieces. */
+export function questionsFor(nodes: { shards: number; isRestored: boolean }): Question[] {
+  const ofData = commands(
+    'DBSIZE',
+    'XPENDING stream g',
+    'HPEXPIRETIME hash FIELDS 1 f1',
+    'HPEXPIRETIME bighash FIELDS 1 f700',
+    'PEXPIRETIME late',
+    'HMGET bighash f7 f8 f1499 late3',
+    'SCARD bigset',
+    'SMISMEMBER bigset m1 m750 m1500 absent',
+    'ZRANGE bigzset 700 702 WITHSCORES',
+    'ZRANK bigzset m77',
+    'LINDEX biglist 900',
+    'XRANGE bigstream 250 251',
+    'XLEN receipts',
+    'JSON.GET doc',
+    'JSON.GET bigdoc $.items[3]',
+    'BF.MEXISTS seen i1 i599 late absent',
+    'BF.CARD seen',
+    `EVALSHA ${createHash('sha1').update(script).digest('hex')} 1 key:100`,
+    'FCALL_RO size 1 biglist',
+  );
+  // A restore keeps the feeds and the names of their groups, and drops the records.
+  const ofFeeds = nodes.isRestored
+    ? commands('FEED LIST', `XGROUP DELCONSUMER ${feed} billing absent`)
+    : commands(
+        'FEED LIST',
+        `XRANGE ${feed} - +`,
+        `XPENDING ${feed} billing`,
+        'XLEN __feed__:later',
+      );
+  const asReader = words('AUTH reader sample');
+  return [
+    ...times(nodes.shards, (n) => ({ ask: words('DEBUG DIGEST'), shard: n - 1 })),
+    ...ofData.map((ask) => ({ ask })),
+    ...commands('GET key:101', 'GET late').map((ask) => ({ ask, after: asReader })),
+    ...ofFeeds.map((ask) => ({ ask, after: selectOther })),
+  ];
+}

@@ -1,0 +1,28 @@
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { recordOf, releases } from './release-list.ts';
+import { checkData, kindsIn } from './stored-data.ts';
+
+const cases = releases.flatMap(({ number }) =>
+  kindsIn(recordOf(number)).map((kind) => ({ number, kind })),
+);
+
+it.each(cases)(
+  'what release $number wrote is complete: $kind',
+  ({ number, kind }) => expect(checkData(recordOf(number), kind)).resolves.toBeUndefined(),
+  180_000,
+);
+
+it('the check notices data that differ from their record', async () => {
+  const record = mkdtempSync(join(tmpdir(), 'kiwi-record-'));
+  try {
+    copyFileSync(join(recordOf('0.1'), 'one.tar.gz'), join(record, 'one.tar.gz'));
+    const state = readFileSync(join(recordOf('0.1'), 'one.jsonl'), 'utf8');
+    writeFileSync(join(record, 'one.jsonl'), state.replace('3017', '3018'));
+    await expect(checkData(record, 'one')).rejects.toThrow('3018');
+  } finally {
+    rmSync(record, { recursive: true });
+  }
+}, 180_000);

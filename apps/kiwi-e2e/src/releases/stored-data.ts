@@ -1,0 +1,104 @@
+import { deepStrictEqual } from 'node:assert';
+import { readdirSync } from 'node:fs';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { withClient } from '../harness/ask.ts';
+import { runKiwi, runProgram } from '../harness/child-process.ts';
+import type { ProgramResult } from '../harness/child-process.ts';
+import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { afterCheckpoint, beforeCheckpoint, questionsFor } from './sample-content.ts';
+import { isBackup, kindNamed, storedCluster } from './stored-cluster.ts';
+import type { Kind } from './stored-cluster.ts';
+import { answersOf, readState, writeState } from './stored-state.ts';
+import type { Command } from './stored-state.ts';
+
+const archiveSuffix = '.tar.gz';
+const archiveOf = (record: string, kind: Kind) => join(record, kind + archiveSuffix);
+const stateOf = (record: string, kind: Kind) => join(record, `${kind}.jsonl`);
+
+export function kindsIn(record: string): Kind[] {
+  return readdirSync(record)
+    .filter((file) => file.endsWith(archiveSuffix))
+    .map((file) => kindNamed(file.slice(0, -archiveSuffix.length)));
+}
+
+/** Fills nodes of this build, and keeps their answers and the files that `kill -9` leaves. */
+export function recordData(record: string, kind: Kind): Promise<void> {
+  return inTemporaryFolder(async (folder) => {
+    const kept = join(folder, kind);
+    await mkdir(kept, { mode: 0o700 });
+    const cluster = await (isBackup(kind)
+      ? storedCluster(kind, join(folder, 'source'), [`--backup-target=${kept}`])
+      : storedCluster(kind, kept));
+    const node = cluster.node(0);
+    const backUp = () => succeeds(runKiwi('backup', `--address=127.0.0.1:${node.port}`));
+    try {
+      await cluster.launch();
+      await write(node, beforeCheckpoint);
+      await save(cluster.nodes);
+      if (isBackup(kind)) await backUp();
+      await write(node, afterCheckpoint);
+      if (isBackup(kind)) await backUp();
+      const questions = questionsFor({ shards: node.ports.length, isRestored: isBackup(kind) });
+      writeState(stateOf(record, kind), await answersOf(node, questions));
+    } finally {
+      await cluster.kill();
+    }
+    await succeeds(runProgram('tar', ['czf', archiveOf(record, kind), '-C', folder, kind]));
+  });
+}
+
+/** Opens recorded data with this build. Rejects unless every node gives the recorded answers. */
+export function checkData(record: string, kind: Kind): Promise<void> {
+  return inTemporaryFolder(async (folder) => {
+    const expected = readState(stateOf(record, kind));
+    await succeeds(runProgram('tar', ['xzf', archiveOf(record, kind), '-C', folder]));
+    const directory = join(folder, isBackup(kind) ? 'restored' : kind);
+    if (isBackup(kind)) {
+      await succeeds(runKiwi('restore', join(folder, kind), `--data-dir=${directory}`));
+    }
+    const cluster = await storedCluster(kind, directory);
+    try {
+      // The later starts read what this build has written: first its log, then its checkpoint.
+      for (const start of ['as recorded', 'after writes', 'after a checkpoint']) {
+        await cluster.launch();
+        for (const node of cluster.nodes) {
+          const state = await answersOf(node, expected);
+          const where = { start, port: node.port };
+          deepStrictEqual({ ...where, state }, { ...where, state: expected });
+        }
+        await write(cluster.node(0), [
+          ['SET', 'new', 'value'],
+          ['DEL', 'new'],
+        ]);
+        if (start === 'after writes') await save(cluster.nodes);
+        await cluster.kill();
+      }
+    } finally {
+      await cluster.kill();
+    }
+  });
+}
+
+async function write(node: { readonly port: number }, commands: readonly Command[]): Promise<void> {
+  const replies = await withClient(node, (client) => client.pipeline(commands));
+  for (const [i, reply] of replies.entries()) {
+    if (reply.type !== 'error') continue;
+    throw new Error(`${commands[i]?.join(' ').slice(0, 100)} failed: ${reply.line}`);
+  }
+}
+
+async function save(nodes: readonly KiwiProcess[]): Promise<void> {
+  for (const port of nodes.flatMap(({ ports }) => ports)) await write({ port }, [['SAVE']]);
+}
+
+async function succeeds(program: Promise<ProgramResult>): Promise<void> {
+  const { code, output } = await program;
+  if (code !== 0) throw new Error(`A program ended with status ${code}:\n${output}`);
+}
+
+async function inTemporaryFolder(action: (folder: string) => Promise<void>): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'kiwi-stored-data-'));
+  await action(folder).finally(() => rm(folder, { recursive: true, force: true }));
+}

@@ -28,11 +28,14 @@ export interface RoundResult {
 /**
  * Clients write while faults hit the nodes. Then all nodes come back, and everything is read
  * through every node.
+ *
+ * @param strike replaces the random faults; all nodes must serve at its end
  */
 export async function crashRound(
   cluster: KiwiCluster,
   expectations: Expectations,
   dice: SeededRandom,
+  strike: (nemesis: Nemesis) => Promise<void> = strikeAndHeal,
 ): Promise<RoundResult> {
   const { pool, queues } = expectations;
   const wrongReplies: string[] = [];
@@ -49,7 +52,7 @@ export async function crashRound(
   const loads = queues.map((queue) => new QueueLoad(ports, queue, dice.fork()));
   const nemesis = new Nemesis(cluster, dice);
   try {
-    await within(faultsTimeoutMs, 'the nodes are back', strikeAndHeal(nemesis));
+    await within(faultsTimeoutMs, 'the nodes are back', strike(nemesis));
     const resting = Promise.all([...loads, ...writers].map((client) => client.stop()));
     await within(writersTimeoutMs, 'every client has its answers', resting);
   } catch (error) {

@@ -50,7 +50,7 @@ export async function verifyCluster(
       lost.push(...group.settle(found));
     }
     const owned = (key: string): boolean =>
-      queues.some((queue) => queue.key === key) ||
+      queues.some((queue) => queue.key === key || queue.scriptKey === key) ||
       key.startsWith(barrierPrefix) ||
       groups.some((group) => key.startsWith(group.prefix));
     for (const key of first.values.keys()) {

@@ -7,6 +7,8 @@
 export class QueueLedger {
   /** The key of the list, in database 0. */
   readonly key: string;
+  /** If set, a script pushes, and writes a value of its own making to this key. */
+  readonly scriptKey: string | null;
   readonly #pushed: number[] = [];
   /** Pushes with an unknown outcome. */
   readonly #unknownPushes = new Set<number>();
@@ -19,8 +21,9 @@ export class QueueLedger {
   /** Total number of popped numbers according to the replies. */
   delivered = 0;
 
-  constructor(key: string) {
+  constructor(key: string, { isScripted = false } = {}) {
     this.key = key;
+    this.scriptKey = isScripted ? `{${key}}:script` : null;
   }
 
   /** False while the outcome of a push is unknown. Then nothing may be pushed. */

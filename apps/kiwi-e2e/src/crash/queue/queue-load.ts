@@ -8,6 +8,11 @@ const consumers = 2;
 /** Time-out of a pop in seconds, so short that some pops time out. */
 const waitSeconds = '0.3';
 const pauseMs = 10;
+/** Members differ afterwards unless they agree on random numbers, JSON and every earlier call. */
+const pushScript = `
+local note = cjson.encode({ math.random(), ARGV[1] / 3, redis.call('GET', KEYS[2]) })
+redis.call('SET', KEYS[2], redis.sha1hex(note))
+return redis.call('RPUSH', KEYS[1], ARGV[1])`;
 
 /**
  * One client that pushes, and several that wait for its items. Each uses one node after another.
@@ -75,8 +80,10 @@ export class QueueLoad {
   /** Returns false when the connection is no longer usable. */
   async #push(client: RespClient): Promise<boolean> {
     const numbers = Array.from({ length: this.#dice.integer(1, 4) }, () => this.#ledger.next());
+    const { key, scriptKey } = this.#ledger;
+    const push = scriptKey === null ? ['RPUSH', key] : ['EVAL', pushScript, '2', key, scriptKey];
     const outcomes = await Promise.allSettled(
-      numbers.map((number) => client.command('RPUSH', this.#ledger.key, String(number))),
+      numbers.map((number) => client.command(...push, String(number))),
     );
     let isUsable = true;
     outcomes.forEach((outcome, i) => {

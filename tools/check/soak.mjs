@@ -1,40 +1,74 @@
-// Looks for rare faults for as long as it is told: npm run soak -- [--minutes=60] [--seed=N]
-import { spawnSync } from 'node:child_process';
-import { parseArgs } from 'node:util';
-import { valueTypes } from '../../apps/kiwi-e2e/dist/bounded-memory/values.js';
+// Looks for rare faults in one commit: npm run soak -- [--seeds=5000] [--minutes=60]
+import { execFileSync, spawnSync } from 'node:child_process';
+import { describeCounts } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
+import { previousRelease } from '../../apps/kiwi-e2e/dist/releases/release-list.js';
+import { parseSoakOptions } from './soak-options.mjs';
+import { memoryTest, roundOf, simulations } from './soak-steps.mjs';
 
-const { values } = parseArgs({
-  options: { minutes: { type: 'string', default: '60' }, seed: { type: 'string' } },
-});
-const minutes = Number(values.minutes);
-const firstSeed = Number(values.seed ?? Math.floor(Math.random() * 1e6));
-if (!(minutes > 0 && Number.isSafeInteger(firstSeed) && firstSeed >= 0)) {
-  throw new RangeError('--minutes takes a number above 0, and --seed a whole number.');
+/** An interrupted soak repeats at most this many seeds. */
+const seedsPerStep = 100;
+
+const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
+const head = () => git('rev-parse', '--short', 'HEAD');
+
+const commit = head();
+/** What has passed so far, for the last line. */
+const passed = {};
+
+function expectSameTree() {
+  const changes = git('status', '--porcelain');
+  if (changes !== '') throw new Error(`A soak needs a tree without changes:\n${changes}`);
+  if (head() !== commit) throw new Error(`The tree has moved from ${commit} to ${head()}.`);
 }
 
-const e2e = 'apps/kiwi-e2e/dist';
-
-/** The steps of one round. Each round has other seeds. */
-const soaks = [
-  (n) => `libs/testing/machine-simulation/dist/machines-main.js --first=${1 + 50 * n} --seeds=50`,
-  (n) => `libs/testing/simulation/dist/soak-main.js --first=${1 + 200 * n} --seeds=200`,
-  (n) => `${e2e}/crash-main.js --rounds=10 --seed=${n}`,
-  (n) => `${e2e}/oracle-main.js --cases=1000 --seed=${n}`,
-  (n) => `${e2e}/determinism-main.js --calls=100000 --seed=${n}`,
-  (n) => `${e2e}/rebalance-main.js --seed=${n}`,
-  (n) => `${e2e}/queues-main.js --kills=6 --shards=${n % 2 === 0 ? 1 : 4}`,
-  (n) => `${e2e}/feeds-main.js --kills=10 --shards=${n % 2 === 0 ? 1 : 4}`,
-  (n) => `${e2e}/memory-main.js --types=${valueTypes[n % valueTypes.length]}`,
-];
-
-const endMs = Date.now() + minutes * 60_000;
-// A step that has begun runs to its end, because only its end shows whether something is lost.
-for (let step = 0; Date.now() < endMs; step++) {
-  const round = firstSeed + Math.floor(step / soaks.length);
-  const command = soaks[step % soaks.length](round);
+function run(command) {
   console.log(`node ${command}`);
   if (spawnSync(process.execPath, command.split(' '), { stdio: 'inherit' }).status !== 0) {
-    console.error(`The soak has found a fault. This repeats its step: node ${command}`);
-    process.exit(1);
+    throw new Error(`This step has failed: node ${command}`);
+  }
+  expectSameTree();
+}
+
+function simulate({ first, seeds }) {
+  while (passed.seeds < seeds) {
+    const count = Math.min(seedsPerStep, seeds - passed.seeds);
+    simulations(first + passed.seeds, count).forEach(run);
+    passed.seeds += count;
+    const rest = `--first=${first + passed.seeds} --seeds=${seeds - passed.seeds}`;
+    if (passed.seeds < seeds) console.log(`${passed.seeds} seeds have passed. To resume: ${rest}`);
   }
 }
+
+/**
+ * Every step runs at least once. A step that has begun runs to its end, because only its end shows
+ * whether something is lost.
+ */
+function runProcesses({ minutes, seed, steps, isShort }) {
+  if (steps.includes('upgrade')) run(`tools/check/build-revision.mjs ${previousRelease().commit}`);
+  const startMs = Date.now();
+  const minutesSoFar = () => (Date.now() - startMs) / 60_000;
+  for (let i = 0; i < steps.length || minutesSoFar() < minutes; i++) {
+    const step = steps[i % steps.length];
+    roundOf(seed + Math.floor(i / steps.length), isShort)[step].forEach(run);
+    passed[step] = (passed[step] ?? 0) + 1;
+    passed.minutes = minutesSoFar().toFixed(1);
+  }
+}
+
+try {
+  const options = parseSoakOptions();
+  const { first, seed, isShort } = options;
+  Object.assign(passed, { first, seeds: 0, seed, minutes: 0 }, isShort && { short: true });
+  expectSameTree();
+  console.log(`Soak of commit ${commit}, on Node.js ${process.versions.node}.`);
+  simulate(options);
+  if (options.minutes > 0) runProcesses(options);
+  for (const type of options.memory) {
+    run(memoryTest(type));
+    passed.memory = [...(passed.memory ?? []), type];
+  }
+} catch (error) {
+  console.error(error.message);
+  process.exitCode = 1;
+}
+console.log(describeCounts({ soak: process.exitCode ? 'failed' : 'passed', commit, ...passed }));

@@ -14,7 +14,7 @@ import type { Expectations } from './workload/group-pool.ts';
  * compacting the log beyond an absent node. Slow transfers give faults time to hit in the middle of
  * them.
  */
-export const crashServerFlags: readonly string[] = [
+const crashServerFlags: readonly string[] = [
   '--cluster-heartbeat-interval-ms=50',
   '--cluster-election-timeout-min-ms=400',
   '--cluster-election-timeout-max-ms=800',
@@ -25,7 +25,7 @@ export const crashServerFlags: readonly string[] = [
 ];
 
 /** The second member keeps its data on disk and nothing in memory, so clusters have both kinds. */
-export const crashMemberFlags = { 2: ['--storage-memory-bytes=0'] };
+const crashMemberFlags = { 2: ['--storage-memory-bytes=0'] };
 
 /** One in this many rounds runs on a standalone node, the others on three nodes. */
 const roundsPerStandalone = 5;

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { release } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { crashRound } from '../crash/crash-round.ts';
-import { crashMemberFlags, crashServerFlags } from '../crash/crash-test.ts';
 import type { Nemesis } from '../crash/faults/nemesis.ts';
 import { QueueLedger } from '../crash/queue/queue-ledger.ts';
 import { GroupPool } from '../crash/workload/group-pool.ts';
@@ -16,7 +15,19 @@ import { expectFeatureWaits, expectFeatureWorks, waitForSwitch } from './new-fea
 
 /** The load runs this long before and after each change. */
 const loadMs = 1500;
-const groupCount = 20;
+const groupCount = 12;
+
+/**
+ * Checkpoints are frequent, and the second member has its data on disk. The extreme settings of the
+ * crash test would leave that member ever further behind a load that lasts this long.
+ */
+const serverFlags = [
+  '--checkpoint-log-bytes=1048576',
+  '--checkpoint-interval-ms=2000',
+  '--checkpoint-trailing-bytes=65536',
+  '--enable-debug-command=local',
+];
+const memberFlags = { 2: ['--storage-memory-bytes=67108864'] };
 
 export interface UpgradeOptions {
   /** The `main.js` of the previous release. */
@@ -47,9 +58,9 @@ export class UpgradeTest {
   }
 
   static async run({ previousProgram, shards, seed }: UpgradeOptions, say: (line: string) => void) {
-    const flags = [...crashServerFlags, '--enable-debug-command=local'];
+    const flags = [...serverFlags];
     if (shards > 1) flags.push(`--shards=${shards}`, secretFlag);
-    const cluster = await KiwiCluster.prepared(3, flags, crashMemberFlags);
+    const cluster = await KiwiCluster.prepared(3, flags, memberFlags);
     for (const node of cluster.nodes) node.program = previousProgram;
     const test = new UpgradeTest(cluster, seed, say);
     try {

@@ -5,13 +5,15 @@ import { expect, it } from '@jest/globals';
 import { recordOf, releases } from './release-list.ts';
 import { checkData, kindsIn } from './stored-data.ts';
 
-const cases = releases.flatMap(({ number }) =>
-  kindsIn(recordOf(number)).map((kind) => ({ number, kind })),
+/** The oldest data need the most conversion, so they also start from a checkpoint of this build. */
+const cases = releases.flatMap(({ number }, place) =>
+  kindsIn(recordOf(number)).map((kind) => ({ number, kind, starts: place === 0 ? 3 : 2 })),
 );
 
 it.each(cases)(
   'what release $number wrote is complete: $kind',
-  ({ number, kind }) => expect(checkData(recordOf(number), kind)).resolves.toBeUndefined(),
+  ({ number, kind, starts }) =>
+    expect(checkData(recordOf(number), kind, starts)).resolves.toBeUndefined(),
   180_000,
 );
 

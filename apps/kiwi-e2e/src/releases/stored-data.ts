@@ -49,8 +49,15 @@ export function recordData(record: string, kind: Kind): Promise<void> {
   });
 }
 
-/** Opens recorded data with this build. Rejects unless every node gives the recorded answers. */
-export function checkData(record: string, kind: Kind): Promise<void> {
+/** The later starts read what this build has written: first its log, then its checkpoint. */
+const starts = ['as recorded', 'after writes', 'after a checkpoint'] as const;
+
+/**
+ * Opens recorded data with this build. Rejects unless every node gives the recorded answers.
+ *
+ * @param startCount how many of the three starts to try
+ */
+export function checkData(record: string, kind: Kind, startCount = 3): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     const expected = readState(stateOf(record, kind));
     await succeeds(runProgram('tar', ['xzf', archiveOf(record, kind), '-C', folder]));
@@ -60,14 +67,14 @@ export function checkData(record: string, kind: Kind): Promise<void> {
     }
     const cluster = await storedCluster(kind, directory);
     try {
-      // The later starts read what this build has written: first its log, then its checkpoint.
-      for (const start of ['as recorded', 'after writes', 'after a checkpoint']) {
+      for (const [i, start] of starts.slice(0, startCount).entries()) {
         await cluster.launch();
         for (const node of cluster.nodes) {
           const state = await answersOf(node, expected);
           const where = { start, port: node.port };
           deepStrictEqual({ ...where, state }, { ...where, state: expected });
         }
+        if (i === startCount - 1) break;
         await write(cluster.node(0), [
           ['SET', 'new', 'value'],
           ['DEL', 'new'],

@@ -1,0 +1,30 @@
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { recordOf, releases } from './release-list.ts';
+import { checkData, kindsIn } from './stored-data.ts';
+
+/** The oldest data need the most conversion, so they also start from a checkpoint of this build. */
+const cases = releases.flatMap(({ number }, place) =>
+  kindsIn(recordOf(number)).map((kind) => ({ number, kind, starts: place === 0 ? 3 : 2 })),
+);
+
+it.each(cases)(
+  'what release $number wrote is complete: $kind',
+  ({ number, kind, starts }) =>
+    expect(checkData(recordOf(number), kind, starts)).resolves.toBeUndefined(),
+  180_000,
+);
+
+it('the check notices data that differ from their record', async () => {
+  const record = mkdtempSync(join(tmpdir(), 'kiwi-record-'));
+  try {
+    copyFileSync(join(recordOf('0.1'), 'one.tar.gz'), join(record, 'one.tar.gz'));
+    const state = readFileSync(join(recordOf('0.1'), 'one.jsonl'), 'utf8');
+    writeFileSync(join(record, 'one.jsonl'), state.replace('3017', '3018'));
+    await expect(checkData(record, 'one')).rejects.toThrow('3018');
+  } finally {
+    rmSync(record, { recursive: true });
+  }
+}, 180_000);

@@ -55,7 +55,7 @@ test('the example of the README works', async () => {
   const text = await metrics.scrape();
 
   await logger.close();
-  const lines = String(destination.read()).split('\n');
+  const lines = (await destination.end().toArray()).join('').split('\n');
   expect(lines[0]).toMatch(/^[\d:.]{12} INFO {2}raft leader elected term=3 leader=2$/);
   expect(lines[1]).toMatch(/INFO {2}leader_changed audit=true term=3 leader=2$/);
   expect(text).toContain('kiwi_raft_term 3\n');

@@ -216,6 +216,10 @@ describe('the codec of batches', () => {
 
   test('gives every batch its own buffer when streams share an encoder', () => {
     const batch = { frames: [{ message: { kind: 1, payload: Buffer.alloc(10_000) } }] };
-    expect(peerCodec.encode(batch).buffer).not.toBe(peerCodec.encode(batch).buffer);
+    const [first, second] = [peerCodec.encode(batch), peerCodec.encode(batch)];
+    const expected = Buffer.from(second);
+    // Both may lie in the pool of Node.js, but in different places.
+    first.fill(0xff);
+    expect(expected.equals(second)).toBe(true);
   });
 });

@@ -123,6 +123,13 @@ describe('kiwi', () => {
     expect(new Set(received.map(({ authorization }) => authorization))).toEqual(new Set([basic]));
   });
 
+  it('takes it from there for the configured node too', async () => {
+    const env = { KIWI_SERVER_PORT: address.split(':')[1] ?? '', REDISCLI_AUTH: 'secret' };
+    await runKiwi(['members'], { env });
+    const basic = `Basic ${Buffer.from('default:secret').toString('base64')}`;
+    expect(new Set(received.map(({ authorization }) => authorization))).toEqual(new Set([basic]));
+  });
+
   it('doctor does not take a refused question for a member that is not ready', async () => {
     const error = { code: 'misdirected', message: 'This port serves gRPC only.' };
     answers['GET /readyz'] = { status: 421, body: { error } };

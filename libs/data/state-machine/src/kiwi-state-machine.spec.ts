@@ -6,6 +6,7 @@ import { BatchBuilder } from './entry/batch-builder.ts';
 import { stampBatch } from './entry/batch-header.ts';
 import { encodeClockEntry } from './entry/control-entries.ts';
 import { KiwiStateMachine } from './kiwi-state-machine.ts';
+import { blockFrame } from './sessions/session-frames.ts';
 
 /** The state machine of a node that creates no batches. */
 function observer(): { machine: KiwiStateMachine; keyspace: Keyspace; gaps: number[] } {
@@ -30,14 +31,14 @@ function entry(
   sequence: number,
   timestampMs: number,
   commands: readonly (readonly string[])[],
-  { node = 1, seed = 1, db = 0 } = {},
+  { node = 1, incarnation = 1, seed = 1, db = 0 } = {},
 ): { index: number; term: number; kind: 'command'; data: Uint8Array } {
   const builder = new BatchBuilder();
   for (const command of commands) {
     const frame = encodeCommand([...command]);
     builder.add(db, frame, 0, frame.length);
   }
-  const data = builder.build({ node, incarnation: 1, sequence }, 0);
+  const data = builder.build({ node, incarnation, sequence }, 0);
   stampBatch(data, timestampMs, seed);
   return { index: ++index, term: 1, kind: 'command', data };
 }
@@ -80,6 +81,26 @@ describe('KiwiStateMachine', () => {
     const { machine, gaps } = observer();
     machine.apply([entry(2, 1000, [['INCR', 'n']], { node: 9 })]);
     expect(gaps).toEqual([2]);
+  });
+
+  it('passes on the reservations of a restarted node before its first command runs', () => {
+    const { machine, keyspace } = observer();
+    machine.features.enable(['reservations']);
+    const pop = [
+      [blockFrame, '1'],
+      ['BLPOP', 'jobs', '0'],
+    ];
+    machine.apply([
+      entry(1, 1000, pop, { node: 1 }),
+      entry(1, 1000, pop, { node: 2 }),
+      entry(1, 1000, [['RPUSH', 'jobs', 'job']], { node: 3 }),
+    ]);
+    const holders = () => machine.waiters.list().filter((one) => one.reservation !== undefined);
+    expect(holders()).toMatchObject([{ node: 1 }]);
+    machine.apply([entry(1, 1000, [['LPOP', 'jobs']], { node: 1, incarnation: 2 })]);
+    // LPOP ignores reservations. Had it run first, nothing would have been left to reserve.
+    expect(keyspace.databases[0]?.has('jobs')).toBe(false);
+    expect(holders()).toMatchObject([{ node: 2 }]);
   });
 
   it('uses the latest timestamp of all batches', () => {

@@ -356,7 +356,12 @@ export class KiwiStateMachine implements StateMachine {
     const verdict = this.origins.admit(header);
     let rest: Continuation = null;
     if (verdict === 'next') {
-      if (header.sequence === 1) this.incarnationBegan(header);
+      if (header.sequence === 1) {
+        this.incarnationBegan(header);
+        // Its freed reservations pass on first. A batch must not begin with ready keys, because its
+        // own node serves them after each operation, and the other nodes after each frame.
+        this.waits.serveReady();
+      }
       this.waits.presence.batchBegins(header, term);
       rest = own
         ? (this.#local.execute(header.sequence, this.executor) ?? null)

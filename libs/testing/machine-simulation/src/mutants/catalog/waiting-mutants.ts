@@ -46,6 +46,14 @@ export const waitingMutants: readonly Mutant[] = [
     replace: 'if (client.closed === true) return;',
   },
   {
+    name: 'wait-overtaken-after-a-restart',
+    mistake: 'The first pop of a restarted node takes a freed reservation, but only on that node.',
+    scenario: waiting.workerReturns,
+    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+    find: '        this.waits.serveReady();',
+    replace: '',
+  },
+  {
     name: 'wait-of-the-dead-takes',
     mistake: 'A wait takes an element although its node has not shown that it is alive.',
     scenario: waiting.deadWorker,

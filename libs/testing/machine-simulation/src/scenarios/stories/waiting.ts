@@ -26,6 +26,27 @@ export const deadWorker: Scenario = {
   },
 };
 
+/** A job that was reserved for a restarted node goes to the next worker, and only to that one. */
+export const workerReturns: Scenario = {
+  async story(stage, { leader, follower }) {
+    const [producer, next] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    void (await clientAt(stage, follower)).send(['BRPOP', 'jobs', '20']);
+    await stage.scheduler.sleep(300);
+    const pop = next.send(['BRPOP', 'jobs', '20']);
+    await stage.scheduler.sleep(300);
+    follower.machine.kill();
+    await expectReply(producer, 'LPUSH jobs job', 1);
+    // The node finds no leader before its worker is back, so that pop is in its first batch.
+    const mend = delay(stage, all, follower, 150);
+    follower.machine.start();
+    await stage.scheduler.sleep(200);
+    const returned = await clientAt(stage, follower);
+    mend();
+    await expectReply(returned, 'BRPOP jobs 2', null);
+    assert.deepEqual(replyOf(await pop), ['jobs', 'job'], 'the next worker does not get the job');
+  },
+};
+
 /** A job returns to its queue if its worker has left before the pop is applied. */
 export const workerLeaves: Scenario = {
   async story(stage, { leader, follower }) {

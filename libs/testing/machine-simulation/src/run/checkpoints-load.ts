@@ -41,7 +41,8 @@ async function directoryOf(view: FileSystem, data: string, shard: number | null)
   for (const member of members.sort((a, b) => b - a)) {
     const directory = join(memberDirectory(data, shard, member), dataFiles.checkpoint);
     const files = await view.list(directory).catch(() => []);
-    if (files.some((name) => /^manifest-\d+$/.test(name))) return directory;
+    // The manifest with the number 0 only marks a new folder.
+    if (files.some((name) => /^manifest-0*[1-9]\d*$/.test(name))) return directory;
   }
   throw new Error(`no member of shard ${shard} has a checkpoint`);
 }

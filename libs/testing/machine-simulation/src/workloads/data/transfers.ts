@@ -1,3 +1,4 @@
+import { ErrorReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import type { KeyHistory } from '../../checks/key-histories.ts';
 import { accountsModel } from '../../checks/models.ts';
@@ -136,14 +137,15 @@ async function auditFromOtherDatabase(
   client: SimulatedClient,
   accounts: readonly string[],
 ): Promise<Call> {
-  const calls = await client.pipeline([
-    ['SELECT', '0'],
-    ['MULTI'],
-    ['SELECT', String(database)],
-    ['MGET', ...accounts],
-    ['EXEC'],
-  ]);
-  const exec = calls.at(-1) as Call;
+  const calls = await client.pipeline(
+    [['SELECT', '0'], ['MULTI'], ['SELECT', String(database)], ['MGET', ...accounts], ['EXEC']],
+    { expected: /^CROSSSLOT / },
+  );
+  const [, , select, mget, exec] = calls as [Call, Call, Call, Call, Call];
+  // A full node refuses to queue SELECT. Only then is MGET in a database that has slots.
+  const excused = select.outcome.kind === 'refused' ? mget : null;
+  const wrong = calls.find((call) => call !== excused && replyOf(call) instanceof ErrorReply);
+  if (wrong !== undefined) throw new Violation('errors', describeCall(wrong));
   const replies = replyOf(exec);
   if (Array.isArray(replies))
     return { ...exec, outcome: { kind: 'reply', value: replies[1] ?? null } };

@@ -38,7 +38,8 @@ export class Housekeeping {
     if (!writes.idle) turn.schedule();
     clocks.refresh();
     this.#tickWhenDue();
-    this.#host.keyspace.tidy();
+    // Only `apply` may complete the changes of an entry, because that can meet a damaged disk.
+    if (!this.#host.stateMachine.isPaused) this.#host.keyspace.tidy();
     memory.refresh();
     log.submitLate();
     this.#endWaitsOfTheDead();

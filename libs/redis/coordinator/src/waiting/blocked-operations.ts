@@ -143,6 +143,8 @@ export class BlockedOperations implements LocalWaiters {
   answered(id: number, taken: Taken | null = null): void {
     const blocked = this.#remove(id);
     if (blocked !== undefined) this.#host.answered(blocked.client, taken);
+    // A wait that began in the entries of a snapshot has no client, and may take before it ends.
+    else if (taken !== null) this.#host.answered(newHeir(), taken);
   }
 
   /** The end of an heir's wait is on its way, and frees the elements for others. */

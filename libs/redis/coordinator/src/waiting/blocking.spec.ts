@@ -66,6 +66,22 @@ describe('waiting commands', () => {
     await expectSameState();
   });
 
+  it('put back what they take between such a checkpoint and their end', async () => {
+    cluster = await MemoryCluster.start(3);
+    const follower = await cluster.follower();
+    const { node, incarnation, stateMachine } = follower.coordinator;
+    await cluster.until(() => stateMachine.features.has('reservations'));
+    const command = { name: 'pop', db: 0, keys: ['k'], args: ['BLPOP', 'k', '0'] };
+    for (const { coordinator } of cluster.nodes) {
+      coordinator.stateMachine.waiters.add({ node, incarnation, id: 77, ...command });
+    }
+    const push = cluster.client(follower).run('RPUSH', 'k', 'a');
+    follower.coordinator.stateReplaced();
+    await push;
+    expect(await cluster.client(follower).block('BLPOP', 'k', '1')).toBe(popped('a'));
+    await expectSameState();
+  });
+
   it('time out through the log', async () => {
     cluster = await MemoryCluster.start(3);
     const client = cluster.client(await cluster.follower());

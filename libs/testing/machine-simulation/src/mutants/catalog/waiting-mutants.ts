@@ -70,6 +70,14 @@ export const waitingMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'wait-from-snapshot-keeps-element',
+    mistake: 'A node does not put back what a wait takes that it knows only from a snapshot.',
+    scenario: waiting.waitBeginsInSnapshot,
+    file: 'libs/redis/coordinator/src/waiting/blocked-operations.ts',
+    find: 'else if (taken !== null) this.#host.answered(newHeir(), taken);',
+    replace: '',
+  },
+  {
     name: 'wait-missing-in-checkpoint',
     mistake: 'A checkpoint leaves out the waiting commands.',
     scenario: checkpoints.clientsInCheckpoint,

@@ -4,11 +4,13 @@ import { checkMembersAgree } from '../../run/members-agree.ts';
 import {
   all,
   catchUpBySnapshot,
+  checkpoint,
   clientAt,
   cut,
   delay,
   expectReply,
   isolate,
+  reset,
   shortLog,
   stallDisks,
 } from '../cast.ts';
@@ -75,6 +77,24 @@ export const popInSnapshot: Scenario = {
     await catchUpBySnapshot(stage, cast, heal);
     assert.equal((await pop).outcome.kind, 'unknown');
     await expectReply(producer, 'BRPOP jobs 5', ['jobs', 'job']);
+  },
+};
+
+/** A job returns to its queue if a wait takes it whose beginning a snapshot has skipped. */
+export const waitBeginsInSnapshot: Scenario = {
+  settings: shortLog,
+  async story(stage, { leader, follower, third }) {
+    const [producer, worker] = [await clientAt(stage, follower), await clientAt(stage, follower)];
+    // The node is back within a second, so the leader does not give up its waits.
+    const heal = cut(stage, all, follower);
+    const pop = worker.send(['BRPOP', 'jobs', '20']);
+    await (await clientAt(stage, leader)).demand(['SET', 'filler', 'x'.repeat(100_000)]);
+    for (const member of [leader, third]) await checkpoint(member);
+    reset(stage, follower, all);
+    heal();
+    await expectReply(producer, 'LPUSH jobs job', 1);
+    assert.equal((await pop).outcome.kind, 'unknown');
+    await expectReply(worker, 'BRPOP jobs 5', ['jobs', 'job']);
   },
 };
 

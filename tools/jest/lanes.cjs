@@ -9,6 +9,8 @@ const portRanges = 4;
 /** These specs of kiwi-e2e put no load on a cluster while they watch the clock. */
 const lightSpecs =
   /^(deployment|docs|examples|oracle|package|quick-start|releases|security(?!.tls)|users)\b/;
+/** These take minutes. If one started last, the other workers would have nothing to do. */
+const longSpecs = /\b(kiwi-package|stored-data)\.slow\b/;
 
 function laneOf({ path }) {
   const [, name] = path.split(/[/\\]kiwi-e2e[/\\]src[/\\]/);
@@ -28,7 +30,11 @@ class Lanes {
   #clustersMax;
 
   constructor(tests, cores) {
-    for (const test of tests) this.#waiting[laneOf(test)].push(test);
+    for (const test of tests) {
+      const lane = this.#waiting[laneOf(test)];
+      if (longSpecs.test(test.path)) lane.unshift(test);
+      else lane.push(test);
+    }
     this.#clustersMax = Math.floor(cores / coresPerCluster);
   }
 

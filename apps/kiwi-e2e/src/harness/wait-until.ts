@@ -13,6 +13,7 @@ export async function waitUntil<T>(
     try {
       const value = await condition();
       if (value !== null && value !== false) return value;
+      lastError = null;
     } catch (error) {
       lastError = error;
     }

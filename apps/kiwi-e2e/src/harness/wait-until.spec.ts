@@ -1,0 +1,25 @@
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { waitUntil } from './wait-until.ts';
+
+beforeEach(() => void jest.useFakeTimers());
+afterEach(() => void jest.useRealTimers());
+
+async function failureOf(condition: () => false): Promise<string> {
+  const failure = waitUntil<never>('it is ready', condition, 500).catch(String);
+  await jest.runAllTimersAsync();
+  return failure;
+}
+
+function refuse(): never {
+  throw new Error('refused');
+}
+
+it('a wait that runs out names the error of its last attempt', async () => {
+  expect(await failureOf(refuse)).toBe('Error: not within 500 ms: it is ready (Error: refused)');
+});
+
+it('a wait that runs out leaves out an error that has passed', async () => {
+  let attempts = 0;
+  const failure = await failureOf(() => attempts++ === 0 && refuse());
+  expect(failure).toBe('Error: not within 500 ms: it is ready');
+});

@@ -6,6 +6,8 @@ const { imul } = Math;
 const windowBytes = 4096;
 /** Hashing this many bytes takes about as long as visiting one element. */
 const bytesPerUnit = 128;
+/** A pass that needs another has done at least this much work. */
+export const workPerWindow = windowBytes / bytesPerUnit;
 
 /**
  * A 64-bit hash of pages of content. It finds accidents, and is not meant to resist an attacker:
@@ -53,6 +55,14 @@ export class ContentHash implements ContentVisitor {
     this.#beginItem(-1);
     for (const fact of facts) this.#addText(String(fact));
     this.#endItem();
+  }
+
+  /** Takes over a pass that another hash has made. */
+  add(pass: ContentHash): void {
+    this.#sumHigh = (this.#sumHigh + pass.#sumHigh) | 0;
+    this.#sumLow = (this.#sumLow + pass.#sumLow) | 0;
+    this.work += pass.work;
+    this.needsAnotherPass = pass.needsAnotherPass;
   }
 
   /** Returns the hash of everything since the last call. */

@@ -11,6 +11,7 @@ import {
 import type { ContentCursor, HeldKey, Keyspace } from '@kiwi/keyspace';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import { ContentHash } from './content-hash.ts';
+import { Passes } from './passes.ts';
 
 /**
  * Raise it with every change to what a digest of existing data covers, or to how it is computed.
@@ -171,12 +172,19 @@ function digestKey(
   const type = typeOf(value);
   let page: ContentCursor | null = begun?.page ?? [];
   let pass = begun?.pass ?? 0;
-  for (;;) {
-    hash.beginPage(pass, key, `${owner} ${type} ${deadlineMs}`);
+  const facts = `${owner} ${type} ${deadlineMs}`;
+  if (begun !== null && begun.type !== type) {
     // The key got another type since the last step. The next round reads its new value.
-    if (begun !== null && begun.type !== type) return null;
-    const following: ContentCursor | null = visitContent(value, page, hash);
-    [page, pass] = hash.needsAnotherPass ? [page, pass + 1] : [following, 0];
+    hash.beginPage(pass, key, facts);
+    return null;
+  }
+  for (;;) {
+    // Most pages need only their first pass.
+    const later = pass === 0 ? null : new Passes(pass, workPerStep - hash.work, key, facts);
+    if (later === null) hash.beginPage(pass, key, facts);
+    const following: ContentCursor | null = visitContent(value, page, later ?? hash);
+    pass += later?.addTo(hash) ?? 1;
+    if (!hash.needsAnotherPass) [page, pass] = [following, 0];
     if (page === null) return null;
     if (hash.work >= workPerStep) return { type, page, pass };
   }

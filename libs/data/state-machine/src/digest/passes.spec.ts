@@ -1,0 +1,48 @@
+import { expect, it, jest } from '@jest/globals';
+import { SetValue } from '@kiwi/datatypes';
+import { Keyspace } from '@kiwi/keyspace';
+import type { ContentVisitor } from '@kiwi/keyspace';
+import fc from 'fast-check';
+import { ContentHash } from './content-hash.ts';
+import { digestStep, startOf } from './digest-step.ts';
+import { Passes } from './passes.ts';
+
+const resultOf = (hash: ContentHash) => [hash.take(), hash.work, hash.needsAnotherPass];
+
+it('passes in one visit give the result of a visit for each', () => {
+  const sizes = fc.array(fc.oneof(fc.nat(9_000), fc.nat(300_000)), { minLength: 1 });
+  fc.assert(
+    fc.property(sizes, fc.nat(40), fc.nat(1_000), (lengths, first, workLeft) => {
+      const texts = lengths.map((length) => ''.padEnd(length, `${length}abcdefg`));
+      function show(visitor: ContentVisitor): void {
+        for (const text of texts) {
+          if (text.length % 3 === 0) visitor.element(text);
+          else if (text.length % 3 === 1) visitor.member(text, 1);
+          else visitor.detail(text);
+        }
+      }
+      const apart = new ContentHash();
+      let count = 0;
+      do {
+        apart.beginPage(first + count++, 'key');
+        show(apart);
+      } while (apart.needsAnotherPass && apart.work < workLeft);
+
+      const [passes, together] = [new Passes(first, workLeft, 'key'), new ContentHash()];
+      show(passes);
+      expect(passes.addTo(together)).toBe(count);
+      expect(resultOf(together)).toEqual(resultOf(apart));
+    }),
+  );
+});
+
+it('a step within a long member reads it once', () => {
+  const state = { keyspace: new Keyspace(), scripts: null, users: { all: [] } };
+  const set = new SetValue();
+  set.add('m'.repeat(1_000_000));
+  state.keyspace.databases[0]?.put('key', set);
+  const { next } = digestStep(state, startOf(0));
+  const read = jest.spyOn(set, 'forEach');
+  expect(digestStep(state, next).next.pass).toBeGreaterThan(next.pass + 20);
+  expect(read).toHaveBeenCalledTimes(1);
+});

@@ -77,6 +77,8 @@ describeBesideRedis(
       const [ours, theirs] = await Promise.all(
         [ports.kiwi, ports.redis].map(async (port) => {
           const client = await RespClient.connect({ port });
+          // On a busy machine, any command may exceed the default threshold and count as slow.
+          await client.command('CONFIG', 'SET', 'slowlog-log-slower-than', '-1');
           await client.pipeline([['FLUSHALL'], ['CONFIG', 'RESETSTAT']]);
           return observe(askerOf(client)).finally(() => client.close());
         }),

@@ -112,7 +112,7 @@ export { waitAofArguments, waitArguments } from './scripts/script-info.ts';
 export {
   areaCount,
   areaName,
-  digestVersion,
+  digestVersionAt,
   isDigestCursor,
   isSameCursor,
   startOf,

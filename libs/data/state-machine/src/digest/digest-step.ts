@@ -10,14 +10,16 @@ import {
 } from '@kiwi/keyspace';
 import type { ContentCursor, HeldKey, Keyspace } from '@kiwi/keyspace';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
-import { ContentHash } from './content-hash.ts';
+import { ContentHash, workPerWindow } from './content-hash.ts';
 import { Passes } from './passes.ts';
 
 /**
- * Raise it with every change to what a digest of existing data covers, or to how it is computed.
- * Members compare only digests of one version.
+ * Members compare only steps of one version. Use a new one with every change to what a step over
+ * existing data covers, or to how it is computed. Release 0.3 knows version 1.
  */
-export const digestVersion = 1;
+export function digestVersionAt({ type, pass }: DigestCursor): number {
+  return workFrom(type, pass) === workPerStep ? 1 : 2;
+}
 
 /** The state is digested in areas: the slots, then the scripts, then the users. */
 const scriptsArea = slotCount;
@@ -77,6 +79,18 @@ function isBelow(value: unknown, end: number): boolean {
 const workPerStep = 1_000;
 /** Finding a slot's keys and sending its digest cost as much as this many elements. */
 const workPerArea = 8;
+/** This is the work for about 4 MB. */
+const workPerStepMax = 32_000;
+
+/**
+ * Each step within a long element may have to read all of it from the disk. Such a step therefore
+ * takes half as much as lies behind it, so that few steps reach the end. A string stays in memory
+ * while it is in use, so its steps can stay short.
+ */
+function workFrom(type: string, pass: number): number {
+  if (type === 'string') return workPerStep;
+  return Math.min(workPerStepMax, Math.max(workPerStep, (pass * workPerWindow) / 2));
+}
 
 export interface DigestedState {
   readonly keyspace: Keyspace;
@@ -180,7 +194,8 @@ function digestKey(
   }
   for (;;) {
     // Most pages need only their first pass.
-    const later = pass === 0 ? null : new Passes(pass, workPerStep - hash.work, key, facts);
+    const later =
+      pass === 0 ? null : new Passes(pass, workFrom(type, pass) - hash.work, key, facts);
     if (later === null) hash.beginPage(pass, key, facts);
     const following: ContentCursor | null = visitContent(value, page, later ?? hash);
     pass += later?.addTo(hash) ?? 1;

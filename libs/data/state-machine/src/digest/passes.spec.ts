@@ -4,7 +4,7 @@ import { Keyspace } from '@kiwi/keyspace';
 import type { ContentVisitor } from '@kiwi/keyspace';
 import fc from 'fast-check';
 import { ContentHash } from './content-hash.ts';
-import { digestStep, startOf } from './digest-step.ts';
+import { areaCount, digestStep, startOf } from './digest-step.ts';
 import { Passes } from './passes.ts';
 
 const resultOf = (hash: ContentHash) => [hash.take(), hash.work, hash.needsAnotherPass];
@@ -45,4 +45,18 @@ it('a step within a long member reads it once', () => {
   const read = jest.spyOn(set, 'forEach');
   expect(digestStep(state, next).next.pass).toBeGreaterThan(next.pass + 20);
   expect(read).toHaveBeenCalledTimes(1);
+});
+
+it('a round reads a member of 30 MB at most 20 times, and hashes at most 4 MB in a step', () => {
+  const state = { keyspace: new Keyspace(), scripts: null, users: { all: [] } };
+  const set = new SetValue();
+  set.add('m'.repeat(30_000_000));
+  state.keyspace.databases[0]?.put('key', set);
+  const read = jest.spyOn(set, 'forEach');
+  for (let from = startOf(0); from.area < areaCount;) {
+    const { next } = digestStep(state, from);
+    expect(next.pass - from.pass).toBeLessThanOrEqual(1_000);
+    from = next;
+  }
+  expect(read.mock.calls.length).toBeLessThanOrEqual(20);
 });

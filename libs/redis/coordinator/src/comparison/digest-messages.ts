@@ -1,4 +1,4 @@
-import { areaCount, digestVersion, isDigestCursor } from '@kiwi/state-machine';
+import { areaCount, digestVersionAt, isDigestCursor } from '@kiwi/state-machine';
 import type { DigestCursor, DigestStep } from '@kiwi/state-machine';
 
 /** The leader asks for the digests of the state at a log index. */
@@ -16,7 +16,7 @@ export interface DigestAnswer extends DigestQuestion {
 }
 
 export function encodeDigestMessage(message: DigestQuestion | DigestAnswer): Uint8Array {
-  return Buffer.from(JSON.stringify({ version: digestVersion, ...message }));
+  return Buffer.from(JSON.stringify({ version: digestVersionAt(message.from), ...message }));
 }
 
 /** Returns null for a message of another version, and for one that only a faulty peer sends. */
@@ -41,8 +41,8 @@ function fieldsOf(payload: Uint8Array): Record<string, unknown> {
 }
 
 function questionOf({ version, id, index, from }: Record<string, unknown>): DigestQuestion | null {
-  if (version !== digestVersion || typeof id !== 'string' || typeof index !== 'number') return null;
-  return isDigestCursor(from) ? { id, index, from } : null;
+  if (typeof id !== 'string' || typeof index !== 'number') return null;
+  return isDigestCursor(from) && version === digestVersionAt(from) ? { id, index, from } : null;
 }
 
 function isStep(value: unknown): value is DigestStep {

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { keySlot } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import { areaCount, digestStep, digestVersion, startOf } from '@kiwi/state-machine';
+import { areaCount, digestStep, startOf } from '@kiwi/state-machine';
 import type { DigestedState, DigestStep } from '@kiwi/state-machine';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
@@ -104,22 +104,37 @@ describe('members that compare their digests', () => {
     expect(findings()).toEqual(['', '', '']);
   });
 
+  it('find a byte that differs deep within a long element', async () => {
+    const { follower, client } = await start(3);
+    const half = 'x'.repeat(1_000_000);
+    await client.run('RPUSH', 'list', `${half}a${half}`);
+    await rounds(2, follower);
+    expect(findings()).toEqual(['', '', '']);
+    const list = dbOf(follower).lookupForWrite('list');
+    if (typeof list !== 'object' || list.type !== 'list') throw new Error('no list');
+    list.set(0, `${half}b${half}`);
+    await rounds(2, follower);
+    expect(findings()).toEqual(Array(3).fill(`${follower.id} ${slotOf('list')}`));
+  });
+
   it('ignore digests of another version, and messages that make no sense', async () => {
     const { leader, follower } = await start(2);
-    const answer = (version: number, node: MemoryNode): void => {
+    const answer = (version: number, node: MemoryNode, from = startOf(0)): void => {
       const step = { digests: [[1, node.id]], next: startOf(2) };
-      const message = JSON.stringify({ version, id: 'x', index: 1, from: startOf(0), step });
+      const message = JSON.stringify({ version, id: 'x', index: 1, from, step });
       leader.coordinator.comparison.answered(node.id, Buffer.from(message));
     };
-    for (const text of ['', 'null', `{"version":${digestVersion},"id":"x","index":1,"from":{}}`]) {
+    for (const text of ['', 'null', '{"version":1,"id":"x","index":1,"from":{}}']) {
       for (const kind of [peerMessageKind.digestQuestion, peerMessageKind.digestAnswer]) {
         cluster.peers.channel(follower.id).send(leader.id, kind, Buffer.from(text));
       }
     }
     await rounds(1, leader);
-    for (const node of cluster.nodes) answer(digestVersion + 1, node);
+    for (const node of cluster.nodes) answer(2, node);
+    // Release 0.3 takes shorter steps within a long element.
+    for (const node of cluster.nodes) answer(1, node, { ...startOf(0), type: 'set', pass: 63 });
     expect(leader.coordinator.comparison.differences).toEqual([]);
-    for (const node of cluster.nodes) answer(digestVersion, node);
+    for (const node of cluster.nodes) answer(1, node);
     expect(leader.coordinator.comparison.differences).toHaveLength(2);
   });
 

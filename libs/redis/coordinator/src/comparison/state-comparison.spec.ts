@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { keySlot } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { areaCount, digestStep, startOf } from '@kiwi/state-machine';
@@ -6,6 +6,7 @@ import type { DigestedState, DigestStep } from '@kiwi/state-machine';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
+import { VirtualClock } from '../testing/virtual-clock.ts';
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
@@ -136,6 +137,23 @@ describe('members that compare their digests', () => {
     expect(leader.coordinator.comparison.differences).toEqual([]);
     for (const node of cluster.nodes) answer(1, node);
     expect(leader.coordinator.comparison.differences).toHaveLength(2);
+  });
+
+  it('spend at most half of their time on steps that outlast the interval', async () => {
+    const clock = new VirtualClock();
+    const now = clock.now.bind(clock);
+    let workedMs = 0;
+    clock.now = () => now() + workedMs;
+    cluster = await MemoryCluster.start(3, {}, { digestIntervalMs: 5, clock });
+    const { stateMachine } = (await cluster.leader()).coordinator;
+    const users = stateMachine.users.all;
+    jest.spyOn(stateMachine.users, 'all', 'get').mockImplementation(() => {
+      workedMs += 50;
+      return users;
+    });
+    await cluster.sleep(1_000);
+    expect(workedMs).toBeGreaterThan(500);
+    expect(workedMs).toBeLessThanOrEqual(1_000);
   });
 
   it('compare nothing with an interval of 0', async () => {

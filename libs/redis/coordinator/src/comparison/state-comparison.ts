@@ -55,6 +55,11 @@ export class StateComparison {
   /** Followers keep it too, so that a new leader continues the round. */
   #cursor = startOf(0);
   #asked = 0;
+  /**
+   * The leader rests for as long as its last step took. Steps that outlast the interval would
+   * otherwise leave clients and snapshots one turn of the event loop between them.
+   */
+  #restsUntilMs = 0;
 
   constructor(host: StateComparisonHost) {
     this.#host = host;
@@ -96,11 +101,11 @@ export class StateComparison {
   }
 
   #ask(): void {
-    const { consensus, run } = this.#host;
+    const { clock, consensus, run } = this.#host;
     if (!consensus.isLeader || consensus.isAlone) return;
     this.#answerApplied();
     // The next piece begins where this node's last one ends.
-    if (this.#questions.length > 0) return;
+    if (this.#questions.length > 0 || clock.now() < this.#restsUntilMs) return;
     const id = `${run.node}.${run.incarnation}.${++this.#asked}`;
     const question = { id, index: consensus.raft.status.lastIndex, from: this.#cursor };
     this.#broadcast(peerMessageKind.digestQuestion, question);
@@ -139,9 +144,10 @@ export class StateComparison {
   }
 
   #digest({ index, from }: DigestQuestion): DigestStep | null {
-    const { stateMachine, keyspace, logger, isLoading } = this.#host;
+    const { clock, stateMachine, keyspace, logger, isLoading } = this.#host;
     const { appliedIndex, isPaused, scripts, users } = stateMachine;
     if (appliedIndex > index || isPaused || isLoading?.() === true) return null;
+    const startedMs = clock.now();
     try {
       return digestStep({ keyspace, scripts, users }, from);
     } catch (error) {
@@ -150,6 +156,10 @@ export class StateComparison {
       else logger.error('digest_failed', { error });
       this.#cursor = startOf((from.area + 1) % areaCount);
       return null;
+    } finally {
+      const endedMs = clock.now();
+      // A pause of the process within a step must not stop the comparison for as long again.
+      this.#restsUntilMs = endedMs + Math.min(endedMs - startedMs, patienceMs);
     }
   }
 

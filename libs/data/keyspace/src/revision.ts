@@ -19,8 +19,10 @@ export const revision = {
    * sets and sorted sets may be larger than memory.
    */
   fourth: 4,
+  /** Scripts see the same NaN on every processor, and a write announces the due fields it finds. */
+  fifth: 5,
 } as const;
 
 export type Revision = (typeof revision)[keyof typeof revision];
 
-export const newestRevision: Revision = revision.fourth;
+export const newestRevision: Revision = revision.fifth;

@@ -7,6 +7,7 @@ const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
   ['secondRevision', revision.second],
   ['thirdRevision', revision.third],
   ['fourthRevision', revision.fourth],
+  ['fifthRevision', revision.fifth],
 ];
 
 /** The feature that begins a revision. The first revision needs none. */

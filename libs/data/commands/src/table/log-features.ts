@@ -20,6 +20,7 @@
  * - `messageOrder`: KIWI.AFTER (`sessions/session-frames.ts`).
  * - `pinnedDatabases`: the databases that stay in shard 0 (`shards/pinned-databases.ts`).
  * - `fourthRevision`: the rules of `revision.fourth`.
+ * - `fifthRevision`: the rules of `revision.fifth`.
  */
 export const logFeatures = [
   'clock',
@@ -36,6 +37,7 @@ export const logFeatures = [
   'messageOrder',
   'pinnedDatabases',
   'fourthRevision',
+  'fifthRevision',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -28,9 +28,9 @@ class ColdMember extends FaultyMember {
   readonly #runs = new MemoryRuns();
   #index = 0;
 
-  constructor(lacking?: LogFeature) {
+  constructor(...lacking: LogFeature[]) {
     super(loadLua);
-    this.machine.features.replaceWith(logFeatures.filter((feature) => feature !== lacking));
+    this.machine.features.replaceWith(logFeatures.filter((feature) => !lacking.includes(feature)));
     this.keyspace.diskSettings = { ...inMemory, memoryBytes: 64 * 1024 * 1024 };
   }
 
@@ -129,7 +129,7 @@ describe('questions about a large value on disk', () => {
   });
 
   it('need the value for a length that was written before the fourth revision', async () => {
-    const member = await new ColdMember('fourthRevision').write(...filling);
+    const member = await new ColdMember('fourthRevision', 'fifthRevision').write(...filling);
     expect(await member.ask('TYPE set')).toEqual(['+set', false]);
     member.machine.features.enable(logFeatures);
     expect(await member.ask('SCARD set')).toEqual([':1500', true]);

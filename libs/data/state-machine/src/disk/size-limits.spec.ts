@@ -16,9 +16,9 @@ const callArguments = 'return redis.call(unpack(ARGV))';
 class FullMember extends FaultyMember {
   readonly db = this.keyspace.databases[0] as Database;
 
-  constructor(lacking?: LogFeature) {
+  constructor(...lacking: LogFeature[]) {
     super(loadLua);
-    this.machine.features.replaceWith(logFeatures.filter((feature) => feature !== lacking));
+    this.machine.features.replaceWith(logFeatures.filter((feature) => !lacking.includes(feature)));
     const [zset, list, stream] = [new SortedSetValue(), new ListValue(), new StreamValue()];
     for (const [i, member] of large.entries()) {
       zset.set(member, i);
@@ -123,7 +123,7 @@ describe('the limits of size in apply', () => {
   });
 
   it('bind only scripts before the fourth revision, and not in their growth', () => {
-    const former = new FullMember('fourthRevision');
+    const former = new FullMember('fourthRevision', 'fifthRevision');
     expect(former.call('EVAL', callArguments, '0', 'ZADD', 'zset', '1', 'new')).toBe(':1');
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'list', 'copy')).toMatch(/^-ERR COPY/);
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'zset', 'other')).toBe(':1');

@@ -53,7 +53,7 @@ export const eventDescriptions = {
   },
   'Connections between members': {
     peer_connected:
-      'The connection to another member is open. If `direct` is false, it uses gRPC, which is slower.',
+      'The connection to another member is open. It uses gRPC unless `direct` is true.',
     peer_not_connected:
       'The connection to another member could not be opened. The node tries again.',
     peer_found: 'A member that could not be reached answers at another address.',

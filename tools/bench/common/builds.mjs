@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { serverMainOf } from '../../cluster/kiwi-node.mjs';
@@ -11,13 +11,21 @@ const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kiw
 
 export const buildHelp =
   'A build is a git revision or a built checkout. With "+tuned" at its end, Node.js gets the flags\n' +
-  'that older releases asked their users to set. Revisions are built once, in ~/.cache/kiwi-bench.';
+  'that older releases asked their users to set. With "+direct", members use direct streams.\n' +
+  'Revisions are built once, in ~/.cache/kiwi-bench.';
 
-/** The name of a build, and its `checkout` and `tuned` for `Server.node`. */
+/** The name of a build, and its `checkout`, `tuned` and `variables` for `Server.node`. */
 export function buildOf(name) {
-  const source = name.replace(/\+tuned$/, '');
+  const [, source, variant] = /^(.*?)(?:\+(tuned|direct))?$/.exec(name);
   const checkout = existsSync(serverMainOf(source)) ? resolve(source) : checkoutOf(source);
-  return { name: name === '.' ? 'Kiwi' : name, checkout, tuned: source !== name };
+  const variables = variant === 'direct' ? { KIWI_RAFT_DIRECT_STREAMS: 'true' } : {};
+  return { name: name === '.' ? 'Kiwi' : name, checkout, tuned: variant === 'tuned', variables };
+}
+
+/** Whether a build has direct streams but no setting for them, as release 1.0. */
+export function isAlwaysDirect({ checkout }) {
+  if (!existsSync(join(checkout, 'libs/raft/raft-transport/src/direct'))) return false;
+  return !readFileSync(join(checkout, 'docs/configuration.md'), 'utf8').includes('direct_streams');
 }
 
 function checkoutOf(revision) {

@@ -1,6 +1,6 @@
 // Fails if Kiwi has become slower since the previous release: npm run bench:gate.
 import { previousRelease } from '../../../apps/kiwi-e2e/dist/releases/release-list.js';
-import { buildHelp, buildOf } from '../common/builds.mjs';
+import { buildHelp, buildOf, isAlwaysDirect } from '../common/builds.mjs';
 import { runProgram, say } from '../common/program.mjs';
 import { microseconds, ratio } from '../common/scorecard.mjs';
 import { inTurn, median } from '../common/statistics.mjs';
@@ -38,6 +38,10 @@ const definition = {
 await runProgram(definition, async (program) => {
   const { kiwi, against, loads } = program.options;
   const builds = [kiwi, against].map(buildOf);
+  // Both builds must use the same kind of stream between their members.
+  if (isAlwaysDirect(builds[1]) && !isAlwaysDirect(builds[0])) {
+    builds[0] = buildOf(`${builds[0].checkout}+direct`);
+  }
   say(`Processor time per request of ${builds[0].name}, against ${builds[1].name}:`);
   for (const [place, form] of shortForms.entries()) {
     if (!loads.includes(form.load)) continue;

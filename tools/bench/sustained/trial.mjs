@@ -19,7 +19,7 @@ import { profilingVariables, recordProfile } from './profile.mjs';
 export async function runTrial(trial, { options, directory, cleanup }) {
   const { nodes, build, rival } = trial;
   const folder = mkdtempSync(join(directory, 'trial-'));
-  const variables = trial.profile ? profilingVariables(folder) : {};
+  const variables = { ...build?.variables, ...(trial.profile && profilingVariables(folder)) };
   const deployment = await (rival !== undefined
     ? Deployment[rival](folder)
     : Deployment.kiwi(folder, nodes, options.nodeFlags, { ...build, variables }));

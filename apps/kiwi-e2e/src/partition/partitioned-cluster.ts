@@ -8,6 +8,8 @@ import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
+const recordedBytesMax = 1024 * 1024;
+
 /**
  * A proxy between a node and a peer that it dials. A node sends its messages to a peer over the
  * connections that it dialed. So a proxy that drops the data of the dialing side creates a link
@@ -15,6 +17,8 @@ import { waitUntil } from '../harness/wait-until.ts';
  */
 class LinkProxy {
   readonly port: number;
+  /** What the dialing side has sent, for each connection. */
+  readonly sent: Buffer[][] = [];
   readonly #targetPort: number;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -63,7 +67,10 @@ class LinkProxy {
     const target = createConnection(this.#targetPort, '127.0.0.1');
     this.#pair(dialer, target);
     this.#pair(target, dialer);
+    const sent: Buffer[] = [];
+    this.sent.push(sent);
     dialer.on('data', (bytes) => {
+      if (dialer.bytesRead <= recordedBytesMax) sent.push(bytes);
       if (!this.#swallows) target.write(bytes);
     });
     target.on('data', (bytes) => dialer.write(bytes));
@@ -148,6 +155,12 @@ export class PartitionedCluster {
       const [id] = ids;
       return ids.size === 1 && typeof id === 'number' ? id : null;
     });
+  }
+
+  /** The first bytes that this node has sent on each connection that it has dialed. */
+  sentBy(id: number): Buffer[] {
+    const links = this.#links.filter(({ from }) => from === id);
+    return links.flatMap(({ proxy }) => proxy.sent.map((chunks) => Buffer.concat(chunks)));
   }
 
   /** Drops everything that this node sends. */

@@ -6,12 +6,10 @@ import {
   LocalTransports,
   patientTiming,
   pause,
+  streamKinds,
   until,
   untilConnected,
 } from './testing/local-transports.ts';
-
-const local = new LocalTransports();
-afterEach(() => local.stopAll());
 
 const mebibyte = 1024 * 1024;
 
@@ -28,7 +26,10 @@ const oneOfEach: readonly RaftMessage[] = [
   { type: 'timeoutNow', term: 7 },
 ];
 
-describe('GrpcTransport', () => {
+describe.each(streamKinds)('GrpcTransport over %s', (_, streams) => {
+  const local = new LocalTransports(streams);
+  afterEach(() => local.stopAll());
+
   test('delivers every kind of message unchanged', async () => {
     const [a, b] = await local.startConnected(['a', 'b']);
     for (const message of oneOfEach) a?.transport.send('b', message);

@@ -6,13 +6,13 @@ import {
   LocalTransports,
   patientTiming,
   pause,
+  streamKinds,
   until,
   untilConnected,
 } from './testing/local-transports.ts';
 import type { LocalNode } from './testing/local-transports.ts';
 import type { TransportTiming } from './transport-options.ts';
 
-const local = new LocalTransports();
 const children: ChildNode[] = [];
 
 async function startChild(
@@ -33,10 +33,12 @@ async function connectBoth(node: LocalNode, child: ChildNode): Promise<void> {
 
 afterEach(async () => {
   await Promise.all(children.splice(0).map((child) => child.kill()));
-  await local.stopAll();
 });
 
-describe('a peer in its own process', () => {
+describe.each(streamKinds)('a peer in its own process, dialed with %s,', (_, streams) => {
+  const local = new LocalTransports(streams);
+  afterEach(() => local.stopAll());
+
   test('is reported closed when it is killed, once and without any delay', async () => {
     // Time stops for the node, so the report cannot come from a time-out.
     const clock = new ManualClock();

@@ -107,6 +107,11 @@ export interface GrpcTransportOptions {
    * that as `peerBusy` and keep their connections. Default: this node gives no such signs.
    */
   readonly busySigns?: BusySignOptions;
+  /**
+   * Whether this node dials with a framing of Kiwi's own, which is cheaper than gRPC. Every node
+   * accepts both kinds. Default: false.
+   */
+  readonly directStreams?: boolean;
   readonly limits?: Partial<TransportLimits>;
   readonly timing?: Partial<TransportTiming>;
   readonly logger?: Logger;
@@ -181,6 +186,7 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     secrets: options.secrets ?? (() => noSecrets),
     accepts: options.accepts ?? (() => true),
     busySigns: busySigns?.busyTimeoutMs === 0 ? null : busySigns,
+    directStreams: options.directStreams ?? false,
     limits,
     timing,
     logger: options.logger ?? silentLogger,

@@ -53,6 +53,7 @@ export async function assembleTransport(
     address: self.address,
     logger: transportLog,
     reflection: server.grpcReflection,
+    directStreams: configuration.raft.directStreams,
     limits: { messageBytesMax: messageBytesCeiling, requestBytesMax: adminRequestBytesMax },
     timing: {
       pingIntervalMs: cluster.heartbeatIntervalMs,

@@ -18,7 +18,7 @@ import { loadNodeServices } from '../wire/services.ts';
 import { packetOf, packetType, preface } from './packets.ts';
 
 describe('the streams to a peer', () => {
-  const local = new LocalTransports();
+  const local = new LocalTransports({ directStreams: true });
   const fronts: Server[] = [];
   const options = { timing: patientTiming, secrets: () => ({ accepted: ['s'], isRequired: true }) };
 
@@ -57,6 +57,11 @@ describe('the streams to a peer', () => {
   test('are direct if both sides know how', async () => {
     const b = await local.start('b', options);
     expect(await reach(b, b.address)).toEqual([true]);
+  });
+
+  test('use gRPC unless the dialer wants direct ones', async () => {
+    const b = await local.start('b', options);
+    expect(await reach(b, b.address, { directStreams: false })).toEqual([false]);
   });
 
   test('use gRPC if the dialer knows nothing else', async () => {

@@ -75,8 +75,8 @@ export class OutgoingConnection {
     this.#cancelDialTimer = clock.schedule(peer.dialTimeoutMs, () =>
       this.#end('failed', `no handshake within ${peer.dialTimeoutMs} ms`, null),
     );
-    const controlChannel = openChannel(peer.address, settings);
-    const bulkChannel = openChannel(peer.address, settings);
+    const controlChannel = openChannel(peer.address, settings, 'control');
+    const bulkChannel = openChannel(peer.address, settings, 'bulk');
     this.#channels = [controlChannel, bulkChannel];
     const handshake = () => new DialingHandshake(peer.id, settings);
     this.#control = new OutgoingStream<RaftFrame>(

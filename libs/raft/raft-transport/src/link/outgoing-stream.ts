@@ -96,11 +96,15 @@ const keepaliveMs = 10_000;
 
 /**
  * Opens a channel for one attempt to reach a peer. `PeerLink` handles redialing, so the channel is
- * used only until its connection ends. Its streams are direct if the network and the peer allow it.
- * Cancel those that are not open yet before you close it.
+ * used only until its connection ends. With `directStreams`, its streams are direct if the peer
+ * allows it. Cancel those that are not open yet before you close it.
  */
-export function openChannel(address: string, settings: TransportSettings): StreamChannel {
-  const { grpc, limits, busySigns, clock } = settings;
+export function openChannel(
+  address: string,
+  settings: TransportSettings,
+  use: 'control' | 'bulk',
+): StreamChannel {
+  const { grpc, limits, busySigns, clock, directStreams } = settings;
   const credentials = settings.credentials();
   const bytesMax = limits.messageBytesMax + grpcSlackBytes;
   // A busy peer does not answer these pings either.
@@ -111,14 +115,15 @@ export function openChannel(address: string, settings: TransportSettings): Strea
       'grpc.max_send_message_length': bytesMax,
       'grpc.max_receive_message_length': bytesMax,
       'grpc-node.flow_control_window': limits.receiveWindowBytes,
-      'grpc.keepalive_time_ms': keepaliveMs,
+      // `ControlPings` watch the control connection, so more pings would only wake the process.
+      ...(use === 'bulk' && { 'grpc.keepalive_time_ms': keepaliveMs }),
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
     }));
   return {
     openStream(path, encode, decode) {
       const fallBack = () => overGrpc().openStream(path, encode, decode);
-      const socket = grpc.connect?.(address) ?? null;
-      if (socket === null) return fallBack();
+      const socket = directStreams ? grpc.connect?.(address) : null;
+      if (!socket) return fallBack();
       return new NegotiatedStream(socket, {
         ...{ address, path, credentials, encode, decode, fallBack },
         ...{ clock, bytesMax, keepaliveMs, keepaliveTimeoutMs },

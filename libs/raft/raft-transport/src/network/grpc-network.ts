@@ -24,7 +24,7 @@ export interface GrpcNetwork {
     options?: ChannelOptions,
   ): GrpcChannel;
   /**
-   * Dials `host:port` for a direct stream, which is cheaper than one of gRPC. The connection emits
+   * Dials `host:port` for a stream of a transport with `directStreams`. The connection emits
    * `connect`. Without this method, or if it returns null, the stream uses gRPC.
    */
   connect?(address: string): Duplex | null;

@@ -37,9 +37,20 @@ export interface LocalNode {
 /** With this timing, a slow machine causes no redial, which would lose messages and add events. */
 export const patientTiming = { dialTimeoutMs: 60_000, silenceMaxMs: 60_000 };
 
+/** The guarantees hold for both kinds of stream. */
+export const streamKinds = [
+  ['gRPC', { directStreams: false }],
+  ['direct streams', { directStreams: true }],
+] as const;
+
 /** Transports on the loopback for specs. Stops all of them at the end. */
 export class LocalTransports {
   readonly #nodes: LocalNode[] = [];
+  readonly #common: Partial<GrpcTransportOptions>;
+
+  constructor(common: Partial<GrpcTransportOptions> = {}) {
+    this.#common = common;
+  }
 
   /** Starts a node on `port` (0: any). */
   async start(
@@ -52,6 +63,7 @@ export class LocalTransports {
       id,
       address: `127.0.0.1:${port}`,
       listen: { host: '127.0.0.1', port },
+      ...this.#common,
       ...options,
     });
     await transport.start(handler);

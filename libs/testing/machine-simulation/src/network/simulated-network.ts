@@ -16,7 +16,7 @@ interface Listener {
 
 /** Linux repeats the first packet of a connection after 1, 2, 4 and up to 64 seconds. */
 const synPauseMaxMs = 64_000;
-/** The share of the streams between members that use gRPC, as with an older release. */
+/** The share of the direct streams that fall back to gRPC, as with an older release. */
 const grpcShare = 0.25;
 const firstEphemeralPort = 32_768;
 const ownHosts = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];

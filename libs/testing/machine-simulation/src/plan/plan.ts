@@ -125,7 +125,10 @@ export function drawPlan(random: SeededRandom): Plan {
     ...drawLimits(random),
     'server-cross-slot': random.pick(['divide', 'divide-multi', 'divide-multi']),
   };
-  return { ...shape, settings, disk: drawDiskPlan(random.fork()) };
+  // Draws from a fork leave the rest of each seed's run as it is.
+  const further = random.fork();
+  const disk = drawDiskPlan(further);
+  return { ...shape, settings: { ...settings, 'raft-direct-streams': further.chance(0.25) }, disk };
 }
 
 function settingsOf(shape: Shape): Settings {

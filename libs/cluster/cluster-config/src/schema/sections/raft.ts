@@ -31,4 +31,11 @@ export const raft = {
       'Members whose clients write or read linearizably always get entries at once. false: all ' +
       'members get entries at once.',
   }),
+  directStreams: boolean({
+    default: false,
+    doc:
+      'false: this node talks to the other members over gRPC. true: it sends the same messages ' +
+      'without HTTP/2, which is faster, but tools for gRPC cannot read them. Members with ' +
+      'different values work together.',
+  }),
 };

@@ -56,6 +56,9 @@ export const eventDescriptions = {
       'The connection to another member is open. It uses gRPC unless `direct` is true.',
     peer_not_connected:
       'The connection to another member could not be opened. The node tries again.',
+    lookup_slow: 'The look-up of a name takes more than a second. Dials use its last address.',
+    lookup_failed: 'The look-up of a name has failed. The next dial tries again.',
+    lookup_recovered: 'A name that was slow or failed resolves quickly again.',
     peer_found: 'A member that could not be reached answers at another address.',
     peer_relayed: 'The link to a member is broken. A third member passes the messages on.',
     peer_refused: 'Another node refused this one. The fields give the reason.',

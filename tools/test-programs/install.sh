@@ -12,6 +12,7 @@ for pair in chromium:chromium curl:curl openssl:openssl prlimit:util-linux promt
   ps:procps redis-cli:redis-tools redis-server:redis-server ruby:ruby sidekiq:ruby-sidekiq; do
   has "${pair%:*}" || packages+=("${pair#*:}")
 done
+has gcc || packages+=(gcc libc6-dev)
 # Without this package, Debian's Python cannot create the environments below.
 python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 if [ ${#packages[@]} -gt 0 ]; then

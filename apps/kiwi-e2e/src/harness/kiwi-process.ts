@@ -30,6 +30,8 @@ export class KiwiProcess {
   readonly ports: readonly number[];
   /** The `main.js` that the next start runs. */
   program = serverProgram;
+  /** Further variables of its environment. */
+  variables: Readonly<Record<string, string>> = {};
   readonly #flags: readonly string[];
   #child: RunningProgram | null = null;
   #output = '';
@@ -77,6 +79,7 @@ export class KiwiProcess {
         ...process.env,
         NODE_OPTIONS: process.env['TEST_NODE_OPTIONS'],
         NODE_EXTRA_CA_CERTS: undefined,
+        ...this.variables,
       },
     });
     const keep = (chunk: Buffer): void => {

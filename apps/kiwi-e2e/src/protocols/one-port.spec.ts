@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
@@ -43,6 +44,20 @@ describe('the single port of a node', () => {
       'grpc.health.v1.Health/Check',
     ]);
     expect(health.output).toContain('"SERVING"');
+  });
+
+  withGrpcurl('answers the calls of grpcurl that the manual shows', async () => {
+    const manual = readFileSync(new URL('../../../../docs/operations.md', import.meta.url), 'utf8');
+    const calls = [...manual.matchAll(/^ +grpcurl -plaintext \S+ (.+)$/gm)];
+    const address = `127.0.0.1:${(await cluster.leader()).port}`;
+    let outputs = '';
+    for (const [, call = ''] of calls) {
+      const result = await runProgram('grpcurl', ['-plaintext', address, ...call.split(' ')]);
+      expect(result).toMatchObject({ code: 0 });
+      outputs += result.output;
+    }
+    for (const field of [/"cluster_?id"/i, /"health"/, /"match_?index"/i])
+      expect(outputs).toMatch(field);
   });
 
   it('speaks HTTP: status, members, metrics, health', async () => {

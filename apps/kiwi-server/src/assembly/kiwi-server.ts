@@ -1,8 +1,9 @@
 import type { Condition, NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
 import { Founding, openData, reportProtection, withExtraPorts } from '@kiwi/data-directory';
+import { logLookups } from '@kiwi/discovery';
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
-import type { Logger, StoppableClock, StorageError } from '@kiwi/kernel';
+import type { Logger, StorageError } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
 import { assertNoDataLost, fetchBeforeStart, startDespiteDamage } from '@kiwi/membership';
 import { startupLines } from '@kiwi/node-status';
@@ -26,8 +27,14 @@ const backupTimeoutMs = 2_000;
 /** Time for a checkpoint when the node stops. It saves the next start the replay of the log. */
 const checkpointTimeoutMs = 8_000;
 
-/** The world of one node. Its timers end with the node, or with the last of its successors. */
-type OwnWorld = World & { readonly clock: StoppableClock };
+/** The world of one node. It ends with the node, or with the last of its successors. */
+type OwnWorld = World & { readonly end: () => void };
+
+function ownWorld(outside: World, logger: Logger): OwnWorld {
+  const clock = stoppableClock(outside.clock);
+  const stops = [clock.stop, logLookups(outside.network.names, logger)];
+  return { ...outside, clock, end: () => stops.forEach((stop) => stop()) };
+}
 
 /** A running node. */
 export class KiwiServer {
@@ -104,7 +111,7 @@ export class KiwiServer {
     shard: ShardNode | null,
     found: StorageError | null,
   ): Promise<KiwiServer> {
-    const world = { ...outside, clock: stoppableClock(outside.clock) };
+    const world = ownWorld(outside, logger);
     const data = await openData(
       configured,
       world,
@@ -112,7 +119,10 @@ export class KiwiServer {
       () => assertNoDataLost(configured, logger, world),
       fetchBeforeStart(configured, logger, world),
       found,
-    );
+    ).catch((error: unknown) => {
+      world.end();
+      throw error;
+    });
     let server: KiwiServer | null = null;
     try {
       // With shards, the supervisor has decided for the whole machine.
@@ -127,7 +137,7 @@ export class KiwiServer {
       return server;
     } catch (error) {
       if (server !== null) await server.#abandon();
-      world.clock.stop();
+      world.end();
       await data.checkpoints.close();
       await data.storage.close();
       throw error;
@@ -191,7 +201,7 @@ export class KiwiServer {
 
   /** Accepts no more connections, answers received commands, and closes the data. */
   stop(reason: string): Promise<void> {
-    return (this.#ended ??= this.#stop(reason).finally(this.#world.clock.stop));
+    return (this.#ended ??= this.#stop(reason).finally(this.#world.end));
   }
 
   /**
@@ -200,7 +210,7 @@ export class KiwiServer {
    * can start on the same ports and data. A node that is stopping completes that instead.
    */
   kill(): Promise<void> {
-    return (this.#ended ??= this.#kill().finally(this.#world.clock.stop));
+    return (this.#ended ??= this.#kill().finally(this.#world.end));
   }
 
   async #kill(): Promise<void> {

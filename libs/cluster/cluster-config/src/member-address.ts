@@ -45,10 +45,17 @@ export function parseMember(text: string): MemberAddress | string {
   const host = v6 ?? name ?? '';
   if (id < 1 || id > nodeIdMax) return `the id must be 1 to ${nodeIdMax}`;
   if (port < 1 || port > 65535) return 'the port must be 1 to 65535';
-  if (v6 !== undefined && !isIPv6(v6)) return `"${v6}" is not an IPv6 address`;
+  // Discovery writes a name before the address that it has found for it.
+  if (v6 !== undefined && !isIPv6(v6.slice(v6.indexOf('/') + 1)))
+    return `"${v6}" is not an IPv6 address`;
   if (unspecifiedHosts.has(host))
     return `the other members cannot connect to "${host}"; use the address of this node`;
   return { id, host, port, address: formatAddress(host, port) };
+}
+
+/** Whether a text names SRV records, as `_kiwi._tcp.example.com` does. Those give the ports. */
+export function isServiceName(text: string): boolean {
+  return /^_[\w-]+\._tcp(\.[\w-]+)+\.?$/i.test(text);
 }
 
 /** `host:port` with brackets around IPv6. */

@@ -8,8 +8,10 @@ import { foundedMap, VirtualMachines } from './testing/virtual-machines.ts';
 let machines: VirtualMachines;
 beforeEach(() => void (machines = new VirtualMachines()));
 
+const names = { addresses: async (host: string) => [host], targets: async () => [] };
+
 function gossip(peers: ShardPeers, seeds: readonly string[] = [], logger = silentLogger): void {
-  new Gossip(peers, seeds, logger, machines.clock).start();
+  new Gossip(peers, seeds, logger, { clock: machines.clock, network: { names } }).start();
 }
 
 function elect(peers: ShardPeers, term: number): void {

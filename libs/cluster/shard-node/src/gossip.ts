@@ -1,4 +1,6 @@
 import { memberOn } from '@kiwi/cluster-config';
+import { discover } from '@kiwi/discovery';
+import type { DiscoveryWorld } from '@kiwi/discovery';
 import { messageOf, onSharedTimer } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { machinesOf } from '@kiwi/sharding';
@@ -20,6 +22,7 @@ const gatherMs = 10;
 export class Gossip {
   readonly #peers: ShardPeers;
   readonly #seeds: readonly string[];
+  readonly #discover: () => Promise<string[]>;
   readonly #logger: Logger;
   readonly #clock: Clock;
   /** The machines with an exchange in flight. */
@@ -34,11 +37,17 @@ export class Gossip {
    * @param seeds the other machines according to the configuration. A new machine asks them to add
    *   it. Later they are asked for the map if a machine does not answer, because it may have moved.
    */
-  constructor(peers: ShardPeers, seeds: readonly string[], logger: Logger, clock: Clock) {
+  constructor(
+    peers: ShardPeers,
+    seeds: readonly string[],
+    logger: Logger,
+    world: DiscoveryWorld & { readonly clock: Clock },
+  ) {
     this.#peers = peers;
     this.#seeds = seeds;
     this.#logger = logger;
-    this.#clock = clock;
+    this.#clock = world.clock;
+    this.#discover = () => discover(seeds, world);
   }
 
   /** Gossips for as long as the timers of the clock run. */
@@ -91,7 +100,8 @@ export class Gossip {
     const known = machinesOf(peers.map).map((machine) => memberOn(machine, 0).address);
     const ask = async (seed: string) =>
       peers.merge(await peers.call(firstProcessAt(seed), 'gossip', peers.map));
-    await Promise.allSettled(this.#seeds.filter((seed) => !known.includes(seed)).map(ask));
+    const seeds = await this.#discover();
+    await Promise.allSettled(seeds.filter((seed) => !known.includes(seed)).map(ask));
     this.#isAskingSeeds = false;
   }
 
@@ -102,7 +112,7 @@ export class Gossip {
     if (isAdded || this.#seeds.length === 0) return;
     const { address } = memberOn(peers.own, 0);
     const refusals: string[] = [];
-    for (const seed of this.#seeds) {
+    for (const seed of await this.#discover()) {
       try {
         await peers.call(firstProcessAt(seed), 'addMachine', address);
         return this.#logger.info('joined', { address });
@@ -110,7 +120,7 @@ export class Gossip {
         refusals.push(messageOf(error));
       }
     }
-    const reason = refusals.join('; ');
+    const reason = refusals.join('; ') || `no address was found for ${this.#seeds.join(', ')}`;
     if (reason !== this.#lastRefusal) this.#logger.warn('join_failed', { reason });
     this.#lastRefusal = reason;
     this.#clock.schedule(intervalMs, () => void this.#join());

@@ -1,3 +1,4 @@
+import type { NameTrouble } from '@kiwi/kernel/names';
 import type { ClusterAnswer, ClusterRequest } from './cluster/cluster-request.ts';
 
 /** What the admin API needs from a node. The application implements it. */
@@ -83,6 +84,8 @@ export interface NodeStatus {
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;
+  /** The names whose look-ups are slow or fail at this node. Undefined without any. */
+  readonly lookups?: readonly NameTrouble[];
 }
 
 interface MemberDifference {

@@ -38,6 +38,7 @@ export function statusJson(
     members: members.map(memberJson),
     ...(status.damage !== undefined && { damage: status.damage }),
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
+    ...(status.lookups !== undefined && { lookups: status.lookups }),
     ...(status.differences !== undefined && {
       differences: status.differences.map(({ nodeId, area, index, isOutvoted }) => ({
         node_id: nodeId,

@@ -60,6 +60,10 @@ export async function viewCluster(target: Target): Promise<ClusterView> {
 }
 
 async function viewMember(member: Member, target: Target, asked: NodeStatus): Promise<MemberView> {
+  const silent = { member, status: null, readiness: null, metrics: null, refusal: null };
+  // The look-up would probably hang here too, and a process cannot end before its look-ups.
+  const hasBadName = asked.lookups?.some(({ name }) => member.address.startsWith(`${name}:`));
+  if (member.health !== 'healthy' && hasBadName === true) return silent;
   const hasShards = asked.shard !== undefined;
   const timeoutMs = hasShards ? shardTimeoutMs : memberTimeoutMs;
   const client = new AdminClient(
@@ -79,9 +83,7 @@ async function viewMember(member: Member, target: Target, asked: NodeStatus): Pr
     unlessFailed(client.metrics()),
   ]);
   // Another node may use the address by now.
-  if (status !== null && status.node_id !== member.node_id) {
-    return { member, status: null, readiness: null, metrics: null, refusal: null };
-  }
+  if (status !== null && status.node_id !== member.node_id) return silent;
   return { member, status, readiness, metrics, refusal: refusals[0] ?? null };
 }
 

@@ -2,6 +2,7 @@ import { ClusterError } from '@kiwi/admin-api';
 import type { AdminPort, BackupAnswer, Condition, MemberStatus, NodeStatus } from '@kiwi/admin-api';
 import type { Backup } from '@kiwi/backup';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
+import type { NameResolver } from '@kiwi/kernel/names';
 import { KiwiError, release, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
@@ -26,6 +27,7 @@ interface AdminViewOptions {
   readonly health: PeerHealthMonitor;
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
+  readonly names: Pick<NameResolver, 'troubles'>;
   /** Null without a backup. */
   readonly backup: Backup | null;
   readonly metrics: KiwiMetrics;
@@ -63,7 +65,8 @@ export class AdminView implements AdminPort {
   }
 
   status(): NodeStatus {
-    const { nodeId, view, shard, clustered, clock, diskWatch } = this.#options;
+    const { nodeId, view, shard, clustered, clock, diskWatch, names } = this.#options;
+    const lookups = names.troubles;
     const raft = this.#options.raft.status;
     const commitTerm = this.#options.raft.termAt(raft.commitIndex);
     const differences = this.#options.differences().map(({ member, ...rest }) => ({
@@ -87,6 +90,7 @@ export class AdminView implements AdminPort {
       uptimeMs: clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),
       ...diskWatch?.status,
+      ...(lookups.length > 0 && { lookups }),
     };
   }
 

@@ -1,9 +1,12 @@
 import { connect as connectSocket } from 'node:net';
 import type { Socket } from 'node:net';
-import { Client, experimental, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
+import { Client, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServerOptions } from '@grpc/grpc-js';
+import { dialOptions } from '@kiwi/kernel/names';
 import { ThreadSignSender } from './busy/thread-sign-sender.ts';
 import type { GrpcChannel, GrpcEndpoint, GrpcNetwork } from './network/grpc-network.ts';
+import { resolvedTarget } from './network/grpc-resolver.ts';
+import { splitAddress } from './network/split-address.ts';
 
 /** gRPC over the sockets of this machine. Its streams are those of grpc-js, without a wrapper. */
 export const systemGrpc: GrpcNetwork = {
@@ -18,14 +21,15 @@ function openChannel(
   credentials: ChannelCredentials,
   options: ChannelOptions = {},
 ): GrpcChannel {
-  const client = new Client(`dns:${address}`, credentials, {
+  const resolved = resolvedTarget(address);
+  const client = new Client(resolved.target, credentials, {
+    ...resolved.options,
     // Channels to one address share no connection, because control and bulk need separate ones.
     'grpc.use_local_subchannel_pool': 1,
     // Without retries, messages are delivered at most once, and a write completes when the socket
     // has accepted it.
     'grpc.enable_retries': 0,
     'grpc.per_rpc_retry_buffer_size': 0,
-    'grpc.service_config_disable_resolution': 1,
     'grpc.enable_http_proxy': 0,
     'grpc.enable_channelz': 0,
     ...options,
@@ -49,11 +53,11 @@ function openChannel(
   };
 }
 
-/** An address without a valid port is left to gRPC, which has a default and reports errors. */
+/** An address without a valid port is left to gRPC, which reports the error. */
 function connect(address: string): Socket | null {
-  const { host, port = 0 } = experimental.splitHostPort(address) ?? {};
+  const { host, port } = splitAddress(address);
   if (!host || port < 1 || port > 65_535) return null;
-  return connectSocket({ host, port, noDelay: true });
+  return connectSocket({ ...dialOptions(host), port, noDelay: true });
 }
 
 function createEndpoint(options: ServerOptions): GrpcEndpoint {

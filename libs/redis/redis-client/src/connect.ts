@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { connect as connectEncrypted } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { operationError } from '@kiwi/kernel';
+import { dialOptions, systemNames } from '@kiwi/kernel/names';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { logIn, LoginError } from './log-in.ts';
 import { hostAndPort } from './server-address.ts';
@@ -24,9 +25,14 @@ type DialedSocket = Duplex & { setNoDelay(noDelay: boolean): unknown };
 
 /** Begins to connect. The socket emits `connect` (`secureConnect` with TLS) or `error`. */
 export function connectSocket({ host, port, tls }: Endpoint): Socket {
-  if (tls === null) return connectPlain({ host, port });
+  const place = { ...dialOptions(host), port };
+  if (tls === null) return connectPlain(place);
   // TLS does not allow an IP address as the name of a server.
-  return connectEncrypted({ host, port, ...(isIP(host) === 0 && { servername: host }), ...tls });
+  return connectEncrypted({
+    ...place,
+    ...(isIP(host) === 0 && { servername: place.host }),
+    ...tls,
+  });
 }
 
 /** Rejects when the connection fails or `signal` aborts. The signal also ends it later. */
@@ -101,6 +107,8 @@ export function needsPassword(address: ServerAddress): Promise<boolean> {
 }
 
 async function dial({ host, port, isEncrypted, tls = {} }: ServerAddress): Promise<Socket> {
+  // The time for an answer begins when the name is known.
+  await systemNames.addresses(host);
   const overdue = new AbortController();
   const timer = setTimeout(() => overdue.abort(new Error('it does not answer')), dialMsMax);
   try {

@@ -6,6 +6,7 @@ export const programs = [
   'celery',
   'chromium',
   'curl',
+  'gcc',
   'grpcurl',
   'moto_server',
   'openssl',

@@ -116,6 +116,7 @@ function createAdminView(
     health: peerWatch.monitor,
     persistence,
     diskWatch: components.diskWatch,
+    names: world.network.names,
     backup,
     metrics: new KiwiMetrics({
       source: metrics,

@@ -1,10 +1,11 @@
 import type { Backup } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
+import { formatAddress } from '@kiwi/cluster-config';
 import type { CheckpointConfiguration, Configuration } from '@kiwi/cluster-config';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { IncarnationRepair, keepFirstMembers } from '@kiwi/data-directory';
 import type { Founding } from '@kiwi/data-directory';
-import { idleIntervalMs, StaticDiscovery } from '@kiwi/discovery';
+import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import { followMembership } from '@kiwi/membership';
@@ -227,24 +228,24 @@ function createRaft(
 async function firstMembersOf(context: NodeContext): Promise<readonly Member[]> {
   const { configuration, world, data, founding, shard } = context;
   if (data.isBeginningAnew) return [];
-  const configured = await configuredMembers(configuration, founding);
+  const configured = configuredMembers(configuration, founding);
   // With shards, they come from the file of the machine.
   if (!configuration.cluster.enabled || shard !== null) return configured;
   return keepFirstMembers(configuration.dataDirectory, configured, data.isNew, world.disk);
 }
 
 /** Empty for a node that joins a cluster, because the cluster tells it the members. */
-async function configuredMembers(
-  configuration: Configuration,
-  founding: Founding,
-): Promise<readonly Member[]> {
-  const { joinsAs } = configuration.cluster;
+function configuredMembers(configuration: Configuration, founding: Founding): readonly Member[] {
+  const { enabled, nodeId, members, joinsAs } = configuration.cluster;
   if (joinsAs !== null) {
     const { id, address } = joinsAs;
     return founding.isFounder ? [{ id: String(id), address, role: 'voter' }] : [];
   }
-  const members = await new StaticDiscovery(configuration).members();
-  return members.map((member) => ({ ...member, role: 'voter' }));
+  if (!enabled) {
+    const { binding, port } = configuration.server;
+    return [{ id: String(nodeId), address: formatAddress(binding, port), role: 'voter' }];
+  }
+  return members.map(({ id, address }) => ({ id: String(id), address, role: 'voter' }));
 }
 
 /** Adapts the transport's application messages to the replica. */

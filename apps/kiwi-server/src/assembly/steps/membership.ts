@@ -2,6 +2,7 @@ import { ClusterAdmin } from '@kiwi/admin-api';
 import type { AdminPort } from '@kiwi/admin-api';
 import { otherAddresses } from '@kiwi/cluster-config';
 import { LastAddress } from '@kiwi/data-directory';
+import { discover } from '@kiwi/discovery';
 import {
   adminDefinition,
   ClusterJoiner,
@@ -55,6 +56,7 @@ export async function assembleMembership(
     raft,
     remote,
     self,
+    discover: (seeds) => discover(seeds, world),
     logger: logger.child({ component: 'join' }),
     clock: world.clock,
   });
@@ -67,7 +69,8 @@ export async function assembleMembership(
     view,
     lastAddress,
     transport,
-    seeds: () => [...otherAddresses(configuration), ...(shard?.otherAddresses ?? [])],
+    seeds: () =>
+      discover([...otherAddresses(configuration), ...(shard?.otherAddresses ?? [])], world),
     logger: logger.child({ component: 'join' }),
     clock: world.clock,
   });

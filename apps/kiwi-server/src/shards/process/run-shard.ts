@@ -63,8 +63,7 @@ async function serve(
   void first.loaded.then(() => loading.stop());
   onSharedTimer(world.clock, tickMs, () => node.tick());
   void node.users.keepFresh();
-  if (shard === 0)
-    new Gossip(node.peers, otherAddresses(configuration), logger, world.clock).start();
+  if (shard === 0) new Gossip(node.peers, otherAddresses(configuration), logger, world).start();
   const failed = Promise.race([
     loading.exceeded,
     node.failed,

@@ -7,6 +7,11 @@ function parse(text: string, argv: readonly string[] = []) {
 }
 
 describe('cluster.join', () => {
+  it('takes an SRV name, which needs no port', () => {
+    const argv = ['--cluster-enabled', '--node-id=4', '--cluster-join=_kiwi._tcp.example.com'];
+    expect(parseConfig({ env: {}, argv }).cluster.join).toEqual(['_kiwi._tcp.example.com']);
+  });
+
   it('makes a node ask members of a cluster to add it', () => {
     const { cluster } = parse('node_id = 4\njoin = ["10.0.0.1:7379", "[::1]:7379"]\n');
     expect(cluster.members).toEqual([]);

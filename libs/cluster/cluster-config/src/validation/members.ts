@@ -1,4 +1,4 @@
-import { formatAddress, parseMember, unspecifiedHosts } from '../member-address.ts';
+import { formatAddress, isServiceName, parseMember, unspecifiedHosts } from '../member-address.ts';
 import type { MemberAddress } from '../member-address.ts';
 import type { MergedSettings } from './merged-settings.ts';
 
@@ -50,7 +50,8 @@ export function checkOwnMember(
 }
 
 const join = 'cluster.join';
-const form = '"host:port" of a member, like "127.0.0.1:7379"';
+const form =
+  '"host:port" of a member, like "127.0.0.1:7379", or an SRV name, like "_kiwi._tcp.example.com"';
 
 /**
  * The address of a node that joins a cluster; null for any other node. Reports faults to `merged`.
@@ -62,7 +63,7 @@ export function checkJoin(
   const isSet = merged.origin(join).kind !== 'default';
   if (!merged.boolean('cluster.enabled') || !isSet || !merged.sound(join)) return null;
   const seeds = merged.list(join);
-  for (const seed of seeds) {
+  for (const seed of seeds.filter((one) => !isServiceName(one))) {
     const parsed = parseMember(`1:${seed}`);
     if (typeof parsed === 'string') merged.refuse(join, form, JSON.stringify(seed));
   }

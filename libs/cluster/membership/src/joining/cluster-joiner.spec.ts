@@ -15,6 +15,14 @@ function statusOf(members: Member[], isMembershipPending = false, removed: strin
   return { membership, isMembershipPending };
 }
 
+const common = { self, logger: silentLogger, discover: async (seeds: readonly string[]) => seeds };
+
+async function identify(address: string) {
+  if (address === 'silent:1') await new Promise(() => undefined);
+  if (address === 'dead:1') throw new Error('nobody answers');
+  return { members: address === 'two:1' ? [] : [first] };
+}
+
 /** Starts a joiner whose requests fail with these errors, and then succeed. */
 function started(status: ReturnType<typeof statusOf>, ...errors: ClusterError[]) {
   const [clock, raft] = [new ManualClock(), { status }];
@@ -23,7 +31,7 @@ function started(status: ReturnType<typeof statusOf>, ...errors: ClusterError[])
     const error = errors[requests++];
     return error === undefined ? Promise.resolve(null) : Promise.reject(error);
   };
-  const joiner = new ClusterJoiner({ raft, remote: { ask }, self, logger: silentLogger, clock });
+  const joiner = new ClusterJoiner({ ...common, raft, remote: { ask, identify }, clock });
   joiner.start(['one:1']);
   const requestsInAll = async (): Promise<number> => {
     for (let i = 0; i < 5; i++) {
@@ -57,5 +65,34 @@ describe('a joining node whose request had no answer', () => {
     const [own, twin] = [statusOf([first]), statusOf([])].map((one) => started(one, listed));
     await promisesSettled();
     expect([own?.joiner.refusal, twin?.joiner.refusal]).toEqual([null, listed.message]);
+  });
+});
+
+describe('a joining node with several addresses', () => {
+  async function askedAmong(...seeds: string[]): Promise<string[]> {
+    const asked: string[] = [];
+    const ask = async (address: string) => {
+      asked.push(address);
+      if (address === 'isolated:1') throw lost;
+      return null;
+    };
+    const [clock, raft] = [new ManualClock(), { status: statusOf([]) }];
+    await new ClusterJoiner({ ...common, raft, remote: { ask, identify }, clock }).join(seeds);
+    return asked;
+  }
+
+  it('asks only members, until one adds it, and waits for nobody else', async () => {
+    const asked = await askedAmong('silent:1', 'dead:1', 'two:1', 'isolated:1', 'one:1', 'three:1');
+    expect(asked).toEqual(['isolated:1', 'one:1']);
+  });
+
+  it('reports the answer of a member rather than the silence of others', async () => {
+    await expect(askedAmong('isolated:1', 'dead:1')).rejects.toBe(lost);
+  });
+
+  it('says what it has found if that is no member', async () => {
+    await expect(askedAmong('dead:1', 'two:1')).rejects.toThrow(
+      'nobody answers; the node at two:1 is in no cluster',
+    );
   });
 });

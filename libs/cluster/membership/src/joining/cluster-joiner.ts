@@ -14,7 +14,11 @@ interface Consensus {
 
 interface ClusterJoinerOptions {
   readonly raft: Consensus;
-  readonly remote: Pick<GrpcRemoteNodes, 'ask'>;
+  readonly remote: Pick<GrpcRemoteNodes, 'ask'> & {
+    identify(address: string): Promise<{ readonly members: readonly unknown[] }>;
+  };
+  /** Finds the addresses behind seeds. */
+  readonly discover: (seeds: readonly string[]) => Promise<readonly string[]>;
   readonly self: MemberAddress;
   readonly logger: Logger;
   readonly clock: Timers;
@@ -59,25 +63,55 @@ export class ClusterJoiner {
   }
 
   /**
-   * Asks the nodes at these addresses in turn until one adds this node.
-   * @throws ClusterError of the last one
+   * Asks the members behind these seeds in turn until one adds this node.
+   * @throws ClusterError of the last one that was asked
    */
-  async join(addresses: readonly string[]): Promise<void> {
-    const { self, remote } = this.#options;
+  async join(seeds: readonly string[]): Promise<void> {
+    const { self, remote, discover } = this.#options;
     if (this.#hasJoined()) {
       throw new ClusterError('already_member', `node ${self.id} is in a cluster already`);
     }
+    if (seeds.length === 0) throw new ClusterError('invalid_request', 'no address was given');
     const { id: nodeId, address } = self;
-    let last: unknown = new ClusterError('invalid_request', 'no address was given');
-    for (const seed of addresses) {
+    let last: unknown = new ClusterError(
+      'unreachable',
+      `no address was found for ${seeds.join(', ')}`,
+    );
+    for await (const member of this.#candidates(await discover(seeds))) {
       try {
-        await remote.ask(seed, { type: 'addMember', nodeId, address, promote: true });
+        await remote.ask(member, { type: 'addMember', nodeId, address, promote: true });
         return;
       } catch (error) {
         last = error;
       }
     }
     throw last;
+  }
+
+  /**
+   * The members among these addresses, in the order in which they answer. A name may also lead to
+   * dead machines, to other new nodes and to this one, which must not delay the join.
+   */
+  async *#candidates(addresses: readonly string[]): AsyncGenerator<string> {
+    if (addresses.length < 2) return yield* addresses;
+    const probe = (address: string) =>
+      this.#options.remote.identify(address).then(
+        ({ members }) => ({
+          address,
+          problem: members.length > 0 ? null : `the node at ${address} is in no cluster`,
+        }),
+        ({ message }: Error) => ({ address, problem: message }),
+      );
+    const probes = new Map(addresses.map((address) => [address, probe(address)]));
+    const problems: string[] = [];
+    while (probes.size > 0) {
+      const { address, problem } = await Promise.race(probes.values());
+      probes.delete(address);
+      if (problem === null) yield address;
+      else problems.push(problem);
+    }
+    if (problems.length < addresses.length) return;
+    throw new ClusterError('unreachable', problems.sort().join('; '));
   }
 
   /** Whether a cluster has taken this node in for good. It may have removed it since. */

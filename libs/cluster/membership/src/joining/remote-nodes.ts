@@ -1,6 +1,7 @@
 import { adminProtoFile, adminServiceName, GrpcRemoteNodes } from '@kiwi/admin-api';
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
+import { discover } from '@kiwi/discovery';
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { basicAuthorization, Certificates, ClusterSecrets, memberProof } from '@kiwi/listener';
@@ -64,8 +65,9 @@ export async function assertNoDataLost(
 ): Promise<void> {
   const { cluster, dataDirectory } = configuration;
   const remote = await remoteNodesBeforeStart(configuration, logger, world);
+  const addresses = await discover(otherAddresses(configuration), world);
   const answers = await Promise.all(
-    otherAddresses(configuration).map((address) => remote.identify(address).catch(() => null)),
+    addresses.map((address) => remote.identify(address).catch(() => null)),
   );
   for (const answer of answers) {
     const held = answer?.members.find(({ nodeId }) => nodeId === cluster.nodeId)?.matchIndex ?? 0;

@@ -86,7 +86,7 @@ describe('a member that no leader contacts', () => {
       transport,
       view,
       lastAddress,
-      seeds: () => seeds,
+      seeds: async () => seeds,
       logger,
     });
   });

@@ -23,7 +23,7 @@ export interface ReturningMemberOptions {
   readonly view: ClusterView;
   readonly lastAddress: LastAddress;
   /** Addresses where other members may be found, in addition to those in the log. */
-  readonly seeds: () => readonly string[];
+  readonly seeds: () => Promise<readonly string[]>;
   readonly logger: Logger;
   readonly clock: Timers;
 }
@@ -92,7 +92,7 @@ export class ReturningMember {
     const { transport, remote, view, seeds } = this.#options;
     const lost = transport.status.peers.filter(({ state }) => state !== 'connected');
     if (lost.length === 0) return;
-    const configured = seeds();
+    const configured = await seeds();
     const announced = lost.flatMap(({ id }) => transport.announcedAddressOf(id) ?? []);
     const probe = async (address: string) => {
       const identity = await remote.identify(address).catch(() => null);
@@ -128,7 +128,7 @@ export class ReturningMember {
   async #findLeader(): Promise<{ address: string; identity: NodeIdentity } | null> {
     const { remote, view, seeds } = this.#options;
     const members = view.members.filter(({ id }) => id !== view.self.id);
-    const addresses = new Set([...members.map(({ address }) => address), ...seeds()]);
+    const addresses = new Set([...members.map(({ address }) => address), ...(await seeds())]);
     const identify = (address: string) => remote.identify(address).catch(() => null);
     const answers = await Promise.all(Array.from(addresses, identify));
     for (const answer of answers) {

@@ -8,6 +8,7 @@ import {
   isDamage,
   RebuiltMark,
 } from '@kiwi/data-directory';
+import { discover } from '@kiwi/discovery';
 import { pause, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
@@ -90,7 +91,7 @@ async function askUntilAgreed(
   const { nodeId } = configuration.cluster;
   const remote = await remoteNodesBeforeStart(configuration, logger, world);
   for (;;) {
-    for (const peer of peers) {
+    for (const peer of await discover(peers, world)) {
       try {
         await remote.ask(peer, { type: 'rebuildMember', nodeId });
         return;

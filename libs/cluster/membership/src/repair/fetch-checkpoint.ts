@@ -3,6 +3,7 @@ import type { CheckpointPiece, GrpcRemoteNodes, PieceRequest } from '@kiwi/admin
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { FetchSpare, SpareCheckpoint, WantedCheckpoint } from '@kiwi/data-directory';
+import { discover } from '@kiwi/discovery';
 import type { Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
@@ -72,7 +73,7 @@ export function fetchBeforeStart(
   return async (spare, wanted, peers) => {
     const remote = await remoteNodesBeforeStart(configuration, logger, world);
     const options = { nodeId: configuration.cluster.nodeId, remote, logger };
-    const addresses = [...peers, ...otherAddresses(configuration)];
+    const addresses = await discover([...peers, ...otherAddresses(configuration)], world);
     const donors = await findDonors(addresses, wanted.clusterId, options);
     return fetchCheckpoint(donors, spare, wanted, options);
   };

@@ -30,6 +30,11 @@ export function memberFindings(view: ClusterView, one: MemberView): readonly Fin
     const advice = 'See "Clocks" in docs/operations.md, and docs/upgrades.md.';
     warn('member_warning', `warns: ${warning}`, 'It works, but not as it should.', advice);
   }
+  for (const { state, description } of one.status?.lookups ?? []) {
+    const why = 'It reaches that host late, only at its last address, or not at all.';
+    const advice = 'Check the name, and the name servers of its machine. See docs/members.md.';
+    warn(`lookup_${state}`, `reports that ${description}.`, why, advice);
+  }
   if (hasSlowDisk(one)) {
     const what = 'has a disk that hangs, or is much slower than those of the others.';
     const why = 'It avoids leading. If another member fails, writes may wait for this disk.';

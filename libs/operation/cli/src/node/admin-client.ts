@@ -3,6 +3,8 @@ import type { IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { messageOf } from '@kiwi/kernel';
+import { dialOptions, systemNames } from '@kiwi/kernel/names';
+import type { NameTrouble } from '@kiwi/kernel/names';
 import { CliError, UnreachableError } from '../cli-error.ts';
 import { targetAt } from './target.ts';
 import type { Target } from './target.ts';
@@ -36,6 +38,7 @@ export interface NodeStatus {
   readonly differences?: readonly Difference[];
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   readonly disk_shortage?: string;
+  readonly lookups?: readonly NameTrouble[];
 }
 
 /** A member whose data differs from the others'. */
@@ -56,6 +59,7 @@ export class AdminClient {
   readonly #target: Target;
   readonly #timeoutMs: number;
 
+  /** The time-out begins when the node's name is resolved. */
   constructor(target: Target, timeoutMs: number) {
     this.#target = target;
     this.#timeoutMs = timeoutMs;
@@ -107,16 +111,20 @@ export class AdminClient {
     }
     const request = origin.startsWith('https:') ? requestHttps : requestHttp;
     const method = body === undefined ? 'GET' : 'POST';
-    const signal = AbortSignal.timeout(this.#timeoutMs);
+    const url = new URL(path, origin);
+    const { host, lookup } = dialOptions(url.hostname.replace(/^\[|\]$/g, ''));
+    let signal: AbortSignal | undefined;
     try {
+      await systemNames.addresses(host);
+      signal = AbortSignal.timeout(this.#timeoutMs);
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        request(new URL(path, origin), { ...tls, method, headers, signal, agent: false }, resolve)
+        request(url, { ...tls, lookup, method, headers, signal, agent: false }, resolve)
           .on('error', reject)
           .end(JSON.stringify(body));
       });
       return { status: response.statusCode ?? 0, text: await textOf(response) };
     } catch (error) {
-      const reason = signal.aborted
+      const reason = signal?.aborted
         ? `no answer within ${this.#timeoutMs / 1000} s`
         : messageOf(error);
       throw new UnreachableError(`No Kiwi node answers at ${origin}: ${reason}`);

@@ -1,5 +1,6 @@
 import type { Disk } from '@kiwi/data-directory';
 import type { Clock, Randomness } from '@kiwi/kernel';
+import type { NameResolver } from '@kiwi/kernel/names';
 import type { GrpcNetwork } from '@kiwi/raft-transport';
 import { dialWith } from '@kiwi/redis-client';
 import type { Dial, Endpoint } from '@kiwi/redis-client';
@@ -33,6 +34,8 @@ export interface Network {
   readonly connect: (target: Endpoint) => ClientSocket;
   /** It carries Raft, the messages between members, and admin calls to other nodes. */
   readonly grpc: GrpcNetwork;
+  /** `connect` and `grpc` find their hosts through it. */
+  readonly names: NameResolver;
 }
 
 export type ListenPlace =

@@ -31,9 +31,10 @@ export class Partitions {
 
   /** @param from the `host:port` at which the other nodes dial this one */
   networkOf(from: string): Network {
-    const { listen, connect, grpc } = this.#network;
+    const { listen, connect, grpc, names } = this.#network;
     return {
       listen,
+      names,
       connect: (target) => {
         const socket = connect(target);
         this.#watchSocket({ from, to: formatAddress(target.host, target.port) }, socket);

@@ -1,12 +1,18 @@
 import { chmod, stat, unlink } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import type { ListenOptions, Socket } from 'node:net';
+import { systemNames } from '@kiwi/kernel/names';
 import { systemGrpc } from '@kiwi/raft-transport';
 import { connectSocket } from '@kiwi/redis-client';
 import type { ListenPlace, Network, OpenPort } from './network.ts';
 
 /** The sockets of this machine. */
-export const realNetwork: Network = { listen, connect: connectSocket, grpc: systemGrpc };
+export const realNetwork: Network = {
+  listen,
+  connect: connectSocket,
+  grpc: systemGrpc,
+  names: systemNames,
+};
 
 async function listen(place: ListenPlace, accept: (socket: Socket) => void): Promise<OpenPort> {
   if (!('path' in place)) return listenAt(place, accept);

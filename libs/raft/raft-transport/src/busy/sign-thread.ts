@@ -3,7 +3,9 @@
 import { connect } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { parentPort, workerData } from 'node:worker_threads';
+import { dialOptions } from '@kiwi/kernel/names';
 import type { SignTarget } from '../network/grpc-network.ts';
+import { splitAddress } from '../network/split-address.ts';
 import type { MemberCertificate } from './busy-signs.ts';
 import { StallWatch } from './stall-watch.ts';
 
@@ -77,10 +79,9 @@ function sendSign({ address, message }: SignTarget): void {
 
 function open(address: string): Connection {
   const { certificate } = order;
-  const session =
-    certificate === null
-      ? connect(`http://${address}`)
-      : connect(`https://${address}`, certificate);
+  const { host, named } = splitAddress(address);
+  const scheme = certificate === null ? 'http' : 'https';
+  const session = connect(`${scheme}://${named}`, { ...certificate, ...dialOptions(host) });
   const connection = { session, unanswered: 0 };
   connections.set(address, connection);
   session.on('error', ignore).on('close', () => connections.delete(address));

@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { status } from '@grpc/grpc-js';
 import type { ChannelCredentials } from '@grpc/grpc-js';
 import type { GrpcStream } from '../network/grpc-network.ts';
+import { splitAddress } from '../network/split-address.ts';
 import { DialedStream } from './dialed-stream.ts';
 import type { DialedStreamOptions } from './dialed-stream.ts';
 import { packetOf, packetType, preface } from './packets.ts';
@@ -67,7 +68,10 @@ export class NegotiatedStream<Message> extends EventEmitter implements GrpcStrea
   /** The credentials make the same TLS connection as for gRPC, or leave it plain. */
   async #secure(plain: Duplex): Promise<void> {
     const { credentials, address, path } = this.#options;
-    const connector = credentials._createSecureConnector({ scheme: 'dns', path: address }, {});
+    const connector = credentials._createSecureConnector(
+      { scheme: 'dns', path: splitAddress(address).named },
+      {},
+    );
     plain.once('close', () => connector.destroy());
     await connector.waitForReady();
     const { socket } = await connector.connect(plain as Socket);

@@ -1,3 +1,4 @@
+import { addressInHost, NameResolver } from '@kiwi/kernel/names';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ListenPlace, Network, OpenPort } from '@kiwi/listener';
 import type { EventLoop } from '../time/event-loop.ts';
@@ -24,6 +25,8 @@ const ownHosts = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 /** The hosts of a run and the TCP connections between them. It opens no real socket. */
 export class SimulatedNetwork {
   readonly links: Links;
+  /** The addresses of names. Any other name fails after ten seconds. */
+  readonly records = new Map<string, readonly string[]>();
   readonly #medium: Medium;
   /** The key is `host:port`. */
   readonly #listeners = new Map<string, Listener>();
@@ -51,6 +54,7 @@ export class SimulatedNetwork {
         if (target.tls !== null) throw new Error('The simulated network has no TLS.');
         return this.#connect(host, loop, target);
       },
+      names: this.#resolverOf(loop),
       grpc: {
         openChannel: (address, _credentials, options = {}) => {
           const target = placeOf(address);
@@ -75,6 +79,14 @@ export class SimulatedNetwork {
   losePower(host: string): void {
     this.links.setPower(host, false);
     for (const end of this.#medium.ends) if (end.local.host === host) end.vanish();
+  }
+
+  #resolverOf(loop: EventLoop): NameResolver {
+    const fail = () => loop.sleep(10_000).then(() => Promise.reject(systemError('EAI_AGAIN')));
+    return new NameResolver(
+      { addresses: async (name) => this.records.get(name) ?? fail(), targets: fail },
+      { now: () => loop.scheduler.now, schedule: (delayMs, task) => loop.after(delayMs, task) },
+    );
   }
 
   #listen(
@@ -119,7 +131,8 @@ export class SimulatedNetwork {
 
   #dial(host: string, loop: EventLoop, target: Place, connected: () => void): TcpEnd {
     const { scheduler, links } = this.#medium;
-    const remote = { host: ownHosts.includes(target.host) ? host : target.host, port: target.port };
+    const address = addressInHost(target.host) ?? this.records.get(target.host)?.[0] ?? target.host;
+    const remote = { host: ownHosts.includes(address) ? host : address, port: target.port };
     const end = new TcpEnd(this.#medium, loop, { host, port: this.#ephemeralPort() }, remote);
     const attempt = (pauseMs: number): void => {
       if (!end.isOpen) return;

@@ -28,7 +28,9 @@ export const cluster = {
   join: list({
     doc:
       'For a new node, instead of cluster.members: the addresses "host:port" of members of a ' +
-      'running cluster. The node asks them to add it. It is a learner until it has caught up. ' +
+      'running cluster. A host may be a name with several addresses. A full SRV name, such as ' +
+      '"_kiwi._tcp.example.com", stands for its targets and needs no port. ' +
+      'The node asks them to add it. It is a learner until it has caught up. ' +
       'At later starts, it knows the cluster from its own data. With an empty list, the node ' +
       'waits until somebody adds it (POST /cluster/join, RAFT.NODE ADD). The members connect to ' +
       'cluster.announce_host (default: server.binding) and to server.raft_port, ' +

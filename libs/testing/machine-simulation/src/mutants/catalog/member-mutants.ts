@@ -81,6 +81,22 @@ export const memberMutants: readonly Mutant[] = [
       'if (membership.members.length > 0) return true;\n    const id = String(this.#options.self.id);',
   },
   {
+    name: 'members-name-is-one-machine',
+    mistake: 'A new node asks only the first machine behind a name, which may be itself.',
+    scenario: members.joinByName,
+    file: 'libs/cluster/discovery/src/discover.ts',
+    find: 'if (families.size === addresses.length) return [seed];',
+    replace: 'return [seed];',
+  },
+  {
+    name: 'members-discovery-waits-for-all',
+    mistake: 'A name that fails slowly delays the search for the other members.',
+    scenario: members.joinByName,
+    file: 'libs/cluster/discovery/src/discover.ts',
+    find: 'await Promise.any(lookups)',
+    replace: 'await Promise.allSettled(lookups)',
+  },
+  {
     name: 'members-first-addresses-forgotten',
     mistake: 'A member that does not know the cluster id cannot move with the others.',
     scenario: members.strangerMoves,

@@ -166,6 +166,19 @@ export const additionIsLost: Scenario = {
   },
 };
 
+/** A new machine joins through a name that also leads to itself and to a machine that is gone. */
+export const joinByName: Scenario = {
+  async story(stage, { follower }) {
+    const machine = stage.cluster.add({ 'cluster-join': 'unknown:7379,members:7379' });
+    stage.network.records.set('members', [machine.host, '10.9.9.9', follower.machine.host]);
+    machine.start();
+    await stage.scheduler.sleep(2_000);
+    const members = stage.cluster.leaderOf(0)?.server?.components.raft.membership.members;
+    assert.equal(members?.length, 4, 'the new machine is no member after two seconds');
+    await new Operator(stage).settle();
+  },
+};
+
 /** A member that was cut off before the cluster had its id follows the move of the others late. */
 export const strangerMoves: Scenario = {
   beforeStart(stage) {

@@ -141,7 +141,10 @@ export class RaftCore {
     // With a shorter time-out, one late heartbeat would bring it within the next interval.
     if (config.electionTimeoutMinMs < idleIntervalMs(config) + 2 * config.heartbeatIntervalMs)
       return false;
-    if (role === 'leader') return this.#heartbeats.isIdle && !this.#transfer.underWay;
+    if (role === 'leader') {
+      const isChanging = this.#transfer.underWay || this.#reconfiguration.isCheckingLearner;
+      return !isChanging && this.#heartbeats.isIdle;
+    }
     return this.#election.isIdle && this.#forwardedReads.isIdle;
   }
 

@@ -36,6 +36,12 @@ export class Reconfiguration {
     this.#proposals = proposals;
   }
 
+  /** Whether a learner must answer in each heartbeat interval now, to be promoted. */
+  get isCheckingLearner(): boolean {
+    const { members } = this.#state.membership;
+    return members.some(({ id, promote }) => promote === true && (this.#caughtUp.get(id) ?? 0) > 0);
+  }
+
   /**
    * Whether this leader is not a voter in the configuration in force, and only waits until that is
    * committed.

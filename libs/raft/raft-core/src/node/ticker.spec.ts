@@ -55,6 +55,16 @@ describe('an idle node', () => {
     expect(await count()).toEqual({ timers: 3 * 100, heartbeats: 2 * 10 });
   });
 
+  it('promotes a learner that catches up long after its addition', async () => {
+    const { cluster, clock, leader } = await idleCluster();
+    cluster.network.isolate('c');
+    await cluster.wait(leader.changeMembership({ rebuild: ['c'] }));
+    await clock.advance(5_000);
+    cluster.network.heal();
+    await clock.advance(5_000);
+    expect(leader.membership.members.map(({ role }) => role)).toEqual(['voter', 'voter', 'voter']);
+  });
+
   it('has its lease just before the next heartbeat, and loses it in time', async () => {
     const leaseReads = { maxClockDrift: 0.05 };
     const { cluster, clock, leader, heardAt } = await idleCluster({ leaseReads });

@@ -50,6 +50,10 @@ export async function abandonUpload(stage: Stage, machine: Machine): Promise<boo
   for (const end = scheduler.now + beginsWithinMs; scheduler.now < end && !hasBegun();) {
     await scheduler.sleep(5);
   }
+  // The kernel of a killed process would still deliver the rest.
+  for (const end of network.openEnds) {
+    if (affects(end.remote.host, end.local.host)) end.fail('ECONNRESET');
+  }
   machine.kill();
   heal();
   client.close();

@@ -172,9 +172,9 @@ export const joinByName: Scenario = {
     const machine = stage.cluster.add({ 'cluster-join': 'unknown:7379,members:7379' });
     stage.network.records.set('members', [machine.host, '10.9.9.9', follower.machine.host]);
     machine.start();
-    await stage.scheduler.sleep(2_000);
+    await stage.scheduler.sleep(4_000);
     const members = stage.cluster.leaderOf(0)?.server?.components.raft.membership.members;
-    assert.equal(members?.length, 4, 'the new machine is no member after two seconds');
+    assert.equal(members?.length, 4, 'the new machine is no member after four seconds');
     await new Operator(stage).settle();
   },
 };

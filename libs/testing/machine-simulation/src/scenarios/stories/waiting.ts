@@ -32,11 +32,15 @@ export const deadWorker: Scenario = {
 export const workerReturns: Scenario = {
   async story(stage, { leader, follower }) {
     const [producer, next] = [await clientAt(stage, leader), await clientAt(stage, leader)];
-    void (await clientAt(stage, follower)).send(['BRPOP', 'jobs', '20']);
+    const worker = await clientAt(stage, follower);
+    // A node that finds the wait in its own log would end it with an empty batch.
+    const heal = cut(stage, all, follower);
+    void worker.send(['BRPOP', 'jobs', '20']);
     await stage.scheduler.sleep(300);
     const pop = next.send(['BRPOP', 'jobs', '20']);
     await stage.scheduler.sleep(300);
     follower.machine.kill();
+    heal();
     await expectReply(producer, 'LPUSH jobs job', 1);
     // The node finds no leader before its worker is back, so that pop is in its first batch.
     const mend = delay(stage, all, follower, 150);

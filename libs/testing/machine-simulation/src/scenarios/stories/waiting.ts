@@ -33,6 +33,7 @@ export const workerReturns: Scenario = {
   async story(stage, { leader, follower }) {
     const [producer, next] = [await clientAt(stage, leader), await clientAt(stage, leader)];
     const worker = await clientAt(stage, follower);
+    await expectReply(worker, 'LLEN jobs', 0);
     // A node that finds the wait in its own log would end it with an empty batch.
     const heal = cut(stage, all, follower);
     void worker.send(['BRPOP', 'jobs', '20']);

@@ -93,6 +93,8 @@ export const eventDescriptions = {
       'The last write of the log is incomplete, as after a power failure. It was never acknowledged.',
     log_engine_kept:
       '`cluster.log_engine` differs from the engine of the existing directory. The directory keeps its own.',
+    directory_lock_weak:
+      'The system cannot lock the directory, or the binary of the package `koffi` is missing. Only the lock of LevelDB protects it, so the program must not open or copy it while the node runs.',
     log_compacted: 'The log was shortened after a checkpoint.',
     log_prefix_removed: 'LevelDB has removed old entries.',
     log_removal_resumed: 'An interrupted removal of old log continues.',

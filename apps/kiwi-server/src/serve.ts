@@ -1,5 +1,6 @@
 import type { ServeRequest } from '@kiwi/cli';
 import type { Configuration } from '@kiwi/cluster-config';
+import { lockData, realDisk } from '@kiwi/data-directory';
 import { ConfigError } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
@@ -15,6 +16,8 @@ export async function serve(request: ServeRequest, onServing: () => void): Promi
   process.umask(0o077);
   hidePassword(configuration);
   const logger = createLogger(configuration.log);
+  // The lock ends with the process.
+  await lockData(configuration, realDisk, logger);
   const supervisor =
     configuration.cluster.shards > 1 ? await Supervisor.open(configuration, logger) : null;
   onHangUp(() => void reloadLogSettings(logger, supervisor, request));

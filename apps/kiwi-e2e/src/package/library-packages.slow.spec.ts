@@ -25,6 +25,7 @@ const ofOthers = [
   '@grpc/reflection',
   'cborg',
   'grpc-health-check',
+  'koffi',
   'level',
   'msgpackr',
   'wasmoon-lua5.1',

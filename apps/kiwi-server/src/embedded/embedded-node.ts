@@ -1,5 +1,6 @@
 import type { Configuration } from '@kiwi/cluster-config';
-import { checkShardCount } from '@kiwi/data-directory';
+import { checkShardCount, lockData } from '@kiwi/data-directory';
+import type { DirectoryLock } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
 import type { World } from '../assembly/world.ts';
@@ -17,6 +18,7 @@ export class EmbeddedNode {
   readonly #logger: Logger;
   readonly #world: World;
   #server: KiwiServer | null = null;
+  #lock: DirectoryLock | null = null;
   #last: Promise<unknown> = Promise.resolve();
   #closed: Promise<void> | null = null;
   #fault: unknown = null;
@@ -42,6 +44,7 @@ export class EmbeddedNode {
   restart(): Promise<void> {
     return this.#inTurn(async () => {
       await this.#take()?.stop('restart');
+      this.#lock ??= await lockData(this.configuration, this.#world.disk, this.#logger);
       await checkShardCount(this.configuration, this.#world.disk);
       const server = await KiwiServer.start(this.configuration, this.#logger, this.#world);
       this.#server = server;
@@ -95,9 +98,15 @@ export class EmbeddedNode {
     return server;
   }
 
+  #unlockIfDown(): void {
+    if (this.#server !== null) return;
+    this.#lock?.release();
+    this.#lock = null;
+  }
+
   async #inTurn(operation: () => Promise<void>): Promise<void> {
     this.assertOpen();
-    const done = this.#last.then(operation);
+    const done = this.#last.then(operation).finally(() => this.#unlockIfDown());
     this.#last = done.catch(() => undefined);
     await done;
   }

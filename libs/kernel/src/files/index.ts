@@ -1,4 +1,5 @@
 export type { CachedFile, Geometry, Survival } from './cached-file.ts';
+export { completeFileHandles } from './file-handles.ts';
 export { FileTree, systemError } from './file-tree.ts';
 export type { Folder } from './file-tree.ts';
 export { MemoryFileSystem, partsOf } from './memory-file-system.ts';

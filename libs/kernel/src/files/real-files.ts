@@ -1,6 +1,7 @@
 import { mkdir, open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { completeFileHandles } from './file-handles.ts';
 
 /** Closes the file after its use, however that ends. */
 export async function withFile<T>(
@@ -16,12 +17,14 @@ export async function withFile<T>(
 }
 
 /** Makes created, renamed and removed names in the directory durable. */
-export function syncDirectory(directory: string): Promise<void> {
+export async function syncDirectory(directory: string): Promise<void> {
+  await completeFileHandles();
   return withFile(open(directory, 'r'), (file) => file.sync());
 }
 
 /** Creates the directory and its parents durably. An existing one is left as it is. */
 export async function createDirectory(directory: string): Promise<void> {
+  await completeFileHandles();
   const first = await mkdir(directory, { recursive: true });
   if (first === undefined) return;
   const firstBytes = resolve(first).length;

@@ -18,6 +18,8 @@ export { Founding } from './files/founding.ts';
 export type { Served } from './files/defaults-by-release.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';
 export { IncarnationRepair } from './repair/incarnation-repair.ts';
+export { lockData } from './lock-data.ts';
+export type { DirectoryLock } from '@kiwi/log-storage';
 export { openData } from './open-data.ts';
 export type { NodeData } from './open-data.ts';
 export { RebuiltMark } from './rebuilding/rebuilding.ts';

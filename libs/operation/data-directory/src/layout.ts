@@ -1,6 +1,6 @@
 /** The names of everything in a data directory. */
 export const dataFiles = {
-  /** A folder with the Raft log. Its lock keeps other processes out of the whole directory. */
+  /** A folder with the Raft log. */
   log: 'log',
   /** A folder with the newest checkpoint. */
   checkpoint: 'checkpoint',

@@ -8,6 +8,8 @@ export type {
   LogOperation,
   RecordDatabase,
 } from './database/log-database.ts';
+export { lockDirectory } from './database/directory-lock.ts';
+export type { DirectoryLock } from './database/directory-lock.ts';
 export { NodeIdentityStore } from './database/node-identity-store.ts';
 export type { DirectoryClaim } from './database/node-identity-store.ts';
 export type { WholeFiles } from './database/log-mark.ts';

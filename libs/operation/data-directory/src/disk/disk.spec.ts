@@ -8,7 +8,7 @@ import { SeededRandom } from '@kiwi/kernel/testing';
 import { exists, readText } from './disk.ts';
 import type { Disk } from './disk.ts';
 import { memoryDisk } from './memory-disk.ts';
-import { realDisk } from './real-disk.ts';
+import { realDisk, spaceOf } from './real-disk.ts';
 
 let root: string;
 const at = (...names: string[]) => join(root, ...names);
@@ -109,13 +109,22 @@ describe('the real disk', () => {
     expect((await stat(at('own'))).mode & 0o777).toBe(0o600);
   });
 
-  it('reports the same share of used space as df', () => {
-    const line = execFileSync('df', ['-P', '/'], { encoding: 'utf8' }).trim().split('\n')[1] ?? '';
-    const share = Number(/(\d+)%/.exec(line)?.[1]);
+  // On APFS, df counts as used only what one volume of the container holds.
+  it('reports the same free space as df', () => {
+    const output = execFileSync('df', ['-Pk', '/'], { encoding: 'utf8' });
+    const freeBytes = 1024 * Number(/(\d+) +\d+%/.exec(output)?.[1]);
     const { bytes, usedBytes } = realDisk.space('/') ?? { bytes: 0, usedBytes: 0 };
-    // df rounds up, and other processes write meanwhile.
-    expect(Math.abs((100 * usedBytes) / bytes - share)).toBeLessThanOrEqual(2);
+    // Other processes write meanwhile.
+    expect(Math.abs(bytes - usedBytes - freeBytes) / bytes).toBeLessThanOrEqual(0.01);
   });
+
+  it.each([{ bsize: 4096 }, { bsize: 1024 * 1024, frsize: 4096 }])(
+    'counts the blocks of a volume with %j, except those reserved for the system',
+    (sizes) => {
+      const space = spaceOf({ blocks: 100, bfree: 30, bavail: 25, ...sizes });
+      expect(space).toEqual({ bytes: 95 * 4096, usedBytes: 70 * 4096 });
+    },
+  );
 
   it('does not know the space of a directory that is missing', () => {
     expect(realDisk.space('/no/such/directory')).toBeNull();

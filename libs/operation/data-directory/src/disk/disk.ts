@@ -1,7 +1,7 @@
 import type { FileSystem } from '@kiwi/checkpoint-storage';
 import type { Clock, Logger, ScratchFile } from '@kiwi/kernel';
 import type { FileContent } from '@kiwi/kernel/files';
-import type { LogEngine, NodeIdentityStore } from '@kiwi/log-storage';
+import type { DirectoryLock, LogEngine, NodeIdentityStore } from '@kiwi/log-storage';
 import type { LogStorage } from '@kiwi/raft-core';
 
 /**
@@ -28,6 +28,8 @@ export interface Disk extends FileSystem {
   bytesIn(directory: string): Promise<number>;
   /** The space of the volume that holds the directory, or null if it is not known. */
   space(directory: string): DiskSpace | null;
+  /** Creates a directory if necessary, and locks it. A disk that nobody shares needs no lock. */
+  lock?(directory: string, logger: Logger): Promise<DirectoryLock>;
   /** The log in a directory, not yet opened. While it is open, nobody else can open it. */
   logStorage(options: LogOptions): Promise<NodeLog>;
 }

@@ -10,13 +10,19 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
+import type { StatsFs } from 'node:fs';
 import { chmod, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { nodeFileSystem } from '@kiwi/checkpoint-storage';
 import type { ScratchFile } from '@kiwi/kernel';
 import { partsOf, syncDirectory, withFile } from '@kiwi/kernel/files';
 import type { FileContent } from '@kiwi/kernel/files';
-import { LevelLogStorage, SegmentLogStorage, storedLogEngine } from '@kiwi/log-storage';
+import {
+  LevelLogStorage,
+  lockDirectory,
+  SegmentLogStorage,
+  storedLogEngine,
+} from '@kiwi/log-storage';
 import type { Disk, DiskSpace, LogOptions, NodeLog, ReplaceOptions } from './disk.ts';
 
 /** Files contain data and password hashes. */
@@ -38,6 +44,7 @@ export const realDisk: Disk = {
   makePrivate,
   bytesIn,
   space,
+  lock: lockDirectory,
   logStorage,
 };
 
@@ -126,12 +133,22 @@ async function bytesIn(directory: string): Promise<number> {
 
 function space(directory: string): DiskSpace | null {
   try {
-    const { bavail, bfree, blocks, bsize } = statfsSync(directory);
-    const usedBytes = (blocks - bfree) * bsize;
-    return { bytes: usedBytes + bavail * bsize, usedBytes };
+    return spaceOf(statfsSync(directory));
   } catch {
     return null;
   }
+}
+
+/**
+ * Linux counts blocks of `frsize`, which only newer releases of Node.js report. `bsize` is the same
+ * on most volumes, but 256 times as much on a folder that Docker Desktop shares.
+ */
+export function spaceOf(
+  volume: Pick<StatsFs, 'bavail' | 'bfree' | 'blocks' | 'bsize'> & { readonly frsize?: number },
+): DiskSpace {
+  const blockBytes = volume.frsize || volume.bsize;
+  const usedBytes = (volume.blocks - volume.bfree) * blockBytes;
+  return { bytes: usedBytes + volume.bavail * blockBytes, usedBytes };
 }
 
 async function logStorage(wanted: LogOptions): Promise<NodeLog> {

@@ -1,7 +1,10 @@
 import { stat } from 'node:fs/promises';
-import { KiwiError } from '@kiwi/kernel';
+import { createRequire } from 'node:module';
+import { KiwiError, messageOf, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { Level } from 'level';
+import { syncDirectory } from '@kiwi/kernel/files';
+import type { Level } from 'level';
+import { lockDirectory, replaceLevelLock } from './directory-lock.ts';
 import { checkFiles } from './files/check-files.ts';
 import { openError } from './storage-errors.ts';
 
@@ -21,12 +24,27 @@ export interface LogDatabaseTuning {
 
 const mebibyte = 1024 * 1024;
 
+/** LevelDB is native code that some platforms lack, so only a log on disk loads it. */
+function loadLevel(): typeof Level {
+  try {
+    return (createRequire(import.meta.url)('level') as { Level: typeof Level }).Level;
+  } catch (cause) {
+    throw new StorageError(
+      'KIWI_PLATFORM_UNSUPPORTED',
+      'A data directory needs LevelDB, which cannot be loaded here. Use another system, such as ' +
+        'Debian, or install a compiler and run "npm rebuild classic-level". ' +
+        `The reason: ${messageOf(cause).split('\n')[0]}`,
+      { cause },
+    );
+  }
+}
+
 /**
  * Creates the database object for a directory. It starts to open at once; await `open` for the
  * result.
  */
 export function createLogDatabase(directory: string, tuning: LogDatabaseTuning = {}): LogDatabase {
-  return new Level<Buffer, Buffer>(directory, {
+  return new (loadLevel())<Buffer, Buffer>(directory, {
     keyEncoding: 'buffer',
     valueEncoding: 'buffer',
     compression: tuning.compression ?? false,
@@ -43,7 +61,7 @@ export function createLogDatabase(directory: string, tuning: LogDatabaseTuning =
  */
 async function assertUnlocked(directory: string): Promise<void> {
   if (!(await isDirectory(directory))) return;
-  const probe = new Level(directory, { createIfMissing: false, errorIfExists: true });
+  const probe = new (loadLevel())(directory, { createIfMissing: false, errorIfExists: true });
   try {
     await probe.open();
   } catch (error) {
@@ -107,7 +125,7 @@ export interface RecordDatabase {
 
 /**
  * Opens or creates the database in `directory` after checking its files. LevelDB itself would
- * continue with the readable part and delete the rest.
+ * continue with the readable part and delete the rest. The directory is locked until it closes.
  *
  * @throws StorageError `KIWI_STORAGE_LOCKED`, `KIWI_LOG_CORRUPT`, `KIWI_STORAGE_OPEN_FAILED`
  */
@@ -116,15 +134,39 @@ export async function openDatabase(
   logger: Logger,
   tuning?: LogDatabaseTuning,
 ): Promise<LogDatabase> {
+  const locks = [await lockDirectory(directory, logger)];
+  const unlock = (): void => locks.forEach((lock) => lock.release());
+  let database: LogDatabase | undefined;
   try {
     await assertUnlocked(directory);
     for (const end of await checkFiles(directory)) {
       logger.warn('log_torn_end_dropped', { directory, ...end });
     }
-    const database = createLogDatabase(directory, tuning);
+    database = createLogDatabase(directory, tuning);
     await database.open();
+    locks.unshift(replaceLevelLock(directory, logger));
+    // Apple's `fsync`, which LevelDB calls, leaves the data in the cache of the drive. Node.js
+    // syncs with `F_FULLFSYNC`, which empties that cache.
+    if (process.platform === 'darwin')
+      await flushAfterSyncs(database, () => syncDirectory(directory));
+    database.once('closed', unlock);
     return database;
   } catch (error) {
+    await database?.close().catch(() => undefined);
+    unlock();
     throw error instanceof KiwiError ? error : openError(directory, error);
   }
+}
+
+/** Flushes what the database has recovered, and lets each synced batch wait for a further flush. */
+export async function flushAfterSyncs(
+  database: Pick<RecordDatabase, 'batch'>,
+  flush: () => Promise<void>,
+): Promise<void> {
+  const write = database.batch.bind(database);
+  database.batch = async (operations, options) => {
+    await write(operations, options);
+    if (options.sync) await flush();
+  };
+  await flush();
 }

@@ -4,18 +4,20 @@ import type { LogIndex } from '@kiwi/raft-core';
 /** `KIWI_STORAGE_LOCKED` when the directory is in use, otherwise `KIWI_STORAGE_OPEN_FAILED`. */
 export function openError(directory: string, cause: unknown): StorageError {
   const reason = reasonOf(cause);
-  if (reason.code === 'LEVEL_LOCKED') {
-    return new StorageError(
-      'KIWI_STORAGE_LOCKED',
-      `The directory ${directory} is open in another process (or a second time in this one). ` +
-        'Each Kiwi node needs its own directory: stop the other node, or choose another data_dir.',
-      { cause, details: { directory } },
-    );
-  }
+  if (reason.code === 'LEVEL_LOCKED') return lockedError(directory, cause);
   if (reason.code === 'LEVEL_CORRUPTION') return damagedError(directory, reason.message, cause);
   return new StorageError(
     'KIWI_STORAGE_OPEN_FAILED',
     `The directory ${directory} could not be opened: ${reason.message}`,
+    { cause, details: { directory } },
+  );
+}
+
+export function lockedError(directory: string, cause?: unknown): StorageError {
+  return new StorageError(
+    'KIWI_STORAGE_LOCKED',
+    `The directory ${directory} is open in another process (or a second time in this one). ` +
+      'Each Kiwi node needs its own directory: stop the other node, or choose another data_dir.',
     { cause, details: { directory } },
   );
 }

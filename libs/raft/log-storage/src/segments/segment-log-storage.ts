@@ -79,8 +79,8 @@ interface Opened {
 /**
  * The log and the hard state in files of their own, which are written sequentially and then reused.
  * A `write` costs one system call and one `fdatasync` of blocks that are already allocated. A small
- * LevelDB database in the same directory stores the node's identity, and its lock keeps other
- * processes out.
+ * LevelDB database in the same directory stores the node's identity. While the storage is open,
+ * nobody else can open the directory.
  *
  * @example
  * const storage = new SegmentLogStorage({ directory: './kiwi-data/node-1/log' });
@@ -323,9 +323,12 @@ export class SegmentLogStorage implements LogStorage {
     await this.#maintenance.catch(() => undefined);
     this.#opened = null;
     await this.#noteThatItIsWhole(opened);
-    await opened.pool.close();
-    await opened.writer.close();
-    await opened.records.close();
+    try {
+      await opened.pool.close();
+      await opened.writer.close();
+    } finally {
+      await opened.records.close();
+    }
   }
 
   async #noteThatItIsWhole({ writer, replay }: Opened): Promise<void> {

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { serverProgram, startChild } from './child-process.ts';
 import type { RunningProgram } from './child-process.ts';
@@ -137,8 +138,11 @@ export class KiwiProcess {
 
   #shardPids(): number[] {
     if (this.ports.length === 1 || !this.running) return [];
-    const children = readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8');
-    return children.split(' ').filter(Boolean).map(Number);
+    const children =
+      process.platform === 'linux'
+        ? readFileSync(`/proc/${this.pid}/task/${this.pid}/children`, 'utf8')
+        : spawnSync('pgrep', ['-P', String(this.pid)], { encoding: 'utf8' }).stdout;
+    return children.split(/\s/).filter(Boolean).map(Number);
   }
 
   /** Closes the reading end of the process's output, so that its next line breaks the pipe. */

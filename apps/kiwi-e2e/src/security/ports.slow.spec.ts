@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { needs } from '@kiwi/test-needs';
+import { needs, needsSystem } from '@kiwi/test-needs';
 import { freePorts } from '../harness/free-ports.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { runProgram } from '../harness/child-process.ts';
@@ -7,8 +7,9 @@ import { waitUntil } from '../harness/wait-until.ts';
 
 const withGrpcurl = needs(it, 'grpcurl');
 const withRedisCli = needs(it, 'redis-cli');
+const withSecondAddress = needsSystem(describe, 'the address 127.0.0.2');
 
-describe('a node with a port for each protocol', () => {
+withSecondAddress('a node with a port for each protocol', () => {
   let cluster: KiwiCluster;
   let [raftPort, adminPort] = [0, 0];
   beforeAll(async () => {

@@ -1,3 +1,4 @@
 export { needs, needsThat } from './needs.ts';
+export { needsSystem } from './system-needs.ts';
 export { findProgram, programs } from './programs.ts';
 export type { Program } from './programs.ts';

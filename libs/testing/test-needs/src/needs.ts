@@ -3,7 +3,7 @@ import { findProgram } from './programs.ts';
 import type { Program } from './programs.ts';
 
 /** Jest's `describe` or `it`. */
-interface Skippable {
+export interface Skippable {
   readonly skip: unknown;
 }
 

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from '@jest/globals';
+import { needsSystem } from '@kiwi/test-needs';
 import { completionScript } from './completion-script.ts';
 
 const commands = [
@@ -8,7 +9,7 @@ const commands = [
   { name: 'completion', summary: 'Prints a script.', words: ['--help', 'bash', 'zsh'] },
 ];
 
-it.each([
+needsSystem(it, 'bash').each([
   [
     ['kiwi', 's'],
     ['serve', 'status'],

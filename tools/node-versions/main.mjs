@@ -3,9 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 
-/**
- * The newest release of each line. `engines` in package.json contains the oldest one that works.
- */
+/** The newest release of each line. `npm run test:platforms` tries the oldest ones in `engines`. */
 const versions = ['20.20.2', '22.24.0', '24.24.0', '26.15.0'];
 
 /**

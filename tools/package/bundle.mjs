@@ -1,13 +1,12 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { root } from './workspace.mjs';
+import { root, rootManifest } from './workspace.mjs';
 
 export const server = join(root, 'apps/kiwi-server/dist');
 const embedded = join(server, 'embedded');
-const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
-export const otherProjects = Object.keys(manifest.dependencies);
+export const otherProjects = Object.keys(rootManifest.dependencies);
 
 /** A node starts these threads from files beside its code. */
 export const threads = {
@@ -22,7 +21,7 @@ const inlineVersions = {
     bundler.onLoad({ filter: /[/\\]dist[/\\](.*[/\\])?(own-)?release\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8').replace(
         /createRequire\(import\.meta\.url\)\('[./]*package\.json'\)/,
-        JSON.stringify({ version: manifest.version }),
+        JSON.stringify({ version: rootManifest.version }),
       ),
     }));
   },
@@ -81,9 +80,5 @@ export async function bundleServer(folder) {
     outdir: folder,
     splitting: true,
   });
-  // The bundler keeps the first line of the program, but drops those that the shell must run.
-  const [launcher] = /^#!.*\n(?:\/\/usr.*\n)+/.exec(readFileSync(join(server, 'main.js'), 'utf8'));
-  const program = join(folder, 'kiwi.js');
-  writeFileSync(program, launcher + readFileSync(program, 'utf8').replace(/^#!.*\n/, ''));
   return Object.keys(metafile.inputs);
 }

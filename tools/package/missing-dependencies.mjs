@@ -1,14 +1,12 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { isOwn, withDependencies } from './libraries.mjs';
-import { manifestOf, root } from './workspace.mjs';
+import { manifestOf, rootManifest } from './workspace.mjs';
 
 /**
  * What a project of this repository needs from others, itself and through its libraries, and what
  * the package.json at the root does not list with the same version.
  */
 export function missingDependencies(project) {
-  const listed = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).dependencies;
+  const listed = rootManifest.dependencies;
   const missing = withDependencies([project])
     .flatMap((name) => Object.entries(manifestOf(name).dependencies ?? {}))
     .filter(([dependency, version]) => !isOwn(dependency) && listed[dependency] !== version)

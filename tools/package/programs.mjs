@@ -1,17 +1,25 @@
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { root } from './workspace.mjs';
 
 /** Compiles projects and what they refer to. It does almost nothing when they are up to date. */
 export function compile(configs) {
-  run(join(root, 'node_modules', '.bin', 'tsc'), ['--build', ...configs]);
+  const tsc = join(root, 'node_modules/@typescript/native/bin/tsc');
+  run(process.execPath, [tsc, '--build', ...configs]);
 }
 
 /** Returns the paths of the tarballs. */
 export function npmPack(packageFolders, destination) {
   const flags = ['--loglevel=error', '--pack-destination', destination];
-  const lines = run('npm', ['pack', ...flags, ...packageFolders]).split('\n');
+  const lines = npm(['pack', ...flags, ...packageFolders]).split(/\r?\n/);
   return lines.filter((line) => line.endsWith('.tgz')).map((name) => join(destination, name));
+}
+
+/** On Windows, the command `npm` is a batch file, which only a shell can start. */
+function npm(args) {
+  if (process.platform !== 'win32') return run('npm', args);
+  const besideNode = join(dirname(process.execPath), 'node_modules/npm/bin/npm-cli.js');
+  return run(process.execPath, [process.env.npm_execpath ?? besideNode, ...args]);
 }
 
 function run(program, args) {

@@ -1,5 +1,5 @@
 import { isOwn } from './libraries.mjs';
-import { manifestOf } from './workspace.mjs';
+import { manifestOf, rootManifest } from './workspace.mjs';
 
 /**
  * The package.json for the tarball: that of the workspace without entries that are only valid
@@ -14,7 +14,7 @@ export function publishedManifest(manifest) {
   const own = Object.fromEntries(needed.filter(([dependency]) => isOwn(dependency)));
   return {
     ...{ name, version, description, type, license },
-    engines: { node: '>=20.19' },
+    engines: rootManifest.engines,
     sideEffects: false,
     exports: mapValues(manifest.exports, publishedTarget),
     files: manifest.files,

@@ -10,16 +10,21 @@ import { root } from './workspace.mjs';
 /** Packages with native code that other packages bring along, and who brings them. */
 const importers = { 'classic-level': 'level', 'msgpackr-extract': 'msgpackr' };
 
-/** The script evaluates to a function. `packageFolder` follows a chain of dependencies. */
+/**
+ * The script evaluates to a function. `packageFolder` follows a chain of dependencies. It begins at
+ * each main file, because Yarn has no `node_modules`, and not every package exports its manifest.
+ */
 const opening = `(function (exports, require, module, __filename, __dirname) {
 "use strict";
 const scriptUrl = require('node:url').pathToFileURL(__filename).href;
 const packageFolder = (...names) => names.reduce((from, name) => {
-  const { existsSync, realpathSync } = require('node:fs');
-  const folders = require('node:module').createRequire(from + '/').resolve.paths(name);
-  const found = folders.map((folder) => folder + '/' + name).find(existsSync);
-  if (found === undefined) throw new Error('The package ' + name + ' is not installed.');
-  return realpathSync.native(found);
+  const { existsSync, readFileSync } = require('node:fs');
+  const { dirname } = require('node:path');
+  const isOwn = (file) => existsSync(file) && JSON.parse(readFileSync(file, 'utf8')).name === name;
+  let folder = require('node:module').createRequire(from + '/package.json').resolve(name);
+  do folder = dirname(folder);
+  while (!isOwn(folder + '/package.json') && folder !== dirname(folder));
+  return folder;
 }, __dirname);`;
 
 /** Packages find their protos and native code where they are installed. */
@@ -73,7 +78,8 @@ export async function buildScript(folder, inputs = []) {
     ...commonOptions,
     entryPoints: [join(server, 'cli.js')],
     format: 'cjs',
-    external: [],
+    // It finds its native code in packages that only it may load.
+    external: ['koffi'],
     define: { 'import.meta.url': 'scriptUrl' },
     // A script from a code cache cannot use `import()`.
     supported: { 'dynamic-import': false },

@@ -1,4 +1,5 @@
 import { runCommand } from '@kiwi/cli';
+import { completeFileHandles } from '@kiwi/kernel/files';
 import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
 import { stopSignal } from './signals.ts';
 
@@ -15,6 +16,7 @@ export async function runCli(
   const { env, stdout, stderr } = process;
   // Without a listener, a closed pipe would end the process: `kiwi --help | head -1`.
   for (const stream of [stdout, stderr]) stream.on('error', () => undefined);
+  await completeFileHandles();
   let isNode = false;
   const exitCode = await runCommand(argv, {
     env,

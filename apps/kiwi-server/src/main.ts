@@ -1,8 +1,4 @@
-#!/bin/sh
-//usr/bin/env true; export GLIBC_TUNABLES="${GLIBC_TUNABLES-glibc.malloc.hugetlb=1}"
-//usr/bin/env true; exec node --max-semi-space-size=8 "$0" "$@"
-// The shell runs the lines above, and Node.js skips them. They tune the process as
-// `replaceEngineFlags` does, also where Node.js cannot replace its own process.
+#!/usr/bin/env node
 import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
 import type * as Cli from './cli.ts';
 import { isCurrent, loadScript } from './load-script.ts';

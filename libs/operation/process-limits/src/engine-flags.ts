@@ -1,17 +1,19 @@
 import { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
+import { replaceProcess } from './replace-process.ts';
 
 const mebibyte = 1024 * 1024;
 /** The rest of the memory is for small keys and values, which are stored outside the heap. */
 const heapShare = 0.5;
 
-type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
-
 /**
  * V8 flags suitable for a database. By default, V8 limits its heap to 4 GiB whatever the machine
  * has.
  */
-export function engineFlags(memoryBytes: number): readonly string[] {
-  const heapMebibytes = Math.floor((memoryBytes * heapShare) / mebibyte);
+export function engineFlags(
+  memoryBytes: number,
+  heapBytes: number | null = null,
+): readonly string[] {
+  const heapMebibytes = Math.floor((heapBytes ?? memoryBytes * heapShare) / mebibyte);
   // A small young generation stays in the processor's caches.
   return [`--max-old-space-size=${heapMebibytes}`, '--max-semi-space-size=8'];
 }
@@ -21,17 +23,21 @@ export const engineEnvironment = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 
 /**
  * Starts Node.js again with {@link engineFlags} in the same process, because the flags only take
- * effect at the start. Does nothing if the heap size was already chosen, or if this Node.js does
- * not support it (before 22.15, and on Windows).
+ * effect at the start. A heap size from `NODE_OPTIONS` stays. It does nothing if the command line
+ * of Node.js has a heap size, as it has the second time.
  */
 export function replaceEngineFlags(): void {
-  const { execve } = process as { execve?: Execve };
+  if (process.platform === 'win32' || 'bun' in process.versions || 'deno' in process.versions)
+    return;
   // With a parent process, the channel to it would be lost.
-  if (configuredHeapBytes() !== null || execve === undefined || process.channel) return;
-  const flags = [...process.execArgv, ...engineFlags(availableMemoryBytes())];
+  if (configuredHeapBytes(process.execArgv, '') !== null || process.channel) return;
+  const flags = [
+    ...process.execArgv,
+    ...engineFlags(availableMemoryBytes(), configuredHeapBytes()),
+  ];
   const env = { ...engineEnvironment, ...process.env };
   try {
-    execve(process.execPath, [process.execPath, ...flags, ...process.argv.slice(1)], env);
+    replaceProcess(process.execPath, [process.execPath, ...flags, ...process.argv.slice(1)], env);
   } catch {
     // Not permitted here. The node works with less memory, and logs this when it starts.
   }

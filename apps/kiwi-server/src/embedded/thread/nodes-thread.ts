@@ -10,6 +10,8 @@ import type { Report, Request, Result } from './messages.ts';
 
 /** The next test finds the code loaded. After this time, the memory is worth more. */
 const spareAfterMs = 5_000;
+/** Deno ends a thread that seems to have no work, without giving it a chance to go on. */
+const hasBeforeExit = !('deno' in process.versions);
 
 interface Cluster {
   readonly nodes: Nodes;
@@ -20,6 +22,7 @@ const port = parentPort as MessagePort;
 const report = (message: Report): void => port.postMessage(message);
 const clusters = new Map<number, Cluster>();
 let lastId = 0;
+let inFlight = 0;
 let spareTimer: NodeJS.Timeout | undefined;
 
 // The flags of V8 hold for every thread, and a node reads the limit of its heap from them.
@@ -30,19 +33,28 @@ port.on('message', (request: Request) => {
   lastId = id;
   clearTimeout(spareTimer);
   // Only the nodes keep the event loop busy now, so its end shows that they have stopped.
-  port.unref();
-  perform(request).then(
-    (result) => report({ kind: 'done', id, result }),
-    (error: unknown) => report({ kind: 'failed', id, error: packError(error) }),
-  );
+  if (hasBeforeExit) port.unref();
+  inFlight++;
+  void perform(request)
+    .then(
+      (result) => report({ kind: 'done', id, result }),
+      (error: unknown) => report({ kind: 'failed', id, error: packError(error) }),
+    )
+    .then(() => {
+      if (--inFlight > 0 || hasBeforeExit) return;
+      const nodes = [...clusters.values()].flatMap((cluster) => cluster.nodes);
+      if (nodes.every(({ server }) => server === null)) reportIdle();
+    });
 });
 
-process.on('beforeExit', () => {
+process.on('beforeExit', reportIdle);
+
+function reportIdle(): void {
   port.ref();
   report({ kind: 'idle', id: lastId });
   if (clusters.size > 0) return;
   spareTimer = setTimeout(() => report({ kind: 'spare', id: lastId }), spareAfterMs);
-});
+}
 
 async function perform(request: Request): Promise<Result> {
   if (request.action === 'start') {

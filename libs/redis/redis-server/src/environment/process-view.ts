@@ -66,7 +66,8 @@ export const realProcess: ProcessView = {
   },
   shrinkWhenIdle: () => youngGeneration.shrinkWhenIdle(),
   eventLoop: () => ({
-    cycles: performance.nodeTiming.uvMetricsInfo.loopCount,
+    // Bun and Deno do not count them.
+    cycles: performance.nodeTiming?.uvMetricsInfo?.loopCount ?? 0,
     busyMs: performance.eventLoopUtilization().active,
   }),
   ownAddresses: () =>

@@ -176,6 +176,7 @@ export const eventDescriptions = {
       '`storage.memory_bytes` is more than this node has room for, so it keeps less in memory.',
     maxmemory_out_of_reach: '`maxmemory` is higher than what this node can hold.',
     maxclients_lowered: 'The process may not open enough files for `maxclients`.',
+    wait_dropped: 'A waiting client loses its connection, so that it tries another node.',
     query_buffer_limit: 'A client sent too much unfinished input. Its connection was closed.',
     output_buffer_limit: 'A client left too many replies unread. Its connection was closed.',
     config_set: 'A client changed these parameters.',

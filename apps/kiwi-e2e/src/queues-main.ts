@@ -3,7 +3,8 @@ import { parseSoakOptions, soakQueues } from './queues/queue-soak.ts';
 
 /**
  * The queue soak: `nx run kiwi-e2e:queues -- [--kills=20] [--shards=4] [--queues=plain,rq]
- * [--keep]`. Exits with status 1 if a job is missing without an allowed cause.
+ * [--rolling-restarts=1] [--keep]`. Exits with status 1 if a job or a worker is lost without an
+ * allowed cause.
  */
 const options = parseSoakOptions(process.argv.slice(2));
 

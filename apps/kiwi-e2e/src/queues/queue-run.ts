@@ -26,6 +26,8 @@ export interface QueueResult {
   readonly repeated: number;
   /** How often a program ended by itself. */
   readonly exits: number;
+  /** How many of those came before the first kill. */
+  readonly exitsWithoutKill: number;
   readonly missing: readonly MissingJob[];
 }
 
@@ -44,6 +46,7 @@ export class QueueRun {
   #lastRefusal = 'none';
   #refused = 0;
   #exits = 0;
+  #exitsWithoutKill = 0;
 
   constructor(kind: QueueKind, cluster: KiwiCluster, database: number) {
     this.#kind = kind;
@@ -90,6 +93,11 @@ export class QueueRun {
     ]);
   }
 
+  /** Unlike a kill, SIGTERM excuses nothing. */
+  noteStop(node: number): void {
+    this.#write(`SIGTERM for node ${node}`);
+  }
+
   /** Must be called in the same turn of the event loop as the signal is sent. */
   noteKill(number: number, node: number): void {
     const takes = this.#workers
@@ -115,6 +123,7 @@ export class QueueRun {
       refused: this.#refused,
       repeated: jobs.filter((job) => job.runs > 1).length,
       exits: this.#exits,
+      exitsWithoutKill: this.#exitsWithoutKill,
       missing: missing.map((job) => {
         const key = recorded.get(job.name);
         return key === undefined ? job : { ...job, reason: `${job.reason}; it is in ${key}` };
@@ -181,6 +190,7 @@ export class QueueRun {
       completed: (job) => void this.#job(job).runs++,
       exited: () => {
         this.#exits++;
+        if (this.#kills.length === 0) this.#exitsWithoutKill++;
         reports.printed('the program has ended');
       },
       printed: (line) => this.#write(`at node ${node}: ${line}`),

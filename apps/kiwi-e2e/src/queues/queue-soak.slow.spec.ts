@@ -5,7 +5,7 @@ import { parseSoakOptions, soakQueues } from './queue-soak.ts';
 const withLibraries = needs(it, 'celery', 'rq', 'ruby', 'sidekiq');
 
 withLibraries(
-  'BullMQ, Sidekiq, Celery, RQ and BRPOP lose no job that is pushed after the leader was killed',
+  'BullMQ, Sidekiq, Celery, RQ and BRPOP survive a rolling restart, and lose no job that is pushed after the leader was killed',
   async () => {
     const story: string[] = [];
     const hasPassed = await soakQueues(parseSoakOptions(['--kills=1']), (line) => story.push(line));

@@ -21,6 +21,7 @@ export function parseSoakOptions(argv: readonly string[]): SoakOptions {
     options: {
       queues: { type: 'string', default: allNames },
       kills: { type: 'string', default: '20' },
+      'rolling-restarts': { type: 'string', default: '1' },
       shards: { type: 'string', default: '1' },
       keep: { type: 'boolean', default: false },
     },
@@ -28,6 +29,7 @@ export function parseSoakOptions(argv: readonly string[]): SoakOptions {
   return {
     kinds: [...new Set(values.queues.split(','))].map(kindNamed),
     kills: wholeNumber('kills', values.kills),
+    rollingRestarts: wholeNumber('rolling-restarts', values['rolling-restarts']),
     shards: wholeNumber('shards', values.shards),
     keepsFiles: values.keep,
   };
@@ -50,6 +52,8 @@ const timeoutMs = 180_000;
 interface SoakOptions {
   readonly kinds: readonly QueueKind[];
   readonly kills: number;
+  /** How often all nodes are restarted with SIGTERM, before the kills. */
+  readonly rollingRestarts: number;
   /** With more than one, the queues are in a pinned database. */
   readonly shards: number;
   /** Whether the files stay even if the soak passes. */
@@ -57,11 +61,11 @@ interface SoakOptions {
 }
 
 /**
- * Runs job queues side by side on three nodes, and kills leaders and followers in turn. Resolves
- * with whether every job that is missing has an allowed cause.
+ * Runs job queues side by side on three nodes, restarts them, and kills leaders and followers in
+ * turn. Resolves with whether a kill explains every missing job and every worker that has ended.
  */
 export async function soakQueues(
-  { kinds, kills, shards, keepsFiles }: SoakOptions,
+  { kinds, kills, rollingRestarts, shards, keepsFiles }: SoakOptions,
   print: (line: string) => void,
 ): Promise<boolean> {
   const flags = [`--shards=${shards}`, secretFlag, `--cluster-pinned-databases=${pinnedDatabase}`];
@@ -75,6 +79,10 @@ export async function soakQueues(
     await cluster.launch();
     for (const run of runs) await run.start();
     await Promise.all(runs.map((run) => run.working()));
+    for (let number = 1; number <= rollingRestarts; number++) {
+      await restartAll(cluster, runs);
+      print(`rolling restart ${number}`);
+    }
     for (let number = 1; number <= kills; number++) print(await killOne(number, cluster, runs));
     const results = await Promise.all(runs.map((run) => run.finish()));
     for (const { kind, missing } of results) {
@@ -88,6 +96,19 @@ export async function soakQueues(
     if (hasPassed && !keepsFiles) await cluster.destroy();
     else print(`The data and the output of all programs are in ${await cluster.keepFiles()}`);
     process.off('exit', killAll);
+  }
+}
+
+/** Stops and starts one node after the other, each when all queues work at all nodes. */
+async function restartAll(cluster: KiwiCluster, runs: readonly QueueRun[]): Promise<void> {
+  for (const [index, node] of cluster.nodes.entries()) {
+    await sleep(lagMs * Math.random());
+    for (const run of runs) run.noteStop(index + 1);
+    const status = await node.stop();
+    if (status !== 0) throw new Error(`node ${index + 1} ended with status ${status} at SIGTERM`);
+    node.launch();
+    await node.ready(timeoutMs);
+    await Promise.all(runs.map((run) => run.working()));
   }
 }
 
@@ -115,9 +136,9 @@ async function killOne(
 }
 
 /** Where nothing retries, a job that runs twice went to two workers. */
-function faultsOf({ kind, missing, repeated }: QueueResult): number {
+function faultsOf({ kind, missing, repeated, exitsWithoutKill }: QueueResult): number {
   const unexcused = missing.filter(({ cause }) => !allowedCauses.includes(cause));
-  return unexcused.length + (kind.retries ? 0 : repeated);
+  return unexcused.length + exitsWithoutKill + (kind.retries ? 0 : repeated);
 }
 
 function summaryOf(result: QueueResult): string {

@@ -4,8 +4,10 @@ import type { Logger } from '@kiwi/kernel';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
 import type { ProcessWorld } from './process-world.ts';
 
+/** Time for a worker to finish its job. By default, Docker kills a process after ten seconds. */
+const jobMs = 8_000;
 /** Maximum time for a graceful stop before the process ends anyway. */
-export const stopTimeoutMs = 15_000;
+export const stopTimeoutMs = 15_000 + jobMs;
 
 /** Stops a node at the end of its process. @throws the reason, if it is an error */
 export async function stopServer(
@@ -14,6 +16,7 @@ export async function stopServer(
   world: ProcessWorld,
 ): Promise<void> {
   world.clock.schedule(stopTimeoutMs, () => world.exit(1));
+  if (typeof reason === 'string') await server.components.redis.finishJobs(jobMs);
   await server.stop(typeof reason === 'string' ? reason : reason.message);
   if (typeof reason !== 'string') throw reason;
 }

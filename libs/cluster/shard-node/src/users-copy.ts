@@ -22,6 +22,8 @@ export class UsersCopy implements SharedUsers {
   #index = 0;
   #digest = '';
   #adoptions = 0;
+  /** When the first request since the last answer began, and when one last failed. */
+  #failures: { readonly sinceMs: number; readonly untilMs: number } | null = null;
 
   constructor(peers: ShardPeers, clock: Clock) {
     this.#peers = peers;
@@ -34,9 +36,15 @@ export class UsersCopy implements SharedUsers {
     return this.#digest !== '';
   }
 
+  get failingMs(): number {
+    return this.#failures === null ? 0 : this.#failures.untilMs - this.#failures.sinceMs;
+  }
+
   async keepFresh(): Promise<never> {
     for (;;) {
-      await this.refresh();
+      const sinceMs = this.#failures?.sinceMs ?? this.#clock.now();
+      const hasFailed = (await this.refresh()) !== null;
+      this.#failures = hasFailed ? { sinceMs, untilMs: this.#clock.now() } : null;
       // By the wall clock, all processes ask together, so shard 0 wakes up once for all of them.
       const waitMs = untilSharedTimerMs(this.#clock.wallClock(), refreshMs);
       await pause(this.#clock, this.areKnown ? waitMs : firstRefreshMs);

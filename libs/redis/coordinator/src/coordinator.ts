@@ -188,6 +188,18 @@ export class Coordinator implements LocalBatches {
     return this.#components.timeOuts.timeoutPolicy.areWritesStuck;
   }
 
+  get requestTimeoutMs(): number {
+    return this.#components.limits.requestTimeoutMs;
+  }
+
+  /**
+   * Whether this node has had no leader for the time-out of a request. The other members may go on
+   * without it, so nobody should wait here for news.
+   */
+  get isStranded(): boolean {
+    return this.#components.timeOuts.isStranded;
+  }
+
   /** Why writes are rejected: this node's disk does not accept them. Null when it does. */
   get suspension(): Suspension | null {
     return this.#components.consensus.suspension;

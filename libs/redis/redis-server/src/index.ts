@@ -4,11 +4,7 @@ export type { UserFile } from './access/configured-users.ts';
 export { idsIn } from './commands/connection/client-filters.ts';
 export type { Asker } from './commands/connection/client-filters.ts';
 export { clientLines, hasOnlyIds, killByFilters } from './commands/connection/client-list.ts';
-export {
-  shuttingDown,
-  unblockedError,
-  unblockForDistant,
-} from './commands/connection/client-unblock.ts';
+export { unblockedError, unblockForDistant } from './commands/connection/client-unblock.ts';
 export { digestOf as dataDigestOf } from './commands/debug/data-digest.ts';
 export { humanBytes, memoryFields, percent, ratio } from './commands/memory/memory-info.ts';
 export { countedShareOf } from './commands/pubsub/counted-share.ts';
@@ -76,3 +72,4 @@ export { configuredSettings, defaultSettings, parameterRules } from './settings.
 export type { ConfigChange, ConfigFile, ServerSettings } from './settings.ts';
 export type { SlowCall } from './statistics/slow-log.ts';
 export type { TrackingOptions } from './tracking/tracking-table.ts';
+export { shuttingDown } from './session/session-wait.ts';

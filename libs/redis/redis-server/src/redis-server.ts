@@ -5,7 +5,6 @@ import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
 import type { UserFile } from './access/configured-users.ts';
-import { shuttingDown } from './commands/connection/client-unblock.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { InProcessConnection } from './connection/in-process-connection.ts';
 import type { InProcessClient, InProcessLine } from './connection/in-process-connection.ts';
@@ -36,6 +35,7 @@ import type { PortKind } from './session/client.ts';
 import { CommandRegistry } from './session/command-registry.ts';
 import type { Audit, ServerContext } from './session/server-context.ts';
 import { SessionRegistry } from './session/session-registry.ts';
+import { isStranded } from './session/session-wait.ts';
 import { Session } from './session/session.ts';
 import type { Shards } from './session/shards.ts';
 import type { ConfigFile, ServerSettings } from './settings.ts';
@@ -229,6 +229,7 @@ export class RedisServer {
       this.context.sentinelMaster.lookAtMembers();
       this.context.access.catchUp.begin();
       this.#closeIdle();
+      if (isStranded(this.context)) this.#closeSubscribers();
       this.context.downstreamReplicas.tick();
       for (const session of this.context.sessions) session.output.checkLimit();
     });
@@ -318,26 +319,57 @@ export class RedisServer {
     return this.context.downstreamReplicas.save();
   }
 
+  /**
+   * Prepares for `stop`: hands out no more jobs, and serves everything else until each worker has
+   * asked for its next job, or has had `jobMs` for its last one. Some workers survive a lost
+   * connection only while they wait. A job may open new connections, so keep the ports open.
+   */
+  async finishJobs(jobMs: number): Promise<void> {
+    const { sessions, shards } = this.context;
+    const isAtWork = ({ waitsForClient, wait }: Session) =>
+      !waitsForClient && this.#clock.now() < wait.servedMs + jobMs;
+    const isBusy = () =>
+      [...sessions].some((session) => session.wait.isForJob || isAtWork(session)) ||
+      shards?.routing.guests.some(isAtWork) === true;
+    await this.#withdrawWaits(jobMs, isBusy);
+  }
+
   /** Answers all received commands and closes all connections. No timer is left afterwards. */
   async stop(timeoutMs: number): Promise<void> {
     this.#stopTimers();
-    const { sessions, coordinator } = this.context;
+    const { sessions } = this.context;
     this.context.access.configured.stop();
     this.context.sessions.pause.unpause();
     this.context.shards?.routing.close();
-    coordinator.waiting.unblockAll(shuttingDown);
     for (const session of sessions) {
-      session.router?.unblock((reply) => reply.error(shuttingDown));
       // WAIT answers with the number of nodes that it has reached.
       session.unblock('shutdown');
       session.end();
     }
-    const clock = this.#clock;
-    const deadline = clock.now() + timeoutMs;
-    while (sessions.size > 0 && clock.now() < deadline) await pause(clock, 5);
+    await this.#withdrawWaits(timeoutMs, () => sessions.size > 0);
     for (const session of sessions) session.destroy();
     this.context.pendingConnections.close();
     this.context.clock.stop();
+  }
+
+  /** A command that is on its way may begin to wait later, so it looks again and again. */
+  async #withdrawWaits(timeoutMs: number, isBusy: () => boolean): Promise<void> {
+    const { sessions } = this.context;
+    sessions.isStopping = true;
+    const deadline = this.#clock.now() + timeoutMs;
+    while (isBusy() && this.#clock.now() < deadline) {
+      for (const { wait, isEnding } of sessions) if (isEnding || wait.isForJob) wait.withdraw();
+      await pause(this.#clock, 5);
+    }
+  }
+
+  /** A new subscriber has as long as any request, so a client with one address rarely flaps. */
+  #closeSubscribers(): void {
+    const { sessions, clock, coordinator } = this.context;
+    const newest = clock.wallClock() - coordinator.requestTimeoutMs;
+    for (const session of sessions) {
+      if (session.subscriptions.isActive && session.createdMs <= newest) session.end();
+    }
   }
 
   #stopTimers(): void {

@@ -30,6 +30,10 @@ export class ShardSessions implements Routing {
     };
   }
 
+  get guests(): Session[] {
+    return [...this.#guests].map(({ session }) => session);
+  }
+
   routerFor(session: Session): SessionRouter {
     this.#figures ??= new ClusterFigures(this.#network, session.context.clock);
     return new SessionRouter(session, this.#network, this.#figures);

@@ -56,6 +56,8 @@ interface Blocked extends BlockingOperation {
 export class BlockedOperations implements LocalWaiters {
   readonly #host: BlockedOperationsHost;
   readonly #blocked = new Map<number, Blocked>();
+  /** The number of each client's last wait. */
+  readonly #idOf = new WeakMap<CoordinatorClient, number>();
   /**
    * Commands whose end has been submitted to the log, with the time by which their clients must be
    * answered. In ascending order.
@@ -75,6 +77,7 @@ export class BlockedOperations implements LocalWaiters {
     const untilMs = timeoutMs === 0 ? Infinity : operation.submittedMs + timeoutMs;
     const blocked = { ...operation, untilMs, cancelTimer: () => undefined };
     this.#blocked.set(operation.id, blocked);
+    this.#idOf.set(operation.client, operation.id);
     if (operation.client.closed !== true) {
       this.#setTimer(blocked);
       return;
@@ -88,18 +91,20 @@ export class BlockedOperations implements LocalWaiters {
    * does not wait.
    */
   unblock(client: CoordinatorClient, ending: (reply: RewindableReply) => void): boolean {
-    for (const blocked of this.#blocked.values()) {
-      if (blocked.client !== client) continue;
-      this.#end(blocked, ending);
-      if (client.closed === true) this.#leave(blocked);
-      return true;
-    }
-    return false;
+    const blocked = this.#blocked.get(this.#idOf.get(client) ?? 0);
+    if (blocked?.client !== client) return false;
+    this.#end(blocked, ending);
+    if (client.closed === true) this.#leave(blocked);
+    return true;
   }
 
-  /** Ends all waits with an error. */
-  unblockAll(line: string): void {
-    for (const blocked of this.#blocked.values()) this.#end(blocked, (reply) => reply.error(line));
+  /** Answers all clients with an error at once. Heirs wait until the log has ended the waits. */
+  failAll(): void {
+    for (const blocked of this.#blocked.values()) {
+      if (blocked.client.closed === true) continue;
+      if (!this.#ending.has(blocked.id)) this.#end(blocked, () => undefined);
+      this.#fail(blocked);
+    }
   }
 
   /**
@@ -111,10 +116,7 @@ export class BlockedOperations implements LocalWaiters {
       if (answerByMs > nowMs) return;
       this.#ending.delete(id);
       const blocked = this.#blocked.get(id);
-      if (blocked === undefined || blocked.client.closed === true) continue;
-      const onlyReads = !blocked.command.flags.includes('write');
-      blocked.client.reply.error(onlyReads ? notRead : endUnknown);
-      this.#leave(blocked);
+      if (blocked !== undefined && blocked.client.closed !== true) this.#fail(blocked);
     }
   }
 
@@ -195,6 +197,12 @@ export class BlockedOperations implements LocalWaiters {
   #expectEnd({ id, cancelTimer }: Blocked): void {
     cancelTimer();
     if (!this.#ending.has(id)) this.#ending.set(id, this.#host.clock.now() + this.#host.graceMs);
+  }
+
+  #fail(blocked: Blocked): void {
+    const onlyReads = !blocked.command.flags.includes('write');
+    blocked.client.reply.error(onlyReads ? notRead : endUnknown);
+    this.#leave(blocked);
   }
 
   /** The client stops waiting. The command continues to wait until its end is in the log. */

@@ -54,6 +54,12 @@ export class TimeOuts {
     this.timeoutPolicy = new TimeoutPolicy(host);
   }
 
+  /** See `Coordinator.isStranded`. */
+  get isStranded(): boolean {
+    const { consensus, limits } = this.#host;
+    return !consensus.isAlone && this.timeoutPolicy.isLeaderlessFor(limits.requestTimeoutMs);
+  }
+
   /**
    * Answers operations that waited too long, in order for each client. Call it ten times a second.
    */
@@ -62,6 +68,7 @@ export class TimeOuts {
     const nowMs = clock.now();
     this.timeoutPolicy.refresh();
     const arrivedMs = this.timeoutPolicy.expiredArrivalMs(limits.requestTimeoutMs);
+    if (this.isStranded) waitingCommands.blocked.failAll();
     const overdue = waitingCommands.takeOverdue(this.timeoutPolicy);
     for (const batch of writes.sent) this.#expireIn(batch, arrivedMs, overdue, true);
     for (const batch of writes.unsent) this.#expireIn(batch, arrivedMs, overdue, false);

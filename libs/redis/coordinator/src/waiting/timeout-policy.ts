@@ -48,12 +48,14 @@ export class TimeoutPolicy {
   /** A batch of this node was last applied at this time. */
   #progressMs = -Infinity;
   #leaderlessMs = -Infinity;
+  /** This node last knew a leader at this time, or has started then. */
+  #ledMs: number;
   /** Since this time, batches wait for a known leader without progress. */
   #stillSinceMs = Infinity;
 
   constructor(host: TimeoutPolicyHost) {
     this.#host = host;
-    this.#refreshedMs = host.clock.now();
+    this.#refreshedMs = this.#ledMs = host.clock.now();
   }
 
   /** Call it ten times a second. */
@@ -66,6 +68,7 @@ export class TimeoutPolicy {
     this.#appliedSequence = sequence;
     if (hasProgressed) this.#progressMs = nowMs;
     if (consensus.leader === null) this.#leaderlessMs = nowMs;
+    else this.#ledMs = nowMs;
     // A long script holds up every member alike, and SCRIPT KILL must still reach one of them.
     const isStill =
       !hasProgressed && !writes.idle && consensus.leader !== null && !stateMachine.isPaused;
@@ -92,6 +95,11 @@ export class TimeoutPolicy {
   /** Whether this node has known a leader all the time since then. */
   hadLeaderSince(sinceMs: number): boolean {
     return this.#leaderlessMs < sinceMs;
+  }
+
+  /** Whether this node has known no leader for all of this time. */
+  isLeaderlessFor(durationMs: number): boolean {
+    return this.#host.consensus.leader === null && this.#ledMs < this.ago(durationMs);
   }
 
   /** Whether this node knows a leader, and yet its writes do not get into the log. */

@@ -11,8 +11,9 @@
  *    and the waiter's node takes it with an entry of its own.
  * 3. A time-out, CLIENT UNBLOCK or a closed connection only submits the end of the wait. Whichever
  *    of element and end comes first in the log decides the reply.
- * 4. If the log has not decided `waitGraceMs` after the time-out, the client gets an error. An heir
- *    takes its place, as it does for a closed connection.
+ * 4. If the log has not decided `waitGraceMs` after the time-out, or the node has had no leader for
+ *    `requestTimeoutMs`, the client gets an error. An heir takes its place, as it does for a closed
+ *    connection.
  * 5. The leader ends all waits of a node that has been silent for `lostNodeMs`, which frees their
  *    reservations. If that node is alive, it submits them again, with their first deadline and with
  *    `$` resolved.

@@ -46,7 +46,16 @@ export class Admission {
       this.#reject(command, refusal);
       return 'refused';
     }
+    if (context.sessions.isStopping && this.#asksForJob(command, args)) {
+      session.gate.barrier = 'shutdown';
+      return 'later';
+    }
     return context.sessions.pause.isActive && this.#isPaused(command, args) ? 'later' : placement;
+  }
+
+  #asksForJob(command: RegisteredCommand, args: readonly string[]): boolean {
+    const { guest, transactions } = this.#session;
+    return guest === null && !transactions.isOpen && command.write && command.mayBlock(args);
   }
 
   #isPaused(command: RegisteredCommand, args: readonly string[]): boolean {

@@ -12,6 +12,8 @@ export type Barrier =
   | 'laterReply'
   /** All earlier commands must have their replies, because they may run in other shards. */
   | 'shards'
+  /** It would wait at a node that stops, and gets no reply before the connection closes. */
+  | 'shutdown'
   /** CLIENT PAUSE holds it. */
   | 'clientPause';
 

@@ -7,6 +7,8 @@ import type { Session } from './session.ts';
 export class SessionRegistry {
   readonly monitors: Monitors;
   readonly pause: ClientPause;
+  /** Whether the node has begun to stop, so that it gives no more jobs to workers. */
+  isStopping = false;
   readonly #sessions = new Map<number, Session>();
   readonly #nextId: () => number;
 

@@ -34,6 +34,9 @@ export class SessionReply extends CountedReply {
       this.hasUnknownOutcome = true;
       this.#session.publisher.outcomeUnknown();
     }
+    const { isBlocked, unanswered, wait } = this.#session;
+    // A blocking command is the last one that its client has in flight.
+    if (isBlocked && unanswered === 1 && wait.dropsError(line)) return;
     super.error(line);
   }
 }

@@ -20,6 +20,7 @@ import type { ReplyMode } from './session-reply.ts';
 import { SessionSubscriptions } from './session-subscriptions.ts';
 import { SessionTracking } from './session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
+import { SessionWait } from './session-wait.ts';
 import type { Guest, Router } from './shards.ts';
 
 /** CLIENT UNBLOCK ends a wait like a time-out or with an error. A node that stops ends it too. */
@@ -72,6 +73,7 @@ export class Session implements Client, CoordinatorClient {
   readonly transactions = new SessionTransactions(this);
   readonly subscriptions: SessionSubscriptions;
   readonly publisher = new SessionPublisher(this);
+  readonly wait = new SessionWait(this);
   readonly traffic = { bytesIn: 0, bytesOut: 0, commands: 0, lastCommand: 'NULL', lastInputMs: 0 };
   #context: ServerContext;
   #isMonitor = false;
@@ -201,7 +203,8 @@ export class Session implements Client, CoordinatorClient {
    * side.
    */
   get waitsForClient(): boolean {
-    return this.isBlocked || this.gate.barrier === 'clientPause' || this.#unblock !== null;
+    const isHeld = this.gate.barrier === 'clientPause' || this.gate.barrier === 'shutdown';
+    return this.isBlocked || isHeld || this.#unblock !== null;
   }
 
   /**
@@ -344,11 +347,13 @@ export class Session implements Client, CoordinatorClient {
   block(command: RegisteredCommand, args: readonly string[]): void {
     this.gate.barrier = 'blockingCommand';
     this.#blocked = { command, args, hasBegun: false };
+    this.wait.sent();
   }
 
   /** @param args by default, it would wait for the same again with those that it had */
   waitBegan(args = this.#blocked?.args ?? []): void {
     if (this.#blocked !== null) Object.assign(this.#blocked, { args, hasBegun: true });
+    this.wait.began();
     this.guest?.waitBegan(args);
   }
 
@@ -435,6 +440,7 @@ export class Session implements Client, CoordinatorClient {
     this.gate.barrier = null;
     this.#blocked = null;
     this.context.observer.unblocked(command, this.reply);
+    this.wait.ended(command);
   }
 
   /** Runs the reads that were deferred until the client had read earlier replies. */

@@ -22,6 +22,8 @@ export interface Shards extends Shard {
 
 /** The users of the cluster are in the log of shard 0. Every process has a copy. */
 export interface SharedUsers extends ClusterUsers {
+  /** For how long every attempt to fetch them has failed. It is 0 after a success. */
+  readonly failingMs: number;
   /** Fetches every change up to now. Resolves with an error line or null. */
   refresh(): Promise<string | null>;
   /** Makes all processes that can be reached fetch them. */
@@ -29,6 +31,8 @@ export interface SharedUsers extends ClusterUsers {
 }
 
 export interface Routing {
+  /** The sessions in this shard for clients of other processes. */
+  readonly guests: readonly Session[];
   routerFor(session: Session): Router;
   /** Returns a source of client ids that no other process uses. It repeats them after a while. */
   clientIds(startedMs: number): () => number;

@@ -30,7 +30,7 @@ import type { Divisible } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import { encodedReply, movedTo, ownFrame, shardOfRoute } from '@kiwi/redis-server';
 import type { Placement, RegisteredCommand, Router, Session } from '@kiwi/redis-server';
-import { encodeCommand } from '@kiwi/resp-protocol';
+import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
 import {
@@ -331,7 +331,11 @@ export class SessionRouter implements Router {
     const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
     call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
     call.onWaiting = () => this.#session.waitBegan();
-    call.onReply = () => (this.#blocked = null);
+    call.onReply = (reply) => {
+      this.#blocked = null;
+      const isError = typeOf(reply) === '-';
+      if (isError && this.#session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
+    };
     this.#blocked = { shard, call };
     this.#session.block(command, args);
     this.channels.forward(shard, call);

@@ -17,6 +17,7 @@ import { info } from './info.ts';
 import { listen, subscribe, unsubscribe } from './listening.ts';
 import { sendMergedStream } from './merged-stream.ts';
 import { clientKill, clientList, resetAll, slowCalls, slowCount } from './process-commands.ts';
+import { isError } from '../replies.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 const table = (commands: Record<string, SpanningCommand>) => new Map(Object.entries(commands));
@@ -95,8 +96,12 @@ export function runSpanning(
   const run = spanningCommandOf(name, false) as SpanningCommand;
   session.flush();
   const ending: SpanningCall['ending'] = { reason: null, onEnd: null };
+  const mayBlock = command.mayBlock(args);
+  if (mayBlock) session.wait.sent();
   const written = run({ session, router, command, args, ending }).then(
     (reply) => () => {
+      if (mayBlock && isError(reply) && session.wait.dropsError(reply.slice(1)))
+        return session.wait.ended(command);
       session.reply.raw(reply);
       // No shard tracks a whole feed, so a client must not cache what it has read of one.
       const feeds = feedKeysOf(command.info, args);
@@ -109,6 +114,6 @@ export function runSpanning(
     ending.onEnd?.();
     if (name.startsWith('wait')) router.channels.replaceGuests();
   };
-  const mayWait = name.startsWith('wait') || command.mayBlock(args);
+  const mayWait = name.startsWith('wait') || mayBlock;
   session.replyLater(written, { unblock: mayWait ? unblock : null });
 }

@@ -78,6 +78,7 @@ export class MemoryShards {
     const done = () => Promise.resolve(null);
     const users: SharedUsers = {
       ...{ copy: new Users(), areKnown: true, adopt: done, refresh: done },
+      failingMs: 0,
       refreshEverywhere: () => Promise.resolve(),
     };
     const network: ShardNetwork = {

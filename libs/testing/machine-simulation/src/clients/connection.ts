@@ -1,7 +1,7 @@
 import type { Cancel } from '@kiwi/kernel';
 import type { Network } from '@kiwi/listener';
 import { encodeCommand, ReplyDecoder } from '@kiwi/resp-protocol';
-import { plainReply } from '@kiwi/resp-protocol/testing';
+import { ErrorReply, plainReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
 import type { SimulatedSocket } from '../network/simulated-socket.ts';
 import type { Stage } from '../stage/stage.ts';
@@ -46,11 +46,16 @@ const confirmation = /^[ps]?(un)?subscribe$/;
 export class Connection {
   readonly name: string;
   readonly address: string;
+  /** Whether the node has closed it in place of an error. Only checks may ask. */
+  hasDroppedWait = false;
   readonly #stage: Stage;
   readonly #listener: ConnectionListener;
   readonly #socket: SimulatedSocket;
   readonly #decoder = new ReplyDecoder();
   readonly #pending: Pending[] = [];
+  readonly #stopWatching: Cancel;
+  /** The error that the node has kept from a waiting command. */
+  #droppedError: string | null = null;
   #sent = 0;
   #isOpen = true;
   #isSubscriber = false;
@@ -70,9 +75,13 @@ export class Connection {
     this.#listener = listener;
     const [host = '', port] = address.split(':');
     this.#socket = network.connect({ host, port: Number(port), tls: null }) as SimulatedSocket;
+    this.#stopWatching = stage.cluster.onLog(({ event, fields }) => {
+      if (event === 'wait_dropped' && fields['client'] === this.localAddress)
+        this.#droppedError = String(fields['reason']);
+    });
     this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     this.#socket.on('error', (error) => this.close(error.message));
-    this.#socket.on('end', () => this.close('the node closed the connection'));
+    this.#socket.on('end', () => this.#endedByNode());
     this.#socket.on('close', () => this.close('the connection was closed'));
   }
 
@@ -202,7 +211,17 @@ export class Connection {
     });
   }
 
+  /** The checks hold a dropped wait to its error, because a lost reply would excuse much more. */
+  #endedByNode(): void {
+    if (this.#droppedError !== null && this.#pending.length > 0) {
+      this.hasDroppedWait = true;
+      this.#take(new ErrorReply(this.#droppedError), false);
+    }
+    this.close('the node closed the connection');
+  }
+
   #end(reason: string): void {
+    this.#stopWatching();
     this.#isOpen = false;
     this.#stopWaiting?.();
     this.#stage.note(this.name, `closed: ${reason}`);

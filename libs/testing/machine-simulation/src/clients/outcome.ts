@@ -25,7 +25,6 @@ const refusals = [
   /^IOERR This node cannot read the data from its disk/,
   /^BUSY Redis is busy running a script/,
   /^MOVED \d+ /,
-  /^UNBLOCKED this node is shutting down/,
   /^ERR This command needs every member of the cluster/,
   // If another shard refuses a command of a transaction, the client does not see that error.
   /^EXECABORT Transaction discarded because of previous errors/,

@@ -373,14 +373,14 @@ describe('waiting commands', () => {
     await third.close();
   });
 
-  it('end with an error when the server stops', async () => {
+  it('lose their connection without a reply when the server stops', async () => {
     const own = await MemoryServer.start();
     const client = await own.connect();
-    const pop = answer(client, 'BLPOP', 'k', '0');
+    const pop = answer(client, 'BLPOP', 'k', '0').catch((error: unknown) => error);
     while (own.redis.context.coordinator.waiting.size === 0) {
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
     await own.stop();
-    expect(await pop).toMatch(/^UNBLOCKED/);
+    expect(await pop).toMatchObject({ message: expect.stringContaining('closed') });
   });
 });

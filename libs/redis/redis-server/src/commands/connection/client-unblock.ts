@@ -1,12 +1,12 @@
 import type { RewindableReply } from '@kiwi/state-machine';
 import { OwnRequest } from '../../access/catch-up.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
+import { shuttingDown } from '../../session/session-wait.ts';
 import type { Session, UnblockReason } from '../../session/session.ts';
 import { forAdmins } from './client-command.ts';
 
 /** The reply of a command whose wait another client ended with an error. */
 export const unblockedError = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
-export const shuttingDown = 'UNBLOCKED this node is shutting down';
 
 /** How to end a wait that is in the log. */
 const endings = {

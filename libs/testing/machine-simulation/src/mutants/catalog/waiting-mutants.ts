@@ -93,4 +93,20 @@ export const waitingMutants: readonly Mutant[] = [
     find: 'this.blocked.keepOnly((id) => waiters.find(run, id) !== undefined, line);',
     replace: '',
   },
+  {
+    name: 'wait-stays-without-leader',
+    mistake: 'A client goes on waiting at a node that has lost its cluster.',
+    scenario: waiting.strandedWorker,
+    file: 'libs/redis/coordinator/src/waiting/time-outs.ts',
+    find: 'if (this.isStranded) waitingCommands.blocked.failAll();',
+    replace: '',
+  },
+  {
+    name: 'wait-fails-and-stays-connected',
+    mistake: 'A node that has lost its cluster ends a wait with an error, and keeps the client.',
+    scenario: waiting.strandedWorker,
+    file: 'libs/redis/redis-server/src/session/session-reply.ts',
+    find: 'wait.dropsError(line)',
+    replace: 'false',
+  },
 ];

@@ -103,7 +103,7 @@ export const readerAtShutdown: Scenario = {
     const waiting = client.send(['XREAD', 'BLOCK', '0', 'STREAMS', '__feed__:f', '$']);
     await stage.scheduler.sleep(300);
     void leader.machine.stop();
-    assert.match(describeOutcome((await waiting).outcome), /this node is shutting down/);
+    assert.match(describeOutcome((await waiting).outcome), /This node is shutting down/);
   },
 };
 

@@ -158,3 +158,15 @@ export const lateUnblock: Scenario = {
     await checkMembersAgree(stage);
   },
 };
+
+/** A worker at a node that is cut off loses its connection, so that it tries another node. */
+export const strandedWorker: Scenario = {
+  async story(stage, { follower }) {
+    const worker = await (await clientAt(stage, follower)).connect();
+    void worker.send(['BRPOP', 'jobs', '0']);
+    await stage.scheduler.sleep(300);
+    isolate(stage, follower);
+    await stage.scheduler.sleep(13_000);
+    assert.ok(!worker.isOpen, 'the worker stays at a node without a leader');
+  },
+};

@@ -41,7 +41,8 @@ export class LostReplies {
     const { outcome, sentMs } = call;
     if (outcome.kind !== 'unknown') return () => -Infinity;
     const { address, localAddress } = connection;
-    const brokenUntilMs = connection.isOpen ? () => -Infinity : this.#whenNodeKnows(connection);
+    const isIntact = connection.isOpen || connection.hasDroppedWait;
+    const brokenUntilMs = isIntact ? () => -Infinity : this.#whenNodeKnows(connection);
     // The member that runs a forwarded pop puts back by itself while the forwarder reaches it.
     const isLeftToMember = this.#stage.plan.shards > 1 && !/of shard \d+/.test(outcome.reason);
     return () => {

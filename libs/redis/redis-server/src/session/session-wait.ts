@@ -1,0 +1,80 @@
+import type { RegisteredCommand } from './command-registry.ts';
+import type { Session } from './session.ts';
+
+/** Ends a wait at a shutdown. Like the errors of an outage, it becomes a closed connection. */
+export const shuttingDown = 'CLUSTERDOWN This node is shutting down';
+
+const outage = /^(?:CLUSTERDOWN|INDETERMINATE) /;
+
+/**
+ * Sends a waiting client to another node when this one stops or cannot serve it. Libraries connect
+ * again after a lost connection, but an error reply ends some workers and keeps others where they
+ * are. So the wait ends as it would with an error, which keeps its element safe, and the connection
+ * closes in place of that reply.
+ */
+export class SessionWait {
+  /** When the client last got the reply to a blocking command that writes, in monotonic ms. */
+  servedMs = -Infinity;
+  readonly #session: Session;
+  #sentMs = 0;
+  #mayWithdraw = false;
+  #isDropped = false;
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  /** Whether the client waits to take something, and not only to read. */
+  get isForJob(): boolean {
+    return this.#session.blocked?.command.write === true;
+  }
+
+  /** The client has sent a command that may wait. */
+  sent(): void {
+    this.#sentMs = this.#session.context.clock.now();
+  }
+
+  /** The command has found nothing and waits, perhaps not for the first time. */
+  began(): void {
+    this.#mayWithdraw = true;
+  }
+
+  /** Ends the wait through the log. An element that comes first still reaches the client. */
+  withdraw(): void {
+    if (!this.#mayWithdraw) return;
+    this.#mayWithdraw = false;
+    this.#session.endBlock((reply) => reply.error(shuttingDown));
+  }
+
+  /** Takes the error line of the command. Returns true if the client must not get it. */
+  dropsError(line: string): boolean {
+    const { guest, address, context } = this.#session;
+    // The process of a guest's client decides.
+    if (guest !== null || !outage.test(line)) return false;
+    const { sessions, clock, coordinator } = context;
+    const isLate = clock.now() - this.#sentMs >= coordinator.requestTimeoutMs;
+    if (!isLate && !sessions.isStopping && !isStranded(context)) return false;
+    context.logger.debug('wait_dropped', { client: address, reason: line.trimEnd() });
+    this.#isDropped = true;
+    return true;
+  }
+
+  /** The command is over. No other may run after a dropped reply, and take its place. */
+  ended(command: RegisteredCommand): void {
+    const session = this.#session;
+    const { sessions, clock } = session.context;
+    this.#mayWithdraw = false;
+    if (command.write) this.servedMs = clock.now();
+    if (!this.#isDropped) return;
+    // While the ports are open, the client would only come back and be interrupted again.
+    if (sessions.isStopping) session.gate.barrier = 'shutdown';
+    else session.end();
+  }
+}
+
+/** Whether this process has not heard of the cluster for the time-out of a request. */
+export function isStranded({ coordinator, shards }: Session['context']): boolean {
+  if (shards === null || shards.isServing) return coordinator.isStranded;
+  // A process that only forwards has no leader, but asks shard 0 for the users every second.
+  return shards.users.failingMs >= coordinator.requestTimeoutMs;
+}

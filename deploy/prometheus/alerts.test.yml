@@ -53,6 +53,8 @@ tests:
           values: '9000000x200',
         }
       - { series: 'kiwi_open_to_clients{job="kiwi",instance="a"}', values: '0x200' }
+      - { series: 'kiwi_connected_clients{job="kiwi",instance="a"}', values: '89x200' }
+      - { series: 'kiwi_max_clients{job="kiwi",instance="a"}', values: '100x200' }
       - { series: 'kiwi_logins_failed_total{job="kiwi",instance="a"}', values: '0x50 5x150' }
       - { series: 'kiwi_connections_rejected_total{job="kiwi",instance="a"}', values: '7x200' }
     promql_expr_test:
@@ -116,6 +118,16 @@ tests:
           values: '900000x200',
         }
       - { series: 'kiwi_open_to_clients{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_connected_clients{job="kiwi",instance="a"}', values: '90x200' }
+      - { series: 'kiwi_max_clients{job="kiwi",instance="a"}', values: '100x200' }
+      - {
+          series: 'kiwi_certificate_refused{job="kiwi",instance="a",reason="expired"}',
+          values: '1x200',
+        }
+      - {
+          series: 'kiwi_certificate_kept{job="kiwi",instance="a",reason="unusable"}',
+          values: '1x200',
+        }
       - { series: 'kiwi_logins_failed_total{job="kiwi",instance="a"}', values: '0+100x200' }
       - { series: 'kiwi_connections_rejected_total{job="kiwi",instance="a"}', values: '0+1x200' }
     promql_expr_test:
@@ -145,6 +157,9 @@ tests:
           - { labels: '{alertname="KiwiBackupLostFiles"}', value: 1 }
           - { labels: '{alertname="KiwiFollowingLacksData"}', value: 1 }
           - { labels: '{alertname="KiwiCertificateExpires"}', value: 1 }
+          - { labels: '{alertname="KiwiCertificateRefused"}', value: 1 }
+          - { labels: '{alertname="KiwiCertificateKept"}', value: 1 }
+          - { labels: '{alertname="KiwiConnectionsNearlyUsed"}', value: 1 }
           - { labels: '{alertname="KiwiOpenToNetwork"}', value: 1 }
           - { labels: '{alertname="KiwiLoginsFail"}', value: 1 }
           - { labels: '{alertname="KiwiRejectsClients"}', value: 1 }

@@ -238,8 +238,32 @@ groups:
           )) < 14 * 86400
         labels: { severity: warning }
         annotations:
-          summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
+          summary: The certificate of {{ $labels.instance }} or one of its issuers expires in {{ $value | humanizeDuration }}.
           description: Replace its files. The node reads them without a restart.
+
+      - alert: KiwiCertificateRefused
+        expr: >-
+          max without (shard) (label_replace(
+            kiwi_certificate_refused,
+            "instance", "machine $1", "machine", "(.+)"
+          )) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Peers refuse the certificate of {{ $labels.instance }} ({{ $labels.reason }}).
+          description: New TLS connections fail. kiwi doctor names the cure.
+
+      - alert: KiwiCertificateKept
+        expr: >-
+          max without (shard) (label_replace(
+            kiwi_certificate_kept,
+            "instance", "machine $1", "machine", "(.+)"
+          )) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The new certificate would not work on {{ $labels.instance }} ({{ $labels.reason }}).
+          description: The node keeps the earlier one, but only until it restarts.
 
       - alert: KiwiOpenToNetwork
         expr: >-
@@ -260,6 +284,14 @@ groups:
         annotations:
           summary: Somebody tries passwords on {{ $labels.instance }}.
           description: The log names the hosts (auth_failed).
+
+      - alert: KiwiConnectionsNearlyUsed
+        expr: kiwi_connected_clients / kiwi_max_clients >= 0.9
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of the connections that maxclients allows.'
+          description: Look for a leak with CLIENT LIST, spread the clients, or raise maxclients.
 
       - alert: KiwiRejectsClients
         expr: increase(kiwi_connections_rejected_total[5m]) > 0

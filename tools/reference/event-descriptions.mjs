@@ -197,8 +197,11 @@ export const eventDescriptions = {
       'The file `configured-users` could not be written. The next start may misjudge whether the configured users have changed.',
     acl_file_not_written: 'ACL SAVE could not write the file.',
     certificate_changed: 'New certificate files are in use.',
-    certificate_kept: 'New certificate files cannot be used. The earlier ones stay in use.',
-    certificate_expired: 'The certificate of this node has expired.',
+    certificate_kept:
+      'New certificate files would not work, for the given `reason`. The earlier ones stay in use.',
+    certificate_expired:
+      'The certificate of this node, an intermediate or its authority has expired.',
+    certificate_refused: 'Peers will refuse the certificate in use, for the given `reason`.',
     tls_handshake_failed: 'A TLS handshake failed, for the given `reason`.',
     secret_changed: 'A new cluster secret is in use.',
     secret_kept:

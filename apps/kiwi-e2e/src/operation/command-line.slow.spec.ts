@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
@@ -51,6 +51,11 @@ interval_ms = 100
       'the doctor finds the faults',
       async () => String(await codes()) === String(expected),
     );
+
+    const foreign = new CertificateAuthority(await mkdtemp(join(directory, 'ca-'))).issue('node');
+    await Promise.all([copyFile(foreign.certificate, certificate), copyFile(foreign.key, key)]);
+    const isKept = async () => (await codes()).includes('certificate_kept');
+    await waitUntil('the doctor finds a new certificate that would not work', isKept, 30_000);
 
     // The other member answers for the one that is down.
     await cluster.node(0).kill();

@@ -133,9 +133,10 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   }
 
   clients(): ClientSample {
-    const { statistics, sessions, pendingConnections } = this.#attached().server.context;
+    const { statistics, sessions, pendingConnections, settings } = this.#attached().server.context;
     return {
       connected: sessions.size + pendingConnections.size,
+      connectedMax: settings.maxclients,
       connectionsAccepted: statistics.connectionsReceived,
       connectionsRejected: statistics.connectionsRejected,
       loginsFailed: statistics.authenticationFailures,

@@ -15,6 +15,8 @@ export { metricTable } from './metrics/table/metric-table.ts';
 export type {
   AccessSample,
   BackupSample,
+  CertificateFault,
+  CertificateFaults,
   ClientSample,
   ClockSample,
   CommandSample,

@@ -5,12 +5,26 @@ import { nameOf, namesOf } from './finding.ts';
 const dayMs = 24 * 3_600_000;
 /** Tools that renew certificates do so earlier. */
 const certificateDaysMin = 14;
+/** The reasons in the metrics, each with what is wrong and its cure. */
+const certificateFaults = [
+  ['expired', 'or one of its issuers has expired', 'Renew it.'],
+  ['not_yet_valid', 'or one of its issuers is not valid yet', 'Check the clocks, or wait.'],
+  [
+    'unknown_authority',
+    'leads to no known authority',
+    'Add its authority to tls.ca on all members, and its intermediates to its own file.',
+  ],
+  ['wrong_name', "is not valid for the host in the member's address", 'Issue it for that host.'],
+  ['wrong_usage', 'has a key usage that does not fit', 'Issue it for servers and clients.'],
+] as const;
+const otherFault = ['unusable', 'cannot be used', 'Check its files and its key.'] as const;
 
 /** Whether the right people can use the cluster, and only they. */
 export function accessFindings({ members }: ClusterView, nowMs: number): (Finding | null)[] {
   return [
     ...openFindings(members),
     ...members.map((one) => certificateFinding(one, nowMs)),
+    ...members.flatMap(certificateFaultFindings),
     refusalFinding(members),
   ];
 }
@@ -52,10 +66,44 @@ function certificateFinding(one: MemberView, nowMs: number): Finding | null {
   return {
     code: isExpired ? 'certificate_expired' : 'certificate_expires',
     severity: isExpired ? 'critical' : 'warning',
-    what: `The certificate of ${nameOf(one)} ${isExpired ? 'expired' : 'expires'} on ${date}.`,
+    what: `The certificate of ${nameOf(one)} or one of its issuers ${isExpired ? 'expired' : 'expires'} on ${date}.`,
     why: `Clients and members ${isExpired ? '' : 'then '}refuse to connect to it by TLS.`,
     advice: 'Replace the files. The node reads them within seconds, without a restart.',
   };
+}
+
+function certificateFaultFindings(one: MemberView): Finding[] {
+  const findings: Finding[] = [];
+  const refused = faultIn(one, 'kiwi_certificate_refused');
+  // An expiry has a finding of its own, with the date.
+  if (refused !== null && refused.reason !== 'expired') {
+    findings.push({
+      code: 'certificate_refused',
+      severity: 'critical',
+      what: `The certificate of ${nameOf(one)} ${refused.fault}.`,
+      why: 'Clients or members refuse new TLS connections with it.',
+      advice: refused.advice,
+    });
+  }
+  const kept = faultIn(one, 'kiwi_certificate_kept');
+  if (kept !== null) {
+    findings.push({
+      code: 'certificate_kept',
+      severity: 'warning',
+      what: `The new certificate of ${nameOf(one)} ${kept.fault}.`,
+      why: 'The member keeps the earlier one, but only until it restarts.',
+      advice: kept.advice,
+    });
+  }
+  return findings;
+}
+
+function faultIn({ metrics }: MemberView, metric: string) {
+  const series = [...(metrics?.keys() ?? [])].find((name) => name.startsWith(metric));
+  if (series === undefined) return null;
+  const [reason, fault, cure] =
+    certificateFaults.find(([one]) => series.includes(one)) ?? otherFault;
+  return { reason, fault, advice: `${cure} The member's log has the details.` };
 }
 
 function refusalFinding(members: readonly MemberView[]): Finding | null {

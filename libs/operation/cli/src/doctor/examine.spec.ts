@@ -125,6 +125,18 @@ describe('kiwi doctor', () => {
     ['open_to_clients', cluster(3, { 1: { metrics: { kiwi_open_to_clients: 1 } } })],
     ['open_to_members', cluster(3, { 1: { metrics: { kiwi_open_to_members: 1 } } })],
     ['certificate_expires', cluster(3, { 1: { metrics: expiry(13) } })],
+    [
+      'certificate_refused',
+      cluster(3, { 1: { metrics: { 'kiwi_certificate_refused{reason="wrong_name"}': 1 } } }),
+    ],
+    [
+      'certificate_kept',
+      cluster(3, { 1: { metrics: { 'kiwi_certificate_kept{reason="expired"}': 1 } } }),
+    ],
+    [
+      'connections_nearly_used',
+      cluster(3, { 1: { metrics: { kiwi_connected_clients: 90, kiwi_max_clients: 100 } } }),
+    ],
     ['certificate_expired', cluster(3, { 1: { metrics: expiry(-1) } })],
     ['not_examined', cluster(3, { 1: { refusal: 'This needs a password.' } })],
     ['member_out_of_reach', cluster(3, { 2: { isSilent: true, member: { health: 'healthy' } } })],

@@ -98,4 +98,12 @@ const resources = [
     why: 'Without free ones, it refuses clients.',
     advice: 'Raise the limit (ulimit -n, LimitNOFILE), or lower maxclients.',
   },
+  {
+    code: 'connections_nearly_used',
+    used: 'kiwi_connected_clients',
+    limit: 'kiwi_max_clients',
+    what: (percent: number) => `has ${percent} % of the connections that maxclients allows.`,
+    why: 'At the limit, it refuses new clients.',
+    advice: 'Look for a leak with CLIENT LIST, spread the clients, or raise maxclients.',
+  },
 ] as const;

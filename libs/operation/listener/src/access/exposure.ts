@@ -10,7 +10,7 @@ export function exposureOf(
   { server, tls, cluster }: Pick<Configuration, 'server' | 'tls' | 'cluster'>,
   { access, settings }: Served,
   secrets: Pick<ClusterSecrets, 'current'>,
-  certificates: Pick<Certificates, 'expiresAtMs'> | null,
+  certificates: Pick<Certificates, 'expiresAtMs' | 'faults'> | null,
 ): AccessSample {
   const { accepted, isRequired } = secrets.current;
   // Then nobody connects without a certificate.
@@ -33,5 +33,6 @@ export function exposureOf(
       (accepted.length === 0 || !isRequired) &&
       isReached(...bindingsOf(raftPort, raftBinding)),
     certificateExpiresAtMs: certificates?.expiresAtMs ?? null,
+    ...(certificates && { certificateFaults: certificates.faults }),
   };
 }

@@ -67,7 +67,12 @@ needs(describe, 'openssl')('Certificates', () => {
     certificates.stop();
     await certificates.refresh();
     const expired = new Date(certificates.expiresAtMs).toISOString();
-    expect(warn.mock.calls).toEqual([['certificate_expired', { file: path('node.crt'), expired }]]);
+    expect(warn.mock.calls).toEqual([
+      [
+        'certificate_expired',
+        { file: path('node.crt'), expired, detail: expect.stringContaining('CN=node') },
+      ],
+    ]);
   });
 
   it('for servers only need another one for connections to members', async () => {

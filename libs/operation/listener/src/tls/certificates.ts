@@ -1,69 +1,75 @@
-import { X509Certificate } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
 import type { SecureContext } from 'node:tls';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
 import { ConfigError, repeat } from '@kiwi/kernel';
 import type { Cancel, Logger } from '@kiwi/kernel';
+import type { CertificateFaults } from '@kiwi/observability';
 import type { NodeWorld } from '../network/network.ts';
+import { checkOptions } from './check-options.ts';
+import type { CheckedOptions, Refusal } from './check-options.ts';
 import { pathsOf, readTlsOptions, versionOf } from './tls-options.ts';
 import type { Certificate, TlsOptions } from './tls-options.ts';
 
 /** How often the files are checked. */
 const checkMs = 5_000;
-/** The extended key usage of a certificate for clients (RFC 5280, section 4.2.1.12). */
-const clientAuthentication = '1.3.6.1.5.5.7.3.2';
 
 type World = Pick<NodeWorld, 'clock' | 'disk'>;
 
-/** Options that are known to work. */
-interface CheckedOptions extends TlsOptions {
-  readonly outgoingContext: SecureContext;
-  /** When the first of the certificates expires, in Unix milliseconds. */
-  readonly expiresAtMs: number;
-}
-
 /**
  * The certificate of this node with its key and authorities. It is replaced when the files change.
- * Tools write them one after another, so files that do not fit together wait for the next check.
+ * Nobody asks for that, so new files wait while they do not fit together or a peer would refuse
+ * them.
  */
 export class Certificates {
   readonly #configuration: TlsConfiguration;
   readonly #logger: Logger;
   readonly #listeners: ((certificate: Certificate) => void)[] = [];
   readonly #world: World;
+  readonly #host: string | null;
   readonly #cancelChecks: Cancel;
   #options: CheckedOptions;
   /** Times and sizes of the files when they were last read. */
   #version: string;
-  /** The expiry that the log has reported last. */
-  #reportedExpiryMs = 0;
+  /** Why the files are not in use, or null. */
+  #kept: Refusal | null = null;
+  /** The refusal that the log has reported last. */
+  #reportedDetail: string | undefined;
+  #refreshing: Promise<void> | null = null;
 
   private constructor(
     configuration: TlsConfiguration,
     logger: Logger,
     world: World,
-    options: CheckedOptions,
-    version: string,
+    { host, options, version }: { host: string | null; options: CheckedOptions; version: string },
   ) {
     this.#configuration = configuration;
     this.#logger = logger;
     this.#options = options;
     this.#version = version;
     this.#world = world;
+    this.#host = host;
     this.#cancelChecks = repeat(world.clock, checkMs, () => void this.refresh());
-    this.#reportExpiry();
+    this.#reportRefusal();
   }
 
-  /** @throws ConfigError `KIWI_TLS_INVALID` that names the files */
+  /**
+   * @param host by which other members connect to this node
+   * @throws ConfigError `KIWI_TLS_INVALID` that names the files
+   */
   static async open(
     configuration: TlsConfiguration,
     logger: Logger,
     world: World,
+    host: string | null = null,
   ): Promise<Certificates> {
     try {
       const version = await versionOf(world.disk, configuration);
-      const options = await read(world, configuration);
-      return new Certificates(configuration, logger, world, options, version);
+      const options = await checkOptions(await readTlsOptions(world.disk, configuration), {
+        tls: configuration,
+        host,
+        nowMs: world.clock.wallClock(),
+        isAuthorityKnown: false,
+      });
+      return new Certificates(configuration, logger, world, { host, options, version });
     } catch (cause) {
       const { message } = cause as Error;
       const files = pathsOf(configuration).join(', ');
@@ -88,9 +94,13 @@ export class Certificates {
     return this.#options.outgoingContext;
   }
 
-  /** When the first of the certificates expires, in Unix milliseconds. */
+  /** When the first certificate, intermediate or authority expires, in Unix milliseconds. */
   get expiresAtMs(): number {
-    return this.#options.expiresAtMs;
+    return this.#options.expiry.atMs;
+  }
+
+  get faults(): CertificateFaults {
+    return { refused: this.#options.refusal?.reason ?? null, kept: this.#kept?.reason ?? null };
   }
 
   /** Calls back with each new certificate. */
@@ -98,63 +108,87 @@ export class Certificates {
     this.#listeners.push(listener);
   }
 
-  /** Reads the files again if they have changed. */
-  async refresh(): Promise<void> {
-    try {
-      const version = await versionOf(this.#world.disk, this.#configuration);
-      if (version === this.#version) return;
-      this.#version = version;
-      this.#options = await read(this.#world, this.#configuration);
-      for (const listener of this.#listeners) listener(this.current);
-      this.#logger.info('certificate_changed', { file: this.#configuration.certificate });
-    } catch (error) {
-      this.#logger.warn('certificate_kept', { file: this.#configuration.certificate, error });
-    } finally {
-      this.#reportExpiry();
-    }
+  /** Reads the files again if they have changed, or if time may have changed what a peer says. */
+  refresh(): Promise<void> {
+    return (this.#refreshing ??= this.#refresh().finally(() => (this.#refreshing = null)));
   }
 
   stop(): void {
     this.#cancelChecks();
   }
 
-  #reportExpiry(): void {
-    const { expiresAtMs } = this;
-    if (expiresAtMs > this.#world.clock.wallClock() || expiresAtMs === this.#reportedExpiryMs)
-      return;
-    this.#reportedExpiryMs = expiresAtMs;
-    const { certificate, outgoingCertificate } = this.#configuration;
-    this.#logger.warn('certificate_expired', {
-      file: expiryOf(this.current) === expiresAtMs ? certificate : outgoingCertificate,
-      expired: new Date(expiresAtMs).toISOString(),
+  async #refresh(): Promise<void> {
+    const { disk, clock } = this.#world;
+    try {
+      const reason = this.#options.refusal?.reason;
+      const hasExpired = this.expiresAtMs <= clock.wallClock();
+      if (reason === 'not_yet_valid' || hasExpired !== (reason === 'expired'))
+        this.#options = await this.#check(this.#options);
+      const version = await versionOf(disk, this.#configuration);
+      if (version === this.#version && this.#kept === null) return;
+      this.#version = version;
+      await this.#consider(await readTlsOptions(disk, this.#configuration));
+    } catch (error) {
+      this.#keep({ reason: 'unusable', detail: (error as Error).message });
+    } finally {
+      this.#reportRefusal();
+    }
+  }
+
+  async #consider(files: TlsOptions): Promise<void> {
+    const next = await this.#check(files);
+    if (next.refusal === null || this.#options.refusal !== null) {
+      this.#kept = null;
+      this.#use(next);
+      return this.#logger.info('certificate_changed', { file: this.#configuration.certificate });
+    }
+    this.#keep(next.refusal);
+    // Other members may already show certificates of a new authority.
+    const { ca } = files.incoming;
+    if (String(ca) === String(this.current.ca)) return;
+    const mixed = await this.#check({
+      incoming: { ...this.current, ca },
+      outgoing: { ...this.outgoing, ca },
+    });
+    if (mixed.refusal === null) this.#use(mixed);
+  }
+
+  #check(options: TlsOptions): Promise<CheckedOptions> {
+    return checkOptions(options, {
+      tls: this.#configuration,
+      host: this.#host,
+      nowMs: this.#world.clock.wallClock(),
+      isAuthorityKnown: this.#options.isAuthorityKnown,
     });
   }
-}
 
-async function read({ disk }: World, configuration: TlsConfiguration): Promise<CheckedOptions> {
-  const { incoming, outgoing } = await readTlsOptions(disk, configuration);
-  // It throws if the key or the ciphers do not fit.
-  createSecureContext(incoming);
-  const isShown = configuration.members && configuration.clientCertificates === 'required';
-  if (isShown && !isForClients(outgoing)) {
-    throw new Error(
-      'it is for servers only, so other members would refuse it; set tls.outgoing_certificate',
-    );
+  #use(options: CheckedOptions): void {
+    this.#options = options;
+    for (const listener of this.#listeners) listener(this.current);
   }
-  return {
-    incoming,
-    outgoing,
-    outgoingContext: createSecureContext(outgoing),
-    expiresAtMs: Math.min(expiryOf(incoming), expiryOf(outgoing)),
-  };
-}
 
-function expiryOf({ cert }: Certificate): number {
-  return Date.parse(new X509Certificate(cert).validTo);
-}
+  #keep(refusal: Refusal): void {
+    if (refusal.detail !== this.#kept?.detail)
+      this.#logger.warn('certificate_kept', { file: this.#configuration.certificate, ...refusal });
+    this.#kept = refusal;
+  }
 
-/** A certificate that names no usage allows all. */
-function isForClients({ cert }: Certificate): boolean {
-  const usages: readonly string[] | undefined = new X509Certificate(cert).keyUsage;
-  return usages?.includes(clientAuthentication) ?? true;
+  #reportRefusal(): void {
+    const { refusal, expiry } = this.#options;
+    if (refusal?.detail === this.#reportedDetail) return;
+    this.#reportedDetail = refusal?.detail;
+    if (refusal?.reason === 'expired') {
+      const expired = new Date(expiry.atMs).toISOString();
+      this.#logger.warn('certificate_expired', {
+        file: expiry.file,
+        expired,
+        detail: refusal.detail,
+      });
+    } else if (refusal !== null) {
+      this.#logger.warn('certificate_refused', {
+        file: this.#configuration.certificate,
+        ...refusal,
+      });
+    }
+  }
 }

@@ -189,7 +189,12 @@ describe('the metrics', () => {
 
   test('show who can use the node without a proof, and until when its certificate is valid', async () => {
     const { source } = setUp();
-    const access = { isOpenToClients: true, isOpenToMembers: false, certificateExpiresAtMs: 5_000 };
+    const access = {
+      isOpenToClients: true,
+      isOpenToMembers: false,
+      certificateExpiresAtMs: 5_000,
+      certificateFaults: { refused: 'expired', kept: 'unusable' } as const,
+    };
     const metrics = new KiwiMetrics({
       source: { ...source, access: () => access },
       version: '1',
@@ -198,6 +203,8 @@ describe('the metrics', () => {
     const samples = await scrape(metrics);
     expect(samples.get('kiwi_open_to_clients')).toBe(1);
     expect(samples.get('kiwi_open_to_members')).toBe(0);
+    expect(samples.get('kiwi_certificate_refused{reason="expired"}')).toBe(1);
+    expect(samples.get('kiwi_certificate_kept{reason="unusable"}')).toBe(1);
     expect(samples.get('kiwi_certificate_expiry_timestamp_seconds')).toBe(5);
     expect((await scrape(setUp().metrics)).has('kiwi_open_to_clients')).toBe(false);
   });

@@ -57,6 +57,8 @@ export interface PeerSample {
 /** Clients and their traffic. All totals since the process start. */
 export interface ClientSample {
   readonly connected: number;
+  /** The setting `maxclients`, as it is in force. */
+  readonly connectedMax?: number;
   readonly connectionsAccepted: number;
   readonly connectionsRejected: number;
   /** Logins with a wrong name or password. */
@@ -142,6 +144,22 @@ export interface AccessSample {
   readonly isOpenToMembers: boolean;
   /** Unix ms; null without a certificate. */
   readonly certificateExpiresAtMs: number | null;
+  readonly certificateFaults?: CertificateFaults;
+}
+
+export type CertificateFault =
+  | 'expired'
+  | 'not_yet_valid'
+  | 'unknown_authority'
+  | 'wrong_name'
+  | 'wrong_usage'
+  | 'unusable';
+
+export interface CertificateFaults {
+  /** Why peers refuse the certificate in use. */
+  readonly refused: CertificateFault | null;
+  /** Why the node keeps that certificate although its files have changed. */
+  readonly kept: CertificateFault | null;
 }
 
 /** Whether the members hold the same data. All totals since the process start. */

@@ -1,6 +1,6 @@
 import { commandKinds } from '../metrics-source.ts';
 import { numbersOf } from './metric-definition.ts';
-import type { MetricDefinition } from './metric-definition.ts';
+import type { MetricDefinition, Series } from './metric-definition.ts';
 
 const ofFollowing = numbersOf(({ following }) => following);
 const ofClocks = numbersOf(({ clocks }) => clocks);
@@ -8,6 +8,8 @@ const ofComparison = numbersOf(({ comparison }) => comparison);
 const ofAccess = numbersOf(({ access }) => access);
 const ofClients = numbersOf(({ clients }) => clients);
 const ofData = numbersOf(({ data }) => data);
+
+const flagged = (label?: string | null): Series<number> => (label ? [[[label], 1]] : []);
 
 /** What the node serves and to whom: its clock, access, data, clients and their commands. */
 export const serviceMetrics: readonly MetricDefinition[] = [
@@ -60,9 +62,23 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     ],
     kiwi_certificate_expiry_timestamp_seconds: [
       'certificateExpiresAtMs',
-      'Unix time at which the certificate of this node expires. Missing without TLS.',
+      'Unix time at which the certificate of this node, an intermediate or its authority expires. Missing without TLS.',
     ],
   }),
+  {
+    name: 'kiwi_certificate_refused',
+    type: 'gauge',
+    help: 'Present and 1 while peers would refuse the certificate in use.',
+    labels: ['reason'],
+    read: ({ access }) => flagged(access?.certificateFaults?.refused),
+  },
+  {
+    name: 'kiwi_certificate_kept',
+    type: 'gauge',
+    help: 'Present and 1 while the node keeps its certificate, because the new files would not work.',
+    labels: ['reason'],
+    read: ({ access }) => flagged(access?.certificateFaults?.kept),
+  },
   ...ofData({
     kiwi_keys: ['keys', 'Keys in all databases.'],
     kiwi_expiring_keys: ['expiringKeys', 'Keys with a time to live.'],
@@ -87,6 +103,7 @@ export const serviceMetrics: readonly MetricDefinition[] = [
   }),
   ...ofClients({
     kiwi_connected_clients: ['connected', 'Client connections open now.'],
+    kiwi_max_clients: ['connectedMax', 'Client connections that may be open: maxclients.'],
     kiwi_connections_accepted_total: ['connectionsAccepted', 'Client connections accepted.'],
     kiwi_connections_rejected_total: [
       'connectionsRejected',

@@ -346,7 +346,9 @@ export class RedisServer {
       session.unblock('shutdown');
       session.end();
     }
-    await this.#withdrawWaits(timeoutMs, () => sessions.size > 0);
+    // A guest that is cut off would cost its client an error, although that node goes on.
+    const isBusy = () => sessions.size + (this.context.shards?.routing.guests.length ?? 0) > 0;
+    await this.#withdrawWaits(timeoutMs, isBusy);
     for (const session of sessions) session.destroy();
     this.context.pendingConnections.close();
     this.context.clock.stop();

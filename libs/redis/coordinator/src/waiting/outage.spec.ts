@@ -138,10 +138,25 @@ describe('waiting commands, without a majority', () => {
     await waiters(1);
     cluster.cutAllLinks();
     await cluster.leaderLost();
-    await cluster.sleep(requestTimeoutMs + 200);
+    await cluster.sleep(requestTimeoutMs / 4);
     cluster.heal();
     await cluster.client(await cluster.leader()).run('RPUSH', 'k', 'a');
     expect(await reply).toBe(list('k', 'a'));
+  });
+
+  it('without a time-out fail after that of a request, and take nothing later', async () => {
+    const node = await start();
+    const reply = cluster.client(node).block('BLPOP', 'k', '0');
+    await waiters(1);
+    cluster.cutAllLinks();
+    await cluster.until(() => node.coordinator.leader === null);
+    const answer = await timed(reply);
+    expect(answer.reply).toMatch(/^-INDETERMINATE /);
+    expect(Math.abs(answer.ms - requestTimeoutMs)).toBeLessThan(toleranceMs);
+    cluster.heal();
+    const pusher = cluster.client(await cluster.leader());
+    await pusher.run('RPUSH', 'k', 'a');
+    expect(await listAfterwards(pusher, 'k')).toBe(list('a'));
   });
 });
 

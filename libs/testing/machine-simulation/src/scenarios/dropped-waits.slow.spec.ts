@@ -75,6 +75,8 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
     runScenario(layout, async (stage) => {
       const { process, connect } = await prepare(stage);
       const worker = await connect();
+      // A node holds its first command back until it knows the users.
+      await worker.send(['LLEN', jobs]);
       delay(stage, all, process, 100);
       const pop = worker.send(['BLPOP', jobs, '0']);
       await stage.scheduler.sleep(20);

@@ -103,6 +103,8 @@ const usersLookMs = 50;
 const usersUnknown = 'LOADING This node has not reached shard 0 yet';
 const idleSweepMs = 1_000;
 const switchNoticeMs = 2_000;
+/** Time for a worker that asks for its next job before it acknowledges the last, as Celery does. */
+const prefetchMs = 2_000;
 
 /** The Redis protocol of a node: accepts connections and runs their sessions. */
 export class RedisServer {
@@ -327,10 +329,10 @@ export class RedisServer {
   async finishJobs(jobMs: number): Promise<void> {
     const { sessions, shards } = this.context;
     const isAtWork = ({ waitsForClient, wait }: Session) =>
-      !waitsForClient && this.#clock.now() < wait.servedMs + jobMs;
+      this.#clock.now() < wait.servedMs + (waitsForClient ? prefetchMs : jobMs);
     const isBusy = () =>
       [...sessions].some((session) => session.wait.isForJob || isAtWork(session)) ||
-      shards?.routing.guests.some(isAtWork) === true;
+      shards?.routing.guests.some((guest) => !guest.isBlocked && isAtWork(guest)) === true;
     await this.#withdrawWaits(jobMs, isBusy);
   }
 

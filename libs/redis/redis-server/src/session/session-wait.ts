@@ -64,7 +64,7 @@ export class SessionWait {
     const session = this.#session;
     const { sessions, clock } = session.context;
     this.#mayWithdraw = false;
-    if (command.write) this.servedMs = clock.now();
+    if (command.write && !this.#isDropped) this.servedMs = clock.now();
     if (!this.#isDropped) return;
     // While the ports are open, the client would only come back and be interrupted again.
     if (sessions.isStopping) session.gate.barrier = 'shutdown';

@@ -92,12 +92,24 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
       const worker = await connect();
       await worker.send(['BLPOP', jobs, '0']);
       void process.machine.stop();
-      await stage.scheduler.sleep(1_000);
+      await stage.scheduler.sleep(5_000);
       for (const one of [worker, await connect()])
         expect(replyOf(await one.send(['SET', `{${jobs}}done`, '1']))).toBe('OK');
       const next = await worker.send(['BLPOP', jobs, '0']);
       expect([worker.isOpen, next.endedMs - next.sentMs < 200]).toEqual([false, true]);
       await expectReply(producer, `LRANGE ${jobs} 0 -1`, ['second']);
+    }));
+
+  it('a shutdown lets a worker acknowledge a job while it waits for the next', () =>
+    runScenario(layout, async (stage) => {
+      const { process, producer, connect } = await prepare(stage);
+      await expectReply(producer, `RPUSH ${jobs} job`, 1);
+      const [worker, other] = [await connect(), await connect()];
+      await worker.send(['BLPOP', jobs, '0']);
+      void worker.send(['BLPOP', jobs, '0']);
+      void process.machine.stop();
+      await stage.scheduler.sleep(1_000);
+      expect(replyOf(await other.send(['SET', `{${jobs}}done`, '1']))).toBe('OK');
     }));
 
   it('a partition closes them after the time-out of a request, and costs no element', () =>

@@ -6,6 +6,12 @@ import type { ZlibOptions } from 'node:zlib';
 export type Listing = 'all' | 'readable';
 
 /**
+ * `unless-present` leaves a file that exists as it is, if the target can do that in one step. The
+ * caller reads the file to learn whose it is.
+ */
+export type WriteMode = 'replace' | 'unless-present';
+
+/**
  * A place for backups: named files in folders. Nothing here interprets them. All errors are
  * `StorageError`s with the code `KIWI_BACKUP_TARGET`.
  */
@@ -14,10 +20,12 @@ export interface BackupTarget {
   readonly name: string;
   /** A target in virtual time brings its own, because the default uses the thread pool. */
   readonly gzip?: Gzip | undefined;
+  /** Whether a replaced file may go on taking space, as in a bucket with versioning. */
+  readonly mayKeepVersions?: boolean | undefined;
   /** Null when there is no such file. */
   read(path: string): Promise<Buffer | null>;
   /** Creates or replaces a file, completely or not at all. Resolves when it is durable. */
-  write(path: string, bytes: Uint8Array): Promise<void>;
+  write(path: string, bytes: Uint8Array, mode?: WriteMode): Promise<void>;
   /** The names of the files in a folder, in order. None if there is no such folder. */
   list(folder: string, listing?: Listing): Promise<readonly string[]>;
   /** Succeeds when there is no such file. */

@@ -9,6 +9,7 @@ import {
   readCatalog,
 } from '../format/names.ts';
 import { claimTarget, readClaim, writeProgress } from '../format/claim.ts';
+import type { Progress } from '../format/claim.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
@@ -19,6 +20,8 @@ import type { Retention } from './retention.ts';
 
 /** Interval between two checkpoints in the backup, and between two checks of its files. */
 const checkpointMs = 3_600_000;
+/** How often an idle cluster records its progress in a target that may keep every version. */
+const idleProgressMs = 60_000;
 
 export interface SessionComponents {
   readonly source: BackupSource;
@@ -44,6 +47,7 @@ export class BackupSession {
   #checkpoint: StoredCheckpoint | null = null;
   /** When the files were last checked, in Unix ms. */
   #checkedMs = -Infinity;
+  #recorded: Progress | null = null;
   #copying: Promise<unknown> = Promise.resolve();
 
   private constructor(components: SessionComponents, log: LogCopier) {
@@ -93,12 +97,24 @@ export class BackupSession {
     return (await readClaim(target))?.clusterId === source.clusterId;
   }
 
-  /** Copies the log, and records up to which moment the backup is complete. */
-  async copyLog(): Promise<void> {
+  /**
+   * Copies the log, and records up to which moment the backup is complete.
+   *
+   * @param isRoutine whether another copy follows soon, and nobody waits for this one
+   */
+  async copyLog(isRoutine = false): Promise<void> {
     const { source, target } = this.#components;
     const progress = await source.confirmProgress();
     await this.#log.copy();
-    if (progress !== null) await writeProgress(target, source.clusterId, progress);
+    if (progress === null || (isRoutine && this.#canWait(progress))) return;
+    await writeProgress(target, source.clusterId, progress);
+    this.#recorded = progress;
+  }
+
+  #canWait({ index, timeMs }: Progress): boolean {
+    const last = this.#recorded;
+    if (this.#components.target.mayKeepVersions !== true || last?.index !== index) return false;
+    return Math.abs(timeMs - last.timeMs) < idleProgressMs;
   }
 
   /**

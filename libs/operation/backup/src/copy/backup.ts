@@ -202,7 +202,7 @@ export class Backup {
     this.#caughtUpMs ??= beganMs;
     try {
       const session = await this.#claimedSession();
-      await session.copyLog();
+      await session.copyLog(!this.#isStopped);
       this.#caughtUpMs = beganMs;
       this.#uncopiedBytes = Math.max(0, this.#uncopiedBytes - dueBytes);
       const isDue = session.isCheckpointDue && this.#monotonicClock() >= this.#checkpointRetryMs;

@@ -1,7 +1,8 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { setTimeout as pause } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { BackupReader } from '../restore/backup-reader.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import { openTarget } from '../target/open-target.ts';
@@ -147,4 +148,22 @@ it('the progress moves on without writes, but only while a majority confirms the
   expect(await progressAfter(5000)).toEqual(confirmed);
   source.isConfirmed = false;
   expect(await progressAfter(9000)).toEqual(confirmed);
+});
+
+it('a store gets the progress after writes, after an idle minute and at the stop', async () => {
+  source.write('a');
+  const backup = backupOf(source, shardTarget(target, 0, 1));
+  const rounds = jest.spyOn(source, 'confirmProgress').mock.calls;
+  const versions = () => store.requests.filter(({ url }) => url?.endsWith('progress.json')).length;
+  const versionsAfter = async (idleMs: number) => {
+    source.idleMs = idleMs;
+    for (const end = rounds.length + 3; rounds.length < end;) await pause(5);
+    return versions();
+  };
+  backup.start();
+  const counts = [await versionsAfter(0), await versionsAfter(59_000), await versionsAfter(60_000)];
+  source.write('b');
+  counts.push(await versionsAfter(60_000));
+  await backup.stop();
+  expect([...counts, versions()]).toEqual([1, 1, 2, 3, 4]);
 });

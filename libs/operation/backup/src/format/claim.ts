@@ -59,7 +59,11 @@ export async function claimTarget(target: BackupTarget, claim: BackupClaim): Pro
   const stored = await readClaim(target);
   const before = stored?.clusterId ?? (await ownerOfCheckpoints(target)) ?? claim.clusterId;
   checkOwner(target, before, claim);
-  await target.write(claimPath, encodeObject(stored ?? claim));
+  await target.write(
+    claimPath,
+    encodeObject(stored ?? claim),
+    stored === null ? 'unless-present' : 'replace',
+  );
   // Another cluster may have claimed the place at the same time.
   checkOwner(target, (await readClaim(target))?.clusterId ?? '(unknown)', claim);
 }

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { errorCode, messageOf, StorageError } from '@kiwi/kernel';
 import { syncDirectory, withFile } from '@kiwi/kernel/files';
 import { targetError } from '../errors.ts';
-import type { BackupTarget } from '../backup-target.ts';
+import type { BackupTarget, WriteMode } from '../backup-target.ts';
 import { FileOperationQueue } from './file-operation-queue.ts';
 import type { FileOperation } from './file-operation-queue.ts';
 
@@ -39,12 +39,12 @@ export class DirectoryTarget implements BackupTarget {
     });
   }
 
-  write(path: string, bytes: Uint8Array): Promise<void> {
+  write(path: string, bytes: Uint8Array, mode: WriteMode = 'replace'): Promise<void> {
     return this.#run(`cannot be written (${path})`, async (allow) => {
       // A volume that is not mounted must not be replaced by a directory on the disk below it.
       await this.#checkIsThere();
       allow(bytes.length);
-      await writeAtomically(join(this.name, path), bytes);
+      await writeAtomically(join(this.name, path), bytes, mode);
     });
   }
 
@@ -104,7 +104,7 @@ function nullIfMissing(error: unknown): null {
   throw error;
 }
 
-async function writeAtomically(path: string, bytes: Uint8Array): Promise<void> {
+async function writeAtomically(path: string, bytes: Uint8Array, mode: WriteMode): Promise<void> {
   // Members in containers all have the same process id, so the name is random.
   const temporary = `${path}.${randomUUID()}${unfinished}`;
   try {
@@ -113,12 +113,20 @@ async function writeAtomically(path: string, bytes: Uint8Array): Promise<void> {
       await file.writeFile(bytes);
       await file.sync();
     });
-    await rename(temporary, path);
+    await (mode === 'replace' ? rename : renameUnlessPresent)(temporary, path);
     await syncDirectory(dirname(path)).catch(ignoreUnsupportedSync);
   } catch (error) {
     await rm(temporary, { force: true }).catch(() => undefined);
     throw error;
   }
+}
+
+async function renameUnlessPresent(from: string, to: string): Promise<void> {
+  // Some file systems have no hard links.
+  await link(from, to).catch((error: unknown) =>
+    errorCode(error) === 'EEXIST' ? undefined : rename(from, to),
+  );
+  await rm(from, { force: true });
 }
 
 /** Some network file systems cannot sync a directory, and then make names durable themselves. */

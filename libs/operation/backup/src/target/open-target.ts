@@ -1,5 +1,8 @@
+import { isIP } from 'node:net';
 import { ConfigError } from '@kiwi/kernel';
 import type { BackupTarget } from '../backup-target.ts';
+import { credentialsFile } from './credentials.ts';
+import type { CredentialSource } from './credentials.ts';
 import { DirectoryTarget } from './directory-target.ts';
 import { S3Target } from './s3-target.ts';
 
@@ -7,6 +10,8 @@ import { S3Target } from './s3-target.ts';
 export interface StoreAccess {
   readonly endpoint: string;
   readonly region: string;
+  /** With `path`, the default, the bucket follows the endpoint. With `virtual`, it is in the host. */
+  readonly addressing?: string | undefined;
   readonly accessKey: string;
   readonly secretKey: string;
 }
@@ -37,20 +42,43 @@ export function openTarget(text: string, access: StoreAccess, env: Environment):
   if (!URL.canParse(endpoint) || !/^https?:$/.test(new URL(endpoint).protocol)) {
     throw invalid(`${endpoint}: the endpoint of a store is a URL such as https://host:9000`);
   }
+  return new S3Target({
+    bucket,
+    prefix: path.replace(/^\/+|\/+$/g, ''),
+    bucketUrl: bucketUrlOf(endpoint.replace(/\/+$/, ''), bucket, access.addressing),
+    region,
+    credentials: credentialSource(text, access, env),
+  });
+}
+
+function bucketUrlOf(endpoint: string, bucket: string, addressing = 'path'): string {
+  if (addressing === 'path') return `${endpoint}/${bucket}`;
+  if (addressing !== 'virtual') throw invalid(`${addressing}: the addressing is path or virtual`);
+  const { protocol, host, hostname, pathname } = new URL(endpoint);
+  if (isIP(hostname) !== 0 || !/^[a-z0-9][a-z0-9._-]*$/.test(bucket + hostname)) {
+    throw invalid(`${bucket}.${hostname} is no host name, so this store needs the addressing path`);
+  }
+  return `${protocol}//${bucket}.${host}${pathname}`;
+}
+
+function credentialSource(text: string, access: StoreAccess, env: Environment): CredentialSource {
   const accessKey = access.accessKey || (env['AWS_ACCESS_KEY_ID'] ?? '');
   const secretKey = access.secretKey || (env['AWS_SECRET_ACCESS_KEY'] ?? '');
+  const file = env['AWS_SHARED_CREDENTIALS_FILE'] ?? '';
+  if (accessKey === '' && secretKey === '' && file !== '') {
+    return credentialsFile(file, env['AWS_PROFILE'] ?? 'default');
+  }
   if (accessKey === '' || secretKey === '') {
     throw invalid(
       `${text} needs credentials: backup.access_key and backup.secret_key, or the variables ` +
-        'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+        'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE',
     );
   }
   // The token belongs to the key of the environment, and would spoil any other.
   const isKeyOfToken = accessKey === env['AWS_ACCESS_KEY_ID'];
   const sessionToken = isKeyOfToken ? (env['AWS_SESSION_TOKEN'] ?? '').trim() : '';
   if (/[^!-~]/.test(sessionToken)) throw invalid('AWS_SESSION_TOKEN has characters of no token');
-  const prefix = path.replace(/^\/+|\/+$/g, '');
-  return new S3Target({ bucket, prefix, endpoint, region, accessKey, secretKey, sessionToken });
+  return () => Promise.resolve({ accessKey, secretKey, sessionToken });
 }
 
 /** The message must not repeat the URL. */

@@ -1,24 +1,43 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import type { BackupTarget } from '../backup-target.ts';
+import { claimTarget, readOwner } from '../format/claim.ts';
 import { MockStore, refusal } from '../testing/mock-store.ts';
 import { openTarget } from './open-target.ts';
 import { S3Target } from './s3-target.ts';
 
 let store: MockStore;
+let folder: string;
 
 beforeEach(async () => {
   store = await MockStore.start();
+  folder = await mkdtemp(join(tmpdir(), 'kiwi-store-'));
   store.pageSize = 2;
 });
-afterEach(() => store.stop());
+afterEach(async () => {
+  jest.restoreAllMocks();
+  store.stop();
+  await rm(folder, { recursive: true });
+});
 
 const storeAt = (text: string, accessKey = 'id', env = {}) =>
   openTarget(text, { endpoint: store.endpoint, region: '', accessKey, secretKey: 'secret' }, env);
 
 /** It hardly pauses before a retry. */
 function hasty(timeoutMs = 60_000): S3Target {
-  const place = { bucket: 'bucket', prefix: '', endpoint: store.endpoint, region: 'us-east-1' };
+  const place = {
+    bucket: 'bucket',
+    prefix: '',
+    bucketUrl: `${store.endpoint}/bucket`,
+    region: 'us-east-1',
+  };
   const keys = { accessKey: 'id', secretKey: 'secret', sessionToken: '' };
-  return new S3Target({ ...place, ...keys }, { timeoutMs, pauseMs: 1 });
+  return new S3Target(
+    { ...place, credentials: () => Promise.resolve(keys) },
+    { timeoutMs, pauseMs: 1 },
+  );
 }
 
 it('stores, lists, reads and removes files below its prefix', async () => {
@@ -114,4 +133,71 @@ it.each([
 ])('%s without credentials is refused: %s', (text, message) => {
   const nothing = { endpoint: '', region: '', accessKey: '', secretKey: '' };
   expect(() => openTarget(text, nothing, {})).toThrow(message);
+});
+
+it('reads for as long as bytes arrive, and gives up when they stop', async () => {
+  store.disturb = () => (response) => {
+    let left = 30;
+    const drip = setInterval(() => (left-- > 0 ? response.write('x') : response.end()), 25);
+    response.on('close', () => clearInterval(drip));
+  };
+  expect(await hasty(500).read('x')).toHaveLength(30);
+  store.disturb = () => (response) => response.write('x');
+  await expect(hasty(50).read('x')).rejects.toThrow('no bytes have moved');
+});
+
+it('sends a large file with its length, and again after a refusal', async () => {
+  const bytes = Buffer.alloc(300_000, 'abcdefg');
+  store.disturb = (count) => (count === 1 ? refusal(503, 'SlowDown') : null);
+  await hasty().write('x', bytes);
+  expect(store.objects.get('x')?.equals(bytes)).toBe(true);
+  expect(store.requests[1]?.headers['content-length']).toBe('300000');
+});
+
+it('names the bucket in the host on request', async () => {
+  const { calls } = jest.spyOn(globalThis, 'fetch').mockResolvedValue(new Response('x')).mock;
+  const access = { region: '', accessKey: 'id', secretKey: 'secret', addressing: 'virtual' };
+  const at = (endpoint: string) => openTarget('s3://bucket/kiwi', { ...access, endpoint }, {});
+  await at('https://store.invalid:9000/').read('log/1');
+  expect(calls[0]?.[0]).toBe('https://bucket.store.invalid:9000/kiwi/log/1');
+  for (const host of ['127.0.0.1', '[::1]']) expect(() => at(`http://${host}`)).toThrow('no host');
+});
+
+it.each(['a store', 'a directory'])('the first of two claims wins in %s', async (kind) => {
+  const open = (): BackupTarget => storeAt(kind === 'a store' ? 's3://bucket' : folder);
+  const [early, late] = [open(), open()];
+  // The late cluster has seen an empty place when the early one claims it.
+  late.write = async (...args) => {
+    await claimTarget(early, { clusterId: 'early', release: '1' });
+    await early.write(...args);
+  };
+  await expect(claimTarget(late, { clusterId: 'late', release: '1' })).rejects.toThrow(
+    'holds the backup of the cluster early',
+  );
+  expect(await readOwner(early)).toBe('early');
+});
+
+it('writes to a store that knows no conditions', async () => {
+  store.disturb = () =>
+    store.requests.at(-1)?.headers['if-none-match'] ? refusal(501, 'NotImplemented') : null;
+  await hasty().write('x', Buffer.from('x'), 'unless-present');
+  expect(store.objects.has('x')).toBe(true);
+});
+
+it('follows a file of credentials, and keeps the last ones while it is being written', async () => {
+  const file = join(folder, 'credentials');
+  const access = { endpoint: store.endpoint, region: '', accessKey: '', secretKey: '' };
+  const env = { AWS_SHARED_CREDENTIALS_FILE: file, AWS_PROFILE: 'kiwi' };
+  const target = openTarget('s3://bucket', access, env);
+  const tokenWith = async (text: string) => {
+    await writeFile(file, `[default]\naws_access_key_id=x\naws_secret_access_key=y\n${text}`);
+    await target.list('log');
+    return store.requests.at(-1)?.headers['x-amz-security-token'];
+  };
+  const keys = '[kiwi]\r\naws_access_key_id = id\r\naws_secret_access_key = secret\r\n';
+  await expect(target.list('log')).rejects.toThrow(`${file} gives no credentials (ENOENT`);
+  await expect(tokenWith('')).rejects.toThrow('the profile [kiwi] needs');
+  expect(await tokenWith(`${keys}aws_session_token = one==`)).toBe('one==');
+  expect(await tokenWith('[kiwi]')).toBe('one==');
+  expect(await tokenWith(`${keys}aws_session_token = two`)).toBe('two');
 });

@@ -25,26 +25,29 @@ export function shardTarget(target: BackupTarget, index: number, count: number):
   return {
     name: count === 1 ? target.name : `${target.name}/shard-${index}`,
     gzip: target.gzip,
+    mayKeepVersions: target.mayKeepVersions,
     read: (path) => target.read(folder + path),
     list: (path, listing) => target.list(folder + path, listing),
     remove: (path) => target.remove(folder + path),
     removeUnfinished: (path) => target.removeUnfinished(folder + path),
-    async write(path, bytes) {
+    async write(path, bytes, mode) {
       if (path === claimPath) await claimShardCount(target, count);
-      await target.write(folder + path, bytes);
+      await target.write(folder + path, bytes, mode);
     },
   };
 }
 
 async function claimShardCount(target: BackupTarget, shards: number): Promise<void> {
-  const stored = await readShardCount(target);
-  if (stored !== null && stored !== shards) {
-    throw foreignError(
-      target.name,
-      `holds the backup of a cluster with cluster.shards = ${stored}`,
-    );
-  }
+  const isClaimed = await checkShardCount(target, shards);
   if (shards === 1) return;
   // It is renewed with each claim, for the same reason.
-  await target.write(countPath, encodeObject({ shards }));
+  await target.write(countPath, encodeObject({ shards }), isClaimed ? 'replace' : 'unless-present');
+  if (!isClaimed) await checkShardCount(target, shards);
+}
+
+/** Resolves with whether the place has a backup. */
+async function checkShardCount(target: BackupTarget, shards: number): Promise<boolean> {
+  const stored = await readShardCount(target);
+  if (stored === null || stored === shards) return stored !== null;
+  throw foreignError(target.name, `holds the backup of a cluster with cluster.shards = ${stored}`);
 }

@@ -58,6 +58,9 @@ export class MockStore {
       const found = this.objects.get(key);
       return found ? (response) => response.end(found) : refusal(404, 'NoSuchKey');
     }
+    if (headers['if-none-match'] === '*' && this.objects.has(key)) {
+      return refusal(412, 'PreconditionFailed');
+    }
     const checksum = createHash('md5').update(body).digest('base64');
     if (method === 'DELETE') this.objects.delete(key);
     else if (headers['content-md5'] === checksum) this.objects.set(key, body);

@@ -1,4 +1,4 @@
-import { integer, milliseconds, text } from '../declaration.ts';
+import { choice, integer, milliseconds, text } from '../declaration.ts';
 
 export const backup = {
   target: text({
@@ -21,11 +21,20 @@ export const backup = {
       'The URL of the S3-compatible store, without the bucket. Empty: AWS_ENDPOINT_URL, otherwise ' +
       'Amazon S3.',
   }),
+  addressing: choice({
+    default: 'path',
+    choices: ['path', 'virtual'],
+    doc:
+      'Where a request names the bucket: "path" is https://host/bucket, and "virtual" is ' +
+      'https://bucket.host, which some stores demand.',
+  }),
   region: text({
     doc: 'The region of the store. Empty: AWS_REGION, otherwise us-east-1.',
   }),
   accessKey: text({
-    doc: 'The id of the key for the store. Empty: AWS_ACCESS_KEY_ID.',
+    doc:
+      'The id of the key for the store. Empty: AWS_ACCESS_KEY_ID, otherwise the file that ' +
+      'AWS_SHARED_CREDENTIALS_FILE names.',
   }),
   secretKey: text({
     secret: true,

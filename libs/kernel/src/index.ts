@@ -1,3 +1,4 @@
+export { counted } from './counted.ts';
 export {
   ConfigError,
   errorCode,

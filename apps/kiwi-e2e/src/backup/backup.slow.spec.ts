@@ -115,7 +115,7 @@ it('files that something else removes are replaced, and show wherever the operat
   expect(await ask(node, 'INFO', 'persistence')).toMatch(/backup_lost_files:[1-9]/);
   expect(await kiwi('doctor')).toContain('which were removed or archived');
   const restored = await runKiwi('restore', place, '--data-dir', join(folder, 'data'));
-  expect(restored.output).toContain('Restored 1 keys');
+  expect(restored.output).toContain('Restored 1 key ');
 }, 240_000);
 
 it('a node ends although the directory of its backup hangs', async () => {

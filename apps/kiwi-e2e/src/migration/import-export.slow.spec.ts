@@ -82,9 +82,18 @@ itWithRedis(
     await redis.command('SAVE');
     const digest = await digestOf(redis);
 
-    for (const source of [join(folder, 'dump.rdb'), folder, `redis://127.0.0.1:${server.port}`]) {
+    const dump = join(folder, 'dump.rdb');
+    expect(await run('import', dump)).toMatchObject({
+      code: 1,
+      output: expect.stringContaining('appendonly.aof.manifest'),
+    });
+    for (const [source = '', ...flags] of [
+      [dump, '--ignore-other-files'],
+      [folder],
+      [`redis://127.0.0.1:${server.port}`],
+    ]) {
       await kiwi.command('FLUSHALL');
-      expect(await run('import', source)).toMatchObject({ code: 0 });
+      expect(await run('import', source, ...flags)).toMatchObject({ code: 0 });
       expect(await digestOf(kiwi)).toBe(digest);
     }
     const again = await run('import', join(folder, 'dump.rdb'));
@@ -158,9 +167,7 @@ it('data of a module without a key get a note, and the import succeeds', async (
   await writeFile(file, ['REDIS0011', Buffer.from(records.replaceAll(' ', ''), 'hex')]);
   expect(await run('import', file)).toMatchObject({
     code: 0,
-    output: expect.stringMatching(
-      /^Imported 1 keys .*\nLeft out data of the module ReJSON-RL that/,
-    ),
+    output: expect.stringMatching(/^Imported 1 key .*\nLeft out data of the module ReJSON-RL that/),
   });
 }, 30_000);
 
@@ -199,7 +206,7 @@ it('an append-only file is replayed up to its last complete transaction', async 
   const { code, output } = await run('import', file);
   expect({ code, output }).toMatchObject({
     code: 0,
-    output: expect.stringMatching(/^Imported 2 keys .*\nLeft out 1 keys that have expired/),
+    output: expect.stringMatching(/^Imported 2 keys .*\nLeft out 1 key that has expired/),
   });
   expect(plainReply(await kiwi.command('MGET', 'counter', 'gone', 'other'))).toEqual([
     ...['6', null, 'stays'],

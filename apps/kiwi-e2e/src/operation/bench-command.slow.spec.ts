@@ -33,7 +33,7 @@ it('import and bench find a node with a password by its configuration', async ()
   await writeFile(file('kiwi.conf'), `[server]\nport = ${port}\nrequirepass = "secret-1"\n`);
   await writeFile(file('appendonly.aof'), 'SET own key\r\n');
   const run = (...args: string[]) => runKiwi(...args, '--config', file('kiwi.conf'));
-  expect((await run('import', file('appendonly.aof'))).output).toMatch(/^Imported 1 keys /m);
+  expect((await run('import', file('appendonly.aof'))).output).toMatch(/^Imported 1 key /m);
   expect((await run('bench', '--seconds', '1', '--clients', '1')).code).toBe(0);
   const twice = await run('bench', '--address', 'localhost');
   expect(twice).toMatchObject({ code: 1, output: expect.stringContaining('Use one of them') });

@@ -48,7 +48,7 @@ itWithOpenssl('shards work with a password, and with TLS on a port for members',
   expect(refusal.output).toContain('This needs a password');
   const address = `--address=redis://:secret@127.0.0.1:${node.port}`;
   expect((await runKiwi('export', join(cluster.directory, 'all.rdb'), address)).output).toContain(
-    'Exported 1 keys',
+    'Exported 1 key ',
   );
   await connections.closeAll();
   await cluster.destroy();

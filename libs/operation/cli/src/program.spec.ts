@@ -69,7 +69,7 @@ describe('kiwi', () => {
   it('status shows every member in a table', async () => {
     const { exitCode, stdout } = await kiwi('status');
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/A cluster of 1 members, 1 answering; leader 1, term 4/);
+    expect(stdout).toMatch(/A cluster of 1 member, 1 answering; leader 1, term 4/);
     expect(stdout).toMatch(/1 +127\.0\.0\.1:\d+ +leader +ready +2 +100 MiB +25 % +3 +1\.0\.0/);
     expect(stdout).toMatch(/Backup: 4 s behind, last complete at 2023-11-14T22:13:20/);
   });

@@ -1,3 +1,4 @@
+import { counted } from '@kiwi/kernel';
 import { exportData } from '@kiwi/migration';
 import type { CliEnvironment } from '../cli-environment.ts';
 import type { NodeOptions } from '../node/named-node.ts';
@@ -22,7 +23,7 @@ export async function runExport(
   const source = await withPassword(node, kiwiPassword, environment);
   const startMs = performance.now();
   let written = 0;
-  const progress = setInterval(() => stderr.write(`${written} keys\n`), progressMs);
+  const progress = setInterval(() => stderr.write(`${counted(written, 'key')}\n`), progressMs);
   const { keys, bytes, index, incompleteStreams, moduleKeys } = await exportData({
     source,
     file,
@@ -33,10 +34,12 @@ export async function runExport(
   }).finally(() => clearInterval(progress));
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const moment = index === undefined ? '' : `, as of log index ${index}`;
-  stdout.write(`Exported ${keys} keys to ${file} (${bytes} bytes) in ${seconds} s${moment}.\n`);
+  stdout.write(
+    `Exported ${counted(keys, 'key')} to ${file} (${bytes} bytes) in ${seconds} s${moment}.\n`,
+  );
   if (moduleKeys.count > 0) {
     stderr.write(
-      `${moduleKeys.count} of the keys hold JSON or Bloom filters, such as ` +
+      `${moduleKeys.count} of the keys ${moduleKeys.count === 1 ? 'holds' : 'hold'} JSON or Bloom filters, such as ` +
         `${JSON.stringify(moduleKeys.example)}. A server without these types refuses the file. ` +
         'Redis 8 has both, and Valkey can load only JSON.\n',
     );

@@ -1,3 +1,4 @@
+import { counted } from '@kiwi/kernel';
 import { importData, IncompleteImportError } from '@kiwi/migration';
 import type { ImportProgress } from '@kiwi/migration';
 import { isServerUrl, parseServerAddress } from '@kiwi/redis-client';
@@ -14,6 +15,7 @@ export interface ImportFlags extends NodeOptions {
   readonly resume?: string;
   readonly follow?: boolean;
   readonly skipUnsupported?: boolean;
+  readonly ignoreOtherFiles?: boolean;
   readonly rate?: string;
 }
 
@@ -37,6 +39,7 @@ export async function runImport(
     isReplacing: flags.replace === true,
     isFollowing,
     skipsUnsupported: flags.skipUnsupported === true,
+    ignoresOtherFiles: flags.ignoreOtherFiles === true,
     resumeAt: flags.resume,
     keysPerSecond,
     stopSignal: () => environment.stopSignal(),
@@ -51,12 +54,14 @@ export async function runImport(
     throw error.cause;
   });
   stdout.write(summary.text());
-  if (summary.skipped > 0) throw new CliError(`${summary.skipped} items were not imported.`);
+  const { skipped } = summary;
+  if (skipped === 0) return;
+  throw new CliError(`${counted(skipped, 'item')} ${skipped === 1 ? 'was' : 'were'} not imported.`);
 }
 
 function progressText({ source, keys, seconds, position }: ImportProgress): string {
   const place = position === null ? '' : `, position ${position}`;
-  return `${source}, ${keys} keys, ${Math.round(keys / seconds)}/s${place}\n`;
+  return `${source}, ${counted(keys, 'key')}, ${Math.round(keys / seconds)}/s${place}\n`;
 }
 
 function adviceFor(isFollowing: boolean, position: number | null): string {

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { parseMember, parseQuantity } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
+import { counted } from '@kiwi/kernel';
 import { formatTime, planRestore, restoreBackup, restorePointOf } from '@kiwi/restore';
 import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
@@ -22,6 +23,7 @@ export interface RestoreFlags {
   readonly storageMemoryBytes?: string;
   readonly dryRun?: boolean;
   readonly endpoint?: string;
+  readonly addressing?: string;
   readonly region?: string;
 }
 
@@ -34,7 +36,7 @@ export async function runRestore(
   const { dataDir: directory = '', endpoint = '', region = '', orEarlier = false } = flags;
   const options = {
     backup,
-    store: { endpoint, region },
+    store: { endpoint, region, addressing: flags.addressing },
     point: restorePointOf(flags),
     orEarlier,
     directory,
@@ -65,7 +67,7 @@ async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironme
   const pinned = restored.pinnedDatabases.join();
   const pinning = pinned === '' ? '' : ` --pinned-databases ${pinned}`;
   const lines = [
-    `Restored ${keys} keys as of ${formatTime(timeMs)}${entry} in ${seconds} s.`,
+    `Restored ${counted(keys, 'key')} as of ${formatTime(timeMs)}${entry} in ${seconds} s.`,
     ...remarks,
     ...(loss === null
       ? []
@@ -101,7 +103,7 @@ function planText(plan: ShardPlan, shard: number | null): string {
 
 function rowOf({ index, position, timeMs, db, args, argumentCount }: FoundCommand): string {
   const shown = args.map((arg) => Buffer.from(arg, 'latin1').toString()).join(' ');
-  const more = argumentCount > args.length ? ` … (${argumentCount - 1} arguments)` : '';
+  const more = argumentCount > args.length ? ` … (${counted(argumentCount - 1, 'argument')})` : '';
   return `${index}:${position.commandCount}  ${formatTime(timeMs)}  db ${db}  ${shown}${more}`;
 }
 

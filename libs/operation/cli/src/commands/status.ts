@@ -1,3 +1,4 @@
+import { counted } from '@kiwi/kernel';
 import {
   backupStateOf,
   differencesOf,
@@ -69,7 +70,7 @@ function headline({ status, members }: ClusterView): string {
   if (status.mode === 'standalone') return `A standalone node, release ${status.version}`;
   const answering = members.filter(hasAnswered).length;
   const leader = status.leader_id === null ? 'no leader' : `leader ${status.leader_id}`;
-  return `A cluster of ${members.length} members, ${answering} answering; ${leader}, term ${status.term}`;
+  return `A cluster of ${counted(members.length, 'member')}, ${answering} answering; ${leader}, term ${status.term}`;
 }
 
 function memberTables(view: ClusterView): string {

@@ -1,3 +1,4 @@
+import { counted } from '@kiwi/kernel';
 import { sumOf } from '@kiwi/kernel';
 import { hotShards } from '@kiwi/sharding';
 import { isAlive, isLeader, lagOf } from '../cluster-view.ts';
@@ -147,8 +148,4 @@ function sumOfKnown(values: readonly (number | null | undefined)[]): number | nu
 
 function sizeOf(bytes: number | null): string {
   return bytes === null ? '-' : `${(bytes / mebibyte).toFixed(1)} MiB`;
-}
-
-function counted(count: number | null, noun: string): string {
-  return `${count ?? '-'} ${noun}${count === 1 ? '' : 's'}`;
 }

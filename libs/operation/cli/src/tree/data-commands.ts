@@ -12,6 +12,7 @@ The data go into a running Kiwi, through any of its nodes. The source is one of:
   dump.rdb              an RDB file
   appendonly.aof        an append-only file
   appendonlydir         the directory of an append-only file
+  /var/lib/redis        the data directory of a Redis
   redis://host:6379     a running server; rediss:// uses TLS
 
 Passwords come from the variables REDISCLI_AUTH (of Kiwi) and SOURCE_AUTH (of the source), or from
@@ -33,7 +34,8 @@ The backup is what backup.target names: a directory or s3://bucket/prefix. Or it
 directory of a stopped node, such as the last one of a cluster that lost its majority. The running
 cluster and the backup stay unchanged.
 
-The keys for the store come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
+The keys for the store come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or
+from the file that AWS_SHARED_CREDENTIALS_FILE names.
 
 Exit codes: 0 = success, 1 = the restore has failed.`;
 
@@ -99,6 +101,7 @@ function importOptions(command: Command): Command {
       'go on copying the keys that change on a running server, until Ctrl-C; includes --replace',
     )
     .option('--skip-unsupported', 'go on without the keys of types that Kiwi lacks, and name them')
+    .option('--ignore-other-files', 'import the source although files beside it may be newer')
     .option('--rate <keys>', 'load at most this many keys per second')
     .addHelpText('after', importHelp);
 }
@@ -156,6 +159,7 @@ function restoreOptions(command: Command): Command {
     )
     .option('--dry-run', 'write nothing; show what would be restored, and large deletions to undo')
     .option('--endpoint <url>', 'where the S3-compatible store is; default: AWS_ENDPOINT_URL')
+    .option('--addressing <style>', 'path (host/bucket) or virtual (bucket.host); default: path')
     .option('--region <name>', 'the region of the store; default: AWS_REGION')
     .addHelpText('after', restoreHelp);
 }

@@ -90,8 +90,8 @@ it('an append-only file that exceeds the memory is replayed on disk', async () =
   const path = join(folder, 'appendonly.aof');
   const all = [...commands()].filter(([name]) => name !== 'XCLAIM');
   await writeFile(path, Buffer.concat(all.map((args) => encodeCommand(args))));
-  const whole = await appendOnlySource(path, false);
-  const bounded = await appendOnlySource(path, false, { memoryBytes: 1000, parent: folder });
+  const whole = await appendOnlySource(path, {});
+  const bounded = await appendOnlySource(path, {}, { memoryBytes: 1000, parent: folder });
   expect(await readdir(folder)).toHaveLength(2);
   const [expected, rows] = [await rowsOf(whole.batches), await rowsOf(bounded.batches)];
   expect([rows.length, rows.join() === expected.join()]).toEqual([405, true]);

@@ -4,13 +4,13 @@ import { ImportSummary } from './import-summary.ts';
 import { LineConnection } from './line-connection.ts';
 import { restoreKeys } from './restore-keys.ts';
 import { FollowedRedisSource } from './sources/followed-redis-source.ts';
-import type { ImportSource } from './sources/import-source.ts';
+import type { FileOptions, ImportSource } from './sources/import-source.ts';
 import { openSource } from './sources/open-source.ts';
 import { resumedSource } from './sources/import-source.ts';
 
 const progressMs = 1000;
 
-export interface ImportOptions {
+export interface ImportOptions extends FileOptions {
   /** A running server, or the path of an RDB file, an append-only file or its directory. */
   readonly source: ServerAddress | string;
   /** Any node of the cluster that receives the data. */
@@ -19,8 +19,6 @@ export interface ImportOptions {
   readonly isReplacing?: boolean;
   /** Whether to go on copying the changes of a running server until the stop. It overwrites. */
   readonly isFollowing?: boolean;
-  /** Whether to go on without the keys of types that Kiwi lacks. Otherwise one ends the import. */
-  readonly skipsUnsupported?: boolean;
   /** The position at which an earlier import of the same RDB file was interrupted. */
   readonly resumeAt?: number | string | undefined;
   readonly keysPerSecond?: number | undefined;
@@ -74,8 +72,9 @@ export async function importData(options: ImportOptions): Promise<ImportSummary>
   }
 }
 
-function open({ source, isFollowing, skipsUnsupported }: ImportOptions): Promise<ImportSource> {
-  if (isFollowing !== true) return openSource(source, skipsUnsupported === true);
+function open(options: ImportOptions): Promise<ImportSource> {
+  const { source, isFollowing } = options;
+  if (isFollowing !== true) return openSource(source, options);
   if (typeof source !== 'string') return FollowedRedisSource.open(source);
   throw operationError('--follow needs a running server: redis://host:6379');
 }

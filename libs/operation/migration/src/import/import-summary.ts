@@ -1,5 +1,6 @@
 import { describeLacking } from '@kiwi/commands';
 import type { LackingData } from '@kiwi/commands';
+import { counted } from '@kiwi/kernel';
 
 /** The summary shows this many names for each reason. */
 const examplesMax = 100;
@@ -43,12 +44,16 @@ export class ImportSummary {
 
   /** Describes the result for people, with one line for each fact. */
   text(): string {
-    const { seconds } = this;
+    const { seconds, expired } = this;
     const perSecond = Math.round(this.imported / Math.max(seconds, 0.001));
     const lines = [
-      `Imported ${this.imported} keys in ${seconds.toFixed(1)} s (${perSecond} per second).`,
+      `Imported ${counted(this.imported, 'key')} in ${seconds.toFixed(1)} s (${perSecond} per second).`,
     ];
-    if (this.expired > 0) lines.push(`Left out ${this.expired} keys that have expired.`);
+    if (expired > 0) {
+      lines.push(
+        `Left out ${counted(expired, 'key')} that ${expired === 1 ? 'has' : 'have'} expired.`,
+      );
+    }
     lines.push(
       ...this.notes,
       ...linesOf('Left out', this.#leftOut),

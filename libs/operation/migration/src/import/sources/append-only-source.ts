@@ -1,11 +1,10 @@
 import { createReadStream } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { operationError } from '@kiwi/kernel';
 import { isIndexedCollection } from '@kiwi/keyspace';
 import { RdbFileWriter, RdbParser, readRdbInBatches } from '@kiwi/rdb';
 import { CommandReplay } from './command-replay.ts';
-import type { ImportRecord, ImportSource } from './import-source.ts';
+import type { FileOptions, ImportRecord, ImportSource } from './import-source.ts';
+import { partsOf } from './manifest.ts';
+import { compareWithDumps } from './redis-directory.ts';
 import { ScratchDisk } from './scratch-disk.ts';
 import type { ScratchOptions } from './scratch-disk.ts';
 
@@ -17,11 +16,11 @@ const pieceBytes = 1024 * 1024;
  */
 export async function appendOnlySource(
   name: string,
-  skipsUnsupported: boolean,
+  { skipsUnsupported, ignoresOtherFiles }: FileOptions,
   scratchOptions: ScratchOptions = {},
 ): Promise<ImportSource> {
   const replay = new CommandReplay(skipsUnsupported);
-  const files = name.endsWith('.manifest') ? await filesOf(name) : [name];
+  const files = await partsOf(name);
   const scratch = new ScratchDisk(replay.keyspace, scratchOptions);
   try {
     for (const [i, file] of files.entries()) {
@@ -31,6 +30,9 @@ export async function appendOnlySource(
       }
       // Only the last file can have been cut off by a crash.
       replay.endFile(file, i === files.length - 1);
+    }
+    if (ignoresOtherFiles !== true) {
+      replay.leftOut.push(...(await compareWithDumps(files.at(-1) ?? name, replay.keyspace)));
     }
   } catch (error) {
     scratch.close();
@@ -75,26 +77,4 @@ export async function appendOnlySource(
     progress: () => `${Math.floor((100 * written) / Math.max(1, total))} %`,
     close: () => scratch.close(),
   };
-}
-
-/** The files that a manifest names, in the order of their commands. */
-async function filesOf(manifest: string): Promise<readonly string[]> {
-  const lines = (await readFile(manifest, 'utf8')).split('\n').filter((line) => line.trim() !== '');
-  const files = lines.map((line, i) => {
-    const [, quoted, plain, sequence, type] =
-      /^file (?:"((?:[^"\\]|\\.)*)"|(\S+)) seq (\d+) type ([bhi])\b/.exec(line) ?? [];
-    const file = quoted?.replace(/\\(.)/g, '$1') ?? plain;
-    if (file === undefined || file.includes('/')) {
-      throw operationError(`${manifest}: line ${i + 1} names no file of an append-only file`);
-    }
-    return {
-      file: join(dirname(manifest), file),
-      order: type === 'b' ? 0 : Number(sequence),
-      type,
-    };
-  });
-  return files
-    .filter(({ type }) => type !== 'h')
-    .sort((a, b) => a.order - b.order)
-    .map(({ file }) => file);
 }

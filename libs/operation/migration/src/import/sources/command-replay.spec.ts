@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { RdbFileWriter, writeFunctionPayload } from '@kiwi/rdb';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import { sha1 } from '@kiwi/scripting';
 import { CommandReplay } from './command-replay.ts';
 
 function fileOf(...lines: readonly string[]): Buffer {
@@ -146,5 +147,59 @@ describe('An append-only file with a type that Kiwi lacks', () => {
     ['FT.DROPINDEX i DD', 'is unknown here'],
   ])('is still refused at %s', (line, reason) => {
     expect(() => skipping(`ARSET k 0 v ; ${line}`)).toThrow(reason);
+  });
+});
+
+describe.each([1, 7, 1e9])('Zero bytes, in pieces of %d bytes,', (pieceBytes) => {
+  const whole = fileOf('SET a \0\0\0');
+  const zeros = Buffer.alloc(600);
+
+  it('are a cut end of the last file, wherever they begin', () => {
+    const next = fileOf('SET a later');
+    for (let length = 0; length < next.length; length++) {
+      const file = Buffer.concat([whole, next.subarray(0, length), zeros]);
+      const replay = replayOf([file], pieceBytes);
+      expect(textAt(replay, 'a')).toBe('\0\0\0');
+      expect(JSON.stringify(replay.leftOut)).toContain('ends in 600 zero bytes');
+    }
+  });
+
+  it('are damage if commands follow', () => {
+    const cut = Buffer.concat([whole, zeros]);
+    expect(() => replayOf([cut, whole], pieceBytes)).toThrow('file 0 is incomplete');
+    expect(() => replayOf([Buffer.concat([cut, whole])], pieceBytes)).toThrow('redis-check-aof');
+  });
+});
+
+describe('An append-only file with scripts', () => {
+  const add = "redis.call('incrby',KEYS[1],ARGV[1])";
+  const bySha = `EVALSHA ${sha1(add).toUpperCase()} 1 a 2`;
+  const store = (value: string) => `EVAL redis.call('set','a',${value}) 0`;
+
+  it.each<[string, string[], unknown]>([
+    ['runs loaded ones', [`SCRIPT LOAD ${add}`, 'MULTI', bySha, 'EXEC', 'SCRIPT FLUSH'], 2],
+    ['remembers those of EVAL', [`EVAL ${add} 1 a 1`, bySha], 3],
+    ['keeps the writes before an error', [`EVAL ${add};error('x') 1 a 1`, 'INCR a'], 2],
+    ['ends their SELECT with them', [`EVAL redis.call('select',1);${add} 1 a 5`, 'INCR a'], 1],
+    ['has no subscribers', ['PUBLISH c m', store("redis.call('publish','c','m')")], 0],
+    ['draws the numbers of Redis 6', [store('math.random()'), store('math.random(1e6)')], 170829],
+    ['sorts sets', ['SADD s z 9 10 b', store("table.concat(redis.call('smembers','s'))")], '109bz'],
+  ])('%s', (_, lines, value) => {
+    expect(textAt(replayOf([fileOf(...lines)]), 'a')).toBe(value);
+  });
+
+  it('finds them in the RDB file at its start', () => {
+    const aux = `\xfa\x03lua${String.fromCharCode(add.length)}${add}`;
+    const start = Buffer.from(`REDIS0008${aux}\xff${'\0'.repeat(8)}`, 'latin1');
+    expect(textAt(replayOf([Buffer.concat([start, fileOf(bySha)])]), 'a')).toBe(2);
+  });
+
+  it.each([
+    [bySha, 'the file lacks this script'],
+    ["EVAL redis.pcall('graph.query','g') 0", 'it calls graph.query'],
+    ['EVAL getfenv() 0', 'getfenv'],
+    ['EVAL return 1', 'its number of keys is wrong'],
+  ])('is refused at %s', (line, reason) => {
+    expect(() => replayOf([fileOf(line)])).toThrow(reason);
   });
 });

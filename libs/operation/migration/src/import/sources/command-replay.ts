@@ -12,20 +12,22 @@ import {
   replicatedCommands,
 } from '@kiwi/commands';
 import type { CommandContext, DataCommand, LackingData } from '@kiwi/commands';
-import { messageOf, operationError } from '@kiwi/kernel';
+import { counted, messageOf, operationError } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { addingCalls, decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
 import type { RdbRecord } from '@kiwi/rdb';
 import { NullReply, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
-import { lackingText } from '../import-summary.ts';
+import { lackingText, nameOf } from '../import-summary.ts';
 import type { ImportRecord } from './import-source.ts';
+import { ScriptReplay } from './script-replay.ts';
 
 /** Before every deadline, so that keys live until the file deletes them. */
 const beforeDeadlinesMs = 1;
 
 /** Any later command may depend on one that has failed, so a replay leaves out none. */
 const useRdbFile = 'Import an RDB file or the running server instead.';
+const useCheck = '"redis-check-aof --fix" cuts the file there, which loses the later writes.';
 
 /** Some commands reply with an error instead of throwing one. */
 class FailingReply extends NullReply {
@@ -45,6 +47,9 @@ export class CommandReplay {
   readonly lackingKeys = new LeftOutKeys();
   readonly #skipsUnsupported: boolean;
   readonly #table = new CommandTable([...dataCommands, ...replicatedCommands]);
+  readonly #scripts = new ScriptReplay(
+    (args) => this.#table.resolve(args) as DataCommand | undefined,
+  );
   readonly #context: CommandContext;
   readonly #reply = new FailingReply();
   /** The commands since MULTI; null outside of a transaction. */
@@ -52,6 +57,9 @@ export class CommandReplay {
   #rdb: RdbParser | null = null;
   #commands: RequestParser | null = null;
   #offset = 0;
+  /** The zero bytes at the end of what was read. A power cut can leave them at a file's end. */
+  #zeros = 0;
+  #hasScriptFailed = false;
 
   /** @param skipsUnsupported whether to go on without data of types that Kiwi lacks */
   constructor(skipsUnsupported = false) {
@@ -88,7 +96,13 @@ export class CommandReplay {
       this.#offset = rdb.offset;
       rest = rdb.rest();
     }
-    this.#run(rest, file);
+    const length = rest.findLastIndex((byte) => byte !== 0) + 1;
+    if (length > 0) {
+      if (this.#zeros > 0) this.#run(Buffer.alloc(this.#zeros), file);
+      this.#zeros = 0;
+      this.#run(rest.subarray(0, length), file);
+    }
+    this.#zeros += rest.length - length;
   }
 
   /** Ends a file. The last one may end within a command or a transaction, which is left out. */
@@ -99,6 +113,12 @@ export class CommandReplay {
       if (!isLast) throw operationError(`${file} is incomplete: it ends within ${cut}`);
       this.leftOut.push({ kind: 'note', text: `${file} ends within ${cut}, which is left out.` });
     }
+    if (this.#zeros > 0) {
+      const zeros = counted(this.#zeros, 'zero byte');
+      if (!isLast) throw operationError(`${file} is incomplete: it ends in ${zeros}`);
+      const text = `${file} ends in ${zeros}, as after a power cut. Any writes there are lost.`;
+      this.leftOut.push({ kind: 'note', text });
+    }
     this.#transaction = null;
     this.#rdb = null;
     this.#commands = null;
@@ -108,6 +128,7 @@ export class CommandReplay {
 
   #load(record: RdbRecord, file: string): void {
     if (record.kind === 'function') this.#addFunctions(record.source);
+    if (record.kind === 'aux' && record.name === 'lua') this.#scripts.load(record.value);
     const lacking = lackingDataOfRecord(record);
     if (lacking === null && record.kind === 'module') this.leftOut.push(record);
     if (lacking !== null) {
@@ -140,7 +161,8 @@ export class CommandReplay {
       }
     } catch (error) {
       const { message } = error as Error;
-      throw operationError(`${file}: at byte ${this.#offset}: ${message}`, error);
+      const cure = message.includes('Protocol error') ? `. ${useCheck}` : '';
+      throw operationError(`${file}: at byte ${this.#offset}: ${message}${cure}`, error);
     }
   }
 
@@ -165,19 +187,35 @@ export class CommandReplay {
       return;
     }
     if (name === 'function') return this.#changeFunctions(args);
+    if (name === 'publish' || name === 'spublish' || name === 'ping') return;
     const db = this.#context.db.index;
     const lacking = lackingDataOfCall(args);
     if (lacking !== null) return this.#leaveOut(lacking, db);
     const call = `the command ${args.slice(0, 2).join(' ').slice(0, 60)}`;
     const command = this.#table.resolve(args) as DataCommand | undefined;
-    if (command === undefined || !checkArity(command, args.length)) {
+    const isScript = name === 'script' || name === 'eval' || name === 'evalsha';
+    if (command === undefined ? !isScript : !checkArity(command, args.length)) {
       throw new Error(`${call} is unknown here. ${useRdbFile}`);
     }
     try {
-      this.#write(command, command.portableArgs?.(args) ?? args, db);
+      if (command !== undefined) this.#write(command, command.portableArgs?.(args) ?? args, db);
+      else if (name === 'script') this.#scripts.manage(args);
+      else this.#runScript(args, file);
     } catch (cause) {
       throw new Error(`${call} failed here: ${messageOf(cause)}. ${useRdbFile}`, { cause });
     }
+  }
+
+  #runScript(args: readonly string[], file: string): void {
+    const [lacking] = this.lackingKeys;
+    if (lacking !== undefined) throw new Error('it may depend on data that were left out');
+    const error = this.#scripts.run(args, this.#context);
+    if (error === null || this.#hasScriptFailed) return;
+    this.#hasScriptFailed = true;
+    const text =
+      'As in Redis, scripts that end with an error keep their earlier writes. ' +
+      `The first is in ${file} at byte ${this.#offset}: ${nameOf(error)}`;
+    this.leftOut.push({ kind: 'note', text });
   }
 
   #leaveOut(lacking: LackingData, db: number): void {

@@ -30,6 +30,14 @@ interface Lacking extends LackingData {
 
 export type ImportRecord = RdbRecord | Lacking | Deletion | Omission | Note;
 
+/** How to read files. */
+export interface FileOptions {
+  /** Whether to go on without the keys of types that Kiwi lacks. Otherwise one ends the import. */
+  readonly skipsUnsupported?: boolean;
+  /** Whether to import a file although the files beside it may hold newer data. */
+  readonly ignoresOtherFiles?: boolean;
+}
+
 /** Data to import. Every source gives it in the form of an RDB file. */
 export interface ImportSource {
   /** Each batch must be read to its end before the next. */

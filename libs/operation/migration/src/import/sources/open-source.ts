@@ -1,44 +1,29 @@
-import { open, readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { open, stat } from 'node:fs/promises';
 import { operationError } from '@kiwi/kernel';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { appendOnlySource } from './append-only-source.ts';
-import type { ImportSource } from './import-source.ts';
+import type { FileOptions, ImportSource } from './import-source.ts';
 import { rdbFileSource } from './rdb-file-source.ts';
+import { refuseIfOutranked, sourceIn } from './redis-directory.ts';
 import { runningRedisSource } from './running-redis-source.ts';
 
 /** Opens a running server, or finds out what kind of file a path names and opens that. */
 export async function openSource(
   name: ServerAddress | string,
-  skipsUnsupported = false,
+  options: FileOptions = {},
 ): Promise<ImportSource> {
   if (typeof name !== 'string') return runningRedisSource(name);
   try {
-    if ((await stat(name)).isDirectory())
-      return await appendOnlySource(await manifestIn(name), skipsUnsupported);
-    const isAppendOnly = /\.(?:aof|manifest)$/.test(name) || (await firstByte(name)) === '*';
-    return isAppendOnly
-      ? await appendOnlySource(name, skipsUnsupported)
-      : await rdbFileSource(name);
+    const file = (await stat(name)).isDirectory() ? await sourceIn(name) : name;
+    const isAppendOnly = /\.(?:aof|manifest)$/.test(file) || /[*#]/.test(await firstByte(file));
+    if (options.ignoresOtherFiles !== true) await refuseIfOutranked(file, isAppendOnly);
+    return await (isAppendOnly ? appendOnlySource(file, options) : rdbFileSource(file));
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') throw operationError(`${name}: no such file or directory`, error);
-    if (code === 'EACCES') throw operationError(`${name}: permission denied`, error);
+    const { code, path = name } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') throw operationError(`${path}: no such file or directory`, error);
+    if (code === 'EACCES') throw operationError(`${path}: permission denied`, error);
     throw error;
   }
-}
-
-/** Accepts the data directory of a Redis as well as the directory of its append-only file. */
-async function manifestIn(directory: string): Promise<string> {
-  for (const path of [directory, join(directory, 'appendonlydir')]) {
-    const names = await readdir(path).catch(() => []);
-    const manifests = names.filter((name) => name.endsWith('.manifest'));
-    if (manifests.length > 1) throw operationError(`${path}: holds more than one *.manifest`);
-    if (manifests[0] !== undefined) return join(path, manifests[0]);
-  }
-  throw operationError(
-    `${directory}: holds no append-only file (*.manifest). Name an RDB file itself.`,
-  );
 }
 
 async function firstByte(name: string): Promise<string> {

@@ -107,6 +107,7 @@ describe('The backup', () => {
       target: 's3://bucket/kiwi',
       intervalMs: 10_000,
       keepDays: 30,
+      addressing: 'path',
       endpoint: '',
       region: '',
       accessKey: 'id',

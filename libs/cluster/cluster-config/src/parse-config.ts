@@ -10,6 +10,7 @@ import { readEnvironment } from './sources/environment.ts';
 import { readRedisConf } from './sources/named-value.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
+import { assumeNodeId } from './validation/any-node.ts';
 import {
   checkAccess,
   checkBackup,
@@ -39,6 +40,8 @@ export interface ConfigurationSources {
    * checked.
    */
   readonly parameterRules?: ParameterRules;
+  /** Whether any member will do, as for a client. Then `cluster.node_id` may be missing. */
+  readonly isAnyNode?: boolean;
 }
 
 /**
@@ -67,6 +70,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   checkTls(merged);
   checkAccess(merged);
   const members = checkMembers(merged);
+  if (sources.isAnyNode === true) assumeNodeId(merged, members);
   const joinsAs = checkJoin(merged, members);
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
   if (own !== null) checkOwnPort(merged, own);

@@ -20,17 +20,20 @@ export async function loadConfiguration(
 /**
  * Reads the configuration for a command that asks a running node. It does not check the parameters
  * of CONFIG SET, because their rules take longer to load than the node to answer.
+ *
+ * @param isAnyNode false for a command that needs the node of this machine
  */
 export async function loadClientConfiguration(
   file: string | null,
   environment: CliEnvironment,
+  isAnyNode = true,
 ): Promise<Configuration> {
-  const files = await readFiles(file);
+  const sources = { ...(await readFiles(file)), env: environment.env, argv: [], isAnyNode };
   try {
-    return parseConfig({ ...files, env: environment.env, argv: [] });
+    return parseConfig(sources);
   } catch {
     // The environment may contain such parameters.
-    return loadConfiguration(file, [], environment);
+    return parseConfig({ ...sources, parameterRules: await environment.parameterRules() });
   }
 }
 

@@ -149,6 +149,24 @@ describe('kiwi', () => {
     expect((await kiwi('backup')).stderr).toMatch(/There is no leader/);
   });
 
+  it('backup says what to do if it reaches only the leader’s port for gRPC', async () => {
+    const grpc = createServer((_, response) => response.writeHead(421).end('gRPC only'));
+    await new Promise<void>((resolve) => grpc.listen(0, '127.0.0.1', resolve));
+    const leader_address = `127.0.0.1:${(grpc.address() as AddressInfo).port}`;
+    answers['GET /cluster/status'] = {
+      body: { node_id: 1, address: leader_address, leader_id: 2, leader_address },
+    };
+    const { stderr } = await kiwi('backup').finally(() => grpc.close());
+    expect(stderr).toContain(`member 2 is out of reach at http://${address}`);
+    expect(stderr).not.toContain('gRPC');
+  });
+
+  it('add needs no node id in the configuration', async () => {
+    answers['POST /cluster/join'] = { body: { node_id: 8 } };
+    const env = { KIWI_CLUSTER_ENABLED: 'true', KIWI_CLUSTER_MEMBERS: `7:${address}` };
+    expect(await runKiwi(['add', 'new:7379'], { env })).toMatchObject({ exitCode: 0, stderr: '' });
+  });
+
   it('a refusal is printed with its reason', async () => {
     const error = { code: 'last_voter', message: 'the cluster would have no voter' };
     answers['POST /cluster/leave'] = { status: 409, body: { error } };

@@ -19,7 +19,8 @@ export async function runExport(
   environment: CliEnvironment,
 ): Promise<void> {
   const { stdout, stderr } = environment;
-  const node = await redisAddress(flags, environment);
+  // An export reads the files of its node.
+  const node = await redisAddress(flags, environment, { isAnyNode: false });
   const source = await withPassword(node, kiwiPassword, environment);
   const startMs = performance.now();
   let written = 0;

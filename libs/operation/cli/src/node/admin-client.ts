@@ -168,12 +168,21 @@ export async function firstToAnswer(
 ): Promise<Target> {
   const [first] = targets;
   if (targets.length === 1) return first;
+  return wantedAmong(targets, isWanted, answerMs).catch(() => first);
+}
+
+/** @throws AggregateError with the reason of each target */
+function wantedAmong(
+  targets: readonly Target[],
+  isWanted: (status: NodeStatus) => boolean,
+  timeoutMs: number,
+): Promise<Target> {
   const answers = targets.map(async (target) => {
-    const status = await new AdminClient(target, answerMs).status();
+    const status = await new AdminClient(target, timeoutMs).status();
     if (!isWanted(status)) throw new Error('another node answers there');
     return target;
   });
-  return Promise.any(answers).catch(() => first);
+  return Promise.any(answers);
 }
 
 const portOf = (address: string): string => /\d+$/.exec(address)?.[0] ?? '';
@@ -203,5 +212,14 @@ export async function findLeader(target: Target): Promise<Target> {
   // The target's own address may differ from the one that the members use.
   if (leader_id === node_id) return target;
   const targets = memberTargets(target, asked, leader_address);
-  return firstToAnswer(targets, (status) => status.node_id === leader_id);
+  const isLeader = (status: NodeStatus) => status.node_id === leader_id;
+  return wantedAmong(targets, isLeader, 5_000).catch(({ errors }: AggregateError) => {
+    // The last target is the port for HTTP, if the members have one.
+    const reason: unknown = errors.at(-1);
+    throw new (reason instanceof UnreachableError ? UnreachableError : CliError)(
+      `Only the leader can do this, and member ${leader_id} is out of reach at ` +
+        `${targets.at(-1)?.origin} (${messageOf(reason)}). Run the command on its machine, or ` +
+        'name its port for HTTP by --address.',
+    );
+  });
 }

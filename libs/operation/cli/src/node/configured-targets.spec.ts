@@ -3,7 +3,9 @@ import { parseConfig } from '@kiwi/cluster-config';
 import { configuredTargets } from './own-node.ts';
 
 const originsOf = async (...argv: string[]): Promise<readonly string[]> =>
-  (await configuredTargets(parseConfig({ env: {}, argv }))).map(({ origin }) => origin);
+  (await configuredTargets(parseConfig({ env: {}, argv, isAnyNode: true }))).map(
+    ({ origin }) => origin,
+  );
 
 const cluster = [
   '--cluster-enabled=true',
@@ -26,6 +28,16 @@ it.each<[string, string[], string[]]>([
     'a cluster with a port for HTTP, which all members have',
     [...cluster, '--server-admin-port=9000'],
     ['http://127.0.0.1:9000', 'http://10.0.0.1:9000'],
+  ],
+  [
+    'a cluster without an id: all members',
+    cluster.toSpliced(1, 1),
+    ['http://10.0.0.1:7000', 'http://10.0.0.2:7000'],
+  ],
+  [
+    'a node that joins, without an id',
+    ['--cluster-enabled=true', '--cluster-join=10.0.0.1:7000'],
+    ['http://127.0.0.1:7379'],
   ],
 ])('a node is found by %s', async (_, argv, origins) => {
   expect(await originsOf(...argv)).toEqual(origins);

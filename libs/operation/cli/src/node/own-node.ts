@@ -33,11 +33,20 @@ export async function ownNode(
 
 const everyInterface: ReadonlySet<string> = new Set(['0.0.0.0', '::', '*']);
 
-function hostOf({ cluster }: Configuration, binding: string, isEncrypted: boolean): string {
+function hostOf(
+  { cluster, server, settings }: Configuration,
+  binding: string,
+  isEncrypted: boolean,
+): string {
   const own = cluster.joinsAs ?? cluster.members.find(({ id }) => id === cluster.nodeId);
   const local = everyInterface.has(binding) ? '127.0.0.1' : binding;
+  // Without an id, the node may be on another machine, unless HTTP listens only at one address.
+  const isAssumed = settings.some(
+    ({ path, origin }) => path === 'cluster.node_id' && origin.kind === 'member',
+  );
+  const isElsewhere = isAssumed && cluster.joinsAs === null && local !== server.adminBinding;
   // A certificate is valid for the host that the other members use.
-  return isEncrypted ? (own?.host ?? local) : local;
+  return isEncrypted || isElsewhere ? (own?.host ?? local) : local;
 }
 
 /** What a client needs to connect to a node with these settings. */

@@ -10,10 +10,11 @@ import { ownNode } from './own-node.ts';
 export async function redisAddress(
   options: NodeOptions,
   environment: CliEnvironment,
+  { isAnyNode = true } = {},
 ): Promise<ServerAddress> {
   const named = namedNode(options, environment.env);
   if ('address' in named) return parseServerAddress(named.address);
-  const configuration = await loadClientConfiguration(named.file, environment);
+  const configuration = await loadClientConfiguration(named.file, environment, isAnyNode);
   const { port, binding } = configuration.server;
   return ownNode(configuration, port, binding);
 }

@@ -61,9 +61,11 @@ export function findVoter(cluster: ShardedCluster, shard: number): Promise<Targe
   const { target, asked, layout } = cluster;
   const voters = layout.shards[shard]?.members.filter(({ role }) => role === 'voter') ?? [];
   const sibling = { ...target, origin: shifted(target.origin, shard - (asked.shard?.index ?? 0)) };
-  const [first = sibling, ...others] = layout.machines
+  const voting = layout.machines
     .filter(({ id }) => voters.some(({ machine }) => machine === id))
     .flatMap((machine) => targetsOf(cluster, machine, shard));
+  // If no voter is in reach, the error should be about a port for HTTP, which comes last.
+  const [first = sibling, ...others] = voting.toReversed();
   return firstToAnswer(
     [first, ...others],
     (status) => status.shard?.index === shard && status.members.length > 0,

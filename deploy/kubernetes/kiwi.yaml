@@ -56,6 +56,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # Kiwi must not be process 1, which cannot end itself while a mount for the backup hangs.
+      shareProcessNamespace: true
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -78,15 +80,22 @@ spec:
             - |
               member() { echo "kiwi-$1.kiwi-members:7379"; }
               ordinal=${HOSTNAME##*-}
-              if [ ! -e /data/node-id ]; then
-                if [ "$FOUNDING" = true ] && [ "$ordinal" -lt 3 ]; then
+              if [ ! -s /data/node-id ]; then
+                # Data without this file keep the id that their folder has.
+                set -- /data/node-[0-9]*
+                if [ -d "$1" ]; then
+                  id=${1##*-}
+                elif [ "$FOUNDING" = true ] && [ "$ordinal" -lt 3 ]; then
                   id=$((ordinal + 1))
                 else
                   id=$(($(od -An -N4 -tu4 /dev/urandom)))
                   # With shards, ids end at 999.
                   [ "${KIWI_SHARDS:-1}" = 1 ] || id=$((4 + id % 996))
                 fi
-                echo "$id" > /data/node-id
+                echo "$id" > /data/node-id.new
+                sync /data/node-id.new
+                mv /data/node-id.new /data/node-id
+                sync /data/
               fi
               id=$(cat /data/node-id)
               if [ "$id" -le 3 ]; then
@@ -114,11 +123,20 @@ spec:
               valueFrom: { secretKeyRef: { name: kiwi, key: secret } }
           ports:
             - { name: kiwi, containerPort: 7379 }
-          # The main port answers both probes in plain HTTP, also with TLS or an admin_port.
-          # /healthz also answers while the node loads its data. A slow command delays it.
+          # Kiwi closes its port at SIGTERM, so the Service must stop sending clients first.
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, '5'] }
+          # The main port answers all probes in plain HTTP, also with TLS or an admin_port.
+          # /healthz also answers while the node loads or repairs its data. A slow command delays it.
+          # The node checks its files before it opens the port, and has an hour for that.
+          startupProbe:
+            httpGet: { path: /healthz, port: kiwi }
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 720
           livenessProbe:
             httpGet: { path: /healthz, port: kiwi }
-            initialDelaySeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
           # With shards, /readyz of this port answers for all processes of the pod.

@@ -1,4 +1,6 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -24,6 +26,27 @@ it('the configuration for systemd is valid with shards', async () => {
   const args = ['--config', deployPath('systemd/kiwi.conf'), '--shards=4', '--check-config'];
   const result = await runProgram(process.execPath, [serverProgram, ...args], { env: secrets });
   expect(result).toMatchObject({ code: 0 });
+});
+
+it('the health check of the image asks the configured port', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'kiwi-image-'));
+  const statuses = [200, 503];
+  const node = createServer((_, response) => response.writeHead(statuses.shift() ?? 500).end());
+  try {
+    await new Promise<void>((resolve) => node.listen(0, '127.0.0.1', resolve));
+    const { port } = node.address() as AddressInfo;
+    const launcher = `#!/bin/sh\nexec "${process.execPath}" "${serverProgram}" "$@"\n`;
+    await writeFile(join(folder, 'kiwi'), launcher, { mode: 0o755 });
+    await writeFile(join(folder, 'cmdline'), `tini\0--\0kiwi\0serve\0--port\0${port}\0`);
+    const args = [deployPath('container/healthcheck.mjs'), join(folder, 'cmdline')];
+    const env = { ...secrets, PATH: folder, KIWI_BINDING: '0.0.0.0' };
+    for (const code of [0, 1]) {
+      expect(await runProgram(process.execPath, args, { env })).toMatchObject({ code, output: '' });
+    }
+  } finally {
+    node.close();
+    await rm(folder, { recursive: true });
+  }
 });
 
 describe('a pod of a cluster with shards', () => {
@@ -53,6 +76,14 @@ describe('a pod of a cluster with shards', () => {
     expect(first).toMatch(/^node_id = 3 /m);
     expect(first).toMatch(/^members = \[.*"3:kiwi-2.kiwi-members:7379"/m);
     expect(await start(2, false)).toBe(first);
+  });
+
+  it('replaces an empty file for its id, by the id of its data if it has some', async () => {
+    await writeFile(join(volume, 'node-id'), '');
+    expect(await start(1, true)).toMatch(/^node_id = 2 /m);
+    await writeFile(join(volume, 'node-id'), '');
+    await mkdir(join(volume, 'node-77'));
+    expect(await start(1, true)).toMatch(/^node_id = 77 /m);
   });
 
   it.each([

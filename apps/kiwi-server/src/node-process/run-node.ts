@@ -42,18 +42,20 @@ export async function runNode(
     }
     void server.loaded.then(() => loading.stop());
     world.onServing(server);
-    world.reportReady(logger);
     const restart = Promise.race([
       server.founded.then(() => ({ restart: 'founded a cluster' })),
       server.repaired.then(() => ({ restart: 'repair' })),
     ]);
-    const reason = await Promise.race([
+    const ended = Promise.race([
       world.stopSignal,
       server.shutdown,
       server.failed,
       restart,
       loading.exceeded,
     ]);
+    // `loaded` also resolves for a node that has stopped or failed in its replay.
+    if ((await Promise.race([ended, server.loaded])) === undefined) world.reportReady(logger);
+    const reason = await ended;
     if (typeof reason === 'string' || !('restart' in reason))
       return stopServer(server, reason, world);
     await server.stop(reason.restart);

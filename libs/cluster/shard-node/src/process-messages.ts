@@ -33,6 +33,8 @@ export type ProcessMessage =
   /** The process waits for its `StartMessage`. */
   | { readonly type: 'hello' }
   | { readonly type: 'listening' }
+  /** The process has replayed its log. */
+  | { readonly type: 'loaded' }
   | { readonly type: 'pong' }
   /** A client has sent SHUTDOWN. */
   | { readonly type: 'shutdown' }

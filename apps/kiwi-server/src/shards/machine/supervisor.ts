@@ -29,6 +29,7 @@ export class Supervisor {
   readonly #world: SupervisorWorld;
   readonly #logger: Logger;
   readonly #parameters = new Map<string, string>();
+  readonly #loadedShards = new Set<number>();
   #configuration: Configuration;
   #file: MachineFile;
   #processes: readonly SupervisedProcess[] = [];
@@ -101,6 +102,10 @@ export class Supervisor {
     for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
     this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
     reportClusterPorts(this.#configuration, this.#logger);
+  }
+
+  #loaded(shard: number): void {
+    if (this.#loadedShards.add(shard).size < this.#processes.length) return;
     this.#world.reportReady(this.#logger);
   }
 
@@ -121,6 +126,7 @@ export class Supervisor {
         parameters: [...this.#parameters].flat(),
       });
     } else if (message.type === 'map') this.#learn(message.map);
+    else if (message.type === 'loaded') this.#loaded(shard);
     else if (message.type === 'shutdown') this.#requestShutdown('SHUTDOWN');
     else if (message.type === 'parameters') {
       for (let i = 0; i < message.parameters.length; i += 2) {

@@ -70,6 +70,9 @@ async function serve(
     watchForLostData(node, nextMember, logger, world),
   ]);
   supervisor.tell({ type: 'listening' });
+  void Promise.race([signal, first.failed, failed, first.loaded]).then((end) => {
+    if (end === undefined) supervisor.tell({ type: 'loaded' });
+  });
   for (let server = first; ; server = await server.replaceBy(nextMember())) {
     world.onServing(server);
     await deleteFormerMembers(start, logger, world);

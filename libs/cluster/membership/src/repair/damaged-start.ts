@@ -11,6 +11,7 @@ import {
 import { discover } from '@kiwi/discovery';
 import { pause, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { withRepairPort } from '@kiwi/listener';
 import type { NodeWorld } from '@kiwi/listener';
 import { AuditLog } from '@kiwi/observability';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
@@ -67,7 +68,9 @@ async function rebuildFromPeers(
   const peers = otherAddresses(configuration);
   if (peers.length === 0) throw withAdvice(damage, 'Restore a backup: there is no other member.');
   logger.error('data_damaged', { error: damage, dataDirectory });
-  await askUntilAgreed(peers, configuration, logger, world);
+  await withRepairPort(configuration, world, () =>
+    askUntilAgreed(peers, configuration, logger, world),
+  );
   // Leave the mark before moving the data. Without it, a node that dies in between would start with
   // the members of its configuration.
   await new RebuiltMark(dataDirectory, world.disk).leave(cluster.nodeId);

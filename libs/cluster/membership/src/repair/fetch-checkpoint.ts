@@ -5,6 +5,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { FetchSpare, SpareCheckpoint, WantedCheckpoint } from '@kiwi/data-directory';
 import { discover } from '@kiwi/discovery';
 import type { Logger } from '@kiwi/kernel';
+import { withRepairPort } from '@kiwi/listener';
 import type { NodeWorld } from '@kiwi/listener';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
 
@@ -75,7 +76,9 @@ export function fetchBeforeStart(
     const options = { nodeId: configuration.cluster.nodeId, remote, logger };
     const addresses = await discover([...peers, ...otherAddresses(configuration)], world);
     const donors = await findDonors(addresses, wanted.clusterId, options);
-    return fetchCheckpoint(donors, spare, wanted, options);
+    return withRepairPort(configuration, world, () =>
+      fetchCheckpoint(donors, spare, wanted, options),
+    );
   };
 }
 

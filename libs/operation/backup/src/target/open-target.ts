@@ -10,7 +10,7 @@ import { S3Target } from './s3-target.ts';
 export interface StoreAccess {
   readonly endpoint: string;
   readonly region: string;
-  /** With `path`, the default, the bucket follows the endpoint. With `virtual`, it is in the host. */
+  /** `path`, the default, puts the bucket after the endpoint. `virtual` puts it into the host. */
   readonly addressing?: string | undefined;
   readonly accessKey: string;
   readonly secretKey: string;

@@ -61,7 +61,8 @@ export async function importFiles(
   for (const file of ['appendonlydir', 'dump.rdb']) {
     await ask(node, 'FLUSHALL');
     const address = `127.0.0.1:${node.port}`;
-    const { code, output } = await runKiwi('import', join(folder, file), '--address', address);
+    const flags = ['--address', address, ...(file === 'dump.rdb' ? ['--ignore-other-files'] : [])];
+    const { code, output } = await runKiwi('import', join(folder, file), ...flags);
     const faults = code === 0 ? differencesOf(expected, await dataAt(node)) : [output];
     for (const fault of faults) report(`${file}: ${fault}`);
     if (faults.length > 0) failed++;

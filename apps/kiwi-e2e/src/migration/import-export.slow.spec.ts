@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { newestRedis, OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
@@ -17,15 +17,17 @@ let cluster: KiwiCluster;
 let kiwi: RespClient;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
   cluster = await KiwiCluster.start(1, ['--enable-debug-command=yes']);
   kiwi = await RespClient.connect({ port: cluster.node(0).port });
 }, 60_000);
-beforeEach(() => kiwi.command('FLUSHALL'));
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
+ await kiwi.command('FLUSHALL');
+});
+afterEach(() => rm(folder, { recursive: true, force: true }));
 afterAll(async () => {
   await kiwi.close();
   await cluster.destroy();
-  await rm(folder, { recursive: true, force: true });
 });
 
 /** Runs a command of kiwi-server for this node. */
@@ -96,10 +98,10 @@ itWithRedis(
       expect(await run('import', source, ...flags)).toMatchObject({ code: 0 });
       expect(await digestOf(kiwi)).toBe(digest);
     }
-    const again = await run('import', join(folder, 'dump.rdb'));
+    const again = await run('import', dump, '--ignore-other-files');
     expect(again.code).toBe(1);
     expect(again.output).toContain('the key exists; --replace overwrites');
-    expect(await run('import', join(folder, 'dump.rdb'), '--replace')).toMatchObject({ code: 0 });
+    expect(await run('import', dump, '--ignore-other-files', '--replace')).toMatchObject({ code: 0 });
     await redis.close();
     await server.stop();
 

@@ -22,7 +22,7 @@ beforeAll(async () => {
 }, 60_000);
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
- await kiwi.command('FLUSHALL');
+  await kiwi.command('FLUSHALL');
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 afterAll(async () => {
@@ -101,7 +101,9 @@ itWithRedis(
     const again = await run('import', dump, '--ignore-other-files');
     expect(again.code).toBe(1);
     expect(again.output).toContain('the key exists; --replace overwrites');
-    expect(await run('import', dump, '--ignore-other-files', '--replace')).toMatchObject({ code: 0 });
+    expect(await run('import', dump, '--ignore-other-files', '--replace')).toMatchObject({
+      code: 0,
+    });
     await redis.close();
     await server.stop();
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 
-export interface Credentials {
+interface Credentials {
   readonly accessKey: string;
   readonly secretKey: string;
   /** Only temporary credentials have a token. Otherwise it is empty. */

@@ -1,10 +1,11 @@
 import { parseArgs } from 'node:util';
 import { compareMembers, membersOnDisk } from './determinism/compare-members.ts';
 import { programArguments } from './harness/command-line.ts';
+import { pathOf } from './harness/programs.ts';
 
 /**
  * The determinism test: `nx run kiwi-e2e:determinism -- [--calls=N] [--seed=N] [--node=VERSION]`.
- * Exits with status 1 if members disagree.
+ * `--arm64` adds a member on an emulated processor. Exits with status 1 if members disagree.
  */
 const { values } = parseArgs({
   args: programArguments(),
@@ -12,6 +13,7 @@ const { values } = parseArgs({
     calls: { type: 'string', default: '1000000' },
     seed: { type: 'string', default: '1' },
     node: { type: 'string', default: '24.24.0' },
+    arm64: { type: 'boolean', default: false },
   },
 });
 const [calls, seed] = [Number(values.calls), Number(values.seed)];
@@ -27,6 +29,9 @@ const difference = await compareMembers({
     { name: 'restored midway', node: [process.execPath], isRestored: true },
     { name: `Node.js ${values.node}`, node: ['npx', ...other], isRestored: false },
     ...membersOnDisk,
+    ...(values.arm64
+      ? [{ name: 'arm64', node: [pathOf('node-arm64')] as const, isRestored: false }]
+      : []),
   ],
   log: (line) => console.log(line),
 });

@@ -254,7 +254,7 @@ export class KiwiStateMachine implements StateMachine {
       skipped: () => this.skips.replaceWith(state.skipped),
       users: () => this.users.replaceWith(state.users),
       uploads: () => this.uploads.replaceWith(state.uploads),
-      scripts: () => this.scripts?.replaceWith(state.scripts),
+      scripts: () => this.scripts?.replaceWith(state.scripts, this.#keyspace.revision),
       waiters: () => this.waiters.replaceWith(state.waiters),
       origins: () => this.origins.replaceWith(state.origins),
       watches: () => this.watches.replaceWith(state.watches),
@@ -346,7 +346,9 @@ export class KiwiStateMachine implements StateMachine {
       return null;
     }
     if (isFeaturesEntry(data)) {
+      const former = this.#keyspace.revision;
       this.features.enable(readFeaturesEntry(data));
+      this.scripts?.functions.rulesChanged(former, this.#keyspace.revision);
       return null;
     }
     const header = readBatchHeader(data);

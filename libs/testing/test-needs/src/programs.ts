@@ -9,6 +9,7 @@ export const programs = [
   'gcc',
   'grpcurl',
   'moto_server',
+  'node-arm64',
   'openssl',
   'prlimit',
   'promtool',

@@ -1,4 +1,5 @@
 import type { LuaStatePointer } from '../lua/lua-api.ts';
+import { oneNan } from '../lua/one-nan.ts';
 import type { LuaContext, LuaLibrary } from '../runtime/lua-context.ts';
 import { toCLong, toInt64, withBitsOfUnsigned } from './c-integers.ts';
 import {
@@ -126,7 +127,7 @@ export class StructLibrary implements LuaLibrary {
         const value = numberArgument(this.#context, state, ++argument, 'pack');
         add(
           option === 'f' || option === 'd'
-            ? packFloat(value, field)
+            ? packFloat(this.#context, value, field)
             : packInteger(this.#asSigned(value), size, isLittleEndian),
         );
       }
@@ -236,9 +237,10 @@ function unpackInteger(data: string, { option, size, isLittleEndian }: Field): n
   return Number(isSigned ? BigInt.asIntN(Math.min(size, 8) * 8, value) : BigInt.asUintN(64, value));
 }
 
-function packFloat(value: number, { size, isLittleEndian }: Field): string {
+function packFloat(context: LuaContext, value: number, { size, isLittleEndian }: Field): string {
   const bytes = Buffer.alloc(size);
-  if (size === 4) bytes.writeFloatLE(value);
+  if (Number.isNaN(value) && context.followsFourthRevision) bytes.set(oneNan(size));
+  else if (size === 4) bytes.writeFloatLE(value);
   else bytes.writeDoubleLE(value);
   return (isLittleEndian ? bytes : bytes.reverse()).toString('latin1');
 }

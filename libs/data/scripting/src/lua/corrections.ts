@@ -3,18 +3,24 @@ import {
   and,
   call,
   constant,
+  doubleConstant,
+  doublesDiffer,
   drop,
   finish,
   get,
   isBelow,
   isEqual,
   load,
+  loadDouble,
+  set,
   store,
   storeDouble,
+  tee,
   when,
 } from '../wasm/instructions.ts';
 import { luaType } from './lua-api.ts';
-import { luaFunctions, mailbox, stateOffsets, typeAt } from './lua-layout.ts';
+import { luaFunctions, mailbox, numberFormatAddress, stateOffsets, typeAt } from './lua-layout.ts';
+import { oneNan } from './one-nan.ts';
 
 /** The arguments with which the module's `exit` asks the host. The answer is an integer. */
 export const question = {
@@ -24,6 +30,8 @@ export const question = {
   hugeUnpack: -4,
   /** Has the host pushed the text of `cjson.null` for `tostring`? */
   nullText: -5,
+  /** Does {@link oneNan} replace other NaNs in this run? This question comes without a state. */
+  oneNan: -6,
 } as const;
 
 const state = get(0);
@@ -38,7 +46,26 @@ const ask = (which: number): number[] =>
 const numberOfToInteger = get(3);
 const base = [...state, ...load(stateOffsets.base)];
 
-/** Lets the host decide where this 32-bit Lua would differ from the one in Redis. */
+const nan = doubleConstant(oneNan(8));
+
+/** Code that runs `replace` if `value` is a NaN that the host wants replaced. */
+const whenNan = (value: number[], ...replace: number[][]): number[] =>
+  [value, value, doublesDiffer, when(ask(question.oneNan), when(...replace))].flat();
+
+/**
+ * No table has the key NaN, but its bits choose the chain in which Lua looks for it, and a script
+ * pays for the length of that chain.
+ * @param local the variable into which the function loads a key that is a number
+ */
+const nanAsKey = (into: number, local: number): Insertion => ({
+  into,
+  at: { after: [...loadDouble(), ...tee(local)] },
+  code: whenNan(get(local), nan, set(local)),
+});
+
+const [format, formatted] = [get(1), get(2)];
+
+/** Lets the host decide where this Lua would differ from that of Redis, or between processors. */
 export const corrections: readonly Insertion[] = [
   {
     into: luaFunctions.lua_tointeger,
@@ -62,4 +89,14 @@ export const corrections: readonly Insertion[] = [
       when(ask(question.nullText), when(constant(1), finish)),
     ].flat(),
   },
+  {
+    into: luaFunctions.sprintf,
+    at: 'start',
+    code: [
+      ...[format, constant(numberFormatAddress), isEqual],
+      when(whenNan([...formatted, ...loadDouble()], formatted, nan, storeDouble())),
+    ].flat(),
+  },
+  nanAsKey(luaFunctions.luaH_get, 2),
+  nanAsKey(luaFunctions.lua_next, 8),
 ];

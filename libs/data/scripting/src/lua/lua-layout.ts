@@ -40,6 +40,9 @@ export const readOnlyErrorAddress = 16;
 /** It also has room for a question to the host, and its answer; see `corrections.ts`. */
 export const mailbox = { state: 64, answer: 68, number: 72 } as const;
 
+/** The format `%.14g`, with which Lua turns every number into text. */
+export const numberFormatAddress = 3715;
+
 /** `string.byte` and `string.sub` in the table of functions. Redis gives them 64-bit positions. */
 export const functionsWithLongArguments: readonly number[] = [145, 158];
 
@@ -59,6 +62,7 @@ export const luaFunctions = {
   str_lower: 405,
   str_reverse: 408,
   str_upper: 410,
+  luaH_get: 415,
   luaH_set: 418,
   luaH_setnum: 419,
   luaH_getn: 421,
@@ -70,6 +74,7 @@ export const luaFunctions = {
   memcpy: 460,
   memset: 461,
   memcmp: 491,
+  sprintf: 498,
   strcmp: 503,
   strlen: 507,
   dlmalloc: 535,

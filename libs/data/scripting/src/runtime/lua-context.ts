@@ -15,6 +15,8 @@ export interface LuaContext {
   readonly isFirstRevision: boolean;
   /** Whether the script runs by the rules of the third revision, which are those of Redis 8.8. */
   readonly followsRedis8: boolean;
+  /** Whether the script runs by the rules of the fourth revision, in which all NaNs look alike. */
+  readonly followsFourthRevision: boolean;
   /** The memory that Lua may use, in bytes. */
   readonly heapBytesMax: number;
   /** What library functions hold outside of Lua while they run code of the script, in bytes. */

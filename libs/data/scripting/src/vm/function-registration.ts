@@ -90,6 +90,26 @@ export class FunctionRegistration {
     api.lua_replace(state, globalsIndex);
   }
 
+  /**
+   * Replaces the global `redis` with a copy. So {@link hide} spares the table that the library may
+   * have kept, whose `register_function` then explains why it fails, as in Redis.
+   */
+  detach(state: LuaStatePointer): void {
+    const { machine } = this.#context;
+    const { api } = machine;
+    api.lua_createtable(state, 0, 0);
+    machine.getField(state, globalsIndex, 'redis');
+    api.lua_pushnil(state);
+    while (api.lua_next(state, -2) !== 0) {
+      api.lua_pushvalue(state, -2);
+      api.lua_insert(state, -2);
+      api.lua_rawset(state, -5);
+    }
+    api.lua_settop(state, -2);
+    machine.setReadOnly(state, -1, true);
+    machine.setProtectedField(state, globalsIndex, 'redis');
+  }
+
   /** Removes `redis.register_function` from the library whose memory is restored. */
   hide(state: LuaStatePointer): void {
     const { machine } = this.#context;

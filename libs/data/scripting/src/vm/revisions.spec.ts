@@ -139,3 +139,29 @@ describe('the third revision answers as Redis 8.8, and the second keeps its resu
     expect(run(source, 2)).toContain(second);
   });
 });
+
+describe('the fourth revision answers as Redis, and the third keeps its result', () => {
+  it.each([
+    ['kept', 3, 'a nil value'],
+    ['kept', 4, 'can only be called on FUNCTION LOAD command'],
+    ['redis', 4, 'a nil value'],
+  ] as const)('a function calls %s.register_function in %i', (table, revision, error) => {
+    const source = `local kept = redis
+      redis.register_function('f', function() ${table}.register_function('g', type) end)`;
+    const reply = new ReplyEncoder();
+    const library = shared.loadLibrary(source, revision);
+    shared.callFunction(library, { ...plainCall, name: 'f', revision }, reply);
+    expect(reply.take().toString()).toContain(error);
+  });
+
+  it.each([
+    [3, '=5\r\nm:x\r\n'],
+    [4, '=5\r\nm  :x\r\n'],
+  ] as const)('a verbatim string has a short format in %i', (revision, encoded) => {
+    const reply = new ReplyEncoder();
+    reply.protocol = 3;
+    const script = shared.compile(`return {verbatim_string = {format = 'm', string = 'x'}}`);
+    shared.run(script, { ...plainCall, revision }, reply);
+    expect(reply.take().toString()).toBe(encoded);
+  });
+});

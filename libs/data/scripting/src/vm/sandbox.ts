@@ -46,6 +46,7 @@ const farPosition = 2 ** 30;
 /** Answers a question of the code in `corrections.ts`. */
 function answer(context: LuaContext, which: number, state: LuaStatePointer): number {
   const { machine, isFirstRevision } = context;
+  if (which === question.oneNan) return Number(context.followsFourthRevision);
   if (which === question.hugeUnpack) {
     if (isFirstRevision) throw new BudgetSpent('too many results to unpack');
     return 0;
@@ -69,6 +70,7 @@ export class Sandbox implements LuaContext {
   protocol: 2 | 3 = 2;
   isFirstRevision = true;
   followsRedis8 = false;
+  followsFourthRevision = false;
   heapBytesMax = firstHeapBytesMax;
   heldBytes = 0;
   /** Whether the run sees the {@link LaterGlobals}. */
@@ -177,6 +179,7 @@ export class Sandbox implements LuaContext {
     this.isFirstRevision = this.budget.isFirstRevision = revision === 1;
     this.hasLaterGlobals = revision >= 2;
     this.followsRedis8 = revision >= 3;
+    this.followsFourthRevision = revision >= 4;
     this.heapBytesMax = revision === 1 ? firstHeapBytesMax : heapBytesMax;
     this.machine.allow(this.heapBytesMax);
   }

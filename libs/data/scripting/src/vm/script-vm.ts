@@ -9,6 +9,7 @@ import type { WasmModule } from '../wasm/web-assembly.ts';
 import { DeferredReply } from './deferred-reply.ts';
 import type { FunctionInfo } from './function-registration.ts';
 import { Sandbox } from './sandbox.ts';
+import { newestLuaRevision } from './script-call.ts';
 import type { LuaRevision, ScriptCall } from './script-call.ts';
 import { lineOf, placeOf, readError } from './script-error.ts';
 import { writeResult } from './write-result.ts';
@@ -148,29 +149,31 @@ export class ScriptVm {
 
   /**
    * Runs the code of a library, which registers its functions. The result is the same for all
-   * revisions that accept the library, so that it does not matter when a node loaded it.
+   * revisions up to the third that accept the library. Load it again for the fourth.
    *
    * @throws ScriptSyntaxError, or a FunctionLibraryError if the code fails
    */
-  loadLibrary(source: string, revision: LuaRevision = 3): FunctionLibrary {
+  loadLibrary(source: string, revision: LuaRevision = newestLuaRevision): FunctionLibrary {
     try {
-      return this.#loadLibrary(source, false);
+      return this.#loadLibrary(source, revision, false);
     } catch (error) {
       // Only a library that fails without the name `server` gets it. Others could notice it.
       if (revision === 1 || !(error instanceof FunctionLibraryError)) throw error;
-      return this.#loadLibrary(source, true);
+      return this.#loadLibrary(source, revision, true);
     }
   }
 
-  #loadLibrary(source: string, hasLaterGlobals: boolean): FunctionLibrary {
+  #loadLibrary(source: string, revision: LuaRevision, hasLaterGlobals: boolean): FunctionLibrary {
     const sandbox = this.#sandbox;
     sandbox.begin(sandbox.base, 1);
     sandbox.hasLaterGlobals = hasLaterGlobals;
+    sandbox.followsFourthRevision = revision >= 4;
     this.#compile(source, libraryChunkName);
     const functions = new NameMap<FunctionInfo>();
     return this.#whileLoading(functions, () => {
       this.#runLibrary();
       sandbox.budget.start(Infinity);
+      if (sandbox.followsFourthRevision) sandbox.registration.detach(this.#machine.state);
       const namesArraySetting = source.includes(arraySettingName);
       return { image: this.#machine.save(), functions, namesArraySetting };
     });
@@ -182,13 +185,14 @@ export class ScriptVm {
    *
    * @throws ScriptSyntaxError, or a FunctionLibraryError if the code fails
    */
-  checkLibrary(source: string): void {
+  checkLibrary(source: string, revision: LuaRevision = newestLuaRevision): void {
     const sandbox = this.#sandbox;
     sandbox.begin(sandbox.base, 1);
     this.#whileLoading(new NameMap(), () => {
       sandbox.registration.restrictGlobals(this.#machine.state, sandbox.onUndefined);
       this.#compile(source, libraryChunkName);
       sandbox.follow(2);
+      sandbox.followsFourthRevision = revision >= 4;
       sandbox.budget.start(loadUnits);
       this.#runLibrary();
     });
@@ -274,7 +278,7 @@ export class ScriptVm {
   ): number {
     if (this.#paused !== null) throw new Error('another script has paused');
     const sandbox = this.#sandbox;
-    sandbox.begin(image, call.revision ?? 3, call.seed);
+    sandbox.begin(image, call.revision ?? newestLuaRevision, call.seed);
     sandbox.budget.start(call.budget, call.pauseAfter);
     sandbox.redis.connect(call.host);
     return this.#proceed(call, reply, prepare);

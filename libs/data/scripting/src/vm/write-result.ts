@@ -105,8 +105,10 @@ function writeTable(
     const [format, text] = [machine.text(state, -2), machine.text(state, -1)];
     api.lua_settop(state, -4);
     hold(context, (format?.length ?? 0) + (text?.length ?? 0));
+    // RESP3 counts on three characters. With fewer, the client would read into the next reply.
+    const formatLengthMin = context.followsFourthRevision ? 3 : 0;
     if (format === null || text === null) reply.array(0);
-    else reply.verbatim(format.slice(0, 3), text);
+    else reply.verbatim(format.slice(0, 3).padEnd(formatLengthMin), text);
   } else writeArray(context, state, reply, depth);
 }
 

@@ -65,8 +65,9 @@ function nameOf([engine = '', ...options]: readonly string[]): string {
   return name;
 }
 
-/** The rules that Lua follows at a revision. They changed with the second and the fourth. */
+/** The rules that Lua follows at a revision. Only the third has left them as they were. */
 export function luaRevision(rules: Revision): LuaRevision {
+  if (rules >= revision.fifth) return 4;
   if (rules >= revision.fourth) return 3;
   return rules === revision.first ? 1 : 2;
 }
@@ -138,38 +139,62 @@ export class FunctionStore {
     return undefined;
   }
 
-  /**
-   * Loads a library and returns its name.
-   * @param request none for a library of a checkpoint
-   */
-  add(source: string, replaces: boolean, request?: LibraryRequest): string {
-    const isLimited = request !== undefined && request.rules >= revision.second;
+  /** Loads a library and returns its name. */
+  add(source: string, replaces: boolean, request: LibraryRequest): string {
+    const isLimited = request.rules >= revision.second;
     const isStrict = isLimited && request.command === 'load';
     const { name, code } = parseLibraryHeader(
       source,
-      isLimited && !isStrict ? undefined : request?.rules,
+      isLimited && !isStrict ? undefined : request.rules,
     );
     if (!replaces && this.#libraries.has(name)) {
-      const shown = request?.command === 'restore' ? name : `'${name}'`;
+      const shown = request.command === 'restore' ? name : `'${name}'`;
       throw new CommandError(`ERR Library ${shown} already exists`);
     }
-    const library = this.#run(code, isStrict, request?.rules);
+    const library = this.#run(code, isStrict, request.rules);
     const others = this.libraries.filter((other) => other.name !== name);
-    const names = new NameMap<string>();
     for (const one of library.functions.keys()) {
       const lowerCase = one.toLowerCase();
       const isTaken = others.some((other) =>
         isStrict ? other.names.has(lowerCase) : other.library.functions.has(one),
       );
       if (isTaken) throw new CommandError(`ERR Function ${one} already exists`);
-      names.set(lowerCase, one);
     }
-    const stored = { name, source, library, names };
+    const stored = storedLibrary(name, source, library);
     const replaced = this.#libraries.get(name);
     const growth = bytesOf(stored) - (replaced === undefined ? 0 : bytesOf(replaced));
     if (isLimited && growth > 0 && this.memoryBytes + growth > librariesBytesMax) throw noRoom;
     this.#libraries.set(name, stored);
     return name;
+  }
+
+  /**
+   * Replaces all libraries with ones that were accepted before. The result depends only on the
+   * sources and the rules, so it does not matter whether a member has restarted since.
+   */
+  replaceWith(sources: readonly string[], rules: Revision): void {
+    this.clear();
+    for (const source of sources) {
+      const { name, code } = parseLibraryHeader(source);
+      this.#libraries.set(name, storedLibrary(name, source, this.#runAccepted(code, rules)));
+    }
+  }
+
+  /** Call it when the log has switched, because a library keeps what its code has computed. */
+  rulesChanged(former: Revision, rules: Revision): void {
+    if (former >= revision.fifth || rules < revision.fifth) return;
+    const sources = this.libraries.map(({ source }) => source);
+    this.replaceWith(sources, rules);
+  }
+
+  /** A library that fails by the newer rules keeps those that have accepted it. */
+  #runAccepted(code: string, rules: Revision): FunctionLibrary {
+    try {
+      if (rules >= revision.fifth) return this.#run(code, false, rules);
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+    }
+    return this.#run(code, false, revision.second);
   }
 
   delete(name: string): boolean {
@@ -191,11 +216,11 @@ export class FunctionStore {
     }
   }
 
-  #run(code: string, isStrict: boolean, rules: Revision | undefined): FunctionLibrary {
+  #run(code: string, isStrict: boolean, rules: Revision): FunctionLibrary {
     let library: FunctionLibrary;
     try {
-      if (isStrict) this.#vm().checkLibrary(code);
-      library = this.#vm().loadLibrary(code, luaRevision(rules ?? revision.second));
+      if (isStrict) this.#vm().checkLibrary(code, luaRevision(rules));
+      library = this.#vm().loadLibrary(code, luaRevision(rules));
     } catch (error) {
       if (error instanceof ScriptSyntaxError) {
         throw new CommandError(`ERR Error compiling function: ${error.message}`);
@@ -212,4 +237,10 @@ export class FunctionStore {
 
 function bytesOf({ source, library }: StoredLibrary): number {
   return source.length + imageBytes(library.image);
+}
+
+function storedLibrary(name: string, source: string, library: FunctionLibrary): StoredLibrary {
+  const names = new NameMap<string>();
+  for (const one of library.functions.keys()) names.set(one.toLowerCase(), one);
+  return { name, source, library, names };
 }

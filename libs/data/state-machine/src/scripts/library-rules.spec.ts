@@ -12,6 +12,12 @@ const second = { command: 'load', rules: revision.second } as const;
 const libraryOf = (header: string, name: string, code = ''): string =>
   `#!${header}\n${code} redis.register_function('${name}', function() return 1 end)`;
 
+function nameAfterRestart(source: string): string | undefined {
+  const store = newStore();
+  store.replaceWith([source], revision.second);
+  return store.libraries[0]?.name;
+}
+
 describe('from the second revision on', () => {
   it('the case of a function name does not matter', () => {
     const store = newStore();
@@ -28,7 +34,7 @@ describe('from the second revision on', () => {
     const source = libraryOf('lua name=v', 'f').replace('redis.', 'server.');
     expect(() => newStore().add(source, false, first)).toThrow("global variable 'server'");
     expect(newStore().add(source, false, second)).toBe('v');
-    expect(newStore().add(source, false)).toBe('v');
+    expect(nameAfterRestart(source)).toBe('v');
     const timed = libraryOf('lua name=t', 'f', 'local t = os.clock()');
     expect(() => newStore().add(timed, false, second)).toThrow("global variable 'os'");
   });
@@ -40,7 +46,7 @@ describe('from the second revision on', () => {
     const spaced = libraryOf(' lua name=s', 'f');
     expect(newStore().add(spaced, false, first)).toBe('s');
     expect(() => newStore().add(spaced, false, second)).toThrow('Invalid metadata value');
-    expect([quoted, spaced].map((source) => newStore().add(source, false))).toEqual(['q', 's']);
+    expect([quoted, spaced].map((source) => nameAfterRestart(source))).toEqual(['q', 's']);
   });
 
   it.each([

@@ -167,7 +167,10 @@ export class ScriptCommandsHost implements ScriptHost {
       return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
-    const misplaced = shard === null ? null : refusalInShard(shard, pinned, db.index, info, args);
+    const misplaced =
+      shard === null
+        ? null
+        : refusalInShard(shard, pinned, db.index, info, args, keyspace.revision);
     if (misplaced !== null || data === null || !keyspace.hasSizeLimits) return misplaced;
     return refusalOfSize(this.#context, data, args);
   }

@@ -3,6 +3,7 @@ import type { Denial, Users } from '@kiwi/access-control';
 import { CommandError, integerArgument } from '@kiwi/commands';
 import type { CommandContext, CommandTable, DataCommand } from '@kiwi/commands';
 import { newestRevision, revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { ScriptVm, sha1 } from '@kiwi/scripting';
 import type { ScriptCall, WasmModule } from '@kiwi/scripting';
@@ -122,12 +123,10 @@ export class ScriptEngine {
   }
 
   /** Replaces all scripts and libraries with those of a checkpoint. */
-  replaceWith(scripts: readonly StoredScript[]): void {
+  replaceWith(scripts: readonly StoredScript[], rules: Revision): void {
     this.store.replaceWith(scripts);
-    this.functions.clear();
-    for (const { source, kind } of scripts) {
-      if (kind === 'library') this.functions.add(source, false);
-    }
+    const sources = scripts.filter(({ kind }) => kind === 'library').map(({ source }) => source);
+    this.functions.replaceWith(sources, rules);
   }
 
   /**

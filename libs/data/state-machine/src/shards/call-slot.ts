@@ -1,6 +1,7 @@
 import { keysOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
-import { databaseCount, keySlot } from '@kiwi/keyspace';
+import { databaseCount, keySlot, revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { shardOfSlot } from '@kiwi/sharding';
 import type { PinnedList, Shard } from '@kiwi/sharding';
 
@@ -52,6 +53,9 @@ export function isSlotOf({ index, count }: Shard, slot: number): boolean {
   return slot >= 0 && shardOfSlot(slot, count) === index;
 }
 
+const nonLocalKey =
+  'ERR Script attempted to access a non local key in a cluster node. Pass a key to the script, and give all its keys the same {hash tag}';
+
 /**
  * Why a script must not make a call in this shard, as an error line. Null if it may.
  * @param db the database that the script has selected
@@ -62,6 +66,7 @@ export function refusalInShard(
   db: number,
   command: CommandInfo,
   args: readonly string[],
+  rules: Revision,
 ): string | null {
   if (pinned.length > 0) {
     const crossing = refusalOfCrossing(pinned, db, command, args);
@@ -74,7 +79,10 @@ export function refusalInShard(
   }
   if (command.group === 'pubsub') return null;
   if (slotsOfCall(command, args).every((slot) => isSlotOf(shard, slot))) return null;
-  return 'ERR Script attempted to access a non local key in a cluster node. Pass a key to the script, and give all its keys the same {hash tag}';
+  // A script can catch the error and store its text.
+  return rules < revision.fifth
+    ? nonLocalKey
+    : `${nonLocalKey}, or use a pinned database (cluster.pinned_databases)`;
 }
 
 /** The part that a shard has of a feed in a database. Null if it has all keys of that database. */

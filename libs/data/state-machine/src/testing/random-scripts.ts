@@ -19,6 +19,10 @@ const statements = [
   "r[#r+1] = {pcall(function() error({code = 1}) end)} r[#r+1] = select(2, pcall(error, 'x'))",
   "r[#r+1] = select(2, pcall(string.rep, 'x', 300000000))",
   "r[#r+1] = cmsgpack.pack(r) r[#r+1] = struct.pack('>d', 1 / #r) r[#r+1] = tostring(0 / 0)",
+  // The sign of a computed NaN depends on the processor, and so would its place in a table.
+  "local n = (#r - #r) / 0 r[#r+1] = n .. table.concat({-n, n % 2, n + -n}) .. ('%s %g'):format(n, n)",
+  "local n = math.sqrt(-1) r[#r+1] = struct.pack('fd', n, -n) r[#r+1] = {n, math.huge * 0}",
+  'local t = {} for i = 1, 9 * #ARGV[1] do t[i / 7] = i end for i = 1, 2000 do r.x = t[0 / 0] end',
   "local s = '' for i = 1, 200 do s = s .. i end r[#r+1] = string.match(s, '(%d-)99') r[#r+1] = #s",
   "r[#r+1] = string.format('%5.1f %q %d', #r / 3, ARGV[1], 2 ^ 40)",
   "if #KEYS[1] > 5 then redis.call('nosuch') end",
@@ -27,7 +31,7 @@ const statements = [
 const save = "redis.call('set', 'result:' .. #ARGV[1], cmsgpack.pack(r)) return #r";
 
 const library = (version: number): string => `#!lua name=mylib
-  local version = ${version}
+  local version = ${version} + #(0 / 0 .. '')
   redis.register_function('count', function(keys, args)
     version = version + 1
     return redis.call('incrby', 'counted', version)

@@ -1,5 +1,6 @@
 import { luaType } from '../../lua/lua-api.ts';
 import type { LuaStatePointer } from '../../lua/lua-api.ts';
+import { oneNan } from '../../lua/one-nan.ts';
 import type { LuaContext } from '../../runtime/lua-context.ts';
 import { TextBuilder } from '../text-builder.ts';
 
@@ -7,6 +8,8 @@ import { TextBuilder } from '../text-builder.ts';
 const nestingMax = 16;
 /** Work for each value beside its text. */
 const unitsPerWrite = 25;
+
+const packedNan = `\xcb${oneNan(8).reverse().toString('latin1')}`;
 
 /** One call of `cmsgpack.pack`. */
 export class Packer {
@@ -30,10 +33,15 @@ export class Packer {
     if (type === luaType.string) this.#packText(machine.text(state, -1) as string);
     else if (type === luaType.boolean)
       this.result.add(api.lua_toboolean(state, -1) === 1 ? '\xc3' : '\xc2');
-    else if (type === luaType.number) this.result.add(packedNumber(api.lua_tonumber(state, -1)));
+    else if (type === luaType.number) this.#packNumber(api.lua_tonumber(state, -1));
     else if (type === luaType.table && level < nestingMax) this.#packTable(level);
     else this.result.add('\xc0');
     api.lua_settop(state, -2);
+  }
+
+  #packNumber(value: number): void {
+    const isReplaced = Number.isNaN(value) && this.#context.followsFourthRevision;
+    this.result.add(isReplaced ? packedNan : packedNumber(value));
   }
 
   #packTable(level: number): void {

@@ -319,9 +319,14 @@ export class DatabaseReader {
     return this.seek(this.expected.slotOf(key), key) && this.isHidden();
   }
 
+  /** Whether a key has {@link overdueFields}. It does not load the value. */
+  hasOverdueFields(key: string): boolean {
+    return this.has(key) && this.hasPassed(this.table.cursor.firstDeadlineMs);
+  }
+
   /** The fields of a hash that have expired but are not deleted yet. */
   overdueFields(key: string): readonly string[] {
-    if (!this.has(key) || !this.hasPassed(this.table.cursor.firstDeadlineMs)) return [];
+    if (!this.hasOverdueFields(key)) return [];
     const hash = this.table.valueOf(key);
     const { nowMs } = this.clock;
     if (typeof hash !== 'object' || hash.type !== 'hash') return [];

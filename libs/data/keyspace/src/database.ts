@@ -2,6 +2,7 @@ import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
 import { isInline } from './entries/entry.ts';
+import { ExpiryCounts } from './expiry-counts.ts';
 import type { ChangeListener, KeyObserver } from './key-observer.ts';
 import { Table } from './table/table.ts';
 import { typeOf } from './value.ts';
@@ -20,8 +21,7 @@ export class Database extends DatabaseReader {
   private readonly changeCounter = new ChangeCounter();
   private observer: KeyObserver | null = null;
   changeListener: ChangeListener | null = null;
-  /** The number of fields that have expired. It belongs to the node, which may reset it. */
-  expiredFields = 0;
+  readonly expiryCounts = new ExpiryCounts();
   /** The fields of one hash that have just expired, for one event. */
   private unreported: { readonly key: string; readonly fields: string[] } | null = null;
 
@@ -210,6 +210,7 @@ export class Database extends DatabaseReader {
       if (this.changeListener !== null) this.willExpire(slotIndex, key);
       this.table.remove(slotIndex, key, this.expected.hashOf(key));
       this.expired(key);
+      this.expiryCounts.keysInBackground++;
     } else this.deleteFirstField(slotIndex, key);
     return isKey;
   }
@@ -229,7 +230,8 @@ export class Database extends DatabaseReader {
     this.changeCounter.add(1);
     if (this.observer !== null) this.observer.keyExpired(this.index, key, field);
     this.changeListener?.keyChanged(this.index, key);
-    this.expiredFields++;
+    this.expiryCounts.fields++;
+    this.expiryCounts.fieldsInBackground++;
     if (this.listener === null) return;
     if (this.unreported?.key !== key) this.reportExpiredFields();
     (this.unreported ??= { key, fields: [] }).fields.push(field);
@@ -277,6 +279,7 @@ export class Database extends DatabaseReader {
   }
 
   private expired(key: string): void {
+    this.expiryCounts.keys++;
     if (this.observer !== null) this.observer.keyExpired(this.index, key);
     this.notify('x', 'expired', key);
   }
@@ -291,8 +294,10 @@ export class Database extends DatabaseReader {
       if (deadlineMs !== null) this.notifyOverwritten(key, this.typeForEvents(key), typeOf(value));
     }
     if (table.seek(slotIndex, key, hash)) {
-      if (this.changeListener !== null && this.isHidden()) this.willExpire(slotIndex, key);
-      const untilMs = deadlineMs ?? (this.isHidden() ? Infinity : table.cursor.deadlineMs);
+      const isExpired = this.isHidden();
+      if (isExpired) this.expiryCounts.keys++;
+      if (isExpired && this.changeListener !== null) this.willExpire(slotIndex, key);
+      const untilMs = deadlineMs ?? (isExpired ? Infinity : table.cursor.deadlineMs);
       table.replace(slotIndex, key, hash, value, untilMs);
       this.accessed(slotIndex, key);
     } else {

@@ -11,14 +11,16 @@ const firstFieldNumber = 1_000_000_001;
  * value as a command does. Leaving the field alone would only stop the next entry, so a skipped
  * expiry deletes the hash. Earlier releases would not do that, so the ids need the fourth revision.
  */
-export function expireDue(keyspace: Keyspace, executor: Executor, limit: number): number {
-  if (keyspace.revision < revision.fourth) return keyspace.expireDue(limit);
+export function expireDue(keyspace: Keyspace, executor: Executor, limit: number): void {
+  if (keyspace.revision < revision.fourth) {
+keyspace.expireDue(limit);
+return;
+}
   const { position, skips } = executor;
   let number = firstFieldNumber;
-  const keys = keyspace.expireDue(limit, (key) => {
+  keyspace.expireDue(limit, (key) => {
     position.workBegins(fieldExpiry, number++);
     return skips?.skips(position.id ?? '', position.command, [fieldExpiry, key]) !== true;
   });
   position.commandEnds();
-  return keys;
 }

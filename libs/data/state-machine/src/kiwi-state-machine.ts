@@ -83,8 +83,6 @@ export interface KiwiStateMachineOptions {
   readonly onFault?: CommandFaultListener;
   /** Runs scripts. Without it there are no script commands. */
   readonly scripts?: ScriptEngine;
-  /** Called after each entry that deleted expired keys, with their number. */
-  readonly onExpired?: (keys: number) => void;
   /** Called when keys were evicted, with their number. */
   readonly onEvicted?: (keys: number) => void;
 }
@@ -135,7 +133,6 @@ export class KiwiStateMachine implements StateMachine {
   readonly commands: LoggedCommands;
   readonly #local: LocalBatches;
   readonly #expiredPerEntryMax: number;
-  readonly #onExpired: (keys: number) => void;
   readonly #onEvicted: (keys: number) => void;
   readonly #remote = new RemoteBatches(this);
   readonly #recording: EffectRecording;
@@ -171,7 +168,6 @@ export class KiwiStateMachine implements StateMachine {
     this.userCommands = new UserCommands(this.users, this.scripts);
     this.#local = options.local;
     this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
-    this.#onExpired = options.onExpired ?? (() => undefined);
     this.#onEvicted = options.onEvicted ?? (() => undefined);
     const executor = new Executor(options.keyspace, options.onFault ?? (() => undefined));
     this.executor = executor;
@@ -375,12 +371,11 @@ export class KiwiStateMachine implements StateMachine {
   }
 
   #endEntry(): null {
-    const expired = this.#expireDue(this.#expiredPerEntryMax);
+    this.#expireDue(this.#expiredPerEntryMax);
     this.#keyspace.feeds.trim(this.#keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();
     if (this.waiters.timed.nextMs <= this.#keyspace.clock.appliedMs) this.#serveDueWaiters();
     this.#keyspace.settle();
-    if (expired > 0) this.#onExpired(expired);
     return null;
   }
 
@@ -393,21 +388,19 @@ export class KiwiStateMachine implements StateMachine {
     this.executor.beginEntry(timestampMs, 0);
     this.#recording.beginEntry();
     const formerMs = this.executor.nowMs;
-    const expired = this.#expireDue(expiredPerClockEntryMax);
+    this.#expireDue(expiredPerClockEntryMax);
     const isNothingDue =
       this.followed.isFollowing || (this.#keyspace.nextDeadline() ?? Infinity) > formerMs;
     if (isNothingDue && timestampMs < formerMs) this.executor.setClock(timestampMs);
     this.waiters.timed.resetAll();
     if (this.waiters.hasReady) this.waits.serveReady();
-    if (expired > 0) this.#onExpired(expired);
   }
 
-  /** Returns the number of keys. A Redis that the cluster follows deletes them itself. */
-  #expireDue(limit: number): number {
-    if (this.followed.isFollowing) return 0;
-    const keys = expireDue(this.#keyspace, this.executor, limit);
+  /** A Redis that the cluster follows deletes its expired keys itself. */
+  #expireDue(limit: number): void {
+    if (this.followed.isFollowing) return;
+    expireDue(this.#keyspace, this.executor, limit);
     this.executor.feeds?.endExpiry();
-    return keys;
   }
 
   /** Nothing is recorded while there is no feed, because it slows down every write. */

@@ -81,13 +81,12 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   const { logger = silentLogger, logFeaturesOf = () => [], keyspace, commands, scripts } = options;
   const limits = { ...defaultLimits, ...options.limits };
   const run = { node: options.node, incarnation: options.incarnation };
-  const statistics = new CoordinatorStatistics();
+  const statistics = new CoordinatorStatistics(options.keyspace);
   const stateMachine = new KiwiStateMachine({
     keyspace,
     commands,
     ...(scripts !== undefined && { scripts }),
     local,
-    onExpired: (keys) => (statistics.expiredKeys += keys),
     onEvicted: (keys) => (statistics.evictedKeys += keys),
     onFault: (command, error) => logger.error('command_failed', { command: command.name, error }),
   });

@@ -1,3 +1,5 @@
+import { sumOf } from '@kiwi/kernel';
+import type { Keyspace } from '@kiwi/keyspace';
 import type { WriteBatch } from './operations/batch.ts';
 
 /** Plain counters for INFO and metrics. */
@@ -6,10 +8,18 @@ export class CoordinatorStatistics {
   batches = 0;
   /** The number of operations in these batches. */
   batchedOperations = 0;
-  /** Keys deleted because their deadline had passed. */
-  expiredKeys = 0;
   /** Keys deleted to free memory. */
   evictedKeys = 0;
+  readonly #keyspace: Keyspace;
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
+
+  /** Keys deleted because their deadline had passed. */
+  get expiredKeys(): number {
+    return sumOf(this.#keyspace.databases, ({ expiryCounts }) => expiryCounts.keys);
+  }
 
   batchApplied(batch: WriteBatch): void {
     this.batches++;

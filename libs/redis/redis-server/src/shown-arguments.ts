@@ -44,3 +44,8 @@ function withoutUserSecrets(args: readonly string[]): readonly string[] {
   if (subcommand !== 'dryrun' || args.length < 4) return args;
   return [...args.slice(0, 3), ...withoutSecrets(args.slice(3))];
 }
+
+/** Text as the name of a field of INFO, where `#` begins a section and `:` the value. */
+export function fieldName(text: string): string {
+  return text.replaceAll(/[^!-~]|[#:]/g, '_');
+}

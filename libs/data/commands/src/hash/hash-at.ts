@@ -1,7 +1,9 @@
 import { HashValue } from '@kiwi/datatypes';
 import type { IndexedHash, ReadonlyHashValue } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { wrongType } from '../table/command-error.ts';
+import type { CommandContext } from '../table/command.ts';
 
 export type WritableHash = HashValue | IndexedHash;
 
@@ -19,7 +21,7 @@ export function hashAt(db: Database, key: string): ReadonlyHashValue | undefined
 
 /**
  * Works like {@link hashAt}, for a command that changes the hash. Expired fields are still
- * included; see {@link dropDueField}. Call {@link hashChanged} after changing deadlines.
+ * included; see {@link expireDueFields}. Call {@link hashChanged} after changing deadlines.
  */
 export function hashForWrite(db: Database, key: string): WritableHash | undefined {
   const value = db.lookupForWrite(key, 'hash');
@@ -31,7 +33,24 @@ function isHash(value: ReadonlyValue): value is ReadonlyHashValue {
   return typeof value === 'object' && value.type === 'hash';
 }
 
-/** Deletes a field if it is expired, so that the rest of the command treats it as missing. */
+/**
+ * Deletes those of the fields that have expired, and the key with its last field. So their event
+ * comes before that of the write which names them.
+ */
+export function expireDueFields({ db, keyspace }: CommandContext, key: string, fields: readonly string[]): void {
+  if (keyspace.revision < revision.fifth || !db.hasOverdueFields(key)) return;
+  const stored = db.lookup(key);
+  if (stored === undefined || !isHash(stored)) return;
+  const due = fields.filter((field) => db.hasPassed(stored.deadlineOf(field) ?? Infinity));
+  const hash = due.length === 0 ? undefined : hashForWrite(db, key);
+  if (hash === undefined) return;
+  const deleted = due.filter((field) => hash.delete(field));
+  db.expiryCounts.fields += deleted.length;
+  db.notify('h', 'hexpired', key, deleted);
+  hashChanged(db, key, hash);
+}
+
+/** Before the fifth revision, a write deletes an expired field without an event. */
 function dropDueField(db: Database, hash: WritableHash, field: string): void {
   if (hash.expiring > 0 && hash.has(field) && !db.visibleHash(hash).has(field)) hash.delete(field);
 }
@@ -47,16 +66,21 @@ export function hashChanged(db: Database, key: string, hash: WritableHash): void
  * fields. Removes the deadlines of the fields unless `keepDeadlines` is set.
  */
 export function setFields(
-  db: Database,
+  context: CommandContext,
   key: string,
   args: readonly string[],
   first: number,
   keepDeadlines = false,
 ): number {
+  const { db } = context;
   const isOneField = args.length === first + 2;
   if (isOneField && db.overwriteField(key, args[first] as string, args[first + 1] as string))
     return 0;
-  const hash = hashForWrite(db, key);
+  let hash = hashForWrite(db, key);
+  if (hash !== undefined && hash.expiring > 0 && db.hasPassed(hash.firstDeadline)) {
+    expireDueFields(context, key, fieldsOfPairs(args, first));
+    if (!db.has(key)) hash = undefined;
+  }
   if (hash === undefined) {
     const created = HashValue.of(args, first);
     db.putKeepingTtl(key, created);

@@ -31,10 +31,11 @@ export const hset = hashCommand({
   keys: oneKey('RW', 'update'),
   summary: 'Sets fields of a hash and returns how many are new.',
   complexity: 'O(1) for each field.',
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     if (args.length % 2 === 1) throw unpairedInHset;
     const key = args[1] as string;
-    const added = setFields(db, key, args, firstField);
+    const added = setFields(context, key, args, firstField);
     if (db.hasListener) db.notify('h', 'hset', key, fieldsOfPairs(args, firstField));
     reply.integer(added);
   },
@@ -48,10 +49,11 @@ export const hmset = hashCommand({
   keys: oneKey('RW', 'update'),
   summary: 'Sets fields of a hash. Prefer HSET, which returns the number of new fields.',
   complexity: 'O(N) where N is the number of fields.',
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     if (args.length % 2 === 1) throw unpairedInHmset;
     const key = args[1] as string;
-    setFields(db, key, args, firstField);
+    setFields(context, key, args, firstField);
     if (db.hasListener) db.notify('h', 'hset', key, fieldsOfPairs(args, firstField));
     reply.ok();
   },
@@ -65,10 +67,11 @@ export const hsetnx = hashCommand({
   keys: oneKey('RW', 'insert'),
   summary: 'Sets a field of a hash unless the field exists.',
   complexity: 'O(1)',
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const key = args[1] as string;
     if (hashAt(db, key)?.has(args[firstField] as string)) return reply.integer(0);
-    setFields(db, key, args, firstField);
+    setFields(context, key, args, firstField);
     if (db.hasListener) db.notify('h', 'hset', key, fieldsOfPairs(args, firstField));
     reply.integer(1);
   },
@@ -118,14 +121,15 @@ export const hincrby = hashCommand({
   summary: 'Adds to the integer in a field of a hash; a missing field counts as 0.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const [, key = '', field = '', text = ''] = args;
     const increment = integerArgument(text);
     const value = parseInt64(hashAt(db, key)?.get(field) ?? '0');
     if (value === null) throw valueNotAnInteger;
     const sum = addInt64(value, increment);
     if (sum === null) throw overflow;
-    setFields(db, key, [field, String(sum)], 0, true);
+    setFields(context, key, [field, String(sum)], 0, true);
     db.notify('h', 'hincrby', key, [field]);
     reply.integer(sum);
   },
@@ -147,7 +151,8 @@ export const hincrbyfloat = hashCommand({
   summary: 'Adds to the number in a field of a hash; a missing field counts as 0.',
   complexity: 'O(1)',
   work: 'constant',
-  handler: ({ db, effects }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, effects } = context;
     const [, key = '', field = '', text = ''] = args;
     const increment = parseExtendedFloat(text);
     if (increment === null) throw notAFloat;
@@ -157,7 +162,7 @@ export const hincrbyfloat = hashCommand({
     const sum = addExtendedFloats(value, increment);
     if (sum === null) throw sumNotFinite;
     const result = formatExtendedFloat(sum);
-    setFields(db, key, [field, result], 0, true);
+    setFields(context, key, [field, result], 0, true);
     db.notify('h', 'hincrbyfloat', key, [field]);
     effects?.replace(['HSET', key, field, result], ...fieldEffects(db, key, [field]));
     reply.bulk(result);

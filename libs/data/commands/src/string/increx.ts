@@ -200,6 +200,7 @@ function store(
   const deadlineMs = isKept ? undefined : options.deadlineMs;
   if (deadlineMs !== undefined && db.hasPassed(deadlineMs)) {
     if (db.delete(key)) db.notify('g', 'del', key);
+    db.expiryCounts.keys++;
     effects?.replace(['DEL', key]);
     return;
   }

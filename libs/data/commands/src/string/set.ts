@@ -78,6 +78,7 @@ const setWithOptions: CommandHandler = (context, args, reply) => {
   const isOver = deadlineMs !== null && db.hasPassed(deadlineMs) && followsRedis8(context.keyspace);
   if (!refused && isOver) {
     if (db.delete(key)) db.notify('g', 'del', key);
+    db.expiryCounts.keys++;
     context.effects?.replace(['DEL', key]);
   } else if (!refused) {
     const value = encodeString(args[2] as string);

@@ -31,7 +31,7 @@ export const outOfMemory = "OOM command not allowed when used memory > 'maxmemor
  */
 export interface ScriptCallObserver {
   /** @returns whether the script runs for a client of this node */
-  begin(command: CommandInfo): boolean;
+  begin(command: CommandInfo, args: readonly string[]): boolean;
   end(command: CommandInfo, args: readonly string[], isFailed: boolean): void;
   /** The command was refused before it began. */
   rejected(command: CommandInfo): void;
@@ -196,7 +196,7 @@ export class ScriptCommandsHost implements ScriptHost {
     if (work !== null) reply.charge(work(this.#context, args, data as DataCommand));
     const { lookups } = this.#context.keyspace;
     const { weight } = lookups;
-    const isCounted = observer?.begin(info) === true;
+    const isCounted = observer?.begin(info, args) === true;
     if (isCounted) lookups.weight = command.isRead ? 1 : 0;
     this.#context.unpaidWork = 0;
     try {

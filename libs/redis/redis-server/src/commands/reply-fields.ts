@@ -1,4 +1,5 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { fieldName } from '../shown-arguments.ts';
 
 /** The lines of a section of INFO, each with its name and its value. */
 export type InfoFields = readonly (readonly [string, string | number])[];
@@ -7,10 +8,16 @@ export function sectionText(title: string, fields: InfoFields): string {
   return `# ${title}\r\n${fields.map(lineOf).join('')}`;
 }
 
-/** The text of an error may contain line breaks, which would begin another field. */
+/** Python's clients also end a line at some control characters, and at three more in UTF-8. */
+const otherBreaks = /[^ -\uffff]|\xc2\x85|\xe2\x80[\xa8\xa9]/g;
+
+/** Errors and keys may contain line breaks, which would begin another field. */
 function lineOf([name, value]: InfoFields[number]): string {
   const text = String(value).trimEnd();
-  return `${name}:${text.replaceAll(/\s*[\r\n]\s*/g, ' ')}\r\n`;
+  // A reply keeps the lowest byte of each character, and that byte could be a line break.
+  const bytes = text.replaceAll(/[\u0100-\uffff]+/g, (wide) => Buffer.from(wide).toString('latin1'));
+  const line = bytes.replaceAll(/\s*[\r\n]\s*/g, ' ').replaceAll(otherBreaks, ' ');
+  return `${fieldName(name)}:${line}\r\n`;
 }
 
 /** Writes a map whose values are texts, integers, or functions that write the value. */

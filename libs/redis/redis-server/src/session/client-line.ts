@@ -38,10 +38,16 @@ export function clientLine(session: Session): string {
     ['lib-ver', session.attributes.libraryVersion],
     ['tot-net-in', session.traffic.bytesIn],
     ['tot-net-out', session.traffic.bytesOut],
-    ['tot-cmds', session.traffic.commands],
+    ['tot-cmds', finishedCommands(session)],
     ['capa', session.attributes.followsRedirects ? 'r' : ''],
   ];
   return fields.map(([name, value]) => `${name}=${value}`).join(' ');
+}
+
+/** A command that waits has been counted, unless it is held back before its start. */
+function finishedCommands({ traffic, gate, waitsForClient }: Session): number {
+  const isHeld = gate.barrier === 'clientPause';
+  return Math.max(0, traffic.commands - Number(waitsForClient && !isHeld));
 }
 
 /** Redis's letters in Redis's order. */

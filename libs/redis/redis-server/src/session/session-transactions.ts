@@ -1,3 +1,5 @@
+import { mapEntryBytes, NameSet, stringBytes, unshared } from '@kiwi/datatypes';
+import { sumOf } from '@kiwi/kernel';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { observedKeyBytes } from '@kiwi/state-machine';
 import type { TransactionStep } from '@kiwi/state-machine';
@@ -30,7 +32,8 @@ export class SessionTransactions {
   #queue: TransactionQueue | null = null;
   /** The number under which the replica knows the watched keys. Null when there are none. */
   #watcher: number | null = null;
-  #watchedKeys = 0;
+  /** Each watched key once, behind the number of its database. */
+  #watched: NameSet | null = null;
   #watchedBytes = 0;
   #isWatchRefused = false;
 
@@ -65,7 +68,7 @@ export class SessionTransactions {
   }
 
   get watchedKeys(): number {
-    return this.#watchedKeys;
+    return this.#watched?.size ?? 0;
   }
 
   /** Runs MULTI. */
@@ -157,9 +160,11 @@ export class SessionTransactions {
     const session = this.#session;
     const { coordinator, memory } = session.context;
     if (this.isOpen) return session.refuse('ERR WATCH inside MULTI is not allowed');
-    const bytes = keys.reduce((sum, key) => sum + observedKeyBytes(key), 0);
+    const named = new NameSet(keys.map((key) => `${session.db} ${key}`));
+    const added = [...named].filter((name) => this.#watched?.has(name) !== true);
+    const bytes = sumOf(added, watchedKeyBytes);
     const refusal =
-      this.#watchedKeys + keys.length > watchedKeysMax
+      this.watchedKeys + added.length > watchedKeysMax
         ? `ERR a connection may watch ${watchedKeysMax} keys at most`
         : memory.clientState.refusalOf('watches', bytes);
     if (refusal !== null) {
@@ -168,7 +173,8 @@ export class SessionTransactions {
       session.refuse(refusal);
       return;
     }
-    this.#watchedKeys += keys.length;
+    this.#watched ??= new NameSet();
+    for (const name of added) this.#watched.add(unshared(name));
     this.#watchedBytes += bytes;
     memory.clientState.held.watches += bytes;
     this.#watcher ??= coordinator.nextWatcher();
@@ -283,7 +289,8 @@ export class SessionTransactions {
   #dropWatcher(): void {
     this.#session.context.memory.clientState.held.watches -= this.#watchedBytes;
     this.#watcher = null;
-    this.#watchedKeys = this.#watchedBytes = 0;
+    this.#watched = null;
+    this.#watchedBytes = 0;
     this.#isWatchRefused = false;
   }
 
@@ -291,6 +298,11 @@ export class SessionTransactions {
     this.#session.context.memory.clientState.held.transactions -= this.#queue?.memoryBytes ?? 0;
     this.#queue = null;
   }
+}
+
+/** The replicated state holds a watched key, and so does its connection. */
+function watchedKeyBytes(name: string): number {
+  return observedKeyBytes(name) + stringBytes(name.length) + mapEntryBytes;
 }
 
 function abortedBecause(line: string): string {

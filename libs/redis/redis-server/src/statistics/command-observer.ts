@@ -6,11 +6,7 @@ import type { ServerSettings } from '../settings.ts';
 import type { CountedCommand, CountedCommands } from './command-timing.ts';
 import { CountedReply } from './script-calls.ts';
 import type { ServerStatistics } from './server-statistics.ts';
-
-/** If the slow log's threshold is lower than this, every command is timed. In µs. */
-const sampledFromUs = 1000;
-/** Calls with more arguments than this are timed, because the work per argument may add up. */
-const fewArguments = 16;
+import { isSlow, maybeSlow } from './slowness.ts';
 
 export interface CommandObserverOptions {
   readonly commands: CountedCommands;
@@ -41,10 +37,8 @@ export class CommandObserver implements ExecutionObserver {
     const suspended = counted?.suspendedCall ?? null;
     const isTimed =
       registered.timing.begin() ||
-      !registered.isQuick ||
       suspended !== null ||
-      args.length > fewArguments ||
-      isBelow(settings.slowLogSlowerThanUs, sampledFromUs);
+maybeSlow(registered, args, settings.slowLogSlowerThanUs);
     this.#startedMs = isTimed ? now() : NaN;
     if (counted === null || suspended === null) return;
     counted.suspendedCall = null;
@@ -105,8 +99,7 @@ export class CommandObserver implements ExecutionObserver {
     if (latencyMonitorThresholdMs > 0 && ms >= latencyMonitorThresholdMs) {
       latency.note(flags.includes('fast') ? 'fast-command' : 'command', ms);
     }
-    if (slowLogSlowerThanUs < 0 || ms * 1000 < slowLogSlowerThanUs) return;
-    if (counted === null || flags.includes('skip_slowlog')) return;
+    if (counted === null || !isSlow(command, ms, slowLogSlowerThanUs)) return;
     command.timing.recordSlow(ms);
     const { address, attributes } = counted.caller;
     slowLog.add(calledAsUser(args), Math.round(ms * 1000), address, attributes.name);
@@ -115,9 +108,4 @@ export class CommandObserver implements ExecutionObserver {
 
 function countedOf(reply: RewindableReply): CountedReply | null {
   return reply instanceof CountedReply ? reply : null;
-}
-
-/** A negative threshold is off. */
-function isBelow(thresholdUs: number, boundUs: number): boolean {
-  return thresholdUs >= 0 && thresholdUs < boundUs;
 }

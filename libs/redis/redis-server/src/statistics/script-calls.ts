@@ -6,6 +6,7 @@ import type { ScriptCallObserver } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { CountedCommand, CountedCommands } from './command-timing.ts';
 import type { ServerStatistics } from './server-statistics.ts';
+import { isSlow, maybeSlow } from './slowness.ts';
 
 /** A call that ran without a reply and will run again. It counts once, when it replies. */
 export interface SuspendedCall {
@@ -42,7 +43,7 @@ export class CountedReply extends ReplyEncoder {
 export interface ScriptCallsOptions {
   readonly coordinator: Pick<Coordinator, 'running'>;
   readonly commands: CountedCommands;
-  readonly settings: Pick<ServerSettings, 'latencyTracking'>;
+  readonly settings: Pick<ServerSettings, 'latencyTracking' | 'slowLogSlowerThanUs'>;
   readonly statistics: ServerStatistics;
   readonly lookups: Keyspace['lookups'];
   /** Returns monotonic ms, with fractions. */
@@ -65,8 +66,8 @@ export class ScriptCalls implements ScriptCallObserver {
     this.#options = options;
   }
 
-  begin(info: CommandInfo): boolean {
-    const { coordinator, commands, statistics, lookups, now } = this.#options;
+  begin(info: CommandInfo, args: readonly string[]): boolean {
+    const { coordinator, commands, settings, statistics, lookups, now } = this.#options;
     const command = coordinator.running === null ? null : commands.of(info);
     this.#command = command;
     if (command === null) return false;
@@ -74,7 +75,8 @@ export class ScriptCalls implements ScriptCallObserver {
     lookups.touches ||= info.name === 'touch';
     command.calls++;
     statistics.commandsProcessed++;
-    this.#startedMs = command.timing.begin() ? now() : NaN;
+    const isTimed = command.timing.begin() || maybeSlow(command, args, settings.slowLogSlowerThanUs);
+    this.#startedMs = isTimed ? now() : NaN;
     return true;
   }
 
@@ -85,12 +87,18 @@ export class ScriptCalls implements ScriptCallObserver {
   }
 
   end(_info: CommandInfo, args: readonly string[], isFailed: boolean): void {
-    const { coordinator, settings, lookups, now } = this.#options;
+    const { coordinator, settings, statistics, lookups, now } = this.#options;
     const command = this.#command;
     if (command === null) return;
     lookups.touches = this.#touches;
     if (this.#startedMs >= 0) {
-      command.timing.record((now() - this.#startedMs) * 1000, settings.latencyTracking);
+      const ms = now() - this.#startedMs;
+      command.timing.record(ms * 1000, settings.latencyTracking);
+      if (isSlow(command, ms, settings.slowLogSlowerThanUs)) {
+        command.timing.recordSlow(ms);
+        // As in Redis, only the entry of the script names the client.
+        statistics.slowLog.add(args, Math.round(ms * 1000), '', '');
+      }
     }
     if (isFailed) command.timing.failedCalls++;
     else if (command.data !== null) coordinator.running?.tracking?.remember(command.data, args);

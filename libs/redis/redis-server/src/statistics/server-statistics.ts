@@ -1,6 +1,7 @@
 import { unshared } from '@kiwi/datatypes';
 import type { ProcessView } from '../environment/process-view.ts';
 import type { ServerSettings } from '../settings.ts';
+import { fieldName } from '../shown-arguments.ts';
 import type { CountedCommand } from './command-timing.ts';
 import { LatencyMonitor } from './latency-monitor.ts';
 import { Rates } from './rates.ts';
@@ -52,10 +53,11 @@ export class ServerStatistics {
   countError(line: string, suspended: CountedCommand | null = null): void {
     const failed = this.running ?? suspended;
     if (failed !== null) failed.timing.failedCalls++;
-    const space = line.indexOf(' ');
-    let prefix = space < 0 ? line : line.slice(0, space);
+    const space = line.search(/[ \r\n]/);
+    const word = space < 0 ? line : line.slice(0, space);
+    let prefix = word.length > errorPrefixLengthMax ? 'other' : fieldName(word);
     if (!this.errors.has(prefix)) {
-      const hasRoom = this.errors.size < errorPrefixesMax && prefix.length <= errorPrefixLengthMax;
+      const hasRoom = this.errors.size < errorPrefixesMax;
       prefix = hasRoom ? unshared(prefix) : 'other';
     }
     this.errors.set(prefix, (this.errors.get(prefix) ?? 0) + 1);

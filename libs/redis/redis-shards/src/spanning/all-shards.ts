@@ -97,7 +97,7 @@ export const configSet: SpanningCommand = async (call) => {
   const reply = runHere(call);
   if (isError(reply)) return reply;
   const failure = await call.router.network.spreadParameters(call.args);
-  return failure === null ? reply : `-${failure}\r\n`;
+  return failure === null ? reply : `-${failure.replaceAll(/[\r\n]/g, ' ')}\r\n`;
 };
 
 /** A shard that lacks data refuses a takeover. It is asked first, so that no other takes over. */

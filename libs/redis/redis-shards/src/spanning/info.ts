@@ -7,9 +7,9 @@ import { figuresOf, hasTotals, withTotals } from '../totals/info-totals.ts';
 import { runHere, unlessLate } from '../spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
-const keyspaceSection = /# Keyspace\r\n(?:.+\r\n)*/;
+const keyspaceSection = /^# Keyspace\r\n(?:.+\r\n)*/m;
 const databaseLines = /^db(\d+):keys=(\d+),expires=(\d+),avg_ttl=(\d+)(?:,subexpiry=(\d+))?/gm;
-const replicationSection = /# Replication\r\n(?:.+\r\n)*/;
+const replicationSection = /^# Replication\r\n(?:.+\r\n)*/m;
 const leftOutLines = /^kiwi_left_out_keys:(\d+)\r\nkiwi_left_out:(.*)\r\n/m;
 
 /**

@@ -45,7 +45,10 @@ const summedOverShards = names(`
 `);
 
 /** Every member counts these events of its shard since its start, so the highest count is taken. */
-const countedByAllMembers = names('expired_keys expired_subkeys evicted_keys lazyfreed_objects');
+const countedByAllMembers = names(`
+  expired_keys expired_keys_active expired_subkeys expired_subkeys_active evicted_keys
+  lazyfreed_objects
+`);
 
 const sectionNames = ['clients', 'memory', 'stats', 'commandstats', 'errorstats'];
 const shared = new Set([

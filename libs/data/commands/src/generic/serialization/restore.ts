@@ -152,6 +152,7 @@ export const restore = genericCommand({
       effects?.replace(['RESTORE', key, String(deadlineMs), serializeForRedis7(value), ...options]);
     } else {
       if (isReplaced) db.notify('g', 'del', key);
+      db.expiryCounts.keys++;
       effects?.replace(['DEL', key]);
     }
     reply.ok();

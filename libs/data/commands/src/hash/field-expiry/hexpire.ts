@@ -92,6 +92,7 @@ export function expireField(
     return deadlineSet;
   }
   hash.delete(field);
+  db.expiryCounts.fields++;
   return fieldDeleted;
 }
 

@@ -5,7 +5,7 @@ import type { CommandContext } from '../../table/command.ts';
 import { hashCommand, keyAt, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { followsRedis8 } from '../../table/later-commands.ts';
-import { hashAt, hashChanged, hashForWrite } from '../hash-at.ts';
+import { expireDueFields, hashAt, hashChanged, hashForWrite } from '../hash-at.ts';
 import {
   fieldDeadline,
   fieldsBlock,
@@ -86,6 +86,7 @@ export const hgetex = hashCommand({
     const key = args[1] as string;
     const found = hashAt(db, key);
     const { fields, deadlineMs, persist } = getexOptions(args, context);
+    expireDueFields(context, key, fields);
     const isRead = deadlineMs === null && !persist;
     const hash = found === undefined || isRead ? undefined : hashForWrite(db, key);
     const changes: ExpiredFields = { set: [], deleted: [] };
@@ -117,10 +118,12 @@ export const hgetdel = hashCommand({
   summary: 'Returns fields of a hash and deletes them.',
   complexity: 'O(N) where N is the number of fields.',
   work: 'constant',
-  handler: ({ db, effects }, args, reply) => {
+  handler: (context, args, reply) => {
+ const { db, effects } = context;
     const key = args[1] as string;
     const found = hashAt(db, key);
     const fields = fieldsClause(args, 2);
+    expireDueFields(context, key, fields);
     const hash = found === undefined ? undefined : hashForWrite(db, key);
     const deleted: string[] = [];
     reply.array(fields.length);

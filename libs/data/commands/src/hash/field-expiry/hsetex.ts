@@ -6,7 +6,7 @@ import type { CommandContext } from '../../table/command.ts';
 import { hashCommand, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { followsRedis8 } from '../../table/later-commands.ts';
-import { fieldsOfPairs, hashAt, hashForWrite, setFields } from '../hash-at.ts';
+import { expireDueFields, fieldsOfPairs, hashAt, hashForWrite, setFields } from '../hash-at.ts';
 import {
   fieldDeadline,
   fieldsBlock,
@@ -118,8 +118,13 @@ export const hsetex = hashCommand({
     const fields = fieldsOfPairs(pairs, 0);
     const isRefused = (field: string) => (found?.has(field) === true) !== (condition === 'fxx');
     const isKeyRefused = keyCondition === (found === undefined ? 'xx' : 'nx');
-    if (isKeyRefused || (condition !== null && fields.some(isRefused))) return reply.integer(0);
-    setFields(db, key, pairs, 0, keepDeadlines);
+    if (isKeyRefused || (condition !== null && fields.some(isRefused))) {
+ expireDueFields(context, key, fields);
+ // Redis replicas have got the deletion of expired fields already.
+ effects?.replace();
+ return reply.integer(0);
+}
+    setFields(context, key, pairs, 0, keepDeadlines);
     db.notify('h', 'hset', key, fields);
     if (deadlineMs !== null) {
       const hash = hashForWrite(db, key);

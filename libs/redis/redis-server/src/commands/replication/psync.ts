@@ -77,7 +77,8 @@ function setOption(session: Session, name: string, value: string): void {
       downstream.port = Number(integerArgument(value));
       return;
     case 'ip-address':
-      downstream.address = value.slice(0, 255);
+      // INFO shows the address in a list of the form `a=1,b=2`.
+      downstream.address = value.slice(0, 255).replaceAll(/[^!-~]|[,=]/g, '_');
       return;
     case 'capa':
       if (value.toLowerCase() === 'psync2') downstream.knowsNewIds = true;

@@ -67,6 +67,9 @@ export function setParameters(context: ServerContext, args: readonly string[]): 
   return null;
 }
 
+/** Valkey's parameters for its logs of large requests and replies. */
+const ofLargeCalls = /^commandlog-(?:(?:request|reply)-larger-than|large-(?:request|reply)-max-len)$/;
+
 /** Returns all changes or an error line, because nothing may be set unless everything is valid. */
 function parseChanges(args: readonly string[], context: ServerContext): object | string {
   if (args.length % 2 !== 0) return "ERR wrong number of arguments for 'config|set' command";
@@ -77,7 +80,8 @@ function parseChanges(args: readonly string[], context: ServerContext): object |
     const name = (args[i] as string).toLowerCase();
     const parameter = parameters.find((one) => one.name === name);
     if (parameter === undefined) {
-      return `ERR Unknown option or number of arguments for CONFIG SET - '${args[i]}'`;
+      const reason = ofLargeCalls.test(name) ? ': Kiwi logs only slow commands, not large ones' : '';
+      return `ERR Unknown option or number of arguments for CONFIG SET - '${args[i]}'${reason}`;
     }
     const failed = `ERR CONFIG SET failed (possibly related to argument '${args[i]}')`;
     if (seen.has(name)) return `${failed} - duplicate parameter`;
@@ -155,8 +159,8 @@ export function resetStatistics(context: ServerContext): void {
   commands.resetStatistics();
   keyspace.lookups.reset();
   keyspace.lazyFreedObjects = 0;
-  coordinator.statistics.expiredKeys = coordinator.statistics.evictedKeys = 0;
-  for (const database of keyspace.databases) database.expiredFields = 0;
+  coordinator.statistics.evictedKeys = 0;
+  for (const database of keyspace.databases) database.expiryCounts.reset();
 }
 
 const resetStat: ServerCommand = {

@@ -116,6 +116,14 @@ describe('a node', () => {
       );
     }));
 
+  it("says why it lacks Valkey's parameters about large requests", () =>
+    withServer(async (_, server) => {
+      const client = await server.connect();
+      const reply = await client.command('CONFIG', 'SET', 'commandlog-request-larger-than', '1');
+      await client.close();
+      expect(JSON.stringify(plainReply(reply))).toContain('Kiwi logs only slow commands');
+    }));
+
   it('stops counting a hash as soon as it loses its last deadline', () =>
     withServer(async (ask) => {
       await ask('HSETEX h EX 100 FIELDS 1 f 1');

@@ -9,6 +9,7 @@ export function statsFields(context: ServerContext): InfoFields {
   const { statistics, coordinator, pubsub, keyspace } = context;
   const { eventLoop, rates } = statistics;
   const commandMicroseconds = sumOf(countedCommands(context), ({ timing }) => timing.microseconds);
+  const expired = keyspace.databases.map(({ expiryCounts }) => expiryCounts);
   return [
     ['total_connections_received', statistics.connectionsReceived],
     ['total_commands_processed', statistics.commandsProcessed],
@@ -21,8 +22,10 @@ export function statsFields(context: ServerContext): InfoFields {
     ['sync_full', statistics.synchronizations.full],
     ['sync_partial_ok', statistics.synchronizations.partial],
     ['sync_partial_err', statistics.synchronizations.refused],
-    ['expired_subkeys', keyspace.databases.reduce((sum, db) => sum + db.expiredFields, 0)],
+    ['expired_subkeys', sumOf(expired, ({ fields }) => fields)],
+['expired_subkeys_active', sumOf(expired, ({ fieldsInBackground }) => fieldsInBackground)],
     ['expired_keys', coordinator.statistics.expiredKeys],
+['expired_keys_active', sumOf(expired, ({ keysInBackground }) => keysInBackground)],
     ['evicted_keys', coordinator.statistics.evictedKeys],
     ['total_eviction_exceeded_time', Math.round(coordinator.memory.exceededMs.total)],
     ['current_eviction_exceeded_time', Math.round(coordinator.memory.exceededMs.current)],

@@ -1,0 +1,17 @@
+import type { CountedCommand } from './command-timing.ts';
+
+/** If the slow log's threshold is lower than this, every command is timed. In µs. */
+const sampledFromUs = 1000;
+/** Calls with more arguments than this are timed, because the work per argument may add up. */
+const fewArguments = 16;
+
+/** Whether a call must be timed for the slow log. A negative threshold is off. */
+export function maybeSlow(command: CountedCommand, args: readonly string[], thresholdUs: number): boolean {
+  const isLow = thresholdUs >= 0 && thresholdUs < sampledFromUs;
+  return isLow || !command.isQuick || args.length > fewArguments;
+}
+
+/** Whether a call belongs into the slow log. */
+export function isSlow({ info }: CountedCommand, ms: number, thresholdUs: number): boolean {
+  return thresholdUs >= 0 && ms * 1000 >= thresholdUs && !info.flags.includes('skip_slowlog');
+}

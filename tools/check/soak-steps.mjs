@@ -22,8 +22,10 @@ export function roundOf(seed, isShort) {
       (count) => `${e2e}/upgrade-main.js --shards=${count} --seed=${seed}`,
     ),
     oracle: [`${e2e}/oracle-main.js --cases=${size(1000, 10)} --seed=${seed}`],
-    determinism: [`${e2e}/determinism-main.js --calls=${size(100_000, 1000)} --seed=${seed}`,
- // The emulator is too slow for all calls.
- `${e2e}/determinism-main.js --calls=${size(3000, 200)} --seed=${seed} --arm64`],
+    determinism: [
+      `${e2e}/determinism-main.js --calls=${size(100_000, 1000)} --seed=${seed}`,
+      // The emulator is too slow for all calls.
+      `${e2e}/determinism-main.js --calls=${size(3000, 200)} --seed=${seed} --arm64`,
+    ],
   };
 }

@@ -10,9 +10,9 @@ const lastReleaseWithout = '1.0';
 /** The checks of the crash test allow keys with this prefix. */
 const keyOf = ({ port }: KiwiProcess): string => `barrier:{nan}:${port}`;
 
-/** Each member computes this text itself. Before the switch, it has no sign on any processor. */
-const script = `local text = tostring(math.abs(0/0)) redis.call('SET', KEYS[1], text) return text`;
-const [formerText, newText] = ['nan', '-nan'];
+/** Each member computes this text itself. Before the switch, it has a sign on every processor. */
+const script = `local text = tostring(-math.abs(0/0)) redis.call('SET', KEYS[1], text) return text`;
+const [formerText, newText] = ['-nan', 'nan'];
 
 const storeNan = (node: KiwiProcess) => ask(node, 'EVAL', script, '1', keyOf(node));
 

@@ -13,9 +13,9 @@ const firstFieldNumber = 1_000_000_001;
  */
 export function expireDue(keyspace: Keyspace, executor: Executor, limit: number): void {
   if (keyspace.revision < revision.fourth) {
-keyspace.expireDue(limit);
-return;
-}
+    keyspace.expireDue(limit);
+    return;
+  }
   const { position, skips } = executor;
   let number = firstFieldNumber;
   keyspace.expireDue(limit, (key) => {

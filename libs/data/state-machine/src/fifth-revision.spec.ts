@@ -7,12 +7,12 @@ import { encodeFeaturesEntry } from './entry/control-entries.ts';
 import { refusalInShard } from './shards/call-slot.ts';
 import { batchOf, entryOf, FaultyMember, framesOf } from './testing/faulty-member.ts';
 
-/** A member before the switch, whose library has turned a NaN without a sign into text. */
+/** A member before the switch, whose library has turned a NaN with a sign into text. */
 function memberWithLibrary(check: string): FaultyMember {
   const member = new FaultyMember(loadLua);
   member.machine.features.replaceWith(logFeatures.filter((one) => one !== 'fifthRevision'));
   const source = `#!lua name=l
-    local text = ('nan' + 0) .. '' ${check}
+    local text = -('nan' + 0) .. '' ${check}
     redis.register_function('f', function() redis.call('SET', 'k', text) end)`;
   member.machine.apply([batchOf(1, framesOf(['FUNCTION', 'LOAD', source]))]);
   return member;
@@ -30,11 +30,11 @@ function textsOf(member: FaultyMember, index: number, sequence: number): unknown
 
 describe('at the switch to the fifth revision, a library', () => {
   it.each([
-    ['is loaded again', '', '-nan'],
-    ['stays as it is if it would fail', `if text ~= 'nan' then fail() end`, 'nan'],
+    ['is loaded again', '', 'nan'],
+    ['stays as it is if it would fail', `if text ~= '-nan' then fail() end`, '-nan'],
   ])('%s', (_, check, text) => {
     const member = memberWithLibrary(check);
-    expect(textsOf(member, 2, 2)).toEqual(['nan', 'nan']);
+    expect(textsOf(member, 2, 2)).toEqual(['-nan', '-nan']);
     member.machine.apply([entryOf(3, encodeFeaturesEntry(['fifthRevision'], 5))]);
     expect(textsOf(member, 4, 3)).toEqual([text, text]);
   });

@@ -81,7 +81,7 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   const { logger = silentLogger, logFeaturesOf = () => [], keyspace, commands, scripts } = options;
   const limits = { ...defaultLimits, ...options.limits };
   const run = { node: options.node, incarnation: options.incarnation };
-  const statistics = new CoordinatorStatistics(options.keyspace);
+  const statistics = new CoordinatorStatistics(keyspace);
   const stateMachine = new KiwiStateMachine({
     keyspace,
     commands,

@@ -37,7 +37,11 @@ function isHash(value: ReadonlyValue): value is ReadonlyHashValue {
  * Deletes those of the fields that have expired, and the key with its last field. So their event
  * comes before that of the write which names them.
  */
-export function expireDueFields({ db, keyspace }: CommandContext, key: string, fields: readonly string[]): void {
+export function expireDueFields(
+  { db, keyspace }: CommandContext,
+  key: string,
+  fields: readonly string[],
+): void {
   if (keyspace.revision < revision.fifth || !db.hasOverdueFields(key)) return;
   const stored = db.lookup(key);
   if (stored === undefined || !isHash(stored)) return;

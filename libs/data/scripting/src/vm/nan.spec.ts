@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplyEncoder, textOf } from '@kiwi/resp-protocol';
 import { loadLua } from '../node/load-lua.ts';
+import type { ScriptHost } from '../runtime/script-host.ts';
 import { plainCall } from '../testing/extreme-calls.ts';
 import type { LuaRevision } from './script-call.ts';
 import { ScriptVm } from './script-vm.ts';
@@ -13,10 +14,11 @@ const nans = String.raw`0/0, -(0/0), struct.unpack('>d', '\127\248\1\2\3\4\5\6')
 
 /** The different outcomes of code that uses each NaN as `n`: its reply, and then its work. */
 function outcomes(code: string, revision: LuaRevision = 4): string[] {
-  const script = vm.compile(`local n = select(ARGV[1], ${nans}) ${code}`);
-  const all = ['1', '2', '3', '4', '5'].map((which) => {
+  const script = vm.compile(`local n = ({${nans}})[redis.call('which')] ${code}`);
+  const all = [1, 2, 3, 4, 5].map((which) => {
     const reply = new ReplyEncoder();
-    const units = vm.run(script, { ...plainCall, budget: 1e8, args: [which], revision }, reply);
+    const host: ScriptHost = { ...plainCall.host, call: (_, answer) => answer.integer(which) };
+    const units = vm.run(script, { ...plainCall, budget: 1e8, host, revision }, reply);
     return `${textOf(reply.take())}${units}`;
   });
   return [...new Set(all)];
@@ -27,15 +29,15 @@ const searching = (search: string): string => `local t = {} for i = 1, 500 do t[
 
 describe('all NaNs have the same result and cost', () => {
   it.each([
-    ['return tostring(n)', '-nan'],
-    [`return n .. '|' .. n .. n`, '-nan|-nan-nan'],
-    ['return table.concat({n, 1}, n)', '-nan-nan1'],
-    [`return ('%s %q'):format(n, n)`, '-nan "-nan"'],
-    [`return (('a'):gsub('a', n))`, '-nan'],
-    ['return string.len(n)', ':4'],
-    ['error(n)', '-nan'],
-    [`return struct.pack('>df', n, n)`, '\xff\xf8\0\0\0\0\0\0\xff\xc0\0\0'],
-    ['return cmsgpack.pack(n)', '\xcb\xff\xf8\0\0\0\0\0\0'],
+    ['return tostring(n)', '$3\r\nnan'],
+    [`return n .. '|' .. n .. n`, 'nan|nannan'],
+    ['return table.concat({n, 1}, n)', 'nannan1'],
+    [`return ('%s %q'):format(n, n)`, 'nan "nan"'],
+    [`return (('a'):gsub('a', n))`, 'nan'],
+    ['return string.len(n)', ':3'],
+    ['error(n)', 'nan'],
+    [`return struct.pack('>df', n, n)`, '\x7f\xf8\0\0\0\0\0\0\x7f\xc0\0\0'],
+    ['return cmsgpack.pack(n)', '\xcb\x7f\xf8\0\0\0\0\0\0'],
     [searching('local _ = t[n]'), 'done'],
     [searching('pcall(rawset, t, n, 1)'), 'done'],
     [searching('pcall(next, t, n)'), 'done'],

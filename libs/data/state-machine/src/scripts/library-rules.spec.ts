@@ -55,8 +55,9 @@ describe('from the second revision on', () => {
   ])('a new library does not see %s while it loads, and a stored one does', (name, code) => {
     const source = libraryOf('lua name=a', 'f', code);
     expect(() => newStore().add(source, false, second)).toThrow(`global variable '${name}'`);
-    for (const request of [first, { ...second, command: 'restore' } as const, undefined]) {
+    for (const request of [first, { ...second, command: 'restore' } as const]) {
       expect(newStore().add(source, false, request)).toBe('a');
     }
+    expect(nameAfterRestart(source)).toBe('a');
   });
 });

@@ -15,7 +15,9 @@ const otherBreaks = /[^ -\uffff]|\xc2\x85|\xe2\x80[\xa8\xa9]/g;
 function lineOf([name, value]: InfoFields[number]): string {
   const text = String(value).trimEnd();
   // A reply keeps the lowest byte of each character, and that byte could be a line break.
-  const bytes = text.replaceAll(/[\u0100-\uffff]+/g, (wide) => Buffer.from(wide).toString('latin1'));
+  const bytes = text.replaceAll(/[\u0100-\uffff]+/g, (wide) =>
+    Buffer.from(wide).toString('latin1'),
+  );
   const line = bytes.replaceAll(/\s*[\r\n]\s*/g, ' ').replaceAll(otherBreaks, ' ');
   return `${fieldName(name)}:${line}\r\n`;
 }

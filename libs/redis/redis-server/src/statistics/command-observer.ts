@@ -38,7 +38,7 @@ export class CommandObserver implements ExecutionObserver {
     const isTimed =
       registered.timing.begin() ||
       suspended !== null ||
-maybeSlow(registered, args, settings.slowLogSlowerThanUs);
+      maybeSlow(registered, args, settings.slowLogSlowerThanUs);
     this.#startedMs = isTimed ? now() : NaN;
     if (counted === null || suspended === null) return;
     counted.suspendedCall = null;

@@ -75,7 +75,8 @@ export class ScriptCalls implements ScriptCallObserver {
     lookups.touches ||= info.name === 'touch';
     command.calls++;
     statistics.commandsProcessed++;
-    const isTimed = command.timing.begin() || maybeSlow(command, args, settings.slowLogSlowerThanUs);
+    const isTimed =
+      command.timing.begin() || maybeSlow(command, args, settings.slowLogSlowerThanUs);
     this.#startedMs = isTimed ? now() : NaN;
     return true;
   }

@@ -6,7 +6,11 @@ const sampledFromUs = 1000;
 const fewArguments = 16;
 
 /** Whether a call must be timed for the slow log. A negative threshold is off. */
-export function maybeSlow(command: CountedCommand, args: readonly string[], thresholdUs: number): boolean {
+export function maybeSlow(
+  command: CountedCommand,
+  args: readonly string[],
+  thresholdUs: number,
+): boolean {
   const isLow = thresholdUs >= 0 && thresholdUs < sampledFromUs;
   return isLow || !command.isQuick || args.length > fewArguments;
 }

@@ -30,7 +30,8 @@ const readBytes = 16 * 1024 * 1024;
 function replying(run: SpanningCommand): SpanningCommand {
   return (call) =>
     run(call).catch((error: unknown) => {
-      if (error instanceof CommandError) return encodedReply(2, (reply) => reply.error(error.message));
+      if (error instanceof CommandError)
+        return encodedReply(2, (reply) => reply.error(error.message));
       throw error;
     });
 }

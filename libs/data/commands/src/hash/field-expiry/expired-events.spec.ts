@@ -43,7 +43,10 @@ it.each([
     const names = events.take().map((event) => event.split(/[ @]/)[1]);
     return [names.join(' '), keyspace.databases[0]?.expiryCounts.fields];
   });
-  expect(seen).toEqual([[now, 1], [formerly, 0]]);
+  expect(seen).toEqual([
+    [now, 1],
+    [formerly, 0],
+  ]);
 });
 
 it.each(['INCR k', 'SET k 2', 'DEL k', 'HSET k a 1'])('%s counts a due key once', (line) => {
@@ -52,5 +55,8 @@ it.each(['INCR k', 'SET k 2', 'DEL k', 'HSET k a 1'])('%s counts a due key once'
   commands.advance(5);
   commands.run(...line.split(' '));
   commands.keyspace.expireDue(10);
-  expect(commands.keyspace.databases[0]?.expiryCounts).toMatchObject({ keys: 1, keysInBackground: 0 });
+  expect(commands.keyspace.databases[0]?.expiryCounts).toMatchObject({
+    keys: 1,
+    keysInBackground: 0,
+  });
 });

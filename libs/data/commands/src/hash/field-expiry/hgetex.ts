@@ -119,7 +119,7 @@ export const hgetdel = hashCommand({
   complexity: 'O(N) where N is the number of fields.',
   work: 'constant',
   handler: (context, args, reply) => {
- const { db, effects } = context;
+    const { db, effects } = context;
     const key = args[1] as string;
     const found = hashAt(db, key);
     const fields = fieldsClause(args, 2);

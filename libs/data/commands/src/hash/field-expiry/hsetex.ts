@@ -119,11 +119,11 @@ export const hsetex = hashCommand({
     const isRefused = (field: string) => (found?.has(field) === true) !== (condition === 'fxx');
     const isKeyRefused = keyCondition === (found === undefined ? 'xx' : 'nx');
     if (isKeyRefused || (condition !== null && fields.some(isRefused))) {
- expireDueFields(context, key, fields);
- // Redis replicas have got the deletion of expired fields already.
- effects?.replace();
- return reply.integer(0);
-}
+      expireDueFields(context, key, fields);
+      // Redis replicas have got the deletion of expired fields already.
+      effects?.replace();
+      return reply.integer(0);
+    }
     setFields(context, key, pairs, 0, keepDeadlines);
     db.notify('h', 'hset', key, fields);
     if (deadlineMs !== null) {

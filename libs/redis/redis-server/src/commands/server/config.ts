@@ -68,7 +68,8 @@ export function setParameters(context: ServerContext, args: readonly string[]): 
 }
 
 /** Valkey's parameters for its logs of large requests and replies. */
-const ofLargeCalls = /^commandlog-(?:(?:request|reply)-larger-than|large-(?:request|reply)-max-len)$/;
+const ofLargeCalls =
+  /^commandlog-(?:(?:request|reply)-larger-than|large-(?:request|reply)-max-len)$/;
 
 /** Returns all changes or an error line, because nothing may be set unless everything is valid. */
 function parseChanges(args: readonly string[], context: ServerContext): object | string {
@@ -80,7 +81,9 @@ function parseChanges(args: readonly string[], context: ServerContext): object |
     const name = (args[i] as string).toLowerCase();
     const parameter = parameters.find((one) => one.name === name);
     if (parameter === undefined) {
-      const reason = ofLargeCalls.test(name) ? ': Kiwi logs only slow commands, not large ones' : '';
+      const reason = ofLargeCalls.test(name)
+        ? ': Kiwi logs only slow commands, not large ones'
+        : '';
       return `ERR Unknown option or number of arguments for CONFIG SET - '${args[i]}'${reason}`;
     }
     const failed = `ERR CONFIG SET failed (possibly related to argument '${args[i]}')`;

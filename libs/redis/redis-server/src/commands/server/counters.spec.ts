@@ -46,15 +46,27 @@ describe('the counters of INFO', () => {
     for (const error of ['A\r\nrole:slave\r\nb c', 'bad:thing x', 'bad#thing y']) {
       await client.command('EVAL', 'return redis.error_reply(ARGV[1])', '0', error);
     }
-    expect(await info('errorstats')).toBe('# Errorstats\r\nerrorstat_A:count=1\r\nerrorstat_bad_thing:count=2\r\n');
+    expect(await info('errorstats')).toBe(
+      '# Errorstats\r\nerrorstat_A:count=1\r\nerrorstat_bad_thing:count=2\r\n',
+    );
   });
 
   it('tell expiry in the background from expiry by a command', async () => {
-    for (const line of ['SET a 1 PXAT 1', 'SET b 1 PX 1', 'HSETEX g PXAT 1 FIELDS 1 a 1', 'HSETEX h PX 1 FIELDS 2 a 1 b 1']) {
+    for (const line of [
+      'SET a 1 PXAT 1',
+      'SET b 1 PX 1',
+      'HSETEX g PXAT 1 FIELDS 1 a 1',
+      'HSETEX h PX 1 FIELDS 2 a 1 b 1',
+    ]) {
       await client.command(...line.split(' '));
     }
     await until(() => server.redis.context.keyspace.nextDeadline() === null);
-    expect((await info('stats')).match(/expired_.*/g)).toEqual(['expired_subkeys:3', 'expired_subkeys_active:2', 'expired_keys:2', 'expired_keys_active:1']);
+    expect((await info('stats')).match(/expired_.*/g)).toEqual([
+      'expired_subkeys:3',
+      'expired_subkeys_active:2',
+      'expired_keys:2',
+      'expired_keys_active:1',
+    ]);
   });
 
   it('count a watched key once in each database', async () => {

@@ -34,7 +34,12 @@ export async function assembleTransport(
     predecessor?.certificates ??
     (configuration.tls.certificate === ''
       ? null
-      : await Certificates.open(configuration.tls, logger.child({ component: 'tls' }), world));
+      : await Certificates.open(
+          configuration.tls,
+          logger.child({ component: 'tls' }),
+          world,
+          cluster.enabled ? self.host : null,
+        ));
   const ofMembers = configuration.tls.members ? certificates : null;
   const credentials = memberCredentials(ofMembers && (() => ofMembers.context));
   const transportLog = logger.child({ component: 'transport' });

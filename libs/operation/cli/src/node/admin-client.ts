@@ -82,14 +82,14 @@ export class AdminClient {
     return answer.status === 503 ? (JSON.parse(answer.text) as Readiness) : acceptedJson(answer);
   }
 
-  /** Sums the values of each metric over its labels. Those of feeds keep their labels. */
+  /** Sums the values of each metric over its labels. Those of feeds and certificates keep them. */
   async metrics(): Promise<ReadonlyMap<string, number>> {
     const answer = await this.#send('/metrics');
     if (answer.status !== 200) throw new CliError(refusalOf(answer));
     const sums = new Map<string, number>();
     for (const line of answer.text.split('\n')) {
       const [, name, labels = '', value] = /^([a-z_]+)(\{[^}]*\})? (\S+)/.exec(line) ?? [];
-      const key = name?.startsWith('kiwi_feed_') === true ? name + labels : name;
+      const key = /^kiwi_(feed|certificate)_/.test(line) ? name + labels : name;
       if (key !== undefined) sums.set(key, (sums.get(key) ?? 0) + Number(value));
     }
     return sums;

@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { systemNames } from '@kiwi/kernel/names';
 import type { BackupTarget } from '../backup-target.ts';
 import { claimTarget, readOwner } from '../format/claim.ts';
 import { MockStore, refusal } from '../testing/mock-store.ts';
@@ -155,11 +156,14 @@ it('sends a large file with its length, and again after a refusal', async () => 
 });
 
 it('names the bucket in the host on request', async () => {
-  const { calls } = jest.spyOn(globalThis, 'fetch').mockResolvedValue(new Response('x')).mock;
+  jest.spyOn(systemNames, 'addresses').mockResolvedValue(['127.0.0.1']);
+  store.disturb = () => (response) => response.end('x');
+  const { port } = new URL(store.endpoint);
   const access = { region: '', accessKey: 'id', secretKey: 'secret', addressing: 'virtual' };
   const at = (endpoint: string) => openTarget('s3://bucket/kiwi', { ...access, endpoint }, {});
-  await at('https://store.invalid:9000/').read('log/1');
-  expect(calls[0]?.[0]).toBe('https://bucket.store.invalid:9000/kiwi/log/1');
+  await at(`http://store.invalid:${port}/`).read('log/1');
+  expect(store.requests[0]?.headers.host).toBe(`bucket.store.invalid:${port}`);
+  expect(store.requests[0]?.url).toBe('/kiwi/log/1');
   for (const host of ['127.0.0.1', '[::1]']) expect(() => at(`http://${host}`)).toThrow('no host');
 });
 

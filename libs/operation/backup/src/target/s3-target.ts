@@ -131,7 +131,7 @@ function signWithToken(client: S3mini, token: string): void {
 }
 
 function describe(error: unknown): string {
-  // `fetch` hides the reason in the cause.
+  // s3mini hides the reason in the cause.
   const cause = error instanceof Error ? error.cause : undefined;
   return cause === undefined ? messageOf(error) : `${messageOf(error)} (${messageOf(cause)})`;
 }

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { exchange } from './http-exchange.ts';
 
 /** How long a request to a store may take. */
 export interface RetryPolicy {
@@ -12,8 +13,6 @@ export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 60_000, pauseMs: 200
 
 const attemptsMax = 6;
 const stallsMax = 2;
-/** An upload shows its progress in steps of this size. */
-const stepBytes = 64 * 1024;
 const passingStatuses = [408, 429, 500, 502, 503, 504];
 /** The upload was too slow, changed on its way, or met another one. */
 const passingCodes = ['RequestTimeout', 'BadDigest', 'ConditionalRequestConflict'];
@@ -55,8 +54,10 @@ export function storeFetch(region: string, { timeoutMs, pauseMs }: RetryPolicy):
         stall.abort(new Error(`timeout: no bytes have moved for ${timeoutMs / 1000} s`));
       }, timeoutMs);
       try {
-        const response = await exchange(url, { ...init, signal: stall.signal }, () =>
-          timer.refresh(),
+        const response = await exchange(
+          new URL(url as string),
+          { ...init, signal: stall.signal },
+          () => timer.refresh(),
         );
         if (response.ok || response.status === 404) return response;
         throw new Refusal(response, await response.text(), region);
@@ -70,38 +71,4 @@ export function storeFetch(region: string, { timeoutMs, pauseMs }: RetryPolicy):
       await pause(pauseMs * 2 ** (attempt - 1) * (0.75 + Math.random() / 2));
     }
   };
-}
-
-/** Reads the whole answer, because the connection may also break within the body. */
-async function exchange(
-  url: Parameters<typeof fetch>[0],
-  init: RequestInit,
-  onProgress: () => void,
-): Promise<Response> {
-  const sent = init.body;
-  const isLarge = sent instanceof Uint8Array && sent.length > stepBytes;
-  const { status, headers, body } = await fetch(url, {
-    ...init,
-    ...(isLarge && { body: inSteps(sent, onProgress), duplex: 'half' }),
-    // A redirect would carry the session token to another host.
-    redirect: 'manual',
-  });
-  onProgress();
-  const pieces: Uint8Array[] = [];
-  for await (const piece of body ?? []) {
-    pieces.push(piece as Uint8Array);
-    onProgress();
-  }
-  return new Response(pieces.length === 0 ? null : Buffer.concat(pieces), { status, headers });
-}
-
-function inSteps(bytes: Uint8Array, onStep: () => void): ReadableStream<Uint8Array> {
-  let at = 0;
-  return new ReadableStream({
-    pull(controller) {
-      onStep();
-      controller.enqueue(bytes.subarray(at, (at += stepBytes)));
-      if (at >= bytes.length) controller.close();
-    },
-  });
 }

@@ -46,7 +46,7 @@ export function clientLine(session: Session): string {
 
 /** A command that waits has been counted, unless it is held back before its start. */
 function finishedCommands({ traffic, gate, waitsForClient }: Session): number {
-  const isHeld = gate.barrier === 'clientPause';
+  const isHeld = gate.barrier === 'clientPause' || gate.barrier === 'shutdown';
   return Math.max(0, traffic.commands - Number(waitsForClient && !isHeld));
 }
 

@@ -5,6 +5,8 @@ import type { Session } from './session.ts';
 export const shuttingDown = 'CLUSTERDOWN This node is shutting down';
 
 const outage = /^(?:CLUSTERDOWN|INDETERMINATE) /;
+/** A prompt refusal stays an error, because a client would reconnect in a loop and learn nothing. */
+const promptMs = 1_000;
 
 /**
  * Sends a waiting client to another node when this one stops or cannot serve it. Libraries connect
@@ -52,7 +54,7 @@ export class SessionWait {
     // The process of a guest's client decides.
     if (guest !== null || !outage.test(line)) return false;
     const { sessions, clock, coordinator } = context;
-    const isLate = clock.now() - this.#sentMs >= coordinator.requestTimeoutMs;
+    const isLate = clock.now() - this.#sentMs >= Math.min(promptMs, coordinator.requestTimeoutMs);
     if (!isLate && !sessions.isStopping && !isStranded(context)) return false;
     context.logger.debug('wait_dropped', { client: address, reason: line.trimEnd() });
     this.#isDropped = true;

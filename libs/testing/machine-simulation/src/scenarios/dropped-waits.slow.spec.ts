@@ -6,6 +6,7 @@ import {
   castOf,
   clientAt,
   delay,
+  delaySyncs,
   all,
   expectReply,
   isolate,
@@ -110,6 +111,15 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
       void process.machine.stop();
       await stage.scheduler.sleep(1_000);
       expect(replyOf(await other.send(['SET', `{${jobs}}done`, '1']))).toBe('OK');
+    }));
+
+  it('a pop with a short time-out of its own gets no error that would end its worker', () =>
+    runScenario(layout, async (stage) => {
+      const worker = await (await prepare(stage)).connect();
+      await worker.send(['LLEN', jobs]);
+      delaySyncs(stage, 6_000);
+      await worker.send(['BRPOP', jobs, '1']);
+      expect(worker.isOpen).toBe(false);
     }));
 
   it('a partition closes them after the time-out of a request, and costs no element', () =>

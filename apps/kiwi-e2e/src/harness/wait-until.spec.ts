@@ -6,7 +6,8 @@ afterEach(() => void jest.useRealTimers());
 
 async function failureOf(condition: () => false): Promise<string> {
   const failure = waitUntil<never>('it is ready', condition, 500).catch(String);
-  await jest.runAllTimersAsync();
+  // The shared timer of an earlier spec in this worker never runs out.
+  await jest.advanceTimersByTimeAsync(1_000);
   return failure;
 }
 

@@ -18,7 +18,8 @@ it.each([true, false])('reports readiness only if the replay ends: %s', async (i
   const [[loaded, load], [stopSignal, stop]] = [event<void>(), event<string>()];
   const [[serving, onServing], [never]] = [event<KiwiServer>(), event<never>()];
   const ends = { founded: never, repaired: never, shutdown: never, failed: never };
-  const server = { ...ends, loaded, stop: () => load() } as unknown as KiwiServer;
+  const components = { redis: { finishJobs: jest.fn() } };
+  const server = { ...ends, components, loaded, stop: () => load() } as unknown as KiwiServer;
   jest.spyOn(KiwiServer, 'start').mockResolvedValue(server);
   const reportReady = jest.fn();
   const world = {

@@ -29,6 +29,10 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     return this.order.size;
   }
 
+  get textLength(): number {
+    return this.lengths;
+  }
+
   get usageBytes(): number {
     const textBytesOf = (isSmall: boolean) => (isSmall ? this.lengths : this.textBytes);
     return hashUsageBytes(this, textBytesOf);

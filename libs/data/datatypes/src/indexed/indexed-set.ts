@@ -26,6 +26,10 @@ export class IndexedSet extends IndexedValue implements ReadonlySetValue {
     return this.order.size;
   }
 
+  get textLength(): number {
+    return this.packedBytes;
+  }
+
   get usageBytes(): number {
     return setUsageBytes(this.peaks, this.size, this.packedBytes);
   }

@@ -36,6 +36,10 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
     return this.order.size;
   }
 
+  get textLength(): number {
+    return this.memberBytes;
+  }
+
   get usageBytes(): number {
     return sortedSetUsageBytes(this.size, this.memberBytes);
   }

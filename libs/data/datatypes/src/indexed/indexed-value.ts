@@ -27,6 +27,8 @@ export abstract class IndexedValue implements PartedValue {
   }
 
   abstract readonly usageBytes: number;
+  /** The length of all its texts, with at most two more bytes for each. It reads no disk. */
+  abstract readonly textLength: number;
 
   /** About the memory that it would take as a whole. */
   get memoryBytes(): number {

@@ -267,6 +267,11 @@ export class StreamValue implements PageableValue {
     return this.list.pager;
   }
 
+  /** The length of its packed entries, which is less than they take in RESP. It reads no disk. */
+  get textLength(): number {
+    return this.log.textBytes;
+  }
+
   get pagedBytes(): number {
     return this.pager === null ? 0 : this.log.textBytes;
   }
@@ -433,6 +438,7 @@ export type ReadonlyStreamValue = Pick<
   | 'maxDeletedId'
   | 'entriesAdded'
   | 'nodeCount'
+  | 'textLength'
   | 'radixNodeCount'
   | 'has'
   | 'entries'

@@ -38,7 +38,7 @@ export function realWorld(): World {
     disk: realDisk,
     network: realNetwork,
     openBackupTarget: openTarget,
-    process: processFacts(),
+    process: processFacts(() => realProcess.collectGarbage()),
     processView: realProcess,
     startThread: (file, options) => new Worker(file, options),
   };

@@ -1,8 +1,6 @@
-import { PerformanceObserver, constants } from 'node:perf_hooks';
-import type { PerformanceEntry } from 'node:perf_hooks';
-import { getHeapStatistics } from 'node:v8';
 import { ConfigError } from '@kiwi/kernel';
 import { availableMemoryBytes, heapLimitBytes } from './heap-limit.ts';
+import { onMajorCollection } from './live-heap.ts';
 
 const mebibyte = 1024 * 1024;
 const lookMs = 100;
@@ -20,7 +18,7 @@ const memoryShareMax = 0.95;
 export class LoadingWatch {
   /** Rejects with advice when the data does not fit. */
   readonly exceeded: Promise<never>;
-  readonly #observer: PerformanceObserver;
+  readonly #stopObserving: () => void;
   readonly #timer: NodeJS.Timeout;
 
   constructor() {
@@ -30,13 +28,9 @@ export class LoadingWatch {
     this.exceeded.catch(() => undefined);
     const heapMax = heapLimitBytes();
     const memoryMax = availableMemoryBytes();
-    this.#observer = new PerformanceObserver((list) => {
-      const isMajor = list.getEntries().some(isMajorCollection);
-      const { used_heap_size: used } = getHeapStatistics();
-      // Only after a major collection does this value reflect the size of the data.
-      if (isMajor && used > heapMax * heapShareMax) reject(heapTooSmall(used, heapMax));
+    this.#stopObserving = onMajorCollection((used) => {
+      if (used > heapMax * heapShareMax) reject(heapTooSmall(used, heapMax));
     });
-    this.#observer.observe({ entryTypes: ['gc'] });
     this.#timer = setInterval(() => {
       const used = process.memoryUsage.rss();
       if (used > memoryMax * memoryShareMax) reject(memoryTooSmall(used, memoryMax));
@@ -46,14 +40,9 @@ export class LoadingWatch {
 
   /** Call it when everything is loaded. */
   stop(): void {
-    this.#observer.disconnect();
+    this.#stopObserving();
     clearInterval(this.#timer);
   }
-}
-
-function isMajorCollection(entry: PerformanceEntry): boolean {
-  const { detail } = entry as unknown as { readonly detail: { readonly kind?: number } };
-  return detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
 }
 
 function heapTooSmall(usedBytes: number, limitBytes: number): ConfigError {

@@ -1,4 +1,5 @@
 import { configuredHeapBytes } from './heap-limit.ts';
+import { liveHeap } from './live-heap.ts';
 import { memoryFacts } from './memory-capacity.ts';
 import type { MemoryFacts } from './memory-capacity.ts';
 import { openFilesLimit } from './open-files.ts';
@@ -7,6 +8,13 @@ import { openFilesLimit } from './open-files.ts';
 export interface ProcessFacts extends MemoryFacts {
   /** The value of `--max-old-space-size` in bytes, or null without that flag. */
   readonly configuredHeapBytes: number | null;
+  /**
+   * The heap in use after the last major collection, or 0 before the first. An idle process
+   * collects nothing, so above `highBytes` this call forces a collection now and then.
+   *
+   * @param estimatedBytes any estimate of the data. When it falls, that collection comes sooner
+   */
+  readonly liveHeapBytes: (highBytes: number, estimatedBytes: number) => number;
   /** How many files and connections the process may have open. */
   readonly openFilesLimit: number;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -21,10 +29,12 @@ export interface ProcessFacts extends MemoryFacts {
 }
 
 /** The facts of this process. */
-export function processFacts(): ProcessFacts {
+export function processFacts(collectGarbage: () => void): ProcessFacts {
+  const heap = liveHeap(collectGarbage);
   return {
     ...memoryFacts(),
     configuredHeapBytes: configuredHeapBytes(),
+    liveHeapBytes: (highBytes, estimatedBytes) => heap.bytes(highBytes, estimatedBytes),
     openFilesLimit: openFilesLimit(),
     env: process.env,
     argv: process.argv.slice(2),

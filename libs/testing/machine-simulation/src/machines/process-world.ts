@@ -26,6 +26,8 @@ export function processWorld(
       heapLimitBytes,
       memoryBytes,
       configuredHeapBytes: null,
+      // The real heap belongs to all machines, and differs between two runs of a seed.
+      liveHeapBytes: () => 0,
       openFilesLimit: 65_536,
       env: {},
       argv: machine.argv,

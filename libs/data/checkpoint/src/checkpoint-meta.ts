@@ -199,8 +199,8 @@ function decodeReceipts(value: unknown): StoredReceipts | null {
 
 function decodeFeeds(value: unknown): StoredFeeds | null {
   if (value === undefined) return null;
-  const { clock, feeds } = isObject(value) ? value : {};
-  if (areIndexes(clock, 2) && Array.isArray(feeds) && feeds.every(isFeed))
+  const { clock, feeds, roomBytes = 0 } = isObject(value) ? value : {};
+  if (areIndexes(clock, 2) && isIndex(roomBytes) && Array.isArray(feeds) && feeds.every(isFeed))
     return value as StoredFeeds;
   throw corrupt('has no valid feeds');
 }

@@ -17,6 +17,7 @@ import { ReadLane } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
 import { WriteLane } from './lanes/write-lane.ts';
 import { evictThroughLog } from './memory/eviction-choice.ts';
+import { logFeedRoom } from './memory/feed-room.ts';
 import { MemoryGuard } from './memory/memory-guard.ts';
 import { sendMemoryReport } from './memory/memory-report.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
@@ -132,6 +133,7 @@ function memoryOf(components: Foundation & { readonly log: LogSubmitter }): Memo
     isLeader: () => consensus.isLeader,
     isFollowing: () => stateMachine.followed.isFollowing,
     evict: (keys, isVolatile, done) => evictThroughLog(components, keys, isVolatile, done),
+    setFeedRoom: (bytes, done) => logFeedRoom(components, bytes, done),
     announce: (report) => sendMemoryReport(components, report),
   });
 }

@@ -5,7 +5,7 @@ import { CommandError } from '../table/command-error.ts';
 import type { DataCommand } from '../table/command.ts';
 import { containerOf, helpOf } from '../table/container.ts';
 import { writeFeedInfo } from './feed-info.ts';
-import { feedDefinitionOf } from './feed-options.ts';
+import { alteredDefinition, feedDefinitionOf } from './feed-options.ts';
 
 export const feedsMax = 64;
 
@@ -52,6 +52,22 @@ const create: DataCommand = {
   },
 };
 
+const alter: DataCommand = {
+  ...common,
+  name: 'feed|alter',
+  syntax: 'name [VALUES bytes] [MAXBYTES bytes] [MAXAGE seconds:integer] [TTL seconds:integer]',
+  arity: -3,
+  isLogged: true,
+  revision: revision.fifth,
+  summary: 'Changes the limits of a feed, and keeps its groups and the records that still fit.',
+  handler: (context, args, reply) => {
+    const feed = feedNamed(context, args[2] as string);
+    feed.definition = alteredDefinition(feed.definition, args);
+    feed.renewedMs = context.keyspace.clock.appliedMs;
+    reply.ok();
+  },
+};
+
 const drop: DataCommand = {
   ...common,
   name: 'feed|drop',
@@ -93,6 +109,8 @@ const lines = [
   'CREATE <name> [PREFIX <prefix>] [EVENTS <event> ...] [VALUES <bytes>] [MAXBYTES <bytes>]',
   '       [MAXAGE <seconds>] [TTL <seconds>]',
   '    Record the changes of keys in the stream __feed__:<name>.',
+  'ALTER <name> [VALUES <bytes>] [MAXBYTES <bytes>] [MAXAGE <seconds>] [TTL <seconds>]',
+  '    Change the limits of a feed.',
   'DROP <name>',
   '    Delete a feed with its records and groups.',
   'INFO <name>',
@@ -112,9 +130,9 @@ export const feed: DataCommand = {
       name: 'feed',
       group: 'server',
       since: common.since,
-      summary: 'Creates, deletes and describes change feeds.',
+      summary: 'Creates, alters, deletes and describes change feeds.',
     },
-    [create, drop, list, info, help],
+    [create, alter, drop, list, info, help],
   ),
   revision: revision.fourth,
 };

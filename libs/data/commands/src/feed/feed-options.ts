@@ -7,6 +7,14 @@ import { CommandError } from '../table/command-error.ts';
 const kibibyte = 1024;
 const prefixBytesMax = kibibyte;
 const secondsPerDay = 86_400;
+const defaults = {
+  prefix: '',
+  events: feedEvents,
+  valueBytesMax: 4 * kibibyte,
+  bytesMax: 64 * kibibyte ** 2,
+  ageMaxSeconds: secondsPerDay,
+  ttlSeconds: 0,
+};
 
 /** Reads the arguments of FEED CREATE. */
 export function feedDefinitionOf(args: readonly string[], db: number): FeedDefinition {
@@ -14,12 +22,20 @@ export function feedDefinitionOf(args: readonly string[], db: number): FeedDefin
   if (!/^[\w.-]{1,64}$/.test(name)) {
     throw new CommandError("ERR The name of a feed has 1 to 64 letters, digits, '_', '-' or '.'");
   }
-  let prefix = '';
-  let events: readonly FeedEvent[] = feedEvents;
-  let valueBytesMax = 4 * kibibyte;
-  let bytesMax = 64 * kibibyte ** 2;
-  let ageMaxSeconds = secondsPerDay;
-  let ttlSeconds = 0;
+  return withOptions({ name, db, ...defaults }, args);
+}
+
+/** Reads the arguments of FEED ALTER. Readers and their permissions rely on the filter. */
+export function alteredDefinition(former: FeedDefinition, args: readonly string[]): FeedDefinition {
+  const altered = withOptions(former, args);
+  if (altered.prefix === former.prefix && altered.events.join() === former.events.join())
+    return altered;
+  throw new CommandError('ERR PREFIX and EVENTS of a feed cannot change. Create another feed');
+}
+
+function withOptions(base: FeedDefinition, args: readonly string[]): FeedDefinition {
+  const { name, db } = base;
+  let { prefix, events, valueBytesMax, bytesMax, ageMaxSeconds, ttlSeconds } = base;
   for (let i = 3; i < args.length; i++) {
     const option = (args[i] as string).toUpperCase();
     const value = args[++i];

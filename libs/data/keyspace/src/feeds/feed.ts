@@ -9,7 +9,7 @@ export const feedEvents = ['set', 'del', 'expired', 'evicted', 'reset'] as const
 
 export type FeedEvent = (typeof feedEvents)[number];
 
-/** What FEED CREATE decides. */
+/** What FEED CREATE and FEED ALTER decide. */
 export interface FeedDefinition {
   readonly name: string;
   readonly db: number;
@@ -50,7 +50,7 @@ export function recordBytes(fields: readonly string[]): number {
 
 /** The records of one feed in this shard. They are a stream in the hidden database. */
 export class Feed {
-  readonly definition: FeedDefinition;
+  definition: FeedDefinition;
   readonly part: number | null;
   /** The key of its stream. */
   readonly key: string;
@@ -79,9 +79,10 @@ export class Feed {
     return this.stream.maxDeletedId;
   }
 
-  /** The time at which the oldest records are too old, in Unix ms. */
+  /** The time at which the oldest records must go, in Unix ms. */
   get nextTrimMs(): number {
-    const { ageMaxSeconds } = this.definition;
+    const { ageMaxSeconds, bytesMax } = this.definition;
+    if (this.bytes > bytesMax) return 0;
     const [first] = this.#segments;
     return first === undefined || ageMaxSeconds === 0 ? Infinity : first[1] + ageMaxSeconds * 1000;
   }
@@ -112,10 +113,12 @@ export class Feed {
     this.#streamForWrite.append(id, fields, 0);
   }
 
-  /** Completes a step that ends with this id, and keeps the feed within its size. */
-  endStep({ ms, seq }: FeedId, bytes: number): void {
+  /** Completes a step that ends with this id, and keeps the feed from growing beyond `bytesMax`. */
+  endStep({ ms, seq }: FeedId, bytes: number, bytesMax: number): void {
+    // A lowered limit is reached over several entries, but a step that exceeds it goes at once.
+    const keptMax = bytes > bytesMax ? 0 : Math.max(bytesMax, this.bytes);
     const last = this.#segments[this.#segments.length - 1];
-    if (last === undefined || !this.#hasRoom(last, ms, bytes))
+    if (last === undefined || !this.#hasRoom(last, ms, bytes, bytesMax))
       this.#segments.push([ms, ms, seq, bytes]);
     else {
       last[1] = ms;
@@ -123,7 +126,7 @@ export class Feed {
       last[3] += bytes;
     }
     this.bytes += bytes;
-    while (this.bytes > this.definition.bytesMax) this.trimOldest();
+    while (this.bytes > keptMax) this.trimOldest();
   }
 
   trimOldest(): void {
@@ -152,8 +155,8 @@ export class Feed {
     return this.#database.lookupForWrite(this.key) as StreamValue;
   }
 
-  #hasRoom(segment: FeedSegment, ms: number, bytes: number): boolean {
-    const { bytesMax, ageMaxSeconds } = this.definition;
+  #hasRoom(segment: FeedSegment, ms: number, bytes: number, bytesMax: number): boolean {
+    const { ageMaxSeconds } = this.definition;
     return (
       segment[3] + bytes <= Math.min(bytesMax / segmentsPerFeed, segmentBytesMax) &&
       (ageMaxSeconds === 0 || ms - segment[0] <= (ageMaxSeconds * 1000) / segmentsPerFeed)

@@ -1,8 +1,9 @@
 import { streamIdMin, StreamValue } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
+import { storedOf } from '../disk/stored-table.ts';
 import type { KeyspaceClock } from '../keyspace-clock.ts';
 import { FeedClock } from './feed-clock.ts';
-import type { StoredFeedClock } from './feed-clock.ts';
+import type { FeedId, StoredFeedClock } from './feed-clock.ts';
 import { feedAddress } from './feed-key.ts';
 import { Feed } from './feed.ts';
 import type { FeedDefinition, StoredFeed } from './feed.ts';
@@ -11,7 +12,11 @@ import type { FeedDefinition, StoredFeed } from './feed.ts';
 export interface StoredFeeds {
   readonly clock: StoredFeedClock;
   readonly feeds: readonly StoredFeed[];
+  readonly roomBytes?: number;
 }
+
+/** An entry trims about this much for the room of the feeds, which takes some 4 ms. */
+const trimmedPerEntry = 16 * 1024 * 1024;
 
 /** The change feeds, part of the replicated state. The state machine writes their records. */
 export class Feeds {
@@ -20,6 +25,8 @@ export class Feeds {
   readonly clock: FeedClock;
   /** In the order of their creation. */
   list: readonly Feed[] = [];
+  /** The limit for all records together. The leader sets it by the memory that keys leave free. */
+  roomBytes = Infinity;
   /** The part that this shard has of a feed in a database. Null if it has the whole feed. */
   partOf: (db: number) => number | null = () => null;
   /** Called when the list has changed. */
@@ -35,6 +42,30 @@ export class Feeds {
     this.#databases = databases;
     this.#log = clock;
     this.clock = new FeedClock(clock);
+  }
+
+  /** The size of all records. */
+  get bytes(): number {
+    return this.list.reduce((sum, feed) => sum + feed.bytes, 0);
+  }
+
+  /** The memory of the feeds with their groups, as if those on disk were loaded. */
+  get contentBytes(): number {
+    const { contents } = this.database;
+    return storedOf(contents)?.contentBytes ?? contents.memory.contentBytes;
+  }
+
+  /** The size that a feed may reach now. */
+  bytesMaxOf({ definition }: Feed): number {
+    return Math.min(definition.bytesMax, this.roomBytes);
+  }
+
+  /** Completes the records that a step has added to a feed, and trims others to make room. */
+  endStep(feed: Feed, lastId: FeedId, bytes: number): void {
+    const { roomBytes } = this;
+    const keptMax = roomBytes === Infinity ? null : Math.max(roomBytes, this.bytes);
+    feed.endStep(lastId, bytes, this.bytesMaxOf(feed));
+    if (keptMax !== null) this.#trimTo(keptMax);
   }
 
   find(name: string): Feed | undefined {
@@ -97,8 +128,9 @@ export class Feeds {
     };
   }
 
-  /** The time at which a feed ends or has records that are too old, in Unix ms. */
+  /** The time at which a feed ends or has records that must go, in Unix ms. */
   get nextTrimMs(): number {
+    if (this.bytes > this.roomBytes) return 0;
     return this.list.reduce((ms, feed) => Math.min(ms, feed.nextTrimMs, feed.endMs), Infinity);
   }
 
@@ -111,22 +143,39 @@ export class Feeds {
         this.changed(feed);
       }
     }
+    if (this.roomBytes < Infinity) this.#trimTo(Math.max(this.roomBytes, this.bytes - trimmedPerEntry));
   }
 
   /** Null if there has never been a feed. */
   stored(): StoredFeeds | null {
     if (!this.clock.hasRun && this.list.length === 0) return null;
-    return { clock: this.clock.stored(), feeds: this.list.map((feed) => feed.stored()) };
+    const { clock, roomBytes } = this;
+    return {
+      clock: clock.stored(),
+      feeds: this.list.map((feed) => feed.stored()),
+      ...(roomBytes < Infinity && { roomBytes }),
+    };
   }
 
   /** The streams must be in the database already. */
   replaceWith(stored: StoredFeeds | null): void {
     this.clock.replaceWith(stored?.clock ?? [0, 0]);
+    this.roomBytes = stored?.roomBytes ?? Infinity;
     this.#replaceList(stored?.feeds.map((feed) => new Feed(this.database, feed)) ?? []);
     for (const name of [...this.#listeners.keys()]) this.#tell(name);
   }
 
+  /** The largest feed gives way first, so a busy one does not take the records of a quiet one. */
+  #trimTo(bytes: number): void {
+    while (this.bytes > bytes) {
+      const largest = this.list.reduce((a, b) => (b.bytes > a.bytes ? b : a));
+      largest.trimOldest();
+      this.changed(largest);
+    }
+  }
+
   #replaceList(list: readonly Feed[]): void {
+    if (list.length === 0) this.roomBytes = Infinity;
     this.list = list;
     this.onChanged();
   }

@@ -1,5 +1,5 @@
 import { feedValueOf } from '@kiwi/commands';
-import { recordBytes } from '@kiwi/keyspace';
+import { recordBytes, revision } from '@kiwi/keyspace';
 import type {
   ChangeListener,
   Database,
@@ -25,7 +25,7 @@ interface Change extends ChangedKey {
 
 /** Repeated keys are removed when this many have gathered. */
 const keysBeforeSorting = 1024;
-/** What a script pays for a record, and for the value that it may have. */
+/** What a script of the fourth revision pays for a record, and for the value that it may have. */
 const workPerRecord = 100;
 const valueBytesPerWork = 16;
 
@@ -105,6 +105,8 @@ export class FeedRecorder implements ChangeListener {
     let isCovered = false;
     for (const feed of this.#keyspace.feeds.list) {
       if (!feed.covers(db, key)) continue;
+      // Any price would let a feed end a script that runs to its end without one.
+      if (this.#keyspace.revision >= revision.fifth) return true;
       this.#unpaidWork +=
         workPerRecord + Math.floor(feed.definition.valueBytesMax / valueBytesPerWork);
       isCovered = true;
@@ -158,12 +160,12 @@ export class FeedRecorder implements ChangeListener {
         const id: FeedId = feeds.clock.nextId(feed.part ?? 0);
         rest--;
         // A step that exceeds the feed is trimmed as a whole, so its other records are never seen.
-        if (bytes <= feed.definition.bytesMax) {
+        if (bytes <= feeds.bytesMaxOf(feed)) {
           const fields = this.#fieldsOf(feed, change, rest);
           feed.append(id, fields);
           bytes += recordBytes(fields);
         }
-        if (rest === 0) feed.endStep(id, bytes);
+        if (rest === 0) feeds.endStep(feed, id, bytes);
         else if (mayMakeRoom) this.#keyspace.makeRoom();
       }
       feeds.clock.endStep();

@@ -1,7 +1,9 @@
 import { accessKindOf, isVolatile } from '@kiwi/keyspace';
-import type { EvictionPolicy, Keyspace } from '@kiwi/keyspace';
+import type { EvictionPolicy } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
 import { EvictionChoice } from './eviction-choice.ts';
+import { FeedRoom } from './feed-room.ts';
+import type { FeedRoomHost } from './feed-room.ts';
 import { FullMembers } from './full-members.ts';
 import { MemoryLimits, unlimitedCapacity } from './memory-limits.ts';
 import type { MemoryCapacity, MemoryLimit, MemorySettings } from './memory-limits.ts';
@@ -20,12 +22,9 @@ const memoryPressure = { none: 0, evicting: 1, full: 2 } as const;
 export type MemoryPressure = (typeof memoryPressure)[keyof typeof memoryPressure];
 
 /** What the guard needs of the coordinator. */
-export interface MemoryGuardHost {
-  readonly keyspace: Keyspace;
+export interface MemoryGuardHost extends FeedRoomHost {
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
-  /** Returns the time in monotonic ms. */
-  readonly now: () => number;
   readonly isLeader: () => boolean;
   /**
    * Whether the cluster follows a Redis. As on any replica, `maxmemory` does not apply then, and no
@@ -62,6 +61,7 @@ export class MemoryGuard {
   readonly #limits: MemoryLimits;
   readonly #choice: EvictionChoice;
   readonly #fullMembers: FullMembers;
+  readonly #feedRoom: FeedRoom;
   #measureOther = () => 0;
   #measureOtherHeap = () => 0;
   #policy: EvictionPolicy = 'noeviction';
@@ -82,6 +82,7 @@ export class MemoryGuard {
     this.#host = host;
     this.#limits = new MemoryLimits(host.keyspace);
     this.#fullMembers = new FullMembers(host.keyspace);
+    this.#feedRoom = new FeedRoom(host, this.#limits);
     this.#choice = new EvictionChoice(host.keyspace, host.now, host.random);
   }
 
@@ -189,6 +190,7 @@ export class MemoryGuard {
 
   /**
    * On the leader: compares the memory in use with the limits, and evicts keys or rejects commands.
+   * Feeds give way before that.
    */
   check(): void {
     if (!this.#host.isLeader()) return;
@@ -198,12 +200,15 @@ export class MemoryGuard {
     this.#countExceeded(ownExcess > 0);
     const isMemberFull = this.#fullMembers.isAny(this.#host.now());
     this.#fullDisk = this.#ownFullDisk ?? this.#fullMembers.withFullDisk(this.#host.now());
+    this.#feedRoom.check(this.isFull, isFollowing);
     // Eviction would not help, because a deletion frees space on disk only with a later merge.
     if (this.#fullDisk !== null) this.#become(memoryPressure.full);
     else if (ownExcess === 0 && !isMemberFull) this.#become(memoryPressure.none);
-    else if (isFollowing || settings.maxmemoryPolicy === 'noeviction' || !isFreeable) {
+    else if (this.#feedRoom.makesUpFor(Math.max(ownExcess, this.#fullMembers.excess().bytes))) {
+      this.#become(memoryPressure.evicting);
+    } else if (isFollowing || settings.maxmemoryPolicy === 'noeviction' || !isFreeable) {
       this.#become(memoryPressure.full);
-    } else if (!this.#isEvicting) this.#evict(ownExcess);
+    } else if (!this.#isEvicting && this.#feedRoom.surplusBytes === 0) this.#evict(ownExcess);
   }
 
   /** The leader reports its memory pressure. */
@@ -217,6 +222,7 @@ export class MemoryGuard {
   /** Another member, which is not the leader, reports its capacity while it is full. */
   memberTold(member: NodeId, capacity: MemoryCapacity | null, isDiskFull = false): void {
     this.#fullMembers.reported(member, capacity, this.#host.now(), isDiskFull);
+    if (capacity !== null) this.#feedRoom.memberIsFull(member, capacity);
   }
 
   /** The leader has changed or is unknown, so the last leader's report no longer counts. */

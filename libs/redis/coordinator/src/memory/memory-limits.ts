@@ -1,3 +1,4 @@
+import { revision } from '@kiwi/keyspace';
 import type { EvictionPolicy, Keyspace } from '@kiwi/keyspace';
 
 /** Settings that CONFIG SET may change at any time. The names are Redis's. */
@@ -62,11 +63,19 @@ export class MemoryLimits {
   }
 
   /**
-   * What `maxmemory` limits: only memory that eviction can free. Otherwise a low limit would delete
-   * every key in vain.
+   * What `maxmemory` limits: only memory that eviction or trimming can free. Otherwise a low limit
+   * would delete every key in vain.
    */
   get countedBytes(): number {
     return emptyBytes + this.#keyspace.contentBytes;
+  }
+
+  /** The memory that trimming all feeds would free. */
+  get feedBytes(): number {
+    const { feeds, revision: rules } = this.#keyspace;
+    if (feeds.list.length === 0 || rules < revision.fifth) return 0;
+    // What exceeds twice the size of the records belongs to groups, and stays.
+    return Math.min(feeds.contentBytes, 2 * feeds.bytes);
   }
 
   /** The capacity that remains for the keyspace. */
@@ -82,12 +91,13 @@ export class MemoryLimits {
     const bySetting = maxmemoryBytes > 0 ? maxmemoryBytes - emptyBytes : Infinity;
     if (maxmemoryPolicy !== 'noeviction') return Math.min(bySetting, heapBytes, totalBytes);
     const keyspace = this.#keyspace;
+    const belowSetting = bySetting - keyspace.contentBytes + this.feedBytes;
     // Other keys leave memory for it, if they are on disk.
     if (keyspace.disk !== null) {
-      return Math.min(bySetting - keyspace.contentBytes, heapBytes, totalBytes);
+      return Math.min(belowSetting, heapBytes, totalBytes);
     }
     return Math.min(
-      bySetting - keyspace.contentBytes,
+      belowSetting,
       heapBytes - keyspace.heapBytes,
       totalBytes - keyspace.memoryBytes,
     );

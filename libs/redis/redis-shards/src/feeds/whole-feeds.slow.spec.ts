@@ -117,6 +117,14 @@ describe.each([
     expect(await run(`XACK ${part} g ${id}`)).toBe(1);
   });
 
+  it('takes new limits', async () => {
+    await write(6);
+    expect(await run('FEED ALTER f MAXBYTES 1mb')).toBe('OK');
+    expect(await info()).toMatchObject({ maxbytes: 2 ** 20, length: 6 });
+    await run('FEED ALTER f MAXBYTES 1');
+    expect(await run('XLEN __feed__:f')).toBe(0);
+  });
+
   it('serves a group that waits', async () => {
     const part = ((await info())['streams'] as string[])[0];
     await run(`XGROUP CREATE ${part} g $`);
@@ -140,6 +148,7 @@ describe.each([
     ['FEED CREATE g VALUES 1mb', /^ERR VALUES must be a size from 0 to 64kb/],
     ['FEED CREATE g EVENTS added', /^ERR EVENTS must be/],
     ['FEED CREATE g PREFIX', /^ERR syntax error at 'PREFIX'/],
+    ['FEED ALTER none TTL 1', /^ERR There is no feed/],
     ['FEED DROP none', /^ERR There is no feed/],
   ])('refuses %s', async (line, pattern) => {
     expect(await run(line)).toEqual(error(pattern));

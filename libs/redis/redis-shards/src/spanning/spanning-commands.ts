@@ -28,6 +28,7 @@ const always = table({
   'acl|setuser': changeUsers,
   'client|tracking': listen,
   'config|set': configSet,
+  'feed|alter': changeAll,
   'feed|create': createFeed,
   'feed|drop': changeAll,
   'feed|info': feedInfo,

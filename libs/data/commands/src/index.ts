@@ -50,7 +50,7 @@ export { refusalOfSize, refusalOnArrival } from './limits/size-refusal.ts';
 export { isIndexedType } from './table/value-types.ts';
 export { writeFeedInfo } from './feed/feed-info.ts';
 export { feedRoom } from './feed/feed-room.ts';
-export { feedValueOf } from './feed/feed-value.ts';
+export { feedValueOf, fieldDeadlinesOf } from './feed/feed-value.ts';
 export { feedKeysIn, feedKeysOf } from './stream/stream-command.ts';
 export { decodePage, feedPage, pageArguments, raisesFeedClock } from './feed/feed-page.ts';
 export type { FeedPage, PageRecord, PageRequest } from './feed/feed-page.ts';

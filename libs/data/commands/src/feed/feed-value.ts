@@ -7,6 +7,7 @@ import {
   streamIdMax,
   streamIdMin,
 } from '@kiwi/datatypes';
+import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { Database, KeyFacts, ValueOfType, ValueType } from '@kiwi/keyspace';
 
 /** No element takes less in RESP. */
@@ -123,4 +124,16 @@ export function feedValueOf(
   const value = loaded ?? db.peek(key);
   if (typeof value !== 'object') return decodeString(value ?? '');
   return (encoders[type] as Encoder<ValueType>)(value, bytesMax);
+}
+
+/** The fields that expire and their deadlines as a RESP array, or null. The hash must be short. */
+export function fieldDeadlinesOf(db: Database, key: string, { value }: KeyFacts): string | null {
+  const hash = (value ?? db.peek(key)) as ReadonlyHashValue;
+  if (hash.expiring === 0) return null;
+  const elements = new Elements(Infinity);
+  for (const field of Array.from(hash.entries(), ([name]) => name).sort()) {
+    const deadlineMs = hash.deadlineOf(field);
+    if (deadlineMs !== undefined) elements.add(field, String(deadlineMs));
+  }
+  return elements.encode();
 }

@@ -10,7 +10,7 @@ interface FeedGroupSummary {
   readonly pending: number;
   /** The kept records that it has not read. */
   readonly lag: number;
-  /** Whether records were trimmed before it had read them. */
+  /** Whether records were trimmed before it had read or acknowledged them. */
   readonly isTrimmed: boolean;
 }
 
@@ -42,9 +42,9 @@ export function joinFeedSummaries(one: FeedSummary, other: FeedSummary): FeedSum
 }
 
 function summarizeGroup(feed: Feed, group: ReadonlyConsumerGroup): FeedGroupSummary {
-  const { name, lastId, pendingCount: pending } = group;
+  const { name, lastId, firstPendingId, pendingCount: pending } = group;
   const lag = Math.max(0, Number(feed.stream.lagOf(group) ?? countAfter(feed, lastId)));
-  const isTrimmed = compareStreamIds(lastId, feed.floor) < 0;
+  const isTrimmed = compareStreamIds(lastId, feed.floor) < 0 || (firstPendingId !== null && compareStreamIds(firstPendingId, feed.floor) <= 0);
   return { stream: feed.key, name, pending, lag, isTrimmed };
 }
 

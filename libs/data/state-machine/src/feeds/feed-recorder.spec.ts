@@ -94,6 +94,14 @@ describe('the records of a feed', () => {
     expect(lines().slice(3)).toEqual(['set k1 *2\r\n$1\r\nc\r\n$1\r\n3\r\n 0', 'del k2 0']);
   });
 
+  it('have the deadlines of fields, from the fifth revision on', () => {
+    member.apply('HSET k b 1 a 2', 'HPEXPIRE k 5 FIELDS 1 b', 'HPERSIST k FIELDS 1 b');
+    member.machine.features.replaceWith(['secondRevision', 'thirdRevision', 'fourthRevision']);
+    member.apply('HPEXPIRE k 5 FIELDS 1 b');
+    const found = member.records('f').map(({ deadlines = '' }) => deadlines);
+    expect(found).toEqual(['', '*2\r\n$1\r\nb\r\n$13\r\n1800000000005\r\n', '', '']);
+  });
+
   it('tell an eviction, a flush and an exchange of databases', () => {
     member.apply('SET k1 a', `${evictFrame} all k1`, 'FLUSHALL', 'SWAPDB 1 2', 'SWAPDB 1 0');
     member.apply(`${execFrame} - 3`, 'SET k2 a', 'FLUSHDB', 'SET k3 b');
@@ -152,6 +160,17 @@ describe('a feed that is trimmed', () => {
     member.apply('FEED CREATE f MAXBYTES 100', 'SET k 1', 'MSET a 1 b 2 c 3 d 4');
     expect(member.records('f')).toEqual([]);
     expect(floor()).toBe('1800000000000-1000000004');
+  });
+
+  it('shows a group whose pending record is gone, until that is acknowledged', () => {
+    const trimmed = () => /trimmed\r\n:(\d)/.exec(member.read('FEED INFO f'))?.[1];
+    member.apply('FEED CREATE f MAXBYTES 100', 'XGROUP CREATE __feed__:f g 0', 'SET k 1');
+    member.apply('XREADGROUP GROUP g c STREAMS __feed__:f >');
+    expect(trimmed()).toBe('0');
+    member.apply('SET k 2');
+    expect(trimmed()).toBe('1');
+    member.apply(`XACK __feed__:f g ${floor()}`);
+    expect(trimmed()).toBe('0');
   });
 
   it('keeps records up to their age', () => {

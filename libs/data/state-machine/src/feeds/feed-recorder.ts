@@ -1,4 +1,4 @@
-import { feedValueOf } from '@kiwi/commands';
+import { feedValueOf, fieldDeadlinesOf } from '@kiwi/commands';
 import { recordBytes, revision } from '@kiwi/keyspace';
 import type {
   ChangeListener,
@@ -183,12 +183,15 @@ export class FeedRecorder implements ChangeListener {
     if (facts === undefined) return ['op', event, 'key', key, 'rest', left];
     const { type, deadlineMs } = facts;
     const value = feedValueOf(database, key, facts, definition.valueBytesMax);
+    const hasFields = type === 'hash' && value !== null && this.#keyspace.revision >= revision.fifth;
+    const deadlines = hasFields ? fieldDeadlinesOf(database, key, facts) : null;
     // Most records take this path, on which the array never grows.
-    if (deadlineMs === Infinity && value !== null)
+    if (deadlineMs === Infinity && value !== null && deadlines === null)
       return ['op', event, 'key', key, 'type', type, 'value', value, 'rest', left];
     const fields = ['op', event, 'key', key, 'type', type];
     if (deadlineMs !== Infinity) fields.push('deadline', String(deadlineMs));
     if (value !== null) fields.push('value', value);
+    if (deadlines !== null) fields.push('deadlines', deadlines);
     fields.push('rest', left);
     return fields;
   }

@@ -10,6 +10,7 @@ export interface Change {
   readonly type?: string;
   readonly deadline?: string;
   readonly value?: string;
+  readonly deadlines?: string;
 }
 
 type Value = string | readonly Value[];
@@ -42,6 +43,7 @@ export function jsonLine(change: Change): string {
     ...{ id, op, key: valueJson(key), type },
     deadline: deadline === undefined ? undefined : Number(deadline),
     value: valueJson(valueOf(change)),
+    deadlines: valueJson(change.deadlines && elementsOf(change.deadlines)),
   });
   const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return json.replace(unsafe, (character) => character.split('').map(escape).join(''));
@@ -61,6 +63,10 @@ export function quoted(byteString: string): string {
 
 function valueOf({ type, value }: Change): Value | undefined {
   if (value === undefined || type === 'string' || type === 'ReJSON-RL') return value;
+  return elementsOf(value);
+}
+
+function elementsOf(value: string): Value {
   const decoder = new ReplyDecoder();
   decoder.feed(Buffer.from(value, 'latin1'));
   return plainReply(decoder.next() as Reply) as Value;

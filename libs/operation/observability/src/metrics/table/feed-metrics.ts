@@ -31,6 +31,6 @@ export const feedMetrics: readonly MetricDefinition[] = [
   ofGroup(
     'kiwi_feed_group_trimmed',
     ({ isTrimmed }) => Number(isTrimmed),
-    '1 while such a group has missed records and gets -TRIMMED.',
+    '1 while such a group has missed records and gets -TRIMMED, or a pending one is gone.',
   ),
 ];

@@ -199,8 +199,13 @@ function decodeReceipts(value: unknown): StoredReceipts | null {
 
 function decodeFeeds(value: unknown): StoredFeeds | null {
   if (value === undefined) return null;
-  const { clock, feeds, roomBytes = 0 } = isObject(value) ? value : {};
-  if (areIndexes(clock, 2) && isIndex(roomBytes) && Array.isArray(feeds) && feeds.every(isFeed))
+  const { clock, feeds, mark = 0, roomBytes = 0 } = isObject(value) ? value : {};
+  if (
+    areIndexes(clock, 2) &&
+    [mark, roomBytes].every(isIndex) &&
+    Array.isArray(feeds) &&
+    feeds.every(isFeed)
+  )
     return value as StoredFeeds;
   throw corrupt('has no valid feeds');
 }

@@ -46,7 +46,7 @@ export { heldKeys, nextFilledSlot } from './held-keys.ts';
 export type { HeldKey } from './held-keys.ts';
 export { visitContent } from './types/value-types.ts';
 export type { ChangeListener } from './key-observer.ts';
-export { isRecordId } from './feeds/feed-clock.ts';
+export { isForeignId, isRecordId, markAfter } from './feeds/feed-clock.ts';
 export type { FeedId } from './feeds/feed-clock.ts';
 export { feedAddress, feedKey, isFeedKey } from './feeds/feed-key.ts';
 export { joinFeedSummaries, summarizeFeed } from './feeds/feed-summary.ts';

@@ -42,6 +42,8 @@ export interface RestoreJob {
   readonly memoryBytes: number | null;
   /** The databases that the new cluster pins. Null: those of the backup. */
   readonly pinnedDatabases: PinnedList | null;
+  /** The mark of the new cluster's feeds. The new shard 0 sets it for all shards. */
+  feedMark?: number;
   onProgress(text: string): void;
 }
 
@@ -82,7 +84,8 @@ export async function restoreGroup(
       await other.files.close();
       await job.world.disk.removeAll(folder);
     }
-    state.restartFeeds(feeds, target, job.world.clock.wallClock());
+    job.feedMark ??= state.newFeedMark(job.world.random.bytes(4).readUInt32LE());
+    state.restartFeeds(feeds, target, job.world.clock.wallClock(), job.feedMark);
     const { clusterId } = directory;
     const snapshot = await state.saveFor(clusterId, members);
     await files.close();

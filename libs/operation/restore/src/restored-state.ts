@@ -2,7 +2,7 @@ import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
 import { release, operationError } from '@kiwi/kernel';
-import { inMemory, isRunsHeader, Keyspace, slotCount } from '@kiwi/keyspace';
+import { inMemory, isRunsHeader, Keyspace, markAfter, revision, slotCount } from '@kiwi/keyspace';
 import type { Database, FeedDefinition, ReadonlyValue } from '@kiwi/keyspace';
 import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
@@ -180,15 +180,28 @@ export class RestoredState {
   }
 
   /**
-   * Begins the feeds anew, with a floor above the present. A reader of the old cluster thereby
-   * learns that history was undone.
+   * The mark for the ids of the new cluster's feeds. A mark needs the fifth revision, so an older
+   * backup without feeds gets none, and its release can still open the result.
+   */
+  newFeedMark(drawn: number): number {
+    const { feeds, revision: rules } = this.keyspace;
+    return rules < revision.fifth && feeds.list.length === 0
+      ? 0
+      : markAfter(feeds.clock.mark, drawn);
+  }
+
+  /**
+   * Begins the feeds anew, with another mark and a floor above the present. A reader of the old
+   * cluster thereby learns that history was undone, also of a feed that is created again later.
    *
    * @param feeds those of all shards that this one has keys of
    */
-  restartFeeds(feeds: readonly KeptFeed[], target: Shard, nowMs: number): void {
+  restartFeeds(feeds: readonly KeptFeed[], target: Shard, nowMs: number, mark: number): void {
     const own = this.keyspace.feeds;
     const pinned = this.pinnedDatabases;
-    if (feeds.length === 0) return;
+    if (feeds.length === 0 && mark === 0) return;
+    if (mark > 0) this.#stateMachine.features.enable(['fifthRevision']);
+    own.clock.mark = mark;
     for (const feed of own.list) own.drop(feed);
     own.partOf = (db) => feedPartOf(target, pinned, db);
     own.clock.raise({ ms: Math.max(Math.ceil(nowMs), own.clock.position.ms) + 1, seq: 0 });

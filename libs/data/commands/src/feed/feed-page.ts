@@ -9,7 +9,7 @@ import type { StreamId } from '@kiwi/datatypes';
 import { summarizeFeed } from '@kiwi/keyspace';
 import type { Feed, FeedId, FeedSummary, Keyspace } from '@kiwi/keyspace';
 import { ReplyEncoder, textOf } from '@kiwi/resp-protocol';
-import { feedNamed } from '../stream/feed-positions.ts';
+import { feedNamed, markOf } from '../stream/feed-positions.ts';
 import { idArgument } from '../stream/id-arguments.ts';
 import { writeEntry } from '../stream/write-entries.ts';
 import type { DataCommand } from '../table/command.ts';
@@ -36,6 +36,8 @@ export interface PageRecord {
 export interface FeedPage {
   readonly position: StreamId;
   readonly floor: FeedId;
+  /** See `markOf`. */
+  readonly mark?: number;
   /** Whether further records are in the range. */
   readonly hasMore: boolean;
   readonly summary?: FeedSummary;
@@ -63,7 +65,7 @@ export const feedPage: DataCommand = {
     const feed = feedNamed(context, request.name);
     const { clock } = context.keyspace.feeds;
     if (compareStreamIds(request.clockMin, clock.position) > 0) clock.raise(request.clockMin);
-    reply.bulk(encodePage(feed, request, clock.position));
+    reply.bulk(encodePage(feed, request, context.keyspace));
   },
 };
 
@@ -100,7 +102,7 @@ function readPageRequest(args: readonly string[]): PageRequest {
 const indexBytesPerRecord = 20;
 
 /** A line of JSON comes first, then the index, and then the records. */
-function encodePage(feed: Feed, request: PageRequest, position: FeedId): string {
+function encodePage(feed: Feed, request: PageRequest, keyspace: Keyspace): string {
   const { after, upTo, count, isReverse, wantsSummary } = request;
   const cursor = feed.stream.entries(streamIdAfter(after) ?? streamIdMax, upTo, isReverse);
   const found: [id: StreamId, bytes: number][] = [];
@@ -121,7 +123,8 @@ function encodePage(feed: Feed, request: PageRequest, position: FeedId): string 
     at = index.writeUInt32LE(bytes, at);
   }
   const summary = wantsSummary ? summarizeFeed(feed) : undefined;
-  const head = { position, floor: feed.floor, hasMore, summary, indexBytes: at };
+  const [{ position }, mark] = [keyspace.feeds.clock, markOf(keyspace)];
+  const head = { position, floor: feed.floor, mark, hasMore, summary, indexBytes: at };
   return `${JSON.stringify(head)}\n${index.toString('latin1')}${textOf(records.take())}`;
 }
 

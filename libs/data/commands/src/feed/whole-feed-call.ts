@@ -1,6 +1,6 @@
 import { streamIdMax } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
-import { idBeforeRange } from '../stream/feed-positions.ts';
+import { idBeforeRange, isWholeId } from '../stream/feed-positions.ts';
 import { idArgument, intervalEnd } from '../stream/id-arguments.ts';
 import { readArguments } from '../stream/read-arguments.ts';
 import { countOption, newOnlyInGroups } from '../stream/xrange-and-xread.ts';
@@ -15,6 +15,8 @@ export interface FeedRange {
   readonly key: string;
   /** With `$` there are none yet, and with `+` there is the newest. 0-0 means the floor. */
   readonly after: StreamId | '$' | '+';
+  /** Whether `after` must have the mark of this cluster. */
+  readonly needsMark?: boolean;
   readonly upTo: StreamId;
   readonly count: number;
   readonly isReverse: boolean;
@@ -22,9 +24,10 @@ export interface FeedRange {
 
 /** Reads a call of XRANGE or XREVRANGE. It throws the errors of these commands. */
 export function feedRangeOf(args: readonly string[], isReverse: boolean): FeedRange {
-  const after = idBeforeRange(args[isReverse ? 3 : 2] as string);
+  const start = args[isReverse ? 3 : 2] as string;
+  const [after, needsMark] = [idBeforeRange(start), isWholeId(start)];
   const upTo = intervalEnd(args[isReverse ? 2 : 3] as string);
-  return { key: args[1] as string, after, upTo, count: countOption(args, 4), isReverse };
+  return { key: args[1] as string, after, needsMark, upTo, count: countOption(args, 4), isReverse };
 }
 
 /** Reads a call of XREAD. It throws the errors of that command. */
@@ -34,7 +37,8 @@ export function feedReadOf(args: readonly string[]) {
   const ranges = ids.map((text, i): FeedRange => {
     if (text === '>') throw newOnlyInGroups;
     const after = text === '$' || text === '+' ? text : idArgument(text);
-    return { key: keys[i] as string, after, upTo: streamIdMax, count, isReverse: false };
+    const [key, needsMark] = [keys[i] as string, isWholeId(text)];
+    return { key, after, needsMark, upTo: streamIdMax, count, isReverse: false };
   });
   return { ranges, blockMs };
 }

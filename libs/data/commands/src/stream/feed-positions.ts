@@ -1,6 +1,6 @@
 import { compareStreamIds, formatStreamId, streamIdBefore, streamIdMin } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
-import { feedAddress, isFeedKey, isRecordId } from '@kiwi/keyspace';
+import { feedAddress, isFeedKey, isForeignId, isRecordId, revision } from '@kiwi/keyspace';
 import type { Feed, Keyspace } from '@kiwi/keyspace';
 import { quoted } from '../limits/size-budget.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -46,12 +46,29 @@ export function idBeforeRange(text: string): StreamId {
   return isRecordId(start) ? (streamIdBefore(start) ?? start) : start;
 }
 
+/** Whether an argument is a whole id. A mere time holds in any cluster, so it needs no mark. */
+export function isWholeId(text: string): boolean {
+  return text.indexOf('-') > 0;
+}
+
+/** The mark that the ids of readers must have. Earlier revisions ask for none. */
+export function markOf(keyspace: Keyspace): number | undefined {
+  return keyspace.revision < revision.fifth ? undefined : keyspace.feeds.clock.mark;
+}
+
 /** Returns the id after which to read. It throws unless the feed has all records after it. */
-function checkedPosition({ keyspace, nowMs }: CommandContext, feed: Feed, id: StreamId): StreamId {
+function checkedPosition(
+  { keyspace, nowMs }: CommandContext,
+  feed: Feed,
+  id: StreamId,
+  text: string,
+): StreamId {
   const { floor } = feed;
   // `0` means the oldest record that is kept.
   if (compareStreamIds(id, streamIdMin) === 0) return floor;
   if (compareStreamIds(id, floor) < 0) throw trimmedError(floor);
+  const mark = markOf(keyspace);
+  if (mark !== undefined && isWholeId(text) && isForeignId(id, mark)) throw trimmedError(floor);
   const { position } = keyspace.feeds.clock;
   if (compareStreamIds(id, position) <= 0) return id;
   // An idle log does not know the time. The read runs again after the next entry.
@@ -62,8 +79,8 @@ function checkedPosition({ keyspace, nowMs }: CommandContext, feed: Feed, id: St
 /** Checks the start of XRANGE or XREVRANGE, which is at this position of the call. */
 export function rangeOnFeed(startAt: number) {
   return (context: CommandContext, args: readonly string[]): readonly string[] => {
-    const after = idBeforeRange(args[startAt] as string);
-    checkedPosition(context, feedAt(context, args[1] as string), after);
+    const text = args[startAt] as string;
+    checkedPosition(context, feedAt(context, args[1] as string), idBeforeRange(text), text);
     return args;
   };
 }
@@ -75,7 +92,9 @@ export function readOnFeeds(context: CommandContext, args: readonly string[]): r
     const feed = feedAt(context, keys[i] as string);
     if (text === '+') return feed.stream.length === 0 ? '$' : text;
     if (text === '$' || text === '>') return text;
-    return formatStreamId(checkedPosition(context, feed, idArgument(text)));
+    const id = checkedPosition(context, feed, idArgument(text), text);
+    // A waiting call is checked again, so a time must become an id of this cluster.
+    return formatStreamId(id.seq === 0 ? { ...id, seq: context.keyspace.feeds.clock.mark } : id);
   });
   return withIds(args, resolved);
 }
@@ -113,5 +132,5 @@ export function groupPositionOnFeed(context: CommandContext, args: readonly stri
   const [, , key = '', , text = ''] = args;
   if (text === '$') return args;
   const id = text === '-' ? streamIdMin : idArgument(text);
-  return args.with(4, formatStreamId(checkedPosition(context, feedAt(context, key), id)));
+  return args.with(4, formatStreamId(checkedPosition(context, feedAt(context, key), id, text)));
 }

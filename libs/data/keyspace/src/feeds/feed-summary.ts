@@ -44,7 +44,9 @@ export function joinFeedSummaries(one: FeedSummary, other: FeedSummary): FeedSum
 function summarizeGroup(feed: Feed, group: ReadonlyConsumerGroup): FeedGroupSummary {
   const { name, lastId, firstPendingId, pendingCount: pending } = group;
   const lag = Math.max(0, Number(feed.stream.lagOf(group) ?? countAfter(feed, lastId)));
-  const isTrimmed = compareStreamIds(lastId, feed.floor) < 0 || (firstPendingId !== null && compareStreamIds(firstPendingId, feed.floor) <= 0);
+  const isTrimmed =
+    compareStreamIds(lastId, feed.floor) < 0 ||
+    (firstPendingId !== null && compareStreamIds(firstPendingId, feed.floor) <= 0);
   return { stream: feed.key, name, pending, lag, isTrimmed };
 }
 

@@ -12,6 +12,7 @@ import type { FeedDefinition, StoredFeed } from './feed.ts';
 export interface StoredFeeds {
   readonly clock: StoredFeedClock;
   readonly feeds: readonly StoredFeed[];
+  readonly mark?: number;
   readonly roomBytes?: number;
 }
 
@@ -143,16 +144,18 @@ export class Feeds {
         this.changed(feed);
       }
     }
-    if (this.roomBytes < Infinity) this.#trimTo(Math.max(this.roomBytes, this.bytes - trimmedPerEntry));
+    if (this.roomBytes < Infinity)
+      this.#trimTo(Math.max(this.roomBytes, this.bytes - trimmedPerEntry));
   }
 
-  /** Null if there has never been a feed. */
+  /** Null if there has never been a feed or a restore. */
   stored(): StoredFeeds | null {
     if (!this.clock.hasRun && this.list.length === 0) return null;
     const { clock, roomBytes } = this;
     return {
       clock: clock.stored(),
       feeds: this.list.map((feed) => feed.stored()),
+      ...(clock.mark > 0 && { mark: clock.mark }),
       ...(roomBytes < Infinity && { roomBytes }),
     };
   }
@@ -160,6 +163,7 @@ export class Feeds {
   /** The streams must be in the database already. */
   replaceWith(stored: StoredFeeds | null): void {
     this.clock.replaceWith(stored?.clock ?? [0, 0]);
+    this.clock.mark = stored?.mark ?? 0;
     this.roomBytes = stored?.roomBytes ?? Infinity;
     this.#replaceList(stored?.feeds.map((feed) => new Feed(this.database, feed)) ?? []);
     for (const name of [...this.#listeners.keys()]) this.#tell(name);

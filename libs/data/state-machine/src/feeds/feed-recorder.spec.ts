@@ -164,7 +164,7 @@ describe('a feed that is trimmed', () => {
 
   it('shows a group whose pending record is gone, until that is acknowledged', () => {
     const trimmed = () => /trimmed\r\n:(\d)/.exec(member.read('FEED INFO f'))?.[1];
-    member.apply('FEED CREATE f MAXBYTES 100', 'XGROUP CREATE __feed__:f g 0', 'SET k 1');
+    member.apply('FEED CREATE f MAXBYTES 60', 'XGROUP CREATE __feed__:f g 0', 'SET k 1');
     member.apply('XREADGROUP GROUP g c STREAMS __feed__:f >');
     expect(trimmed()).toBe('0');
     member.apply('SET k 2');

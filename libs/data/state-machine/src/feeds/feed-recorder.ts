@@ -183,7 +183,8 @@ export class FeedRecorder implements ChangeListener {
     if (facts === undefined) return ['op', event, 'key', key, 'rest', left];
     const { type, deadlineMs } = facts;
     const value = feedValueOf(database, key, facts, definition.valueBytesMax);
-    const hasFields = type === 'hash' && value !== null && this.#keyspace.revision >= revision.fifth;
+    const hasFields =
+      type === 'hash' && value !== null && this.#keyspace.revision >= revision.fifth;
     const deadlines = hasFields ? fieldDeadlinesOf(database, key, facts) : null;
     // Most records take this path, on which the array never grows.
     if (deadlineMs === Infinity && value !== null && deadlines === null)

@@ -18,11 +18,11 @@ import { beyondClockError, CommandError, trimmedError } from '@kiwi/commands';
 import type { FeedPage, FeedRange, PageRecord } from '@kiwi/commands';
 import { compareStreamIds, streamIdBefore, streamIdMin } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
-import { wholeValueBytesMax } from '@kiwi/keyspace';
+import { isForeignId, wholeValueBytesMax } from '@kiwi/keyspace';
 import { highestOf } from './feed-parts.ts';
 import type { FeedParts } from './feed-parts.ts';
 
-export interface MergedRange extends Pick<FeedRange, 'upTo' | 'count' | 'isReverse'> {
+export interface MergedRange extends Pick<FeedRange, 'upTo' | 'count' | 'isReverse' | 'needsMark'> {
   readonly after: StreamId;
   /** An id that some shard's clock has reached. The others may raise theirs to it at once. */
   readonly reached?: StreamId;
@@ -56,6 +56,8 @@ export async function mergeRecords(
   // Most pages have about their share of the records.
   const count = Math.min(range.count, Math.ceil((1.2 * range.count) / feed.shards.length) + 4);
   const pages = await feed.pages({ after, upTo, count, isReverse, clockMin });
+  const mark = range.needsMark === true ? pages[0]?.mark : undefined;
+  if (mark !== undefined && isForeignId(after, mark)) throw trimmedError(floorOf(pages));
   const position = highestOf(pages.map((page) => page.position));
   if (isBelow(highestOf([position, { ms: nowMs, seq: 0 }]), after))
     throw beyondClockError(position);
@@ -84,8 +86,12 @@ export async function mergeRecords(
   }
 }
 
+function floorOf(pages: readonly FeedPage[]): StreamId {
+  return highestOf(pages.map((page) => page.floor));
+}
+
 function checkFloor(pages: readonly FeedPage[], after: StreamId): void {
-  const floor = highestOf(pages.map((page) => page.floor));
+  const floor = floorOf(pages);
   if (isBelow(after, floor)) throw trimmedError(floor);
 }
 

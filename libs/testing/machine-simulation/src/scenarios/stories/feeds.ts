@@ -76,6 +76,20 @@ export const evictedKeys: Scenario = {
   },
 };
 
+/** The records of one busy key would fill a cache. The feed gives way in each shard. */
+export const feedOfSmallCache: Scenario = {
+  machines: 1,
+  shards: 2,
+  settings: { 'server-maxmemory-policy': 'allkeys-random', 'server-maxmemory-bytes': '3mb' },
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    await expectReply(client, 'FEED CREATE f VALUES 64kb', 'OK');
+    for (let i = 0; i < 100; i++) await client.demand(['SET', keyOf(i < 50 ? 0 : 1), 'x'.repeat(60_000)]);
+    await stage.scheduler.sleep(1_000);
+    assert.equal(await client.demand(['DBSIZE']), 2, 'keys were evicted');
+  },
+};
+
 /** A shard whose clock is behind adds no record below the position of a reader. */
 export const shardWithLowerClock: Scenario = {
   machines: 1,
@@ -121,9 +135,17 @@ export const restoredFeed: Scenario = {
     const store = await completeBackup(stage);
     for (const shards of [1, 2]) {
       await withRestored(stage, store, before(['SET', 'undone']), shards, async (reader) => {
+        // The old cluster serves until its clients move.
+        await expectReply(client, 'SET later value', 'OK');
+        const later = recordsOf(await readAfter(client, last)).at(-1)?.id ?? '';
+        await stage.scheduler.sleep(100);
         await expectReply(reader, 'SET new value', 'OK');
+        await expectAfter(reader, later, 'TRIMMED');
         await expectAfter(reader, last, 'TRIMMED');
-        await expectAfter(reader, '0', 'new');
+        const [own = ''] = await expectAfter(reader, '0', 'new');
+        await expectAfter(reader, own, '');
+        await expectAfter(reader, String(parseInt(own)), 'new');
+        await expectAfter(client, own, 'TRIMMED');
       });
     }
   },

@@ -3,6 +3,7 @@ import {
   formatDouble,
   formatJson,
   formatStreamId,
+  IndexedValue,
   JsonSizeError,
   streamIdMax,
   streamIdMin,
@@ -77,6 +78,7 @@ const encoders: { readonly [Type in ValueType]: Encoder<Type> } = {
     return elements.encode();
   },
   stream: (stream, bytesMax) => {
+    if (stream.textLength > bytesMax) return null;
     const entries = new Elements(bytesMax);
     const cursor = stream.entries(streamIdMin, streamIdMax);
     while (!entries.isTooLong && cursor.next()) {
@@ -123,6 +125,7 @@ export function feedValueOf(
   if (type !== 'ReJSON-RL' && length * bytesPerUnit > bytesMax) return null;
   const value = loaded ?? db.peek(key);
   if (typeof value !== 'object') return decodeString(value ?? '');
+  if (value instanceof IndexedValue && value.textLength > bytesMax) return null;
   return (encoders[type] as Encoder<ValueType>)(value, bytesMax);
 }
 

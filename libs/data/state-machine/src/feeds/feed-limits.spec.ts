@@ -1,4 +1,5 @@
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { onDisk } from '@kiwi/keyspace/testing';
 import { loadLua } from '@kiwi/scripting/node';
 import { FeedMember } from '../testing/feed-member.ts';
 
@@ -46,7 +47,7 @@ it('the largest feed gives way when all have too little room, also after a resta
   const { machine, keyspace } = member;
   member.apply('FEED CREATE quiet PREFIX q', `SET q ${'x'.repeat(3000)}`, 'feedroom 10000');
   const saved = machine.save();
-  member.apply('feedroom Infinity');
+  keyspace.feeds.replaceWith(null);
   machine.load(machine.appliedIndex, saved);
   fill();
   expect(keyspace.feeds.bytes).toBeLessThanOrEqual(10_000);
@@ -65,4 +66,25 @@ it('a script pays for a feed only under the fourth revision', () => {
   member.machine.features.replaceWith(['secondRevision', 'thirdRevision', 'fourthRevision']);
   workFor('a');
   expect(workFor('k')).toBe(workFor('b') + 356);
+});
+
+it.each([
+  ['HSET k', 'entries'],
+  ['SADD k', 'members'],
+  ['XADD k *', 'entries'],
+])('a value that is too long for a record is not read after %s', (command, method) => {
+  const { keyspace } = member;
+  keyspace.diskSettings = onDisk(1e8);
+  const texts = Array.from({ length: 600 }, (_, i) => String(i).padEnd(2000, 'x'));
+  member.apply();
+  member.apply(`${command} ${texts.join(' ')}`);
+  const methods = Object.getPrototypeOf(keyspace.databases[0]?.peek('k')) as Record<
+    string,
+    () => void
+  >;
+  const read = jest.spyOn(methods, method);
+  member.apply('EXPIRE k 100');
+  const reads = read.mock.calls.length;
+  read.mockRestore();
+  expect([member.records('f').length, reads]).toEqual([2, 0]);
 });

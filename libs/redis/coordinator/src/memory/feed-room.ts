@@ -30,8 +30,8 @@ const capacityValidMs = 60_000;
 const reportMs = 500;
 
 /**
- * Makes feeds give way to keys. The leader logs how much room they have, and apply keeps them within
- * it. So neither a burst of writes nor a replay of the log can outrun the trimming.
+ * Makes feeds give way to keys. The leader logs how much room they have, and apply keeps them
+ * within it. So neither a burst of writes nor a replay of the log can outrun the trimming.
  */
 export class FeedRoom {
   /** The memory that the feeds are about to free, as the last `check` has found. */

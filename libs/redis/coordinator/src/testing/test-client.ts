@@ -28,7 +28,7 @@ export class TestClient implements CoordinatorClient {
     const command = table.resolve(args) as DataCommand | undefined;
     if (command === undefined)
       this.#coordinator.local(this, () => this.reply.simple(args.join(' ')));
-    else if (command.flags.includes('write')) {
+    else if (command.flags.includes('write') || command.isLogged === true) {
       const frame = encodeCommand([...args]);
       this.#coordinator.write(this, command, [...args], 0, frame, 0, frame.length);
     } else this.#coordinator.read(this, command, [...args], 0);

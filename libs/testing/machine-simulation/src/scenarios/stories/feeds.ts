@@ -84,7 +84,8 @@ export const feedOfSmallCache: Scenario = {
   async story(stage, { leader }) {
     const client = await clientAt(stage, leader);
     await expectReply(client, 'FEED CREATE f VALUES 64kb', 'OK');
-    for (let i = 0; i < 100; i++) await client.demand(['SET', keyOf(i < 50 ? 0 : 1), 'x'.repeat(60_000)]);
+    for (let i = 0; i < 100; i++)
+      await client.demand(['SET', keyOf(i < 50 ? 0 : 1), 'x'.repeat(60_000)]);
     await stage.scheduler.sleep(1_000);
     assert.equal(await client.demand(['DBSIZE']), 2, 'keys were evicted');
   },

@@ -12,6 +12,7 @@ import type {
   StoredEffectStream,
   StoredFollowing,
   StoredReceipts,
+  StoredRoom,
   StoredScript,
   StoredState,
   StoredTaken,
@@ -87,6 +88,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     users: unlessEmpty(meta.users),
     clusterId: unlessEmpty(meta.clusterId),
     pinnedDatabases: unlessEmpty(meta.pinnedDatabases),
+    room: meta.room,
     effects: meta.effects,
     following: meta.following,
     receipts: meta.receipts,
@@ -154,6 +156,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     clusterId,
     pinnedDatabases: decodePinned(value['pinnedDatabases']),
     skipped,
+    room: decodeRoom(value['room']),
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
     receipts: decodeReceipts(value['receipts']),
@@ -182,6 +185,20 @@ function decodePinned(value: unknown = []): readonly number[] {
   const isDatabase = (one: unknown): one is number => isIndex(one) && one < databaseCount;
   if (Array.isArray(value) && value.every(isDatabase)) return value;
   throw corrupt('has no valid pinned databases');
+}
+
+function decodeRoom(value: unknown): StoredRoom | null {
+  if (value === undefined) return null;
+  const { sharedBytes, commandBytes, totalBytes, unnamedBytes, keys } = isObject(value)
+    ? value
+    : {};
+  const isKey = (one: unknown) =>
+    isObject(one) &&
+    typeof one['key'] === 'string' &&
+    ['db', 'formerBytes', 'bytes', 'totalBytes'].every((field) => isIndex(one[field]));
+  const hasFigures = [sharedBytes, commandBytes, totalBytes, unnamedBytes].every(isIndex);
+  if (hasFigures && Array.isArray(keys) && keys.every(isKey)) return value as StoredRoom;
+  throw corrupt('has no valid reservations of memory');
 }
 
 function decodeReceipts(value: unknown): StoredReceipts | null {

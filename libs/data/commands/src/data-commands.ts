@@ -5,6 +5,7 @@ import { genericCommands } from './generic/generic-commands.ts';
 import { geoCommands } from './geo/geo-commands.ts';
 import { hashCommands } from './hash/hash-commands.ts';
 import { jsonCommands } from './json/json-commands.ts';
+import { askingForRoom } from './limits/growing-commands.ts';
 import { listCommands } from './list/list-commands.ts';
 import { hyperloglogCommands } from './hyperloglog/hyperloglog-commands.ts';
 import { setCommands } from './set/set-commands.ts';
@@ -29,4 +30,6 @@ export const dataCommands: readonly DataCommand[] = [
   ...sortedSetCommands,
   ...streamCommands,
   ...stringCommands,
-].map(heldUntilItsRevision);
+]
+  .map(askingForRoom)
+  .map(heldUntilItsRevision);

@@ -1,4 +1,4 @@
-import { CommandError, defaultEncodingLimits, refusalOfSize } from '@kiwi/commands';
+import { CommandError, defaultEncodingLimits, refusalOfSize, runWithRoom } from '@kiwi/commands';
 import type { Blocking, CommandContext, DataCommand, EncodingLimits } from '@kiwi/commands';
 import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
@@ -11,6 +11,8 @@ import { ApplyPosition } from './faults/apply-position.ts';
 import type { SkippedCommands } from './faults/skipped-commands.ts';
 import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { likelyFirstKey } from './first-key.ts';
+import { LoggedRoom } from './memory/logged-room.ts';
+import { ownRoom } from './memory/own-room.ts';
 import { PendingReplies } from './pending-replies.ts';
 import type { ScriptWork } from './script-work.ts';
 
@@ -86,6 +88,11 @@ export class Executor {
   feeds: FeedRecorder | null = null;
   #isInTransaction = false;
   scriptWork: ScriptWork | null = null;
+  /** The memory that logged commands may take. */
+  readonly room: LoggedRoom;
+  /** Tells what a read may hold on this node. */
+  ownFreeBytes: () => number = () => Infinity;
+  readonly #ownRoom = ownRoom(() => this.ownFreeBytes());
   readonly position = new ApplyPosition();
   /** Null unless the running entry has commands to skip. */
   skips: SkippedCommands | null = null;
@@ -112,6 +119,7 @@ export class Executor {
   constructor(keyspace: Keyspace, onFault: CommandFaultListener) {
     this.#keyspace = keyspace;
     this.#onFault = onFault;
+    this.room = new LoggedRoom(keyspace);
     this.#pending = new PendingReplies(keyspace);
     const db = keyspace.databases[0];
     if (db === undefined) throw new Error('a keyspace has at least one database');
@@ -126,6 +134,7 @@ export class Executor {
       blocking: null,
       effects: null,
       isRepeating: false,
+      room: this.room,
     };
   }
 
@@ -271,6 +280,7 @@ export class Executor {
     this.#keyspace.lookups.weight = 0;
     const context = this.#context;
     context.db = this.#keyspace.databases[db] as CommandContext['db'];
+    context.room = this.room;
     const effects = this.#effects;
     this.#begin(effects, command, args);
     try {
@@ -303,6 +313,7 @@ export class Executor {
     this.#keyspace.lookups.weight = logged ? 0 : 1;
     const context = this.#context;
     context.db = this.#keyspace.databases[db] as CommandContext['db'];
+    context.room = logged ? this.room : this.#ownRoom;
     this.#replyMark = reply.mark();
     this.#clientReply = reply;
     const refusal = logged
@@ -420,7 +431,7 @@ export class Executor {
     const context = this.#context;
     const refusal = this.#keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
     if (refusal !== null) throw new CommandError(refusal);
-    command.handler(context, args, reply);
+    runWithRoom(command, context, args, reply);
     if (this.feeds !== null) this.feeds.commandEnded(this.#wait === null);
   }
 

@@ -13,6 +13,7 @@ export {
 export type { BatchOrigin } from './entry/batch-header.ts';
 export {
   encodeClockEntry,
+  encodeRoomEntry,
   encodeScriptEntry,
   encodeFeaturesEntry,
   isFeaturesEntry,
@@ -120,3 +121,6 @@ export {
 } from './digest/digest-step.ts';
 export type { DigestCursor, DigestedState, DigestStep } from './digest/digest-step.ts';
 export { prefetchCommand } from './disk/entry-prefetcher.ts';
+export type { RoomMeasurement } from './entry/control-entries.ts';
+export { unlimitedBytes } from './memory/logged-room.ts';
+export type { StoredRoom } from './memory/logged-room.ts';

@@ -13,10 +13,12 @@ import { EntryFormatError, entrySeed, readBatchHeader } from './entry/batch-head
 import {
   isClockEntry,
   isFeaturesEntry,
+  isRoomEntry,
   isScriptEntry,
   isSkipEntry,
   readClockEntry,
   readFeaturesEntry,
+  readRoomEntry,
   readScriptEntry,
   readSkipEntry,
 } from './entry/control-entries.ts';
@@ -229,6 +231,7 @@ export class KiwiStateMachine implements StateMachine {
       following: this.followed.following.stored(),
       effects: this.effects.stored(),
       receipts: this.receipts.stored(),
+      room: this.executor.room.stored(),
       taken: this.taken.stored(),
       feeds: this.#keyspace.feeds.stored(),
     };
@@ -259,6 +262,7 @@ export class KiwiStateMachine implements StateMachine {
       following: () => this.followed.following.replaceWith(state.following),
       effects: () => this.#restoreEffects(state.effects),
       receipts: () => this.receipts.replaceWith(state.receipts),
+      room: () => this.executor.room.replaceWith(state.room),
       taken: () => this.taken.replaceWith(state.taken),
       feeds: () => this.#keyspace.feeds.replaceWith(state.feeds),
     };
@@ -288,6 +292,7 @@ export class KiwiStateMachine implements StateMachine {
         const data = asBuffer(entry.data);
         position.stepBegins();
         this.scripts?.entryBegins(entry.index);
+        this.executor.room.entryBegins();
         if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data));
         else this.#entries.add(entry);
         this.#appliedIndex = Math.max(this.#appliedIndex, entry.index);
@@ -335,6 +340,10 @@ export class KiwiStateMachine implements StateMachine {
     this.executor.skips = this.skips.entryBegins(index, seed) ? this.skips : null;
     if (isSkipEntry(data)) {
       this.skips.confirm(readSkipEntry(data));
+      return null;
+    }
+    if (isRoomEntry(data)) {
+      this.executor.room.measured(readRoomEntry(data));
       return null;
     }
     if (isClockEntry(data)) {

@@ -28,6 +28,10 @@ const state: StoredState = {
   },
   effects: { id: 'effects', offset: 9, endsMs: 10 },
   receipts: { senders: [['sender', [1, 2, 3]]], dropped: [0, 0, 0] },
+  room: {
+    ...{ sharedBytes: 900, commandBytes: 800, totalBytes: 70, unnamedBytes: 6 },
+    keys: [{ db: 1, key: 'result', formerBytes: 5, bytes: 40, totalBytes: 70 }],
+  },
   taken: {
     serial: 11,
     pops: [{ ...run, forwarder: 0, serial: 11, db: 0, name: 'pop', putBack: ['LPUSH', 'a', 'b'] }],

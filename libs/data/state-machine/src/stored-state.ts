@@ -5,6 +5,7 @@ import type { PinnedList } from '@kiwi/sharding';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
+import type { StoredRoom } from './memory/logged-room.ts';
 import type { StoredScript } from './scripts/script-store.ts';
 import type { StoredTaken } from './sessions/taken-elements.ts';
 import type { StoredUpload } from './sessions/uploads.ts';
@@ -37,6 +38,8 @@ export interface StoredState {
   /** Only shards have receipts. */
   readonly receipts: StoredReceipts | null;
   readonly taken: StoredTaken | null;
+  /** Null until a leader has logged how much memory is free. */
+  readonly room: StoredRoom | null;
   /** Null until the first feed. */
   readonly feeds: StoredFeeds | null;
 }
@@ -57,5 +60,6 @@ export const emptyState = {
   effects: null,
   receipts: null,
   taken: null,
+  room: null,
   feeds: null,
 } as const satisfies StoredState;

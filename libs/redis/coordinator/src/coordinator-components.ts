@@ -20,6 +20,7 @@ import { evictThroughLog } from './memory/eviction-choice.ts';
 import { logFeedRoom } from './memory/feed-room.ts';
 import { MemoryGuard } from './memory/memory-guard.ts';
 import { sendMemoryReport } from './memory/memory-report.ts';
+import { RoomLogging } from './memory/room-logging.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
 import { OperationRunner } from './operations/operation-runner.ts';
 import { defaultLimits } from './coordinator-options.ts';
@@ -75,7 +76,9 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
 
   const timeOuts = new TimeOuts(features);
   const comparison = new StateComparison(foundation);
-  return { ...features, timeOuts, comparison };
+  const roomLogging = new RoomLogging(features);
+  lanes.link.beforeAppend(() => roomLogging.beforeBatch());
+  return { ...features, timeOuts, comparison, roomLogging };
 }
 
 function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTurn: () => void) {

@@ -427,6 +427,7 @@ export class Coordinator implements LocalBatches {
     consensus.leader = leader;
     link.leaderChanged();
     this.#components.enabling.leaderChanged();
+    this.#components.roomLogging.leaderChanged();
     this.memory.leaderChanged();
     if (leader !== null) writes.sendAgain();
     for (const listener of this.#leaderListeners) listener(leader);

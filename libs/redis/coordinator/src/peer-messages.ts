@@ -32,6 +32,7 @@ export function receivePeerMessage(
   else if (kind === peerMessageKind.clockAnswer) clocks.members.answered(from, payload);
   else if (kind === peerMessageKind.killScript) longScripts.killAsked(payload);
   else if (kind === peerMessageKind.onDisk) enabling.limitsAsked(from);
+  else if (kind === peerMessageKind.room) parts.roomLogging.told(from, payload);
   else if (kind === peerMessageKind.applyLag) flow.told(from, payload);
   else if (kind === peerMessageKind.skipped) skipping.told(payload);
   else if (kind === peerMessageKind.digestQuestion) comparison.questioned(payload);

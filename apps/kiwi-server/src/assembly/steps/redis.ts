@@ -97,6 +97,7 @@ export async function assembleRedis(
       clientKilled: (client, by) => audit.record('client_killed', { client, by }),
     },
   });
+  coordinator.memory.watchHeap(world.process);
   return { redis, shutdown, backlogFile, fullSyncs };
 }
 

@@ -108,7 +108,8 @@ export const bitfield = bitmapCommand({
   summary: 'Reads and changes integers of any number of bits within the string at a key.',
   complexity: 'O(1) for each subcommand specified',
   work: bitfieldWork,
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const key = args[1] as string;
     const steps = bitFieldSteps(args);
     const bits = bitsWritten(steps);
@@ -117,7 +118,9 @@ export const bitfield = bitmapCommand({
       return;
     }
     const { changes } = db;
-    const edit = new StringEdit(db, key, storedStringAt(db, key), Math.ceil(bits / 8));
+    const old = storedStringAt(db, key);
+    // A field can reach into a second chunk.
+    const edit = new StringEdit(context, key, old, Math.ceil(bits / 8), 2 * steps.length);
     let isWritten = false;
     reply.array(steps.length);
     for (const step of steps) {

@@ -1,10 +1,11 @@
 import { blockOf, chunkBytes, ChunkedString, firstOtherByte } from '@kiwi/datatypes';
 import type { ByteString } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
+import { reservedBytesOf } from '../limits/reserving.ts';
 import { heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source } from '../limits/sources.ts';
 import { perElement, whenStoring } from '../limits/work.ts';
-import { plainStringBytesMax } from '../string/string-value.ts';
+import { chunkedBytes, plainStringBytesMax } from '../string/string-value.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import { bitmapCommand, keyAt, keysFrom } from '../table/definition.ts';
 import { byteStringKind } from './bit-arguments.ts';
@@ -55,8 +56,17 @@ export const bitop = bitmapCommand({
     }
     if (operation === 'NOT' && args.length !== 4) throw oneSourceOnly;
     const key = args[2] as string;
-    const sources = sourcesAt(context, args.slice(3), byteStringKind);
+    let filledBytes = 0;
+    const sizeOf = (value: ByteString) => {
+      filledBytes += reservedBytesOf(value);
+      return byteStringKind.sizeOf(value);
+    };
+    const sources = sourcesAt(context, args.slice(3), { ...byteStringKind, sizeOf });
     const length = sources.reduce((longest, { size }) => Math.max(longest, size), 0);
+    // Only NOT fills the gaps of a sparse string. The last chunk takes its full size.
+    const filled = operation === 'NOT' ? length : Math.min(length, filledBytes);
+    if (length > 0)
+      context.room?.reserve(db, key, chunkedBytes(length, filled + Math.min(length, chunkBytes)));
     const value = sources.every(({ isHeld }) => isHeld)
       ? combined(operation, heldValues(sources), length)
       : folded(operation, sources, length);

@@ -23,7 +23,8 @@ export const setbit = bitmapCommand({
     'Sets or clears a bit of the string at a key and returns its old value. A short string is extended.',
   complexity: 'O(1)',
   work: (context, args) => growthWork(context, args, Number(args[2])),
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const key = args[1] as string;
     const offset = bitOffsetArgument(args[2] as string);
     const bit = args[3] as string;
@@ -36,7 +37,7 @@ export const setbit = bitmapCommand({
     const changed = bit === '1' ? byte | mask : byte & ~mask;
     // As in Redis, setting a bit to the value it already has does not change the key.
     if (changed !== byte || index >= bytesOf(old)) {
-      const edit = new StringEdit(db, key, old, index + 1);
+      const edit = new StringEdit(context, key, old, index + 1, 1);
       edit.setByte(index, changed);
       edit.finish();
       db.notify('$', 'setbit', key);

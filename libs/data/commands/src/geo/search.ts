@@ -10,6 +10,7 @@ import {
 import type { Position, ReadonlySortedSetValue, SearchShape } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { exceedsLimit } from '../limits/gathering.ts';
+import { WorkingMemory } from '../limits/reserving.ts';
 import { SizeBudget, sizeLimit } from '../limits/size-budget.ts';
 import { storeEffects, storeSortedSet } from '../sorted-set/sorted-set-at.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -44,7 +45,7 @@ function membersWithin(
   set: ReadonlySortedSetValue,
   shape: SearchShape,
   limit: number,
-  budget: SizeBudget | null,
+  spend: (member: string) => void,
 ): Found[] {
   const found: Found[] = [];
   const ranges = cellsCovering(shape).map((cell) => {
@@ -58,7 +59,7 @@ function membersWithin(
     if (isComplete()) return;
     const position = positionOfScore(score);
     if (!isWithin(shape, position)) return;
-    budget?.spend(member);
+    spend(member);
     found.push({ member, score, position, distance: 0 });
   };
   for (const { start, count } of ranges) {
@@ -80,7 +81,11 @@ function results(
   const budget = exceedsLimit(context, set)
     ? new SizeBudget(context, () => tooManyMembers, foundBytes)
     : null;
-  const found = membersWithin(set, shape, any ? count : 0, budget);
+  const memory = new WorkingMemory(context);
+  const found = membersWithin(set, shape, any ? count : 0, (member) => {
+    budget?.spend(member);
+    memory.hold(request.target === null ? foundBytes : 2 * foundBytes);
+  });
   if (order !== null || withDistance || storesDistance) {
     for (const one of found) one.distance = distanceBetween(shape.center, one.position);
   }
@@ -109,7 +114,7 @@ export function answerSearch(
   const result = found.map(
     ({ member, score, distance }) => [member, storesDistance ? distance / unit : score] as const,
   );
-  reply.integer(storeSortedSet(db, target, result, request.storeEvent));
+  reply.integer(storeSortedSet(context, target, result, request.storeEvent));
   if (request.shape !== null && 'vertices' in request.shape)
     effects?.replaceAll(storeEffects(db, target));
 }

@@ -12,6 +12,7 @@ import {
   registerCount,
 } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
+import { reserveResult } from '../limits/reserving.ts';
 import { perHyperLogLog } from '../limits/work.ts';
 import { stringAt } from '../string/string-value.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -123,10 +124,13 @@ export const pfmerge = hyperLogLogCommand({
   summary: 'Merges HyperLogLogs into the one at the first key. Creates it if it does not exist.',
   complexity: 'O(N) to merge N HyperLogLogs, but with high constant times.',
   work: perHyperLogLog,
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const key = args[1] as string;
     try {
-      db.putKeepingTtl(key, merged(db, args));
+      const union = merged(db, args);
+      reserveResult(context, key, union);
+      db.putKeepingTtl(key, union);
       db.notify('$', 'pfadd', key);
     } catch (error) {
       throw registerError(error);

@@ -11,7 +11,7 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
-import type { Keyspace } from '@kiwi/keyspace';
+import { harmlessBytes, noRoomMidway } from '../limits/reserving.ts';
 import { mebibytes } from '../limits/size-budget.ts';
 import { valueTooLarge } from '../limits/size-refusal.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -66,13 +66,15 @@ export class JsonMemory {
   readonly limitsDocuments: boolean;
   /** A followed server has already run its commands, and a migration must lose nothing. */
   private readonly isLimited: boolean;
-  private readonly keyspace: Keyspace;
+  private readonly context: CommandContext;
+  private freeBytes = harmlessBytes;
   private parsedBytes = 0;
   private documentBytes = 0;
   private hasMadeRoom = false;
 
-  constructor({ keyspace, isRepeating }: CommandContext) {
-    this.keyspace = keyspace;
+  constructor(context: CommandContext) {
+    const { keyspace, isRepeating } = context;
+    this.context = context;
     this.isLimited = keyspace.revision >= revision.fourth && isRepeating !== true;
     this.limitsDocuments = this.isLimited && keyspace.hasSizeLimits;
     this.replyBytesMax = this.isLimited ? wholeValueBytesMax : jsonBytesMax;
@@ -119,6 +121,7 @@ export class JsonMemory {
       this.grownBytes += growth;
     }
     checkJsonLimits(root);
+    if (growth > 0) this.context.room?.reserve(this.context.db, key, growth);
   }
 
   /** Must be called before values go into a reply one by one, because a path can repeat them. */
@@ -143,12 +146,19 @@ export class JsonMemory {
   }
 
   private expect(count: number): void {
+    this.expectWithinLimit(count);
+    if (this.heldBytes + count <= this.freeBytes) return;
+    this.freeBytes = this.context.room?.freeBytes ?? Infinity;
+    if (this.heldBytes + count > this.freeBytes) throw noRoomMidway;
+  }
+
+  private expectWithinLimit(count: number): void {
     if (this.heldBytes + count <= halfBytes || !this.isLimited) return;
     if (count > this.bytesLeft) throw tooMuchMemory;
     if (this.hasMadeRoom) return;
     this.hasMadeRoom = true;
     const room = wholeValueBytesMax - othersBytesMax - this.documentBytes;
-    if (room > 0) this.keyspace.disk?.makeRoom(room);
+    if (room > 0) this.context.keyspace.disk?.makeRoom(room);
   }
 }
 

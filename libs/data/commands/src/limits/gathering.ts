@@ -2,6 +2,7 @@ import { wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ValueOfType } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
+import { needMemory } from './reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from './size-budget.ts';
 
 // A hash, set or sorted set may be larger than memory, but what one command gathers of it may not.
@@ -13,6 +14,9 @@ type Elements = ValueOfType<'hash' | 'set' | 'zset'>;
 const surelySmallBytes = 1024 * 1024;
 /** What a gathered element takes beyond its share of the value. */
 const gatheredBytes = 200;
+/** The same for an element that is drawn or scanned, and for its position alone. */
+const drawnBytes = 100;
+const positionBytes = 16;
 
 export function exceedsLimit(context: CommandContext, value: Elements): boolean {
   if (value.memoryBytes < surelySmallBytes || !obeysSizeLimits(context)) return false;
@@ -37,6 +41,20 @@ export function checkRandomCount(
   if (exceedsLimit(context, value) && fittingCount(context, value, distinct) < distinct) {
     throw new CommandError(tooManyElements(key));
   }
+  needMemory(context, distinct * drawnBytes);
+}
+
+/** Works like {@link checkRandomCount} for a count that may ask for repetitions. */
+export function checkDraws(
+  context: CommandContext,
+  key: string,
+  value: Elements,
+  { count, repeat }: { readonly count: number; readonly repeat: boolean },
+): void {
+  checkRandomCount(context, key, value, count);
+  if (repeat && count > value.size) {
+    needMemory(context, count * (value.type === 'set' ? positionBytes : drawnBytes));
+  }
 }
 
 /** Up to this size, each page of a scan looks at all members. */
@@ -53,15 +71,21 @@ export function fittingPage(
   if (value.type !== 'hash' && value.size <= onePageMax) {
     checkRandomCount(context, key, value, value.size);
   }
-  return fittingCount(context, value, count);
+  const fitting = fittingCount(context, value, count);
+  needMemory(context, Math.min(fitting, value.size) * drawnBytes);
+  return fitting;
 }
 
-/** The budget for the members that a command takes from a value. Null if all of them fit. */
+/** The budget for so many members that a command takes from a value. Null if all of them fit. */
 export function gatheringBudget(
   context: CommandContext,
   key: string,
   value: Elements,
+  count: number,
 ): SizeBudget | null {
-  if (!exceedsLimit(context, value)) return null;
-  return new SizeBudget(context, () => tooManyElements(key), gatheredBytes);
+  if (exceedsLimit(context, value)) {
+    return new SizeBudget(context, () => tooManyElements(key), gatheredBytes);
+  }
+  needMemory(context, count * gatheredBytes);
+  return null;
 }

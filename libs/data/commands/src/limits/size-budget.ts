@@ -2,6 +2,7 @@ import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { DiskStore } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
+import { WorkingMemory } from './reserving.ts';
 
 /** A larger budget allows a reply of this share. */
 const budgetShare = 1 / 4;
@@ -75,20 +76,29 @@ export function resultTooLarge(sources: readonly { readonly key: string }[]): st
 }
 
 /**
- * Limits the strings that a command gathers. It goes by their content alone, so all members agree.
- * It throws, so a command must spend before it changes anything.
+ * Limits the strings that a command gathers, to the limit of size and to the free memory. It goes
+ * by their content alone, so all members agree. It throws, so a command must spend before it
+ * changes anything.
  */
 export class SizeBudget {
   readonly #errorLine: () => string;
   readonly #overheadBytes: number;
+  readonly #workingBytes: number;
+  readonly #memory: WorkingMemory;
   #bytesLeft: number;
 
-  /** @param overheadBytes what each string takes beyond its bytes */
+  /**
+   * @param overheadBytes what each string takes in the result beyond its bytes
+   * @param workingBytes the same at the peak, while the command builds the result
+   */
   constructor(
     context: CommandContext,
     errorLine: () => string,
     overheadBytes = stringOverheadBytes,
+    workingBytes = overheadBytes,
   ) {
+    this.#workingBytes = workingBytes;
+    this.#memory = new WorkingMemory(context);
     this.#overheadBytes = overheadBytes;
     this.#errorLine = errorLine;
     this.#bytesLeft = obeysSizeLimits(context) ? wholeValueBytesMax : Infinity;
@@ -97,13 +107,18 @@ export class SizeBudget {
   /** Counts an element, and returns it. The last one may exceed the limit, so one always fits. */
   spend<Text extends string | undefined>(text: Text): Text {
     if (this.#bytesLeft < 0) throw new CommandError(this.#errorLine());
-    this.#bytesLeft -= (text?.length ?? 0) + this.#overheadBytes;
+    this.#count(text?.length ?? 0);
     return text;
   }
 
   /** Counts an element that consists of several strings. */
   spendAll(texts: readonly string[]): void {
     this.spend('');
-    for (const { length } of texts) this.#bytesLeft -= length + this.#overheadBytes;
+    for (const { length } of texts) this.#count(length);
+  }
+
+  #count(length: number): void {
+    this.#bytesLeft -= length + this.#overheadBytes;
+    this.#memory.hold(length + this.#workingBytes);
   }
 }

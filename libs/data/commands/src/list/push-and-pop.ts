@@ -2,6 +2,7 @@ import { ListValue } from '@kiwi/datatypes';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { poppingAny, refusalOfTaking } from '../limits/huge-value-checks.ts';
+import { needMemory } from '../limits/reserving.ts';
 import {
   obeysSizeLimits,
   SizeBudget,
@@ -71,14 +72,17 @@ function listPop(
   };
 }
 
-/** Throws if the elements that a pop would take from its first list exceed the limit of size. */
+/** Throws if the elements that a pop would take from its first list would not fit. */
 function checkPop(context: CommandContext, { keys, count }: PopRequest, end: ListEnd): void {
-  if (count < 2 || !obeysSizeLimits(context)) return;
+  if (count < 2) return;
   for (const key of keys) {
     const list = context.db.peek(key);
     if (typeof list !== 'object' || list.type !== 'list') continue;
     const taken = Math.min(count, list.size);
-    if (list.usageBytes + taken * stringOverheadBytes <= wholeValueBytesMax) return;
+    const isSmall =
+      !obeysSizeLimits(context) ||
+      list.usageBytes + taken * stringOverheadBytes <= wholeValueBytesMax;
+    if (isSmall) return needMemory(context, taken * stringOverheadBytes);
     const budget = new SizeBudget(context, () => tooManyElements(key));
     list.forRange(end === 'left' ? 0 : list.size - taken, taken, (one) => budget.spend(one));
     return;

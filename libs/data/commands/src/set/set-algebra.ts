@@ -2,6 +2,7 @@ import { SetValue, unshared } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
 import { exceedsLimit } from '../limits/gathering.ts';
 import { uniting } from '../limits/huge-value-checks.ts';
+import { needMemory, reservedBytesOf, reserveResult } from '../limits/reserving.ts';
 import { resultTooLarge, SizeBudget, stringOverheadBytes } from '../limits/size-budget.ts';
 import { batchBytes, heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
@@ -29,11 +30,18 @@ function operandsAt(context: CommandContext, keys: readonly string[]): Operand[]
 
 /** What a member takes in a set beyond its bytes. */
 const memberOverheadBytes = 19;
+/** The same while the set grows. */
+const memberWorkingBytes = 32;
 
 /** An empty set, and a function that adds a member. It throws if the set exceeds the limit. */
 function limitedResult(sets: readonly Operand[], context: CommandContext) {
   const result = new SetValue();
-  const budget = new SizeBudget(context, () => resultTooLarge(sets), memberOverheadBytes);
+  const budget = new SizeBudget(
+    context,
+    () => resultTooLarge(sets),
+    memberOverheadBytes,
+    memberWorkingBytes,
+  );
   return { result, add: (member: string) => result.add(member) && budget.spend(member) };
 }
 
@@ -89,6 +97,7 @@ export function difference(sets: readonly Operand[], context: CommandContext): S
     }
     return result;
   }
+  needMemory(context, reservedBytesOf(first.value()));
   first.value()?.forEach((member) => result.add(member));
   for (const set of others) set.value()?.forEach((member) => result.delete(member));
   return result;
@@ -169,6 +178,7 @@ function storing(operation: Operation, access: KeyFlag, described: Described): D
       const result = operation(operandsAt(context, args.slice(2)), context);
       const target = args[1] as string;
       if (result.size > 0) {
+        reserveResult(context, target, result);
         db.put(target, result);
         db.notify('s', described.name, target);
       } else if (db.delete(target)) db.notify('g', 'del', target);

@@ -1,6 +1,6 @@
 import { int64Max } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
-import { checkRandomCount } from '../limits/gathering.ts';
+import { checkDraws, checkRandomCount } from '../limits/gathering.ts';
 import { distinctPositions, randomCount, randomPositions } from '../random/random-picks.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
@@ -166,7 +166,7 @@ export const srandmember = setCommand({
     }
     const { count, repeat } = randomCount(countText);
     const set = setAt(context.db, key);
-    if (set !== undefined) checkRandomCount(context, key, set, count);
+    if (set !== undefined) checkDraws(context, key, set, { count, repeat });
     const size = set?.size ?? 0;
     let positions: readonly number[] = [];
     if (size > 0 && repeat) positions = randomPositions(count, size, random);

@@ -6,7 +6,9 @@ import type {
   SortedSetValue,
 } from '@kiwi/datatypes';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
+import { reserveResult } from '../limits/reserving.ts';
 import { wrongType } from '../table/command-error.ts';
+import type { CommandContext } from '../table/command.ts';
 
 export type WritableSortedSet = SortedSetValue | IndexedSortedSet;
 
@@ -57,13 +59,16 @@ export function removeRangeAt(
  * number of elements. Sends the key event `event`.
  */
 export function storeSortedSet(
-  db: Database,
+  context: CommandContext,
   key: string,
   elements: readonly ScoredMember[],
   event: string,
 ): number {
+  const { db } = context;
   if (elements.length > 0) {
-    db.put(key, sortedSetOf(elements));
+    const set = sortedSetOf(elements);
+    reserveResult(context, key, set);
+    db.put(key, set);
     db.notify('z', event, key);
   } else if (db.delete(key)) db.notify('g', 'del', key);
   return elements.length;

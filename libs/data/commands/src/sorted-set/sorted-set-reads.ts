@@ -2,7 +2,7 @@ import { countedPage, formatDouble } from '@kiwi/datatypes';
 import type { ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { checkRandomCount, fittingPage } from '../limits/gathering.ts';
+import { checkDraws, fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -181,7 +181,7 @@ export const zrandmember = sortedSetCommand({
     const count = randomCount(countText, withScores);
     const set = sortedSetAt(context.db, key);
     if (set === undefined) return reply.array(0);
-    checkRandomCount(context, key, set, count.count);
+    checkDraws(context, key, set, count);
     writeRandomElements(context, set, count, withScores, reply);
   },
 });

@@ -25,7 +25,7 @@ function popAt(context: CommandContext, key: string, end: ScoreEnd, count: numbe
   const taken = Math.min(count, set.size);
   const start = end === 'min' ? 0 : set.size - taken;
   const popped: ScoredMember[] = [];
-  const budget = gatheringBudget(context, key, set);
+  const budget = gatheringBudget(context, key, set, taken);
   set.forRange(start, taken, (member, score) =>
     popped.push([budget?.spend(member) ?? member, score]),
   );

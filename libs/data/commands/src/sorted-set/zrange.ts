@@ -154,12 +154,12 @@ export const zrangestore = sortedSetCommand({
     const result: ScoredMember[] = [];
     if (set !== undefined) {
       const { start, count } = requestedStretch(set, request);
-      const budget = gatheringBudget(context, source, set);
+      const budget = gatheringBudget(context, source, set, count);
       set.forRange(start, count, (member, score) =>
         result.push([budget?.spend(member) ?? member, score]),
       );
     }
-    reply.integer(storeSortedSet(db, target, result, 'zrangestore'));
+    reply.integer(storeSortedSet(context, target, result, 'zrangestore'));
   },
 });
 

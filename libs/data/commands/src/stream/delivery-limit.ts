@@ -11,7 +11,9 @@ import type {
   ReadonlyStreamValue,
   StreamId,
 } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { firstOf, isAboveLimit, refusalOfTaking } from '../limits/huge-value-checks.ts';
+import { harmlessBytes, needMemory } from '../limits/reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from '../limits/size-budget.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext, DueTime, SizeCheck } from '../table/command.ts';
@@ -51,11 +53,19 @@ function searchIn(stream: ReadonlyStreamValue, minIdleMs: number, nowMs: number)
 }
 
 // A command that delivers entries changes its group, so it cannot fail halfway through its reply.
-// These functions measure the entries before, and throw if they exceed the limit of size.
+// These functions measure the entries before, and throw if they would not fit.
+
+/** Outside a script, a long reply leaves the heap while it is written. */
+function isMeasured(context: CommandContext): boolean {
+  return (
+    obeysSizeLimits(context) ||
+    (context.isInScript === true && context.keyspace.revision >= revision.fifth)
+  );
+}
 
 /** Checks the entries that XCLAIM or XAUTOCLAIM may return. */
 export function checkClaim(context: CommandContext, key: string, ids: Iterable<StreamId>): void {
-  const stream = obeysSizeLimits(context) ? context.db.peek(key) : undefined;
+  const stream = isMeasured(context) ? context.db.peek(key) : undefined;
   if (stream === undefined || !isStream(stream)) return;
   const budget = new SizeBudget(context, () => tooManyElements(key));
   for (const id of ids) spendEntry(budget, stream, id);
@@ -64,10 +74,14 @@ export function checkClaim(context: CommandContext, key: string, ids: Iterable<S
 /** @param after for each stream, the id after which pending entries are read, or null */
 export function checkGroupRead(
   context: CommandContext,
-  { keys, group: wanted, count, claimAfterMs }: ReadArguments,
+  { keys, group: wanted, count, claimAfterMs, noAck }: ReadArguments,
   after: readonly (StreamId | null)[],
 ): void {
-  if ((count === 1 && keys.length === 1) || wanted === null || !obeysSizeLimits(context)) return;
+  if ((count === 1 && keys.length === 1) || wanted === null) return;
+  if (!isMeasured(context)) {
+    const unreadKeys = keys.filter((_, i) => !noAck && after[i] === null);
+    return checkPending(context, unreadKeys, wanted.name, count);
+  }
   let key = '';
   const budget = new SizeBudget(context, () => tooManyElements(key));
   for (const [i, afterId] of after.entries()) {
@@ -93,6 +107,25 @@ export function checkGroupRead(
     const cursor = stream.entries(start, streamIdMax);
     while (left-- > 0 && cursor.next()) budget.spendAll(cursor.fields());
   }
+}
+
+/** What a delivered entry takes until it is acknowledged. */
+const pendingBytes = 80;
+
+function checkPending(
+  context: CommandContext,
+  keys: readonly string[],
+  group: string,
+  count: number,
+): void {
+  if (keys.length * count * pendingBytes <= harmlessBytes) return;
+  let entries = 0;
+  for (const key of keys) {
+    const stream = context.db.peek(key) as ReadonlyStreamValue;
+    const start = streamIdAfter((stream.group(group) as ReadonlyConsumerGroup).lastId);
+    if (start !== null) entries += stream.entries(start, streamIdMax).countUpTo(count);
+  }
+  needMemory(context, entries * pendingBytes);
 }
 
 /** The check of XREADGROUP before the fourth revision. */

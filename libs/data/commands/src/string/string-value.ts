@@ -1,7 +1,8 @@
-import { ChunkedString, decodeString, stringBytesMax } from '@kiwi/datatypes';
+import { chunkBytes, ChunkedString, decodeString, stringBytesMax } from '@kiwi/datatypes';
 import type { ByteTarget, EncodedString, ReadonlyChunkedString } from '@kiwi/datatypes';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { CommandError, wrongType } from '../table/command-error.ts';
+import type { CommandContext } from '../table/command.ts';
 
 /**
  * A longer string becomes a `ChunkedString` when it is changed in place. Copying a shorter one
@@ -60,6 +61,11 @@ export function checkStringBytes(bytes: number): void {
   if (bytes > stringBytesMax) throw stringTooLong;
 }
 
+/** About the memory of a string of this length, if so many of its bytes are not in gaps. */
+export function chunkedBytes(length: number, filledBytes: number): number {
+  return (12 * length + (chunkBytes + 400) * filledBytes) / chunkBytes;
+}
+
 /** Buffer for changing short strings, one at a time. */
 const scratch = Buffer.alloc(plainStringBytesMax);
 
@@ -78,13 +84,26 @@ export class StringEdit implements ByteTarget {
   readonly #chunked: ChunkedString | null;
   readonly #isNew: boolean;
 
-  /** `old` is the current value. It is padded with zeros to at least `bytesMin`. */
-  constructor(db: Database, key: string, old: StoredString | undefined, bytesMin: number) {
+  /**
+   * @param old the current value. It is padded with zeros to at least `bytesMin`.
+   * @param chunks how many chunks the command writes to. Each may be a gap so far.
+   */
+  constructor(
+    { db, room }: CommandContext,
+    key: string,
+    old: StoredString | undefined,
+    bytesMin: number,
+    chunks: number,
+  ) {
     this.#db = db;
     this.#key = key;
     const oldLength = bytesOf(old);
     this.length = Math.max(oldLength, bytesMin);
     this.hasChanged = this.length > oldLength;
+    const growth = this.length - oldLength;
+    if (this.length > plainStringBytesMax) {
+      room?.reserve(db, key, chunkedBytes(growth, Math.min(this.length, chunks * chunkBytes)));
+    } else if (growth > 0) room?.reserve(db, key, growth);
     this.#isNew = typeof old !== 'object';
     if (typeof old === 'object') {
       this.#chunked = chunkedAt(db, key);

@@ -1,4 +1,4 @@
-import { ChunkedString, decodeString, encodeString } from '@kiwi/datatypes';
+import { chunkBytes, ChunkedString, decodeString, encodeString } from '@kiwi/datatypes';
 import { growthWork } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -63,7 +63,8 @@ export const setrange = stringCommand({
   summary: 'Overwrites a part of the string at a key. A short string is extended with zero bytes.',
   complexity: 'O(N) where N is the length of the new string',
   work: (context, args) => growthWork(context, args, 8 * Number(args[2])),
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const key = args[1] as string;
     const offset = Number(integerArgument(args[2] as string));
     const part = args[3] as string;
@@ -71,7 +72,8 @@ export const setrange = stringCommand({
     const old = storedStringAt(db, key);
     if (part === '') return reply.integer(bytesOf(old));
     checkStringBytes(offset + part.length);
-    const edit = new StringEdit(db, key, old, offset + part.length);
+    const chunks = Math.ceil(((offset % chunkBytes) + part.length) / chunkBytes);
+    const edit = new StringEdit(context, key, old, offset + part.length, chunks);
     edit.write(offset, part);
     edit.finish();
     db.notify('$', 'setrange', key);

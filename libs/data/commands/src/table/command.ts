@@ -3,6 +3,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import type { Effects } from './effects.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { LogFeature } from './log-features.ts';
+import type { Room } from './room.ts';
 
 /** Redis's command flags, as COMMAND reports them. */
 export type CommandFlag =
@@ -218,6 +219,8 @@ export interface CommandContext {
   isRepeating?: boolean;
   /** In a script, a command adds here the units of work that only its run shows. */
   unpaidWork?: number;
+  /** A command that can take far more memory than its arguments asks it first, if it is set. */
+  room?: Room | undefined;
 }
 
 /** The condition for running a waiting command again after one of its keys has changed. */

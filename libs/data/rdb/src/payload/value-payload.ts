@@ -12,6 +12,9 @@ import { footerBytes, isSealed, sealPayload, versionMax, versionOf } from './pay
 const activeTimesVersion = 11;
 /** The RDB version of Redis 8.8. */
 const laterStreamsVersion = 14;
+/** What a string takes beyond its bytes while its value is built. A change needs a revision. */
+const elementBytes = 40;
+const scoredBytes = 190;
 
 /** The reply of DUMP: the value in Redis's RDB format with version and checksum. */
 export function serialize(value: ReadonlyValue, rules: Revision = newestRevision): string {
@@ -40,8 +43,14 @@ function versionFor(value: ReadonlyValue): number {
 /**
  * The value of a payload that DUMP of Kiwi or of Redis up to version 8 made. Null when version or
  * checksum is wrong. Throws `MalformedPayload` for any other invalid bytes.
+ *
+ * @param hold is told about how much of the heap each element of a collection is going to take
  */
-export function deserialize(payload: string, rules: Revision = newestRevision): Value | null {
+export function deserialize(
+  payload: string,
+  rules: Revision = newestRevision,
+  hold?: (bytes: number) => void,
+): Value | null {
   const isFirst = rules < revision.second;
   const bytes = Buffer.from(payload, 'latin1');
   const isNewStream =
@@ -57,6 +66,10 @@ export function deserialize(payload: string, rules: Revision = newestRevision): 
   // Scripts do not pay for its translation, and earlier releases cannot read it.
   if (type === moduleType && isCborJson(bytes.subarray(1))) {
     throw new MalformedPayload('JSON in CBOR that `portablePayload` has not translated');
+  }
+  if (hold !== undefined && type !== rdbTypes.string && type !== moduleType) {
+    const isScored = type === rdbTypes.zset || type === rdbTypes.zsetText;
+    reader.onString = (length) => hold(length + (isScored ? scoredBytes : elementBytes));
   }
   return isNewStream && isFirst ? readPlainStream(reader, type) : readValue(reader, type);
 }

@@ -14,11 +14,13 @@ export function unlessMalformed<T>(read: () => T): T | null {
   }
 }
 
+/** A reference of three bytes expands to at most this many. */
+const lzfFactorMax = 264;
+
 /** Decompresses LibLZF data: runs of literal bytes, and references to at most 8 KiB back. */
 function lzfDecompress(packed: Uint8Array, length: number): Buffer {
-  // A reference of three bytes expands to at most 264. A greater length is wrong, so allocate
-  // nothing for it.
-  if (length > 264 * packed.length || length > stringBytesMax) {
+  // A greater length is wrong, so allocate nothing for it.
+  if (length > lzfFactorMax * packed.length || length > stringBytesMax) {
     throw new MalformedPayload('a string is too long');
   }
   // From Node.js's pool, which is many times faster. Only a buffer that is filled is returned.
@@ -54,6 +56,8 @@ function lzfDecompress(packed: Uint8Array, length: number): Buffer {
  * the end.
  */
 export class RdbReader {
+  /** It is told the length of each string before that takes memory, and may throw. */
+  onString: ((length: number) => void) | null = null;
   readonly #buffer: Buffer;
   #at = 0;
   readonly #end: number;
@@ -132,9 +136,13 @@ export class RdbReader {
 
   string(): string {
     const first = this.#buffer[this.#at];
-    if (first === undefined || first >> 6 !== 3 || this.remaining === 0)
-      return this.bytes(this.size());
+    if (first === undefined || first >> 6 !== 3 || this.remaining === 0) {
+      const length = this.size();
+      if (length <= this.remaining) this.onString?.(length);
+      return this.bytes(length);
+    }
     this.#at++;
+    if (first !== stringEncodings.lzf) this.onString?.(0);
     switch (first) {
       case stringEncodings.int8:
         return String(this.signed(1));
@@ -146,6 +154,7 @@ export class RdbReader {
         const packed = this.size();
         const length = this.size();
         const at = this.#take(packed);
+        this.onString?.(Math.min(length, lzfFactorMax * packed));
         return lzfDecompress(this.#buffer.subarray(at, at + packed), length).toString('latin1');
       }
       default:

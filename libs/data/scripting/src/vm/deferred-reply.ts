@@ -29,13 +29,23 @@ type Values = Record<'ok' | 'nullArray', null> &
     verbatim: readonly [format: string, text: string];
   };
 
+/** What a part takes beyond the bytes of its text. */
+const partBytes = 40;
+
 /** Keeps a reply until it is complete. */
 export class DeferredReply implements ReplySink {
   protocol: 2 | 3 = 2;
   /** Each writer is followed by its value. A closure for each would need five times the memory. */
   #parts: unknown[] = [];
+  #bytes = 0;
+  #bytesMax = Infinity;
+  /** Whether the reply has gone on after its limit. It is incomplete then. */
+  isDropped = false;
 
-  start(protocol: 2 | 3): void {
+  start(protocol: 2 | 3, bytesMax = Infinity): void {
+    this.#bytes = 0;
+    this.#bytesMax = bytesMax;
+    this.isDropped = false;
     this.protocol = protocol;
     this.#parts = [];
   }
@@ -46,6 +56,12 @@ export class DeferredReply implements ReplySink {
   }
 
   #add<Value>(writer: Writer<Value>, value: Value): void {
+    if (this.#bytes > this.#bytesMax) {
+      this.isDropped = true;
+      this.#parts.length = 0;
+      return;
+    }
+    this.#bytes += partBytes + (typeof value === 'string' ? value.length : 0);
     this.#parts.push(writer, value);
   }
 

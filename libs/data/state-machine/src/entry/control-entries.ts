@@ -116,3 +116,46 @@ export function isSkipEntry(entry: Uint8Array): boolean {
 export function readSkipEntry(entry: Uint8Array): string {
   return Buffer.from(entry.subarray(batchHeaderBytes)).toString('latin1');
 }
+
+/**
+ * An entry that tells the free memory; see `LoggedRoom`. It has the layout of a batch without
+ * commands and origin, and needs the fifth revision. The leader appends it on its own.
+ *
+ *     offset  bytes  field
+ *          8      8  timestamp, Unix ms, float64
+ *         16     24  the three figures of `RoomMeasurement`, float64
+ */
+const kindRoom = 6;
+
+export interface RoomMeasurement {
+  /** What all results together may take, on the members that keep their data in memory. */
+  readonly sharedBytes: number;
+  /** What one command may hold, on the members whose results move to disk. */
+  readonly commandBytes: number;
+  /** `LoggedRoom.totalBytes` at the time of the measurement. */
+  readonly totalBytes: number;
+}
+
+/** @param nowMs the leader's clock */
+export function encodeRoomEntry(room: RoomMeasurement, nowMs: number): Buffer {
+  const entry = Buffer.alloc(batchHeaderBytes);
+  entry[0] = formatVersion;
+  entry[1] = kindRoom;
+  entry.writeDoubleLE(nowMs, 8);
+  entry.writeDoubleLE(room.sharedBytes, 16);
+  entry.writeDoubleLE(room.commandBytes, 24);
+  entry.writeDoubleLE(room.totalBytes, 32);
+  return entry;
+}
+
+export function isRoomEntry(entry: Buffer): boolean {
+  return entry[1] === kindRoom && entry[0] === formatVersion && entry.length === batchHeaderBytes;
+}
+
+export function readRoomEntry(entry: Buffer): RoomMeasurement {
+  return {
+    sharedBytes: entry.readDoubleLE(16),
+    commandBytes: entry.readDoubleLE(24),
+    totalBytes: entry.readDoubleLE(32),
+  };
+}

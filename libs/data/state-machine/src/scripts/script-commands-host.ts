@@ -6,6 +6,7 @@ import {
   defaultEncodingLimits,
   feedKeysIn,
   refusalOfSize,
+  runWithRoom,
 } from '@kiwi/commands';
 import type { CommandContext, CommandInfo, DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
@@ -15,6 +16,7 @@ import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
 import type { PinnedList, Shard } from '@kiwi/sharding';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
+import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
 import { readOnlyReplica } from './callable-commands.ts';
@@ -71,7 +73,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   constructor(options: ScriptCommandsOptions) {
     this.#options = options;
-    const { db, keyspace, nowMs, random, effects = null } = options.context;
+    const { db, keyspace, nowMs, random, room, effects = null } = options.context;
     // OBJECT ENCODING uses this node's limits, and commands never block inside a script.
     this.#context = {
       db,
@@ -84,6 +86,7 @@ export class ScriptCommandsHost implements ScriptHost {
       isRepeating: keyspace.revision >= revision.fourth && options.context.isRepeating === true,
       unpaidWork: 0,
       effects,
+      room,
     };
   }
 
@@ -201,7 +204,7 @@ export class ScriptCommandsHost implements ScriptHost {
     this.#context.unpaidWork = 0;
     try {
       if (data === null) this.#runSessionCommand(info.name, args, reply);
-      else if (command.isWrite) this.#write(data, args, reply);
+      else if (command.isWrite) this.#write(data, args, reply, command.needsMemory);
       else this.#handle(data, args, reply);
     } finally {
       lookups.weight = weight;
@@ -214,17 +217,23 @@ export class ScriptCommandsHost implements ScriptHost {
    * Runs a write to its end before Lua takes the reply, because Lua may run out of memory or work
    * meanwhile.
    */
-  #write(command: DataCommand, args: readonly string[], reply: ScriptReply): void {
+  #write(
+    command: DataCommand,
+    args: readonly string[],
+    reply: ScriptReply,
+    needsMemory: boolean,
+  ): void {
     this.#hasWritten = true;
     const deferred = (this.#deferred ??= new DeferredReply());
-    deferred.start(reply.protocol);
+    deferred.start(reply.protocol, writeReplyBytesMax(this.#context));
     const { effects, feeds } = this.#options;
     feeds?.takeWork();
-    this.#handle(command, args, deferred, effects);
+    this.#handle(command, args, deferred, effects, needsMemory);
     if (feeds !== null)
       this.#context.unpaidWork = (this.#context.unpaidWork ?? 0) + feeds.takeWork();
     this.#context.keyspace.makeRoom();
-    deferred.writeTo(reply);
+    if (deferred.isDropped) reply.error(droppedReply);
+    else deferred.writeTo(reply);
   }
 
   #handle(
@@ -232,10 +241,11 @@ export class ScriptCommandsHost implements ScriptHost {
     args: readonly string[],
     reply: ReplySink,
     effects: EffectRecorder | null = null,
+    needsMemory = false,
   ): void {
     effects?.begin(command, args);
     try {
-      command.handler(this.#context, args, reply);
+      runWithRoom(command, this.#context, args, reply, needsMemory);
       effects?.end(command, args, this.#context.db);
       this.#options.feeds?.commandEnded(true);
     } catch (error) {

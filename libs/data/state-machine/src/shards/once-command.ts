@@ -1,10 +1,11 @@
-import { CommandError, obeysSizeLimits, replyTooLarge } from '@kiwi/commands';
+import { CommandError, noRoomMidway, obeysSizeLimits, replyTooLarge } from '@kiwi/commands';
 import type { CommandContext, DataCommand } from '@kiwi/commands';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { ReplyLimit } from '@kiwi/resp-protocol';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import type { Executor } from '../executor.ts';
+import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
 import type { Watches } from '../sessions/watches.ts';
 import { readOnce } from './once-frame.ts';
 import type { OnceRequest } from './once-frame.ts';
@@ -24,12 +25,40 @@ const replyLost = new CommandError(
 
 const tooLarge = replyTooLarge(wholeValueBytesMax, 'Ask for less in one transaction.');
 
-/** Every member builds these replies, so their limit cannot depend on a budget. */
-const readLimit: ReplyLimit = {
-  check(length) {
-    if (length > wholeValueBytesMax) throw tooLarge;
-  },
-};
+/** Every member builds these replies, so their limit cannot depend on its own memory. */
+class InnerLimit implements ReplyLimit {
+  readonly #context: CommandContext;
+  readonly #reply: ReplyEncoder;
+  readonly #isRead: boolean;
+  readonly #mark: number;
+  #isDropped = false;
+
+  constructor(context: CommandContext, reply: ReplyEncoder, command: DataCommand) {
+    this.#context = context;
+    this.#reply = reply;
+    this.#isRead = command.flags.includes('readonly') && command.runsScript !== true;
+    this.#mark = reply.length;
+  }
+
+  check(length: number): void {
+    const context = this.#context;
+    if (this.#isRead) {
+      if (obeysSizeLimits(context) && length > wholeValueBytesMax) throw tooLarge;
+      if (length > (context.room?.freeBytes ?? Infinity)) throw noRoomMidway;
+      return;
+    }
+    // A write must run to its end.
+    this.#isDropped ||= length > writeReplyBytesMax(context);
+    if (this.#isDropped) this.#reply.rewind(this.#mark);
+  }
+
+  /** Call it after the command. */
+  end(): void {
+    if (!this.#isDropped) return;
+    this.#reply.rewind(this.#mark);
+    this.#reply.error(droppedReply);
+  }
+}
 
 /** The client's reply gets these errors within a bulk string, so it cannot count them. */
 class InnerReply extends ReplyEncoder {
@@ -105,8 +134,9 @@ function run(
   for (const { command, args } of steps) {
     if (isLimited && reply.length > wholeValueBytesMax) reply.error(tooLarge.message);
     else {
-      const isRead = command.flags.includes('readonly') && command.runsScript !== true;
-      executor.runWithin(command, args, db, reply, isLimited && isRead ? readLimit : null);
+      const limit = new InnerLimit(context, reply, command);
+      executor.runWithin(command, args, db, reply, limit);
+      limit.end();
     }
   }
   if (transaction !== null) executor.endTransaction();

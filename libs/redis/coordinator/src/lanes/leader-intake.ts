@@ -31,6 +31,7 @@ interface AppendedBatches {
 export class LeaderIntake {
   /** Whether a batch of this node may be appended now. */
   admits: (node: number) => boolean = () => true;
+  beforeAppend: () => void = () => undefined;
   readonly #clock: LeaderClock;
   readonly #random: () => number;
   readonly #applied: Pick<AppliedSequences, 'lastSequence'>;
@@ -65,6 +66,7 @@ export class LeaderIntake {
     if (run !== null && sequence > run.last + 1) return 'gap';
     if (this.#clock.isLogBeingSet()) return 'overloaded';
     if (!this.admits(from)) return 'overloaded';
+    this.beforeAppend();
     // An entry that was appended in an earlier term may still be in the log, so its bytes must not
     // change.
     const own = isStamped(entry) ? Buffer.from(entry) : entry;

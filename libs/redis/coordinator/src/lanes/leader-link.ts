@@ -31,6 +31,11 @@ export class LeaderLink {
     this.#intake.admits = (node) => host.flow.admits(node);
   }
 
+  /** Sets what may append an entry ahead of each batch, while this node leads. */
+  beforeAppend(listener: () => void): void {
+    this.#intake.beforeAppend = listener;
+  }
+
   /** There is a new leader, or none is known. */
   leaderChanged(): void {
     this.#intake.termChanged();

@@ -8,6 +8,8 @@ import { FullMembers } from './full-members.ts';
 import { MemoryLimits, unlimitedCapacity } from './memory-limits.ts';
 import type { MemoryCapacity, MemoryLimit, MemorySettings } from './memory-limits.ts';
 import type { MemoryReport } from './memory-report.ts';
+import { RealHeap } from './real-heap.ts';
+import type { HeapFacts } from './real-heap.ts';
 
 /**
  * What the leader's memory usage means for clients of all nodes. The numbers are sent to other
@@ -64,6 +66,7 @@ export class MemoryGuard {
   readonly #feedRoom: FeedRoom;
   #measureOther = () => 0;
   #measureOtherHeap = () => 0;
+  #realHeap: RealHeap | null = null;
   #policy: EvictionPolicy = 'noeviction';
   #pressure: MemoryPressure = memoryPressure.none;
   #announcedMs = -Infinity;
@@ -103,6 +106,11 @@ export class MemoryGuard {
     this.#measureOther = otherBytes;
     this.#measureOtherHeap = otherHeapBytes;
     this.refresh();
+  }
+
+  /** From now on, a high heap makes this node full, whatever the estimates say. */
+  watchHeap(facts: HeapFacts): void {
+    this.#realHeap = new RealHeap(facts);
   }
 
   /** Memory in use: the estimate for the keyspace, plus the last measurement of everything else. */
@@ -153,6 +161,11 @@ export class MemoryGuard {
     return this.#limits.capacity;
   }
 
+  /** What the keyspace and a running command may take together on this node. */
+  get ceiling(): MemoryCapacity {
+    return this.#limits.ceiling;
+  }
+
   /** The limit of this node that is exceeded, or null. */
   get exceededLimit(): MemoryLimit | null {
     return this.#limits.exceeded;
@@ -177,6 +190,8 @@ export class MemoryGuard {
   refresh(): void {
     this.#limits.otherBytes = this.#measureOther();
     this.#limits.otherHeapBytes = this.#measureOtherHeap();
+    const estimatedBytes = this.#host.keyspace.heapBytes + this.#limits.otherHeapBytes;
+    this.#limits.realHeapCapacity = this.#realHeap?.capacityFor(estimatedBytes) ?? Infinity;
     this.#peakBytes = Math.max(this.#peakBytes, this.usedBytes);
     this.#followPolicy();
     if (!this.#host.isLeader()) {

@@ -38,6 +38,13 @@ export const unlimitedCapacity: MemoryCapacity = { heapBytes: Infinity, totalByt
  */
 export const emptyBytes = 1024 * 1024;
 
+/**
+ * The capacity leaves memory for garbage, checkpoints and commands in flight. Commands may use this
+ * share of the capacity beyond it, and so many bytes.
+ */
+const workingShare = 1 / 8;
+const workingBytesMin = 8 * 1024 * 1024;
+
 /** The exceeded limit: the setting, the heap, or the machine's memory. */
 export type MemoryLimit = 'maxmemory' | 'heap' | 'memory';
 
@@ -49,6 +56,8 @@ export class MemoryLimits {
   otherBytes = 0;
   /** The part of it that clients have put on the heap: scripts, subscriptions and so on. */
   otherHeapBytes = 0;
+  /** A lower capacity of the heap while the real one is high; see `RealHeap`. */
+  realHeapCapacity = Infinity;
   /** The limit that the last call of `excess` found exceeded, or null. */
   exceeded: MemoryLimit | null = null;
   readonly #keyspace: Keyspace;
@@ -80,8 +89,22 @@ export class MemoryLimits {
 
   /** The capacity that remains for the keyspace. */
   get keyspaceCapacity(): MemoryCapacity {
-    const { heapBytes, totalBytes } = this.capacity;
-    return { heapBytes: heapBytes - this.otherHeapBytes, totalBytes: totalBytes - this.otherBytes };
+    const heapBytes = this.#heapCapacity - this.otherHeapBytes;
+    return { heapBytes, totalBytes: this.capacity.totalBytes - this.otherBytes };
+  }
+
+  /** What the keyspace and a running command may take together. */
+  get ceiling(): MemoryCapacity {
+    const heapBytes = Math.min(this.capacity.heapBytes * (1 + workingShare), this.realHeapCapacity);
+    const totalBytes = this.capacity.totalBytes * (1 + workingShare);
+    return {
+      heapBytes: Math.max(0, heapBytes - this.otherHeapBytes) + workingBytesMin,
+      totalBytes: Math.max(0, totalBytes - this.otherBytes) + workingBytesMin,
+    };
+  }
+
+  get #heapCapacity(): number {
+    return Math.min(this.capacity.heapBytes, this.realHeapCapacity);
   }
 
   /** The memory that a new value may take. Other keys count only if none is ever evicted. */
@@ -113,7 +136,7 @@ export class MemoryLimits {
   excess(isSettingIncluded: boolean): number {
     const { maxmemoryBytes } = this.settings;
     // Evicting keys for the heap also helps against the other limits, but not the other way round.
-    const heapExcess = this.#keyspace.heapBytes + this.otherHeapBytes - this.capacity.heapBytes;
+    const heapExcess = this.#keyspace.heapBytes + this.otherHeapBytes - this.#heapCapacity;
     if (heapExcess > 0) return this.#exceed('heap', heapExcess);
     const totalExcess = this.usedBytes - this.capacity.totalBytes;
     if (totalExcess > 0) return this.#exceed('memory', totalExcess);

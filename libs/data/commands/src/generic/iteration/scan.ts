@@ -1,5 +1,6 @@
 import { prefetchPage } from '@kiwi/keyspace';
-import { ReplyBudget } from '../../limits/size-budget.ts';
+import { needMemory, WorkingMemory } from '../../limits/reserving.ts';
+import { ReplyBudget, stringOverheadBytes } from '../../limits/size-budget.ts';
 import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
 import { globMatch } from '../../table/glob-match.ts';
@@ -24,9 +25,11 @@ export const scan = genericCommand({
   prefetch: (db, args) => prefetchPage(db, Number(args[1]), countOf(args)),
   wholeDatabases: 'selected',
   isAddedUp: true,
-  handler: ({ db }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db } = context;
     const cursor = scanCursor(args[1] as string);
     const { count, matches, type } = scanOptions(args, 2, true);
+    needMemory(context, Math.min(count, db.size) * stringOverheadBytes);
     const page = db.scan(cursor, count);
     const found = page.keys.filter(
       (key) => matches(key) && (type === null || db.typeOf(key)?.toLowerCase() === type),
@@ -63,8 +66,11 @@ export const keys = genericCommand({
     const pattern = args[1] as string;
     const found: string[] = [];
     const budget = new ReplyBudget(context, 'Use SCAN.');
+    const memory = new WorkingMemory(context);
     for (const key of context.db.keys()) {
-      if (pattern === '*' || globMatch(pattern, key)) found.push(budget.spend(key));
+      if (pattern !== '*' && !globMatch(pattern, key)) continue;
+      found.push(budget.spend(key));
+      memory.hold(key.length + stringOverheadBytes);
     }
     reply.array(found.length);
     for (const key of found) reply.bulk(key);

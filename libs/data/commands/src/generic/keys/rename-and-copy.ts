@@ -1,8 +1,9 @@
 import type { Database, Keyspace, ReadonlyValue, Value } from '@kiwi/keyspace';
 import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
+import { reservedBytesOf } from '../../limits/reserving.ts';
 import { perElement, whenStoring } from '../../limits/work.ts';
 import { noSuchKey, syntaxError } from '../../table/command-error.ts';
-import type { KeyFlag, KeySpec } from '../../table/command.ts';
+import type { CommandContext, KeyFlag, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt, oneKey } from '../../table/definition.ts';
 import { databaseArgument, sameObject } from '../databases.ts';
 
@@ -27,10 +28,16 @@ function sourceAndTarget(targetFlag: KeyFlag): readonly KeySpec[] {
  * Renames a key, unless `target` exists and `replace` is false. Returns whether `target` now has
  * the value. Throws when the source does not exist.
  */
-function renameKey(db: Database, source: string, target: string, replace: boolean): boolean {
+function renameKey(
+  { db, room }: CommandContext,
+  source: string,
+  target: string,
+  replace: boolean,
+): boolean {
   if (!db.has(source)) throw noSuchKey;
   if (source === target) return replace;
   if (!replace && db.has(target)) return false;
+  room?.move(db, source, db, target);
   const former = db.typeForEvents(target);
   // Delete the old target first, so that the key counts as new.
   db.delete(target);
@@ -56,8 +63,8 @@ export const rename = genericCommand({
   flags: ['write'],
   keys: sourceAndTarget('update'),
   summary: 'Renames a key and replaces an existing key with the new name.',
-  handler: ({ db }, args, reply) => {
-    renameKey(db, args[1] as string, args[2] as string, true);
+  handler: (context, args, reply) => {
+    renameKey(context, args[1] as string, args[2] as string, true);
     reply.ok();
   },
 });
@@ -70,8 +77,8 @@ export const renamenx = genericCommand({
   flags: ['write', 'fast'],
   keys: sourceAndTarget('insert'),
   summary: 'Renames a key unless the new name exists.',
-  handler: ({ db }, args, reply) => {
-    reply.integer(renameKey(db, args[1] as string, args[2] as string, false) ? 1 : 0);
+  handler: (context, args, reply) => {
+    reply.integer(renameKey(context, args[1] as string, args[2] as string, false) ? 1 : 0);
   },
 });
 
@@ -85,11 +92,12 @@ export const move = genericCommand({
   databasesOf: (args) => args.slice(2),
   sizeCheck: holdingAll,
   formerSizeCheck: formerHoldingAll,
-  handler: ({ db, keyspace }, args, reply) => {
+  handler: ({ db, keyspace, room }, args, reply) => {
     const key = args[1] as string;
     const target = databaseArgument(keyspace, args[2] as string);
     if (target === db) throw sameObject;
     if (!db.has(key) || target.has(key)) return reply.integer(0);
+    room?.move(db, key, target, key);
     moveKey(db, key, target, key);
     db.notify('g', 'move_from', key);
     target.notify('g', 'move_to', key);
@@ -135,14 +143,16 @@ export const copy = genericCommand({
   sizeCheck: holdingAll,
   formerSizeCheck: formerHoldingAll,
   transfer: 'copy',
-  handler: ({ db, keyspace }, args, reply) => {
+  handler: ({ db, keyspace, room }, args, reply) => {
     const source = args[1] as string;
     const key = args[2] as string;
     const { target, replace } = copyOptions(keyspace, db, args);
     if (target === db && source === key) throw sameObject;
     const value = db.lookup(source);
     if (value === undefined || (!replace && target.has(key))) return reply.integer(0);
-    const copied = copyOf(value);
+    room?.reserve(target, key, reservedBytesOf(value));
+    // The lookup of the target may have moved the source out of memory.
+    const copied = copyOf(db.peek(source) as ReadonlyValue);
     const deadlineMs = db.deadline(source);
     const former = target.typeForEvents(key);
     target.delete(key);

@@ -1,6 +1,6 @@
 import { jsonBytesMax } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
-import type { Revision, Value } from '@kiwi/keyspace';
+import type { Value } from '@kiwi/keyspace';
 import {
   deserialize,
   jsonBytesInPayload,
@@ -13,6 +13,7 @@ import {
 import { tooMuchMemory } from '../../json/json-memory.ts';
 import { units } from '../../json/json-work.ts';
 import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
+import { needMemory, reserveResult, WorkingMemory } from '../../limits/reserving.ts';
 import { perElement } from '../../limits/work.ts';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
@@ -79,9 +80,10 @@ function restoreOptions(args: readonly string[]): RestoreOptions {
 }
 
 /** Throws Redis's errors for an invalid payload. */
-function valueOf(payload: string, rules: Revision): Value {
+function valueOf(context: CommandContext, payload: string): Value {
+  const memory = new WorkingMemory(context);
   try {
-    const value = deserialize(payload, rules);
+    const value = deserialize(payload, context.keyspace.revision, (bytes) => memory.hold(bytes));
     if (value === null) throw wrongChecksum;
     return value;
   } catch (error) {
@@ -101,6 +103,7 @@ function checkDocument(context: CommandContext, payload: string): void {
     context.unpaidWork += units.growth(bytes);
     if (bytes > wholeValueBytesMax) throw tooMuchMemory;
   }
+  needMemory(context, bytes);
   if (bytes > 0) context.keyspace.disk?.makeRoom(bytes);
 }
 
@@ -129,14 +132,15 @@ export const restore = genericCommand({
   parsedBytesOf: (args) => jsonBytesInPayload(args[3] as string, false),
   work: 'constant',
   handler: (context, args, reply) => {
-    const { db, keyspace, nowMs, effects } = context;
+    const { db, nowMs, effects } = context;
     const key = args[1] as string;
     const { replace, isAbsolute, idleMs, frequency } = restoreOptions(args);
     if (!replace && db.has(key)) throw busyKey;
     const ttl = Number(integerArgument(args[2] as string));
     if (ttl < 0) throw invalidTtl;
     checkDocument(context, args[3] as string);
-    const value = valueOf(args[3] as string, keyspace.revision);
+    const value = valueOf(context, args[3] as string);
+    reserveResult(context, key, value);
     const deadlineMs = ttl === 0 || isAbsolute ? ttl : ttl + nowMs;
     const former = db.typeForEvents(key);
     const isReplaced = db.delete(key);

@@ -2,7 +2,8 @@ import { ListValue, unshared } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { serialize } from '@kiwi/rdb';
 import { formerHoldingAll } from '../../limits/huge-value-checks.ts';
-import { quoted, SizeBudget, sizeLimit } from '../../limits/size-budget.ts';
+import { reserveResult } from '../../limits/reserving.ts';
+import { quoted, SizeBudget, sizeLimit, stringOverheadBytes } from '../../limits/size-budget.ts';
 import { perElement } from '../../limits/work.ts';
 import type { CommandContext, CommandHandler, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt } from '../../table/definition.ts';
@@ -46,10 +47,13 @@ function outputsOf(
   return elements.flatMap((element) => gets.map((get) => budget.spend(get.lookup(db, element))));
 }
 
+/** What an element takes with its weight while it is sorted, beyond its bytes. */
+const elementWorkingBytes = 128;
+
 function budgetOf(context: CommandContext, key: string): SizeBudget {
   const errorLine = () =>
     `ERR SORT needs all of ${quoted(key)} at once, with what BY and GET find, and that takes more than ${sizeLimit}. Read it in ranges, or trim it first.`;
-  return new SizeBudget(context, errorLine);
+  return new SizeBudget(context, errorLine, stringOverheadBytes, elementWorkingBytes);
 }
 
 function sortHandler(allowStore: boolean): CommandHandler {
@@ -69,6 +73,7 @@ function sortHandler(allowStore: boolean): CommandHandler {
     const list = new ListValue();
     for (const output of outputs) list.pushLast(unshared(output ?? ''));
     if (length > 0) {
+      reserveResult(context, options.target, list);
       db.put(options.target, list);
       db.notify('l', 'sortstore', options.target);
       context.effects?.replace(['RESTORE', options.target, '0', serialize(list), 'REPLACE']);

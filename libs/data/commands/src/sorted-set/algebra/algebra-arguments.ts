@@ -14,6 +14,8 @@ const limitNegative = new CommandError("ERR LIMIT can't be negative");
 
 /** What a member takes in a sorted set beyond its bytes. */
 const memberOverheadBytes = 84;
+/** The same with the map and the pairs from which the set is built. */
+const memberWorkingBytes = 190;
 
 /** How to combine the scores that a member has in several inputs. */
 export type Aggregate = 'sum' | 'min' | 'max' | 'count';
@@ -85,7 +87,12 @@ export function algebraRequest(
     else throw syntaxError;
   }
   const weighted = inputs.map((input, i) => ({ input, weight: weights[i] ?? 1 }));
-  const budget = new SizeBudget(context, () => resultTooLarge(inputs), memberOverheadBytes);
+  const budget = new SizeBudget(
+    context,
+    () => resultTooLarge(inputs),
+    memberOverheadBytes,
+    memberWorkingBytes,
+  );
   return { inputs: weighted, aggregate, withScores, limit, budget };
 }
 

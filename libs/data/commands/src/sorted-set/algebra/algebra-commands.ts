@@ -88,7 +88,7 @@ function storing(name: string, algebra: Algebra, since: string, work: Work): Dat
       const request = algebraRequest(context, args, 2, form);
       const result: ScoredMember[] = [];
       operation(request, (member, score) => result.push([member, score]));
-      reply.integer(storeSortedSet(db, args[1] as string, result, name));
+      reply.integer(storeSortedSet(context, args[1] as string, result, name));
       if (request.aggregate === 'count') effects?.replaceAll(storeEffects(db, args[1] as string));
     },
   });

@@ -1,0 +1,38 @@
+import type { DataCommand } from '../table/command.ts';
+import { noRoom } from './reserving.ts';
+
+/**
+ * These writes lack the flag `denyoom`, as in Redis, but each call can add a little: a consumer, a
+ * longer name, or a value that is no longer packed. A full node accepts them, so that queues drain,
+ * until they have used up its working memory too.
+ */
+const slowlyGrowing = new Set([
+  ...['hgetex', 'rename', 'renamenx', 'smove'],
+  ...['xautoclaim', 'xcfgset', 'xclaim', 'xnack', 'xreadgroup'],
+  ...['json.numincrby', 'json.nummultby', 'json.numpowby'],
+]);
+
+/** Lets a write ask for room before its handler runs, if its declaration says enough. */
+export function askingForRoom(command: DataCommand): DataCommand {
+  const { name, demandOf, flags, handler } = command;
+  if (demandOf !== undefined && flags.includes('write')) {
+    return {
+      ...command,
+      handler(context, args, reply) {
+        const { bytes } = demandOf(context.db, args);
+        if (bytes > 0) context.room?.reserve(context.db, args[1] as string, bytes);
+        handler(context, args, reply);
+      },
+    };
+  }
+  if (!slowlyGrowing.has(name)) return command;
+  return {
+    ...command,
+    handler(context, args, reply) {
+      const { room, blocking, isRepeating } = context;
+      const isUsedUp = room !== undefined && room.freeBytes <= 0;
+      if (isUsedUp && blocking?.isRetry !== true && isRepeating !== true) throw noRoom;
+      handler(context, args, reply);
+    },
+  };
+}

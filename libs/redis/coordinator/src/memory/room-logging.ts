@@ -1,0 +1,159 @@
+import type { NodeId } from '@kiwi/raft-core';
+import { encodeRoomEntry, unlimitedBytes } from '@kiwi/state-machine';
+import type { RoomMeasurement } from '@kiwi/state-machine';
+import type { Host } from '../cluster/host.ts';
+import { decodeNumbers, encodeNumbers, peerMessageKind } from '../cluster/peer-channel.ts';
+import type { MemoryGuard } from './memory-guard.ts';
+import type { MemoryCapacity } from './memory-limits.ts';
+
+/** A figure is told again when it has changed by this share, and by at least so many bytes. */
+const toleranceShare = 1 / 32;
+const toleranceBytesMin = 256 * 1024;
+const repeatMs = 5_000;
+/** A report outlasts a long command or a restart, but a lost member must not count for ever. */
+const validMs = 60_000;
+/** For this long, a new leader raises no figure while it lacks a report. */
+const graceMs = 1_000;
+
+export interface RoomLoggingHost extends Host<
+  'clock' | 'keyspace' | 'stateMachine' | 'consensus' | 'peers'
+> {
+  /** The leader's clock. */
+  readonly clocks: { now(): number };
+  readonly memory: Pick<MemoryGuard, 'ceiling'>;
+}
+
+interface Report {
+  readonly ceiling: MemoryCapacity;
+  readonly isOnDisk: boolean;
+  readonly freeBytes: number;
+  /** The size of the leader's data when the report came. */
+  readonly contentBytes: number;
+  readonly untilMs: number;
+}
+
+/**
+ * Tells apply how much memory the smallest member has left; see `LoggedRoom`. Members report to the
+ * leader. It appends an entry only ahead of a batch, so the entry needs no sync of its own, and an
+ * idle cluster writes nothing.
+ */
+export class RoomLogging {
+  readonly #host: RoomLoggingHost;
+  readonly #reports = new Map<NodeId, Report>();
+  /** The last measurement that this node has appended since it leads. */
+  #appended: RoomMeasurement | null = null;
+  #leaderSinceMs = 0;
+  #toldMs = -Infinity;
+  #toldBytes = 0;
+
+  constructor(host: RoomLoggingHost) {
+    this.#host = host;
+    host.stateMachine.executor.ownFreeBytes = () => this.#ownFreeBytes;
+  }
+
+  /** Call it before any batch is sent to the new leader. */
+  leaderChanged(): void {
+    this.#appended = null;
+    this.#leaderSinceMs = this.#host.clock.now();
+    this.#toldMs = -Infinity;
+    this.refresh();
+  }
+
+  /** Reports to the leader. Call it ten times a second. */
+  refresh(): void {
+    const { clock, consensus, keyspace, memory, peers } = this.#host;
+    if (consensus.leader === null || consensus.isLeader || !this.#isEnabled) return;
+    const freeBytes = this.#ownFreeBytes;
+    if (clock.now() - this.#toldMs < repeatMs && isNear(freeBytes, this.#toldBytes)) return;
+    const { heapBytes, totalBytes } = memory.ceiling;
+    const report = encodeNumbers(heapBytes, totalBytes, freeBytes, keyspace.disk === null ? 0 : 1);
+    if (!peers.send(consensus.leader, peerMessageKind.room, report)) return;
+    this.#toldMs = clock.now();
+    this.#toldBytes = freeBytes;
+  }
+
+  told(member: NodeId, payload: Uint8Array): void {
+    const numbers = decodeNumbers(payload, 4);
+    if (numbers === null || numbers.some(Number.isNaN)) return;
+    const [heapBytes = 0, totalBytes = 0, freeBytes = 0, onDisk] = numbers;
+    this.#reports.set(member, {
+      ceiling: { heapBytes, totalBytes },
+      isOnDisk: onDisk === 1,
+      freeBytes,
+      contentBytes: this.#host.keyspace.contentBytes,
+      untilMs: this.#host.clock.now() + validMs,
+    });
+  }
+
+  /** The leader is about to append a batch. */
+  beforeBatch(): void {
+    if (!this.#isEnabled) return;
+    const { clocks, consensus, stateMachine } = this.#host;
+    const { room } = stateMachine.executor;
+    const now = this.#measure();
+    const last = this.#appended;
+    // Entries of the last leader may still be unapplied, so a new one always logs its limits.
+    const isKnown =
+      last === null
+        ? Math.min(now.sharedBytes, now.commandBytes, room.freeBytes) === unlimitedBytes
+        : isNear(now.commandBytes, last.commandBytes) &&
+          isNear(now.sharedBytes, last.sharedBytes, room.reservedSince(last.totalBytes));
+    if (isKnown || consensus.raft.offer([encodeRoomEntry(now, clocks.now())]) !== 'accepted')
+      return;
+    this.#appended = now;
+  }
+
+  #measure(): RoomMeasurement {
+    const { clock, consensus, keyspace, stateMachine } = this.#host;
+    const { room } = stateMachine.executor;
+    const nowMs = clock.now();
+    let sharedBytes = keyspace.disk === null ? this.#ownFreeBytes : unlimitedBytes;
+    let commandBytes = keyspace.disk === null ? unlimitedBytes : this.#ownFreeBytes;
+    for (const { id } of consensus.raft.membership.members) {
+      if (id === consensus.node) continue;
+      const report = this.#reports.get(id);
+      if (report !== undefined && report.untilMs >= nowMs) {
+        if (report.isOnDisk) commandBytes = Math.min(commandBytes, wholeBytes(report.freeBytes));
+        else sharedBytes = Math.min(sharedBytes, this.#freeBytesOf(report));
+      } else if (nowMs - this.#leaderSinceMs < graceMs) {
+        sharedBytes = Math.min(sharedBytes, room.left.sharedBytes);
+        commandBytes = Math.min(commandBytes, room.left.commandBytes);
+      }
+    }
+    return { sharedBytes, commandBytes, totalBytes: room.totalBytes };
+  }
+
+  /** The room of a member with its data in memory, once it has applied what this node has. */
+  #freeBytesOf({ ceiling, freeBytes, contentBytes }: Report): number {
+    const { keyspace } = this.#host;
+    if (keyspace.disk === null) return this.#freeBytesUnder(ceiling);
+    return wholeBytes(freeBytes - Math.max(0, keyspace.contentBytes - contentBytes));
+  }
+
+  get #ownFreeBytes(): number {
+    return this.#freeBytesUnder(this.#host.memory.ceiling);
+  }
+
+  #freeBytesUnder({ heapBytes, totalBytes }: MemoryCapacity): number {
+    const { keyspace } = this.#host;
+    // Keys that are on disk leave memory for a command.
+    if (keyspace.disk !== null) return wholeBytes(Math.min(heapBytes, totalBytes));
+    return wholeBytes(Math.min(heapBytes - keyspace.heapBytes, totalBytes - keyspace.memoryBytes));
+  }
+
+  get #isEnabled(): boolean {
+    return this.#host.stateMachine.features.has('fifthRevision');
+  }
+}
+
+function wholeBytes(bytes: number): number {
+  return Math.max(0, Math.min(Math.floor(bytes), unlimitedBytes));
+}
+
+function isNear(bytes: number, formerBytes: number, reservedBytes = 0): boolean {
+  // Some commands are refused only when nothing at all is left.
+  const seemsUsedUp = formerBytes <= reservedBytes;
+  if (seemsUsedUp !== (bytes === 0)) return false;
+  const tolerance = Math.max(toleranceBytesMin, Math.min(bytes, formerBytes) * toleranceShare);
+  return Math.abs(bytes - formerBytes) + reservedBytes <= tolerance;
+}

@@ -129,8 +129,7 @@ export const eventDescriptions = {
     repair_failed: 'The copy failed. The node keeps its own checkpoint, and tries again.',
     repair_postponed: 'The node cannot repair its damage for now, and says why.',
     repair_finished: "The node has replaced its damaged checkpoint with another member's.",
-    disk_full:
-      'The disk of a node that keeps its data there is nearly full, or checkpoints fail. Commands that add data are refused.',
+    disk_full: 'The disk is nearly full, or checkpoints fail. Commands that add data are refused.',
     disk_slow: 'The disk hangs, or is much slower than those of a majority. A leader hands over.',
     disk_quick: 'A slow disk has kept up with the others for 30 seconds.',
     disk_available: 'The disk takes data again.',

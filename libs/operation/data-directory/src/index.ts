@@ -22,6 +22,7 @@ export { lockData } from './lock-data.ts';
 export type { DirectoryLock } from '@kiwi/log-storage';
 export { openData } from './open-data.ts';
 export type { NodeData } from './open-data.ts';
+export type { SpaceReserve } from './space-reserve.ts';
 export { RebuiltMark } from './rebuilding/rebuilding.ts';
 export type { FetchSpare } from './repair/replace-damaged.ts';
 export type { SpareCheckpoint, WantedCheckpoint } from './repair/spare-checkpoint.ts';

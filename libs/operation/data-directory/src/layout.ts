@@ -33,6 +33,8 @@ export const dataFiles = {
   scratch: 'scratch',
   /** It names the command that has been running for a while, for the start after a crash. */
   applying: 'applying',
+  /** It holds space back on a volume that is nearly full. */
+  reserve: 'reserve',
   /** The cluster map of a machine with shards. */
   machine: 'shards.json',
 } as const;

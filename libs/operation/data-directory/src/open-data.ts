@@ -16,9 +16,11 @@ import { DamageNote, replaceDamaged } from './repair/replace-damaged.ts';
 import type { Incarnation } from './repair/incarnation-repair.ts';
 import type { FetchSpare } from './repair/replace-damaged.ts';
 import { SpareCheckpoint } from './repair/spare-checkpoint.ts';
+import { SpaceReserve } from './space-reserve.ts';
 
 export interface NodeData extends Incarnation {
-  readonly storage: LogStorage & { keepsEntries: boolean };
+  readonly storage: LogStorage & Pick<OpenedStorage, 'keepsEntries' | 'onWrite'>;
+  readonly reserve: SpaceReserve | null;
   readonly checkpoints: CheckpointStorage;
   readonly damageNote: DamageNote;
   readonly spare: SpareCheckpoint;
@@ -49,12 +51,31 @@ export async function openData(
   found: StorageError | null = null,
 ): Promise<NodeData> {
   const { dataDirectory, cluster } = configuration;
+  await keepPrivate(world.disk, dataDirectory, logger);
+  const reserve = await SpaceReserve.open(dataDirectory, world.disk, cluster.shards);
+  const open = () =>
+    openFiles(configuration, world, logger, { assertNoDataLost, fetch, found, reserve });
+  return reserve === null ? open() : reserve.lendTo(open);
+}
+
+interface Opening extends Pick<NodeData, 'reserve'> {
+  readonly assertNoDataLost: () => Promise<void>;
+  readonly fetch: FetchSpare;
+  readonly found: StorageError | null;
+}
+
+async function openFiles(
+  { dataDirectory, cluster }: Configuration,
+  world: DataWorld,
+  logger: Logger,
+  { assertNoDataLost, fetch, found, reserve }: Opening,
+): Promise<NodeData> {
   const { disk, clock } = world;
-  await keepPrivate(disk, dataDirectory, logger);
   const logDirectory = join(dataDirectory, dataFiles.log);
   const storage = await disk.logStorage({
     directory: logDirectory,
     engine: cluster.logEngine,
+    slackBytes: reserve?.slackBytes ?? Infinity,
     logger,
     wallClock: clock.wallClock,
   });
@@ -86,6 +107,7 @@ export async function openData(
         : new OpenedStorage(storage, stored);
       return {
         storage: opened,
+        reserve,
         checkpoints,
         damageNote,
         spare,

@@ -8,6 +8,8 @@ import type { Entry, LogIndex, LogStorage, LogWrite, StoredLog, Term } from '@ki
 export class OpenedStorage implements LogStorage {
   /** While it is set, no entry leaves the disk. The next compaction removes them all. */
   keepsEntries = false;
+  /** Learns the size of the entries in each write. */
+  onWrite: ((bytes: number) => void) | null = null;
   readonly #storage: LogStorage;
   /** The result of the first `open`. Null afterwards. */
   #stored: StoredLog | null;
@@ -24,6 +26,7 @@ export class OpenedStorage implements LogStorage {
   }
 
   write(write: LogWrite): Promise<void> {
+    this.onWrite?.(write.entries.reduce((sum, { data }) => sum + data.length, 0));
     return this.#storage.write(write);
   }
 

@@ -1,22 +1,26 @@
 import type { NodeStatus } from '@kiwi/admin-api';
-import type { CheckpointStatus } from '@kiwi/checkpoint';
 import type { CheckpointStorage, CheckpointVerifier } from '@kiwi/checkpoint-storage';
 import type { Coordinator } from '@kiwi/coordinator';
+import type { NodeData } from '@kiwi/data-directory';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { SelfRepair } from '@kiwi/membership';
 import type { DiskHealthSample } from '@kiwi/observability';
+import type { PersistenceReport } from './persistence-report.ts';
+import { SpaceKeeper } from './space-keeper.ts';
+import type { SpaceKeeperOptions } from './space-keeper.ts';
 
 const lookMs = 500;
 /** The scan reads 29 GB in an hour, and then idles for an hour. */
 const scannedBytesPerSecond = 8_000_000;
 
-export interface DiskWatchOptions {
+export interface DiskWatchOptions extends Pick<SpaceKeeperOptions, 'save' | 'isDispensable'> {
+  readonly data: Pick<NodeData, 'storage' | 'reserve'>;
   readonly keyspace: Keyspace;
   readonly coordinator: Coordinator;
   readonly files: CheckpointStorage;
-  readonly checkpoints: Pick<CheckpointStatus, 'lastSaveFailed'>;
+  readonly checkpoints: PersistenceReport;
   readonly repair: SelfRepair;
   /** Returns the free space of the disk, or null if it is not known. */
   readonly freeBytes: () => number | null;
@@ -30,12 +34,26 @@ export class DiskWatch {
   /** Why the disk can take no more data, or null. */
   shortage: string | null = null;
   readonly #options: DiskWatchOptions;
+  readonly #space: SpaceKeeper | null;
+  #isStopped = false;
   #scan: CheckpointVerifier | null = null;
   #cancel: Cancel = () => undefined;
 
   constructor(options: DiskWatchOptions) {
     this.#options = options;
     this.repair = options.repair;
+    const {
+      data: { reserve },
+      clock: { now },
+    } = options;
+    const onChange = (): void => this.#watchSpace();
+    this.#space = reserve && new SpaceKeeper({ ...options, reserve, now, onChange });
+  }
+
+  /** Whether the other members must not count on this one to store more data. */
+  get lacksSpace(): boolean {
+    const isSuspended = this.#options.coordinator.suspension !== null;
+    return isSuspended || this.shortage !== null || this.#space?.isShort === true;
   }
 
   /** When the scan last completed a pass, in Unix ms; null before the first. */
@@ -59,13 +77,18 @@ export class DiskWatch {
   }
 
   start(): void {
+    this.#options.data.storage.onWrite = (bytes) => {
+      // Raft is in the middle of a step, in which no checkpoint may begin.
+      if (this.#space?.written(bytes)) queueMicrotask(() => this.#watchSpace());
+    };
     this.#look();
     this.#cancel = onSharedTimer(this.#options.clock, lookMs, () => this.#look());
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true;
     this.#cancel();
-    await Promise.all([this.repair.stop(), this.#scan?.stop()]);
+    await Promise.all([this.repair.stop(), this.#scan?.stop(), this.#space?.settled()]);
   }
 
   #look(): void {
@@ -80,23 +103,26 @@ export class DiskWatch {
   }
 
   #watchSpace(): void {
+    if (this.#isStopped) return;
+    this.#space?.look();
     const { keyspace, coordinator, files, checkpoints, freeBytes, logger } = this.#options;
     const { disk } = keyspace;
     const shortage =
-      disk &&
-      diskShortage({
-        dirtyBytes: disk.records.statistics.dirtyBytes,
-        backlog: disk.backlog,
-        checkpointBytes: files.current?.bytes ?? 0,
-        failure: checkpoints.lastSaveFailed,
-        freeBytes: freeBytes(),
-      });
+      disk === null
+        ? (this.#space?.shortage ?? null)
+        : diskShortage({
+            dirtyBytes: disk.records.statistics.dirtyBytes,
+            backlog: disk.backlog,
+            checkpointBytes: files.current?.bytes ?? 0,
+            failure: checkpoints.lastSaveFailed,
+            freeBytes: freeBytes(),
+          });
     if (shortage !== null && this.shortage === null)
       logger.error('disk_full', { reason: shortage });
     if (shortage === null && this.shortage !== null) logger.info('disk_available');
     this.shortage = shortage;
-    // A member whose log fails too has left consensus, so nothing piles up, and the others go on.
-    const isInTheWay = shortage !== null && coordinator.suspension === null;
+    // A member on disk whose log fails too has left consensus, so nothing piles up there.
+    const isInTheWay = shortage !== null && (disk === null || coordinator.suspension === null);
     coordinator.memory.setFullDisk(isInTheWay ? coordinator.node.toString() : null);
   }
 }

@@ -49,6 +49,7 @@ export async function assembleAdministration(
       logFeatures,
       checkpoint: components.donor,
       clusterId: () => transport.clusterId,
+      lacksSpace: () => components.diskWatch.lacksSpace,
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),
   );

@@ -2,7 +2,7 @@ import type { GrpcRemoteNodes } from '@kiwi/admin-api';
 import { randomUuid } from '@kiwi/kernel';
 import { CheckpointDonor, SelfRepair } from '@kiwi/membership';
 import type { ClusterView } from '@kiwi/membership';
-import { DiskWatch } from '@kiwi/node-status';
+import { DiskWatch, hasMajorityWithSpace } from '@kiwi/node-status';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusComponents } from './consensus.ts';
 import type { TransportComponents } from './transport.ts';
@@ -36,7 +36,11 @@ export function assembleDiskCare(
   });
   const watched = { keyspace, coordinator, files, checkpoints: persistence };
   return {
-    diskWatch: new DiskWatch({ ...watched, repair, freeBytes, clock, logger }),
+    diskWatch: new DiskWatch({
+      ...{ ...watched, data, repair, freeBytes, clock, logger },
+      save: () => raft.snapshot({ evenIfCurrent: true }),
+      isDispensable: () => hasMajorityWithSpace(view, remote),
+    }),
     donor: new CheckpointDonor({
       ...{ raft, files, clock },
       isDamaged: () => repair.damage !== null,

@@ -68,6 +68,8 @@ export interface NodeIdentity {
   readonly clusterId?: string;
   /** Whether it would send its checkpoint to a damaged member. Earlier releases do not. */
   readonly offersCheckpoint?: boolean;
+  /** Whether its disk is nearly full or fails. Earlier releases do not tell. */
+  readonly lacksSpace?: boolean;
 }
 
 /** Asks for the next piece of a node's checkpoint; see `ReadCheckpoint` in `admin.proto`. */

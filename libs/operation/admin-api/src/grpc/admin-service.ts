@@ -44,6 +44,8 @@ export interface AdminServiceOptions {
   readonly logFeatures?: readonly string[];
   /** Returns the id of this node's cluster, or an empty text. Default: none. */
   readonly clusterId?: () => string;
+  /** Whether this node's disk is nearly full or fails. */
+  readonly lacksSpace?: () => boolean;
   /** Default: the node sends its checkpoint to nobody. */
   readonly checkpoint?: CheckpointOffer;
   /** Who may call the methods. Default: everybody. */
@@ -87,6 +89,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       logFeatures,
       clusterId: options.clusterId?.() ?? '',
       offersCheckpoint: checkpoint?.isOpen ?? false,
+      lacksSpace: options.lacksSpace?.() ?? false,
     })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),

@@ -20,6 +20,8 @@ export interface Disk extends FileSystem {
   replaceFileNow(path: string, content: Uint8Array): void;
   /** Without it, changes wait for their checkpoint in memory, however many there are. */
   openScratch?(path: string): ScratchFile;
+  /** Makes a file take so much space. Without it, a node keeps no reserve for a full disk. */
+  resize?(path: string, bytes: number): Promise<void>;
   /** Removes a file, or a directory with its content. It succeeds if there is neither. */
   removeAll(path: string): Promise<void>;
   /** Takes the permissions for a directory from everybody but its owner. */
@@ -55,6 +57,8 @@ export interface LogOptions {
   readonly directory: string;
   /** The engine for a new directory. An existing one keeps its own. */
   readonly engine: LogEngine;
+  /** See `SpaceReserve.slackBytes`. Default: Infinity. */
+  readonly slackBytes?: number;
   readonly logger: Logger;
   readonly wallClock: () => number;
 }

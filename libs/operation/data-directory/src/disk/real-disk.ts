@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import {
   closeSync,
   fsyncSync,
@@ -27,6 +28,7 @@ import type { Disk, DiskSpace, LogOptions, NodeLog, ReplaceOptions } from './dis
 
 /** Files contain data and password hashes. */
 const ownerOnly = 0o600;
+const mebibyte = 1024 * 1024;
 
 /** The file system of this machine. */
 export const realDisk: Disk = {
@@ -40,6 +42,7 @@ export const realDisk: Disk = {
   readFileNow: (path) => readFileSync(path),
   replaceFileNow,
   openScratch,
+  resize,
   removeAll: (path) => rm(path, { recursive: true, force: true }),
   makePrivate,
   bytesIn,
@@ -92,6 +95,18 @@ function openScratch(path: string): ScratchFile {
     read: (target, position) => transfer(readSync, target, position),
     close: () => closeSync(file),
   };
+}
+
+/** Neither a hole nor zeros would take space on every file system. */
+function resize(path: string, bytes: number): Promise<void> {
+  return withFile(open(path, 'a', ownerOnly), async (file) => {
+    const { size } = await file.stat();
+    if (bytes < size) await file.truncate(bytes);
+    for (let at = size; at < bytes; at += mebibyte) {
+      await file.appendFile(randomBytes(Math.min(mebibyte, bytes - at)));
+    }
+    await file.sync();
+  });
 }
 
 function replaceFileNow(path: string, content: Uint8Array): void {
@@ -151,10 +166,26 @@ export function spaceOf(
   return { bytes: usedBytes + volume.bavail * blockBytes, usedBytes };
 }
 
+/** With their defaults, both engines may keep 100 MiB for an empty log. */
+function smallLog(slackBytes: number) {
+  const fileBytes = Math.ceil(slackBytes / 4);
+  return {
+    segmentBytesMax: fileBytes,
+    spareBytesMax: slackBytes,
+    reclaimBytesMin: slackBytes,
+    tuning: { writeBufferBytes: Math.min(fileBytes, 4 * mebibyte), fileBytesMax: fileBytes },
+  };
+}
+
 async function logStorage(wanted: LogOptions): Promise<NodeLog> {
-  const { directory, engine: configured, logger, wallClock } = wanted;
+  const { directory, engine: configured, logger, wallClock, slackBytes = Infinity } = wanted;
   const engine = (await storedLogEngine(directory)) ?? configured;
   if (engine !== configured) logger.warn('log_engine_kept', { directory, engine, configured });
-  const options = { directory, wallClock, logger: logger.child({ component: 'storage' }) };
+  const options = {
+    directory,
+    wallClock,
+    logger: logger.child({ component: 'storage' }),
+    ...(slackBytes < Infinity && smallLog(slackBytes)),
+  };
   return engine === 'leveldb' ? new LevelLogStorage(options) : new SegmentLogStorage(options);
 }

@@ -33,8 +33,9 @@ export async function openMachineFile(
 ): Promise<MachineFile> {
   const { cluster, dataDirectory } = configuration;
   await checkShardCount(configuration, disk);
+  const found = await readMachineFile(dataDirectory, disk);
   const stored =
-    (await readMachineFile(dataDirectory, disk)) ??
+    found ??
     foundingFile(
       cluster.nodeId,
       foundingMap(foundingMachines(configuration), cluster.shards, cluster.replicas),
@@ -47,7 +48,10 @@ export async function openMachineFile(
   checkPinned(configuration, stored);
   const map = withOwnMachine(stored.map, ownMachine(configuration));
   const file = { ...stored, map, pinnedDatabases: cluster.pinnedDatabases };
-  await writeMachineFile(dataDirectory, file, disk);
+  await writeMachineFile(dataDirectory, file, disk).catch((error: NodeJS.ErrnoException) => {
+    // A machine must start on a full volume, so that its operator can delete keys.
+    if (error.code !== 'ENOSPC' || JSON.stringify(file) !== JSON.stringify(found)) throw error;
+  });
   return file;
 }
 

@@ -42,7 +42,10 @@ export const persistenceMetrics: readonly MetricDefinition[] = [
       'repairs',
       "Damaged checkpoints that were replaced with another member's. It outlives restarts.",
     ],
-    kiwi_disk_full: ['isFull', '1 while the data are on disk, and it can take no more.'],
+    kiwi_disk_full: [
+      'isFull',
+      '1 while the disk can take no more data, so that writes are refused.',
+    ],
     kiwi_disk_scan_last_pass_timestamp_seconds: [
       'scannedAtMs',
       'Unix time at which the scan for damage last ended a pass. Missing before the first one.',

@@ -13,6 +13,8 @@ x-node: &node
   restart: unless-stopped
   # A node writes a checkpoint when it stops.
   stop_grace_period: 30s
+  # Without a limit, each node would plan with the memory of the whole machine.
+  mem_limit: ${NODE_MEMORY:-2g}
 
 x-environment: &environment
   KIWI_REQUIREPASS: ${KIWI_REQUIREPASS:?set a password}

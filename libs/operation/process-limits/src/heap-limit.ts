@@ -1,16 +1,26 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-
-/**
- * The memory of the machine in bytes, or the limit of this process's container or control group if
- * that is lower.
- */
-export function availableMemoryBytes(): number {
-  const constrained = process.constrainedMemory();
-  return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
-}
+import { controlGroupBytes, dataLimitBytes } from './system-limits.ts';
 
 const mebibyte = 1024 * 1024;
+/** The limit for data also counts the stacks of threads, and what the C library has freed. */
+const stacksBytes = 48 * mebibyte;
+const usableShare = 7 / 8;
+
+/** The memory of the machine, container or control group, which the shards of a node share. */
+export function sharedMemoryBytes(): number {
+  const constrained = process.constrainedMemory();
+  // Newer releases of Node.js report the limit of the process here.
+  const isShared = constrained > 0 && constrained !== dataLimitBytes();
+  return Math.min(totalmem(), controlGroupBytes(), isShared ? constrained : Infinity);
+}
+
+/** The memory that this process may use. */
+export function availableMemoryBytes(): number {
+  const limit = dataLimitBytes();
+  return Math.min(sharedMemoryBytes(), Math.max(limit * usableShare - stacksBytes, limit / 2));
+}
+
 /**
  * The part of V8's limit that is reserved for young objects: at least this much, unless flags say
  * otherwise.

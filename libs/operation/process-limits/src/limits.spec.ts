@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { diskSettings } from './disk-settings.ts';
 import { engineFlags } from './engine-flags.ts';
 import { configuredHeapBytes } from './heap-limit.ts';
-import { memoryCapacity } from './memory-capacity.ts';
+import { memoryCapacity, shardCapacity } from './memory-capacity.ts';
 import { clientsAllowedBy, openFilesLimit } from './open-files.ts';
 
 const mebibyte = 1024 * 1024;
@@ -57,6 +57,15 @@ describe('the capacity of a node', () => {
     // completely full.
     const outside = (totalBytes - heapBytes) * 1.15;
     expect(heapLimitBytes + outside).toBeLessThan(memoryBytes);
+  });
+
+  it('is not divided among shards if each process has its own limit', () => {
+    const facts = { heapLimitBytes: gibibyte, memoryBytes: 2 * gibibyte };
+    const shard = { count: 4, localShards: 4 };
+    const { totalBytes } = memoryCapacity(facts);
+    expect(shardCapacity(facts, shard).totalBytes).toBeLessThan(totalBytes / 4);
+    const limited = { ...facts, sharedMemoryBytes: 64 * gibibyte };
+    expect(shardCapacity(limited, shard).totalBytes).toBe(totalBytes);
   });
 
   it('is never negative', () => {

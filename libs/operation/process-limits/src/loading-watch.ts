@@ -1,5 +1,7 @@
+import { getHeapStatistics } from 'node:v8';
 import { ConfigError } from '@kiwi/kernel';
-import { availableMemoryBytes, heapLimitBytes } from './heap-limit.ts';
+import { engineFlags } from './engine-flags.ts';
+import { availableMemoryBytes, configuredHeapBytes, heapLimitBytes } from './heap-limit.ts';
 import { onMajorCollection } from './live-heap.ts';
 
 const mebibyte = 1024 * 1024;
@@ -21,7 +23,7 @@ export class LoadingWatch {
   readonly #stopObserving: () => void;
   readonly #timer: NodeJS.Timeout;
 
-  constructor() {
+  constructor(collectGarbage: () => void) {
     let reject: (error: ConfigError) => void = () => undefined;
     this.exceeded = new Promise((_resolve, fail) => (reject = fail));
     // The promise may reject when it is no longer awaited.
@@ -29,7 +31,11 @@ export class LoadingWatch {
     const heapMax = heapLimitBytes();
     const memoryMax = availableMemoryBytes();
     this.#stopObserving = onMajorCollection((used) => {
-      if (used > heapMax * heapShareMax) reject(heapTooSmall(used, heapMax));
+      if (used <= heapMax * heapShareMax) return;
+      // The replay may have made new garbage since that collection.
+      collectGarbage();
+      const live = getHeapStatistics().used_heap_size;
+      if (live > heapMax * heapShareMax) reject(heapTooSmall(live, heapMax, memoryMax));
     });
     this.#timer = setInterval(() => {
       const used = process.memoryUsage.rss();
@@ -45,13 +51,17 @@ export class LoadingWatch {
   }
 }
 
-function heapTooSmall(usedBytes: number, limitBytes: number): ConfigError {
-  const suggestion = Math.ceil((limitBytes * 2) / mebibyte);
+function heapTooSmall(usedBytes: number, limitBytes: number, memoryBytes: number): ConfigError {
+  const [flag = ''] = engineFlags(memoryBytes);
+  const isKiwisChoice = configuredHeapBytes([flag], '') === limitBytes;
+  const advice = isKiwisChoice
+    ? 'Start the node where it has more memory, or keep its data on disk with storage.memory_bytes.'
+    : 'Start the node with a larger heap, for example with the environment variable ' +
+      `NODE_OPTIONS=--max-old-space-size=${Math.ceil((limitBytes * 2) / mebibyte)} (MiB), on a machine that has this much memory.`;
   return new ConfigError(
     'KIWI_MEMORY_EXCEEDED',
     `the data do not fit into the JavaScript heap: ${inMebibytes(usedBytes)} of at most ${inMebibytes(limitBytes)} are in use, and ` +
-      'not all is loaded. Nothing is lost. Start the node with a larger heap, for example with the environment variable ' +
-      `NODE_OPTIONS=--max-old-space-size=${suggestion} (MiB), on a machine that has this much memory.`,
+      `not all is loaded. Nothing is lost. ${advice}`,
     { details: { usedBytes, limitBytes } },
   );
 }

@@ -1,7 +1,7 @@
 import type { StateMemory } from '@kiwi/checkpoint';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity } from '@kiwi/coordinator';
-import { availableMemoryBytes, heapLimitBytes } from './heap-limit.ts';
+import { availableMemoryBytes, heapLimitBytes, sharedMemoryBytes } from './heap-limit.ts';
 
 /** Memory of Node.js itself: code, stacks and buffers. */
 const processBytes = 128 * 1024 * 1024;
@@ -24,14 +24,17 @@ export interface NodeCapacity extends MemoryCapacity {
 export interface MemoryFacts {
   /** The heap size available for long-lived objects. */
   readonly heapLimitBytes: number;
-  /** Memory of the machine or of the container. */
+  /** The memory that this process may use. */
   readonly memoryBytes: number;
+  /** The memory for all shards together. Default: `memoryBytes`. */
+  readonly sharedMemoryBytes?: number;
 }
 
 export function memoryFacts(): MemoryFacts {
   return {
     heapLimitBytes: heapLimitBytes(),
     memoryBytes: availableMemoryBytes(),
+    sharedMemoryBytes: sharedMemoryBytes(),
   };
 }
 
@@ -51,14 +54,15 @@ export function shardCapacity(
   facts: MemoryFacts,
   shard: { readonly count: number; readonly localShards: number },
 ): NodeCapacity {
+  const own = memoryCapacity(facts);
   const machine = memoryCapacity({
     ...facts,
-    memoryBytes: facts.memoryBytes - shard.count * processBytes,
+    memoryBytes: (facts.sharedMemoryBytes ?? facts.memoryBytes) - shard.count * processBytes,
   });
   return {
     ...machine,
     get totalBytes() {
-      return machine.totalBytes / shard.localShards;
+      return Math.min(own.totalBytes, machine.totalBytes / shard.localShards);
     },
   };
 }

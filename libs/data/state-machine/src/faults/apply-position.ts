@@ -74,7 +74,7 @@ export class ApplyPosition {
         ? 'restore a backup to the moment before this entry'
         : `start them with --skip-commands ${id}${loss}`;
     return (
-      'If the node lacks memory, give it more, and a larger heap (NODE_OPTIONS=--max-old-space-size=MiB). ' +
+      'If the node lacks memory, give it more. ' +
       `If that does not help and all members stop here, ${forAll}. ${stuckEntryAdvice}`
     );
   }

@@ -268,7 +268,7 @@ export const server = {
     doc:
       'The estimated memory that keys and values can use together. Beyond that, the node refuses ' +
       'commands that need memory, or evicts keys. 0 allows as much as the smallest member can hold; ' +
-      'each node logs its own limits at the start, and --max-old-space-size of Node.js raises them. ' +
+      'each node logs its own limits at the start, and sets --max-old-space-size of Node.js itself. ' +
       'The value of the leader counts for the cluster, so set the same value on all nodes.',
   }),
   maxmemoryPolicy: choice({

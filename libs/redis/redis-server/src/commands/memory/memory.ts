@@ -41,7 +41,7 @@ function adviceOf(context: ServerContext): string {
   if (rss > memory.usedBytes * 1.8) {
     found.push(
       `Garbage: the process has ${rss} bytes, and ${memory.usedBytes} are in use. This is normal during many writes. If it stays so, ` +
-        'use MEMORY PURGE, and a smaller --max-old-space-size if the machine is short of memory.',
+        'use MEMORY PURGE if the machine is short of memory.',
     );
   }
   if (memory.clientBytes > sessions.size * clientBytesMax) {
@@ -52,7 +52,7 @@ function adviceOf(context: ServerContext): string {
   }
   if (heapUsed > heapLimit * 0.85) {
     found.push(
-      `Heap: ${heapUsed} of at most ${heapLimit} bytes are in use. Start node with a larger --max-old-space-size, or set maxmemory below it.`,
+      `Heap: ${heapUsed} of at most ${heapLimit} bytes are in use. Give the node more memory, or set maxmemory below it.`,
     );
   }
   if (keyspace.disk === null && settings.maxmemoryBytes > capacityBytes) {

@@ -1,0 +1,58 @@
+/** The limits that Linux sets for this process. Each is Infinity where there is none. */
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+
+/**
+ * The lowest limit of memory among this process's control group and its parents. Node.js reads only
+ * the group itself, so it misses the limit of a systemd slice or an ECS task.
+ *
+ * @param root the folder that has `proc` and `sys`
+ */
+export function controlGroupBytes(root = '/'): number {
+  const groups = textOf(root, 'proc/self/cgroup');
+  const limits = textOf(root, 'proc/self/mountinfo')
+    .split('\n')
+    .flatMap((mount) => groupFolders(mount, groups))
+    .flatMap((folder) => [
+      ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) =>
+        textOf(root, folder, name),
+      ),
+      // Version 1 also tells the limit of the parents that a container cannot see.
+      /^hierarchical_memory_limit (\d+)/m.exec(textOf(root, folder, 'memory.stat'))?.[1],
+    ]);
+  return Math.min(...limits.map(limitOf));
+}
+
+/** The limit of `ulimit -d`, which counts all private memory that the process may write to. */
+export function dataLimitBytes(root = '/'): number {
+  return limitOf(/^Max data size +(\d+)/m.exec(textOf(root, 'proc/self/limits'))?.[1]);
+}
+
+/** The folders of the process's group and its parents below this line of `mountinfo`. */
+function groupFolders(mount: string, groups: string): string[] {
+  const isVersion2 = mount.includes(' - cgroup2 ');
+  if (!isVersion2 && !/ - cgroup \S+ \S*\bmemory\b/.test(mount)) return [];
+  const group = (isVersion2 ? /^0::(.*)/m : /^\d+:[^:]*\bmemory\b[^:]*:(.*)/m).exec(groups)?.[1];
+  if (group === undefined || group.startsWith('/..')) return [];
+  const [top = '', place = ''] = mount.split(' ').slice(3, 5).map(unescaped);
+  const names = posix.relative(top, group).split('/');
+  // The mount shows other groups.
+  if (names[0] === '..') return [];
+  return [place, ...names.map((_, i) => join(place, ...names.slice(0, i + 1)))];
+}
+
+function unescaped(path: string): string {
+  return path.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(parseInt(code, 8)));
+}
+
+function limitOf(text: string | undefined): number {
+  return Number(text) > 0 ? Number(text) : Infinity;
+}
+
+function textOf(...path: readonly string[]): string {
+  try {
+    return readFileSync(join(...path), 'utf8');
+  } catch {
+    return '';
+  }
+}

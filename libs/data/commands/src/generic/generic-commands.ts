@@ -15,6 +15,7 @@ import { keys, randomkey, scan } from './iteration/scan.ts';
 import { copy, move, rename, renamenx } from './keys/rename-and-copy.ts';
 import { del, exists, touch, type, unlink } from './keys/exists-and-del.ts';
 import { object } from './object/object.ts';
+import { fromKey, fromPayload, sparingFeedNames } from './reserved-names.ts';
 import { dump, restore } from './serialization/restore.ts';
 import { sort, sortRo } from './sort/sort.ts';
 
@@ -23,7 +24,7 @@ import { sort, sortRo } from './sort/sort.ts';
  * on whole databases.
  */
 export const genericCommands: readonly DataCommand[] = [
-  copy,
+  sparingFeedNames(copy, fromKey),
   dbsize,
   del,
   dump,
@@ -42,9 +43,9 @@ export const genericCommands: readonly DataCommand[] = [
   pexpiretime,
   pttl,
   randomkey,
-  rename,
-  renamenx,
-  restore,
+  sparingFeedNames(rename, fromKey),
+  sparingFeedNames(renamenx, fromKey),
+  sparingFeedNames(restore, fromPayload),
   scan,
   sort,
   sortRo,

@@ -41,13 +41,9 @@ const layouts: readonly (readonly [ShapeName, Form])[] = [
   ['lump', 'multi'],
 ];
 
-interface Failure {
-  readonly name: string;
-  readonly reason: string;
-}
-
-/** It precedes the case after which the node must start again. Alone, it stands for all cases. */
-const restart = 'the next start: ';
+/** The manual adds working memory for large values and results, which only `many` lacks. */
+const heapOf = (shape: ShapeName): number =>
+  shape === 'many' ? heaps.smallest : heaps.forLargestValues;
 
 interface Trial {
   readonly shape: ShapeName;
@@ -67,42 +63,37 @@ export function casesOf(type: ValueType): Cases {
   };
 }
 
-/**
- * Returns the trials that have failed, each with its reason. All run under the smallest heap. The
- * manual gives a node with values at their limit more, so a trial with those may have that.
- */
-export async function testMemory({ type, only, log }: MemoryTestOptions): Promise<string[]> {
-  const first = await runTrials(type, (name) => only.test(name), heaps.smallest, log);
-  const retried = first.filter(({ name }) => !name.includes('(many, '));
-  const isRetried = (trial: string): boolean =>
-    only.test(trial) && retried.some(({ name }) => trial.startsWith(name.replace(restart, '')));
-  const second =
-    retried.length === 0 ? [] : await runTrials(type, isRetried, heaps.forLargestValues, log);
-  return [...first.filter((failure) => !retried.includes(failure)), ...second].map(
-    ({ name, reason }) => `${type}: ${name}: ${reason}`,
-  );
+/** Runs each trial once. Returns those that have failed, each with its reason. */
+export async function testMemory(options: MemoryTestOptions): Promise<string[]> {
+  const failures: string[] = [];
+  for (const heap of Object.values(heaps)) failures.push(...(await runTrials(options, heap)));
+  return failures;
 }
 
-async function runTrials(
-  type: ValueType,
-  isChosen: (name: string) => boolean,
-  heap: number,
-  log: MemoryTestOptions['log'],
-): Promise<Failure[]> {
+/** Runs the trials that have this heap. */
+async function runTrials({ type, only, log }: MemoryTestOptions, heap: number): Promise<string[]> {
+  const trialsOf = (line: string) =>
+    layouts
+      .map(([shape, form], db) => ({ shape, form, db, name: `${line} (${shape}, ${form})` }))
+      .filter(({ shape, name }) => heapOf(shape) === heap && only.test(name));
+  const { keeping, consuming } = casesOf(type);
+  const works = backgroundWork(type)
+    .map(({ name, cause }) => ({ name, cause, trials: trialsOf(name).filter(isFirstOfShape) }))
+    .filter(({ trials }) => trials.length > 0);
+  const all = [
+    ...[...keeping, ...consuming].flatMap(trialsOf),
+    ...works.flatMap(({ trials }) => trials),
+  ];
+  if (all.length === 0) return [];
   log(`The heap has ${heap} MiB.`);
   const cluster = await KiwiCluster.prepared(1, smallNodeFlags);
   const [node, saved] = [cluster.node(0), `${cluster.directory}-saved`];
-  const { keeping, consuming } = casesOf(type);
-  const failures: Failure[] = [];
+  const failures: string[] = [];
   const cleanUp = (): void => {
     node.signal('SIGKILL');
     for (const path of [saved, cluster.directory]) rmSync(path, { recursive: true, force: true });
   };
   process.once('exit', cleanUp);
-  const trialsOf = (line: string) =>
-    layouts
-      .map(([shape, form], db) => ({ shape, form, db, name: `${line} (${shape}, ${form})` }))
-      .filter(({ name }) => isChosen(name));
 
   async function restore(): Promise<void> {
     await node.kill();
@@ -118,14 +109,14 @@ async function runTrials(
       log(`ok    ${name}, ${Date.now() - startedMs} ms ${outcome ?? ''}`);
       return true;
     } catch (error) {
-      failures.push({ name, reason: messageOf(error) });
+      failures.push(`${type}: ${name}: ${messageOf(error)}`);
       log(`FAIL  ${name}: ${messageOf(error)}`);
       return false;
     }
   }
 
   async function restartAfter(what: string): Promise<void> {
-    await attempt(restart + what, () => node.kill().then(() => startSmall(node, heap)));
+    await attempt(`the start after ${what}`, () => node.kill().then(() => startSmall(node, heap)));
   }
 
   async function run(line: string): Promise<void> {
@@ -137,19 +128,13 @@ async function runTrials(
   }
 
   try {
-    const works = backgroundWork(type)
-      .map(({ name, cause }) => ({ name, cause, trials: trialsOf(name).filter(isFirstOfShape) }))
-      .filter(({ trials }) => trials.length > 0);
-    const all = [...keeping, ...consuming].flatMap(trialsOf);
     await startSmall(node, heap);
-    for (const [db, shape] of databasesOf([...all, ...works.flatMap(({ trials }) => trials)])) {
-      await fill(node, db, type, shape);
-    }
+    for (const [db, shape] of databasesOf(all)) await fill(node, db, type, shape);
     await node.stop();
     copyData(cluster.directory, saved);
     await startSmall(node, heap);
     for (const line of keeping) await run(line);
-    await restartAfter('');
+    await restartAfter('the cases that keep their values');
     for (const line of consuming.filter((one) => trialsOf(one).length > 0)) {
       await restore();
       await run(line);

@@ -119,7 +119,7 @@ export class Users {
 function bytesOf(user: User | undefined): number {
   if (user === undefined) return 0;
   const text = user.describe();
-  return text.length + 64 * text.split(' ').length + 1024 * user.selectors.length;
+  return text.length + 88 * text.split(' ').length + 1024 * user.selectors.length;
 }
 
 const openDefault = new User('default').changed(openRules, null);

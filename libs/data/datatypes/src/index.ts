@@ -112,7 +112,14 @@ export {
 export { lookUp } from './map/look-up.ts';
 export { NameMap, NameSet } from './map/name-map.ts';
 export type { ReadonlyNameSet } from './map/name-map.ts';
-export { mapEntryBytes, objectBytes, setBytes, stringBytes } from './memory/heap-bytes.ts';
+export {
+  grownArrayBytes,
+  mapBytes,
+  mapEntryBytes,
+  objectBytes,
+  setBytes,
+  stringBytes,
+} from './memory/heap-bytes.ts';
 export {
   isPackedValue,
   packedFieldAt,

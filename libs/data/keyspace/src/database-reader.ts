@@ -109,7 +109,9 @@ export class DatabaseReader {
   contentBytesOf(key: string): number {
     if (!this.has(key)) return 0;
     const unloaded = storedOf(this.table)?.unloadedValue ?? null;
-    return unloaded === null ? (this.memoryOf(key) ?? 0) : key.length + unloaded.bytes;
+    if (unloaded !== null) return key.length + unloaded.bytes;
+    const onHeap = this.table.stored === null ? this.heapMemoryOf(key) : 0;
+    return Math.max(this.memoryOf(key) ?? 0, onHeap);
   }
 
   /** The memory that a key takes on the JavaScript heap; 0 for a small key with a small value. */
@@ -324,13 +326,19 @@ export class DatabaseReader {
     return this.has(key) && this.hasPassed(this.table.cursor.firstDeadlineMs);
   }
 
-  /** The fields of a hash that have expired but are not deleted yet. */
-  overdueFields(key: string): readonly string[] {
+  /**
+   * The fields of a hash that have expired but are not deleted yet.
+   *
+   * @param names the fields to look at. Without them, the cost has no limit.
+   */
+  overdueFields(key: string, names?: readonly string[]): readonly string[] {
     if (!this.hasOverdueFields(key)) return [];
     const hash = this.table.valueOf(key);
     const { nowMs } = this.clock;
     if (typeof hash !== 'object' || hash.type !== 'hash') return [];
-    return hash.firstDeadline > nowMs ? [] : hash.dueFields(nowMs);
+    if (hash.firstDeadline > nowMs) return [];
+    if (names === undefined) return hash.dueFields(nowMs);
+    return names.filter((name) => (hash.deadlineOf(name) ?? Infinity) <= nowMs);
   }
 
   /** The deadline of a visible key in Unix milliseconds; null if it has none or does not exist. */

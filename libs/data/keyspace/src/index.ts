@@ -1,3 +1,4 @@
+export { avoidUntouchedMemory } from './arena/slab-memory.ts';
 export { Database } from './database.ts';
 export type { KeyFacts } from './database-reader.ts';
 export { cutPressure } from './disk/runs-cut.ts';

@@ -42,10 +42,8 @@ export function expireDueFields(
   key: string,
   fields: readonly string[],
 ): void {
-  if (keyspace.revision < revision.fifth || !db.hasOverdueFields(key)) return;
-  const stored = db.lookup(key);
-  if (stored === undefined || !isHash(stored)) return;
-  const due = fields.filter((field) => db.hasPassed(stored.deadlineOf(field) ?? Infinity));
+  if (keyspace.revision < revision.fifth) return;
+  const due = db.overdueFields(key, fields);
   const hash = due.length === 0 ? undefined : hashForWrite(db, key);
   if (hash === undefined) return;
   const deleted = due.filter((field) => hash.delete(field));

@@ -1,7 +1,7 @@
 import { countedPage } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { checkRandomCount, fittingPage } from '../limits/gathering.ts';
+import { checkDraws, fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
@@ -72,7 +72,7 @@ export const hstrlen = hashCommand({
   since: '3.2.0',
   summary: 'Returns the length of the value of a field of a hash in bytes.',
   handler: ({ db }, args, reply) => {
-    reply.integer(hashAt(db, args[1] as string)?.get(args[2] as string)?.length ?? 0);
+    reply.integer(hashAt(db, args[1] as string)?.lengthOf(args[2] as string) ?? 0);
   },
 });
 
@@ -109,7 +109,7 @@ export const hkeys = hashCommand({
   handler: ({ db }, args, reply) => {
     const hash = hashAt(db, args[1] as string);
     reply.array(hash?.size ?? 0);
-    hash?.forEach((_value, field) => reply.bulk(field));
+    hash?.forEachField((field) => reply.bulk(field));
   },
 });
 
@@ -192,7 +192,7 @@ export const hrandfield = hashCommand({
     const count = randomCount(countText, withValues);
     const hash = hashAt(context.db, key);
     if (hash === undefined) return reply.array(0);
-    checkRandomCount(context, key, hash, count.count);
+    checkDraws(context, key, hash, count);
     writeRandomFields(context, hash, count, withValues, reply);
   },
 });

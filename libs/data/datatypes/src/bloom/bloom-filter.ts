@@ -95,6 +95,11 @@ export class BloomFilter implements PartedValue, BloomLayout {
     return filterBytes + this.all.length * layerBytes + BloomBits.memoryFor(this.length);
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    return this.memoryBytes;
+  }
+
   /** False means that the item was never added. */
   has(item: string): boolean {
     return this.holds(new BloomProbes(item));

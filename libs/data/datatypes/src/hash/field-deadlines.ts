@@ -1,128 +1,110 @@
-import { NameMap } from '../map/name-map.ts';
+import { arrayBytes, heapNumberBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
+import type { PartOwner } from '../part/part.ts';
+import { upToScore } from '../sorted-set/score-order.ts';
+import { ScoreTree } from '../sorted-set/score-tree.ts';
 
 /** The latest deadline of a field (the year 4199). Redis stores it in 46 bits. */
 export const fieldDeadlineMax = 2 ** 46 - 1;
 
+/** A longer list is slower than a tree. */
+const listedMax = 16;
+/** The parts of the hash store the deadlines, so the leaves of the tree are never written. */
+const unstored: PartOwner = { contentOf: () => [] };
+
 /**
- * The deadlines of a hash's fields in Unix milliseconds, in the order (deadline, field): an indexed
- * binary heap. The next deadline is known at once, and each change takes O(log n). The next field
- * depends only on the content.
+ * The deadlines of a hash's fields in Unix milliseconds. Many are in the tree of a sorted set, so
+ * each change and each count takes O(log n). The next field depends only on the content.
  */
 export class FieldDeadlines {
-  private readonly positions = new NameMap<number>();
-  /** The index of these arrays is the position in the heap. */
-  private readonly fields: string[] = [];
-  private readonly deadlines: number[] = [];
+  /** A list has fields and deadlines in turn, in no order and without spare room. */
+  private body: (string | number)[] | ScoreTree = [];
 
   get size(): number {
-    return this.fields.length;
+    return Array.isArray(this.body) ? this.body.length / 2 : this.body.size;
+  }
+
+  /** The memory, with a second copy of each name. */
+  get heapBytes(): number {
+    const { body } = this;
+    if (!Array.isArray(body)) return objectBytes(1) + body.heapBytes;
+    let bytes = objectBytes(1) + arrayBytes(body.length);
+    for (const item of body) {
+      bytes += typeof item === 'string' ? stringBytes(item.length) : heapNumberBytes;
+    }
+    return bytes;
   }
 
   /** The deadline of a field; undefined if it has none. */
   get(field: string): number | undefined {
-    const position = this.positions.get(field);
-    return position === undefined ? undefined : this.deadlines[position];
+    const { body } = this;
+    if (!Array.isArray(body)) return body.scoreOf(field);
+    const at = body.indexOf(field);
+    return at < 0 ? undefined : (body[at + 1] as number);
   }
 
   set(field: string, deadlineMs: number): void {
-    const position = this.positions.get(field);
-    if (position === undefined) {
-      this.fields.push(field);
-      this.deadlines.push(deadlineMs);
-      this.siftUp(this.fields.length - 1, field, deadlineMs);
-    } else if (deadlineMs < (this.deadlines[position] as number)) {
-      this.siftUp(position, field, deadlineMs);
-    } else {
-      this.siftDown(position, field, deadlineMs);
+    const { body } = this;
+    if (!Array.isArray(body)) return void body.set(field, deadlineMs);
+    const at = body.indexOf(field);
+    if (at >= 0) body[at + 1] = deadlineMs;
+    else if (this.size < listedMax) this.body = body.toSpliced(0, 0, field, deadlineMs);
+    else {
+      const tree = new ScoreTree(unstored);
+      this.forUntil(Infinity, (name, timeMs) => tree.set(name, timeMs));
+      tree.set(field, deadlineMs);
+      this.body = tree;
     }
   }
 
   /** Returns true if the field had a deadline. */
   delete(field: string): boolean {
-    const position = this.positions.get(field);
-    if (position === undefined) return false;
-    this.positions.delete(field);
-    const last = this.fields.pop() as string;
-    const lastDeadlineMs = this.deadlines.pop() as number;
-    if (last === field) return true;
-    this.siftUp(position, last, lastDeadlineMs);
-    this.siftDown(this.positions.get(last) as number, last, lastDeadlineMs);
-    return true;
+    const { body } = this;
+    if (!Array.isArray(body)) return body.delete(field);
+    const at = body.indexOf(field);
+    if (at >= 0) this.body = body.toSpliced(at, 2);
+    return at >= 0;
   }
 
   /** The earliest deadline; Infinity if there is none. */
   firstDeadline(): number {
-    return this.deadlines[0] ?? Infinity;
+    const { body } = this;
+    if (!Array.isArray(body)) return body.size === 0 ? Infinity : body.firstScore;
+    let firstMs = Infinity;
+    for (let at = 1; at < body.length; at += 2) firstMs = Math.min(firstMs, body[at] as number);
+    return firstMs;
   }
 
   /** The field with the earliest deadline; the smallest one among equals. */
   firstField(): string | undefined {
-    return this.fields[0];
+    let first: string | undefined;
+    const visit = (field: string) => {
+      if (first === undefined || field < first) first = field;
+    };
+    if (Array.isArray(this.body)) this.forUntil(this.firstDeadline(), visit);
+    else this.body.forRange(0, 1, visit);
+    return first;
   }
 
-  /** The number of deadlines not after a time. It takes that many steps. */
+  /** The number of deadlines not after a time. */
   countUntil(timeMs: number): number {
+    if (!Array.isArray(this.body)) return this.body.countBefore(upToScore(timeMs));
     let count = 0;
-    const open = [0];
-    for (let position = open.pop(); position !== undefined; position = open.pop()) {
-      if (!((this.deadlines[position] ?? Infinity) <= timeMs)) continue;
-      count++;
-      open.push(2 * position + 1, 2 * position + 2);
-    }
+    this.forUntil(timeMs, () => count++);
     return count;
+  }
+
+  /** Visits these deadlines in any order. */
+  forUntil(timeMs: number, visit: (field: string, deadlineMs: number) => void): void {
+    const { body } = this;
+    if (!Array.isArray(body)) return body.forRange(0, this.countUntil(timeMs), visit);
+    for (let at = 0; at < body.length; at += 2) {
+      if ((body[at + 1] as number) <= timeMs) visit(body[at] as string, body[at + 1] as number);
+    }
   }
 
   copy(): FieldDeadlines {
     const copy = new FieldDeadlines();
-    for (let i = 0; i < this.fields.length; i++) {
-      copy.positions.set(this.fields[i] as string, i);
-      copy.fields.push(this.fields[i] as string);
-      copy.deadlines.push(this.deadlines[i] as number);
-    }
+    this.forUntil(Infinity, (field, deadlineMs) => copy.set(field, deadlineMs));
     return copy;
-  }
-
-  private isBefore(position: number, field: string, deadlineMs: number): boolean {
-    const other = this.deadlines[position] as number;
-    return (
-      other < deadlineMs || (other === deadlineMs && (this.fields[position] as string) < field)
-    );
-  }
-
-  private siftUp(from: number, field: string, deadlineMs: number): void {
-    let position = from;
-    while (position > 0) {
-      const parent = (position - 1) >> 1;
-      if (this.isBefore(parent, field, deadlineMs)) break;
-      this.place(position, this.fields[parent] as string, this.deadlines[parent] as number);
-      position = parent;
-    }
-    this.place(position, field, deadlineMs);
-  }
-
-  private siftDown(from: number, field: string, deadlineMs: number): void {
-    const { length } = this.fields;
-    let position = from;
-    for (;;) {
-      let child = 2 * position + 1;
-      if (child >= length) break;
-      const right = child + 1;
-      if (
-        right < length &&
-        this.isBefore(right, this.fields[child] as string, this.deadlines[child] as number)
-      ) {
-        child = right;
-      }
-      if (!this.isBefore(child, field, deadlineMs)) break;
-      this.place(position, this.fields[child] as string, this.deadlines[child] as number);
-      position = child;
-    }
-    this.place(position, field, deadlineMs);
-  }
-
-  private place(position: number, field: string, deadlineMs: number): void {
-    this.fields[position] = field;
-    this.deadlines[position] = deadlineMs;
-    this.positions.set(field, position);
   }
 }

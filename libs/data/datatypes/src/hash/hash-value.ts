@@ -5,6 +5,7 @@ import { MapPart } from '../map/map-part.ts';
 import type { EntriesPart } from '../map/map-part.ts';
 import { PackedPart } from '../map/packed-part.ts';
 import { PartitionedMap } from '../map/partitioned-map.ts';
+import type { MapEntry } from '../map/partitioned-map.ts';
 import {
   mapBytes,
   mapEntryBytes,
@@ -28,9 +29,10 @@ const entryOverheadMax = 2 * (stringBytes(9) - 9);
 
 /** Memory of the hash with its peaks, and of each part without its entries. */
 const hashBytes = objectBytes(9) + objectBytes(2);
+const hashHeapBytes = objectBytes(11) + objectBytes(2);
 const partBytes = objectBytes(4);
 const packedPartBytes = objectBytes(5);
-/** Memory of a deadline in a Map and two arrays. */
+/** What a deadline counts for in the figures that commands see. */
 const deadlineBytes = mapEntryBytes + 32;
 const usageModel = {
   valueBytes: 200,
@@ -124,12 +126,39 @@ export class HashValue extends PartitionedMap<string> {
     return hashBytes + partCount * partBytes + tables + this.textBytes + deadlines;
   }
 
+  /** The memory on this node. A keyspace has an entry for each hash with deadlines. */
+  get heapBytes(): number {
+    const { packed, deadlines } = this;
+    const fields =
+      packed === null ? this.tableBytes + this.textBytes : packedPartBytes + packed.bytes;
+    return hashHeapBytes + fields + (deadlines === null ? 0 : deadlines.heapBytes + mapEntryBytes);
+  }
+
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
     return hashUsageBytes(this, (isSmall) => {
       if (isSmall) return this.sumOf(({ length }) => length);
       return this.isUnpackedText ? this.sumOf(memoryOf) : this.textBytes;
     });
+  }
+
+  /** The length of a field's value. A hash in pieces knows it without reading the value. */
+  lengthOf(field: string): number | undefined {
+    return this.get(field)?.length;
+  }
+
+  /** Works like `forEach`, but a hash in pieces reads no long value. */
+  forEachField(visit: (field: string) => void): void {
+    this.forEach((_, field) => visit(field));
+  }
+
+  /** The number of fields in each part. */
+  partSizes(): number[] {
+    return this.parts().map(({ size }) => size);
+  }
+
+  entriesOfPart(index: number): Iterable<MapEntry<string>> {
+    return this.partAt(index) ?? [];
   }
 
   /** Inserts or replaces a value. Returns true if the field is new. Keeps the field's deadline. */
@@ -183,12 +212,17 @@ export class HashValue extends PartitionedMap<string> {
     return this.deadlines === null ? 0 : this.deadlines.size;
   }
 
-  /** The number of fields whose deadline is not after a time. It takes that many steps. */
+  /** The number of fields whose deadline is not after a time. */
   dueCount(timeMs: number): number {
     return this.deadlines === null ? 0 : this.deadlines.countUntil(timeMs);
   }
 
-  /** These fields, in the order of iteration. */
+  /** Visits these fields in any order. */
+  forDue(timeMs: number, visit: (field: string) => void): void {
+    this.deadlines?.forUntil(timeMs, visit);
+  }
+
+  /** These fields, in the order of iteration. It walks the whole hash. */
   dueFields(timeMs: number): string[] {
     const fields: string[] = [];
     this.forEach((_, field) => {
@@ -373,10 +407,15 @@ export type ReadonlyHashValue = Pick<
   | 'size'
   | 'peaks'
   | 'memoryBytes'
+  | 'heapBytes'
   | 'usageBytes'
   | 'get'
   | 'has'
+  | 'lengthOf'
   | 'forEach'
+  | 'forEachField'
+  | 'partSizes'
+  | 'entriesOfPart'
   | 'entries'
   | 'entriesAt'
   | 'scan'
@@ -385,4 +424,5 @@ export type ReadonlyHashValue = Pick<
   | 'firstDeadline'
   | 'expiring'
   | 'dueCount'
+  | 'forDue'
 >;

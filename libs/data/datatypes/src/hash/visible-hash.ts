@@ -1,10 +1,11 @@
+import { hash32, partIndex } from '../map/linear-hashing.ts';
 import type { MapEntry, MapPage } from '../map/partitioned-map.ts';
 import type { HashValue, ReadonlyHashValue } from './hash-value.ts';
 
 /**
- * A hash as it appears at a certain time: without the fields whose deadline has passed. It bridges
- * the moments between a deadline and the deletion, so it may be slower than the hash itself. `size`
- * takes as many steps as there are expired fields, `entriesAt` as there are fields.
+ * A hash as it appears at a certain time: without the fields whose deadline has passed. Many
+ * fields may wait for their deletion for a long time, so access by name does not depend on their
+ * number. Access by position takes a step for each of them.
  */
 export class VisibleHash implements ReadonlyHashValue {
   readonly type = 'hash' as const;
@@ -28,6 +29,10 @@ export class VisibleHash implements ReadonlyHashValue {
     return this.hash.memoryBytes;
   }
 
+  get heapBytes(): number {
+    return this.hash.heapBytes;
+  }
+
   get usageBytes(): number {
     return this.hash.usageBytes;
   }
@@ -44,8 +49,16 @@ export class VisibleHash implements ReadonlyHashValue {
     return this.hash.dueCount(timeMs);
   }
 
+  forDue(timeMs: number, visit: (field: string) => void): void {
+    this.hash.forDue(timeMs, visit);
+  }
+
   get(field: string): string | undefined {
     return this.isDue(field) ? undefined : this.hash.get(field);
+  }
+
+  lengthOf(field: string): number | undefined {
+    return this.isDue(field) ? undefined : this.hash.lengthOf(field);
   }
 
   has(field: string): boolean {
@@ -57,8 +70,13 @@ export class VisibleHash implements ReadonlyHashValue {
   }
 
   forEach(visit: (value: string, field: string) => void): void {
-    this.hash.forEach((value, field) => {
-      if (!this.isDue(field)) visit(value, field);
+    // An entry reads a long value only when it is used.
+    for (const entry of this.hash.entries()) if (!this.isDue(entry[0])) visit(entry[1], entry[0]);
+  }
+
+  forEachField(visit: (field: string) => void): void {
+    this.hash.forEachField((field) => {
+      if (!this.isDue(field)) visit(field);
     });
   }
 
@@ -66,14 +84,30 @@ export class VisibleHash implements ReadonlyHashValue {
     for (const entry of this.hash.entries()) if (!this.isDue(entry[0])) yield entry;
   }
 
+  partSizes(): number[] {
+    const sizes = this.hash.partSizes();
+    this.forDue(
+      this.timeMs,
+      (field) => (sizes[partIndex(hash32(field), sizes.length)] as number)--,
+    );
+    return sizes;
+  }
+
+  *entriesOfPart(index: number): Generator<MapEntry<string>, void, undefined> {
+    for (const entry of this.hash.entriesOfPart(index)) if (!this.isDue(entry[0])) yield entry;
+  }
+
   entriesAt(positions: readonly number[]): MapEntry<string>[] {
     const found: MapEntry<string>[] = [];
     let position = 0;
-    for (const entry of this.entries()) {
-      if (positions[found.length] === position) found.push(entry);
-      if (found.length === positions.length) break;
-      position++;
-    }
+    this.partSizes().forEach((size, index) => {
+      if ((positions[found.length] ?? Infinity) >= position + size) position += size;
+      else {
+        for (const entry of this.entriesOfPart(index)) {
+          if (positions[found.length] === position++) found.push(entry);
+        }
+      }
+    });
     return found;
   }
 

@@ -82,6 +82,12 @@ export class HashParts {
     return partIndex(hash32(field), this.count);
   }
 
+  allSizes(): number[] {
+    const sizes: number[] = [];
+    this.sizes.forRange(0, this.count, (_, size) => sizes.push(size));
+    return sizes;
+  }
+
   /** The entries of a part in their order. */
   *entriesOf(part: number): Generator<NameEntry, void, undefined> {
     for (const listed of this.list(part)) yield this.entryOf(listed);

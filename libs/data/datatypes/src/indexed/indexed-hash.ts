@@ -69,6 +69,10 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     return entry && this.names.textOf(entry);
   }
 
+  lengthOf(field: string): number | undefined {
+    return this.names.get(field)?.length;
+  }
+
   has(field: string): boolean {
     return this.names.get(field) !== undefined;
   }
@@ -100,9 +104,13 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     return timeMs < this.firstDeadline ? 0 : this.deadlines.countBefore(upToScore(timeMs));
   }
 
+  forDue(timeMs: number, visit: (field: string) => void): void {
+    this.deadlines.forRange(0, this.dueCount(timeMs), visit);
+  }
+
   dueFields(timeMs: number): string[] {
     const due: { field: string; part: number; rank: number }[] = [];
-    this.deadlines.forRange(0, this.dueCount(timeMs), (field) => {
+    this.forDue(timeMs, (field) => {
       due.push({ field, part: this.order.partOf(field), rank: this.names.get(field)?.number ?? 0 });
     });
     return due.sort((a, b) => a.part - b.part || a.rank - b.rank).map(({ field }) => field);
@@ -127,13 +135,23 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     for (const [field, value] of this.entries()) visit(value, field);
   }
 
+  forEachField(visit: (field: string) => void): void {
+    for (const [field] of this.entries()) visit(field);
+  }
+
   *entries(): Generator<MapEntry<string>, void, undefined> {
-    for (let part = 0; part < this.order.count; part++) {
-      for (const entry of this.order.entriesOf(part)) {
-        // The caller may ask for its deadline.
-        this.names.remember(entry.name, entry);
-        yield this.withValue(entry);
-      }
+    for (let part = 0; part < this.order.count; part++) yield* this.entriesOfPart(part);
+  }
+
+  partSizes(): number[] {
+    return this.order.allSizes();
+  }
+
+  *entriesOfPart(index: number): Generator<MapEntry<string>, void, undefined> {
+    for (const entry of this.order.entriesOf(index)) {
+      // The caller may ask for its deadline.
+      this.names.remember(entry.name, entry);
+      yield this.withValue(entry);
     }
   }
 

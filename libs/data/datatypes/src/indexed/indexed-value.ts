@@ -35,6 +35,11 @@ export abstract class IndexedValue implements PartedValue {
     return this.usageBytes;
   }
 
+  /** The memory on this node is this figure less `pagedBytes`. */
+  get heapBytes(): number {
+    return this.memoryBytes;
+  }
+
   /** The share of `memoryBytes` that it does not take itself. It may be negative. */
   get pagedBytes(): number {
     return this.memoryBytes - residentBytes;

@@ -1,3 +1,4 @@
+import { grownArrayBytes, mapBytes, objectBytes } from '../memory/heap-bytes.ts';
 import { PartList } from '../part/part-list.ts';
 import type { NumberedPart } from '../part/part-list.ts';
 import type { Part, PartOwner, PartTracker } from '../part/part.ts';
@@ -48,6 +49,18 @@ export class JsonParts {
     this.list = new PartList(document, () => null);
     this.list.trackBy(tracker);
     this.list.add(document);
+  }
+
+  /** The memory beside the items. */
+  get heapBytes(): number {
+    const { count } = this.list;
+    return (
+      objectBytes(3) +
+      objectBytes(6) +
+      mapBytes(count) +
+      grownArrayBytes(count) +
+      count * objectBytes(6)
+    );
   }
 
   /** Counts a reference to an item. The first one makes parts of it and of its large items. */

@@ -85,6 +85,11 @@ export class JsonValue implements PartedValue, Part {
     return documentBytes + bytesOf(this.item);
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    return this.memoryBytes + (this.large?.heapBytes ?? 0);
+  }
+
   /** Takes time in proportion to what the new root does not share with the old one. */
   setRoot(root: JsonNode): void {
     if (this.epoch !== this.tracker.epoch) this.tracker.touch(this, this);

@@ -3,13 +3,13 @@ import { PagedLeaf } from '../part/pager.ts';
 import {
   elementAt,
   endAt,
-  joined,
   numbersOf,
   packedBytesMax,
   packedElementsMax,
   packElement,
   packElements,
   placeOf,
+  rejoined,
   visitElements,
 } from '../string/packed-elements.ts';
 
@@ -85,6 +85,11 @@ export class ListLeaf extends PagedLeaf {
   /** Additional memory while the leaf is open. */
   get openBytes(): number {
     return this.items === null ? 0 : arrayBytes(this.size) + this.size * openElementBytes;
+  }
+
+  /** About what an open leaf takes beyond that: spare room, and the headers of slices. */
+  get spareBytes(): number {
+    return this.items === null ? 0 : arrayBytes(Math.min(elementsMax, elementsMax / 2 + this.size));
   }
 
   get contentBytes(): number {
@@ -285,7 +290,7 @@ export class ListLeaf extends PagedLeaf {
 
   /** Replaces a range of the packed form. */
   private replace(from: number, to: number, packed: string): void {
-    this.text = joined(this.text.slice(0, from) + packed, this.text.slice(to));
+    this.text = rejoined(this.text.slice(0, from) + packed, this.text.slice(to));
   }
 
   private placeToSplit(length: number): number {

@@ -1,4 +1,5 @@
 import { arrayBytes, objectBytes } from '../memory/heap-bytes.ts';
+import { rootBytes } from '../part/branch.ts';
 import { CountedTree } from '../part/counted-tree.ts';
 import { leavesInOrder, leavesPerStep } from '../part/leaf.ts';
 import { PartList } from '../part/part-list.ts';
@@ -60,6 +61,11 @@ export class ListTree {
     const { size, bytes, partList, changed, changedBefore } = this;
     const open = (changed?.openBytes ?? 0) + (changedBefore?.openBytes ?? 0);
     return treeBytes + partList.count * leafBytes + bytes + size + open;
+  }
+
+  get heapBytes(): number {
+    const spare = (this.changed?.spareBytes ?? 0) + (this.changedBefore?.spareBytes ?? 0);
+    return this.memoryBytes + spare + (this.partList.count > 1 ? rootBytes : 0);
   }
 
   /** The only leaf; null if there are several. */

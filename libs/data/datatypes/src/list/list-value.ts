@@ -71,6 +71,12 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
     return listBytes + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    const { body } = this;
+    return typeof body === 'string' ? this.memoryBytes : listBytes + body.heapBytes;
+  }
+
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
     return usageBytes(usageModel, this.size, this.bytes);
@@ -312,6 +318,7 @@ export type ReadonlyListValue = Pick<
   | 'size'
   | 'bytes'
   | 'memoryBytes'
+  | 'heapBytes'
   | 'usageBytes'
   | 'get'
   | 'forRange'

@@ -1,3 +1,4 @@
+import { tablePlaces } from '../memory/heap-bytes.ts';
 import type { Part } from '../part/part.ts';
 import { cursorEnd, cursorOf } from './linear-hashing.ts';
 import { NameMap } from './name-map.ts';
@@ -33,10 +34,40 @@ export class MapPart<V> extends NameMap<V> implements EntriesPart<V> {
    * exists.
    */
   retired = 0;
+  /** The size of the engine's table, as far as it has been counted. */
+  places = 0;
+  /** A deleted entry keeps its place until the engine builds a new table. */
+  private holes = 0;
 
   constructor(index: number) {
     super();
     this.index = index;
+  }
+
+  /** Follows V8's rules after entries were added, and returns the change of `places`. */
+  added(): number {
+    const { size, places, holes } = this;
+    if (size + holes <= places) return 0;
+    return this.resize(Math.max(tablePlaces(size), 2 * holes >= places ? places : 2 * places));
+  }
+
+  /** The same after one entry was deleted. */
+  deleted(): number {
+    const { size, places } = this;
+    this.holes++;
+    return 4 * size < places ? this.resize(tablePlaces(places / 2)) : 0;
+  }
+
+  /** The same after the part was filled from nothing. */
+  filled(): number {
+    return this.resize(tablePlaces(this.size));
+  }
+
+  private resize(places: number): number {
+    const change = places - this.places;
+    this.places = places;
+    this.holes = 0;
+    return change;
   }
 }
 

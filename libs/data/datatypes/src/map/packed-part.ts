@@ -5,6 +5,7 @@ import {
   joined,
   packElement,
   placeOfElement,
+  rejoined,
 } from '../string/packed-elements.ts';
 import type { EntriesPart } from './map-part.ts';
 
@@ -69,7 +70,7 @@ export class PackedPart implements EntriesPart<string> {
     const { text } = this;
     const at = this.find(key);
     if (at < 0) return false;
-    this.text = joined(text.slice(0, at), text.slice(endAt(text, endAt(text, at))));
+    this.text = rejoined(text.slice(0, at), text.slice(endAt(text, endAt(text, at))));
     this.size--;
     return true;
   }

@@ -1,3 +1,4 @@
+import { mapBytes, mapPlaceBytes, objectBytes } from '../memory/heap-bytes.ts';
 import { untracked } from '../part/part.ts';
 import type { Part, PartedValue, PartTracker } from '../part/part.ts';
 import {
@@ -22,6 +23,14 @@ export const partEntriesMax = 512;
  */
 export const partEntriesMin = partEntriesMax / 4;
 
+/** Memory of a part without the places of its table. */
+const partBytes = objectBytes(7) + mapBytes(4) - 4 * mapPlaceBytes;
+/**
+ * The tables of a large map all double at about the same size. Counting a little less keeps a node
+ * from refusing at that size what it has room for, and stays within the margin of its limit.
+ */
+const largePlaceBytes = Math.ceil(0.9 * mapPlaceBytes);
+
 /** One page of `PartitionedMap.scan`. */
 export interface MapPage<V> {
   /** The cursor for the next call; 0 at the end. */
@@ -45,6 +54,8 @@ export class PartitionedMap<V> implements PartedValue {
   /** All parts if there are several; null while there is only the first. */
   private several: EntriesPart<V>[] | null = null;
   private total = 0;
+  /** The sum of `MapPart.places`. */
+  private places = 0;
   private tracker: PartTracker = untracked;
 
   /** @param first an empty first part */
@@ -59,6 +70,12 @@ export class PartitionedMap<V> implements PartedValue {
   /** Number of parts. */
   get partCount(): number {
     return this.several === null ? 1 : this.several.length;
+  }
+
+  /** Memory of the parts without keys and values. An entry takes one to four places in them. */
+  get tableBytes(): number {
+    const placeBytes = this.several === null ? mapPlaceBytes : largePlaceBytes;
+    return this.partCount * partBytes + this.places * placeBytes;
   }
 
   get(key: string): V | undefined {
@@ -87,6 +104,7 @@ export class PartitionedMap<V> implements PartedValue {
     const before = part.get(key);
     part.set(key, value);
     if (before !== undefined) return before;
+    if (part instanceof MapPart) this.places += part.added();
     if (this.several !== null) this.total++;
     if (this.size > this.partCount * partEntriesMax) this.split();
     return undefined;
@@ -104,6 +122,7 @@ export class PartitionedMap<V> implements PartedValue {
     if (value === undefined) return undefined;
     if (part.epoch !== this.tracker.epoch) this.tracker.touch(this, part);
     part.delete(key);
+    if (part instanceof MapPart) this.places += part.deleted();
     if (this.several !== null) {
       this.total--;
       if (this.total < this.several.length * partEntriesMin) this.merge(this.several);
@@ -154,6 +173,7 @@ export class PartitionedMap<V> implements PartedValue {
     this.first = parts[0] as EntriesPart<V>;
     this.several = parts.length === 1 ? null : parts.slice();
     this.total = parts.reduce((sum, part) => sum + part.size, 0);
+    this.countPlaces(parts);
   }
 
   /** Calls back for every entry. The map must not change meanwhile. */
@@ -223,6 +243,7 @@ export class PartitionedMap<V> implements PartedValue {
   protected replaceFirst(part: EntriesPart<V>): void {
     part.epoch = this.first.epoch;
     this.first = part;
+    this.countPlaces([part]);
   }
 
   /** Copies another map: same entries, same order, shared values. */
@@ -236,6 +257,15 @@ export class PartitionedMap<V> implements PartedValue {
     );
   }
 
+  private countPlaces(parts: readonly EntriesPart<V>[]): void {
+    this.places = 0;
+    for (const part of parts) {
+      if (!(part instanceof MapPart)) continue;
+      part.filled();
+      this.places += part.places;
+    }
+  }
+
   private partOfSeveral(key: string, parts: readonly EntriesPart<V>[]): EntriesPart<V> {
     return parts[partIndex(hash32(key), parts.length)] as EntriesPart<V>;
   }
@@ -244,14 +274,16 @@ export class PartitionedMap<V> implements PartedValue {
     const parts = this.several ?? [this.first];
     const count = parts.length;
     const half = powerOfTwoUpTo(count);
-    const source = parts[count - half] as EntriesPart<V>;
+    const source = parts[count - half] as MapPart<V>;
     if (source.epoch !== this.tracker.epoch) this.tracker.touch(this, source);
     const target = new MapPart<V>(count);
     if (target.epoch !== this.tracker.epoch) this.tracker.touch(this, target);
-    for (const [key, value] of source) {
-      if ((hash32(key) & half) !== 0) target.set(key, value);
-    }
-    for (const key of target.keys()) source.delete(key);
+    // Deleting half of the entries would leave the source a table of twice the size.
+    const entries = [...source];
+    source.clear();
+    for (const [key, value] of entries)
+      ((hash32(key) & half) === 0 ? source : target).set(key, value);
+    this.places += source.filled() + target.filled();
     if (this.several === null) this.total = source.size + target.size;
     parts.push(target);
     this.several = parts;
@@ -259,12 +291,13 @@ export class PartitionedMap<V> implements PartedValue {
 
   private merge(parts: EntriesPart<V>[]): void {
     const index = parts.length - 1;
-    const source = parts[index] as EntriesPart<V>;
-    const target = parts[index - powerOfTwoUpTo(index)] as EntriesPart<V>;
+    const source = parts[index] as MapPart<V>;
+    const target = parts[index - powerOfTwoUpTo(index)] as MapPart<V>;
     if (source.epoch !== this.tracker.epoch) this.tracker.touch(this, source);
     if (target.epoch !== this.tracker.epoch) this.tracker.touch(this, target);
     parts.pop();
     for (const [key, value] of source) target.set(key, value);
+    this.places += target.added() - source.places;
     source.retired = this.tracker.epoch;
     if (index === 1) this.several = null;
   }

@@ -2,6 +2,10 @@
  * Sizes of objects on V8's heap (Node.js on 64 bits, without pointer compression). Memory is
  * estimated from them, because V8 does not report the size of an object, and iterating over values
  * would take time in proportion to their size.
+ *
+ * A collection has two estimates. Results of commands depend on `memoryBytes`, so its formula must
+ * never change. The limits of a node go by `heapBytes`, which apply must not see. A test compares
+ * that one with the real heap.
  */
 const wordBytes = 8;
 
@@ -33,7 +37,7 @@ export function grownArrayBytes(length: number): number {
  * of two, and half as many buckets.
  */
 export function mapBytes(entries: number): number {
-  return 9 * wordBytes + 3.5 * wordBytes * tablePlaces(entries);
+  return 9 * wordBytes + mapPlaceBytes * tablePlaces(entries);
 }
 
 /** A Set with this many entries, without the objects they refer to. */
@@ -52,7 +56,11 @@ export function bufferBytes(length: number): number {
   return length + 200;
 }
 
-function tablePlaces(entries: number): number {
+/** One place in the table of a Map, whether it is in use or not. */
+export const mapPlaceBytes = 3.5 * wordBytes;
+
+/** The places of a Map or Set that has grown to this many entries. */
+export function tablePlaces(entries: number): number {
   return entries <= 4 ? 4 : 2 ** (32 - Math.clz32(entries - 1));
 }
 

@@ -59,3 +59,6 @@ export function firstLeafOf(node: Node): Leaf {
   while (first instanceof Branch) first = first.children[0] as Node;
   return first;
 }
+
+/** The memory that a tree takes for its second leaf: a root, and arrays with spare room. */
+export const rootBytes = 800;

@@ -18,6 +18,8 @@ export interface NumberedPart extends Part {
 export class PartList {
   /** Memory of the parts' contents in bytes. Whoever changes them updates it. */
   contentBytes = 0;
+  /** What `heapBytes` counts beyond that. */
+  furtherBytes = 0;
   /** Null while all parts are in memory. */
   pager: Pager | null = null;
   private readonly owner: PartOwner;

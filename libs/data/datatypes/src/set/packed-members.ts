@@ -48,6 +48,11 @@ export class PackedMembers {
     return this.count;
   }
 
+  /** The free bytes of its buffer. */
+  get spareBytes(): number {
+    return this.bytes.length - this.end;
+  }
+
   /** The member with a number from 0 to below `size`. */
   at(number: number): string {
     const { bytes } = this;

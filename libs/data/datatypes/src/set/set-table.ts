@@ -50,6 +50,11 @@ export class SetTable {
     return fixed + (index?.memoryBytes ?? 0) + partList.contentBytes;
   }
 
+  /** Full chunks are trimmed, so only the last one has much room. */
+  get spareBytes(): number {
+    return (this.partList.at(this.partList.count - 1) as SetChunk).spareBytes;
+  }
+
   has(member: string): boolean {
     return this.positionOf(member) !== undefined;
   }

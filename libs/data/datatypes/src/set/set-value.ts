@@ -94,6 +94,11 @@ export class SetValue extends CompactValue<SetTable> {
     return fixed + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    return this.memoryBytes + (typeof this.body === 'string' ? 0 : this.body.spareBytes);
+  }
+
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
     const { body, size } = this;
@@ -333,6 +338,7 @@ export type ReadonlySetValue = Pick<
   | 'size'
   | 'isPacked'
   | 'memoryBytes'
+  | 'heapBytes'
   | 'usageBytes'
   | 'peaks'
   | 'has'

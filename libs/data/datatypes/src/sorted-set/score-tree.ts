@@ -7,11 +7,12 @@ import {
   mapEntryBytes,
   objectBytes,
 } from '../memory/heap-bytes.ts';
+import { rootBytes } from '../part/branch.ts';
 import { CountedTree } from '../part/counted-tree.ts';
 import { leavesInOrder } from '../part/leaf.ts';
 import { PartList } from '../part/part-list.ts';
 import type { PartOwner } from '../part/part.ts';
-import { assertAscending, ScoreLeaf } from './score-leaf.ts';
+import { assertAscending, elementsMax, ScoreLeaf } from './score-leaf.ts';
 import type { IsBefore } from './score-order.ts';
 
 /** Memory of the tree with its map and its list of parts. */
@@ -24,6 +25,10 @@ const leafBytes = objectBytes(12) + 2 * arrayBytes(0) + 32;
  * padding.
  */
 const elementBytes = 2 * 10 + 20;
+/** Memory of a leaf with the spare room of arrays that have grown. */
+const leafHeapBytes = objectBytes(13) + 2 * arrayBytes(16) + 32;
+/** The place of an element in both arrays. It stays when the element goes. */
+const placeBytes = 16;
 /** The average number of entries in a part of the map, at most. */
 const onePartMax = 512;
 
@@ -38,6 +43,8 @@ export class ScoreTree {
   memberBytes = 0;
   /** Memory of the scores in the map. Small integers take none. */
   private scoreBytes = 0;
+  /** The largest size since the tree was built. */
+  private peak = 0;
 
   /** Creates an empty tree. */
   constructor(owner: PartOwner) {
@@ -51,10 +58,11 @@ export class ScoreTree {
     this.tree.willChange(first);
     first.absorb(leaf);
     leaf.forRange(0, leaf.size, (member, score) => {
-      this.scores.set(member, score);
+      this.scores.set(member, unboxed(score));
       this.count(member, score, 1);
     });
     this.tree.resized(first, leaf.size);
+    this.peak = this.size;
   }
 
   /**
@@ -70,10 +78,11 @@ export class ScoreTree {
       yield;
       leaf.forRange(0, leaf.size, (member, score) => {
         this.count(member, score, 1);
-        if (!this.scores.set(member, score)) throw new RangeError('a member comes twice');
+        if (!this.scores.set(member, unboxed(score))) throw new RangeError('a member comes twice');
       });
     }
     yield* this.tree.restore(ordered);
+    this.peak = this.size;
   }
 
   get size(): number {
@@ -88,6 +97,22 @@ export class ScoreTree {
     return treeBytes + this.partList.count * leafBytes + map + size * elementBytes + contentBytes;
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    const { size, peak } = this;
+    const leaves = this.partList.count;
+    const structure = treeBytes + leaves * leafHeapBytes + (leaves > 1 ? rootBytes : 0);
+    const vacated = Math.min(peak, leaves * elementsMax) - size;
+    const elements =
+      size * elementBytes + vacated * placeBytes + this.memberBytes + this.scoreBytes;
+    return structure + this.scores.tableBytes + elements;
+  }
+
+  /** The lowest score. The tree must not be empty. */
+  get firstScore(): number {
+    return this.tree.first.firstScore;
+  }
+
   /** The only leaf; null if there are several. */
   get onlyLeaf(): ScoreLeaf | null {
     return this.partList.count === 1 ? this.tree.first : null;
@@ -99,7 +124,7 @@ export class ScoreTree {
 
   /** Adds an element, or moves it to another score. Returns true if it is new. */
   set(member: string, score: number): boolean {
-    const former = this.scores.exchange(member, score);
+    const former = this.scores.exchange(member, unboxed(score));
     if (former === score) {
       if (!Object.is(former, score)) this.scores.set(member, former);
       return false;
@@ -111,6 +136,7 @@ export class ScoreTree {
     leaf.insert(leaf.placeOf(own, score), own, score);
     this.count(own, score, 1);
     this.tree.resized(leaf, 1);
+    this.peak = Math.max(this.peak, this.size);
     return former === undefined;
   }
 
@@ -192,12 +218,20 @@ export class ScoreTree {
   }
 
   private count(member: string, score: number, sign: 1 | -1): void {
-    const isSmall = score === (score | 0) && !Object.is(score, -0);
     this.memberBytes += sign * member.length;
-    if (!isSmall) this.scoreBytes += sign * heapNumberBytes;
+    if (!isSmall(score)) this.scoreBytes += sign * heapNumberBytes;
   }
 }
 
 function firstScoreOf({ firstScore }: ScoreLeaf): number {
   return firstScore;
+}
+
+function isSmall(score: number): boolean {
+  return score === (score | 0) && !Object.is(score, -0);
+}
+
+/** A small integer that comes from an array of doubles may be an object on the heap. */
+function unboxed(score: number): number {
+  return isSmall(score) ? score | 0 : score;
 }

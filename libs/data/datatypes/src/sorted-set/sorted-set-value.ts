@@ -74,6 +74,12 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     return fixed + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    const { body } = this;
+    return typeof body === 'string' ? this.memoryBytes : setBytes + body.heapBytes;
+  }
+
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
     const { body, size } = this;
@@ -341,6 +347,7 @@ export type ReadonlySortedSetValue = Pick<
   | 'type'
   | 'size'
   | 'memoryBytes'
+  | 'heapBytes'
   | 'usageBytes'
   | 'peaks'
   | 'scoreOf'

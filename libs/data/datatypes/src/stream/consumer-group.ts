@@ -13,6 +13,7 @@ import { leavesInOrder } from '../part/leaf.ts';
 import type { PartList } from '../part/part-list.ts';
 import { Consumer, ConsumerLeaf } from './consumer.ts';
 import type { GroupPart } from './group-part.ts';
+import { idsPerLeafMax } from './id-leaf.ts';
 import { IdTree } from './id-tree.ts';
 import { noConsumer, PendingLeaf } from './pending-leaf.ts';
 import type { Delivery } from './pending-leaf.ts';
@@ -26,6 +27,10 @@ import type { StreamId } from './stream-id.ts';
 const groupBytes = objectBytes(6) + 2 * mapBytes(0) + 2 * objectBytes(5) + arrayBytes(0);
 const consumerBytes = 2 * mapEntryBytes + 640;
 const pendingBytes = 80;
+/** The place of a pending entry, with the spare room of arrays that have grown. */
+const placeBytes = 88;
+/** An array takes room for 17 items with its first. */
+const firstRoomBytes = arrayBytes(17) - arrayBytes(0);
 
 /** An entry that was delivered to a consumer and not acknowledged yet. */
 export interface PendingEntry {
@@ -55,6 +60,11 @@ export class ConsumerGroup {
   private readonly byNumber = new Map<number, Consumer>();
   private readonly pending: IdTree<PendingLeaf>;
   private released = 0;
+  /** The leaves of the pending entries, and the most entries since there were none. */
+  private leaves = 1;
+  private peak = 0;
+  /** Its share of `PartList.furtherBytes`. */
+  private spareBytes = 0;
 
   constructor(parts: PartList, part: GroupPart) {
     this.parts = parts;
@@ -147,7 +157,7 @@ export class ConsumerGroup {
     let place = consumer.pendingFrom(streamIdMin);
     while (place !== null) {
       const found = this.pending.find(place.leaf.idAt(place.offset));
-      if (found !== null) this.pending.remove(found);
+      if (found !== null) this.removeAt(found);
       place = consumer.pendingAfter(place);
     }
     const leaf = this.leafOf(consumer.name);
@@ -158,6 +168,7 @@ export class ConsumerGroup {
     this.byNumber.delete(consumer.number);
     this.parts.contentBytes -= consumerBytes + stringBytes(consumer.name.length);
     this.parts.contentBytes -= pendingCount * pendingBytes;
+    this.countSpare(0);
     return pendingCount;
   }
 
@@ -240,7 +251,7 @@ export class ConsumerGroup {
     const place = this.pending.find(id);
     if (place === null) return false;
     this.takeFrom(place.leaf.consumers[place.offset] as number, id);
-    this.pending.remove(place);
+    this.removeAt(place);
     this.parts.contentBytes -= pendingBytes;
     return true;
   }
@@ -255,6 +266,7 @@ export class ConsumerGroup {
     for (const name of byName.keys())
       parts.contentBytes -= consumerBytes + stringBytes(name.length);
     parts.contentBytes -= this.pendingCount * pendingBytes;
+    parts.furtherBytes -= this.spareBytes;
   }
 
   /**
@@ -298,6 +310,7 @@ export class ConsumerGroup {
     }
     yield* this.pending.restore(pending);
     this.parts.contentBytes += this.pendingCount * pendingBytes;
+    this.countSpare(pending.length - 1);
   }
 
   private restoreConsumer(consumer: Consumer): void {
@@ -312,6 +325,7 @@ export class ConsumerGroup {
     this.byName.set(consumer.name, consumer);
     this.byNumber.set(consumer.number, consumer);
     this.parts.contentBytes += consumerBytes + stringBytes(consumer.name.length);
+    this.countSpare(0);
   }
 
   private insertAt(
@@ -322,9 +336,29 @@ export class ConsumerGroup {
     count: Uint64,
   ): void {
     place.leaf.insertPending(place.offset, id, this.nextDelivery(consumer, timeMs, count));
+    const { count: partsBefore } = this.parts;
     this.pending.inserted(place);
+    this.countSpare(this.parts.count - partsBefore);
     this.giveTo(consumer, id);
     this.parts.contentBytes += pendingBytes;
+  }
+
+  private removeAt(place: PendingPlace): void {
+    const { count: partsBefore } = this.parts;
+    this.pending.remove(place);
+    this.countSpare(this.parts.count - partsBefore);
+  }
+
+  /** A leaf keeps the room of acknowledged entries. It has six arrays, and a consumer two. */
+  private countSpare(addedLeaves: number): void {
+    const { pendingCount, consumerCount } = this;
+    this.leaves += addedLeaves;
+    this.peak = pendingCount === 0 ? 0 : Math.max(this.peak, pendingCount);
+    const places = Math.min(this.peak, this.leaves * idsPerLeafMax);
+    const arrays = places === 0 ? 0 : 6 + 2 * Math.min(consumerCount, places);
+    const bytes = places * placeBytes + arrays * firstRoomBytes - pendingCount * pendingBytes;
+    this.parts.furtherBytes += bytes - this.spareBytes;
+    this.spareBytes = bytes;
   }
 
   private nextDelivery(consumer: Consumer | null, timeMs: number, count: Uint64): Delivery {

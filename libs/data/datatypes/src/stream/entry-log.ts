@@ -34,6 +34,8 @@ export class EntryLog {
   private readonly tree: CountedTree<StreamNode>;
   /** The length of the texts of all nodes. */
   textBytes = 0;
+  /** The sum of `StreamNode.nameBytes`. It is not valid once a pager has the nodes. */
+  nameBytes = 0;
   private total = 0;
   private first: StreamId = streamIdMin;
 
@@ -98,11 +100,13 @@ export class EntryLog {
       const node = new StreamNode(last);
       node.append(id, args, from);
       tree.append(node);
+      this.nameBytes += node.nameBytes;
       this.grew(node.textBytes);
     } else {
       const before = last.textBytes;
       last.append(id, args, from);
       tree.resized(last, 1);
+      if (last.slots === 1) this.nameBytes += last.nameBytes;
       this.grew(last.textBytes - before);
     }
     if (this.total++ === 0) this.first = id;
@@ -174,6 +178,7 @@ export class EntryLog {
       }
       former = node.lastKnownId ?? node.masterId;
       this.total += node.live;
+      this.nameBytes += node.nameBytes;
       this.grew(node.textBytes);
     }
     yield* this.tree.restore(nodes);
@@ -250,6 +255,7 @@ export class EntryLog {
   private removeNode(node: StreamNode): void {
     const { tree } = this;
     this.grew(-node.textBytes);
+    this.nameBytes -= node.nameBytes;
     if (node.parent !== null) {
       tree.removeLeaf(node);
       return;

@@ -4,10 +4,11 @@ import {
   listpackIntegerBytes,
   listpackStringBytes,
 } from '../encoding/listpack-size.ts';
-import { stringBytes } from '../memory/heap-bytes.ts';
+import { arrayBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { differenceOfUint64, fitUint64 } from '../number/int64.ts';
 import type { Uint64 } from '../number/int64.ts';
 import { PagedLeaf } from '../part/pager.ts';
+import { copied, rejoined } from '../string/packed-elements.ts';
 import { integerText, stringText, TextReader } from './entry-text.ts';
 import { compareStreamIds, streamIdMin } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
@@ -116,7 +117,13 @@ export class StreamNode extends PagedLeaf implements StreamPart {
   }
 
   get contentBytes(): number {
-    let bytes = this.textBytes;
+    return this.textBytes + this.nameBytes;
+  }
+
+  /** The memory of `masterFields`. Neighbours that share them have their own after a restart. */
+  get nameBytes(): number {
+    if (this.masterFields.length === 0) return 0;
+    let bytes = arrayBytes(this.masterFields.length);
     for (const name of this.masterFields) bytes += stringBytes(name.length);
     return bytes;
   }
@@ -190,14 +197,14 @@ export class StreamNode extends PagedLeaf implements StreamPart {
     this.loadForChange();
     const { text } = this;
     const [start, end] = [starts[position] as number, starts[position + 1] as number];
-    this.text = flat(text.slice(0, start) + text.slice(end));
+    this.text = rejoined(text.slice(0, start), text.slice(end));
     this.live--;
   }
 
   /** Removes the first `count` entries. */
   removeFirst({ starts }: NodeIndex, count: number): void {
     this.loadForChange();
-    this.text = flat(this.text.slice(starts[count] as number));
+    this.text = copied(this.text.slice(starts[count] as number));
     this.live -= count;
   }
 
@@ -210,7 +217,7 @@ export class StreamNode extends PagedLeaf implements StreamPart {
       kept += this.text.slice(from, starts[position]);
       from = starts[position + 1] as number;
     }
-    this.text = flat(kept + this.text.slice(from));
+    this.text = copied(kept + this.text.slice(from));
     this.live -= positions.length;
   }
 

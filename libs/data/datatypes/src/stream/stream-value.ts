@@ -2,6 +2,7 @@ import { NameMap } from '../map/name-map.ts';
 import { arrayBytes, heapNumberBytes, mapBytes, objectBytes } from '../memory/heap-bytes.ts';
 import { incrementUint64 } from '../number/int64.ts';
 import type { Uint64 } from '../number/int64.ts';
+import { rootBytes } from '../part/branch.ts';
 import { Leaf, leavesInOrder, leavesPerStep } from '../part/leaf.ts';
 import type { PageableValue, Pager } from '../part/pager.ts';
 import { PartList } from '../part/part-list.ts';
@@ -37,6 +38,8 @@ const streamBytes = objectBytes(10) + structureBytes + averageBytes;
 /** Memory of a part with a string and two ids, without its content. Nearly all parts are nodes. */
 const idBytes = objectBytes(2) + heapNumberBytes;
 const partBytes = objectBytes(17) + 16 + 2 * idBytes;
+/** What a part takes beyond that, above all if it comes from a checkpoint. */
+const partSpareBytes = 160;
 
 /**
  * The value of a Redis stream: entries ordered by id, and consumer groups. Entries and pending
@@ -61,6 +64,14 @@ export class StreamValue implements PageableValue {
   /** Estimated memory in bytes. */
   get memoryBytes(): number {
     return streamBytes + this.list.count * partBytes + this.list.contentBytes;
+  }
+
+  /** The memory on this node. A pager counts the names of fields with their nodes. */
+  get heapBytes(): number {
+    const names = this.pager === null ? this.log.nameBytes : 0;
+    const { count, furtherBytes } = this.list;
+    const structure = count * partSpareBytes + (count > 1 ? rootBytes : 0);
+    return this.memoryBytes + structure + furtherBytes + names;
   }
 
   /** Number of entries. */
@@ -431,6 +442,7 @@ export type ReadonlyStreamValue = Pick<
   StreamValue,
   | 'type'
   | 'memoryBytes'
+  | 'heapBytes'
   | 'length'
   | 'lastId'
   | 'firstId'

@@ -159,3 +159,9 @@ describe('blockOf', () => {
     }
   });
 });
+
+it('a slice of more than a mebibyte has the bytes around its gaps', () => {
+  const value = new ChunkedString('start');
+  value.write(2_000_000, 'end\xff');
+  expect(value.slice(2, 2_000_004) === `art${'\0'.repeat(1_999_995)}end\xff`).toBe(true);
+});

@@ -5,6 +5,8 @@ import type { Part, PartedValue, PartTracker } from '../part/part.ts';
 
 /** The bytes of a string per part; a power of two. */
 export const chunkBytes = 8192;
+/** Node.js keeps a text of this length outside the heap if it comes from a buffer. */
+const externalBytesMin = 1024 * 1024;
 
 /**
  * The bytes of a large string from `place * chunkBytes` on. Bytes past the string's end are zero.
@@ -54,6 +56,7 @@ export type ReadonlyChunkedString = Pick<
   | 'type'
   | 'length'
   | 'memoryBytes'
+  | 'heapBytes'
   | 'byteAt'
   | 'blockAt'
   | 'slice'
@@ -96,6 +99,11 @@ export class ChunkedString implements PartedValue {
     return stringValueBytes + grownArrayBytes(chunks.length) + (list.count - 1) * chunkMemoryBytes;
   }
 
+  /** The memory on this node. */
+  get heapBytes(): number {
+    return this.memoryBytes;
+  }
+
   /** The byte at an index; 0 past the end. */
   byteAt(index: number): number {
     const chunk = this.chunks[Math.floor(index / chunkBytes)];
@@ -123,12 +131,24 @@ export class ChunkedString implements PartedValue {
     const start = from % chunkBytes;
     const stop = ((to - 1) % chunkBytes) + 1;
     if (first === last) return this.textOf(first, start, stop);
+    if (to - from >= externalBytesMin) return this.externalText(from, to);
     const pieces = [this.textOf(first, start, chunkBytes)];
     for (let place = first + 1; place < last; place++) {
       pieces.push(this.textOf(place, 0, chunkBytes));
     }
     pieces.push(this.textOf(last, 0, stop));
     return pieces.join('');
+  }
+
+  /** A string with gaps can be far longer than the heap, and a joined text would be on it. */
+  private externalText(from: number, to: number): string {
+    const bytes = Buffer.alloc(to - from);
+    for (let at = from; at < to;) {
+      const block = this.blockAt(at, to);
+      if (block.buffer !== zeros.buffer) bytes.set(block, at - from);
+      at += block.length;
+    }
+    return bytes.toString('latin1');
   }
 
   /** The whole string. Throws a RangeError if it is longer than a JavaScript string can be. */

@@ -140,3 +140,13 @@ export function joined(text: string, further: string): string {
   both.charCodeAt(0);
   return both;
 }
+
+/** A slice in memory of its own, as from `unshared`, but without a call into Node.js. */
+export function copied(text: string): string {
+  return joined(text.charAt(0), text.slice(1));
+}
+
+/** Works like {@link joined} for slices of one text. The result does not keep that text alive. */
+export function rejoined(before: string, after: string): string {
+  return before === '' || after === '' ? copied(before + after) : joined(before, after);
+}

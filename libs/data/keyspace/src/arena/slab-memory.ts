@@ -19,6 +19,12 @@ const collectionBytes = 64 * 1024 * 1024;
 
 /** The bytes of mapped slabs since the last request for a collection, in the whole process. */
 let unreportedBytes = 0;
+let isUntouchedFree = true;
+
+/** From now on, this process asks only for the memory that it uses. `ulimit -d` counts the rest. */
+export function avoidUntouchedMemory(): void {
+  isUntouchedFree = false;
+}
 
 /** Lets a mapped slab end with a huge page, because a part of one costs as much as the whole. */
 export function fittedSlabBytes(length: number): number {
@@ -28,7 +34,8 @@ export function fittedSlabBytes(length: number): number {
 
 /** Memory for a slab, with arbitrary content. */
 export function slabMemory(length: number): Latin1Buffer {
-  if (length < mappedSlabBytesMin) return Buffer.allocUnsafeSlow(length) as Latin1Buffer;
+  const isMapped = isUntouchedFree && length >= mappedSlabBytesMin;
+  if (!isMapped) return Buffer.allocUnsafeSlow(length) as Latin1Buffer;
   // V8 would count the whole area of an ArrayBuffer, and collect all garbage after every second
   // one. It does not count shared memory, so this function counts what the slabs really use.
   unreportedBytes += length;
@@ -40,7 +47,7 @@ export function slabMemory(length: number): Latin1Buffer {
 /** Makes V8 collect garbage soon, in small steps. The requested memory is never touched. */
 function requestCollection(): void {
   unreportedBytes = 0;
-  Buffer.allocUnsafeSlow(collectionBytes);
+  if (isUntouchedFree) Buffer.allocUnsafeSlow(collectionBytes);
 }
 
 /**

@@ -14,7 +14,7 @@ const keys = Array.from({ length: 1000 }, (_, i) => `key${i}`).sort(
 );
 const [first, last] = [keys[0] as string, keys.at(-1) as string];
 
-/** Hashes, and a long list under the first key. With a budget, a tenth of them has moved. */
+/** Hashes, and a long list under the first key. With a budget, that list has moved. */
 function filled(hasBudget: boolean, rules: Revision = revision.fourth) {
   const keyspace = new Keyspace();
   const db = keyspace.databases[0] as Database;
@@ -49,7 +49,8 @@ describe('the move to disk', () => {
       expect([...heldKeys(db, keySlot(last), 0)].map(({ key }) => key)).toContain(last);
       keyspace.tidy();
     }
-    expect([steps, db.isInMemory(last)]).toEqual([10, false]);
+    // The list takes a step of its own.
+    expect([steps, db.isInMemory(last)]).toEqual([11, false]);
     const opened = await reopened(keyspace);
     expect(snapshotOf(opened) === snapshotOf(filled(false).keyspace)).toBe(true);
     // Only the list has records of its own.
@@ -63,6 +64,17 @@ describe('the move to disk', () => {
       keyspace.settle();
     }
     expect(snapshotOf(await reopened(moving.keyspace)) === snapshotOf(plain.keyspace)).toBe(true);
+  });
+
+  it('takes fewer keys in a step if their values are large', () => {
+    const keyspace = new Keyspace();
+    const db = keyspace.databases[0] as Database;
+    keyspace.revision = revision.fourth;
+    const some = keys.slice(0, 20);
+    for (const key of some) db.put(key, HashValue.of(keys));
+    keyspace.diskSettings = { ...onDisk(0), movedPerStep: 100 };
+    keyspace.settle();
+    expect(some.filter((key) => !db.isInMemory(key))).toEqual([first]);
   });
 
   it('ends although new keys keep coming', () => {

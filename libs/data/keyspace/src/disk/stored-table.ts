@@ -24,6 +24,9 @@ import { LargeValues } from './large/large-values.ts';
 import { isPaged } from './large/paged-value.ts';
 import { StoredDeadlines } from './stored-deadlines.ts';
 
+/** Moving this much of a large value takes about as long as moving a small key. */
+const bytesPerMovedKey = 256;
+
 /** A listing reads few keys at first, because most callers stop early. */
 const firstListedKeys = 32;
 const listedKeysMax = 1024;
@@ -114,8 +117,8 @@ export class StoredTable {
   }
 
   /**
-   * Turns the keys of the first slot without records into records, and returns their number. They
-   * leave the arena, so the data are never in memory twice. No change may be unwritten.
+   * Turns the keys of the first slot without records into records, and returns the work in small
+   * keys. They leave the arena, so the data are never in memory twice. No change may be unwritten.
    */
   moveSlot(): number {
     const { table, changes } = this;
@@ -126,15 +129,16 @@ export class StoredTable {
     if (slot !== undefined) slot.largeStrings = null;
     table.open.packKeys(slotIndex, keys);
     changes.recordedSlots = table.counts.nextFilledSlot(slotIndex + 1);
+    let work = keys.length;
     for (const key of keys) {
       const hash = keyHash(key, table.hashSeed);
       table.seekInMemory(slotIndex, key, hash);
       this.added(slotIndex, key, hash);
-      changes.write();
+      work += Math.floor(changes.write() / bytesPerMovedKey);
       this.unload(slotIndex, key);
     }
     table.compaction.keepUp();
-    return keys.length;
+    return work;
   }
 
   /** A lookup has found the key at the cursor in memory. */

@@ -10,7 +10,7 @@ import {
 import { revision } from '../revision.ts';
 import type { Revision } from '../revision.ts';
 import type { ReadonlyValue } from '../value.ts';
-import { bucketBytes, expiryIndexBytes, heapKeyBytes, heapValueBytes } from './table-memory.ts';
+import { bucketBytes, expiryIndexBytes, heapKeyBytes, nominalValueBytes } from './table-memory.ts';
 
 /** The figures of the first revisions: the share of unused room, and a deadline with its key. */
 const formerFreeShare = 1 / 6;
@@ -43,7 +43,7 @@ function formerUsage(key: string, value: ReadonlyValue, hasDeadline: boolean): n
   let room = typeof value === 'number' ? numberBytes : referenceBytes;
   let onHeap = heapKeyBytes(key);
   if (typeof value === 'string' && value.length <= formerInlineTextMax) room = value.length;
-  else if (typeof value !== 'number') onHeap += heapValueBytes(value);
+  else if (typeof value !== 'number') onHeap += nominalValueBytes(value);
   const entry = (entryHeaderBytes + keyRoomFor(key) + room) * (1 + formerFreeShare) + bucketBytes;
   return Math.round(entry + onHeap + (hasDeadline ? formerDeadlineBytes : 0));
 }

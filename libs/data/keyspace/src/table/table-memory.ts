@@ -24,10 +24,15 @@ const gapShare = 1 / 32;
  */
 const changedMax = 64;
 
-/** Estimated memory of a key or value on the heap, in bytes. */
-export function heapValueBytes(value: Exclude<ReadonlyValue, number>): number {
+/** The size of a value by `memoryBytes`. Records and old logs depend on this figure. */
+export function nominalValueBytes(value: Exclude<ReadonlyValue, number>): number {
   const bytes = typeof value === 'object' ? value.memoryBytes : stringBytes(value.length);
   return bytes + heapPlaceBytes;
+}
+
+/** Estimated memory of a key or value on this node's heap, in bytes. */
+export function heapValueBytes(value: Exclude<ReadonlyValue, number>): number {
+  return (typeof value === 'object' ? value.heapBytes : stringBytes(value.length)) + heapPlaceBytes;
 }
 
 /** The same without the leaves that load one by one. The `LeafCache` counts those. */
@@ -126,8 +131,11 @@ export class TableMemory {
 
   valueAdded(value: HeapValue): void {
     const bytes = residentValueBytes(value);
-    if (typeof value === 'object') this.counted(value, bytes);
     this.grow(bytes);
+    if (typeof value !== 'object') return;
+    this.counted(value, bytes);
+    // A command may store an empty collection first, and then fill it.
+    this.willChange(value);
   }
 
   /** @param value null if it was in the arena */

@@ -1,5 +1,6 @@
 import { keysOf } from '@kiwi/commands';
 import type { DataCommand, Effects } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { Database, KeyObserver, Keyspace } from '@kiwi/keyspace';
 import type { EffectStream } from './effect-stream.ts';
 
@@ -34,7 +35,8 @@ export class EffectRecorder implements Effects, KeyObserver {
     this.#stream.beginGroup();
     const { clock } = this.#keyspace;
     if ((this.#keyspace.nextDeadline() ?? Infinity) <= clock.appliedMs) {
-      for (const key of keysOf(command, args)) this.#deleteOverdue(key);
+      const names = this.#fieldsFoundBy(command, args);
+      for (const key of keysOf(command, args)) this.#deleteOverdue(key, names);
     }
     this.#replacement = null;
     this.#changesBefore = this.#keyspace.changes;
@@ -65,11 +67,20 @@ export class EffectRecorder implements Effects, KeyObserver {
     return group === 'scripting' || this.#keyspace.changes !== this.#changesBefore;
   }
 
+  /**
+   * The arguments that may name fields. Other expired fields do not affect a write, and a replica
+   * deletes them when this member does. Undefined stands for all fields.
+   */
+  #fieldsFoundBy({ group, flags }: DataCommand, args: readonly string[]): string[] | undefined {
+    if (this.#keyspace.revision < revision.fifth) return undefined;
+    return group === 'hash' && flags.includes('write') ? args.slice(2) : [];
+  }
+
   /** A command such as MOVE also finds the key in another database. */
-  #deleteOverdue(key: string): void {
+  #deleteOverdue(key: string, names: readonly string[] | undefined): void {
     for (const database of this.#keyspace.databases) {
       if (database.isOverdue(key)) this.#stream.add(database.index, ['DEL', key]);
-      const fields = database.overdueFields(key);
+      const fields = names?.length === 0 ? [] : database.overdueFields(key, names);
       if (fields.length > 0) this.#stream.add(database.index, ['HDEL', key, ...fields]);
     }
   }

@@ -147,6 +147,19 @@ it('an expired key is deleted before a command that would find it on a replica',
   expect(run('SET c 1')).toEqual(['SELECT 0', 'SET c 1', 'DEL b']);
 });
 
+it.each([
+  [revision.fourth, 'HINCRBY h b 1', 'HDEL h a b c, HINCRBY h b 1', 'HDEL h a, HDEL h c'],
+  [revision.fifth, 'HINCRBY h b 1', 'HDEL h b, HINCRBY h b 1', 'HDEL h a, HDEL h c'],
+  [revision.fifth, 'HSET h stays 2', 'HSET h stays 2', 'HDEL h a, HDEL h b, HDEL h c'],
+  [revision.fifth, 'RENAME h g', 'RENAME h g', 'HDEL g a, HDEL g b, HDEL g c'],
+])('in revision %i, %s on a hash with expired fields is %s', (rules, line, own, ofExpiry) => {
+  keyspace.revision = rules;
+  run('HSET h stays 1', 'HSETEX h PX 100 FIELDS 3 a 1 b 1 c 1');
+  nowMs += 100;
+  const effects = run(line).filter((effect) => !/^(MULTI|SELECT|EXEC)/.test(effect));
+  expect(effects.join(', ')).toBe(`${own}, ${ofExpiry}`);
+});
+
 it('the stream ends when no entry prolongs it, and the next one has another id', () => {
   expect(machine.effects).toMatchObject({ id: 'stream', offset: bytesOf('PING') });
   nowMs += 59_999;

@@ -10,6 +10,9 @@ function scriptBytes(source: string): number {
   return source.length + 200;
 }
 
+/** What a script takes beyond that figure, which old logs depend on. */
+const furtherBytes = 64;
+
 /**
  * A script or library in a checkpoint: a script from SCRIPT LOAD, which stays until SCRIPT FLUSH;
  * one that was only loaded by EVAL; or a library of functions.
@@ -56,7 +59,7 @@ export class ScriptStore {
 
   /** Estimated memory of all scripts. */
   get memoryBytes(): number {
-    return this.#loadedBytes + this.#evaluatedBytes;
+    return this.#loadedBytes + this.#evaluatedBytes + this.size * furtherBytes;
   }
 
   /** The memory that SCRIPT LOAD of this source would add. */

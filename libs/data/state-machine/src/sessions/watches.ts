@@ -1,4 +1,12 @@
-import { mapEntryBytes, NameMap, setBytes, stringBytes } from '@kiwi/datatypes';
+import {
+  grownArrayBytes,
+  mapBytes,
+  mapEntryBytes,
+  NameMap,
+  objectBytes,
+  setBytes,
+  stringBytes,
+} from '@kiwi/datatypes';
 import type { Keyspace, KeyObserver } from '@kiwi/keyspace';
 
 /** One run of a node's process. */
@@ -21,6 +29,9 @@ export type StoredWatchedKey = readonly [db: number, key: string, wasVisible: bo
 export function observedKeyBytes(key: string): number {
   return 2 * (stringBytes(key.length) + mapEntryBytes) + setBytes(1);
 }
+
+/** Memory of a watcher without its keys. */
+const watcherBytes = mapEntryBytes + objectBytes(2) + grownArrayBytes(1) + mapBytes(0);
 
 /** The keys of one watcher. */
 class WatchSet {
@@ -58,9 +69,11 @@ export class Watches implements KeyObserver {
     this.#watchers = keyspace.databases.map(() => new NameMap());
   }
 
-  /** Estimated memory of the watched keys. */
+  /** Estimated memory of the watchers and their keys. */
   get memoryBytes(): number {
-    return this.#memoryBytes;
+    let bytes = this.#memoryBytes;
+    for (const { sets } of this.#incarnations.values()) bytes += sets.size * watcherBytes;
+    return bytes;
   }
 
   /**

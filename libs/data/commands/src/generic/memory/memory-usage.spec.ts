@@ -53,14 +53,22 @@ describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
 
     it.each([3, 5_000])('is near the memory that %i elements take', (count) => {
       const runner = restarted(filled(count, rules));
-      const ratio = usageOf(runner) / runner.keyspace.contentBytes;
+      const ratio = usageOf(runner) / nominalBytesOf(runner);
       expect(Math.abs(ratio - 1)).toBeLessThan(0.15);
     });
   });
 
   it('is the memory on this node in a log of the first revision', () => {
     const runner = filled(200, revision.first);
-    expect(Math.abs(usageOf(runner) - runner.keyspace.contentBytes)).toBeLessThan(10);
+    expect(Math.abs(usageOf(runner) - nominalBytesOf(runner))).toBeLessThan(10);
     expect(usageOf(runner)).not.toBe(usageOf(filled(200, revision.second)));
   });
 });
+
+/** The memory of the only key without the spare room on this node, which no reply may show. */
+function nominalBytesOf({ db, keyspace }: CommandRunner): number {
+  const [key = ''] = db.keys();
+  const value = db.heapMemoryOf(key) > 0 ? db.peek(key) : undefined;
+  const spareBytes = typeof value === 'object' ? value.heapBytes - value.memoryBytes : 0;
+  return keyspace.contentBytes - spareBytes;
+}

@@ -1,4 +1,7 @@
-import { lookUp } from '@kiwi/datatypes';
+import { lookUp, NameSet } from '@kiwi/datatypes';
+import type { ReadonlyHashValue } from '@kiwi/datatypes';
+import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
+import { obeysSizeLimits, stringOverheadBytes, tooManyElements } from '../../limits/size-budget.ts';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
@@ -66,6 +69,31 @@ function getexOptions(args: readonly string[], { nowMs, keyspace }: CommandConte
   return { fields, deadlineMs, persist };
 }
 
+/**
+ * Throws if the values of these fields would not fit into a reply. It reads none of them. The last
+ * one may exceed the limit, so one always fits.
+ *
+ * @param isDeleting whether a field that is named again has no value any more
+ */
+function checkReplySize(
+  context: CommandContext,
+  key: string,
+  hash: ReadonlyHashValue | undefined,
+  fields: readonly string[],
+  isDeleting: boolean,
+): void {
+  if (hash === undefined || context.keyspace.revision < revision.fifth) return;
+  const bytesMax = fields.length * (hash.peaks.elementBytes + stringOverheadBytes);
+  if (bytesMax <= wholeValueBytesMax || !obeysSizeLimits(context)) return;
+  let bytes = 0;
+  for (const field of isDeleting ? new NameSet(fields) : fields) {
+    const length = hash.lengthOf(field);
+    if (length === undefined) continue;
+    if (bytes > wholeValueBytesMax) throw new CommandError(tooManyElements(key));
+    bytes += length + stringOverheadBytes;
+  }
+}
+
 export const hgetex = hashCommand({
   name: 'hgetex',
   syntax:
@@ -86,6 +114,7 @@ export const hgetex = hashCommand({
     const key = args[1] as string;
     const found = hashAt(db, key);
     const { fields, deadlineMs, persist } = getexOptions(args, context);
+    checkReplySize(context, key, found, fields, db.hasPassed(deadlineMs ?? Infinity));
     expireDueFields(context, key, fields);
     const isRead = deadlineMs === null && !persist;
     const hash = found === undefined || isRead ? undefined : hashForWrite(db, key);
@@ -123,6 +152,7 @@ export const hgetdel = hashCommand({
     const key = args[1] as string;
     const found = hashAt(db, key);
     const fields = fieldsClause(args, 2);
+    checkReplySize(context, key, found, fields, true);
     expireDueFields(context, key, fields);
     const hash = found === undefined ? undefined : hashForWrite(db, key);
     const deleted: string[] = [];

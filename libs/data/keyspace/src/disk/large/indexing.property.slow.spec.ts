@@ -1,5 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { belowScore, HashValue, packedUsageBytes, SetValue, SortedSetValue } from '@kiwi/datatypes';
+import {
+  belowScore,
+  HashValue,
+  packedUsageBytes,
+  SetValue,
+  SortedSetValue,
+  VisibleHash,
+} from '@kiwi/datatypes';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { Database } from '../../database.ts';
 import { Keyspace } from '../../keyspace.ts';
@@ -43,6 +50,8 @@ const playHash: Play = (db, random, grows) => {
   db.fieldDeadlinesChanged('key');
   const { firstDeadline, firstExpiring, expiring } = hash;
   seen.push(firstDeadline, firstExpiring, expiring, hash.dueCount(1020), hash.dueFields(1002));
+  const visible = new VisibleHash(hash, 1005);
+  seen.push(visible.entriesAt([visible.size >> 1]).map(([field]) => [field, hash.lengthOf(field)]));
   return [...seen, hash.scan(random.below(2 ** 32), 1 + random.below(400))];
 };
 

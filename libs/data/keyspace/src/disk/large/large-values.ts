@@ -1,7 +1,7 @@
 import { NameMap } from '@kiwi/datatypes';
 import type { RecordStore, Section } from '@kiwi/runs';
 import type { HeapValue } from '../../arena/heap-values.ts';
-import { heapValueBytes } from '../../table/table-memory.ts';
+import { nominalValueBytes } from '../../table/table-memory.ts';
 import { lengthOf, typeWithTag } from '../../types/value-types.ts';
 import { firstFieldDeadline, isIndexedCollection, isPageable } from '../../value.ts';
 import type { IndexedCollection, PageableCollection } from '../../value.ts';
@@ -256,7 +256,7 @@ export function referenceTo(id: number, value: HeapValue): LargeReference {
     tag: tagOf(value),
     id,
     parts: partCountOf(value),
-    bytes: Math.round(heapValueBytes(value)),
+    bytes: Math.round(nominalValueBytes(value)),
     fieldMs: firstFieldDeadline(value),
     length: lengthOf(value),
   };

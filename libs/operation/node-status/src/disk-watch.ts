@@ -1,4 +1,5 @@
 import type { NodeStatus } from '@kiwi/admin-api';
+import type { CheckpointStatus } from '@kiwi/checkpoint';
 import type { CheckpointStorage, CheckpointVerifier } from '@kiwi/checkpoint-storage';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { NodeData } from '@kiwi/data-directory';
@@ -7,7 +8,6 @@ import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { SelfRepair } from '@kiwi/membership';
 import type { DiskHealthSample } from '@kiwi/observability';
-import type { PersistenceReport } from './persistence-report.ts';
 import { SpaceKeeper } from './space-keeper.ts';
 import type { SpaceKeeperOptions } from './space-keeper.ts';
 
@@ -20,7 +20,8 @@ export interface DiskWatchOptions extends Pick<SpaceKeeperOptions, 'save' | 'isD
   readonly keyspace: Keyspace;
   readonly coordinator: Coordinator;
   readonly files: CheckpointStorage;
-  readonly checkpoints: PersistenceReport;
+  readonly checkpoints: SpaceKeeperOptions['checkpoints'] &
+    Pick<CheckpointStatus, 'lastSaveFailed'>;
   readonly repair: SelfRepair;
   /** Returns the free space of the disk, or null if it is not known. */
   readonly freeBytes: () => number | null;

@@ -1,7 +1,7 @@
 import type { Backup } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import { formatAddress } from '@kiwi/cluster-config';
-import type { Configuration } from '@kiwi/cluster-config';
+import type { CheckpointConfiguration, Configuration } from '@kiwi/cluster-config';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { IncarnationRepair, keepFirstMembers } from '@kiwi/data-directory';
 import type { Founding } from '@kiwi/data-directory';
@@ -72,7 +72,7 @@ export async function assembleConsensus(
   const checkpoints = createCheckpoints(node, keyspace, coordinator, () => raft);
   // With data on disk, checkpoints follow each other so closely that a backup could lose the log.
   let firstNeededIndex = (): number => Infinity;
-  const snapshots = snapshotOptions(node, checkpoints, () =>
+  const snapshots = snapshotOptions(configuration.checkpoint, data, checkpoints, () =>
     keyspace.disk === null ? Infinity : firstNeededIndex(),
   );
   const firstMembers = await firstMembersOf(node);
@@ -262,11 +262,11 @@ function peerChannel(transport: GrpcTransport): PeerChannel {
 
 /** Tells Raft when to create checkpoints, and how to send them. */
 function snapshotOptions(
-  { configuration, data }: NodeContext,
+  { logBytes, trailingBytes, intervalMs, sendBytesPerSecond }: CheckpointConfiguration,
+  data: NodeContext['data'],
   store: CheckpointStore,
   firstNeededIndex: () => number,
 ): SnapshotOptions {
-  const { logBytes, trailingBytes, intervalMs, sendBytesPerSecond } = configuration.checkpoint;
   return {
     store,
     // Count a large command when it has run rather than during its upload, so that no checkpoint

@@ -18,6 +18,8 @@ export interface ProcessLimits {
   readonly openFilesMax?: number;
   /** Heap size for long-lived JavaScript objects. */
   readonly heapMebibytes?: number;
+  /** The limit of `ulimit -d`. It needs `prlimit`. */
+  readonly dataMebibytes?: number;
 }
 
 export function shardCountOf(flags: readonly string[]): number {
@@ -67,13 +69,16 @@ export class KiwiProcess {
    * Starts the process without waiting for it. The limits and the `extra` flags apply only to this
    * run.
    */
-  launch(extra: readonly string[] = [], { openFilesMax, heapMebibytes }: ProcessLimits = {}): void {
+  launch(extra: readonly string[] = [], limits: ProcessLimits = {}): void {
+    const { openFilesMax, heapMebibytes, dataMebibytes } = limits;
     if (!existsSync(this.program))
       throw new Error(`${this.program} is missing: run "npm run build" first`);
     const flags = [...this.#flags, ...extra];
     const heap = heapMebibytes === undefined ? [] : [`--max-old-space-size=${heapMebibytes}`];
     const command = [process.execPath, ...heap, this.program, ...flags];
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
+    if (dataMebibytes !== undefined)
+      command.unshift('prlimit', `--data=${dataMebibytes * 2 ** 20}`);
     const child = startChild(command[0] as string, command.slice(1), {
       // Node.js would parse the certificates of this machine at every start.
       env: {

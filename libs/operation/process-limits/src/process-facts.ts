@@ -1,8 +1,10 @@
+import { avoidUntouchedMemory } from '@kiwi/keyspace';
 import { configuredHeapBytes } from './heap-limit.ts';
 import { liveHeap } from './live-heap.ts';
 import { memoryFacts } from './memory-capacity.ts';
 import type { MemoryFacts } from './memory-capacity.ts';
 import { openFilesLimit } from './open-files.ts';
+import { dataLimitBytes } from './system-limits.ts';
 
 /** What a node knows about the process that it runs in. */
 export interface ProcessFacts extends MemoryFacts {
@@ -28,8 +30,9 @@ export interface ProcessFacts extends MemoryFacts {
   readonly crash: (error: unknown) => void;
 }
 
-/** The facts of this process. */
+/** The facts of this process. It also adapts the keyspace's allocations to them. */
 export function processFacts(collectGarbage: () => void): ProcessFacts {
+  if (dataLimitBytes() < Infinity) avoidUntouchedMemory();
   const heap = liveHeap(collectGarbage);
   return {
     ...memoryFacts(),

@@ -1,0 +1,37 @@
+import { expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
+import { ask, withClient } from '../harness/ask.ts';
+import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+
+needs(it, 'prlimit').each([200, 16_000])(
+  'a node under `ulimit -d` refuses values of %d bytes in time, and starts again',
+  async (valueBytes) => {
+    const cluster = await KiwiCluster.prepared(1);
+    const node = cluster.node(0);
+    const start = (): Promise<void> => {
+      node.launch([], { dataMebibytes: 400 });
+      return node.ready(60_000);
+    };
+    const value = 'x'.repeat(valueBytes);
+    const length = 160_000 / valueBytes;
+    let keys = 0;
+    try {
+      await start();
+      const refusal = await withClient(node, async (client) => {
+        for (; ; keys += length) {
+          const pairs = Array.from({ length }, (_, i) => [`k${keys + i}`, value]);
+          const reply = await client.command('MSET', ...pairs.flat());
+          if (reply.type === 'error') return reply.line;
+        }
+      }).catch(() => node.output);
+      expect(refusal).toMatch(/^OOM/);
+      expect(keys * valueBytes).toBeGreaterThan(20_000_000);
+      await node.kill();
+      await start();
+      expect(await ask(node, 'DBSIZE')).toBe(keys);
+    } finally {
+      await cluster.destroy();
+    }
+  },
+  120_000,
+);

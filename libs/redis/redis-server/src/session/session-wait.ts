@@ -5,7 +5,7 @@ import type { Session } from './session.ts';
 export const shuttingDown = 'CLUSTERDOWN This node is shutting down';
 
 const outage = /^(?:CLUSTERDOWN|INDETERMINATE) /;
-/** A prompt refusal stays an error, because a client would reconnect in a loop and learn nothing. */
+/** A prompt refusal stays an error, or a client would reconnect in a loop and learn nothing. */
 const promptMs = 1_000;
 
 /**

@@ -9,12 +9,10 @@ const value = 'a value that travels between the members';
 let cluster: PartitionedCluster;
 afterEach(() => cluster.destroy());
 
-/** The connections of the leader of two nodes, after it has replicated the value. */
-async function recordedConnections(...flags: string[]): Promise<Buffer[]> {
-  cluster = await PartitionedCluster.start(2, flags);
-  const leader = await cluster.leader();
-  expect(await ask(cluster.node(leader), 'SET', 'key', value)).toBe('OK');
-  return cluster.sentBy(leader);
+/** The connections of both nodes, after they have replicated the value. */
+async function recordedConnections(): Promise<Buffer[]> {
+  expect(await ask(cluster.node(await cluster.leader()), 'SET', 'key', value)).toBe('OK');
+  return [1, 2].flatMap((id) => cluster.sentBy(id));
 }
 
 interface Request {
@@ -63,6 +61,7 @@ function grpcMessages(body: Buffer): Buffer[] {
 
 describe('the bytes between two members', () => {
   it('are gRPC by default', async () => {
+    cluster = await PartitionedCluster.start(2);
     const { requests, errors } = readAsHttp2(await recordedConnections());
     const carrier = await waitUntil(
       'a request has the value',
@@ -78,7 +77,12 @@ describe('the bytes between two members', () => {
   });
 
   it('are no HTTP/2 with raft.direct_streams', async () => {
-    const connections = await recordedConnections('--raft-direct-streams');
+    cluster = await PartitionedCluster.start(2, ['--raft-direct-streams']);
+    // A proxy hangs up while its node still starts. That looks like an older peer, so such a stream
+    // may use gRPC until the next dial.
+    cluster.cut(1, 2);
+    cluster.heal();
+    const connections = await recordedConnections();
     const { requests, errors } = readAsHttp2(connections.filter((bytes) => bytes.includes(value)));
     await waitUntil('HTTP/2 refuses the bytes', async () => errors.length > 0);
     expect(requests).toEqual([]);

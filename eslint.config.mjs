@@ -80,12 +80,13 @@ export default [
     // A running node reaches the outside only through its `World`, so that it can be simulated.
     files: [
       'apps/kiwi-server/src/{assembly,node-process,shards}/**/*.ts',
-      'libs/cluster/{discovery,membership,shard-node,shard-transport}/src/**/*.ts',
+      'libs/cluster/{membership,shard-node,shard-transport}/src/**/*.ts',
       'libs/data/checkpoint/src/**/*.ts',
-      'libs/operation/{admin-api,console,data-directory,listener,node-status}/src/**/*.ts',
+      'libs/node/{admin-api,data-directory,listener}/src/**/*.ts',
+      'libs/operation/{console,node-status}/src/**/*.ts',
       'libs/operation/backup/src/copy/**/*.ts',
       'libs/operation/restore/src/backup/**/*.ts',
-      'libs/raft/{checkpoint-storage,raft-transport}/src/**/*.ts',
+      'libs/raft/{checkpoint-storage,discovery,raft-transport}/src/**/*.ts',
       'libs/raft/log-storage/src/{log,segments}/**/*.ts',
       'libs/redis/{coordinator,redis-following,redis-server,redis-shards}/src/**/*.ts',
     ],
@@ -101,7 +102,7 @@ export default [
       '**/{segment-log-storage,transport-options}.ts',
       // These run in a browser or in another process, or read the files of the program itself.
       'libs/operation/console/src/{browser/**,page-files.ts,page-routes.ts}',
-      'libs/operation/data-directory/src/checkpoint-copy.ts',
+      'libs/node/data-directory/src/checkpoint-copy.ts',
       'libs/raft/raft-transport/src/wire/proto-folder.ts',
     ],
     rules: {
@@ -131,11 +132,11 @@ export default [
       'libs/data/keyspace/src/**/*.ts',
       'libs/data/rdb/src/**/*.ts',
       'libs/data/runs/src/**/*.ts',
-      'libs/cluster/sharding/src/**/*.ts',
+      'libs/base/sharding/src/**/*.ts',
       'libs/data/commands/src/**/*.ts',
       'libs/data/scripting/src/**/*.ts',
       'libs/data/state-machine/src/**/*.ts',
-      'libs/redis/resp-protocol/src/**/*.ts',
+      'libs/base/resp-protocol/src/**/*.ts',
       'libs/data/access-control/src/**/*.ts',
     ],
     ignores: [

@@ -1,9 +1,14 @@
 // Fails if folders import each other, also through types: node tools/check/cycles.mjs [PATH]
-import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { sourceFiles } from './source-files.mjs';
 
-const relativeImport = /(?:from|import)\s*\(?'(\.[^']+\.ts)'/g;
+const ownImport = /(?:from|import)\s*\(?'(\.[^']+\.ts(?=')|@kiwi\/[\w-]+)/g;
+
+function targetOf(file, path) {
+  if (path.startsWith('.')) return join(dirname(file), path);
+  return relative('.', realpathSync(join('node_modules', path)));
+}
 
 /**
  * An import connects two entries of the nearest folder that holds both of its ends. Returns, for
@@ -12,8 +17,10 @@ const relativeImport = /(?:from|import)\s*\(?'(\.[^']+\.ts)'/g;
 function importsBetweenSiblings(files) {
   const graph = new Map();
   for (const file of files) {
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(relativeImport)) {
-      const target = join(dirname(file), path);
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(ownImport)) {
+      const target = targetOf(file, path);
+      // The simulator is a library that runs the app.
+      if (target.split('/')[0] !== file.split('/')[0]) continue;
       const ends = [file.split('/'), target.split('/')];
       const depth = ends[0].findIndex((name, i) => name !== ends[1][i]);
       const [from, to] = ends.map((names) => names.slice(0, depth + 1).join('/'));

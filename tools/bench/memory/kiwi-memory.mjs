@@ -6,7 +6,7 @@ import {
   NullReply,
   RequestParser,
   replayRequestLimits,
-} from '../../../libs/redis/resp-protocol/dist/index.js';
+} from '../../../libs/base/resp-protocol/dist/index.js';
 import { Executor } from '../../../libs/data/state-machine/dist/index.js';
 import { encode } from '../common/request.mjs';
 import { benchCases } from './cases.mjs';

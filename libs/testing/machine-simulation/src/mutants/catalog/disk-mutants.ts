@@ -90,7 +90,7 @@ export const diskMutants: readonly Mutant[] = [
     name: 'disk-repair-needs-cluster-id',
     mistake: 'A repair refuses every checkpoint from before the cluster had its id.',
     scenario: disks.repairFromFirstCheckpoint,
-    file: 'libs/operation/data-directory/src/repair/spare-checkpoint.ts',
+    file: 'libs/node/data-directory/src/repair/spare-checkpoint.ts',
     find: "[wanted.clusterId, ''].includes(clusterId)",
     replace: 'wanted.clusterId === clusterId',
   },

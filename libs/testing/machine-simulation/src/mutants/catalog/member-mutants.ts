@@ -2,7 +2,7 @@ import * as members from '../../scenarios/stories/members.ts';
 import * as zones from '../../scenarios/stories/zones.ts';
 import type { Mutant } from '../mutant.ts';
 
-const clusterMap = 'libs/cluster/sharding/src/cluster-map.ts';
+const clusterMap = 'libs/base/sharding/src/cluster-map.ts';
 const gossip = 'libs/cluster/shard-node/src/gossip.ts';
 
 /** Mistakes in the changes of members, in gossip and in the cluster map. */
@@ -19,7 +19,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-from-edited-configuration',
     mistake: 'A node takes the members from its configuration at every start.',
     scenario: members.editedMembers,
-    file: 'libs/operation/data-directory/src/files/node-files.ts',
+    file: 'libs/node/data-directory/src/files/node-files.ts',
     find: 'isNew ? [] : parse(text, path)',
     replace: '[]',
   },
@@ -51,7 +51,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-map-reuses-member-id',
     mistake: 'A shard that returns to a machine gets the id of its removed member again.',
     scenario: members.shardReturns,
-    file: 'libs/cluster/sharding/src/member-id.ts',
+    file: 'libs/base/sharding/src/member-id.ts',
     find: 'return Math.max(machine, ...later);',
     replace: 'return machine;',
   },
@@ -84,7 +84,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-name-is-one-machine',
     mistake: 'A new node asks only the first machine behind a name, which may be itself.',
     scenario: members.joinByName,
-    file: 'libs/cluster/discovery/src/discover.ts',
+    file: 'libs/raft/discovery/src/discover.ts',
     find: 'if (families.size === addresses.length) return [seed];',
     replace: 'return [seed];',
   },
@@ -92,7 +92,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-discovery-waits-for-all',
     mistake: 'A name that fails slowly delays the search for the other members.',
     scenario: members.joinByName,
-    file: 'libs/cluster/discovery/src/discover.ts',
+    file: 'libs/raft/discovery/src/discover.ts',
     find: 'await Promise.any(lookups)',
     replace: 'await Promise.allSettled(lookups)',
   },
@@ -100,7 +100,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-first-addresses-forgotten',
     mistake: 'A member that does not know the cluster id cannot move with the others.',
     scenario: members.strangerMoves,
-    file: 'libs/operation/admin-api/src/cluster/membership-checks.ts',
+    file: 'libs/node/admin-api/src/cluster/membership-checks.ts',
     find: '[...membership.members, ...firstMembers]',
     replace: 'membership.members',
   },
@@ -116,7 +116,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-failed-disk-ends-change',
     mistake: 'A change of the members gets an internal error when the disk of the leader fails.',
     scenario: members.diskFailsDuringJoin,
-    file: 'libs/operation/admin-api/src/cluster/cluster-error.ts',
+    file: 'libs/node/admin-api/src/cluster/cluster-error.ts',
     find: "RAFT_FAILED: 'indeterminate',",
     replace: '',
   },
@@ -132,7 +132,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'members-zones-ignored',
     mistake: 'A rebalance puts two voters of a shard into one zone.',
     scenario: zones.growthInZones,
-    file: 'libs/cluster/sharding/src/placement.ts',
+    file: 'libs/base/sharding/src/placement.ts',
     find: "zone === '' ||",
     replace: 'true ||',
   },

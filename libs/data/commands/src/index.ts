@@ -51,7 +51,6 @@ export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-bud
 export { refusalOfSize, refusalOnArrival } from './limits/size-refusal.ts';
 export { isIndexedType } from './table/value-types.ts';
 export { writeFeedInfo } from './feed/feed-info.ts';
-export { feedRoom } from './feed/feed-room.ts';
 export { feedValueOf, fieldDeadlinesOf } from './feed/feed-value.ts';
 export { feedKeysIn, feedKeysOf } from './stream/stream-command.ts';
 export { decodePage, feedPage, pageArguments, raisesFeedClock } from './feed/feed-page.ts';

@@ -17,9 +17,7 @@ import { ReadLane } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
 import { WriteLane } from './lanes/write-lane.ts';
 import { evictThroughLog } from './memory/eviction-choice.ts';
-import { logFeedRoom } from './memory/feed-room.ts';
 import { MemoryGuard } from './memory/memory-guard.ts';
-import { sendMemoryReport } from './memory/memory-report.ts';
 import { RoomLogging } from './memory/room-logging.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
 import { OperationRunner } from './operations/operation-runner.ts';
@@ -66,7 +64,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const naming = new ClusterNaming(batching);
   const enabling = new FeatureEnabling(batching);
   const skipping = new CommandSkipping(batching);
-  const memory = memoryOf(batching);
+  const { memory, roomLogging } = memoryOf(batching);
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
   const fences = new Fences(batching);
@@ -76,7 +74,6 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
 
   const timeOuts = new TimeOuts(features);
   const comparison = new StateComparison(foundation);
-  const roomLogging = new RoomLogging(features);
   lanes.link.beforeAppend(() => roomLogging.beforeBatch());
   return { ...features, timeOuts, comparison, roomLogging };
 }
@@ -127,16 +124,21 @@ function lanesOf(foundation: Foundation) {
   return { link, rollCall, writes, reads };
 }
 
-function memoryOf(components: Foundation & { readonly log: LogSubmitter }): MemoryGuard {
+function memoryOf(
+  components: Foundation & { readonly log: LogSubmitter; readonly openBatches: OpenBatches },
+) {
   const { keyspace, random, clock, consensus, stateMachine } = components;
-  return new MemoryGuard({
+  const memory: MemoryGuard = new MemoryGuard({
     keyspace,
     random,
     now: () => clock.now(),
     isLeader: () => consensus.isLeader,
     isFollowing: () => stateMachine.followed.isFollowing,
     evict: (keys, isVolatile, done) => evictThroughLog(components, keys, isVolatile, done),
-    setFeedRoom: (bytes, done) => logFeedRoom(components, bytes, done),
-    announce: (report) => sendMemoryReport(components, report),
+    setFeedRoom: (bytes) => roomLogging.setFeedRoom(bytes),
+    isReportDue: () => roomLogging.isReportDue,
+    announce: (report) => roomLogging.send(report),
   });
+  const roomLogging = new RoomLogging({ ...components, memory });
+  return { memory, roomLogging };
 }

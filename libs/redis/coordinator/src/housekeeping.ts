@@ -41,7 +41,6 @@ export class Housekeeping {
     // Only `apply` may complete the changes of an entry, because that can meet a damaged disk.
     if (!this.#host.stateMachine.isPaused) this.#host.keyspace.tidy();
     memory.refresh();
-    this.#host.roomLogging.refresh();
     log.submitLate();
     this.#endWaitsOfTheDead();
     this.#host.handOvers.refresh();

@@ -20,7 +20,8 @@ export function receivePeerMessage(
     // The appended entry needs the same work at the end of the turn as a local one.
     turn.schedule();
   } else if (kind === peerMessageKind.memory) {
-    const { pressure, capacity, fullDisk = null } = decodeMemoryReport(payload);
+    const { pressure, capacity, fullDisk = null, room } = decodeMemoryReport(payload);
+    if (room !== undefined) parts.roomLogging.told(from, room);
     if (from === consensus.leader) memory.reported(pressure, fullDisk);
     else memory.memberTold(from, capacity, fullDisk !== null);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();
@@ -32,7 +33,6 @@ export function receivePeerMessage(
   else if (kind === peerMessageKind.clockAnswer) clocks.members.answered(from, payload);
   else if (kind === peerMessageKind.killScript) longScripts.killAsked(payload);
   else if (kind === peerMessageKind.onDisk) enabling.limitsAsked(from);
-  else if (kind === peerMessageKind.room) parts.roomLogging.told(from, payload);
   else if (kind === peerMessageKind.applyLag) flow.told(from, payload);
   else if (kind === peerMessageKind.skipped) skipping.told(payload);
   else if (kind === peerMessageKind.digestQuestion) comparison.questioned(payload);

@@ -9,8 +9,8 @@ import type { CommandContext, DataCommand } from '../table/command.ts';
 
 /** A command may always hold this much, so that a full node still serves reads and pops. */
 export const harmlessBytes = 1024 * 1024;
-/** What a key or an element takes beyond its bytes. */
-const overheadBytes = 48;
+/** What a string takes in memory beyond its bytes. */
+export const stringOverheadBytes = 48;
 /** The index of the deadlines in a hash, while it is empty. */
 const fieldDeadlinesBytes = 800;
 /** The elements at the ends of a list are not packed. */
@@ -28,8 +28,8 @@ export const noRoomMidway = new CommandError(noRoom.message);
 /** About the memory of a value. It follows from the content, so it is the same on every member. */
 export function reservedBytesOf(value: ReadonlyValue | undefined): number {
   if (value === undefined) return 0;
-  if (typeof value !== 'object') return overheadBytes + String(value).length;
-  const bytes = overheadBytes + packedUsageBytes(value);
+  if (typeof value !== 'object') return stringOverheadBytes + String(value).length;
+  const bytes = stringOverheadBytes + packedUsageBytes(value);
   if (value.type === 'list') return Math.ceil(bytes + Math.min(value.size * 20, openEndsBytesMax));
   if (value.type !== 'hash' || value.expiring === 0) return Math.ceil(bytes);
   // The index holds the name of each such field a second time.
@@ -101,7 +101,7 @@ function reserveArguments(
   args: readonly string[],
 ): void {
   let bytes = 0;
-  for (let i = 1; i < args.length; i++) bytes += (args[i] as string).length + overheadBytes;
+  for (let i = 1; i < args.length; i++) bytes += (args[i] as string).length + stringOverheadBytes;
   if (room?.scriptWrites(bytes) !== true) return;
   const keys = keysOf(command, args);
   for (const key of keys) room.reserve(db, key, bytes / keys.length);

@@ -2,12 +2,10 @@ import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { DiskStore } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
-import { WorkingMemory } from './reserving.ts';
+import { WorkingMemory, stringOverheadBytes } from './reserving.ts';
 
 /** A larger budget allows a reply of this share. */
 const budgetShare = 1 / 4;
-/** What a string takes in memory beyond its bytes, until the reply is sent. */
-export const stringOverheadBytes = 48;
 
 /**
  * Limits the reply of a command that only reads. A reply is built in memory, and data on disk may

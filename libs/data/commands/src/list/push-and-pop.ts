@@ -2,13 +2,8 @@ import { ListValue } from '@kiwi/datatypes';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { poppingAny, refusalOfTaking } from '../limits/huge-value-checks.ts';
-import { needMemory } from '../limits/reserving.ts';
-import {
-  obeysSizeLimits,
-  SizeBudget,
-  stringOverheadBytes,
-  tooManyElements,
-} from '../limits/size-budget.ts';
+import { needMemory, stringOverheadBytes } from '../limits/reserving.ts';
+import { obeysSizeLimits, SizeBudget, tooManyElements } from '../limits/size-budget.ts';
 import { countArgument, timeoutArgument, wrongArgumentCount } from '../table/arguments.ts';
 import type { CommandContext, DataCommand } from '../table/command.ts';
 import { listCommand, oneKey } from '../table/definition.ts';

@@ -2,8 +2,13 @@ import { SetValue, unshared } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
 import { exceedsLimit } from '../limits/gathering.ts';
 import { uniting } from '../limits/huge-value-checks.ts';
-import { needMemory, reservedBytesOf, reserveResult } from '../limits/reserving.ts';
-import { resultTooLarge, SizeBudget, stringOverheadBytes } from '../limits/size-budget.ts';
+import {
+  needMemory,
+  reservedBytesOf,
+  reserveResult,
+  stringOverheadBytes,
+} from '../limits/reserving.ts';
+import { resultTooLarge, SizeBudget } from '../limits/size-budget.ts';
 import { batchBytes, heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
 import { perElement, perElementOfSmallest, whenStoring } from '../limits/work.ts';

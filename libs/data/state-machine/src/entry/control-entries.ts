@@ -123,7 +123,7 @@ export function readSkipEntry(entry: Uint8Array): string {
  *
  *     offset  bytes  field
  *          8      8  timestamp, Unix ms, float64
- *         16     24  the three figures of `RoomMeasurement`, float64
+ *         16     32  the four figures of `RoomMeasurement`, float64
  */
 const kindRoom = 6;
 
@@ -134,6 +134,8 @@ export interface RoomMeasurement {
   readonly commandBytes: number;
   /** `LoggedRoom.totalBytes` at the time of the measurement. */
   readonly totalBytes: number;
+  /** A new limit for the records of all feeds together. An entry without one holds -1. */
+  readonly feedBytes?: number | undefined;
 }
 
 /** @param nowMs the leader's clock */
@@ -145,6 +147,7 @@ export function encodeRoomEntry(room: RoomMeasurement, nowMs: number): Buffer {
   entry.writeDoubleLE(room.sharedBytes, 16);
   entry.writeDoubleLE(room.commandBytes, 24);
   entry.writeDoubleLE(room.totalBytes, 32);
+  entry.writeDoubleLE(room.feedBytes ?? -1, 40);
   return entry;
 }
 
@@ -153,9 +156,11 @@ export function isRoomEntry(entry: Buffer): boolean {
 }
 
 export function readRoomEntry(entry: Buffer): RoomMeasurement {
+  const feedBytes = entry.readDoubleLE(40);
   return {
     sharedBytes: entry.readDoubleLE(16),
     commandBytes: entry.readDoubleLE(24),
     totalBytes: entry.readDoubleLE(32),
+    ...(feedBytes >= 0 && { feedBytes }),
   };
 }

@@ -1,4 +1,4 @@
-import { checkArity, feedRoom, wrongArity } from '@kiwi/commands';
+import { checkArity, wrongArity } from '@kiwi/commands';
 import type { CommandInfo, CommandTable, DataCommand } from '@kiwi/commands';
 import { EntryFormatError } from './batch-header.ts';
 
@@ -60,6 +60,6 @@ export class LoggedCommands {
       const command = commands.resolve(args);
       if (command !== undefined) return command;
     }
-    return args[0] === feedRoom.name ? feedRoom : undefined;
+    return undefined;
   }
 }

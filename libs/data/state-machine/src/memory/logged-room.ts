@@ -77,7 +77,9 @@ export class LoggedRoom implements Room {
   }
 
   /** Applies a measurement. What was reserved while its entry was in flight stays reserved. */
-  measured({ sharedBytes, commandBytes, totalBytes }: RoomMeasurement): void {
+  measured({ sharedBytes, commandBytes, totalBytes, feedBytes }: RoomMeasurement): void {
+    const { feeds } = this.#keyspace;
+    if (feedBytes !== undefined && feeds.list.length > 0) feeds.roomBytes = feedBytes;
     this.#sharedBytes = sharedBytes;
     this.#commandBytes = commandBytes;
     const unseenBytes = sharedBytes === unlimitedBytes ? 0 : this.reservedSince(totalBytes);

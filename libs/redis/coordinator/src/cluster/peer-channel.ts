@@ -39,11 +39,6 @@ export const peerMessageKind = {
   killScript: 12,
   /** Asks the leader for the log feature `sizeLimits`. No payload. */
   onDisk: 13,
-  /**
-   * Tells the leader how much memory commands may take. Four float64: the ceilings of the heap and
-   * of all memory, what is free, and 1 if the data are on disk.
-   */
-  room: 15,
   /** The ids of the commands that the cluster has skipped, with spaces between them. */
   skipped: 20,
   /** The leader asks for digests of the state. It carries a `DigestQuestion` as JSON. */

@@ -1,9 +1,6 @@
-import { feedRoom } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
-import { encodeCommand, NullReply } from '@kiwi/resp-protocol';
-import type { LoggedEvictionHost } from './eviction-choice.ts';
 import { emptyBytes } from './memory-limits.ts';
 import type { MemoryCapacity, MemoryLimits } from './memory-limits.ts';
 
@@ -11,8 +8,8 @@ export interface FeedRoomHost {
   readonly keyspace: Keyspace;
   /** Returns the time in monotonic ms. */
   readonly now: () => number;
-  /** Sets `Feeds.roomBytes` through a log entry. Calls back when that has been applied or lost. */
-  setFeedRoom(bytes: number, done: () => void): void;
+  /** Sets `Feeds.roomBytes` through a log entry. The entry may be lost. */
+  setFeedRoom(bytes: number): void;
 }
 
 /** A step may add as much as the feeds have before they are trimmed, and that must fit too. */
@@ -22,6 +19,8 @@ const shareOfCache = 1 / 32;
 /** The logged room is this share of the available one, so that small changes need no entry. */
 const margin = 7 / 8;
 const raiseEveryMs = 1000;
+/** A room that has not been applied within this time is logged again. */
+const inFlightMs = 500;
 /** While the cluster refuses writes, as for a full disk, its feeds grow by this much at most. */
 const growthWhileFull = 1 << 20;
 /** A member names its capacity only while it is full, and may get more memory later. */
@@ -40,7 +39,7 @@ export class FeedRoom {
   readonly #limits: MemoryLimits;
   readonly #members = new Map<NodeId, MemoryCapacity & { readonly untilMs: number }>();
   #roomWhileFull = Infinity;
-  #isLogging = false;
+  #logged = { bytes: 0, atMs: -Infinity };
   #raisedMs = -Infinity;
   #madeUpMs = -Infinity;
 
@@ -66,15 +65,15 @@ export class FeedRoom {
     }
     const available = Math.min(this.#available(isFollowing), this.#roomWhileFull);
     if (bytes > available) this.surplusBytes = this.#limits.feedBytes * (1 - available / bytes);
-    if (this.#isLogging) return;
+    if (this.#logged.bytes !== roomBytes && now() - this.#logged.atMs < inFlightMs) return;
     const wanted = feeds.list.reduce((sum, { definition }) => sum + definition.bytesMax, 0);
     if (Math.min(Math.max(wanted, bytes), roomBytes) <= available) {
       const isTight = roomBytes < Math.min(wanted, Math.floor(available * margin ** 2));
       if (!isTight || now() - this.#raisedMs < raiseEveryMs) return;
       this.#raisedMs = now();
     }
-    this.#isLogging = true;
-    this.#host.setFeedRoom(Math.floor(available * margin), () => (this.#isLogging = false));
+    this.#logged = { bytes: Math.floor(available * margin), atMs: now() };
+    this.#host.setFeedRoom(this.#logged.bytes);
   }
 
   /** Whether trimming makes up for this excess, or has just done so. */
@@ -104,19 +103,4 @@ export class FeedRoom {
     const limit = Math.min(settings.maxmemoryBytes, Number.MAX_SAFE_INTEGER) - emptyBytes;
     return Math.min(room, under(limit, contentBytes));
   }
-}
-
-/** See {@link FeedRoomHost.setFeedRoom}. */
-export function logFeedRoom(
-  { consensus, stateMachine, log }: LoggedEvictionHost,
-  bytes: number,
-  done: () => void,
-): void {
-  if (consensus.suspension !== null) return done();
-  const args = [feedRoom.name, String(bytes)];
-  const applied = () => {
-    stateMachine.executor.write(feedRoom, args, 0, new NullReply());
-    done();
-  };
-  log.submitOwn([{ db: 0, frame: encodeCommand(args) }], applied, done);
 }

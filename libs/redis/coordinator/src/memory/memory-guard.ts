@@ -35,6 +35,8 @@ export interface MemoryGuardHost extends FeedRoomHost {
   readonly isFollowing?: () => boolean;
   /** Deletes keys through a log entry. Calls back when the entry has been applied or lost. */
   evict(keys: ReadonlyMap<number, readonly string[]>, isVolatile: boolean, done: () => void): void;
+  /** Whether the leader needs a report although the pressure is the same. */
+  isReportDue(): boolean;
   /** Informs all other nodes. */
   announce(report: MemoryReport): void;
 }
@@ -245,7 +247,8 @@ export class MemoryGuard {
     this.#pressure = memoryPressure.none;
     this.#exceededSinceMs = null;
     this.#announcedMs = -Infinity;
-    this.check();
+    if (this.#host.isLeader()) this.check();
+    else this.#tellLeader();
   }
 
   /**
@@ -255,7 +258,7 @@ export class MemoryGuard {
   #tellLeader(): void {
     const isFull = this.#limits.excess(false) > 0 || this.#ownFullDisk !== null;
     const pressure = isFull ? memoryPressure.full : memoryPressure.none;
-    if (isFull !== this.#isFullMember) this.#announce(pressure);
+    if (isFull !== this.#isFullMember || this.#host.isReportDue()) this.#announce(pressure);
     else if (isFull) this.#repeat(pressure);
     this.#isFullMember = isFull;
   }

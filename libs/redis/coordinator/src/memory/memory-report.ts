@@ -1,9 +1,16 @@
 import type { NodeId } from '@kiwi/raft-core';
 import type { Host } from '../cluster/host.ts';
-import { peerMessageKind } from '../cluster/peer-channel.ts';
+import { decodeNumbers, encodeNumbers, peerMessageKind } from '../cluster/peer-channel.ts';
 import type { MemoryPressure } from './memory-guard.ts';
 import { unlimitedCapacity } from './memory-limits.ts';
 import type { MemoryCapacity } from './memory-limits.ts';
+
+/** How much memory commands may take on a member. */
+export interface MemberRoom {
+  readonly ceiling: MemoryCapacity;
+  readonly freeBytes: number;
+  readonly isOnDisk: boolean;
+}
 
 export interface MemoryReport {
   readonly pressure: MemoryPressure;
@@ -11,27 +18,39 @@ export interface MemoryReport {
   readonly capacity: MemoryCapacity | null;
   /** The member whose disk can take no more data, if that is the reason. */
   readonly fullDisk?: NodeId | null;
+  /** Members tell it to the leader from the fifth revision on. */
+  readonly room?: MemberRoom;
 }
 
 /** One byte for the pressure, and two doubles. The id of a member with a full disk may follow. */
 const lengthWithCapacity = 17;
+/** A report with a room begins with this byte, which is no pressure, and four doubles. */
+const roomMark = 0x80;
+const roomLength = 33;
 
 export type MemoryReportHost = Host<'consensus' | 'peers'>;
 
-/** Reports this node's memory pressure to the nodes that it concerns. */
+/** Reports this node's memory pressure to the nodes that it concerns. Returns whether it could. */
 export function sendMemoryReport(
   { consensus, peers }: MemoryReportHost,
   report: MemoryReport,
-): void {
+): boolean {
   // Only the leader knows its peers. For any other node, only the leader matters.
   const ids = consensus.raft.status.peers.map(({ id }) => id);
   const { leader, isLeader } = consensus;
-  for (const id of isLeader || leader === null ? ids : [leader]) {
-    peers.send(id, peerMessageKind.memory, encodeMemoryReport(report));
-  }
+  return (isLeader || leader === null ? ids : [leader])
+    .map((id) => peers.send(id, peerMessageKind.memory, encodeMemoryReport(report)))
+    .every(Boolean);
 }
 
-function encodeMemoryReport({ pressure, capacity, fullDisk = null }: MemoryReport): Uint8Array {
+function encodeMemoryReport(report: MemoryReport): Uint8Array {
+  if (report.room === undefined) return encodePressure(report);
+  const { ceiling, freeBytes, isOnDisk } = report.room;
+  const room = encodeNumbers(ceiling.heapBytes, ceiling.totalBytes, freeBytes, Number(isOnDisk));
+  return Buffer.concat([Uint8Array.of(roomMark), room, encodePressure(report)]);
+}
+
+function encodePressure({ pressure, capacity, fullDisk = null }: MemoryReport): Uint8Array {
   if (capacity === null && fullDisk === null) return Uint8Array.of(pressure);
   const { heapBytes, totalBytes } = capacity ?? unlimitedCapacity;
   const bytes = Buffer.alloc(lengthWithCapacity);
@@ -42,6 +61,18 @@ function encodeMemoryReport({ pressure, capacity, fullDisk = null }: MemoryRepor
 }
 
 export function decodeMemoryReport(payload: Uint8Array): MemoryReport {
+  if (payload[0] !== roomMark) return decodePressure(payload);
+  const report = decodePressure(payload.subarray(roomLength));
+  const numbers = decodeNumbers(payload.subarray(1, roomLength), 4);
+  if (numbers === null || numbers.some(Number.isNaN)) return report;
+  const [heapBytes = 0, totalBytes = 0, freeBytes = 0, onDisk] = numbers;
+  return {
+    ...report,
+    room: { ceiling: { heapBytes, totalBytes }, freeBytes, isOnDisk: onDisk === 1 },
+  };
+}
+
+function decodePressure(payload: Uint8Array): MemoryReport {
   const pressure = (payload[0] ?? 0) as MemoryPressure;
   if (payload.length < lengthWithCapacity) return { pressure, capacity: null };
   const bytes = Buffer.from(payload);

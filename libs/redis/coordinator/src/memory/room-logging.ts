@@ -2,9 +2,10 @@ import type { NodeId } from '@kiwi/raft-core';
 import { encodeRoomEntry, unlimitedBytes } from '@kiwi/state-machine';
 import type { RoomMeasurement } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
-import { decodeNumbers, encodeNumbers, peerMessageKind } from '../cluster/peer-channel.ts';
 import type { MemoryGuard } from './memory-guard.ts';
 import type { MemoryCapacity } from './memory-limits.ts';
+import { sendMemoryReport } from './memory-report.ts';
+import type { MemberRoom, MemoryReport } from './memory-report.ts';
 
 /** A figure is told again when it has changed by this share, and by at least so many bytes. */
 const toleranceShare = 1 / 32;
@@ -20,13 +21,11 @@ export interface RoomLoggingHost extends Host<
 > {
   /** The leader's clock. */
   readonly clocks: { now(): number };
+  readonly openBatches: { requestTick(atLeastMs: number): void };
   readonly memory: Pick<MemoryGuard, 'ceiling'>;
 }
 
-interface Report {
-  readonly ceiling: MemoryCapacity;
-  readonly isOnDisk: boolean;
-  readonly freeBytes: number;
+interface Report extends MemberRoom {
   /** The size of the leader's data when the report came. */
   readonly contentBytes: number;
   readonly untilMs: number;
@@ -42,6 +41,8 @@ export class RoomLogging {
   readonly #reports = new Map<NodeId, Report>();
   /** The last measurement that this node has appended since it leads. */
   #appended: RoomMeasurement | null = null;
+  /** The limit for the feeds that the next entry sets. */
+  #feedBytes: number | undefined;
   #leaderSinceMs = 0;
   #toldMs = -Infinity;
   #toldBytes = 0;
@@ -56,30 +57,37 @@ export class RoomLogging {
     this.#appended = null;
     this.#leaderSinceMs = this.#host.clock.now();
     this.#toldMs = -Infinity;
-    this.refresh();
+    this.#feedBytes = undefined;
   }
 
-  /** Reports to the leader. Call it ten times a second. */
-  refresh(): void {
-    const { clock, consensus, keyspace, memory, peers } = this.#host;
-    if (consensus.leader === null || consensus.isLeader || !this.#isEnabled) return;
+  get isReportDue(): boolean {
+    if (!this.#isReporting) return false;
+    const isRecent = this.#host.clock.now() - this.#toldMs < repeatMs;
+    return !isRecent || !isNear(this.#ownFreeBytes, this.#toldBytes);
+  }
+
+  /** Sends a report, and adds this node's room if it goes to the leader. */
+  send(report: MemoryReport): void {
+    const { clock, keyspace, memory } = this.#host;
     const freeBytes = this.#ownFreeBytes;
-    if (clock.now() - this.#toldMs < repeatMs && isNear(freeBytes, this.#toldBytes)) return;
-    const { heapBytes, totalBytes } = memory.ceiling;
-    const report = encodeNumbers(heapBytes, totalBytes, freeBytes, keyspace.disk === null ? 0 : 1);
-    if (!peers.send(consensus.leader, peerMessageKind.room, report)) return;
-    this.#toldMs = clock.now();
-    this.#toldBytes = freeBytes;
+    const room = { ceiling: memory.ceiling, freeBytes, isOnDisk: keyspace.disk !== null };
+    if (!this.#isReporting) sendMemoryReport(this.#host, report);
+    else if (sendMemoryReport(this.#host, { ...report, room })) {
+      this.#toldMs = clock.now();
+      this.#toldBytes = freeBytes;
+    }
   }
 
-  told(member: NodeId, payload: Uint8Array): void {
-    const numbers = decodeNumbers(payload, 4);
-    if (numbers === null || numbers.some(Number.isNaN)) return;
-    const [heapBytes = 0, totalBytes = 0, freeBytes = 0, onDisk] = numbers;
+  /** Logs a limit for the feeds ahead of a batch, which then trims them. */
+  setFeedRoom(bytes: number): void {
+    if (this.#host.consensus.suspension !== null) return;
+    this.#feedBytes = bytes;
+    this.#host.openBatches.requestTick(0);
+  }
+
+  told(member: NodeId, room: MemberRoom): void {
     this.#reports.set(member, {
-      ceiling: { heapBytes, totalBytes },
-      isOnDisk: onDisk === 1,
-      freeBytes,
+      ...room,
       contentBytes: this.#host.keyspace.contentBytes,
       untilMs: this.#host.clock.now() + validMs,
     });
@@ -98,8 +106,9 @@ export class RoomLogging {
         ? Math.min(now.sharedBytes, now.commandBytes, room.freeBytes) === unlimitedBytes
         : isNear(now.commandBytes, last.commandBytes) &&
           isNear(now.sharedBytes, last.sharedBytes, room.reservedSince(last.totalBytes));
-    if (isKnown || consensus.raft.offer([encodeRoomEntry(now, clocks.now())]) !== 'accepted')
-      return;
+    if (isKnown && now.feedBytes === undefined) return;
+    if (consensus.raft.offer([encodeRoomEntry(now, clocks.now())]) !== 'accepted') return;
+    this.#feedBytes = undefined;
     this.#appended = now;
   }
 
@@ -120,7 +129,7 @@ export class RoomLogging {
         commandBytes = Math.min(commandBytes, room.left.commandBytes);
       }
     }
-    return { sharedBytes, commandBytes, totalBytes: room.totalBytes };
+    return { sharedBytes, commandBytes, totalBytes: room.totalBytes, feedBytes: this.#feedBytes };
   }
 
   /** The room of a member with its data in memory, once it has applied what this node has. */
@@ -139,6 +148,11 @@ export class RoomLogging {
     // Keys that are on disk leave memory for a command.
     if (keyspace.disk !== null) return wholeBytes(Math.min(heapBytes, totalBytes));
     return wholeBytes(Math.min(heapBytes - keyspace.heapBytes, totalBytes - keyspace.memoryBytes));
+  }
+
+  get #isReporting(): boolean {
+    const { leader, isLeader } = this.#host.consensus;
+    return leader !== null && !isLeader && this.#isEnabled;
   }
 
   get #isEnabled(): boolean {

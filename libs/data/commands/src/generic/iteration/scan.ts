@@ -1,6 +1,6 @@
 import { prefetchPage } from '@kiwi/keyspace';
-import { needMemory, WorkingMemory } from '../../limits/reserving.ts';
-import { ReplyBudget, stringOverheadBytes } from '../../limits/size-budget.ts';
+import { needMemory, WorkingMemory, stringOverheadBytes } from '../../limits/reserving.ts';
+import { ReplyBudget } from '../../limits/size-budget.ts';
 import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
 import { globMatch } from '../../table/glob-match.ts';

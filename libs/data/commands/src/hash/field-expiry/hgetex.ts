@@ -1,7 +1,8 @@
 import { lookUp, NameSet } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
-import { obeysSizeLimits, stringOverheadBytes, tooManyElements } from '../../limits/size-budget.ts';
+import { stringOverheadBytes } from '../../limits/reserving.ts';
+import { obeysSizeLimits, tooManyElements } from '../../limits/size-budget.ts';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';

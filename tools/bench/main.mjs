@@ -6,23 +6,16 @@ const benchmarks = {
   gate: ['sustained/gate.mjs', 'fails if a load costs a tenth more than in the previous release'],
   figures: ['figures/main.mjs', 'measures and rewrites the figures of docs/performance.md'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
-  'large-values': ['large-values/main.mjs', 'how long large values delay other clients'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
-  idle: ['idle/main.mjs', 'processor time and memory of processes that have nothing to do'],
-  json: ['json/main.mjs', 'one field of a JSON document, beside a hash and Kvrocks'],
   feeds: ['feeds/main.mjs', 'what a change feed costs its writers and readers'],
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
-  restart: ['operation/restart.mjs', 'how long a node takes to serve again'],
-  join: ['operation/join.mjs', 'how long a new node takes to join a loaded cluster'],
-  import: ['operation/import.mjs', 'how fast a node loads an RDB file'],
-  export: ['operation/export.mjs', 'the cost of an export and a full sync under full load'],
   disk: ['disk/main.mjs', 'data larger than memory, beside Kvrocks'],
-  'disk-usage': ['operation/disk-usage.mjs', 'disk usage of a node whose data is overwritten'],
-  elements: ['memory/main.mjs', 'memory per element of each type, beside redis-server'],
-  connections: ['memory/limits.mjs', 'memory that idle, slow and greedy clients take'],
   micro: ['micro/main.mjs', "each part of a command's path in isolation"],
-  library: ['library.mjs', 'the figures in the README of one library'],
+  transport: [
+    '../../libs/raft/raft-transport/bench/round-trips.mjs',
+    'round trips between two members',
+  ],
 };
 
 const [first] = process.argv.slice(2);

@@ -63,11 +63,10 @@ export class Dataset {
   /**
    * Checks the first, the last and random keys of each kind.
    *
-   * @param how `step` 10 checks only the kept tenth; `setUp` is a command to send first
+   * @param how `step` 10 checks only the kept tenth
    */
-  async verify(port, { step = 1, setUp = null } = {}) {
+  async verify(port, { step = 1 } = {}) {
     await withClient(port, async (client) => {
-      if (setUp !== null) await client.call(...setUp);
       for (const [kind, count] of this.#parts) {
         const kept = Math.ceil(count / step);
         const sample = Array.from({ length: Math.min(kept, sampleSize) }, () => randomBelow(kept));

@@ -56,11 +56,6 @@ export class Server {
     );
   }
 
-  /** Creates a redis-server that keeps its data only in memory. */
-  static redis(port, directory) {
-    return Server.program('redis-server', port, directory, ['--save', '', '--appendonly', 'no']);
-  }
-
   /** Creates the newest redis-server, which like Kiwi has every write on disk before it replies. */
   static durableRedis(port, directory) {
     const flags = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];

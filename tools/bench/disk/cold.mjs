@@ -18,14 +18,6 @@ export async function measureColdReads(trial) {
   });
 }
 
-export async function measureColdWrites(trial) {
-  const { node, stores, options } = trial;
-  const loads = [coldLoad(trial, node, 'GET'), ...stores.map((one) => coldLoad(trial, one, 'SET'))];
-  const [reads, own, kvrocks] = await withoutPageCache(stores, () => takeTurns(loads, options));
-  trial.reportRates('cold overwrites per second, 50 clients', own, 'cold GETs', reads, 0.6);
-  if (kvrocks) trial.reportRates('  against Kvrocks', own, 'in Kvrocks', kvrocks);
-}
-
 export function coldLoad({ keys }, server, name, clients = 50) {
   return { server, commandsOf: keys.onCold(name), clients, depth: 1 };
 }

@@ -33,15 +33,6 @@ export class Keys {
     return this.all.keys * recordBytes;
   }
 
-  /** Gives the next checkpoint something to write. */
-  change(port) {
-    return this.hot.fill(port);
-  }
-
-  verify(port, options) {
-    return this.all.verify(port, options);
-  }
-
   /** A `commandsOf` for random keys among the first `count` hot ones. */
   onHot(name, count = this.hot.keys) {
     return repeating(() => commands[name](randomBelow(count)));

@@ -1,26 +1,16 @@
 // Measures a node whose data is larger than its memory, beside Kvrocks: npm run bench -- disk.
 import { grouped, megabytes, runProgram, say } from '../common/program.mjs';
-import { measureColdReads, measureColdWrites } from './cold.mjs';
-import { measureCollections } from './collections.mjs';
-import { measureCheckpoint, measureExport, measureRestore, measureTransfer } from './copies.mjs';
+import { measureColdReads } from './cold.mjs';
 import { fillServers, reportFiles } from './fill.mjs';
 import { measureHotKeys } from './hot.mjs';
 import { measureJobs } from './jobs.mjs';
 import { withoutPageCache } from './page-cache.mjs';
 import { fillValues, measureColdPieces } from './pieces.mjs';
-import { measureRestarts } from './restart.mjs';
 import { memoryTargets, Trial } from './trial.mjs';
 import { types } from './values.mjs';
 
-const loads = { hot: measureHotKeys, cold: measureColdReads, overwrites: measureColdWrites };
-const ofKeys = ['fill', ...Object.keys(loads), 'restart'];
-const usual = [...ofKeys, 'collections'];
-const copies = {
-  checkpoint: measureCheckpoint,
-  export: measureExport,
-  transfer: measureTransfer,
-  restore: measureRestore,
-};
+const loads = { hot: measureHotKeys, cold: measureColdReads };
+const ofKeys = ['fill', ...Object.keys(loads)];
 const largeValues = {
   values: ['Large values', measureValues],
   jobs: ['Scheduled jobs', measureJobs],
@@ -30,7 +20,7 @@ const definition = {
   command: 'bench -- disk',
   summary:
     'Fills a node with more keys of 100 bytes than its budget of memory holds. Measures its memory,\n' +
-    'hot and cold keys, files and restarts, beside Kvrocks with synced writes if it is on the PATH.\n' +
+    'hot and cold keys, and files, beside Kvrocks with synced writes if it is on the PATH.\n' +
     'With --only values,jobs it measures a large hash, set and sorted set, and a schedule of jobs.\n' +
     'It needs python3, which keeps the files out of the page cache while keys should be cold.',
   numbers: {
@@ -46,9 +36,8 @@ const definition = {
     against: [null, 'compare a node without a budget with another checkout, which is built'],
   },
   lists: {
-    only: [[...usual, 'values', 'jobs'], 'measurements', usual],
+    only: [[...ofKeys, 'values', 'jobs'], 'measurements', ofKeys],
     types: [Object.keys(types), 'the large values'],
-    with: [Object.keys(copies), 'long measurements to add for keys and values, or all', []],
   },
   switches: {
     'without-kvrocks': 'leave Kvrocks out',
@@ -63,15 +52,10 @@ await runProgram(definition, async (tools) => {
   await withoutPageCache([]);
   say(`Rates and latencies are medians of ${options.rounds} rounds.`);
   say("In parentheses: Kiwi's figure divided by the other one.");
-  const hasCopiesOfKeys = options.with.length > 0 && !options.only.includes('values');
-  if (hasCopiesOfKeys || options.only.some((name) => ofKeys.includes(name))) {
+  if (options.only.some((name) => ofKeys.includes(name))) {
     await trial.startKvrocks();
     card.section(`${grouped(trial.keys.all.keys)} keys with ${budget}`);
     await measureKeys(trial);
-  }
-  if (options.only.includes('collections')) {
-    card.section(`A list and a stream with ${budget}`);
-    await attempt(trial, 'collections', measureCollections);
   }
   trial.memoryTarget = memoryTargets.manual;
   for (const [name, [title, step]] of Object.entries(largeValues)) {
@@ -95,31 +79,26 @@ async function measureKeys(trial) {
     reportFiles(trial);
   }
   await trial.remove(trial.inMemory);
-  if (options.only.includes('restart')) await attempt(trial, 'restart', measureRestarts);
-  for (const name of options.with) await attempt(trial, name, copies[name], keys);
   await attempt(trial, 'the check of the values', async () => {
-    for (const { port } of trial.stores) await keys.verify(port);
+    for (const { port } of trial.stores) await keys.all.verify(port);
     card.add(['a sample of the values', 'correct']);
   });
   for (const server of trial.stores) await trial.remove(server);
 }
 
 async function measureValues(trial) {
-  const { options, card, values } = trial;
+  const { card, values } = trial;
   await fillValues(trial);
   await measureColdPieces(trial);
   await values.verify(trial.node.port);
   card.add(['all elements', 'correct']);
   trial.reportMemory('most memory of the node so far', trial.node.memory().highest);
-  // The copies need its room on the disk.
-  if (trial.kvrocks !== null) await trial.remove(trial.kvrocks);
-  for (const name of options.with) await attempt(trial, name, copies[name], values);
 }
 
 /** A step that fails ends only itself, because the fill before it has taken minutes. */
-async function attempt(trial, name, step, data = undefined) {
+async function attempt(trial, name, step) {
   try {
-    await step(trial, data);
+    await step(trial);
   } catch (error) {
     trial.card.add([name, 'FAILED'], { text: 'no error', isMet: false });
     say(error.message);

@@ -39,8 +39,6 @@ export class Trial {
     this.keys = new Keys(Math.max(1_000, Math.round(options.keys * options.scale)));
     this.values = new Values(options.types, options.elements * options.scale);
     this.budget = Math.round(options.scale * (isBounded ? bytesOf(options.memory) : usualBudget));
-    /** As variables, the budget also reaches commands such as `kiwi restore`. */
-    this.variables = isBounded ? { KIWI_STORAGE_MEMORY_BYTES: `${this.budget}` } : {};
     this.flags = [
       ...(isBounded ? [`--storage-memory-bytes=${this.budget}`] : []),
       ...options.nodeFlags,

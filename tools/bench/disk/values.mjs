@@ -91,24 +91,9 @@ export class Values {
     return reads[name](randomBelow(this.length - rangeLength));
   }
 
-  /** Gives the next checkpoint something to write, and leaves the content as it is. */
-  change(port) {
-    return withClient(port, async (client) => {
-      for (let i = 0; i < 10 * samples; i++) {
-        const n = randomBelow(this.length);
-        for (const key of this.keys) {
-          const { letter, add, argsOf, listed } = types[key];
-          const remove = letter === 'H' ? 'HDEL' : `${letter}REM`;
-          await client.multi().call(remove, key, listed(n)[0]).call(add, key, argsOf(n)).exec();
-        }
-      }
-    });
-  }
-
   /** Checks every element, and a sample of each read. */
-  verify(port, { setUp } = {}) {
+  verify(port) {
     return withClient(port, async (client) => {
-      if (setUp) await client.call(...setUp);
       for (const key of this.keys) await this.#verifyAll(client, key);
       for (const name of this.reads) {
         for (let i = 0; i < samples; i++) {

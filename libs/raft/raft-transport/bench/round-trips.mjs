@@ -1,7 +1,7 @@
 // Measures round trips of append messages between two processes on the loopback. Prints messages
 // per second and the CPU time that each side spends per message. Usage:
 //
-//     npm run bench -- library raft-transport
+//     npm run bench -- transport
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -122,6 +122,8 @@ const [role, windowArgument] = process.argv.slice(2);
 const window = windowArgument ? Number(windowArgument) : undefined;
 if (role === 'follow') {
   await follow(window);
+} else if (role === '--help') {
+  console.log('npm run bench -- transport\n\nBENCH_MS sets the duration of each case (1500).');
 } else {
   console.log('receive window 8 MiB (default)');
   console.table(await lead(undefined));

@@ -15,7 +15,7 @@ export type LogOperation =
   | { readonly type: 'put'; readonly key: Buffer; readonly value: Buffer }
   | { readonly type: 'del'; readonly key: Buffer };
 
-/** LevelDB's parameters. `bench/` has the measurements behind the defaults. */
+/** LevelDB's parameters. The README explains the defaults. */
 export interface LogDatabaseTuning {
   readonly compression?: boolean;
   readonly writeBufferBytes?: number;

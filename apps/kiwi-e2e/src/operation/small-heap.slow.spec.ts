@@ -3,7 +3,6 @@ import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 
-const heapMebibytes = 110;
 /** Shorter strings take no heap. */
 const longString = 'x'.repeat(17_000);
 
@@ -16,7 +15,7 @@ describe('a server with default settings and a small heap', () => {
     await cluster.destroy();
   });
 
-  async function launch(): Promise<void> {
+  async function launch(heapMebibytes = 110): Promise<void> {
     node.launch([], { heapMebibytes });
     await node.ready(60_000);
     client = await RespClient.connect({ port: node.port });
@@ -68,11 +67,12 @@ describe('a server with default settings and a small heap', () => {
   it('gives advice when the data needs a larger heap', async () => {
     cluster = await KiwiCluster.prepared(1);
     node = cluster.node(0);
-    await launch();
-    await fill((i) => ['SET', `key:${i}`, longString]);
+    await launch(170);
+    const count = await fill((i) => ['SET', `key:${i}`, longString]);
+    expect(count * longString.length).toBeGreaterThan(85 * 2 ** 20);
     await node.kill();
-    node.launch([], { heapMebibytes: 70 });
+    node.launch([], { heapMebibytes: 90 });
     expect(await node.exited()).toBe(1);
-    expect(node.output).toMatch(/the data do not fit .* NODE_OPTIONS=--max-old-space-size=140/);
+    expect(node.output).toMatch(/the data do not fit .* NODE_OPTIONS=--max-old-space-size=180/);
   }, 120_000);
 });

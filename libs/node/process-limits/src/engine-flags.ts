@@ -1,5 +1,6 @@
 import { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
 import { replaceProcess } from './replace-process.ts';
+import { isNodeJs } from './runtime.ts';
 
 const mebibyte = 1024 * 1024;
 /** The rest of the memory is for small keys and values, which are stored outside the heap. */
@@ -27,8 +28,7 @@ export const engineEnvironment = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
  * of Node.js has a heap size, as it has the second time.
  */
 export function replaceEngineFlags(): void {
-  if (process.platform === 'win32' || 'bun' in process.versions || 'deno' in process.versions)
-    return;
+  if (process.platform === 'win32' || !isNodeJs) return;
   // With a parent process, the channel to it would be lost.
   if (configuredHeapBytes(process.execArgv, '') !== null || process.channel) return;
   const flags = [

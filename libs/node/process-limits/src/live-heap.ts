@@ -1,6 +1,7 @@
 import { PerformanceObserver, constants, performance } from 'node:perf_hooks';
 import type { PerformanceEntry } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
+import { isNodeJs } from './runtime.ts';
 
 /** A forced collection blocks the node, so the next one waits for a multiple of its duration. */
 const pauseFactor = { afterChange: 20, otherwise: 200 };
@@ -68,8 +69,7 @@ export function liveHeap(collect: () => void): LiveHeap {
 
 /** Reports the heap in use after each major collection that V8 starts, until it is cancelled. */
 export function onMajorCollection(listener: (usedBytes: number) => void): () => void {
-  // They report no collections.
-  if ('bun' in process.versions || 'deno' in process.versions) return () => undefined;
+  if (!isNodeJs) return () => undefined;
   const observer = new PerformanceObserver((list) => {
     if (list.getEntries().some(isUnforcedMajor)) listener(usedBytes());
   });

@@ -1,11 +1,12 @@
-import { getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { ConfigError } from '@kiwi/kernel';
 import { engineFlags } from './engine-flags.ts';
 import { availableMemoryBytes, configuredHeapBytes, heapLimitBytes } from './heap-limit.ts';
-import { onMajorCollection } from './live-heap.ts';
+import { isNodeJs } from './runtime.ts';
 
 const mebibyte = 1024 * 1024;
-const lookMs = 100;
+/** Each turn of the event loop loads megabytes, and V8 reports a collection only turns later. */
+const lookMs = 1;
 /**
  * Above these shares, V8 or the operating system would soon kill the process without an
  * explanation.
@@ -20,7 +21,6 @@ const memoryShareMax = 0.95;
 export class LoadingWatch {
   /** Rejects with advice when the data does not fit. */
   readonly exceeded: Promise<never>;
-  readonly #stopObserving: () => void;
   readonly #timer: NodeJS.Timeout;
 
   constructor(collectGarbage: () => void) {
@@ -28,27 +28,34 @@ export class LoadingWatch {
     this.exceeded = new Promise((_resolve, fail) => (reject = fail));
     // The promise may reject when it is no longer awaited.
     this.exceeded.catch(() => undefined);
+    // Kiwi judges the heap from now on. V8 would end the process after four quick collections that
+    // leave 80 % of it in use, which is normal for a full node.
+    if (isNodeJs) setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
     const heapMax = heapLimitBytes();
     const memoryMax = availableMemoryBytes();
-    this.#stopObserving = onMajorCollection((used) => {
-      if (used <= heapMax * heapShareMax) return;
-      // The replay may have made new garbage since that collection.
-      collectGarbage();
-      const live = getHeapStatistics().used_heap_size;
-      if (live > heapMax * heapShareMax) reject(heapTooSmall(live, heapMax, memoryMax));
-    });
     this.#timer = setInterval(() => {
       const used = process.memoryUsage.rss();
       if (used > memoryMax * memoryShareMax) reject(memoryTooSmall(used, memoryMax));
+      if (!isNodeJs || oldGenerationBytes() <= heapMax * heapShareMax) return;
+      // Garbage is no reason to give up.
+      collectGarbage();
+      const live = oldGenerationBytes();
+      if (live > heapMax * heapShareMax) reject(heapTooSmall(live, heapMax, memoryMax));
     }, lookMs);
     this.#timer.unref();
   }
 
   /** Call it when everything is loaded. */
   stop(): void {
-    this.#stopObserving();
     clearInterval(this.#timer);
   }
+}
+
+/** V8's limit leaves out the young generation. */
+function oldGenerationBytes(): number {
+  return getHeapSpaceStatistics()
+    .filter((space) => !space.space_name.startsWith('new_'))
+    .reduce((bytes, space) => bytes + space.space_used_size, 0);
 }
 
 function heapTooSmall(usedBytes: number, limitBytes: number, memoryBytes: number): ConfigError {

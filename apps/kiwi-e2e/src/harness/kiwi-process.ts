@@ -20,6 +20,8 @@ export interface ProcessLimits {
   readonly heapMebibytes?: number;
   /** The limit of `ulimit -d`. It needs `prlimit`. */
   readonly dataMebibytes?: number;
+  /** Further flags for Node.js. */
+  readonly engineFlags?: readonly string[];
 }
 
 export function shardCountOf(flags: readonly string[]): number {
@@ -70,12 +72,12 @@ export class KiwiProcess {
    * run.
    */
   launch(extra: readonly string[] = [], limits: ProcessLimits = {}): void {
-    const { openFilesMax, heapMebibytes, dataMebibytes } = limits;
+    const { openFilesMax, heapMebibytes, dataMebibytes, engineFlags = [] } = limits;
     if (!existsSync(this.program))
       throw new Error(`${this.program} is missing: run "npm run build" first`);
     const flags = [...this.#flags, ...extra];
     const heap = heapMebibytes === undefined ? [] : [`--max-old-space-size=${heapMebibytes}`];
-    const command = [process.execPath, ...heap, this.program, ...flags];
+    const command = [process.execPath, ...heap, ...engineFlags, this.program, ...flags];
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
     if (dataMebibytes !== undefined)
       command.unshift('prlimit', `--data=${dataMebibytes * 2 ** 20}`);

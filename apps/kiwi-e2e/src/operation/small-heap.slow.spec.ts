@@ -64,6 +64,24 @@ describe('a server with default settings and a small heap', () => {
     120_000,
   );
 
+  it('answers or refuses the long reads of many clients at once', async () => {
+    cluster = await KiwiCluster.prepared(1);
+    node = cluster.node(0);
+    await launch();
+    await client.pipeline(Array.from({ length: 30_000 }, (_, i) => ['HSET', 'hash', `f${i}`, 'v']));
+    const readers = await Promise.all(
+      Array.from({ length: 60 }, () => RespClient.connect({ port: node.port })),
+    );
+    await Promise.all(
+      readers.map(async (reader) => {
+        const reply = await reader.command('HGETALL', 'hash');
+        expect(reply.type === 'error' ? reply.line : reply.type).toMatch(/^(array|OOM)/);
+        await reader.close();
+      }),
+    );
+    expect(await ask('HGETALL', 'hash')).toHaveLength(60_000);
+  }, 120_000);
+
   it('gives advice when the data needs a larger heap', async () => {
     cluster = await KiwiCluster.prepared(1);
     node = cluster.node(0);

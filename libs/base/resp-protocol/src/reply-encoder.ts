@@ -16,10 +16,15 @@ const copiedCharactersMax = 64 * 1024 * 1024;
 /** A shorter value takes more memory as a piece of a text than as a copy. */
 const sharedValueCharactersMin = 128;
 
+/** The output is joined again only after it has grown by this factor, so the work stays linear. */
+const compactingGrowth = 9 / 8;
+
 /** Watches the growth of the pending output. */
 export interface ReplyLimit {
   /** Called about once per mebibyte, with the length before that. It may throw or rewind. */
   check(length: number): void;
+  /** While it is true, the heap has room, and the output stays there as without a limit. */
+  readonly allowsSharing?: boolean;
 }
 
 const bulkHeaders = Array.from({ length: 1024 }, (_, length) => `$${length}\r\n`);
@@ -51,6 +56,8 @@ export class ReplyEncoder implements ReplySink {
   private markedLength = 0;
   /** About how much of `text` is in values that are worth sharing. */
   private sharedCharacters = 0;
+  /** The length of `text` at the last `compact`. */
+  private flatCharacters = 0;
 
   /** Number of pending bytes. */
   get length(): number {
@@ -97,9 +104,18 @@ export class ReplyEncoder implements ReplySink {
   /** Drops all pending output. */
   discard(): void {
     this.text = this.markedText = '';
-    this.markedLength = this.sharedCharacters = 0;
+    this.markedLength = this.sharedCharacters = this.flatCharacters = 0;
     if (this.chunks.length > 0) this.chunks = [];
     this.chunkCharacters = 0;
+  }
+
+  /** Joins the pieces of the output, which can take ten times the memory of their bytes. */
+  compact(): void {
+    if (this.text.length <= this.flatCharacters * compactingGrowth) return;
+    this.text = Buffer.from(this.text, 'latin1').toString('latin1');
+    this.flatCharacters = this.text.length;
+    this.markedText = '';
+    this.markedLength = -1;
   }
 
   /** Appends replies encoded elsewhere, such as a pushed message for many connections. */
@@ -190,6 +206,10 @@ export class ReplyEncoder implements ReplySink {
     this.value(text);
   }
 
+  private get isCopying(): boolean {
+    return this.limit !== null && this.limit.allowsSharing !== true;
+  }
+
   private largeBulk(value: string): void {
     this.raw('$' + value.length + '\r\n');
     this.value(value);
@@ -197,7 +217,7 @@ export class ReplyEncoder implements ReplySink {
 
   private value(value: string): void {
     const isCopied =
-      this.limit !== null &&
+      this.isCopying &&
       this.chunkCharacters > sharedCharactersMax &&
       value.length <= copiedCharactersMax;
     if (isCopied || value.length < largeValueCharacters) return this.raw(value + '\r\n');
@@ -212,9 +232,9 @@ export class ReplyEncoder implements ReplySink {
     const { text } = this;
     if (text === '') return;
     // Node.js keeps a string of this length outside the heap if it comes from a buffer.
-    const isCopied = this.limit !== null || this.sharedCharacters < text.length / 2;
+    const isCopied = this.isCopying || this.sharedCharacters < text.length / 2;
     const isMoved = isCopied && text.length >= chunkCharactersMax;
-    this.sharedCharacters = 0;
+    this.sharedCharacters = this.flatCharacters = 0;
     this.chunks.push(isMoved ? Buffer.from(text, 'latin1').toString('latin1') : text);
     this.chunkCharacters += this.text.length;
     this.text = '';

@@ -45,7 +45,13 @@ export { LeftOutKeys } from './replicated/left-out-keys.ts';
 export type { LeftOutKey } from './replicated/left-out-keys.ts';
 export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replicated-commands.ts';
 export { copyOf } from './generic/keys/rename-and-copy.ts';
-export { noRoom, noRoomMidway, reservedBytesOf, runWithRoom } from './limits/reserving.ts';
+export {
+  harmlessBytes,
+  noRoom,
+  noRoomMidway,
+  reservedBytesOf,
+  runWithRoom,
+} from './limits/reserving.ts';
 export type { Room } from './table/room.ts';
 export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-budget.ts';
 export { refusalOfSize, refusalOnArrival } from './limits/size-refusal.ts';

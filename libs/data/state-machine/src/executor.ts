@@ -3,7 +3,7 @@ import type { Blocking, CommandContext, DataCommand, EncodingLimits } from '@kiw
 import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
-import type { ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
+import type { ReplyEncoder, ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
 import { isEngineLimit } from './faults/apply-error.ts';
@@ -13,17 +13,17 @@ import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { likelyFirstKey } from './first-key.ts';
 import { LoggedRoom } from './memory/logged-room.ts';
 import { ownRoom } from './memory/own-room.ts';
+import { ReplyRoom } from './memory/reply-room.ts';
 import { PendingReplies } from './pending-replies.ts';
 import type { ScriptWork } from './script-work.ts';
 
 /** A reply that can be truncated to the start of a command's output. */
-export interface RewindableReply extends ReplySink {
+export interface RewindableReply
+  extends ReplySink, Partial<Pick<ReplyEncoder, 'limit' | 'length' | 'compact'>> {
   /** The current end of the output. */
   mark(): number;
   /** Drops everything written after the mark. */
   rewind(mark: number): void;
-  /** See `ReplyEncoder.limit`. */
-  limit?: ReplyLimit | null;
 }
 
 /** What a command waits for; see `Blocking`. */
@@ -56,10 +56,7 @@ export interface ExecutionObserver {
  */
 export const commandPaused = new Error('the command has paused');
 
-/**
- * Receives commands that were answered with an error because of a bug in Kiwi rather than a
- * client's mistake.
- */
+/** Receives commands that got an error because of a bug in Kiwi, and not by a client's mistake. */
 export type CommandFaultListener = (command: DataCommand, error: unknown) => void;
 
 const skippedError = 'ERR The operator of the cluster has skipped this command';
@@ -92,7 +89,8 @@ export class Executor {
   readonly room: LoggedRoom;
   /** Tells what a read may hold on this node. */
   ownFreeBytes: () => number = () => Infinity;
-  readonly #ownRoom = ownRoom(() => this.ownFreeBytes());
+  readonly replyRoom = new ReplyRoom();
+  readonly #ownRoom = ownRoom(() => this.ownFreeBytes(), this.replyRoom);
   readonly position = new ApplyPosition();
   /** Null unless the running entry has commands to skip. */
   skips: SkippedCommands | null = null;
@@ -120,7 +118,7 @@ export class Executor {
     this.#keyspace = keyspace;
     this.#onFault = onFault;
     this.room = new LoggedRoom(keyspace);
-    this.#pending = new PendingReplies(keyspace);
+    this.#pending = new PendingReplies(keyspace, this.replyRoom);
     const db = keyspace.databases[0];
     if (db === undefined) throw new Error('a keyspace has at least one database');
     const random = () => this.#random.next();
@@ -329,8 +327,7 @@ export class Executor {
     if (logged) this.#begin(effects, command, args);
     else this.isPaused = false;
     try {
-      if (this.#keyspace.disk === null) this.#handle(command, args, reply);
-      else this.#handleOnDisk(command, args, reply);
+      this.#handleForClient(command, args, reply);
       if (effects !== null) effects.end(command, args, context.db);
     } catch (error) {
       reply.rewind(this.#replyMark);
@@ -431,16 +428,18 @@ export class Executor {
     const context = this.#context;
     const refusal = this.#keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
     if (refusal !== null) throw new CommandError(refusal);
+    if (this.room.exceedsMaxmemory && !this.#isInTransaction) this.room.admit(command, context);
     runWithRoom(command, context, args, reply);
     if (this.feeds !== null) this.feeds.commandEnded(this.#wait === null);
   }
 
-  #handleOnDisk(command: DataCommand, args: readonly string[], reply: RewindableReply): void {
+  #handleForClient(command: DataCommand, args: readonly string[], reply: RewindableReply): void {
     const pending = this.#pending;
     if (this.isLogged) pending.writeBegins(reply, this.#replyMark);
     else pending.readBegins(reply, this.#replyMark, command, args, this.#context.db);
     try {
       this.#handle(command, args, reply);
+      pending.written(reply);
     } finally {
       pending.end(reply);
     }

@@ -179,7 +179,7 @@ export class KiwiStateMachine implements StateMachine {
     }
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
-    this.#feedRecorder = new FeedRecorder(options.keyspace);
+    this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.room);
     this.#connectFeeds();
     this.followed = new FollowedData({
       ...sources,

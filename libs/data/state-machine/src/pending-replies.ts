@@ -1,30 +1,48 @@
-import { firstKeyOf, isIndexedType, replyBytesMax, replyTooLarge } from '@kiwi/commands';
+import {
+  firstKeyOf,
+  harmlessBytes,
+  isIndexedType,
+  noRoomMidway,
+  replyBytesMax,
+  replyTooLarge,
+} from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
-import type { Database, DiskStore, Keyspace } from '@kiwi/keyspace';
+import type { Database, Keyspace } from '@kiwi/keyspace';
 import type { ReplyLimit } from '@kiwi/resp-protocol';
 import type { RewindableReply } from './executor.ts';
+import type { ReplyRoom } from './memory/reply-room.ts';
 
+/** A connection may always gather this much, so clients that do not read stop no others. */
+const shortBytes = 16 * 1024;
 const remedy = 'Ask for less in one command, pipeline or transaction.';
 const lostReply = `INDETERMINATE The command has run, but its reply was dropped, because the replies of this connection take too much memory. ${remedy}`;
 
 /**
- * Limits the replies that one connection gathers before they are sent, on a node with data on disk.
- * There they can be far larger than memory: MGET of cold keys, or many reads in one transaction.
+ * Limits the replies that wait to be sent, which can be far larger than the data: MGET of one key,
+ * or the same read from many clients. With data on disk, each connection has a limit too.
  * The limit belongs to the node, so it changes nothing but replies.
  */
 export class PendingReplies implements ReplyLimit {
   readonly #keyspace: Keyspace;
+  readonly #room: ReplyRoom;
   #reply!: RewindableReply;
   #mark = 0;
+  /** The length of the output that the room has counted. */
+  #counted = 0;
   /** Null for a logged command. */
   #read: DataCommand | null = null;
   #args: readonly string[] = [];
   #db!: Database;
   #isLost = false;
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: Keyspace, room: ReplyRoom) {
     this.#keyspace = keyspace;
+    this.#room = room;
+  }
+
+  get allowsSharing(): boolean {
+    return this.#keyspace.disk === null && !this.#room.isCrowded;
   }
 
   /** A read is about to write its reply from this mark on. It fails if that is too much. */
@@ -48,9 +66,19 @@ export class PendingReplies implements ReplyLimit {
   writeBegins(reply: RewindableReply, mark: number): void {
     reply.limit = this;
     this.#reply = reply;
-    this.#mark = mark;
+    this.#mark = this.#counted = mark;
     this.#read = null;
     this.#isLost = false;
+  }
+
+  /** The command has written its reply. Throws for a read whose reply must not stay. */
+  written(reply: RewindableReply): void {
+    const length = reply.length ?? 0;
+    // A long value has been checked beforehand. It may exceed the room, so that one always fits.
+    const isUnchecked = length > shortBytes && length - this.#mark <= harmlessBytes;
+    if (isUnchecked && this.#read !== null && this.#room.isUsedUp()) throw noRoomMidway;
+    this.#count(length);
+    if (this.#room.isCrowded) reply.compact?.();
   }
 
   /** Call it after the command, also if it has thrown. */
@@ -66,6 +94,11 @@ export class PendingReplies implements ReplyLimit {
   check(length: number): void {
     // The rest of a lost reply must not pile up, because a long reply has its values copied.
     if (this.#isLost) return this.#reply.rewind(this.#mark);
+    this.#count(length);
+    if (this.#room.isUsedUp()) {
+      if (this.#read !== null) throw noRoomMidway;
+      if (length > 2 * wholeValueBytesMax) return this.#lose();
+    }
     const bytesMax = this.#bytesMax;
     if (length <= bytesMax) return;
     if (this.#read !== null) {
@@ -74,12 +107,23 @@ export class PendingReplies implements ReplyLimit {
     }
     // The reply may have elements that nobody else has now, so it goes only if the node is at risk.
     if (length <= 2 * Math.max(bytesMax, this.#keyspace.diskSettings.heapBytes)) return;
+    this.#lose();
+  }
+
+  #count(length: number): void {
+    if (length <= this.#counted) return;
+    this.#room.spend(length - this.#counted);
+    this.#counted = length;
+  }
+
+  #lose(): void {
     this.#isLost = true;
     this.#reply.rewind(this.#mark);
   }
 
   get #bytesMax(): number {
-    return replyBytesMax(this.#keyspace.disk as DiskStore);
+    const { disk } = this.#keyspace;
+    return disk === null ? Infinity : replyBytesMax(disk);
   }
 
   /** A value that is in memory as a whole can always be read, even if it exceeds its limit. */

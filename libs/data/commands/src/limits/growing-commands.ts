@@ -30,7 +30,7 @@ export function askingForRoom(command: DataCommand): DataCommand {
     ...command,
     handler(context, args, reply) {
       const { room, blocking, isRepeating } = context;
-      const isUsedUp = room !== undefined && room.freeBytes <= 0;
+      const isUsedUp = room?.fits(1) === false;
       if (isUsedUp && blocking?.isRetry !== true && isRepeating !== true) throw noRoom;
       handler(context, args, reply);
     },

@@ -37,8 +37,8 @@ export function reservedBytesOf(value: ReadonlyValue | undefined): number {
 }
 
 /** Throws unless a command may hold so much while it runs. Call it before any change or reply. */
-export function needMemory({ room }: CommandContext, bytes: number): void {
-  if (bytes > harmlessBytes && room !== undefined && bytes > room.freeBytes) throw noRoom;
+export function needMemory({ room }: CommandContext, bytes: number, isOnHeap = true): void {
+  if (bytes > harmlessBytes && room?.fits(bytes, isOnHeap) === false) throw noRoom;
 }
 
 /** Works like {@link needMemory} for a command that learns its need piece by piece. */
@@ -54,7 +54,7 @@ export class WorkingMemory {
   hold(bytes: number): void {
     if ((this.#bytes += bytes) <= this.#bytesMax) return;
     this.#bytesMax = this.#context.room?.freeBytes ?? Infinity;
-    if (this.#bytes > this.#bytesMax) throw noRoom;
+    needMemory(this.#context, this.#bytes);
   }
 }
 
@@ -69,7 +69,7 @@ export function reserveResult(
 
 /**
  * Runs a handler. One that finds no room has changed nothing, so it runs again if earlier results
- * have been deleted meanwhile. That way, deletions pay nothing for the bookkeeping.
+ * have been deleted meanwhile, or if feeds give way. So deletions pay nothing for the bookkeeping.
  *
  * @param addsArguments whether a script has made up arguments that the command may store
  */
@@ -80,18 +80,21 @@ export function runWithRoom(
   reply: ReplySink,
   addsArguments = false,
 ): void {
+  const { room } = context;
   try {
-    if (addsArguments) reserveArguments(command, context, args);
-    command.handler(context, args, reply);
-  } catch (error) {
-    // A command that may wait has been granted its elements, and must not ask twice.
-    if (error !== noRoom || context.blocking !== null) throw error;
-    if (context.unpaidWork !== undefined) context.unpaidWork += reclaimingUnits;
-    if (context.room?.reclaim() !== true) throw error;
-    if (addsArguments) reserveArguments(command, context, args);
-    command.handler(context, args, reply);
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        if (addsArguments) reserveArguments(command, context, args);
+        return command.handler(context, args, reply);
+      } catch (error) {
+        if (error !== noRoom || room === undefined) throw error;
+        if (isFirst && context.unpaidWork !== undefined) context.unpaidWork += reclaimingUnits;
+        // After a further attempt, only its own reservations come back.
+        if (!(room.reclaim() && isFirst) && !room.trimFeeds()) throw error;
+      }
+    }
   } finally {
-    context.room?.commandEnded();
+    room?.commandEnded();
   }
 }
 

@@ -14,33 +14,28 @@ export interface CommonRun {
   readonly bEnd: number;
 }
 
-/** Bytes of memory of the table for two strings of these lengths. */
+/** Bytes of memory of Redis's table for two strings of these lengths. */
 function lcsTableBytes(aLength: number, bLength: number): number {
   return (aLength + 1) * (bLength + 1) * Uint32Array.BYTES_PER_ELEMENT;
 }
 
 /**
- * The longest common subsequence of two byte strings by dynamic programming. Cell (i, j) is the
- * length for the first i bytes of `a` and the first j of `b`. Time and memory are O(a.length *
- * b.length). If there are several solutions, it returns the same one as Redis. Throws a RangeError
- * when the table cannot be allocated.
+ * The longest common subsequence of two byte strings by dynamic programming. Its table takes a 32nd
+ * of Redis's, so at most 16 MiB outside the heap. If there are several solutions, it returns the
+ * same one as Redis. Throws a RangeError when the table cannot be allocated.
  */
 export class LongestCommonSubsequence {
   readonly #a: string;
   readonly #b: string;
-  readonly #width: number;
-  readonly #lengths: Uint32Array;
+  /** One bit for each pair of bytes says whether the way back drops that of `a`. */
+  readonly #dropsOfA: Uint8Array;
+  readonly length: number;
 
   constructor(a: string, b: string) {
     this.#a = a;
     this.#b = b;
-    this.#width = b.length + 1;
-    this.#lengths = new Uint32Array((a.length + 1) * this.#width);
-    this.#fill();
-  }
-
-  get length(): number {
-    return this.#at(this.#a.length, this.#b.length);
+    this.#dropsOfA = new Uint8Array(Math.ceil((a.length * b.length) / 8));
+    this.length = a.length < b.length ? this.#fill(b, a, -1) : this.#fill(a, b, 1);
   }
 
   text(): string {
@@ -66,31 +61,35 @@ export class LongestCommonSubsequence {
         j--;
       }
       if (i <= aEnd) runs.push({ aStart: i, aEnd, bStart: j, bEnd });
-      else if (this.#at(i - 1, j) > this.#at(i, j - 1)) i--;
+      else if (this.#dropsA(i - 1, j - 1)) i--;
       else j--;
     }
     return runs;
   }
 
-  #fill(): void {
-    const lengths = this.#lengths;
-    const width = this.#width;
-    for (let i = 1; i <= this.#a.length; i++) {
-      const byte = this.#a.charCodeAt(i - 1);
-      const row = i * width;
-      for (let j = 1; j < width; j++) {
-        const cell = row + j;
-        const above = lengths[cell - width] as number;
-        const left = lengths[cell - 1] as number;
-        if (byte === this.#b.charCodeAt(j - 1))
-          lengths[cell] = (lengths[cell - width - 1] as number) + 1;
-        else lengths[cell] = above > left ? above : left;
+  /** Keeps only one row of lengths, and returns the last. `sign` is 1 if `long` is `a`. */
+  #fill(long: string, short: string, sign: 1 | -1): number {
+    const drops = this.#dropsOfA;
+    const row = new Int32Array(short.length);
+    for (let i = 0, cell = 0; i < long.length; i++) {
+      const byte = long.charCodeAt(i);
+      for (let j = 0, left = 0, diagonal = 0; j < row.length; j++, cell++) {
+        const above = row[j] as number;
+        const isDrop = Math.imul(left - above, sign) >>> 31;
+        drops[cell >> 3] = (drops[cell >> 3] as number) | (isDrop << (cell & 7));
+        if (byte === short.charCodeAt(j)) left = diagonal + 1;
+        else if (above > left) left = above;
+        row[j] = left;
+        diagonal = above;
       }
     }
+    return row.at(-1) ?? 0;
   }
 
-  #at(i: number, j: number): number {
-    return this.#lengths[i * this.#width + j] as number;
+  #dropsA(i: number, j: number): boolean {
+    const [aLength, bLength] = [this.#a.length, this.#b.length];
+    const cell = aLength < bLength ? j * aLength + i : i * bLength + j;
+    return ((this.#dropsOfA[cell >> 3] as number) & (1 << (cell & 7))) !== 0;
   }
 }
 

@@ -7,6 +7,8 @@ import type { Database } from '@kiwi/keyspace';
 export interface Room {
   /** What one command may hold while it runs. */
   readonly freeBytes: number;
+  /** Whether the running command may hold so much. If not, it must throw `noRoom`. */
+  fits(bytes: number, isOnHeap?: boolean): boolean;
   /**
    * Reserves what a key is about to gain or to be replaced with. It may look up that key.
    * @throws noRoom, so call it before any change and any reply
@@ -20,6 +22,8 @@ export interface Room {
   swap(first: number, second: number): void;
   /** Takes back what reserved keys have freed since. Returns whether there was any. */
   reclaim(): boolean;
+  /** Drops old records of feeds, if that helps a command that has found no room. */
+  trimFeeds(): boolean;
   /** Call it after each command, when no value is in use. */
   commandEnded(): void;
 }

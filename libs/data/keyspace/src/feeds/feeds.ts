@@ -66,7 +66,7 @@ export class Feeds {
     const { roomBytes } = this;
     const keptMax = roomBytes === Infinity ? null : Math.max(roomBytes, this.bytes);
     feed.endStep(lastId, bytes, this.bytesMaxOf(feed));
-    if (keptMax !== null) this.#trimTo(keptMax);
+    if (keptMax !== null) this.trimTo(keptMax);
   }
 
   find(name: string): Feed | undefined {
@@ -145,7 +145,7 @@ export class Feeds {
       }
     }
     if (this.roomBytes < Infinity)
-      this.#trimTo(Math.max(this.roomBytes, this.bytes - trimmedPerEntry));
+      this.trimTo(Math.max(this.roomBytes, this.bytes - trimmedPerEntry));
   }
 
   /** Null if there has never been a feed or a restore. */
@@ -170,7 +170,7 @@ export class Feeds {
   }
 
   /** The largest feed gives way first, so a busy one does not take the records of a quiet one. */
-  #trimTo(bytes: number): void {
+  trimTo(bytes: number): void {
     while (this.bytes > bytes) {
       const largest = this.list.reduce((a, b) => (b.bytes > a.bytes ? b : a));
       largest.trimOldest();

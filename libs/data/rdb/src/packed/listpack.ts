@@ -24,7 +24,7 @@ export function writeListpack(elements: readonly string[]): string {
 }
 
 /** The elements as byte strings. Throws `MalformedPayload` unless all bytes are valid. */
-export function readListpack(bytes: string): string[] {
+export function readListpack(bytes: string, source?: RdbReader): string[] {
   const reader = new RdbReader(Buffer.from(bytes, 'latin1'));
   if (reader.uint32() !== bytes.length) throw new MalformedPayload('a listpack of another length');
   const count = reader.uint16();
@@ -34,6 +34,7 @@ export function readListpack(bytes: string): string[] {
     const first = reader.byte();
     if (first === endMark) break;
     elements.push(readElement(reader, first));
+    source?.unpacked(elements);
     checkBackLength(reader, before - reader.remaining);
   }
   if (reader.remaining > 0 || (count !== uncounted && count !== elements.length)) {

@@ -10,7 +10,7 @@ const longLength = 0xfe;
  * The elements of a ziplist, the predecessor of the listpack, as byte strings. Throws
  * `MalformedPayload` unless all bytes are valid.
  */
-export function readZiplist(bytes: string): string[] {
+export function readZiplist(bytes: string, source?: RdbReader): string[] {
   const reader = new RdbReader(Buffer.from(bytes, 'latin1'));
   if (reader.uint32() !== bytes.length) throw new MalformedPayload('a ziplist of another length');
   const lastAt = reader.uint32();
@@ -24,6 +24,7 @@ export function readZiplist(bytes: string): string[] {
     const stated = first === longLength ? reader.uint32() : first;
     if (stated !== beforeBytes) throw new MalformedPayload('an element of another length');
     elements.push(readElement(reader));
+    source?.unpacked(elements);
     const next = bytes.length - reader.remaining;
     beforeBytes = next - at;
     at = next;
@@ -72,7 +73,7 @@ function readInteger(reader: RdbReader, first: number): string {
  * The alternating fields and values of a zipmap, Redis's encoding for small hashes before 2.6, as
  * byte strings. Throws `MalformedPayload` unless all bytes are valid.
  */
-export function readZipmap(bytes: string): string[] {
+export function readZipmap(bytes: string, source?: RdbReader): string[] {
   const reader = new RdbReader(Buffer.from(bytes, 'latin1'));
   // Skip the number of fields. It is invalid once there were too many for a byte.
   reader.byte();
@@ -81,9 +82,11 @@ export function readZipmap(bytes: string): string[] {
     const first = reader.byte();
     if (first === endMark) break;
     items.push(reader.bytes(lengthOf(reader, first)));
+    source?.unpacked(items);
     const valueLength = lengthOf(reader, reader.byte());
     const unused = reader.byte();
     items.push(reader.bytes(valueLength));
+    source?.unpacked(items);
     reader.bytes(unused);
   }
   if (reader.remaining > 0) throw new MalformedPayload('a zipmap that goes on behind its end');

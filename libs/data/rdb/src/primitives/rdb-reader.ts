@@ -14,6 +14,11 @@ export function unlessMalformed<T>(read: () => T): T | null {
   }
 }
 
+/** Redis packs fewer elements together. They are unpacked only for a moment, and do not count. */
+const usualPackedMax = 8192;
+/** What an unpacked element takes until its value is built. A change needs a revision. */
+const unpackedBytes = 56;
+
 /** A reference of three bytes expands to at most this many. */
 const lzfFactorMax = 264;
 
@@ -70,6 +75,12 @@ export class RdbReader {
 
   get remaining(): number {
     return this.#end - this.#at;
+  }
+
+  /** Tells `onString` of the last element that has come out of one of this reader's strings. */
+  unpacked(elements: readonly string[]): void {
+    if (elements.length > usualPackedMax)
+      this.onString?.(unpackedBytes + (elements.at(-1) as string).length);
   }
 
   byte(): number {

@@ -53,17 +53,17 @@ export function readHash(reader: RdbReader): HashValue {
 }
 
 export function readHashListpack(reader: RdbReader): HashValue {
-  return hashOf(readListpack(reader.string()));
+  return hashOf(readListpack(reader.string(), reader));
 }
 
 /** The encoding before Redis 7.0. */
 export function readHashZiplist(reader: RdbReader): HashValue {
-  return hashOf(readZiplist(reader.string()));
+  return hashOf(readZiplist(reader.string(), reader));
 }
 
 /** The encoding before Redis 2.6. */
 export function readHashZipmap(reader: RdbReader): HashValue {
-  return hashOf(readZipmap(reader.string()));
+  return hashOf(readZipmap(reader.string(), reader));
 }
 
 /** `items` are alternating fields and values. */
@@ -103,7 +103,7 @@ export function readHashListpackWithDeadlines(reader: RdbReader): HashValue {
   const hash = new HashValue();
   // Skip the earliest deadline. The listpack contains it as well.
   reader.uint64();
-  const elements = readListpack(reader.string());
+  const elements = readListpack(reader.string(), reader);
   for (let i = 0; i < elements.length; i += 3) {
     const deadline = elements[i + 2] ?? '';
     if (!/^\d{1,20}$/.test(deadline)) throw new MalformedPayload('a deadline is not a number');

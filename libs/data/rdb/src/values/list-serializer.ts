@@ -66,7 +66,8 @@ export function readQuicklist(reader: RdbReader): ListValue {
     const kind = reader.size();
     const node = reader.string();
     if (kind === plainNode) list.pushLast(node);
-    else if (kind === packedNode) for (const element of readListpack(node)) list.pushLast(element);
+    else if (kind === packedNode)
+      for (const element of readListpack(node, reader)) list.pushLast(element);
     else throw new MalformedPayload('a node of an unknown kind');
   }
   return notEmpty(list);
@@ -75,7 +76,7 @@ export function readQuicklist(reader: RdbReader): ListValue {
 /** The encoding before Redis 3.2. */
 export function readListZiplist(reader: RdbReader): ListValue {
   const list = new ListValue();
-  for (const element of readZiplist(reader.string())) list.pushLast(element);
+  for (const element of readZiplist(reader.string(), reader)) list.pushLast(element);
   return notEmpty(list);
 }
 
@@ -84,7 +85,7 @@ export function readQuicklistOfZiplists(reader: RdbReader): ListValue {
   const list = new ListValue();
   const count = reader.count();
   for (let i = 0; i < count; i++) {
-    for (const element of readZiplist(reader.string())) list.pushLast(element);
+    for (const element of readZiplist(reader.string(), reader)) list.pushLast(element);
   }
   return notEmpty(list);
 }

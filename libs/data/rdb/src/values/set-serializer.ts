@@ -9,7 +9,7 @@ import { intsetEntriesMax, rdbTypes } from './rdb-types.ts';
  * The members of Redis's intset: sorted integers of 2, 4 or 8 bytes. Throws `MalformedPayload`
  * unless all bytes are valid.
  */
-function readIntset(bytes: string): string[] {
+function readIntset(bytes: string, source?: RdbReader): string[] {
   const reader = new RdbReader(Buffer.from(bytes, 'latin1'));
   const width = reader.uint32();
   const count = reader.uint32();
@@ -22,6 +22,7 @@ function readIntset(bytes: string): string[] {
     const value: number | bigint = width === 8 ? reader.int64() : reader.signed(width);
     if (last !== null && value <= last) throw new MalformedPayload('an intset out of order');
     members.push(String(value));
+    source?.unpacked(members);
     last = value;
   }
   return members;
@@ -65,11 +66,11 @@ export function readSet(reader: RdbReader): SetValue {
 }
 
 export function readSetIntset(reader: RdbReader): SetValue {
-  return setOf(readIntset(reader.string()));
+  return setOf(readIntset(reader.string(), reader));
 }
 
 export function readSetListpack(reader: RdbReader): SetValue {
-  return setOf(readListpack(reader.string()));
+  return setOf(readListpack(reader.string(), reader));
 }
 
 function setOf(members: readonly string[]): SetValue {

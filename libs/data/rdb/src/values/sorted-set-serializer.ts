@@ -45,12 +45,12 @@ export function readSortedSetText(reader: RdbReader): SortedSetValue {
 }
 
 export function readSortedSetListpack(reader: RdbReader): SortedSetValue {
-  return setOf(readListpack(reader.string()));
+  return setOf(readListpack(reader.string(), reader));
 }
 
 /** The encoding before Redis 7.0. */
 export function readSortedSetZiplist(reader: RdbReader): SortedSetValue {
-  return setOf(readZiplist(reader.string()));
+  return setOf(readZiplist(reader.string(), reader));
 }
 
 function readElements(reader: RdbReader, readScore: () => number): SortedSetValue {

@@ -2,6 +2,7 @@ import { fitUint64, streamIdMax, streamIdMin } from '@kiwi/datatypes';
 import type { ReadonlyStreamValue, StreamId, StreamNode, Uint64 } from '@kiwi/datatypes';
 import { readListpack, writeListpack } from '../packed/listpack.ts';
 import { MalformedPayload } from '../primitives/rdb-reader.ts';
+import type { RdbReader } from '../primitives/rdb-reader.ts';
 
 /** A node ends with the entry that exceeds one of these limits, which are close to Redis's own. */
 const nodeEntriesMax = 100;
@@ -81,8 +82,9 @@ function difference(a: Uint64, b: Uint64): string {
 export function* readStreamNode(
   firstId: StreamId,
   bytes: string,
+  source?: RdbReader,
 ): Generator<StreamEntry, void, undefined> {
-  const elements = readListpack(bytes);
+  const elements = readListpack(bytes, source);
   let at = 0;
   const next = (): string => {
     const element = elements[at++];

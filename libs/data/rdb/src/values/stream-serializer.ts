@@ -191,7 +191,7 @@ function readStreamOfLength(
   for (let i = 0; i < nodeCount; i++) {
     if (reader.size() !== 16) throw new MalformedPayload('the key of a node is not an id');
     const firstId = readIdKey(reader);
-    for (const { id, fields } of readStreamNode(firstId, reader.string())) {
+    for (const { id, fields } of readStreamNode(firstId, reader.string(), reader)) {
       if (compareStreamIds(id, stream.lastId) <= 0) throw new MalformedPayload('ids do not ascend');
       stream.append(id, fields, 0);
     }

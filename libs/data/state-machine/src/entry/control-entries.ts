@@ -123,7 +123,8 @@ export function readSkipEntry(entry: Uint8Array): string {
  *
  *     offset  bytes  field
  *          8      8  timestamp, Unix ms, float64
- *         16     32  the four figures of `RoomMeasurement`, float64
+ *         16     24  the first three figures of `RoomMeasurement`, float64
+ *         40      8  the other two, float32, or -1 for none
  */
 const kindRoom = 6;
 
@@ -134,8 +135,10 @@ export interface RoomMeasurement {
   readonly commandBytes: number;
   /** `LoggedRoom.totalBytes` at the time of the measurement. */
   readonly totalBytes: number;
-  /** A new limit for the records of all feeds together. An entry without one holds -1. */
+  /** A new limit for the records of all feeds together. */
   readonly feedBytes?: number | undefined;
+  /** What is left below a `maxmemory` that refuses writes. */
+  readonly allowedBytes?: number | undefined;
 }
 
 /** @param nowMs the leader's clock */
@@ -147,7 +150,8 @@ export function encodeRoomEntry(room: RoomMeasurement, nowMs: number): Buffer {
   entry.writeDoubleLE(room.sharedBytes, 16);
   entry.writeDoubleLE(room.commandBytes, 24);
   entry.writeDoubleLE(room.totalBytes, 32);
-  entry.writeDoubleLE(room.feedBytes ?? -1, 40);
+  entry.writeFloatLE(room.feedBytes ?? -1, 40);
+  entry.writeFloatLE(room.allowedBytes ?? -1, 44);
   return entry;
 }
 
@@ -156,11 +160,12 @@ export function isRoomEntry(entry: Buffer): boolean {
 }
 
 export function readRoomEntry(entry: Buffer): RoomMeasurement {
-  const feedBytes = entry.readDoubleLE(40);
+  const [feedBytes, allowedBytes] = [entry.readFloatLE(40), entry.readFloatLE(44)];
   return {
     sharedBytes: entry.readDoubleLE(16),
     commandBytes: entry.readDoubleLE(24),
     totalBytes: entry.readDoubleLE(32),
     ...(feedBytes >= 0 && { feedBytes }),
+    ...(allowedBytes >= 0 && { allowedBytes }),
   };
 }

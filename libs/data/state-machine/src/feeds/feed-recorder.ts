@@ -1,4 +1,5 @@
 import { feedValueOf, fieldDeadlinesOf } from '@kiwi/commands';
+import type { Room } from '@kiwi/commands';
 import { recordBytes, revision } from '@kiwi/keyspace';
 import type {
   ChangeListener,
@@ -23,8 +24,15 @@ interface Change extends ChangedKey {
   readonly facts?: KeyFacts | undefined;
 }
 
-/** Repeated keys are removed when this many have gathered. */
-const keysBeforeSorting = 1024;
+// Logs replay with these figures, so a change needs a new revision.
+
+/** What a changed key takes beyond its name until its step has ended. */
+const changeBytes = 150;
+/** Repeated keys are removed when so much has gathered. */
+const bytesBeforeSorting = 256 * 1024;
+/** The keys of a step may take this share of the free memory, and always so many bytes. */
+const gatheredShare = 1 / 4;
+const gatheredBytesMin = 2 * 1024 * 1024;
 /** What a script of the fourth revision pays for a record, and for the value that it may have. */
 const workPerRecord = 100;
 const valueBytesPerWork = 16;
@@ -35,15 +43,19 @@ const valueBytesPerWork = 16;
  */
 export class FeedRecorder implements ChangeListener {
   readonly #keyspace: Keyspace;
+  readonly #room: Room;
   #changed: ChangedKey[] = [];
-  #changedMax = keysBeforeSorting;
+  #bytesUntilSorting = bytesBeforeSorting;
+  /** The feeds for which the step has changed more keys than fit into memory. */
+  #overrun: Feed[] = [];
   /** The collections that the running command may change in place. */
   #opened: ChangedKey[] = [];
   /** The databases whose keys the step has replaced. */
   #reset: number[] = [];
   #unpaidWork = 0;
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: Keyspace, room: Room) {
+    this.#room = room;
     this.#keyspace = keyspace;
   }
 
@@ -84,12 +96,14 @@ export class FeedRecorder implements ChangeListener {
 
   /** @param absent the event of a key that is gone */
   endStep(absent: FeedEvent = 'del'): void {
+    if (this.#overrun.length > 0) return this.#endOverrunStep(absent);
     if (this.#changed.length + this.#reset.length === 0) return;
     this.#asStored(() => this.#writeStep(this.#takeChanges(absent), true));
   }
 
   /** Ends the expiry of fields, in which each hash is a step. */
   endExpiry(): void {
+    if (this.#overrun.length > 0) return this.#endOverrunStep('del');
     this.#asStored(() => {
       for (const change of this.#takeChanges('del')) this.#writeStep([change], true);
     });
@@ -97,8 +111,7 @@ export class FeedRecorder implements ChangeListener {
 
   /** Forgets a step that will not end. */
   clear(): void {
-    [this.#changed, this.#opened, this.#reset] = [[], [], []];
-    this.#changedMax = keysBeforeSorting;
+    [this.#changed, this.#opened, this.#reset, this.#overrun] = [[], [], [], []];
   }
 
   #isCovered(db: number, key: string): boolean {
@@ -115,9 +128,38 @@ export class FeedRecorder implements ChangeListener {
   }
 
   #add(changed: ChangedKey): void {
-    if (this.#changed.push(changed) < this.#changedMax) return;
+    if (this.#changed.push(changed) === 1) this.#bytesUntilSorting = bytesBeforeSorting;
+    if ((this.#bytesUntilSorting -= changeBytes + changed.key.length) > 0) return;
     this.#changed = distinct(this.#changed);
-    this.#changedMax = keysBeforeSorting + 2 * this.#changed.length;
+    this.#keepWithin(Math.max(gatheredBytesMin, this.#room.freeBytes * gatheredShare));
+    this.#bytesUntilSorting = bytesBeforeSorting + bytesOf(this.#changed);
+  }
+
+  /** Gives up the feeds with the most keys, because a feed must not end a script or its node. */
+  #keepWithin(bytesMax: number): void {
+    for (;;) {
+      const kept = this.#keyspace.feeds.list.filter((feed) => !this.#overrun.includes(feed));
+      if (this.#overrun.length > 0) this.#changed = coveredBy(kept, this.#changed);
+      if (bytesOf(this.#changed) <= bytesMax || kept.length === 0) return;
+      const sizes = kept.map((feed) => bytesOf(coveredBy([feed], this.#changed)));
+      this.#overrun.push(kept[sizes.indexOf(Math.max(...sizes))] as Feed);
+    }
+  }
+
+  /** Trims the feeds that lack records of the step, so that their readers notice it. */
+  #endOverrunStep(absent: FeedEvent): void {
+    const { feeds } = this.#keyspace;
+    const overrun = this.#overrun.splice(0);
+    this.endStep(absent);
+    for (const feed of feeds.list) {
+      const isAffected = feed.definition.events.some(
+        (event) => event === 'set' || event === absent,
+      );
+      if (!isAffected || !overrun.includes(feed)) continue;
+      feeds.endStep(feed, feeds.clock.nextId(feed.part ?? 0), feeds.bytesMaxOf(feed) + 1);
+      feeds.clock.endStep();
+      feeds.changed(feed);
+    }
   }
 
   #takeChanges(absent: FeedEvent): Change[] {
@@ -134,7 +176,6 @@ export class FeedRecorder implements ChangeListener {
     const resets = this.#reset.map((db): Change => ({ db, key: '', event: 'reset' }));
     const keys = distinct(this.#changed).filter(({ hasExpired }) => hasExpired !== true);
     [this.#changed, this.#reset] = [[], []];
-    this.#changedMax = keysBeforeSorting;
     return resets.concat(keys.map(changeOf));
   }
 
@@ -200,6 +241,14 @@ export class FeedRecorder implements ChangeListener {
   #database(db: number): Database {
     return this.#keyspace.databases[db] as Database;
   }
+}
+
+function bytesOf(keys: readonly ChangedKey[]): number {
+  return keys.reduce((sum, { key }) => sum + changeBytes + key.length, 0);
+}
+
+function coveredBy(feeds: readonly Feed[], keys: readonly ChangedKey[]): ChangedKey[] {
+  return keys.filter(({ db, key }) => feeds.some((feed) => feed.covers(db, key)));
 }
 
 function isFor(feed: Feed, { db, key, event }: Change): boolean {

@@ -135,6 +135,76 @@ describe('results between two measurements', () => {
   });
 });
 
+describe('maxmemory', () => {
+  function limited(): Member {
+    const member = new Member();
+    member.applyEntry(encodeRoomEntry({ ...member.room.left, allowedBytes: 50_000 }, 0));
+    member.room.replaceWith(JSON.parse(JSON.stringify(member.room.stored())) as StoredRoom);
+    return member;
+  }
+
+  it('stops a pipeline after the result that exceeds it, until one is deleted', () => {
+    const member = limited();
+    expect(member.rounds('COPY text r#', 3)).toBe(3);
+    expect(member.run('COPY text more')).toMatch(/^-OOM .*maxmemory/);
+    expect(member.rounds('LPUSH queue job; DEL r0; COPY text r0')).toBe(100);
+  });
+
+  it('stops no script or transaction halfway', () => {
+    const member = limited();
+    const script = `for i = 1, 9 do redis.call('COPY', 'text', i) end return 1`;
+    expect(member.run(['EVAL', script, '0'])).toBe(':1\r\n');
+    member.machine.executor.beginTransaction();
+    expect(member.rounds('COPY text r#')).toBe(100);
+  });
+});
+
+it('a blocking command gets the room of a deleted result', () => {
+  const member = new Member(10_000).measure(2.2 * mebibyte);
+  member.apply('COPY text r', 'DEL r');
+  const args = 'BZMPOP 0 1 z MIN COUNT 10000'.split(' ');
+  const { executor, commands } = member.machine;
+  const grants = { grant: () => 10_000, took: () => undefined };
+  expect(member.room.freeBytes).toBeLessThan(2_000_000);
+  executor.runBlocking(commands.commandOf(args), args, 0, null, false, grants);
+  expect(member.read('EXISTS z')).toBe(':0\r\n');
+});
+
+describe('a feed', () => {
+  function withRecords(): Member {
+    const member = new Member(10_000);
+    member.apply('FEED CREATE f PREFIX k', ...range(700, () => `SET k ${'x'.repeat(4000)}`));
+    return member.measure(3 * mebibyte);
+  }
+
+  it.each(['COPY text r#', 'ZUNIONSTORE r# 1 z'])('gives its memory to %s', (line) => {
+    const member = withRecords();
+    expect(member.rounds(line)).toBe(new Member(10_000).measure(3 * mebibyte).rounds(line));
+    expect(member.keyspace.feeds.bytes).toBeLessThan(mebibyte);
+  });
+
+  it('keeps its records if a command cannot fit anyway', () => {
+    const member = withRecords();
+    expect(member.run('BF.RESERVE r 0.01 9000000')).toBe(refused);
+    expect(member.records('f')).toHaveLength(700);
+  });
+
+  it.each([
+    [3, 0],
+    [100, 6001],
+  ])('with %d MiB of room keeps %d records of a huge step', (room, count) => {
+    const member = new Member().measure(room * mebibyte);
+    member.apply('FEED CREATE f PREFIX k', 'FEED CREATE quiet PREFIX q', 'SET k 1');
+    const id = member.records('f')[0]?.id;
+    const loop = `for i = 1, 6000 do redis.call('SET', ('k'):rep(800) .. i, 1) end`;
+    expect(member.script(`redis.call('SET', 'q', 1) ${loop} return 1`)).toBe(':1\r\n');
+    expect([member.records('f').length, member.records('quiet').length]).toEqual([count, 1]);
+    expect(member.read(`XREAD COUNT 1 STREAMS __feed__:f ${id}`).startsWith('-TRIMMED')).toBe(
+      count === 0,
+    );
+  });
+});
+
 describe('without any room', () => {
   const member = new Member(30_000).measure(0);
   const forwarded = (sender: string, ...calls: string[][]) =>
@@ -146,7 +216,7 @@ describe('without any room', () => {
       }),
     );
 
-  it.each(['ZPOPMIN z 30000', 'SPOP s 30000', 'SORT z ALPHA', 'RENAME z other'])(
+  it.each(['ZPOPMIN z 30000', 'SPOP s 30000', 'SORT z ALPHA', 'RENAME z other', 'DUMP z'])(
     '%s changes nothing',
     (line) => {
       const { changes } = member.keyspace;

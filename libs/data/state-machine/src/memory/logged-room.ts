@@ -7,14 +7,16 @@
  * counts only as far as that key is still larger than before. A temporary key can therefore be
  * written any number of times. Other deletions count from the leader's next measurement on.
  */
-import { noRoom, reservedBytesOf } from '@kiwi/commands';
-import type { Room } from '@kiwi/commands';
+import { CommandError, noRoom, reservedBytesOf } from '@kiwi/commands';
+import type { CommandContext, DataCommand, Room } from '@kiwi/commands';
 import { unshared } from '@kiwi/datatypes';
 import type { Database, Keyspace } from '@kiwi/keyspace';
 import type { RoomMeasurement } from '../entry/control-entries.ts';
 
 /** Stands for no limit. Unlike Infinity, it survives JSON. */
 export const unlimitedBytes = Number.MAX_SAFE_INTEGER;
+
+export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
 // Logs replay with these figures, so a change needs a new revision.
 const unnamedShare = 1 / 16;
@@ -44,6 +46,10 @@ export class LoggedRoom implements Room {
   readonly #keyspace: Keyspace;
   #sharedBytes = unlimitedBytes;
   #commandBytes = unlimitedBytes;
+  #allowedBytes: number | undefined;
+  /** What the running command has asked for in vain. */
+  #wantedBytes = 0;
+  #isRefusing = false;
   #totalBytes = 0;
   /** The reservations whose keys are not remembered, and the others. */
   #unnamedBytes = 0;
@@ -57,7 +63,29 @@ export class LoggedRoom implements Room {
   }
 
   get freeBytes(): number {
-    return Math.min(this.#commandBytes, this.#leftBytes);
+    return Math.min(this.#commandBytes, this.#leftBytes - this.#feedBytes);
+  }
+
+  fits(bytes: number): boolean {
+    if (bytes <= this.freeBytes) return true;
+    this.#wantedBytes = bytes > this.#commandBytes ? Infinity : bytes;
+    return false;
+  }
+
+  /** Whether the results since the last measurement may have taken the data above `maxmemory`. */
+  get exceedsMaxmemory(): boolean {
+    const allowedBytes = this.#allowedBytes;
+    return allowedBytes !== undefined && this.#unnamedBytes + this.#namedBytes > allowedBytes;
+  }
+
+  /**
+   * Refuses the reservations of the next command if its node would have refused it, had the earlier
+   * ones run by then. Other writes go on, because they may return what a lost client has popped.
+   */
+  admit({ flags }: DataCommand, { room, isRepeating }: CommandContext): void {
+    if (room !== this || isRepeating === true || !flags.includes('denyoom')) return;
+    this.reclaim();
+    this.#isRefusing = this.exceedsMaxmemory;
   }
 
   /** The sum of all reservations so far. It says which of them a measurement includes. */
@@ -67,8 +95,14 @@ export class LoggedRoom implements Room {
 
   /** What is left of the last measurement. */
   get left(): RoomMeasurement {
+    const allowedBytes = this.#allowedBytes;
     const sharedBytes = Math.max(0, this.#leftBytes);
-    return { sharedBytes, commandBytes: this.#commandBytes, totalBytes: this.#totalBytes };
+    return {
+      sharedBytes,
+      commandBytes: this.#commandBytes,
+      totalBytes: this.#totalBytes,
+      ...(allowedBytes !== undefined && { allowedBytes }),
+    };
   }
 
   /** What has been reserved since {@link totalBytes} had this value. */
@@ -77,12 +111,19 @@ export class LoggedRoom implements Room {
   }
 
   /** Applies a measurement. What was reserved while its entry was in flight stays reserved. */
-  measured({ sharedBytes, commandBytes, totalBytes, feedBytes }: RoomMeasurement): void {
+  measured({
+    sharedBytes,
+    commandBytes,
+    totalBytes,
+    feedBytes,
+    allowedBytes,
+  }: RoomMeasurement): void {
     const { feeds } = this.#keyspace;
     if (feedBytes !== undefined && feeds.list.length > 0) feeds.roomBytes = feedBytes;
     this.#sharedBytes = sharedBytes;
     this.#commandBytes = commandBytes;
-    const unseenBytes = sharedBytes === unlimitedBytes ? 0 : this.reservedSince(totalBytes);
+    this.#allowedBytes = allowedBytes;
+    const unseenBytes = this.#tightestBytes === unlimitedBytes ? 0 : this.reservedSince(totalBytes);
     this.#unnamedBytes = Math.min(this.#unnamedBytes, unseenBytes);
     for (const one of this.#keys.values()) {
       if (this.reservedSince(one.totalBytes) >= unseenBytes) this.#forget(one);
@@ -90,11 +131,16 @@ export class LoggedRoom implements Room {
   }
 
   reserve(db: Database, key: string, wantedBytes: number): void {
-    if (this.#sharedBytes === unlimitedBytes) return;
+    if (this.#tightestBytes === unlimitedBytes) return;
+    if (this.#isRefusing) throw new CommandError(outOfMemory);
     const bytes = Math.ceil(wantedBytes);
-    if (bytes > this.#leftBytes) throw noRoom;
+    if (bytes > this.#leftBytes - this.#feedBytes) {
+      this.#wantedBytes = bytes;
+      throw noRoom;
+    }
     this.#totalBytes = (this.#totalBytes + bytes) % totalModulus;
-    if (this.#unnamedBytes + bytes <= this.#sharedBytes * unnamedShare) this.#unnamedBytes += bytes;
+    if (this.#unnamedBytes + bytes <= this.#tightestBytes * unnamedShare)
+      this.#unnamedBytes += bytes;
     else this.#reserveByName(db, key, bytes);
   }
 
@@ -125,7 +171,17 @@ export class LoggedRoom implements Room {
     return this.#namedBytes < formerBytes;
   }
 
+  trimFeeds(): boolean {
+    const keptBytes = this.#leftBytes - this.#wantedBytes;
+    if (this.#feedBytes === 0 || keptBytes < 0) return false;
+    // A command that learns its need piece by piece must not run again for each segment.
+    this.#keyspace.feeds.trimTo(Math.min(keptBytes, this.#feedBytes / 2));
+    return true;
+  }
+
   commandEnded(): void {
+    this.#wantedBytes = 0;
+    this.#isRefusing = false;
     if (this.#keys.size <= keysMax) return;
     for (const oldest of this.#keys.values()) {
       this.#unnamedBytes += this.#usedBytes(oldest);
@@ -136,7 +192,11 @@ export class LoggedRoom implements Room {
 
   /** Null until the first limit. */
   stored(): StoredRoom | null {
-    if (this.freeBytes === unlimitedBytes && this.#totalBytes === 0) return null;
+    if (
+      Math.min(this.#commandBytes, this.#tightestBytes) === unlimitedBytes &&
+      this.#totalBytes === 0
+    )
+      return null;
     const keys = [...this.#keys.values()];
     return { ...this.left, sharedBytes: this.#sharedBytes, unnamedBytes: this.#unnamedBytes, keys };
   }
@@ -144,12 +204,23 @@ export class LoggedRoom implements Room {
   replaceWith(stored: StoredRoom | null): void {
     this.#sharedBytes = stored?.sharedBytes ?? unlimitedBytes;
     this.#commandBytes = stored?.commandBytes ?? unlimitedBytes;
+    this.#allowedBytes = stored?.allowedBytes;
     this.#totalBytes = stored?.totalBytes ?? 0;
     this.#unnamedBytes = stored?.unnamedBytes ?? 0;
     this.#replaceKeys(stored?.keys ?? []);
   }
 
+  get #tightestBytes(): number {
+    return Math.min(this.#sharedBytes, this.#allowedBytes ?? unlimitedBytes);
+  }
+
+  /** A measurement counts the records of feeds as free. */
+  get #feedBytes(): number {
+    return this.#sharedBytes === unlimitedBytes ? 0 : this.#keyspace.feeds.bytes;
+  }
+
   get #leftBytes(): number {
+    if (this.#sharedBytes === unlimitedBytes) return unlimitedBytes;
     return this.#sharedBytes - this.#unnamedBytes - this.#namedBytes;
   }
 

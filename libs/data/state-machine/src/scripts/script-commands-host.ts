@@ -16,6 +16,7 @@ import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
 import type { PinnedList, Shard } from '@kiwi/sharding';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
+import { outOfMemory } from '../memory/logged-room.ts';
 import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
 import type { Publication } from '../sessions/transaction.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
@@ -25,7 +26,6 @@ import { scriptInfo, waitAofArguments, waitArguments } from './script-info.ts';
 
 const notAllowed = 'ERR This Redis command is not allowed from script';
 const differsByMember = `${notAllowed}: every member of the cluster runs the script, and they could get different replies`;
-export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
 /**
  * Observes the commands that scripts call, for statistics and client-side caching. It must not

@@ -72,7 +72,8 @@ export class FeedRoom {
       if (!isTight || now() - this.#raisedMs < raiseEveryMs) return;
       this.#raisedMs = now();
     }
-    this.#logged = { bytes: Math.floor(available * margin), atMs: now() };
+    // The entry holds a float32.
+    this.#logged = { bytes: Math.fround(Math.floor(available * margin)), atMs: now() };
     this.#host.setFeedRoom(this.#logged.bytes);
   }
 

@@ -35,7 +35,7 @@ export interface MemoryGuardHost extends FeedRoomHost {
   readonly isFollowing?: () => boolean;
   /** Deletes keys through a log entry. Calls back when the entry has been applied or lost. */
   evict(keys: ReadonlyMap<number, readonly string[]>, isVolatile: boolean, done: () => void): void;
-  /** Whether the leader needs a report although the pressure is the same. */
+  /** Whether the others need a report although the pressure is the same. */
   isReportDue(): boolean;
   /** Informs all other nodes. */
   announce(report: MemoryReport): void;
@@ -168,6 +168,16 @@ export class MemoryGuard {
     return this.#limits.ceiling;
   }
 
+  /** What the keyspace leaves below the ceiling, while other things take so much memory. */
+  workingRoom(otherBytes: number): MemoryCapacity {
+    return this.#limits.workingRoom(otherBytes);
+  }
+
+  /** What keys may still take below `maxmemory`. It is Infinity unless that refuses writes. */
+  get allowedBytes(): number {
+    return this.#limits.allowedBytes;
+  }
+
   /** The limit of this node that is exceeded, or null. */
   get exceededLimit(): MemoryLimit | null {
     return this.#limits.exceeded;
@@ -202,7 +212,8 @@ export class MemoryGuard {
       return;
     }
     this.check();
-    if (this.#pressure !== memoryPressure.none) this.#repeat(this.#pressure);
+    if (this.#host.isReportDue()) this.#announce(this.#pressure);
+    else if (this.#pressure !== memoryPressure.none) this.#repeat(this.#pressure);
   }
 
   /**

@@ -95,11 +95,29 @@ export class MemoryLimits {
 
   /** What the keyspace and a running command may take together. */
   get ceiling(): MemoryCapacity {
+    return this.#ceilingBeside(this.otherBytes);
+  }
+
+  workingRoom(otherBytes: number): MemoryCapacity {
+    const { heapBytes, totalBytes } = this.#ceilingBeside(otherBytes);
+    return {
+      heapBytes: Math.max(workingBytesMin, heapBytes - this.#keyspace.heapBytes),
+      totalBytes: Math.max(workingBytesMin, totalBytes - this.#keyspace.memoryBytes),
+    };
+  }
+
+  get allowedBytes(): number {
+    const { maxmemoryBytes, maxmemoryPolicy } = this.settings;
+    if (maxmemoryBytes === 0 || maxmemoryPolicy !== 'noeviction') return Infinity;
+    return maxmemoryBytes - this.countedBytes + this.feedBytes;
+  }
+
+  #ceilingBeside(otherBytes: number): MemoryCapacity {
     const heapBytes = Math.min(this.capacity.heapBytes * (1 + workingShare), this.realHeapCapacity);
     const totalBytes = this.capacity.totalBytes * (1 + workingShare);
     return {
       heapBytes: Math.max(0, heapBytes - this.otherHeapBytes) + workingBytesMin,
-      totalBytes: Math.max(0, totalBytes - this.otherBytes) + workingBytesMin,
+      totalBytes: Math.max(0, totalBytes - otherBytes) + workingBytesMin,
     };
   }
 
@@ -114,15 +132,15 @@ export class MemoryLimits {
     const bySetting = maxmemoryBytes > 0 ? maxmemoryBytes - emptyBytes : Infinity;
     if (maxmemoryPolicy !== 'noeviction') return Math.min(bySetting, heapBytes, totalBytes);
     const keyspace = this.#keyspace;
-    const belowSetting = bySetting - keyspace.contentBytes + this.feedBytes;
+    const belowSetting = this.allowedBytes;
     // Other keys leave memory for it, if they are on disk.
     if (keyspace.disk !== null) {
       return Math.min(belowSetting, heapBytes, totalBytes);
     }
     return Math.min(
       belowSetting,
-      heapBytes - keyspace.heapBytes,
-      totalBytes - keyspace.memoryBytes,
+      heapBytes - keyspace.heapBytes + this.feedBytes,
+      totalBytes - keyspace.memoryBytes + this.feedBytes,
     );
   }
 

@@ -18,7 +18,7 @@ export interface MemoryReport {
   readonly capacity: MemoryCapacity | null;
   /** The member whose disk can take no more data, if that is the reason. */
   readonly fullDisk?: NodeId | null;
-  /** Members tell it to the leader from the fifth revision on. */
+  /** Members tell it to each other from the fifth revision on. */
   readonly room?: MemberRoom;
 }
 
@@ -30,17 +30,20 @@ const roomLength = 33;
 
 export type MemoryReportHost = Host<'consensus' | 'peers'>;
 
-/** Reports this node's memory pressure to the nodes that it concerns. Returns whether it could. */
+/** Sends a report to the nodes that it concerns. Returns false if the leader cannot get it. */
 export function sendMemoryReport(
   { consensus, peers }: MemoryReportHost,
   report: MemoryReport,
 ): boolean {
-  // Only the leader knows its peers. For any other node, only the leader matters.
-  const ids = consensus.raft.status.peers.map(({ id }) => id);
-  const { leader, isLeader } = consensus;
-  return (isLeader || leader === null ? ids : [leader])
-    .map((id) => peers.send(id, peerMessageKind.memory, encodeMemoryReport(report)))
-    .every(Boolean);
+  const { leader, isLeader, node, raft } = consensus;
+  const payload = encodeMemoryReport(report);
+  // Any member may lead next, and must then know the room of those that are down.
+  if (isLeader || report.room !== undefined) {
+    for (const { id } of isLeader ? raft.status.peers : raft.membership.members) {
+      if (id !== node && id !== leader) peers.send(id, peerMessageKind.memory, payload);
+    }
+  }
+  return isLeader || (leader !== null && peers.send(leader, peerMessageKind.memory, payload));
 }
 
 function encodeMemoryReport(report: MemoryReport): Uint8Array {

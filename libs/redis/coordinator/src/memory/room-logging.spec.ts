@@ -53,6 +53,35 @@ it('a new leader keeps the limit', async () => {
   expect(await copies()).toBe(16);
 });
 
+it('a member that is down counts until the data have outgrown it', async () => {
+  const { leader, follower } = await start();
+  await cluster.crash(follower);
+  await cluster.sleep(61_000);
+  expect(await copies()).toBe(16);
+  const client = cluster.client(leader);
+  await client.run('SET', 'plain', 'x'.repeat(megabyte));
+  expect(await client.run('COPY', 'source', 'more')).toBe(':1\r\n');
+});
+
+it('a new leader minds the last one while that is down', async () => {
+  const { leader, follower } = await start();
+  follower.coordinator.memory.limit(noSettings, () => 0);
+  leader.coordinator.memory.limit(noSettings, () => 0, small);
+  await cluster.sleep(300);
+  await cluster.crash(leader);
+  await cluster.sleep(10_000);
+  expect(await copies()).toBe(16);
+});
+
+it('pipelines exceed maxmemory by one result', async () => {
+  const { leader } = await start();
+  leader.coordinator.memory.limit({ ...noSettings, maxmemoryBytes: 5.5 * megabyte }, () => 0);
+  const client = cluster.client(leader);
+  for (let i = 0; i < 12; i++) client.submit('COPY', 'source', `${i}`);
+  await client.answers();
+  expect(await client.run('DBSIZE')).toBe(':5\r\n');
+});
+
 it('a leader with its data on disk minds a member without', async () => {
   const { keyspace } = (await start()).leader;
   keyspace.diskSettings = { ...inMemory, memoryBytes: 0 };

@@ -11,7 +11,10 @@ import type { MemberRoom, MemoryReport } from './memory-report.ts';
 const toleranceShare = 1 / 32;
 const toleranceBytesMin = 256 * 1024;
 const repeatMs = 5_000;
-/** A report outlasts a long command or a restart, but a lost member must not count for ever. */
+/**
+ * A member that is down must apply everything when it returns, so its report still counts. After
+ * this time, that ends if the data have outgrown the member, which then needs more memory anyway.
+ */
 const validMs = 60_000;
 /** For this long, a new leader raises no figure while it lacks a report. */
 const graceMs = 1_000;
@@ -22,19 +25,19 @@ export interface RoomLoggingHost extends Host<
   /** The leader's clock. */
   readonly clocks: { now(): number };
   readonly openBatches: { requestTick(atLeastMs: number): void };
-  readonly memory: Pick<MemoryGuard, 'ceiling'>;
+  readonly memory: Pick<MemoryGuard, 'ceiling' | 'allowedBytes'>;
 }
 
 interface Report extends MemberRoom {
-  /** The size of the leader's data when the report came. */
+  /** The size of this node's data when the report came. */
   readonly contentBytes: number;
   readonly untilMs: number;
 }
 
 /**
- * Tells apply how much memory the smallest member has left; see `LoggedRoom`. Members report to the
- * leader. It appends an entry only ahead of a batch, so the entry needs no sync of its own, and an
- * idle cluster writes nothing.
+ * Tells apply how much memory the smallest member has left; see `LoggedRoom`. Members report to
+ * each other. The leader appends an entry only ahead of a batch, so the entry needs no sync of its
+ * own, and an idle cluster writes nothing.
  */
 export class RoomLogging {
   readonly #host: RoomLoggingHost;
@@ -66,7 +69,7 @@ export class RoomLogging {
     return !isRecent || !isNear(this.#ownFreeBytes, this.#toldBytes);
   }
 
-  /** Sends a report, and adds this node's room if it goes to the leader. */
+  /** Sends a report, and adds this node's room if the others can read that. */
   send(report: MemoryReport): void {
     const { clock, keyspace, memory } = this.#host;
     const freeBytes = this.#ownFreeBytes;
@@ -103,8 +106,15 @@ export class RoomLogging {
     // Entries of the last leader may still be unapplied, so a new one always logs its limits.
     const isKnown =
       last === null
-        ? Math.min(now.sharedBytes, now.commandBytes, room.freeBytes) === unlimitedBytes
+        ? Math.min(
+            now.sharedBytes,
+            now.commandBytes,
+            room.freeBytes,
+            allowedOf(now),
+            allowedOf(room.left),
+          ) === unlimitedBytes
         : isNear(now.commandBytes, last.commandBytes) &&
+          isNear(allowedOf(now), allowedOf(last), room.reservedSince(last.totalBytes)) &&
           isNear(now.sharedBytes, last.sharedBytes, room.reservedSince(last.totalBytes));
     if (isKnown && now.feedBytes === undefined) return;
     if (consensus.raft.offer([encodeRoomEntry(now, clocks.now())]) !== 'accepted') return;
@@ -113,51 +123,71 @@ export class RoomLogging {
   }
 
   #measure(): RoomMeasurement {
-    const { clock, consensus, keyspace, stateMachine } = this.#host;
+    const { clock, consensus, keyspace, memory, stateMachine } = this.#host;
     const { room } = stateMachine.executor;
     const nowMs = clock.now();
-    let sharedBytes = keyspace.disk === null ? this.#ownFreeBytes : unlimitedBytes;
+    // Apply subtracts the records itself, because it can trim them for a command.
+    const { feeds } = keyspace;
+    const feedBytes = feeds.list.length === 0 ? 0 : Math.min(feeds.bytes, feeds.contentBytes);
+    let sharedBytes =
+      keyspace.disk === null ? this.#freeBytesUnder(memory.ceiling, feedBytes) : unlimitedBytes;
     let commandBytes = keyspace.disk === null ? unlimitedBytes : this.#ownFreeBytes;
     for (const { id } of consensus.raft.membership.members) {
       if (id === consensus.node) continue;
       const report = this.#reports.get(id);
-      if (report !== undefined && report.untilMs >= nowMs) {
-        if (report.isOnDisk) commandBytes = Math.min(commandBytes, wholeBytes(report.freeBytes));
-        else sharedBytes = Math.min(sharedBytes, this.#freeBytesOf(report));
+      if (report?.isOnDisk === true)
+        commandBytes = Math.min(commandBytes, wholeBytes(report.freeBytes));
+      else if (report !== undefined) {
+        const freeBytes = this.#freeBytesOf(report, feedBytes);
+        if (freeBytes === 0 && report.untilMs < nowMs) this.#reports.delete(id);
+        else sharedBytes = Math.min(sharedBytes, freeBytes);
       } else if (nowMs - this.#leaderSinceMs < graceMs) {
         sharedBytes = Math.min(sharedBytes, room.left.sharedBytes);
         commandBytes = Math.min(commandBytes, room.left.commandBytes);
       }
     }
-    return { sharedBytes, commandBytes, totalBytes: room.totalBytes, feedBytes: this.#feedBytes };
+    const allowedBytes =
+      memory.allowedBytes < unlimitedBytes / 2 ? wholeBytes(memory.allowedBytes) : undefined;
+    return {
+      sharedBytes,
+      commandBytes,
+      allowedBytes,
+      totalBytes: room.totalBytes,
+      feedBytes: this.#feedBytes,
+    };
   }
 
   /** The room of a member with its data in memory, once it has applied what this node has. */
-  #freeBytesOf({ ceiling, freeBytes, contentBytes }: Report): number {
+  #freeBytesOf({ ceiling, freeBytes, contentBytes }: Report, feedBytes: number): number {
     const { keyspace } = this.#host;
-    if (keyspace.disk === null) return this.#freeBytesUnder(ceiling);
-    return wholeBytes(freeBytes - Math.max(0, keyspace.contentBytes - contentBytes));
+    if (keyspace.disk === null) return this.#freeBytesUnder(ceiling, feedBytes);
+    return wholeBytes(feedBytes + freeBytes - Math.max(0, keyspace.contentBytes - contentBytes));
   }
 
   get #ownFreeBytes(): number {
     return this.#freeBytesUnder(this.#host.memory.ceiling);
   }
 
-  #freeBytesUnder({ heapBytes, totalBytes }: MemoryCapacity): number {
+  #freeBytesUnder({ heapBytes, totalBytes }: MemoryCapacity, feedBytes = 0): number {
     const { keyspace } = this.#host;
     // Keys that are on disk leave memory for a command.
     if (keyspace.disk !== null) return wholeBytes(Math.min(heapBytes, totalBytes));
-    return wholeBytes(Math.min(heapBytes - keyspace.heapBytes, totalBytes - keyspace.memoryBytes));
+    return wholeBytes(
+      feedBytes + Math.min(heapBytes - keyspace.heapBytes, totalBytes - keyspace.memoryBytes),
+    );
   }
 
   get #isReporting(): boolean {
-    const { leader, isLeader } = this.#host.consensus;
-    return leader !== null && !isLeader && this.#isEnabled;
+    return this.#host.consensus.leader !== null && this.#isEnabled;
   }
 
   get #isEnabled(): boolean {
     return this.#host.stateMachine.features.has('fifthRevision');
   }
+}
+
+function allowedOf({ allowedBytes = unlimitedBytes }: RoomMeasurement): number {
+  return allowedBytes;
 }
 
 function wholeBytes(bytes: number): number {

@@ -8,6 +8,8 @@ import type { ClientStateMemory } from './client-state-memory.ts';
 
 /** Memory of a connection besides its buffers: the session, the socket and its handle. */
 const connectionBytes = 6 * 1024;
+/** About this much of a connection's output is in parts that are too short to leave the heap. */
+const outputHeapBytesMax = 2 * 1024 * 1024;
 
 /** Says how much data may stay in memory, while the server needs so much for other things. */
 export type DiskSettingsOf = (otherBytes: number) => DiskSettings;
@@ -38,6 +40,17 @@ export class ServerMemory {
     this.#sources = sources;
     const { heapUsed, external } = sources.process.memoryUsage();
     this.startupBytes = Math.max(0, heapUsed + external - sources.keyspace.memoryBytes);
+    sources.coordinator.stateMachine.executor.replyRoom.measure = () => this.#unsentReplies();
+  }
+
+  #unsentReplies() {
+    let [bytes, heapBytes] = [0, 0];
+    for (const { outputBufferBytes } of this.#sources.sessions) {
+      bytes += outputBufferBytes;
+      heapBytes += Math.min(outputBufferBytes, outputHeapBytesMax);
+    }
+    const room = this.#sources.coordinator.memory.workingRoom(this.otherBytes - bytes);
+    return { bytes, heapBytes, bytesMax: room.totalBytes, heapBytesMax: room.heapBytes };
   }
 
   /** Call it after a change of the settings, and once a second, because shards come and go. */

@@ -9,8 +9,6 @@ export interface DiskOperation {
   readonly path: string;
 }
 
-const volumeBytes = 100 * 1024 ** 3;
-
 /** What the processes of a machine share: the files, their locks, and the health of the disk. */
 export class Device {
   readonly random: SeededRandom;
@@ -26,6 +24,9 @@ export class Device {
   stalledUntil = 0;
   /** The size that all files together may have. */
   bytesMax = Infinity;
+  volumeBytes = 100 * 1024 ** 3;
+  /** Whether a node can hold space back. On a large volume, that would take too much memory. */
+  allowsReserve = false;
   readonly #scheduler: Scheduler;
   readonly #syncMs: number;
 
@@ -42,8 +43,8 @@ export class Device {
   }
 
   get space(): DiskSpace {
-    const usedBytes = Math.max(this.tree.bytesIn('/'), volumeBytes - this.freeBytes);
-    return { bytes: volumeBytes, usedBytes };
+    const usedBytes = Math.max(this.tree.bytesIn('/'), this.volumeBytes - this.freeBytes);
+    return { bytes: this.volumeBytes, usedBytes };
   }
 
   /** Keeps nothing, all or a part of what was not synced. */

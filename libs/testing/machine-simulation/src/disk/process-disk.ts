@@ -80,11 +80,18 @@ class RecordFile implements RecordDatabase {
 
 /** The simulated disk as one process sees it. */
 export class ProcessDisk extends MemoryFileSystem implements Disk {
+  readonly resize?: (path: string, bytes: number) => Promise<void>;
   readonly #calls: ProcessCalls;
 
   constructor(calls: ProcessCalls) {
     super(calls);
     this.#calls = calls;
+    if (calls.device.allowsReserve) this.resize = (path, bytes) => this.#resize(path, bytes);
+  }
+
+  async #resize(path: string, bytes: number): Promise<void> {
+    await this.removeAll(path);
+    await this.replaceFile(path, Buffer.alloc(bytes));
   }
 
   space(): DiskSpace {

@@ -84,6 +84,12 @@ export class SimulatedDisk {
     this.#device.stalledUntil = Math.max(this.#device.stalledUntil, until);
   }
 
+  /** Makes the volume so small that a node keeps a reserve on it. Call it before the start. */
+  shrinkTo(bytes: number): void {
+    this.#device.volumeBytes = this.#device.bytesMax = bytes;
+    this.#device.allowsReserve = true;
+  }
+
   /** Lets another program take all space but this. Files that are removed make room again. */
   fill(freeBytes: number): Cancel {
     this.#device.bytesMax = this.#device.tree.bytesIn('/') + freeBytes;

@@ -25,6 +25,8 @@ export class Machine {
   /** A change of the host or of the settings takes effect at the next start. */
   host: string;
   readonly settings: Settings;
+  /** The heap that its processes plan with from their next start on. */
+  heapLimitBytes = 4 * 2 ** 30;
   /** A fault that stops or starts the machine sets this, so that no other one interferes. */
   isReserved = false;
   readonly #surroundings: Surroundings;

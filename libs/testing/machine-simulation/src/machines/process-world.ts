@@ -6,7 +6,6 @@ import type { SimulatedProcess } from './simulated-process.ts';
 import type { Surroundings } from './surroundings.ts';
 
 const gibibyte = 2 ** 30;
-const heapLimitBytes = 4 * gibibyte;
 const memoryBytes = 16 * gibibyte;
 
 /** Everything outside the node of one simulated process. */
@@ -23,7 +22,7 @@ export function processWorld(
     network: network.attach(machine.host, loop),
     openBackupTarget: backupStore.attach(loop),
     process: {
-      heapLimitBytes,
+      heapLimitBytes: machine.heapLimitBytes,
       memoryBytes,
       configuredHeapBytes: null,
       // The real heap belongs to all machines, and differs between two runs of a seed.
@@ -35,7 +34,7 @@ export function processWorld(
       isOwn: false,
       crash: (error) => process.exit(error),
     },
-    processView: processView(machine.host),
+    processView: processView(machine.host, machine.heapLimitBytes),
     ...(plan.disk !== null && { runLimits: plan.disk.limits }),
     startThread: null,
     stopSignal: process.stopSignal,
@@ -65,7 +64,7 @@ export function randomnessOf(random: SeededRandom): Randomness {
   };
 }
 
-function processView(host: string): ProcessView {
+function processView(host: string, heapLimitBytes: number): ProcessView {
   const used = gibibyte / 16;
   return {
     pid: 1,

@@ -1,5 +1,5 @@
 import { jsonBytesMax } from '@kiwi/datatypes';
-import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
+import { revision, typeOf, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Value } from '@kiwi/keyspace';
 import {
   deserialize,
@@ -13,12 +13,21 @@ import {
 import { tooMuchMemory } from '../../json/json-memory.ts';
 import { units } from '../../json/json-work.ts';
 import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
-import { needMemory, reserveResult, WorkingMemory } from '../../limits/reserving.ts';
+import {
+  needMemory,
+  reservedBytesOf,
+  reserveResult,
+  WorkingMemory,
+} from '../../limits/reserving.ts';
 import { perElement } from '../../limits/work.ts';
+import { bytesOf, isString } from '../../string/string-value.ts';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
 import { genericCommand, oneKey } from '../../table/definition.ts';
+
+/** A payload is written, sealed and turned into a string, all outside the heap. */
+const payloadCopies = 3;
 
 export const dump = genericCommand({
   name: 'dump',
@@ -33,9 +42,14 @@ export const dump = genericCommand({
   work: perElement(8),
   sizeCheck: holdingAll,
   formerSizeCheck: formerHoldingAll,
-  handler: ({ db, keyspace }, args, reply) => {
-    const value = db.lookup(args[1] as string);
-    reply.bulkOrNull(value === undefined ? null : serialize(value, keyspace.revision));
+  handler: (context, args, reply) => {
+    const value = context.db.lookup(args[1] as string);
+    if (value === undefined) return reply.null();
+    const bytes = isString(value) ? bytesOf(value) : reservedBytesOf(value);
+    needMemory(context, payloadCopies * bytes, false);
+    // The nodes of a stream are gathered on the heap, because their number comes first.
+    if (typeOf(value) === 'stream') needMemory(context, bytes);
+    reply.bulk(serialize(value, context.keyspace.revision));
   },
 });
 

@@ -1,9 +1,10 @@
 import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
+import * as room from '../../scenarios/stories/room.ts';
 import * as scripts from '../../scenarios/stories/scripts.ts';
 import * as writes from '../../scenarios/stories/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
-/** Mistakes in JSON documents, Bloom filters and idempotent producers. */
+/** Mistakes in JSON documents, Bloom filters, idempotent producers and the room for data. */
 export const dataMutants: readonly Mutant[] = [
   {
     name: 'data-checkpoint-misses-json-change',
@@ -36,6 +37,22 @@ export const dataMutants: readonly Mutant[] = [
     file: 'libs/data/commands/src/stream/xadd.ts',
     find: 'if (!isReplicated(keyspace)) return known;',
     replace: 'if (!isReplicated(keyspace)) return null;',
+  },
+  {
+    name: 'reserve-ignores-earlier-results',
+    mistake: 'Each result may take all the memory that was free before its entry.',
+    scenario: room.copiesForSmallMember,
+    file: 'libs/data/state-machine/src/memory/logged-room.ts',
+    find: 'this.#sharedBytes - this.#unnamedBytes - this.#namedBytes',
+    replace: 'this.#sharedBytes',
+  },
+  {
+    name: 'reserve-withheld-from-start',
+    mistake: 'A node on a full disk does not use its reserve to start.',
+    scenario: room.startOnFullDisk,
+    file: 'libs/node/data-directory/src/space-reserve.ts',
+    find: 'await this.hold(0);',
+    replace: ';',
   },
 ];
 

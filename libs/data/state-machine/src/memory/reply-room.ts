@@ -1,0 +1,55 @@
+/** The replies that no client of a node has read yet, and the memory that they may take. */
+export interface UnsentReplies {
+  readonly bytes: number;
+  readonly bytesMax: number;
+  /** The part that stays on the heap even while long output moves out of it. */
+  readonly heapBytes: number;
+  readonly heapBytesMax: number;
+}
+
+/** A reply of many small pieces takes up to this many times its length until they are joined. */
+const piecesFactor = 16;
+/** Replies in pieces and joined ones may take these shares of the room on the heap. */
+const piecesShare = 1 / 4;
+const joinedShare = 1 / 2;
+const stepBytesMin = 256 * 1024;
+const stepBytesMax = 16 * 1024 * 1024;
+const none = { bytes: 0, bytesMax: Infinity, heapBytes: 0, heapBytesMax: Infinity };
+
+/**
+ * The memory for the replies of all connections of a node. A measurement visits each connection,
+ * so the next one waits until the replies since then could matter.
+ */
+export class ReplyRoom {
+  measure: () => UnsentReplies = () => none;
+  /** Whether replies must take as little of the heap as they can. */
+  isCrowded = false;
+  #isUsedUp = false;
+  #stepBytes = 0;
+
+  /** What a read may take outside the heap. */
+  get freeBytes(): number {
+    const { bytes, bytesMax } = this.measure();
+    return bytesMax - bytes;
+  }
+
+  /** Counts output that has been written. */
+  spend(bytes: number): void {
+    if ((this.#stepBytes -= bytes) < 0) this.#refresh();
+  }
+
+  /** Clients may have read meanwhile, so only a new measurement says yes. */
+  isUsedUp(): boolean {
+    if (this.#isUsedUp) this.#refresh();
+    return this.#isUsedUp;
+  }
+
+  #refresh(): void {
+    const { bytes, bytesMax, heapBytes, heapBytesMax } = this.measure();
+    const freeBytes = Math.min(bytesMax - bytes, heapBytesMax * joinedShare - heapBytes);
+    this.isCrowded = bytes * piecesFactor > heapBytesMax * piecesShare;
+    this.#isUsedUp = freeBytes < 0;
+    // The data may fill the node before the step is over, and leave an eighth of this room.
+    this.#stepBytes = Math.max(stepBytesMin, Math.min(freeBytes / piecesFactor / 8, stepBytesMax));
+  }
+}

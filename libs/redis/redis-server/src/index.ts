@@ -40,7 +40,7 @@ export { Publisher } from './pubsub/order/publisher.ts';
 export { decodePositions, shardOfRoute, splitStamp, withStamp } from './pubsub/order/stamp.ts';
 export type { Stamp } from './pubsub/order/stamp.ts';
 export { subscriptionKinds } from './pubsub/subscriptions.ts';
-export type { SubscriptionKind } from './pubsub/subscriptions.ts';
+export type { PubSubMessage, SubscriptionKind } from './pubsub/subscriptions.ts';
 export { Queue } from './queue.ts';
 export { RedisServer } from './redis-server.ts';
 export type { Follower } from './redis-server.ts';
@@ -48,28 +48,26 @@ export { refusedCommands } from './refused-commands.ts';
 export type { SavedBacklog } from './replication/backlog.ts';
 export { sendSignsOfLife } from './replication/downstream-replica.ts';
 export type { FullSync } from './replication/downstream-replica.ts';
-export type { PortKind } from './session/client.ts';
+export type { CountedShare, PortKind } from './session/client.ts';
 export { movedTo } from './session/cluster-view.ts';
 export type { RegisteredCommand } from './session/command-registry.ts';
-export { ownFrame } from './session/logged-call.ts';
+export { CommandResolver } from './session/command-resolver.ts';
+export { Destination, here, later, refused } from './session/destination.ts';
+export { loggedCallOf, ownFrame } from './session/logged-call.ts';
+export type { LoggedCall } from './session/logged-call.ts';
 export type { ServerContext } from './session/server-context.ts';
 export { executeSessionCommand } from './session/session-command.ts';
 export type { SessionCommand } from './session/session-command.ts';
+export { SessionPublisher } from './session/session-publisher.ts';
+export { SessionSubscriptions } from './session/session-subscriptions.ts';
+export { SessionTracking } from './session/session-tracking.ts';
+export { SessionWait, shuttingDown } from './session/session-wait.ts';
 export { lastReplyMs, Session } from './session/session.ts';
 export type { UnblockReason } from './session/session.ts';
-export type {
-  CountedShare,
-  Guest,
-  Placement,
-  Router,
-  Routing,
-  Shards,
-  SharedUsers,
-} from './session/shards.ts';
+export type { Routing, Shards, SharedUsers } from './session/shards.ts';
 export { selectedDatabase } from './session/transaction-queue.ts';
 export type { QueuedCommand, TransactionQueue } from './session/transaction-queue.ts';
 export { configuredSettings, defaultSettings, parameterRules } from './settings.ts';
 export type { ConfigChange, ConfigFile, ServerSettings } from './settings.ts';
 export type { SlowCall } from './statistics/slow-log.ts';
 export type { TrackingOptions } from './tracking/tracking-table.ts';
-export { shuttingDown } from './session/session-wait.ts';

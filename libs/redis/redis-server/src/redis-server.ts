@@ -6,6 +6,7 @@ import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
 import type { UserFile } from './access/configured-users.ts';
 import { sessionCommands } from './commands/session-commands.ts';
+import type { Connection } from './connection/connection.ts';
 import { InProcessConnection } from './connection/in-process-connection.ts';
 import type { InProcessClient, InProcessLine } from './connection/in-process-connection.ts';
 import { SocketConnection } from './connection/socket-connection.ts';
@@ -37,6 +38,7 @@ import type { Audit, ServerContext } from './session/server-context.ts';
 import { SessionRegistry } from './session/session-registry.ts';
 import { isStranded } from './session/session-wait.ts';
 import { Session } from './session/session.ts';
+import type { SessionOptions } from './session/session.ts';
 import type { Shards } from './session/shards.ts';
 import type { ConfigFile, ServerSettings } from './settings.ts';
 import { CommandObserver } from './statistics/command-observer.ts';
@@ -259,7 +261,7 @@ export class RedisServer {
     if (refusal !== null) return pendingConnections.refuse(socket, refusal);
     socket.setNoDelay(true);
     if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
-    new Session(this.context, new SocketConnection(socket, unixSocket), { unixSocket, portKind });
+    this.#serve(new SocketConnection(socket, unixSocket), { unixSocket, portKind });
   }
 
   /** Adds a client in this process. It has the same users and limits as any other. */
@@ -271,14 +273,21 @@ export class RedisServer {
         ? usersUnknown
         : this.#accept(access.admits(client.remote.host), false);
     if (refusal === null) {
-      const { router } = new Session(this.context, connection);
-      if (router !== null) router.forwardsAll = client.coversAllShards === true;
+      this.#serve(connection).attributes.coversAllShards = client.coversAllShards === true;
     } else {
       statistics.connectionsRejected++;
       connection.write(`-${refusal}\r\n`);
       connection.end();
     }
     return connection;
+  }
+
+  #serve(connection: Connection, options?: SessionOptions): Session {
+    const destinationOf = this.context.shards?.routing.destinationOf;
+    const session = new Session(this.context, connection, { ...options, destinationOf });
+    this.context.sessions.add(session);
+    session.listen();
+    return session;
   }
 
   /** Counts a new client. Returns an error line if it is not served. */
@@ -332,7 +341,7 @@ export class RedisServer {
       this.#clock.now() < wait.servedMs + (waitsForClient ? prefetchMs : jobMs);
     const isBusy = () =>
       [...sessions].some((session) => session.wait.isForJob || isAtWork(session)) ||
-      shards?.routing.guests.some((guest) => !guest.isBlocked && isAtWork(guest)) === true;
+      shards?.routing.sessions.some((one) => !one.isBlocked && isAtWork(one)) === true;
     await this.#withdrawWaits(jobMs, isBusy);
   }
 
@@ -348,8 +357,8 @@ export class RedisServer {
       session.unblock('shutdown');
       session.end();
     }
-    // A guest that is cut off would cost its client an error, although that node goes on.
-    const isBusy = () => sessions.size + (this.context.shards?.routing.guests.length ?? 0) > 0;
+    // A client of another process would get an error, although its own node goes on.
+    const isBusy = () => sessions.size + (this.context.shards?.routing.sessions.length ?? 0) > 0;
     await this.#withdrawWaits(timeoutMs, isBusy);
     for (const session of sessions) session.destroy();
     this.context.pendingConnections.close();

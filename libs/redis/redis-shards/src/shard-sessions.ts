@@ -26,18 +26,18 @@ export class ShardSessions implements Routing {
     this.#server = context;
     const { fences } = context.coordinator;
     fences.onFenced = () => {
-      for (const { session } of this.#guests) if (fences.covers(session)) session.abort();
+      for (const guest of this.#guests) if (fences.covers(guest)) guest.abort();
     };
   }
 
-  get guests(): Session[] {
-    return [...this.#guests].map(({ session }) => session);
+  get sessions(): Session[] {
+    return [...this.#guests];
   }
 
-  routerFor(session: Session): SessionRouter {
+  readonly destinationOf = (session: Session): SessionRouter => {
     this.#figures ??= new ClusterFigures(this.#network, session.context.clock);
     return new SessionRouter(session, this.#network, this.#figures);
-  }
+  };
 
   /** The cluster outlives a process, so a client may still use an id from before its start. */
   clientIds(startedMs: number): () => number {
@@ -81,7 +81,7 @@ export class ShardSessions implements Routing {
     const { isServing } = this.#network;
     for (const guest of this.#guests) {
       guest.forwarder?.followReplies();
-      if (!isServing || guest.session.isEnding) guest.dismiss();
+      if (!isServing || guest.isEnding) guest.dismiss();
     }
     for (const session of this.#context.sessions) {
       if (!isServing) routerOf(session).moveBlocked();
@@ -96,7 +96,7 @@ export class ShardSessions implements Routing {
   }
 }
 
-/** Every client of a server with shards has got its router from `routerFor`. */
-function routerOf({ router }: Session): SessionRouter {
-  return router as SessionRouter;
+/** Every client of a server with shards has got its router from `destinationOf`. */
+function routerOf({ destination }: Session): SessionRouter {
+  return destination as SessionRouter;
 }

@@ -17,7 +17,6 @@ export interface SpanningCall {
     readonly network: ShardNetwork;
     readonly channels: SessionChannels;
     readonly figures: ClusterFigures;
-    heldMessages: string[] | null;
   };
   readonly command: RegisteredCommand;
   readonly args: readonly string[];

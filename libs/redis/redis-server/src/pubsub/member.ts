@@ -33,7 +33,7 @@ export interface Member {
   readonly node: number;
   readonly incarnation: number;
   readonly peers: PubSubPeers;
-  /** Whether it delivers to the subscribers of its process. Otherwise their guests do. */
+  /** Whether it delivers to the subscribers of its process. Otherwise another member does. */
   isServing(): boolean;
   /** The index up to which all entries have run to their end. */
   finishedIndex(): number;

@@ -19,7 +19,8 @@ export interface Subscriber {
 
 /** A connection that sends messages; see `SessionPublisher`. */
 export interface Sender {
-  readonly guestLabel: string;
+  /** A plain PUBLISH needs a `Stamp.label` only if its client may not learn its outcome. */
+  readonly plainLabel?: string;
   before(route: string): string;
   /** Hears where each of its messages is. */
   delivered(route: string, position: number): void;
@@ -73,7 +74,7 @@ export class PubSub {
   publish({ isSharded, channel, message }: Published, sender: Sender | null): number {
     const { route } = this.#broadcast;
     const after = sender?.before(route) ?? '';
-    const sent = { isSharded, channel, message, after, label: sender?.guestLabel ?? '' };
+    const sent = { isSharded, channel, message, after, label: sender?.plainLabel ?? '' };
     const position = this.#broadcast.send(sent);
     sender?.delivered(route, position);
     const receivers = this.#deliverSent(sent, route, position);

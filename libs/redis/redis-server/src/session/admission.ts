@@ -6,11 +6,12 @@ import type { LogFeature } from '@kiwi/state-machine';
 import { refusalOfReplica } from './client.ts';
 import { redirectionOf } from './cluster-view.ts';
 import type { RegisteredCommand } from './command-registry.ts';
+import { here, later, refused } from './destination.ts';
+import type { Route } from './destination.ts';
 import { changesSomething, runsScript } from './logged-call.ts';
 import { refusalOfMemory } from './memory-refusal.ts';
 import { notAMember } from './session-transactions.ts';
 import type { Session } from './session.ts';
-import type { Placement } from './shards.ts';
 
 // Redis's exact texts, because clients compare them.
 const notAuthenticated = 'NOAUTH Authentication required.';
@@ -27,35 +28,26 @@ export class Admission {
     this.#session = session;
   }
 
-  /** A command that is `refused` has got its error. */
-  admit(command: RegisteredCommand, args: readonly string[]): Placement {
+  admit(command: RegisteredCommand, args: readonly string[]): Route {
     const session = this.#session;
-    const { context, router, publisher } = session;
-    if (publisher.isPlainDue && publisher.holds(command)) return 'later';
+    const { context, destination, publisher } = session;
+    if (publisher.isPlainDue && publisher.holds(command)) return later;
     let refusal = this.#refusalOfClient(command, args);
-    const placement = router === null || refusal !== null ? 'here' : router.place(command, args);
-    if (placement === 'here') refusal ??= this.#refusalOfNode(command, args);
-    else if (placement !== 'away') return placement;
+    const route = refusal === null ? destination.place(command, args) : here;
+    if (route === here) refusal ??= this.#refusalOfNode(command, args);
+    else if (route === later || route === refused) return route;
     const { catchUp, configured } = context.access;
     if (refusal === null && (!catchUp.isDone || configured.arePending)) {
       const outcome = (this.#presentUsers ??= new PresentUsers(session)).check(command);
-      if (outcome === mustWait) return 'later';
+      if (outcome === later) return later;
       refusal = outcome;
     }
     if (refusal !== null) {
-      this.#reject(command, refusal);
-      return 'refused';
+      destination.reject(command, refusal);
+      return refused;
     }
-    if (context.sessions.isStopping && this.#asksForJob(command, args)) {
-      session.gate.barrier = 'shutdown';
-      return 'later';
-    }
-    return context.sessions.pause.isActive && this.#isPaused(command, args) ? 'later' : placement;
-  }
-
-  #asksForJob(command: RegisteredCommand, args: readonly string[]): boolean {
-    const { guest, transactions } = this.#session;
-    return guest === null && !transactions.isOpen && command.write && command.mayBlock(args);
+    if (context.sessions.isStopping && session.wait.holdsAtShutdown(command, args)) return later;
+    return context.sessions.pause.isActive && this.#isPaused(command, args) ? later : route;
   }
 
   #isPaused(command: RegisteredCommand, args: readonly string[]): boolean {
@@ -75,12 +67,8 @@ export class Admission {
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
     if (command.noMulti && transactions.isOpen) return notInTransaction;
     if (!access.isFree) {
-      // With shards, only the process that runs a command knows its feeds.
-      const refusal = access.refusalOf(
-        command,
-        args,
-        session.router === null ? access.feedPrefixOf : 'later',
-      );
+      const feeds = session.destination.hasAllFeeds ? access.feedPrefixOf : 'later';
+      const refusal = access.refusalOf(command, args, feeds);
       if (refusal !== null) return refusal;
     }
     if (subscriptions.isExclusive && command.session?.inSubscribedMode !== true) {
@@ -114,14 +102,10 @@ export class Admission {
 
   #refusalOfData(command: RegisteredCommand, args: readonly string[]): string | null {
     const session = this.#session;
-    const { context } = session;
+    const { context, access, destination } = session;
     if (session.isMonitor) return monitorError;
-    if (
-      !session.access.isFree &&
-      session.router !== null &&
-      feedKeysOf(command.info, args).length > 0
-    ) {
-      const denial = session.access.refusalOf(command, args);
+    if (!access.isFree && !destination.hasAllFeeds && feedKeysOf(command.info, args).length > 0) {
+      const denial = access.refusalOf(command, args);
       if (denial !== null) return denial;
     }
     const moved = session.mode === 'redirect' ? redirectionOf(session, command, args) : null;
@@ -153,21 +137,6 @@ export class Admission {
     }
     return refusalOfMemory(session, command, args);
   }
-
-  /**
-   * Rejects a command when it arrives. If it belongs to a transaction, the whole transaction fails.
-   */
-  #reject(command: RegisteredCommand, line: string): void {
-    const { transactions, guest } = this.#session;
-    command.rejectedCalls++;
-    guest?.takeTicket();
-    if (command.info.name === 'exec') {
-      transactions.refuseExec(line);
-      return;
-    }
-    transactions.failed();
-    this.#session.refuse(line);
-  }
 }
 
 function notWhenSubscribed({ info }: RegisteredCommand): string {
@@ -177,9 +146,6 @@ function notWhenSubscribed({ info }: RegisteredCommand): string {
 const configuredUsersWaitMs = 5_000;
 const usersPending =
   'TRYAGAIN The cluster does not have the configured users of this node yet; it needs a leader, and this release on every member';
-
-/** The command must be dispatched again when its session resumes. */
-const mustWait = Symbol('mustWait');
 
 /**
  * Holds commands back after the start of a node, while its users may differ from those of the
@@ -194,8 +160,8 @@ class PresentUsers {
     this.#session = session;
   }
 
-  /** An error line, `mustWait`, or null if a command may run. */
-  check({ data, session: own, whileBusy }: RegisteredCommand): string | typeof mustWait | null {
+  /** An error line, `later`, or null if a command may run. */
+  check({ data, session: own, whileBusy }: RegisteredCommand): string | typeof later | null {
     const { access, clock, node, shards } = this.#session.context;
     const { catchUp } = access;
     const isLogged = own?.logged !== undefined;
@@ -213,7 +179,7 @@ class PresentUsers {
   }
 
   /** @param until resolves with null, or with an error line */
-  #wait(until: () => Promise<string | null>): string | typeof mustWait {
+  #wait(until: () => Promise<string | null>): string | typeof later {
     if (this.#failure !== null) return this.#failure;
     const session = this.#session;
     session.gate.barrier = 'laterReply';
@@ -223,6 +189,6 @@ class PresentUsers {
       // The commands that have arrived meanwhile share the failure.
       session.context.clock.atEndOfTurn(() => (this.#failure = null));
     });
-    return mustWait;
+    return later;
   }
 }

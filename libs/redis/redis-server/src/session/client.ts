@@ -5,6 +5,9 @@ import { readOnlyReplica } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { ServerContext } from './server-context.ts';
 
+/** The subscriptions that PUBSUB reports: all, none, or those whose names belong to this shard. */
+export type CountedShare = 'all' | 'none' | number;
+
 /** What a client has chosen for its connection, or has said about itself. */
 export class ClientAttributes {
   db = 0;
@@ -20,6 +23,10 @@ export class ClientAttributes {
   noTouch = false;
   /** CLIENT CAPA REDIRECT sets it. Only the filters of CLIENT read it. */
   followsRedirects = false;
+  /** CLUSTER FORWARD sets it. With shards, the client is then served as in mode `proxy`. */
+  coversAllShards = false;
+  /** It is null if the share follows from the kind of client. */
+  countedShare: CountedShare | null = null;
 
   /** Runs RESET. The client library stays the same, so its name and version are kept. */
   reset(): void {

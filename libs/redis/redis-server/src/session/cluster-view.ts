@@ -146,9 +146,9 @@ export function redirectionOf(
   session: Session,
   command: RegisteredCommand,
   args: readonly string[],
+  db = session.transactions.db,
 ): string | null {
-  const { guest, router, context, attributes } = session;
-  if (guest !== null || router?.forwardsAll === true || router?.isPlacedAsPinned) return null;
-  if (context.coordinator.isLeader || (attributes.readOnly && !command.write)) return null;
+  const { context, destination } = session;
+  if (context.coordinator.isLeader || !destination.mayRedirect(command, args, db)) return null;
   return movedError(context.node, command.info, args, session);
 }

@@ -11,6 +11,7 @@ interface State {
   readonly mode?: ReplyMode;
   readonly session?: Partial<Session>;
   readonly isOverloaded?: boolean;
+  readonly isFull?: boolean;
   readonly isDraining?: boolean;
 }
 
@@ -20,7 +21,12 @@ function heldBy(state: State): HeldBy | null {
   const idle = { reply: { mode }, isEnding: false, pending: 0, postponed: null };
   const context = { coordinator: { overloaded: isOverloaded } };
   const gate = new InputGate(
-    { ...idle, context, ...session } as unknown as Session,
+    {
+      ...idle,
+      context,
+      destination: { isFull: () => state.isFull },
+      ...session,
+    } as unknown as Session,
     { isDraining } as SessionOutput,
     new PendingLimit(),
   );
@@ -44,6 +50,7 @@ describe('the next command of a client', () => {
     ['skippedReply', { mode: 'skipping' }],
     ['closing', { session: { isEnding: true, pending: 1_000_000 } }],
     ['pendingLimit', { session: { pending: 1_000_000 } }],
+    ['pendingLimit', { isFull: true }],
     ['upload', { session: { isHeldBack: true } }],
     ['unreadReplies', { isDraining: true }],
     ['unreadReplies', { session: { postponed: [] } }],

@@ -57,8 +57,8 @@ export class InputGate {
     if (this.barrier !== null) return this.barrier;
     if (session.reply.mode === 'skipping') return 'skippedReply';
     if (session.isEnding) return 'closing';
-    if (this.#pendingLimit.isReached(pending)) return 'pendingLimit';
-    if (session.router?.order.isFull === true) return 'pendingLimit';
+    if (this.#pendingLimit.isReached(pending) || session.destination.isFull())
+      return 'pendingLimit';
     if (session.isHeldBack) return 'upload';
     if (this.#output.isDraining || session.postponed !== null) return 'unreadReplies';
     return pending > 0 && session.context.coordinator.overloaded ? 'overload' : null;

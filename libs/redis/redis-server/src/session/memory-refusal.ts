@@ -64,7 +64,7 @@ function refusalOfValues(
   const { keyspace } = session.context;
   if (data === null || (keyspace.disk === null && !keyspace.hasSizeLimits)) return null;
   // The first attempt may have been executed, and an error would deny that.
-  if (session.guest?.ticket?.isRetry === true) return null;
+  if (session.isRetry) return null;
   const db = keyspace.databases[session.db] as Database;
   try {
     return refusalOnArrival(keyspace, db, data, args, session.transactions.isOpen);
@@ -88,7 +88,7 @@ function refusalOfGrowth(
   args: readonly string[],
 ): string | null {
   // The first attempt may have been executed, and an error would deny that.
-  if (session.guest?.ticket?.isRetry === true) return null;
+  if (session.isRetry) return null;
   const { clientState } = session.context.memory;
   const { scripts } = session.context.coordinator.stateMachine;
   // The commands before it in its transaction may add as much as they hold.

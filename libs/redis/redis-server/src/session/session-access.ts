@@ -11,6 +11,8 @@ import type { Session } from './session.ts';
 export class SessionAccess {
   /** Whether no checks are needed. A field, because it is read for every command. */
   isFree = false;
+  /** Increases whenever the user may have changed. */
+  version = 0;
   readonly #session: Session;
   #user: User;
   #hasLoggedIn = false;
@@ -49,7 +51,7 @@ export class SessionAccess {
     this.#update();
   }
 
-  /** A guest calls it, because its client has logged in at another process. */
+  /** Takes the user as whom the client has logged in at another process. */
   actAs(user: User): void {
     this.#user = user;
     this.#hasLoggedIn = true;
@@ -97,8 +99,7 @@ export class SessionAccess {
     feeds: FeedPrefixOf | 'later' = this.feedPrefixOf,
   ): string | null {
     const { check } = this.#session.context.access;
-    const { transactions, db: selected } = this.#session;
-    const db = transactions.queued?.databaseAfter(selected) ?? selected;
+    const { db } = this.#session.transactions;
     const denial = check.denialOf(this.#user, command.info, args, db, feeds);
     if (denial === null) return check.optionDenialOf(this.#user, command.info, args, db);
     this.#denied(denial);
@@ -189,7 +190,9 @@ export class SessionAccess {
     // With renamed commands, the scripts of every user are restricted.
     const { renamed } = this.#session.context.access;
     this.isFree = this.#hasLoggedIn && this.#user.isUnrestricted && renamed === null;
-    this.#session.authenticationChanged(this.#hasLoggedIn);
+    // Clients that have not logged in may only send small requests.
+    this.#session.parser.authenticated = this.#hasLoggedIn;
+    this.version++;
   }
 
   #denied({ reason, object }: Denial, isInTransaction = false): void {

@@ -29,17 +29,12 @@ export class SessionInput {
   /** The client has ended its side. Its earlier commands still run. */
   #ended = false;
 
-  constructor(
-    session: Session,
-    connection: Connection,
-    parser: RequestParser,
-    pendingLimit: PendingLimit,
-  ) {
+  constructor(session: Session, connection: Connection, pendingLimit: PendingLimit) {
     this.#session = session;
     this.#connection = connection;
-    this.#parser = parser;
+    this.#parser = session.parser;
     this.#pendingLimit = pendingLimit;
-    this.#dispatcher = new CommandDispatcher(session, parser);
+    this.#dispatcher = new CommandDispatcher(session);
     this.#unfinished = new UnfinishedInput(session);
   }
 
@@ -52,9 +47,8 @@ export class SessionInput {
   received(bytes: Buffer, isLent: boolean): void {
     const session = this.#session;
     if (session.isEnding) return;
-    const { statistics, settings, clock, logger } = session.context;
-    // The bytes of a guest have been counted at its client's connection.
-    if (session.guest === null) statistics.bytesIn += bytes.length;
+    const { settings, clock, logger } = session.context;
+    session.totals.bytesIn += bytes.length;
     session.traffic.bytesIn += bytes.length;
     session.traffic.lastInputMs = clock.wallClock();
     this.#session.output.flushMessages();
@@ -119,9 +113,7 @@ export class SessionInput {
       const session = this.#session;
       const message = (fault as { message: string }).message;
       session.context.statistics.protocolErrors++;
-      session.answer(() => {
-        session.reply.error(`ERR ${message}`);
-      });
+      session.answer(() => session.reply.error(`ERR ${message}`));
       session.end();
       return null;
     }
@@ -180,9 +172,6 @@ class UnfinishedInput {
     const refusal = session.closed ? null : clientState.refusalOf('transactions', grownBytes);
     clientState.held.transactions += grownBytes;
     this.#bytes = counted;
-    // The command of a guest was accepted by the process of its client.
-    if (refusal === null || session.guest !== null) return;
-    session.answer(() => session.reply.error(refusal));
-    session.end();
+    if (refusal !== null) session.refuseUnfinished(refusal);
   }
 }

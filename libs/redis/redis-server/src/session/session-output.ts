@@ -15,6 +15,8 @@ const unsentBytesMax = 4 * 1024 * 1024;
 export class SessionOutput {
   /** Whether no more commands may run until the client has read more. */
   isDraining = false;
+  /** While it is not null, it takes the messages that must wait for a reply that comes later. */
+  heldMessages: string[] | null = null;
   readonly #session: Session;
   readonly #pendingLimit: PendingLimit;
   readonly #queue: OutputQueue;
@@ -60,6 +62,7 @@ export class SessionOutput {
   /** Sends a message that is not a reply, after the completed replies. */
   push(encoded: string): void {
     if (this.#session.closed) return;
+    if (this.heldMessages !== null) return void this.heldMessages.push(encoded);
     this.#pushes.push(encoded);
     if (this.#pushes.length === 1) this.#session.context.clock.atEndOfTurn(() => this.flush());
   }
@@ -90,9 +93,9 @@ export class SessionOutput {
   }
 
   #count(bytes: number): void {
-    const { traffic, guest, context } = this.#session;
+    const { traffic, totals } = this.#session;
     traffic.bytesOut += bytes;
-    if (guest === null) context.statistics.bytesOut += bytes;
+    totals.bytesOut += bytes;
   }
 
   /** Sends bytes after everything that is complete. They must not change afterwards. */

@@ -12,25 +12,20 @@ import type { Session } from './session.ts';
 export class SessionPublisher extends Publisher {
   /** Whether a plain PUBLISH may still wait for its turn, or for the reply of another process. */
   isPlainDue = false;
-  /**
-   * A guest has the label of its client. Otherwise a plain PUBLISH needs none, because its outcome
-   * is always known.
-   */
-  guestLabel = '';
   /** Whether a transaction or script has ever had to wait for a plain PUBLISH. */
   #hasWaited = false;
-  readonly #session: Session;
+  protected readonly session: Session;
 
   constructor(session: Session) {
     super(() => labelRoute(session.context.random.bytes(9).toString('base64url')));
-    this.#session = session;
+    this.session = session;
   }
 
   /** The `after` and `label` of its next messages in the log of this process, or an empty text. */
   get afterInLog(): string {
-    if (this.version === 0 && this.guestLabel === '') return '';
-    const { context, guest } = this.#session;
-    return `${this.before(context.pubsub.logRoute)} ${guest === null ? this.label : this.guestLabel}`;
+    const { label } = this;
+    if (this.version === 0 && label === '') return '';
+    return `${this.before(this.session.context.pubsub.logRoute)} ${label}`;
   }
 
   /**
@@ -38,35 +33,33 @@ export class SessionPublisher extends Publisher {
    * does not stop the pipeline at the next script.
    */
   get prefersLog(): boolean {
-    const { pendingInLog, transactions } = this.#session;
+    const { pendingInLog, transactions } = this.session;
     return this.#hasWaited && pendingInLog > 0 && !this.isPlainDue && !transactions.isOpen;
   }
 
-  /** A guest tells its client's process, which may continue on another route. */
   delivered(route: string, position: number): void {
-    if (this.published(route, position)) this.#session.guest?.messages.published(route, position);
+    this.published(route, position);
   }
 
   /** Call it for each PUBLISH that is queued, or is dispatched without the log. */
   dispatched(isHere: boolean): void {
-    const { unanswered, transactions } = this.#session;
+    const { unanswered, transactions } = this.session;
     this.version ||= 1;
     if (!transactions.isOpen) this.isPlainDue = unanswered > 0 || !isHere;
   }
 
   /** While `isPlainDue`: sets the session's barrier if the command must come again later. */
   holds(command: RegisteredCommand): boolean {
-    const session = this.#session;
+    const session = this.session;
     this.isPlainDue = session.unanswered > 0;
     if (!this.isPlainDue || !this.#mayPublishInLog(command)) return false;
     this.#hasWaited = true;
-    if (session.router === null) session.waitForReplies();
-    else session.gate.barrier = 'shards';
+    session.destination.holdUntilAnswered();
     return true;
   }
 
   #mayPublishInLog(command: RegisteredCommand): boolean {
-    const { queued } = this.#session.transactions;
+    const { queued } = this.session.transactions;
     if (queued === null) return runsScript(command);
     if (command.info.name !== 'exec') return false;
     return queued.commands.some((one) => one.command.publishes || runsScript(one.command));

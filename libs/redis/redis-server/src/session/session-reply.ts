@@ -15,7 +15,7 @@ export type ReplyMode = 'on' | 'off' | 'skipNext' | 'skipping';
 export class SessionReply extends CountedReply {
   /** Change it through `Session.setReplyMode`, so that earlier replies keep their mode. */
   mode: ReplyMode = 'on';
-  /** It is set when this node gives up a write of the client. Its router clears it. */
+  /** It is set when this node gives up a write of the client. Its destination clears it. */
   hasUnknownOutcome = false;
   readonly #session: Session;
 

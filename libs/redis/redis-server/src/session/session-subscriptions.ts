@@ -32,7 +32,7 @@ export class SessionSubscriptions implements Subscriber {
   isActive = false;
   readonly session: Session;
   readonly #kinds: ByKind<Kind>;
-  /** It is null before the first message, and in a guest. */
+  /** It is null before the first message. */
   #inbox: Inbox | null = null;
   /** The `Census.round` for which the output is held back, or 0. */
   #heldRound = 0;
@@ -112,15 +112,12 @@ export class SessionSubscriptions implements Subscriber {
   }
 
   deliver(message: PubSubMessage, stamp: Stamp | null): void {
-    const { router, guest, reply, context } = this.session;
-    // Then a guest on another machine brings the messages of this shard.
-    if (router !== null && context.shards?.isServing === false) return;
-    const encoded = message.encoded(reply.protocol);
-    if (guest === null) this.receive(encoded, stamp);
-    else guest.messages.deliver(encoded, stamp);
+    const { reply, context } = this.session;
+    // Otherwise the messages of this shard come from a member on another machine.
+    if (context.shards?.isServing !== false) this.receive(message.encoded(reply.protocol), stamp);
   }
 
-  /** Takes a message from the member in this process, or from a guest. */
+  /** Takes a message from the member in this process, or from another process. */
   receive(encoded: string, stamp: Stamp | null): void {
     if (stamp === null) this.#release(encoded, false);
     else (this.#inbox ??= this.#createInbox()).receive(stamp, encoded);
@@ -172,12 +169,7 @@ export class SessionSubscriptions implements Subscriber {
     const { session } = this;
     return new Inbox({
       release: (encoded, hasWaited) => this.#release(encoded, hasWaited),
-      ask: (route, position) => {
-        const isAsked = session.router?.askToReach(route, position) ?? null;
-        if (isAsked !== null) return isAsked;
-        session.context.pubsub.waits.add(route, position, this.reached);
-        return true;
-      },
+      ask: (route, position) => session.destination.askToReach(route, position),
     });
   }
 

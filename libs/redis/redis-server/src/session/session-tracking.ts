@@ -50,7 +50,7 @@ export class SessionTracking implements Reader, ReadTracker {
   }
 
   get isRunning(): boolean {
-    return this.isActive && this.#session.context.coordinator.running === this.#session;
+    return this.isActive && this.session.context.coordinator.running === this.session;
   }
 
   remember(command: DataCommand, args: readonly string[]): void {
@@ -69,27 +69,25 @@ export class SessionTracking implements Reader, ReadTracker {
   /** Keeps the invalidations from now on until the returned function is called. */
   holdInvalidations(): () => void {
     const held: { keys: string[] | null } = (this.#held = { keys: [] });
-    const session = this.#session;
+    const session = this.session;
     return () => {
       if (this.#held === held) this.#held = null;
       // The session has another tracking if its shard has moved away meanwhile.
       const { tracking } = session;
-      if (tracking !== null && held.keys?.length !== 0) tracking.#notify(held.keys);
+      if (tracking !== null && held.keys?.length !== 0) tracking.notify(held.keys);
     };
   }
 
   invalidate(keys: readonly string[] | null): void {
     const held = this.#held;
-    if (held === null) this.#notify(keys);
+    if (held === null) this.notify(keys);
     else if (keys === null || (held.keys?.length ?? 0) + keys.length > heldKeysMax)
       held.keys = null;
     else held.keys?.push(...keys);
   }
 
-  #notify(keys: readonly string[] | null): void {
+  protected notify(keys: readonly string[] | null): void {
     if (!this.isActive) return;
-    const { guest } = this.#session;
-    if (guest !== null) return guest.messages.invalidate(keys);
     const target = this.#target();
     if (target === null) return;
     const { protocol } = target.reply;
@@ -107,24 +105,24 @@ export class SessionTracking implements Reader, ReadTracker {
     target.push(message);
   }
 
-  get #session(): Session {
+  protected get session(): Session {
     return this.#activeSession as Session;
   }
 
   /** The connection that receives the messages. Null if it has closed. */
   #target(): Session | null {
     const { redirect } = this.options;
-    if (redirect === 0) return this.#session;
-    const target = this.#session.context.sessions.get(redirect);
+    if (redirect === 0) return this.session;
+    const target = this.session.context.sessions.get(redirect);
     if (target !== undefined && !target.isEnding) return target;
     this.isRedirectionBroken = true;
-    if (this.#session.reply.protocol === 2) return null;
+    if (this.session.reply.protocol === 2) return null;
     const message = encodedReply(3, (encoder) => {
       encoder.push(2);
       encoder.bulk('tracking-redir-broken');
       encoder.integer(redirect);
     });
-    this.#session.push(message);
+    this.session.push(message);
     return null;
   }
 }

@@ -1,6 +1,5 @@
 import { mapEntryBytes, NameSet, stringBytes, unshared } from '@kiwi/datatypes';
 import { sumOf } from '@kiwi/kernel';
-import type { RequestParser } from '@kiwi/resp-protocol';
 import { observedKeyBytes } from '@kiwi/state-machine';
 import type { TransactionStep } from '@kiwi/state-machine';
 import { redirectionOf } from './cluster-view.ts';
@@ -10,7 +9,7 @@ import { refusalWhileFull } from './memory-refusal.ts';
 import { executeSessionCommand } from './session-command.ts';
 import type { SessionCommand } from './session-command.ts';
 import type { Session } from './session.ts';
-import { queuedHeapBytes, TransactionQueue } from './transaction-queue.ts';
+import { queuedHeapBytes, selectedDatabase, TransactionQueue } from './transaction-queue.ts';
 
 /** The maximum number of watched keys per connection. */
 const watchedKeysMax = 2 ** 20;
@@ -49,6 +48,11 @@ export class SessionTransactions {
   /** It is null outside a transaction. */
   get queued(): TransactionQueue | null {
     return this.#queue;
+  }
+
+  /** The database of the next command. A queued SELECT counts. */
+  get db(): number {
+    return this.#queue?.databaseAfter(this.#session.db) ?? this.#session.db;
   }
 
   /** The number of queued commands, or -1 outside a transaction. */
@@ -93,7 +97,6 @@ export class SessionTransactions {
   execute(): void {
     const session = this.#session;
     const queue = this.#queue;
-    const ticket = session.guest?.takeTicket() ?? null;
     if (queue === null) return session.refuse('ERR EXEC without MULTI');
     const refusal = this.#refusalOf(queue);
     if (refusal !== null) {
@@ -104,17 +107,8 @@ export class SessionTransactions {
     const watcher = this.#watcher;
     this.#dropQueue();
     this.#dropWatcher();
-    session.router?.transactions.unwatch();
     this.#count(queue);
-    if (ticket !== null) {
-      const calls = queue.commands.map(
-        ({ command, args }) => loggedCallOf(session, command, args)?.args ?? args,
-      );
-      session.guest?.writeOnce(ticket, calls, { watcher });
-      return;
-    }
-    session.context.coordinator.transaction(session, { steps: this.#stepsOf(queue), watcher });
-    if (queue.hasBarrier) session.waitForReplies();
+    session.destination.commit(queue, watcher);
   }
 
   /** Runs a connection command as a transaction of its own, with its ordinary reply. */
@@ -123,7 +117,7 @@ export class SessionTransactions {
     const queue = new TransactionQueue(Infinity);
     queue.add({ command, args, frame: noFrame });
     this.#count(queue);
-    const steps = this.#stepsOf(queue);
+    const steps = this.stepsOf(queue);
     session.context.coordinator.transaction(session, { steps, watcher: null, isImplicit: true });
   }
 
@@ -136,7 +130,7 @@ export class SessionTransactions {
     }
   }
 
-  #stepsOf(queue: TransactionQueue): TransactionStep[] {
+  stepsOf(queue: TransactionQueue): TransactionStep[] {
     const session = this.#session;
     return queue.steps(session.db, {
       refuse: ({ command, args }, db) => this.#refusalInTransaction(command, args, db),
@@ -178,8 +172,7 @@ export class SessionTransactions {
     this.#watchedBytes += bytes;
     memory.clientState.held.watches += bytes;
     this.#watcher ??= coordinator.nextWatcher();
-    coordinator.watch(session, this.#watcher, session.db, keys);
-    session.router?.transactions.watching(keys);
+    session.destination.watch(this.#watcher, keys);
   }
 
   /** Makes the next EXEC fail as if a watched key had changed: no node knows the new watcher. */
@@ -202,24 +195,20 @@ export class SessionTransactions {
     });
   }
 
-  /** A command was rejected when it arrived, so the whole transaction fails. */
-  failed(): void {
+  /** Rejects a command when it arrives. If it belongs to a transaction, all of that fails. */
+  reject(line: string): void {
     if (this.#queue !== null) this.#queue.failed = true;
+    this.#session.refuse(line);
   }
 
   /**
-   * Queues a command for EXEC, or rejects it. `parser` holds its frame.
+   * Queues a command for EXEC, or rejects it.
    * @param isForThisNode false if it runs in another shard
    */
-  queue(
-    command: RegisteredCommand,
-    args: readonly string[],
-    parser: RequestParser,
-    isForThisNode: boolean,
-  ): void {
+  queue(command: RegisteredCommand, args: readonly string[], isForThisNode: boolean): void {
     const session = this.#session;
     const queue = this.#queue as TransactionQueue;
-    const frame = command.data === null ? noFrame : ownFrame(args, parser);
+    const frame = command.data === null ? noFrame : ownFrame(args, session.parser);
     const queued = { command, args, frame };
     const { clientState } = session.context.memory;
     const bytes = queuedHeapBytes(queued);
@@ -227,11 +216,7 @@ export class SessionTransactions {
       (isForThisNode ? this.#refusalToQueue(command) : null) ??
       (queue.hasRoom(queued) ? null : 'ERR the transaction is too large') ??
       clientState.refusalOf('transactions', bytes);
-    if (refusal !== null) {
-      this.failed();
-      session.refuse(refusal);
-      return;
-    }
+    if (refusal !== null) return this.reject(refusal);
     queue.add(queued);
     clientState.held.transactions += bytes;
     session.answer(() => session.reply.simple('QUEUED'));
@@ -267,8 +252,10 @@ export class SessionTransactions {
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
     if (!context.node.isMember) return notAMember;
     if (this.#session.mode === 'redirect') {
+      let { db } = this.#session;
       for (const { command, args } of queue.commands) {
-        const moved = command.data && redirectionOf(this.#session, command, args);
+        if (command.info.name === 'select') db = selectedDatabase(args[1]) ?? db;
+        const moved = command.data && redirectionOf(this.#session, command, args, db);
         if (moved !== null) return moved;
       }
     }
@@ -281,8 +268,7 @@ export class SessionTransactions {
   }
 
   releaseWatch(): void {
-    this.#session.router?.transactions.unwatch();
-    if (this.#watcher !== null) this.#session.context.coordinator.unwatch(this.#watcher);
+    this.#session.destination.unwatch(this.#watcher);
     this.#dropWatcher();
   }
 

@@ -31,6 +31,14 @@ export class SessionWait {
     return this.#session.blocked?.command.write === true;
   }
 
+  /** While the node stops: sets the session's barrier if the command asks for a job. */
+  holdsAtShutdown(command: RegisteredCommand, args: readonly string[]): boolean {
+    const { transactions, gate } = this.#session;
+    if (transactions.isOpen || !command.write || !command.mayBlock(args)) return false;
+    gate.barrier = 'shutdown';
+    return true;
+  }
+
   /** The client has sent a command that may wait. */
   sent(): void {
     this.#sentMs = this.#session.context.clock.now();
@@ -50,9 +58,8 @@ export class SessionWait {
 
   /** Takes the error line of the command. Returns true if the client must not get it. */
   dropsError(line: string): boolean {
-    const { guest, address, context } = this.#session;
-    // The process of a guest's client decides.
-    if (guest !== null || !outage.test(line)) return false;
+    const { address, context } = this.#session;
+    if (!outage.test(line)) return false;
     const { sessions, clock, coordinator } = context;
     const isLate = clock.now() - this.#sentMs >= Math.min(promptMs, coordinator.requestTimeoutMs);
     if (!isLate && !sessions.isStopping && !isStranded(context)) return false;

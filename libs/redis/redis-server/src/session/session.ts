@@ -1,4 +1,4 @@
-import type { Forwarder, Operation, CoordinatorClient } from '@kiwi/coordinator';
+import type { Operation, CoordinatorClient } from '@kiwi/coordinator';
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
 import type { Connection } from '../connection/connection.ts';
@@ -8,6 +8,8 @@ import type { TrackingOptions } from '../tracking/tracking-table.ts';
 import { ClientAttributes } from './client.ts';
 import type { Client, PortKind } from './client.ts';
 import type { RegisteredCommand } from './command-registry.ts';
+import { CommandResolver } from './command-resolver.ts';
+import { Destination } from './destination.ts';
 import { InputGate } from './input-gate.ts';
 import { PendingLimit } from './pending-limit.ts';
 import type { ServerContext } from './server-context.ts';
@@ -21,7 +23,6 @@ import { SessionSubscriptions } from './session-subscriptions.ts';
 import { SessionTracking } from './session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
 import { SessionWait } from './session-wait.ts';
-import type { Guest, Router } from './shards.ts';
 
 /** CLIENT UNBLOCK ends a wait like a time-out or with an error. A node that stops ends it too. */
 export type UnblockReason = 'timeout' | 'error' | 'shutdown';
@@ -40,7 +41,8 @@ interface BlockedCall {
 export interface SessionOptions {
   readonly unixSocket?: string | null;
   readonly portKind?: PortKind;
-  readonly guest?: Guest | null;
+  /** By default, all commands run on this node. */
+  readonly destinationOf?: ((session: Session) => Destination) | undefined;
 }
 
 /**
@@ -55,10 +57,12 @@ export class Session implements Client, CoordinatorClient {
   settling = false;
   isHeldBack = false;
   readonly id: number;
-  /** Takes the commands of a client to their shards. It is null without shards. */
-  readonly router: Router | null;
-  /** The session is a guest if its client is connected to the process of another shard. */
-  readonly guest: Guest | null;
+  /** It holds the frame of the present command. */
+  readonly parser: RequestParser;
+  readonly resolver = new CommandResolver(this);
+  readonly destination: Destination;
+  /** Whether an earlier attempt at the present command may have been executed. */
+  isRetry = false;
   readonly reply: SessionReply;
   readonly localAddress: string;
   readonly unixSocket: string | null;
@@ -81,7 +85,6 @@ export class Session implements Client, CoordinatorClient {
   #tracking: SessionTracking | null = null;
   #downstream: DownstreamReplica | null = null;
   readonly #connection: Connection;
-  readonly #parser: RequestParser;
   readonly #input: SessionInput;
   /** Ends the wait for a later reply. Null without such a wait, or when it must not end early. */
   #unblock: ((reason: UnblockReason) => void) | null = null;
@@ -92,31 +95,33 @@ export class Session implements Client, CoordinatorClient {
   constructor(
     context: ServerContext,
     connection: Connection,
-    { unixSocket = null, portKind = 'main', guest = null }: SessionOptions = {},
+    { unixSocket = null, portKind = 'main', destinationOf }: SessionOptions = {},
   ) {
     this.#context = context;
     this.#connection = connection;
     this.portKind = portKind;
-    this.guest = guest;
-    this.router = guest === null ? (context.shards?.routing.routerFor(this) ?? null) : null;
+    this.destination = destinationOf?.(this) ?? new Destination(this);
     this.id = context.sessions.nextId();
     this.reply = new SessionReply(this);
     this.unixSocket = unixSocket;
     this.localAddress = connection.localAddress;
     this.createdMs = this.traffic.lastInputMs = context.clock.wallClock();
     const { protoMaxBulkBytes: bulkBytesMax, commandBytesMax } = context.settings;
-    this.#parser = new RequestParser({ bulkBytesMax, commandBytesMax });
+    this.parser = new RequestParser({ bulkBytesMax, commandBytesMax });
     this.access = new SessionAccess(this);
     const pendingLimit = new PendingLimit();
     const drained = () => this.#drained();
     const output = (this.output = new SessionOutput(this, connection, pendingLimit, drained));
     this.subscriptions = new SessionSubscriptions(this, context.pubsub);
     this.gate = new InputGate(this, output, pendingLimit);
-    this.#input = new SessionInput(this, connection, this.#parser, pendingLimit);
-    if (guest === null) context.sessions.add(this);
-    connection.listen({
+    this.#input = new SessionInput(this, connection, pendingLimit);
+  }
+
+  /** Begins to serve the connection. */
+  listen(): void {
+    this.#connection.listen({
       received: (bytes, isLent) => this.#input.received(bytes, isLent),
-      drained,
+      drained: () => this.#drained(),
       ended: () => this.#input.ended(),
       closed: () => this.#connectionClosed(),
     });
@@ -160,12 +165,12 @@ export class Session implements Client, CoordinatorClient {
 
   /** Commands without a reply, in this process or in other shards. */
   get unanswered(): number {
-    return this.router === null ? this.pending : this.pending + this.router.order.length;
+    return this.destination.unanswered;
   }
 
   /** Bytes received but not run. */
   get queryBufferBytes(): number {
-    return this.#parser.buffered;
+    return this.parser.buffered;
   }
 
   /** Bytes of output that the client has not received. */
@@ -173,8 +178,9 @@ export class Session implements Client, CoordinatorClient {
     return this.output.bytes;
   }
 
-  get forwarder(): Forwarder | null {
-    return this.guest?.forwarder ?? null;
+  /** Where its bytes count beside `traffic`. */
+  get totals(): { bytesIn: number; bytesOut: number } {
+    return this.context.statistics;
   }
 
   get closed(): boolean {
@@ -216,12 +222,6 @@ export class Session implements Client, CoordinatorClient {
     return this.unanswered > 0 || this.waitsForClient || isListening;
   }
 
-  /** Clients that have not logged in may only send small requests. */
-  authenticationChanged(hasLoggedIn: boolean): void {
-    this.#parser.authenticated = hasLoggedIn;
-    this.router?.stateChanged();
-  }
-
   /** Runs RESET. */
   reset(): void {
     this.attributes.reset();
@@ -232,7 +232,7 @@ export class Session implements Client, CoordinatorClient {
     this.transactions.reset();
     this.subscriptions.clear();
     this.track(null);
-    this.router?.close();
+    this.destination.close?.();
   }
 
   /** Continues with the successor of its server; see `RedisServerOptions.predecessor`. */
@@ -247,8 +247,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Turns CLIENT TRACKING on with these options, or off. */
   track(options: TrackingOptions | null): void {
-    if (options !== null)
-      return (this.#tracking ??= new SessionTracking(this, options)).start(options);
+    if (options !== null) return (this.#tracking ??= this.createTracking(options)).start(options);
     this.#tracking?.stop();
     this.#tracking = null;
   }
@@ -290,9 +289,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Sends something that is not a reply, after the completed replies. */
   push(encoded: string): void {
-    if (this.#closed) return;
-    if (this.guest !== null) this.guest.messages.push(encoded);
-    else (this.router?.heldMessages ?? this.output).push(encoded);
+    this.output.push(encoded);
   }
 
   /** Sends a part of the stream to a replica at once. */
@@ -354,12 +351,11 @@ export class Session implements Client, CoordinatorClient {
   waitBegan(args = this.#blocked?.args ?? []): void {
     if (this.#blocked !== null) Object.assign(this.#blocked, { args, hasBegun: true });
     this.wait.began();
-    this.guest?.waitBegan(args);
   }
 
   /** Ends the wait for keys with this reply. Returns false when there is none. */
   endBlock(ending: (reply: RewindableReply) => void): boolean {
-    const elsewhere = this.router?.unblock(ending) ?? null;
+    const elsewhere = this.destination.unblock?.(ending) ?? null;
     return elsewhere !== null || this.context.coordinator.unblock(this, ending);
   }
 
@@ -380,20 +376,16 @@ export class Session implements Client, CoordinatorClient {
   }
 
   settled(): void {
-    this.guest?.settled();
     if (this.#closed) {
       this.reply.discard();
       return;
     }
-    if (this.router !== null) {
-      this.router.order.deliver();
-      if (this.gate.barrier === 'shards' && this.unanswered === 0) this.gate.barrier = null;
-    }
+    this.destination.deliver?.();
     if (this.blocked !== null && this.unanswered === 0) this.#unblocked(this.blocked.command);
     this.endSkipping();
     // Output first: unread output must be counted before more commands run.
     this.output.flush();
-    this.router?.resume();
+    this.destination.resume?.();
     this.#takePostponed();
     if (this.#input.isWaiting) this.#input.process();
     this.#finishIfClosing();
@@ -423,17 +415,24 @@ export class Session implements Client, CoordinatorClient {
     });
   }
 
+  /** There is no memory for the rest of a command, so the connection ends with this error. */
+  refuseUnfinished(line: string): void {
+    this.answer(() => this.reply.error(line));
+    this.end();
+  }
+
   /** Writes a reply as soon as the earlier ones are written. */
   answer(write: () => void): void {
-    const order = this.router?.order;
-    if (order !== undefined && order.length > 0) order.add(write);
-    else if (this.pending === 0) write();
-    else this.context.coordinator.local(this, write);
+    this.destination.answer(write);
   }
 
   /** Whether there is too much unread output, so that reads should be deferred. */
   isCongested(): boolean {
     return this.output.isCongested;
+  }
+
+  protected createTracking(options: TrackingOptions): SessionTracking {
+    return new SessionTracking(this, options);
   }
 
   #unblocked(command: RegisteredCommand): void {
@@ -454,7 +453,7 @@ export class Session implements Client, CoordinatorClient {
     this.output.pump();
     if (!this.output.hasRoom) return;
     this.downstream?.drained();
-    this.router?.resume();
+    this.destination.resume?.();
     this.#takePostponed();
     if (this.output.isDraining) {
       this.output.isDraining = false;
@@ -493,7 +492,7 @@ export class Session implements Client, CoordinatorClient {
     if (this.#downstream !== null) this.context.downstreamReplicas.remove(this.#downstream);
     this.track(null);
     if (this.isBlocked) this.context.coordinator.unblock(this, () => undefined);
-    this.router?.close();
+    this.destination.close?.();
     this.context.sessions.remove(this);
   }
 }

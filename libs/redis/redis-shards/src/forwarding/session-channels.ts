@@ -31,7 +31,6 @@ const unreadBytesMax = 4 * 1024 * 1024;
 export class SessionChannels implements ChannelOwner {
   readonly network: ShardNetwork;
   readonly order: ReplyOrder;
-  stateVersion = 0;
   /** The shard whose guest watches keys for the client, or null. */
   watchingShard: number | null = null;
   /** Hears of a new record of a feed, or with null that a shard must be asked again. */
@@ -39,6 +38,7 @@ export class SessionChannels implements ChannelOwner {
   readonly #session: Session;
   readonly #channels: ShardChannel[] = [];
   readonly #paused = new Set<ShardChannel>();
+  #stateChanges = 0;
   /** The member that ran in this process when it ceased to serve. Null while it serves. */
   #formerIncarnation: Incarnation | null = null;
   /** The error of the last `fenceOwnShard`, until a command is refused with it. */
@@ -48,6 +48,15 @@ export class SessionChannels implements ChannelOwner {
     this.#session = session;
     this.network = network;
     this.order = new ReplyOrder(session);
+  }
+
+  get stateVersion(): number {
+    return this.#stateChanges + this.#session.access.version;
+  }
+
+  /** The client's guests must get its state again. */
+  stateChanged(): void {
+    this.#stateChanges++;
   }
 
   /** Whether the client waits for messages, whatever it has read. */

@@ -2,7 +2,8 @@ import { feedPage, raisesFeedClock } from '@kiwi/commands';
 import type { Feed } from '@kiwi/keyspace';
 import type { Session } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { encodeNotice, guestNotice } from './guest-protocol.ts';
+import { notify } from './guest-messages.ts';
+import { guestNotice } from './guest-protocol.ts';
 
 /** What a guest does for a client that reads a feed of all shards. */
 export class GuestFeeds {
@@ -55,7 +56,6 @@ export class GuestFeeds {
 
   #tell(feed: Feed | undefined): void {
     this.stopListening();
-    const id = JSON.stringify(feed?.newestId ?? null);
-    this.#session.output.push(encodeNotice(guestNotice.feedNews, id));
+    notify(this.#session, guestNotice.feedNews, JSON.stringify(feed?.newestId ?? null));
   }
 }

@@ -34,7 +34,7 @@ async function watchingGuest({ coordinator, keyspace }: MemoryNode) {
     listen: (next) => (listener = next),
     write: (bytes) => (client.received += String(bytes)),
   };
-  const { session } = new GuestSession(context, stream, ignore);
+  const session = new GuestSession(context, stream, ignore);
   const send = (...args: string[]) => listener?.data(encodeCommand(args));
   const fence = coordinator.fences.fenceOf(session);
   send('WATCH', 'k');

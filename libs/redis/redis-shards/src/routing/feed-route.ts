@@ -1,7 +1,6 @@
 import { feedAddress, feedKey, isFeedKey } from '@kiwi/keyspace';
 import { spanningCommandOf } from '../spanning/spanning-commands.ts';
 import { spanning } from './route.ts';
-import type { Route } from './route.ts';
 
 /** Where a stream command runs whose keys name feeds: in the shard of a part, or in all shards. */
 export function placeOfFeeds(
@@ -9,7 +8,7 @@ export function placeOfFeeds(
   keys: readonly string[],
   shardCount: number,
   isInTransaction: boolean,
-): Route {
+): number | string {
   if (isInTransaction) {
     return 'CROSSSLOT A transaction runs in one shard, and a feed is in all of them. Send the command outside MULTI';
   }

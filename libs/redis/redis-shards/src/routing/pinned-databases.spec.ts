@@ -154,3 +154,21 @@ it('shows a cluster client each key of a pinned database 0 once, and never redir
   expect(await last(third, 'MULTI', 'DBSIZE', 'EXEC')).toEqual([3]);
   await machine.stop();
 });
+
+it('a pinned database is served by a follower in mode redirect, unlike the others', async () => {
+  const view = { leader: '2', leaderAddress: { host: 'leader', port: 1 } };
+  const machine = await MemoryShards.start(2, { settings: { mode: 'redirect' }, view }, [1]);
+  const { coordinator } = machine.server(0).redis.context;
+  const client = await machine.server(0).connect();
+  const get = `GET ${machine.keyOf(0)}`;
+  try {
+    await run(client, 'SELECT 1', 'MULTI', 'SELECT 0', get);
+    Object.defineProperty(coordinator, 'isLeader', { value: false });
+    expect(await run(client, 'EXEC', get)).toEqual([error(/^MOVED/), null]);
+    expect(await last(client, 'SELECT 0', get)).toEqual(error(/^MOVED/));
+    expect(await last(client, 'MULTI', 'SELECT 1', get, 'EXEC')).toEqual(['OK', null]);
+    expect(await last(client, 'SELECT 0', 'CLUSTER FORWARD', get)).toBeNull();
+  } finally {
+    await machine.stop();
+  }
+});

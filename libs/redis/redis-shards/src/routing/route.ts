@@ -1,14 +1,13 @@
-/** Where a command goes: the index of a shard, one of the values below, or an error line. */
-export type Route = number | string;
+import type { Division } from '../division/division.ts';
+import type { TransactionDivision } from '../division/transaction-division.ts';
 
-/** It runs as on a node without shards. */
-export const here = -1;
-/** It must wait for the replies to the client's earlier commands. */
-export const later = -2;
+/** The index of a shard, `spanning`, the subcalls of a divided call, or a route of redis-server. */
+export type ShardRoute = number | Division | TransactionDivision;
+/** Where a command goes, or an error line. */
+export type Route = ShardRoute | string;
+
 /** It concerns several shards; see `spanningCommandOf`. */
-export const spanning = -3;
-/** Its keys are in several shards, and each gets a subcall; see `divide`. */
-export const divided = -4;
+export const spanning = -4;
 
 /** The refusals begin with Redis's text, because clients compare that. */
 const notOneSlot = "CROSSSLOT Keys in request don't hash to the same slot.";

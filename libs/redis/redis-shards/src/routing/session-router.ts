@@ -6,7 +6,7 @@
  * 1. `place` finds the route: from the slot of the command's keys, or from its name if it has none.
  *    All keys of pinned databases count as one slot of shard 0, which every port forwards.
  * 2. A command for the shard of this process runs here, as on a node without shards.
- * 3. `send` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
+ * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
  *    batch of independent keys, such as MGET, becomes one call for each of its shards
  *    (`division/`). A command for all shards runs alone, and asks each of them (`spanning/`).
  * 4. `ReplyOrder` writes the replies in the order of the commands.
@@ -28,8 +28,17 @@
 import { feedKeysOf } from '@kiwi/commands';
 import type { Divisible } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
-import { encodedReply, movedTo, ownFrame, shardOfRoute } from '@kiwi/redis-server';
-import type { Placement, RegisteredCommand, Router, Session } from '@kiwi/redis-server';
+import {
+  Destination,
+  encodedReply,
+  here,
+  later,
+  movedTo,
+  ownFrame,
+  refused,
+  shardOfRoute,
+} from '@kiwi/redis-server';
+import type { RegisteredCommand, Session, TransactionQueue } from '@kiwi/redis-server';
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
@@ -45,7 +54,8 @@ import type { RewindableReply } from '@kiwi/state-machine';
 import { DividedCall } from '../division/divided-call.ts';
 import { divide } from '../division/division.ts';
 import type { Division } from '../division/division.ts';
-import type { RoutedCall, TransactionDivision } from '../division/transaction-division.ts';
+import { TransactionDivision } from '../division/transaction-division.ts';
+import type { RoutedCall } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { ReplyOrder } from '../forwarding/reply-order.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
@@ -54,16 +64,8 @@ import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts
 import type { ClusterFigures } from '../totals/cluster-figures.ts';
 import { unblockDistant } from '../totals/question.ts';
 import { placeOfFeeds } from './feed-route.ts';
-import {
-  crossSlot,
-  crossSlotInTransaction,
-  crossSlotUndivided,
-  divided,
-  here,
-  later,
-  spanning,
-} from './route.ts';
-import type { Route } from './route.ts';
+import { crossSlot, crossSlotInTransaction, crossSlotUndivided, spanning } from './route.ts';
+import type { Route, ShardRoute } from './route.ts';
 import { SentScripts } from './sent-scripts.ts';
 import { TransactionRouter } from './transaction-router.ts';
 
@@ -76,26 +78,19 @@ const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
 
-export class SessionRouter implements Router {
+export class SessionRouter extends Destination {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
   readonly order: ReplyOrder;
   readonly transactions: TransactionRouter;
   readonly figures: ClusterFigures;
-  forwardsAll = false;
-  isPlacedAsPinned = false;
-  heldMessages: string[] | null = null;
-  readonly #session: Session;
+  override readonly hasAllFeeds = false;
   #scripts: SentScripts | null = null;
-  /** The route of the command that was placed last. */
-  #route = here;
-  /** The subcalls of that command, until they are sent. */
-  #division: Division | null = null;
   #detoursLeft = 0;
   #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
 
   constructor(session: Session, network: ShardNetwork, figures: ClusterFigures) {
-    this.#session = session;
+    super(session);
     this.network = network;
     this.channels = new SessionChannels(session, network);
     this.order = this.channels.order;
@@ -103,13 +98,30 @@ export class SessionRouter implements Router {
     this.transactions = new TransactionRouter(session, this);
   }
 
+  override get unanswered(): number {
+    return this.session.pending + this.order.length;
+  }
+
+  override isFull(): boolean {
+    return this.order.isFull;
+  }
+
   /**
    * Whether the client finds the shards itself, as with Redis Cluster. That has only database 0, so
    * a client that selects another pinned database is a plain one.
    */
-  get redirects(): boolean {
-    const { mode, db } = this.#session;
-    return mode === 'redirect' && !this.forwardsAll && (db === 0 || !this.isPinned(db));
+  override redirects(): boolean {
+    const { mode, db, attributes } = this.session;
+    return mode === 'redirect' && !attributes.coversAllShards && (db === 0 || !this.isPinned(db));
+  }
+
+  /** Feeds and the keys of pinned databases are not where a cluster client expects them. */
+  override mayRedirect(command: RegisteredCommand, args: readonly string[], db: number): boolean {
+    const { info } = command;
+    if (this.session.attributes.coversAllShards || !super.mayRedirect(command, args, db))
+      return false;
+    const isPinned = isPinnedCall(this.network.pinnedDatabases, db, info, args);
+    return !isPinned && feedKeysOf(info, args).length === 0;
   }
 
   isPinned(db: number): boolean {
@@ -120,25 +132,22 @@ export class SessionRouter implements Router {
    * Finds the route of the client's next command. It answers a command that no shard can run with
    * an error, and sets the session's barrier for one that must come again later.
    */
-  place(command: RegisteredCommand, args: readonly string[]): Placement {
-    const session = this.#session;
-    this.isPlacedAsPinned = false;
+  override place(command: RegisteredCommand, args: readonly string[]): ShardRoute {
+    const { session } = this;
     const route = this.#routeOf(command, args);
     if (typeof route === 'string') {
       command.rejectedCalls++;
       // As in Redis Cluster, EXEC has the same error as a single command.
       if (command.info.name === 'exec') session.transactions.reset();
-      session.transactions.failed();
-      session.refuse(route);
-      return 'refused';
+      session.transactions.reject(route);
+      return refused;
     }
     // A guest must not overtake the commands that run in this process.
     if (route === later || (route === this.network.index && session.pending > 0)) {
-      session.gate.barrier = 'shards';
-      return 'later';
+      this.holdUntilAnswered();
+      return later;
     }
-    this.#route = route;
-    return route === here ? 'here' : 'away';
+    return route;
   }
 
   #routeOf(command: RegisteredCommand, args: readonly string[]): Route {
@@ -158,7 +167,7 @@ export class SessionRouter implements Router {
   }
 
   #routeOfFeeds(command: RegisteredCommand, keys: readonly string[]): Route {
-    const { transactions, isMonitor } = this.#session;
+    const { transactions, isMonitor } = this.session;
     const place = placeOfFeeds(command.info.name, keys, this.network.count, transactions.isOpen);
     if (typeof place === 'string') return place;
     if (isMonitor) return this.whenAnswered(here);
@@ -175,41 +184,39 @@ export class SessionRouter implements Router {
 
   /** The route of a data command that concerns a pinned database. Null for any other. */
   #routeOfPinned(command: RegisteredCommand, args: readonly string[]): Route | null {
-    const { transactions, db: selected } = this.#session;
+    const { transactions } = this.session;
     const { pinnedDatabases } = this.network;
     const { info } = command;
-    const db = transactions.queued?.databaseAfter(selected) ?? selected;
+    const { db } = transactions;
     const refusal = refusalOfCrossing(pinnedDatabases, db, info, args);
     if (refusal !== null || !isPinnedCall(pinnedDatabases, db, info, args)) return refusal;
-    if (this.redirects && !transactions.isOpen && info.isAddedUp === true) return null;
+    if (this.redirects() && !transactions.isOpen && info.isAddedUp === true) return null;
     return this.#routeOfCall(command, pinnedSlot);
   }
 
   /** The route of a divisible command with keys of several slots. */
   #routeOfBatch(divisible: Divisible, call: RoutedCall): Route {
     const { args } = call;
-    const { context, transactions, isMonitor } = this.#session;
-    if (this.redirects || context.settings.crossSlot === 'refuse') return crossSlotUndivided;
+    const { context, transactions, isMonitor } = this.session;
+    if (this.redirects() || context.settings.crossSlot === 'refuse') return crossSlotUndivided;
     if (transactions.isOpen && !this.transactions.mayQueueDivided(call))
       return crossSlotInTransaction;
     // A monitor may not use keys, but a guest in this process would not know that it is one.
     if (isMonitor) return this.whenAnswered(here);
     // It is only queued. EXEC decides with the rest of the transaction.
-    if (transactions.isOpen) return divided;
+    if (transactions.isOpen) return spanning;
     const division = divide(divisible, args, this.network.count);
     if (division.subcalls.length === 1) return this.routeOfSlot(keySlot(args[1] as string), true);
-    const route = this.routeOfDivision(division);
-    if (route === divided) this.#division = division;
-    return route;
+    return this.routeOfDivision(division);
   }
 
   /** No subcall may overtake the commands that run in this process. */
   routeOfDivision(division: Division | TransactionDivision): Route {
-    const { pending } = this.#session;
+    const { pending } = this.session;
     const { index } = this.network;
     if (pending > 0 && division.subcalls.some(({ shard }) => shard === index)) return later;
     this.#detoursLeft = detours;
-    return divided;
+    return division;
   }
 
   /**
@@ -218,13 +225,12 @@ export class SessionRouter implements Router {
    */
   routeOfSlot(slot: number, mayDetour: boolean, isPinned = slot === pinnedSlot): Route {
     if (slot === severalSlots) return crossSlot;
-    const session = this.#session;
+    const { session } = this;
     const { index, isServing } = this.network;
     const shard = this.shardOf(slot);
-    this.isPlacedAsPinned = isPinned;
     if (shard !== index || !isServing) {
       this.#detoursLeft = detours;
-      if (slot === noSlot || isPinned || !this.redirects) return shard;
+      if (slot === noSlot || isPinned || !this.redirects()) return shard;
       this.#detoursLeft = 0;
       return movedTo(session, this.network.map, slot);
     }
@@ -248,76 +254,96 @@ export class SessionRouter implements Router {
 
   /** The route once all earlier commands have their replies. */
   whenAnswered(route: Route): Route {
-    return this.#session.unanswered > 0 ? later : route;
+    return this.unanswered > 0 ? later : route;
   }
 
-  withScript({ info }: RegisteredCommand, args: readonly string[]): string[] | null {
-    if (info.group !== 'scripting' || this.redirects) return null;
+  /** An EVAL runs instead of an EVALSHA whose shard may lack the script. */
+  override portableCall(command: RegisteredCommand, args: string[], route: ShardRoute): string[] {
+    const call = super.portableCall(command, args, route);
+    if (command.info.group !== 'scripting' || this.redirects()) return call;
+    const name = call[0] === args[0] ? command.info.name : (call[0] as string);
+    const isCertain = !this.session.transactions.isOpen;
     this.#scripts ??= new SentScripts();
-    return this.#scripts.replacementOf(
-      info.name,
-      args,
-      this.#route,
-      !this.#session.transactions.isOpen,
-    );
+    return this.#scripts.replacementOf(name, call, route as number, isCertain) ?? call;
   }
 
-  send(command: RegisteredCommand, args: string[], parser: RequestParser): void {
-    const route = this.#route;
+  override execute(command: RegisteredCommand, args: string[], route: ShardRoute): void {
     const { data, info } = command;
-    if (route === spanning) runSpanning(this.#session, this, command, args);
-    else if (route === divided && data !== null) {
-      const call = DividedCall.ofCommand(this.#division as Division, command.write);
-      call.send(this.#session, this.channels, command);
-      this.#division = null;
-    } else if (data === null) {
-      if (info.name === 'exec') this.transactions.forward(route);
-      else if (info.name === 'watch') this.transactions.watchIn(route, args);
-      else {
-        const kind = info.name.endsWith('publish') ? 'unrepeatable' : 'read';
-        this.channels.forward(route, new ForwardedCall(kind, frameOf(args, parser)));
-      }
-    } else if (command.mayBlock(args)) {
-      this.#block(route, command, args);
-    } else {
-      const kind = command.write ? 'write' : 'read';
+    const { parser } = this.session;
+    if (route === here) super.execute(command, args, route);
+    else if (route === spanning) runSpanning(this.session, this, command, args);
+    else if (typeof route === 'object') {
+      if (route instanceof TransactionDivision) this.transactions.forwardSubcalls(route);
+      else DividedCall.ofCommand(route, command.write).send(this.session, this.channels, command);
+    } else if (data === null && info.name === 'exec') this.transactions.forward(route);
+    else if (data === null && info.name === 'watch') this.transactions.watchIn(route, args);
+    else if (data !== null && command.mayBlock(args)) this.#block(route, command, args);
+    else {
+      const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
       this.channels.forward(route, new ForwardedCall(kind, frameOf(args, parser)));
     }
   }
 
-  unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
+  override unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
     if (this.#blocked === null) return null;
     const { shard, call } = this.#blocked;
     return this.channels
       .to(shard)
-      .withdraw(call, encodedReply(this.#session.reply.protocol, ending));
+      .withdraw(call, encodedReply(this.session.reply.protocol, ending));
   }
 
   /** A cluster client sees only the clients of the process that it asks. */
-  unblockDistant(id: string, reason: string): boolean {
-    return !this.redirects && unblockDistant(this.network, this.#session, id, reason);
+  override unblockDistant(id: string, reason: string): boolean {
+    return !this.redirects() && unblockDistant(this.network, this.session, id, reason);
   }
 
-  askToReach(route: string, position: number): boolean | null {
+  override askToReach(route: string, position: number): boolean {
     const shard = shardOfRoute(route);
-    return this.channels.isDistant(shard) ? this.channels.askToReach(shard, route, position) : null;
+    if (!this.channels.isDistant(shard)) return super.askToReach(route, position);
+    return this.channels.askToReach(shard, route, position);
   }
 
-  stateChanged(): void {
-    this.channels.stateVersion++;
+  override watch(watcher: number, keys: readonly string[]): void {
+    super.watch(watcher, keys);
+    this.transactions.watching(keys);
   }
 
-  resume(): void {
+  override unwatch(watcher: number | null): void {
+    this.transactions.unwatch();
+    super.unwatch(watcher);
+  }
+
+  override commit(queue: TransactionQueue, watcher: number | null): void {
+    this.transactions.unwatch();
+    super.commit(queue, watcher);
+  }
+
+  override answer(write: () => void): void {
+    if (this.order.length > 0) this.order.add(write);
+    else super.answer(write);
+  }
+
+  override holdUntilAnswered(): void {
+    this.session.gate.barrier = 'shards';
+  }
+
+  override deliver(): void {
+    const { gate } = this.session;
+    this.order.deliver();
+    if (gate.barrier === 'shards' && this.unanswered === 0) gate.barrier = null;
+  }
+
+  override resume(): void {
     this.channels.resume();
   }
 
-  close(): void {
+  override close(): void {
     this.channels.close();
   }
 
   /** Moves a command that waits in this process to another member. */
   moveBlocked(): void {
-    const session = this.#session;
+    const { session } = this;
     const { blocked, context } = session;
     if (blocked === null || this.#blocked !== null) return;
     context.coordinator.unblock(session, (reply) => {
@@ -330,30 +356,30 @@ export class SessionRouter implements Router {
   #block(shard: number, command: RegisteredCommand, args: readonly string[]): ForwardedCall {
     const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
     call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
-    call.onWaiting = () => this.#session.waitBegan();
+    call.onWaiting = () => this.session.waitBegan();
     call.onReply = (reply) => {
       this.#blocked = null;
       const isError = typeOf(reply) === '-';
-      if (isError && this.#session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
+      if (isError && this.session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
     };
     this.#blocked = { shard, call };
-    this.#session.block(command, args);
+    this.session.block(command, args);
     this.channels.forward(shard, call);
     return call;
   }
 
   #routeWithoutKeys(command: RegisteredCommand, args: readonly string[]): Route {
     const { name } = command.info;
-    const { isOpen } = this.#session.transactions;
+    const { isOpen } = this.session.transactions;
     const { index, count, isServing } = this.network;
     if (name === 'exec') return this.transactions.routeOfExec();
     if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
     if (independent.has(name)) return here;
     // A guest would not know that its client expects a replica.
-    if (name === 'role' && this.#session.portKind === 'replica') return this.whenAnswered(here);
+    if (name === 'role' && this.session.portKind === 'replica') return this.whenAnswered(here);
     // The scripts of a pinned database run in shard 0, whichever port has loaded them.
-    const isForPinned = name.startsWith('script|') && this.isPinned(this.#session.db);
-    if (spanningCommandOf(name, this.redirects && !isForPinned) !== undefined) {
+    const isForPinned = name.startsWith('script|') && this.isPinned(this.session.db);
+    if (spanningCommandOf(name, this.redirects() && !isForPinned) !== undefined) {
       if (!isOpen) return this.whenAnswered(spanning);
       if (name === 'info') return here;
       return `CROSSSLOT A transaction runs in one shard, and '${name}' needs all of them. Send it outside MULTI`;
@@ -365,7 +391,7 @@ export class SessionRouter implements Router {
       return this.whenAnswered(near ?? index);
     }
     if (isOpen && name !== 'reset' && name !== 'quit') return here;
-    this.channels.stateVersion++;
+    this.channels.stateChanged();
     return this.whenAnswered(here);
   }
 }

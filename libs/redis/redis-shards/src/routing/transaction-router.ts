@@ -1,5 +1,5 @@
 import { keySlot } from '@kiwi/keyspace';
-import { selectedDatabase } from '@kiwi/redis-server';
+import { here, selectedDatabase } from '@kiwi/redis-server';
 import type { QueuedCommand, Session, TransactionQueue } from '@kiwi/redis-server';
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import {
@@ -20,7 +20,7 @@ import type { RoutedCall } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
-import { crossPinned, crossSlot, crossSlotSeries, divided, here } from './route.ts';
+import { crossPinned, crossSlot, crossSlotSeries } from './route.ts';
 import type { Route } from './route.ts';
 import type { SessionRouter } from './session-router.ts';
 
@@ -40,8 +40,6 @@ export class TransactionRouter {
   #watchedSlot = noSlot;
   /** The epoch of the guest that watches the keys. Null: this process watches them, or nobody. */
   #watchEpoch: number | null = null;
-  /** That of the EXEC whose route is `divided`, until it is forwarded. */
-  #division: TransactionDivision | null = null;
 
   constructor(session: Session, router: SessionRouter) {
     this.#session = session;
@@ -74,9 +72,9 @@ export class TransactionRouter {
     if (denial !== null) return denial;
     if (own.length === 0 && this.#watchedSlot === noSlot) return this.#routeOf(slot, true);
     const route = this.#router.whenAnswered(this.#routeOf(slot, false));
-    if (own.length > 0) this.#router.channels.stateVersion++;
+    if (own.length > 0) this.#router.channels.stateChanged();
     const bound = own.find(({ command }) => !portable.test(command.info.name));
-    if (bound === undefined || typeof route === 'string' || route < 0) return route;
+    if (bound === undefined || typeof route !== 'number' || route < 0) return route;
     return `CROSSSLOT This transaction runs in another shard, where '${bound.command.info.name}' has no effect. Send it outside MULTI`;
   }
 
@@ -115,12 +113,8 @@ export class TransactionRouter {
     this.#watchedSlot = noSlot;
   }
 
-  /**
-   * Runs EXEC.
-   * @param shard its index, or `divided`
-   */
+  /** Runs EXEC in another shard. */
   forward(shard: number): void {
-    if (shard === divided) return this.#forwardSubcalls();
     const session = this.#session;
     const { channels } = this.#router;
     const queue = session.transactions.queued as TransactionQueue;
@@ -134,7 +128,7 @@ export class TransactionRouter {
       session.gate.barrier = 'shards';
       call.onReply = (reply) => {
         if (/^\*\d/.test(textOf(reply))) session.attributes.db = queue.databaseAfter(session.db);
-        channels.stateVersion++;
+        channels.stateChanged();
       };
     }
     channels.forward(shard, call);
@@ -171,24 +165,20 @@ export class TransactionRouter {
 
   #routeOfSeveralSlots(queue: TransactionQueue): Route {
     const { context, isMonitor } = this.#session;
-    if (this.#router.redirects || isMonitor || this.#watchedSlot !== noSlot) return crossSlot;
+    if (this.#router.redirects() || isMonitor || this.#watchedSlot !== noSlot) return crossSlot;
     const setting = context.settings.crossSlot;
     const kind = kindOfTransaction(queue.commands);
     if (setting === 'refuse' || kind === 'atomic') return crossSlot;
     if (kind === 'series' && setting !== 'divide-multi') return crossSlotSeries;
     const division = new TransactionDivision(queue.commands, this.#router.network.count);
-    const route = this.#router.routeOfDivision(division);
-    if (route === divided) this.#division = division;
-    return route;
+    return this.#router.routeOfDivision(division);
   }
 
-  #forwardSubcalls(): void {
+  forwardSubcalls(division: TransactionDivision): void {
     const session = this.#session;
     const queue = session.transactions.queued as TransactionQueue;
     const { command } = queue.commands[0] as QueuedCommand;
     const kind = this.#kindOf(queue.commands);
-    const division = this.#division as TransactionDivision;
-    this.#division = null;
     const subcalls = division.subcalls.map((subcall) => ({
       ...subcall,
       call: transactionCall(kind, subcall.commands.map(encodeCommand)),

@@ -7,7 +7,7 @@ import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 /** CLIENT TRACKING and MONITOR. */
 export const listen: SpanningCommand = async (call) => {
   const reply = runHere(call);
-  call.router.channels.stateVersion++;
+  call.router.channels.stateChanged();
   await holdingMessages(call, tellGuests(call, null));
   return reply;
 };
@@ -50,12 +50,9 @@ async function tellGuests(
 }
 
 /** No message may come before the confirmation. Released ones leave after this turn's replies. */
-async function holdingMessages(
-  { session, router }: SpanningCall,
-  work: Promise<void>,
-): Promise<void> {
-  const held: string[] = (router.heldMessages = []);
+async function holdingMessages({ session }: SpanningCall, work: Promise<void>): Promise<void> {
+  const held: string[] = (session.output.heldMessages = []);
   await work;
-  router.heldMessages = null;
+  session.output.heldMessages = null;
   for (const message of held) session.push(message);
 }

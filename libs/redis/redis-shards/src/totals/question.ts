@@ -39,7 +39,7 @@ export async function askProcesses(
   return { rows, gap: `No answer came from ${missing} (${messageOf(failure.reason)})` };
 }
 
-/** See `Router.unblockDistant`. */
+/** See `Destination.unblockDistant`. */
 export function unblockDistant(
   network: ShardNetwork,
   session: Session,

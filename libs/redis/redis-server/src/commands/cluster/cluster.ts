@@ -254,9 +254,9 @@ const forward: SessionCommand = {
   name: 'cluster|forward',
   since: '7.2.0',
   summary: 'Serves all shards on this connection instead of answering MOVED.',
-  run({ router, reply }) {
-    if (router === null) return reply.error('ERR This cluster has only one shard');
-    router.forwardsAll = true;
+  run({ context, attributes, reply }) {
+    if (context.shards === null) return reply.error('ERR This cluster has only one shard');
+    attributes.coversAllShards = true;
     reply.ok();
   },
 };

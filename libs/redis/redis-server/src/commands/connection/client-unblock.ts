@@ -37,7 +37,7 @@ function targetOf(
  * end, and rejects if the log does not tell.
  */
 export async function unblockForDistant(blocked: Session, reason: UnblockReason): Promise<boolean> {
-  const elsewhere = blocked.router?.unblock(endings[reason]) ?? null;
+  const elsewhere = blocked.destination.unblock?.(endings[reason]) ?? null;
   if (elsewhere !== null) return elsewhere;
   if (!blocked.isBlocked) return blocked.unblock(reason);
   let isEnded = false;
@@ -74,14 +74,14 @@ export const clientUnblock: SessionCommand = {
     }
     const [blocked, reason] = target;
     const { coordinator } = session.context;
-    if (session.router?.unblockDistant(args[2] as string, reason) === true) return;
+    if (session.destination.unblockDistant?.(args[2] as string, reason) === true) return;
     if (session.transactions.isRunning) {
       const isEnding =
         blocked?.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;
       session.reply.integer(isEnding ? 1 : 0);
       return;
     }
-    const elsewhere = blocked?.router?.unblock(endings[reason]) ?? null;
+    const elsewhere = blocked?.destination.unblock?.(endings[reason]) ?? null;
     if (elsewhere !== null) {
       // With shards, this command runs only when all earlier ones of its client are answered.
       session.replyLater(elsewhere.then((isEnded) => (reply) => reply.integer(isEnded ? 1 : 0)));

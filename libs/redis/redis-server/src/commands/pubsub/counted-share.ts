@@ -1,17 +1,17 @@
 import { keySlot } from '@kiwi/keyspace';
 import { shardOfSlot } from '@kiwi/sharding';
+import type { CountedShare } from '../../session/client.ts';
 import type { Session } from '../../session/session.ts';
-import type { CountedShare } from '../../session/shards.ts';
 
 /**
  * Every member knows all subscribers, and a plain client gets them all. A cluster client adds up
  * the answers of all masters or of all nodes, so exactly one master must report each name.
  */
 export function countedShareOf(session: Session): CountedShare {
-  const { guest, portKind, context } = session;
-  const { readOnly } = session.attributes;
-  if (guest !== null) return guest.countedShare;
-  if (isRedirected(session)) {
+  const { destination, portKind, context } = session;
+  const { readOnly, countedShare } = session.attributes;
+  if (countedShare !== null) return countedShare;
+  if (destination.redirects()) {
     const isMaster = marksReplicas(session) ? !readOnly : context.coordinator.isLeader;
     return isMaster ? (context.shards?.index ?? 'all') : 'none';
   }
@@ -23,18 +23,14 @@ export function countedShareOf(session: Session): CountedShare {
 
 /** Whether no node would report this one's share, so that a sum would be too low. */
 export function lacksMaster(session: Session): boolean {
-  const { guest, context } = session;
-  if (guest !== null || !isRedirected(session) || marksReplicas(session)) return false;
+  const { destination, context } = session;
+  if (!destination.redirects() || marksReplicas(session)) return false;
   return context.coordinator.leader === null;
 }
 
 /** Returns the shard that reports a channel. */
 export function shardOfChannel({ context }: Session, channel: string): number {
   return shardOfSlot(keySlot(channel), context.shards?.count ?? 1);
-}
-
-function isRedirected({ router, mode, context }: Session): boolean {
-  return router === null ? mode === 'redirect' && context.node.clustered : router.redirects;
 }
 
 /**

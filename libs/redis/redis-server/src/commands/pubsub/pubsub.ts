@@ -2,7 +2,7 @@ import { CommandError, globMatch, wrongSubcommandCall } from '@kiwi/commands';
 import type { SubscriptionKind } from '../../pubsub/subscriptions.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
-import type { CountedShare } from '../../session/shards.ts';
+import type { CountedShare } from '../../session/client.ts';
 import { container, helpCommand } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
 import { countedShareOf, lacksMaster, shardOfChannel } from './counted-share.ts';

@@ -82,7 +82,7 @@ function setOption(session: Session, name: string, value: string): void {
       return;
     case 'capa':
       if (value.toLowerCase() === 'psync2') downstream.knowsNewIds = true;
-      if (value === 'all-shards' && session.router !== null) session.router.forwardsAll = true;
+      if (value === 'all-shards') session.attributes.coversAllShards = true;
       return;
     case 'rdb-only':
       downstream.wantsOnlyData = integerArgument(value) === 1;

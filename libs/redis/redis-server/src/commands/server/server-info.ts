@@ -68,7 +68,7 @@ export function clientFields(context: ServerContext): InfoFields {
   let longestOutput = 0;
   let subscribers = 0;
   let blocked = 0;
-  // The tables of tracking and of monitors also have the guests of other processes' clients.
+  // The tables of tracking and of monitors also have the clients of other processes.
   let trackers = 0;
   let monitors = 0;
   for (const client of sessions) {

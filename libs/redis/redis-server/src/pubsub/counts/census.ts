@@ -1,7 +1,7 @@
 /**
  * Every member knows how many subscribers each other member has, so that PUBLISH and PUBSUB count
  * them without a question. With shards that is all of them: a subscriber is at exactly one member
- * of each shard, itself or as a guest.
+ * of each shard, wherever it is connected.
  *
  * The changes of one turn are a round. A subscription is confirmed to its client when all peers
  * that are in step know its round. Members that cannot reach each other do not count each other's
@@ -195,7 +195,7 @@ export class Census {
     return feed;
   }
 
-  /** The subscribers of a process that only forwards are counted where their guests are. */
+  /** The subscribers of a process that only forwards are counted by the serving members. */
   #ownCount(kind: SubscriptionKind, name: string): number {
     const { member, own } = this.#host;
     return member.isServing() ? (own[kind].of(name)?.size ?? 0) : 0;

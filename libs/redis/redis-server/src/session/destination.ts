@@ -1,0 +1,220 @@
+import type { DataCommand } from '@kiwi/commands';
+import { encodeCommand } from '@kiwi/resp-protocol';
+import type { RewindableReply } from '@kiwi/state-machine';
+import { readingCall } from './client.ts';
+import type { RegisteredCommand } from './command-registry.ts';
+import { loggedCallOf, ownFrame } from './logged-call.ts';
+import type { LoggedCall } from './logged-call.ts';
+import { executeSessionCommand } from './session-command.ts';
+import type { SessionCommand } from './session-command.ts';
+import type { Session } from './session.ts';
+import { steeringOf } from './steering.ts';
+import type { TransactionQueue } from './transaction-queue.ts';
+
+/** Where a command goes. Apart from the three below, only its destination understands a route. */
+export type Route = number | object;
+/** The command runs on this node. */
+export const here = -1;
+/** The command must come again when the session's barrier has fallen. */
+export const later = -2;
+/** The command has got its error. */
+export const refused = -3;
+
+/**
+ * Where the commands of a session run. This class runs all on this node: a data command goes to the
+ * coordinator, and a session command runs in order with the other replies. A subclass may send some
+ * elsewhere.
+ */
+export class Destination {
+  /** Whether this node has the feeds of all commands, so that it can check permissions at once. */
+  readonly hasAllFeeds: boolean = true;
+  protected readonly session: Session;
+
+  constructor(session: Session) {
+    this.session = session;
+  }
+
+  /** The number of commands without a reply. */
+  get unanswered(): number {
+    return this.session.pending;
+  }
+
+  /** Whether it takes no command before some are answered. `PendingLimit` guards this node. */
+  isFull(): boolean {
+    return false;
+  }
+
+  /** Whether the client finds the nodes itself, as with Redis Cluster. */
+  redirects(): boolean {
+    return this.session.mode === 'redirect' && this.session.context.node.clustered;
+  }
+
+  /** Whether a follower in mode `redirect` may send this call to its leader. */
+  mayRedirect(command: RegisteredCommand, args: readonly string[], db: number): boolean;
+  mayRedirect(command: RegisteredCommand): boolean {
+    return command.write || !this.session.attributes.readOnly;
+  }
+
+  place(command: RegisteredCommand, args: readonly string[]): Route;
+  place(): Route {
+    return here;
+  }
+
+  /** Returns the call in a form that means the same wherever it runs, usually `args` itself. */
+  portableCall(command: RegisteredCommand, args: string[], route: Route): string[];
+  portableCall({ info, data }: RegisteredCommand, args: string[]): string[] {
+    const reading = this.session.portKind === 'replica' ? readingCall(info, args) : null;
+    return reading ?? data?.portableArgs?.(args) ?? args;
+  }
+
+  /** The session's parser holds the frame of the command. */
+  execute(command: RegisteredCommand, args: string[], route: Route): void;
+  execute(command: RegisteredCommand, args: string[]): void {
+    if (command.data === null) this.#runSession(command, args);
+    else this.#runData(command, args);
+    // Counted after the call, as in Redis: INFO does not count itself, but CONFIG RESETSTAT does. A
+    // command that may wait is counted when it has its reply.
+    if (this.session.isBlocked) return;
+    command.calls++;
+    this.session.context.statistics.commandsProcessed++;
+  }
+
+  /** Answers a command that was not admitted. */
+  reject(command: RegisteredCommand, line: string): void {
+    command.rejectedCalls++;
+    if (command.info.name === 'exec') this.session.transactions.refuseExec(line);
+    else this.session.transactions.reject(line);
+  }
+
+  watch(watcher: number, keys: readonly string[]): void {
+    this.session.context.coordinator.watch(this.session, watcher, this.session.db, keys);
+  }
+
+  unwatch(watcher: number | null): void {
+    if (watcher !== null) this.session.context.coordinator.unwatch(watcher);
+  }
+
+  /** Submits a transaction whose EXEC runs on this node. That ends its watch. */
+  commit(queue: TransactionQueue, watcher: number | null): void {
+    const { session } = this;
+    const steps = session.transactions.stepsOf(queue);
+    session.context.coordinator.transaction(session, { steps, watcher });
+    if (queue.hasBarrier) session.waitForReplies();
+  }
+
+  /** Writes a reply as soon as the earlier ones are written. */
+  answer(write: () => void): void {
+    if (this.session.pending === 0) write();
+    else this.session.context.coordinator.local(this.session, write);
+  }
+
+  /** Holds the session's next command until all earlier ones are answered. */
+  holdUntilAnswered(): void {
+    this.session.waitForReplies();
+  }
+
+  /** Takes a question of the client's `Inbox`. Returns false if nobody can answer it. */
+  askToReach(route: string, position: number): boolean {
+    const { context, subscriptions } = this.session;
+    context.pubsub.waits.add(route, position, subscriptions.reached);
+    return true;
+  }
+
+  // Only a destination that reaches beyond this node has the next five.
+
+  /** Writes the replies whose turn has come. */
+  deliver?(): void;
+  /** Goes on with the replies that the client can take by now. */
+  resume?(): void;
+  /** Drops the client's calls and state. */
+  close?(): void;
+  /**
+   * Ends a wait elsewhere with this reply, and resolves with whether that came before any other
+   * end. Returns null when there is no such wait.
+   */
+  unblock?(ending: (reply: RewindableReply) => void): Promise<boolean> | null;
+  /** Runs CLIENT UNBLOCK and replies, if the id is of another process. Returns whether it is. */
+  unblockDistant?(id: string, reason: string): boolean;
+
+  /** Hands a data command to the coordinator. */
+  protected submit(command: RegisteredCommand, args: string[], logged: LoggedCall | null): void {
+    const { session } = this;
+    const data = command.data as DataCommand;
+    if (logged !== null) return this.#submitLogged(logged, command.write);
+    // A reader that is behind needs no wait, and so costs no log entry.
+    if (command.mayBlock(args) && data.needsNoWait?.(session.context.keyspace, args) !== true) {
+      session.block(command, args);
+      const frame = ownFrame(args, session.parser);
+      return session.context.coordinator.blocking(session, data, args, session.db, frame);
+    }
+    const reading = command.write ? (data.readingForm?.(args) ?? null) : data;
+    if (reading === null) this.#write(data, args);
+    else this.#read(reading, args);
+  }
+
+  #runData(command: RegisteredCommand, args: string[]): void {
+    const { session } = this;
+    const { sessions, coordinator } = session.context;
+    if (sessions.monitors.isActive) session.show(command, args);
+    const steering = coordinator.longScripts.running === null ? null : steeringOf(command);
+    if (steering !== null) return this.#runInOrder(steering, args);
+    this.submit(command, args, session.access.isFree ? null : loggedCallOf(session, command, args));
+  }
+
+  #runSession(command: RegisteredCommand, args: string[]): void {
+    const { session } = this;
+    const logged = loggedCallOf(session, command, args);
+    if (logged !== null) {
+      this.#submitLogged(logged, true);
+      // Later commands may depend on the result.
+      session.waitForReplies();
+    } else this.#runInOrder(command.session as SessionCommand, args);
+    // Shown after the call: SELECT with the selected database, and EXEC after the commands that it
+    // ran.
+    if (session.context.sessions.monitors.isActive) session.show(command, args);
+  }
+
+  #runInOrder(command: SessionCommand, args: string[]): void {
+    const { session } = this;
+    if (command.atOnce === true) {
+      const { observer } = session.context;
+      observer.begin(command, args, session.reply);
+      command.run(session, args);
+      observer.end(command, args, session.reply);
+      return;
+    }
+    if (command.barrier === true && session.pending > 0) {
+      session.gate.barrier = 'order';
+      session.context.coordinator.local(session, () => {
+        session.gate.barrier = null;
+        executeSessionCommand(session, command, args);
+      });
+      return;
+    }
+    session.answer(() => executeSessionCommand(session, command, args));
+  }
+
+  #read(command: DataCommand, args: readonly string[]): void {
+    const { session } = this;
+    const { coordinator, settings } = session.context;
+    const maxAgeMs = settings.readonlyMaxAgeMs;
+    if (!session.attributes.readOnly || maxAgeMs === 0)
+      coordinator.read(session, command, args, session.db);
+    else coordinator.readRecent(session, command, args, session.db, maxAgeMs);
+  }
+
+  #write(command: DataCommand, args: string[]): void {
+    const { session } = this;
+    const { inline, frame, frameStart, frameEnd } = session.parser;
+    const { coordinator } = session.context;
+    if (inline) this.#submitLogged({ command, args, frame: encodeCommand(args) }, true);
+    else coordinator.write(session, command, args, session.db, frame, frameStart, frameEnd);
+  }
+
+  #submitLogged({ command, args, frame }: LoggedCall, isWrite: boolean): void {
+    const { session } = this;
+    const { coordinator } = session.context;
+    if (isWrite) coordinator.write(session, command, args, session.db, frame, 0, frame.length);
+    else coordinator.read(session, command, args, session.db);
+  }
+}

@@ -1,0 +1,83 @@
+import { Destination, loggedCallOf } from '@kiwi/redis-server';
+import type { LoggedCall, RegisteredCommand, TransactionQueue } from '@kiwi/redis-server';
+import { encodeCommand } from '@kiwi/resp-protocol';
+import { onceArguments } from '@kiwi/state-machine';
+import type { Ticket } from '@kiwi/state-machine';
+
+/**
+ * Runs the commands of a guest in this process. A write or transaction with a ticket runs only
+ * once, whichever members submit it.
+ */
+export class GuestDestination extends Destination {
+  /** The ticket of the next write. It is null when the sender will never repeat that write. */
+  #ticket: Ticket | null = null;
+  /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
+  #serialBefore = Infinity;
+  /** The watchers of the transactions that were submitted with a ticket and have no reply yet. */
+  readonly #watchers: number[] = [];
+
+  override readonly redirects = (): boolean => false;
+  override readonly mayRedirect = (): boolean => false;
+
+  setTicket(ticket: Ticket | null, serialBefore = Infinity): void {
+    this.#ticket = ticket;
+    this.session.isRetry = ticket?.isRetry === true;
+    this.#serialBefore = this.session.isRetry ? serialBefore : Infinity;
+  }
+
+  override execute(command: RegisteredCommand, args: string[], route: number): void {
+    super.execute(command, args, route);
+    if (command.data !== null || command.info.name === 'exec') this.setTicket(null);
+  }
+
+  override reject(command: RegisteredCommand, line: string): void {
+    this.setTicket(null);
+    super.reject(command, line);
+  }
+
+  override commit(queue: TransactionQueue, watcher: number | null): void {
+    if (this.#ticket === null) return super.commit(queue, watcher);
+    const calls = queue.commands.map(
+      ({ command, args }) => loggedCallOf(this.session, command, args)?.args ?? args,
+    );
+    this.#writeOnce(this.#ticket, calls, { watcher });
+    if (watcher !== null) this.#watchers.push(watcher);
+  }
+
+  /** A transaction ends its own watch, but not if a fence or a time-out has withdrawn it. */
+  endWatches(): void {
+    if (this.#watchers.length === 0 || this.session.pending > 0) return;
+    const { coordinator } = this.session.context;
+    for (const watcher of this.#watchers.splice(0)) {
+      if (coordinator.stateMachine.watches.has(coordinator, watcher)) coordinator.unwatch(watcher);
+    }
+  }
+
+  protected override submit(
+    command: RegisteredCommand,
+    args: string[],
+    logged: LoggedCall | null,
+  ): void {
+    if (this.#ticket === null) super.submit(command, args, logged);
+    else this.#writeOnce(this.#ticket, [logged?.args ?? args]);
+  }
+
+  #writeOnce(
+    ticket: Ticket,
+    calls: readonly (readonly string[])[],
+    transaction: { readonly watcher: number | null } | null = null,
+  ): void {
+    const { session } = this;
+    const { coordinator } = session.context;
+    const { node, incarnation, stateMachine } = coordinator;
+    const args = onceArguments({
+      ticket,
+      calls,
+      serialSeen: Math.min(stateMachine.receipts.serial, this.#serialBefore),
+      protocol: session.reply.protocol,
+      transaction: transaction && { node, incarnation, ...transaction },
+    });
+    const frame = encodeCommand(args);
+    coordinator.write(session, stateMachine.once, args, session.db, frame, 0, frame.length);
+  }
+}

@@ -43,6 +43,7 @@ withChromium('the web console in a browser', () => {
       const page = await open('/');
       const verdict = page.getByRole('status').first();
       await verdict.getByText('All 3 members are healthy').waitFor();
+      await page.getByRole('listitem').getByText('There is no backup.').waitFor();
       const leader = await cluster.leader();
       const old = cluster.nodes.indexOf(leader) + 1;
       await page.getByRole('row', { name: `Node ${old} Leader` }).waitFor();

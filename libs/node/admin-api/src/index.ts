@@ -10,6 +10,7 @@ export type {
 export { parseBasic } from './access/admin-access.ts';
 export { createAdminApi, deferredAdminApi } from './create-admin-api.ts';
 export type { AttachedAdminApi } from './create-admin-api.ts';
+export { statusJson } from './status-json.ts';
 export { ClusterAdmin } from './cluster/cluster-admin.ts';
 export { ClusterError } from './cluster/cluster-error.ts';
 export type {

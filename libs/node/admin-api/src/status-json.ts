@@ -1,7 +1,7 @@
 import type { MemberStatus, NodeStatus } from './admin-port.ts';
 
 /** One member in the JSON of `GET /cluster/members`. */
-export function memberJson(member: MemberStatus): Record<string, unknown> {
+export function memberJson(member: MemberStatus) {
   return {
     node_id: member.nodeId,
     address: member.address,
@@ -19,7 +19,7 @@ export function memberJson(member: MemberStatus): Record<string, unknown> {
 export function statusJson(
   status: NodeStatus,
   members: readonly MemberStatus[],
-): Record<string, unknown> {
+) {
   const { shard } = status;
   return {
     node_id: status.nodeId,

@@ -1,5 +1,5 @@
-import { isLeader } from './cluster-view.ts';
-import type { ClusterView, Metrics } from './cluster-view.ts';
+import { isLeader } from '@kiwi/admin-api/health';
+import type { ClusterView, Metrics } from '@kiwi/admin-api/health';
 import { table } from './output.ts';
 
 interface GroupState {

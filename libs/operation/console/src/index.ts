@@ -5,4 +5,5 @@ export { Console } from './console.ts';
 export type { ConsolePort } from './console.ts';
 export type { ShardProcesses } from './shards/shard-processes.ts';
 export type { ClusterKnowledge, ConsolePeers } from './stream/cluster-watch.ts';
+export { readinessOf } from './stream/state-findings.ts';
 export type { LoadCounters } from './stream/load-meter.ts';

@@ -1,6 +1,9 @@
-import { ClusterError } from '@kiwi/admin-api';
+import { ClusterError, statusJson } from '@kiwi/admin-api';
 import type { AdminPort, BackupAnswer, Condition, MemberStatus, NodeStatus } from '@kiwi/admin-api';
+import { examineMember, metricsOf } from '@kiwi/admin-api/health';
+import type { Finding } from '@kiwi/admin-api/health';
 import type { Backup } from '@kiwi/backup';
+import { readinessOf } from '@kiwi/console';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import type { NameResolver } from '@kiwi/kernel/names';
 import { KiwiError, release, withTimeout } from '@kiwi/kernel';
@@ -136,6 +139,17 @@ export class AdminView implements AdminPort {
     if (own.length === 0) return clocks.warnings;
     const areas = own.map(({ area }) => area).join(', ');
     return [`its data differs from another member's in ${areas}`, ...clocks.warnings];
+  }
+
+  /** What `kiwi doctor` would find about this member. It is null if the node is no member. */
+  findings(): readonly Finding[] | null {
+    const { persistence, clocks, clock } = this.#options;
+    const status = statusJson(this.status(), this.members());
+    const member = status.members.find(({ is_self }) => is_self);
+    if (member === undefined) return null;
+    const readiness = readinessOf({ loading: persistence.loading !== null, suspended: this.suspended, warnings: clocks.warnings });
+    const metrics = metricsOf(this.#options.metrics.figures());
+    return examineMember({ member, status, readiness, metrics, refusal: null }, clock.wallClock());
   }
 
   /** Why the disk refuses writes, or null. */

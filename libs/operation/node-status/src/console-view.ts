@@ -79,6 +79,7 @@ export class ConsoleView implements ConsolePort {
       loading: persistence.loading,
       suspended: admin.suspended,
       warnings: admin.warnings,
+      findings: admin.findings(),
       clients: metrics.clients().connected,
       blockedClients: data.blockedClients,
       memoryBytes: data.memoryBytes,

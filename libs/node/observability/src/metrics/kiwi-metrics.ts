@@ -56,6 +56,15 @@ export class KiwiMetrics {
     return this.#registry.metrics();
   }
 
+  /** The gauges and counters, without those of feeds and shards, which take time to collect. */
+  *figures(): Generator<readonly [name: string, labels: string, value: number]> {
+    const sample = this.#takeQuickly();
+    for (const { name, type, read } of metricTable) {
+      if (type === 'histogram') continue;
+      for (const [labels, value] of read(sample)) yield [name, labels.join(), value];
+    }
+  }
+
   /** The sample of the current scrape. */
   #current(): MetricsSample {
     this.#sample ??= this.#take();
@@ -63,6 +72,11 @@ export class KiwiMetrics {
   }
 
   #take(): MetricsSample {
+    const source = this.#source;
+    return { ...this.#takeQuickly(), feeds: source.feeds?.(), shards: source.shards?.() };
+  }
+
+  #takeQuickly(): MetricsSample {
     return {
       raft: this.#source.raft(),
       clients: this.#source.clients(),
@@ -76,8 +90,8 @@ export class KiwiMetrics {
       access: this.#source.access?.(),
       data: this.#source.data?.(),
       storage: this.#source.storage?.(),
-      feeds: this.#source.feeds?.(),
-      shards: this.#source.shards?.(),
+      feeds: undefined,
+shards: undefined,
     };
   }
 }

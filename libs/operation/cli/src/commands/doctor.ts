@@ -1,9 +1,9 @@
+import { examine } from '@kiwi/admin-api/health';
+import type { Finding } from '@kiwi/admin-api/health';
 import { viewCluster } from '../cluster-view.ts';
-import { examine } from '../doctor/examine.ts';
-import type { Finding } from '../doctor/finding.ts';
 import type { Print } from '../output.ts';
 import type { Target } from '../node/target.ts';
-import { examineShards } from '../doctor/shard-rules.ts';
+import { examineShards } from '../shards/shard-rules.ts';
 import { findShards } from '../shards/shard-layout.ts';
 import { viewShards } from '../shards/shard-views.ts';
 

@@ -1,5 +1,6 @@
-import { isLeader, viewCluster } from '../cluster-view.ts';
-import type { ClusterView, MemberView } from '../cluster-view.ts';
+import { isLeader } from '@kiwi/admin-api/health';
+import type { ClusterView, MemberView } from '@kiwi/admin-api/health';
+import { viewCluster } from '../cluster-view.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 import type { Print } from '../output.ts';

@@ -1,17 +1,7 @@
+import { backupStateOf, differencesOf, hasAnswered, hasSlowDisk, isAlive, isLeader, lagOf, storageStateOf } from '@kiwi/admin-api/health';
+import type { BackupState, ClusterView, MemberView, Metrics } from '@kiwi/admin-api/health';
 import { counted } from '@kiwi/kernel';
-import {
-  backupStateOf,
-  differencesOf,
-  hasAnswered,
-  hasSlowDisk,
-  isAlive,
-  isLeader,
-  lagOf,
-  storageStateOf,
-  storageTable,
-  viewCluster,
-} from '../cluster-view.ts';
-import type { BackupState, ClusterView, MemberView, Metrics } from '../cluster-view.ts';
+import { storageTable, viewCluster } from '../cluster-view.ts';
 import { feedsOf, feedTable } from '../feed-view.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';

@@ -2,57 +2,13 @@ import { request as requestHttp } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
+import { metricsOf } from '@kiwi/admin-api/health';
+import type { Metrics, NodeStatus, Readiness } from '@kiwi/admin-api/health';
 import { messageOf } from '@kiwi/kernel';
 import { dialOptions, systemNames } from '@kiwi/kernel/names';
-import type { NameTrouble } from '@kiwi/kernel/names';
 import { CliError, UnreachableError } from '../cli-error.ts';
 import { targetAt } from './target.ts';
 import type { Target } from './target.ts';
-
-/** A member as `GET /cluster/status` describes it. */
-export interface Member {
-  readonly node_id: number;
-  readonly address: string;
-  readonly role: string;
-  readonly health: string;
-  readonly last_contact_ms: number | null;
-  readonly match_index: number | null;
-  readonly is_leader: boolean;
-}
-
-export interface NodeStatus {
-  readonly node_id: number;
-  readonly address: string;
-  readonly version: string;
-  readonly mode: string;
-  /** Only a cluster with shards reports it. */
-  readonly shard?: { readonly index: number; readonly count: number; readonly machine: number };
-  readonly role: string;
-  readonly term: number;
-  readonly leader_id: number | null;
-  readonly leader_address: string | null;
-  readonly last_applied: number;
-  readonly last_index: number;
-  readonly uptime_ms: number;
-  readonly members: readonly Member[];
-  readonly differences?: readonly Difference[];
-  readonly damage?: { readonly error: string; readonly obstacle: string | null };
-  readonly disk_shortage?: string;
-  readonly lookups?: readonly NameTrouble[];
-}
-
-/** A member whose data differs from the others'. */
-export interface Difference {
-  readonly node_id: number;
-  readonly area: string;
-  readonly is_outvoted: boolean;
-}
-
-export interface Readiness {
-  readonly status: string;
-  readonly reason?: string;
-  readonly warnings?: readonly string[];
-}
 
 /** Talks to the HTTP API of one node. */
 export class AdminClient {
@@ -82,17 +38,11 @@ export class AdminClient {
     return answer.status === 503 ? (JSON.parse(answer.text) as Readiness) : acceptedJson(answer);
   }
 
-  /** Sums the values of each metric over its labels. Those of feeds and certificates keep them. */
-  async metrics(): Promise<ReadonlyMap<string, number>> {
+  async metrics(): Promise<Metrics> {
     const answer = await this.#send('/metrics');
     if (answer.status !== 200) throw new CliError(refusalOf(answer));
-    const sums = new Map<string, number>();
-    for (const line of answer.text.split('\n')) {
-      const [, name, labels = '', value] = /^([a-z_]+)(\{[^}]*\})? (\S+)/.exec(line) ?? [];
-      const key = /^kiwi_(feed|certificate)_/.test(line) ? name + labels : name;
-      if (key !== undefined) sums.set(key, (sums.get(key) ?? 0) + Number(value));
-    }
-    return sums;
+    const lines = [...answer.text.matchAll(/^([a-z_]+)(\{[^}\n]*\})? (\S+)/gm)];
+    return metricsOf(lines.map(([, name = '', labels = '', value]) => [name, labels, Number(value)]));
   }
 
   /** @throws CliError with the reason when the cluster refuses the change */

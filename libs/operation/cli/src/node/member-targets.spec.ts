@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { NodeStatus } from './admin-client.ts';
+import type { NodeStatus } from '@kiwi/admin-api/health';
 import { memberTargets } from './admin-client.ts';
 import { parseTarget } from './target.ts';
 

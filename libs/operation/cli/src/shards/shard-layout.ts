@@ -1,5 +1,5 @@
+import type { NodeStatus } from '@kiwi/admin-api/health';
 import { AdminClient, firstToAnswer, memberTargets } from '../node/admin-client.ts';
-import type { NodeStatus } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 

@@ -1,7 +1,7 @@
+import { isAlive, isLeader, lagOf } from '@kiwi/admin-api/health';
 import { counted } from '@kiwi/kernel';
 import { sumOf } from '@kiwi/kernel';
 import { hotShards } from '@kiwi/sharding';
-import { isAlive, isLeader, lagOf } from '../cluster-view.ts';
 import { table } from '../output.ts';
 import type { ShardLayout, ShardMove } from './shard-layout.ts';
 import type { ProcessView, ShardView } from './shard-views.ts';

@@ -1,7 +1,8 @@
+import { hasAnswered } from '@kiwi/admin-api/health';
+import type { ClusterView, MemberView, Metrics } from '@kiwi/admin-api/health';
 import { machineOf } from '@kiwi/sharding';
 import { UnreachableError } from '../cli-error.ts';
-import { hasAnswered, shardTimeoutMs, viewCluster } from '../cluster-view.ts';
-import type { ClusterView, MemberView, Metrics } from '../cluster-view.ts';
+import { shardTimeoutMs, viewCluster } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { findVoter, targetsOf } from './shard-layout.ts';

@@ -34,6 +34,8 @@ export interface NodeState {
   readonly suspended: string | null;
   /** Problems that need attention although the node works. */
   readonly warnings: readonly string[];
+  /** The most serious come first. The node that serves the page adds them if they are missing. */
+  readonly findings?: readonly Finding[] | null;
   readonly clients: number;
   readonly blockedClients: number;
   readonly memoryBytes: number;
@@ -53,6 +55,9 @@ export interface NodeState {
   /** Entries that each other member lacks. Only a leader knows. */
   readonly lagEntries: Readonly<Record<string, number>>;
 }
+
+/** A finding of the rules of health, which `kiwi doctor` applies too. */
+type Finding = Readonly<Record<'code' | 'severity' | 'what' | 'why' | 'advice', string>>;
 
 /** A node's data on disk. Counts are since its start. */
 export interface StorageState {

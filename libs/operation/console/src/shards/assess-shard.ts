@@ -1,6 +1,7 @@
 import { machineOf } from '@kiwi/sharding';
 import type { ShardRecord } from '@kiwi/sharding';
 import type { ConsoleShard, ShardProcess } from '../browser/shards-data.ts';
+import { withFindings } from '../stream/state-findings.ts';
 import type { Answer, GroupView } from './shard-processes.ts';
 
 type Assessment = Pick<ConsoleShard, 'condition' | 'term' | 'processes'>;
@@ -38,7 +39,8 @@ export function assessShard(record: ShardRecord, answers: ReadonlyMap<number, An
 
   const processes = [...answers].map(([machine, answer]): ShardProcess => {
     const member = members.find(({ id }) => machineOf(id) === machine);
-    const state = isReport(answer) ? answer.state : null;
+    const told = isReport(answer) ? answer.state : null;
+const state = withFindings(told, member?.id ?? machine, `machine ${machine}`);
     const contact = answer === null ? 'silent' : state === null ? 'earlier' : 'answers';
     if (member === undefined) {
       return { machine, role: 'forwarder', contact, lagEntries: null, state };

@@ -3,6 +3,7 @@ import type { Watch } from './live-streams.ts';
 import { MemberRecord } from './member-record.ts';
 import { decodeQuestion, decodeReport, encode } from './node-report.ts';
 import type { OwnRecord } from './own-record.ts';
+import { withFindings } from './state-findings.ts';
 
 /** What this node knows about the cluster without asking anybody. */
 export interface ClusterKnowledge {
@@ -87,7 +88,7 @@ export class ClusterWatch implements Watch {
       atMs,
       isFirst,
       ...cluster,
-      members: members.map((member) => ({ ...member, state: stateOf(member.id) })),
+      members: members.map((member) => ({ ...member, state: withFindings(stateOf(member.id), member.id, member.address) })),
       points,
       events: events.sort((a, b) => a.atMs - b.atMs),
     };

@@ -1,5 +1,4 @@
 import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts';
-import { capital, percent } from '../view/format.ts';
 
 export interface Verdict {
   readonly level: 'healthy' | 'changing' | 'attention' | 'trouble';
@@ -12,8 +11,8 @@ export interface Problem extends Omit<Verdict, 'level'> {
   readonly brief: string;
 }
 
-/** From this share on, a disk or the memory is nearly full. */
-const nearlyFull = 0.9;
+/** These concern how a cluster is set up, and not how it runs, so the first line omits them. */
+const setupCodes = ['no_backup', 'open_to_clients', 'open_to_members'];
 
 /** Whether the cluster is healthy, in one line, and what follows from it. */
 export function verdictOf({ members, leaderId, mode }: ConsoleUpdate): Verdict {
@@ -36,7 +35,7 @@ export function verdictOf({ members, leaderId, mode }: ConsoleUpdate): Verdict {
       detail: `${up.length} of ${voters.length} voters are up, so reads and writes continue. ${reserve(spare)}`,
     };
   }
-  const problem = members.flatMap(problemsOf)[0];
+  const problem = members.flatMap(({ state }) => problemsOf(state))[0];
   if (problem !== undefined)
     return { level: 'attention', title: problem.title, detail: problem.detail };
   if (mode === 'standalone') {
@@ -65,35 +64,12 @@ function reserve(spare: number): string {
 }
 
 /** What needs attention on a member that works. */
-export const problemsOf = ({ id, state }: ConsoleMember): readonly Problem[] =>
-  problemsAt(`node ${id}`, state);
-
-/** @param name of the member, in lower case */
-export function problemsAt(name: string, state: NodeState | null): readonly Problem[] {
-  if (state === null) return [];
-  const { suspended, loading, warnings, diskBytes, diskUsedBytes } = state;
-  const { memoryBytes, memoryBytesMax } = state;
-  const problems: Problem[] = [];
-  const add = (brief: string, title: string, detail: string) =>
-    problems.push({ brief, title, detail });
-  if (suspended !== null) add('disk fails', `The disk of ${name} refuses writes`, `${suspended}.`);
-  if (loading) {
-    add('loading', `${capital(name)} is loading its data`, 'It serves as soon as it is done.');
-  }
-  for (const warning of warnings) {
-    add('needs attention', `${capital(name)} needs attention`, `${capital(warning)}.`);
-  }
-  if (!loading && state.storage?.isOnDisk === false) {
-    const detail = 'Its budget waits until all members run this release.';
-    add('budget waits', `${capital(name)} still keeps all data in memory`, detail);
-  }
-  if (diskBytes !== null && diskUsedBytes !== null && diskUsedBytes > nearlyFull * diskBytes) {
-    const detail = `${percent(diskUsedBytes / diskBytes)} is used. A full disk stops the node.`;
-    add('disk nearly full', `The disk of ${name} is nearly full`, detail);
-  }
-  if (memoryBytesMax !== null && memoryBytes > nearlyFull * memoryBytesMax) {
-    const detail = `${percent(memoryBytes / memoryBytesMax)} is used. At the limit, it evicts keys or refuses writes.`;
-    add('memory nearly full', `The memory of ${name} is nearly full`, detail);
-  }
-  return problems;
+export function problemsOf(state: NodeState | null, prefix = ''): readonly Problem[] {
+  return (state?.findings ?? [])
+    .filter(({ code }) => !setupCodes.includes(code))
+    .map(({ code, what, why, advice }) => ({
+      brief: code.replace(/^(member|storage|following)_/, '').replaceAll('_', ' '),
+      title: prefix + what.replace(/\.$/, ''),
+      detail: `${why} ${advice}`,
+    }));
 }

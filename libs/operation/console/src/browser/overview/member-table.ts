@@ -2,15 +2,7 @@ import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts
 import type { ClusterHistory } from '../live/cluster-history.ts';
 import { isUp, problemsOf } from '../live/verdict.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
-import {
-  bytes,
-  count,
-  duration,
-  milliseconds,
-  percent,
-  shortCount,
-  unknown,
-} from '../view/format.ts';
+import { bytes, capital, count, duration, milliseconds, percent, shortCount, unknown } from '../view/format.ts';
 import { figureCells, figureTable } from './figure-table.ts';
 import { Sparkline } from './sparkline.ts';
 
@@ -91,7 +83,7 @@ function fill(
 ): void {
   const { id, state, isSelf, isLeader } = member;
   const point = history.latest(String(id));
-  const problem = problemsOf(member)[0];
+  const problem = problemsOf(state)[0];
   const level = problem === undefined ? 'healthy' : 'attention';
   root.className = isUp(member) ? level : 'trouble';
   const release = state === null ? '' : ` · ${state.version}`;
@@ -99,7 +91,7 @@ function fill(
   if (!isSelf) setAttributes(address, { href: consoleOf(member, self) });
   setText(role, isLeader ? 'Leader' : member.role === 'voter' ? 'Voter' : 'Learner');
   setAttributes(role, { 'data-role': isLeader ? 'leader' : member.role });
-  const trouble = isUp(member) ? (problem?.title ?? 'Healthy') : 'Unreachable';
+  const trouble = isUp(member) ? capital(problem?.brief ?? 'healthy') : 'Unreachable';
   const behind = leader?.state?.lagEntries[id];
   show({
     state: trouble,

@@ -6,6 +6,7 @@ import { bytes, milliseconds, percent, shortCount } from '../view/format.ts';
 import { BiggestKeys } from './biggest-keys.ts';
 import { amountScale, bytesScale, latencyScale, latestOf } from './chart-paths.ts';
 import { EventList } from './event-list.ts';
+import { FindingList } from './finding-list.ts';
 import { SlowCommands } from './slow-commands.ts';
 import { TimeChart } from './time-chart.ts';
 
@@ -42,6 +43,7 @@ export class OverviewPanels {
     scaleOf: amountScale,
     format: shortCount,
   });
+  readonly findings = new FindingList();
   readonly events = new EventList();
   /** These are null if the user may not run their commands. */
   readonly slow: SlowCommands | null;
@@ -53,7 +55,7 @@ export class OverviewPanels {
     const mayMeasure = commands.includes('scan') && commands.includes('memory|usage');
     this.biggest = mayMeasure ? new BiggestKeys() : null;
     const charts = [this.#load, this.#latency, this.memory, this.keys];
-    const panels = [...tables, this.events, this.slow, this.biggest];
+    const panels = [...tables, this.findings, this.events, this.slow, this.biggest];
     this.root = element(
       'div',
       { class: 'overview' },

@@ -4,15 +4,7 @@ import { figureCells, figureTable } from '../overview/figure-table.ts';
 import { processKey } from '../shards-data.ts';
 import type { ConsoleMachine, ShardProcess, ShardsUpdate } from '../shards-data.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
-import {
-  bytes,
-  count,
-  duration,
-  milliseconds,
-  percent,
-  shortCount,
-  unknown,
-} from '../view/format.ts';
+import { bytes, capital, count, duration, milliseconds, percent, shortCount, unknown } from '../view/format.ts';
 import { sumOf } from './data-totals.ts';
 import { isMember, isReachable, problemsIn, processesOn } from './shard-facts.ts';
 
@@ -93,7 +85,7 @@ function statusOf(processes: readonly ShardProcess[]): readonly [level: string, 
   if (away === processes.length) return ['trouble', 'Unreachable'];
   if (away > 0) return ['trouble', `${away} of ${processes.length} unreachable`];
   const [problem] = processes.flatMap((one, shard) => problemsIn(shard, one));
-  if (problem !== undefined) return ['attention', problem.title];
+  if (problem !== undefined) return ['attention', capital(problem.brief)];
   const isEarlier = processes.some(({ contact }) => contact === 'earlier');
   return isEarlier ? ['attention', 'Other release'] : ['healthy', 'Healthy'];
 }

@@ -1,4 +1,4 @@
-import { problemsAt } from '../live/verdict.ts';
+import { problemsOf } from '../live/verdict.ts';
 import type { Problem } from '../live/verdict.ts';
 import type { ConsoleShard, ShardProcess, ShardsUpdate } from '../shards-data.ts';
 
@@ -26,8 +26,8 @@ export const processesOn = ({ shards }: ShardsUpdate, id: number): readonly Shar
 export const lostMachines = (update: ShardsUpdate): readonly number[] =>
   update.machines.map(({ id }) => id).filter((id) => !processesOn(update, id).some(isReachable));
 
-export const problemsIn = (shard: number, { machine, state }: ShardProcess): readonly Problem[] =>
-  problemsAt(`shard ${shard} on machine ${machine}`, state);
+export const problemsIn = (shard: number, { state }: ShardProcess): readonly Problem[] =>
+  problemsOf(state, `Shard ${shard}: `);
 
 /**
  * The voters that tell their figures and have the shard's data, the leader first. Without a leader

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../cluster-view.ts';
+import type { Members } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 
 const dataMissing: Finding = {
@@ -30,7 +30,7 @@ const keysLeftOut: Finding = {
 };
 
 /** Whether the cluster could take over from the Redis that it follows. */
-export function followingFindings({ members }: ClusterView): readonly Finding[] {
+export function followingFindings({ members }: Members): readonly Finding[] {
   const reports = (name: string, value: number) =>
     members.some(({ metrics }) => metrics?.get(name) === value);
   if (reports('kiwi_following_data_missing', 1)) return [dataMissing];

@@ -1,12 +1,12 @@
-import { backupStateOf } from '../cluster-view.ts';
-import type { ClusterView } from '../cluster-view.ts';
+import { backupStateOf } from './cluster-view.ts';
+import type { Members } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 import { nameOf, namesOf, warning } from './finding.ts';
 
 const lagSecondsMax = 300;
 
 /** Whether the data would survive the loss of the cluster, or a wrong command. */
-export function backupFindings(view: ClusterView): readonly Finding[] {
+export function backupFindings(view: Members): readonly Finding[] {
   const { state } = backupStateOf(view);
   if (state === 'unknown') return [];
   if (state === 'none') {

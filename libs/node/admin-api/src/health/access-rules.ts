@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView } from '../cluster-view.ts';
+import type { Members, MemberView } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 import { nameOf, namesOf } from './finding.ts';
 
@@ -20,7 +20,7 @@ const certificateFaults = [
 const otherFault = ['unusable', 'cannot be used', 'Check its files and its key.'] as const;
 
 /** Whether the right people can use the cluster, and only they. */
-export function accessFindings({ members }: ClusterView, nowMs: number): (Finding | null)[] {
+export function accessFindings({ members }: Members, nowMs: number): (Finding | null)[] {
   return [
     ...openFindings(members),
     ...members.map((one) => certificateFinding(one, nowMs)),

@@ -1,5 +1,5 @@
-import type { ClusterView, MemberView } from '../cluster-view.ts';
-import { storageStateOf } from '../cluster-view.ts';
+import type { Members, MemberView } from './cluster-view.ts';
+import { storageStateOf } from './cluster-view.ts';
 import { nameOf } from './finding.ts';
 import type { Finding } from './finding.ts';
 
@@ -78,7 +78,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
 }
 
 /** Whether the members that keep their data on disk can read it, and have room for more. */
-export function damageFindings(view: ClusterView): (Finding | null)[] {
+export function damageFindings(view: Members): (Finding | null)[] {
   return view.members.flatMap((member) => [damageOf(member), shortageOf(member)]);
 }
 

@@ -1,9 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import type { MemberView } from '../cluster-view.ts';
-import type { NodeStatus } from '../node/admin-client.ts';
-import type { ShardLayout } from '../shards/shard-layout.ts';
-import { summarize, summaryLines, summaryTable } from '../shards/shard-summary.ts';
-import type { ShardView } from '../shards/shard-views.ts';
+import type { MemberView, NodeStatus } from '@kiwi/admin-api/health';
+import type { ShardLayout } from './shard-layout.ts';
+import { summarize, summaryLines, summaryTable } from './shard-summary.ts';
+import type { ShardView } from './shard-views.ts';
 import { examineShards } from './shard-rules.ts';
 
 interface State {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Member, NodeStatus } from '../node/admin-client.ts';
-import type { ClusterView, MemberView } from '../cluster-view.ts';
-import { examine } from './examine.ts';
+import type { Member, NodeStatus } from './answers.ts';
+import type { ClusterView, MemberView } from './cluster-view.ts';
+import { examine, examineMember } from './examine.ts';
 
 interface Change {
   readonly isSilent?: boolean;
@@ -65,6 +65,20 @@ const expiry = (days: number) => ({
 
 const codesOf = (view: ClusterView): readonly string[] =>
   examine(view, nowMs).map(({ code }) => code);
+
+describe('a member by itself', () => {
+  it('finds what the doctor finds about it', () => {
+    const status = { damage: { error: 'EIO', obstacle: null } };
+    const view = cluster(3, { 2: { status, metrics: { ...expiry(-1), kiwi_disk_slow: 1 } } });
+    expect(codesOf(view)).toEqual(['certificate_expired', 'disk_damaged', 'disk_slow']);
+    expect(view.members.map((one) => examineMember(one, nowMs))).toEqual([[], examine(view, nowMs), []]);
+  });
+
+  it('misses the backup only if it leads', () => {
+    const found = cluster(2).members.map((one) => examineMember({ ...one, metrics: new Map() }, nowMs));
+    expect(found).toMatchObject([[{ code: 'no_backup' }], []]);
+  });
+});
 
 describe('kiwi doctor', () => {
   it('finds nothing in a healthy cluster', () => {

@@ -1,5 +1,5 @@
-import { differencesOf, isAlive } from '../cluster-view.ts';
-import type { ClusterView, MemberView } from '../cluster-view.ts';
+import { differencesOf, isAlive } from './cluster-view.ts';
+import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { nameOf } from './finding.ts';
 import type { Finding } from './finding.ts';
 
@@ -80,11 +80,11 @@ function releaseFinding({ members }: ClusterView): Finding | null {
 const steps = 'See "A member that differs" in docs/recovery.md.';
 
 /** Whether the members hold the same data. */
-export function differenceFindings(view: ClusterView): readonly Finding[] {
+export function differenceFindings(view: Members): readonly Finding[] {
   return view.members.flatMap((member) => findingsOf(view, member));
 }
 
-function findingsOf(view: ClusterView, member: MemberView): readonly Finding[] {
+function findingsOf(view: Members, member: MemberView): readonly Finding[] {
   const differences = differencesOf(view, member);
   if (differences.length === 0) return [];
   // A member that was cut off from some others may have seen no majority where they saw one.

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts';
-import { verdictOf } from './verdict.ts';
+import type { ConsoleMember, ConsoleUpdate, NodeState } from '../browser/console-data.ts';
+import { verdictOf } from '../browser/live/verdict.ts';
+import { withFindings } from './state-findings.ts';
 
 const state: NodeState = {
   version: '0.1.0',
@@ -37,12 +38,14 @@ function cluster(
       isLeader: id === 1,
       isSelf: id === 1,
       roundTripMs: null,
-      state: id === 2 ? { ...state, ...ofNode2 } : state,
+      state: withFindings(id === 2 ? { ...state, ...ofNode2 } : state, id, `10.0.0.${id}:7379`),
     };
   });
   const rest = { atMs: 0, isFirst: true, term: 1, leaderId: 1, mode: 'cluster' } as const;
   return { ...rest, points: {}, events: [], members, ...change };
 }
+
+const finding = (code: string) => cluster(3, [], {}, { findings: [{ code, severity: 'warning', what: 'What.', why: 'Why.', advice: 'Do.' }] });
 
 describe('the first line of the page', () => {
   test.each([
@@ -89,30 +92,32 @@ describe('the first line of the page', () => {
       'a disk that refuses writes',
       cluster(3, [], {}, { suspended: 'ENOSPC' }),
       'attention',
-      'The disk of node 2 refuses writes',
-      /ENOSPC/,
+      'Member 2 (10.0.0.2:7379) does not serve clients: ENOSPC',
+      /clients get errors/,
     ],
     [
       'a disk that is nearly full',
       cluster(3, [], {}, { diskUsedBytes: 95 }),
       'attention',
-      'The disk of node 2 is nearly full',
-      /95/,
+      'Member 2 (10.0.0.2:7379) has a disk that is 95 % full',
+      /add space/,
     ],
     [
       'memory that is nearly full',
       cluster(3, [], {}, { memoryBytes: 95 }),
       'attention',
-      'The memory of node 2 is nearly full',
-      /95/,
+      'Member 2 (10.0.0.2:7379) uses 95 % of the memory for data',
+      /evicts keys/,
     ],
     [
       'a wrong clock',
       cluster(3, [], {}, { warnings: ['its clock is wrong'] }),
       'attention',
-      'Node 2 needs attention',
-      /^Its clock is wrong\.$/,
+      'Member 2 (10.0.0.2:7379) warns: its clock is wrong',
+      /Clocks/,
     ],
+['a finding of the member itself', finding('disk_damaged'), 'attention', 'What', /^Why. Do.$/],
+['a finding about the setup', finding('no_backup'), 'healthy', 'All 3 members are healthy', /One voter/],
   ])('with %s', (_case, update, level, title, detail) => {
     expect(verdictOf(update)).toEqual({ level, title, detail: expect.stringMatching(detail) });
   });

@@ -1,5 +1,5 @@
-import { hasAnswered, hasSlowDisk, isAlive, lagOf } from '../cluster-view.ts';
-import type { ClusterView, MemberView } from '../cluster-view.ts';
+import { hasAnswered, hasSlowDisk, isAlive } from './cluster-view.ts';
+import type { MemberView } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 import { nameOf } from './finding.ts';
 
@@ -11,7 +11,7 @@ const usedShareMax = 0.9;
 type Warn = (code: string, what: string, why: string, advice: string) => void;
 
 /** Whether one member runs, keeps up, and has room. */
-export function memberFindings(view: ClusterView, one: MemberView): readonly Finding[] {
+export function memberFindings(one: MemberView, lag: number | null): readonly Finding[] {
   const findings: Finding[] = [];
   const warn: Warn = (code, what, why, advice) => {
     findings.push({ code, severity: 'warning', what: `${nameOf(one)} ${what}`, why, advice });
@@ -40,7 +40,6 @@ export function memberFindings(view: ClusterView, one: MemberView): readonly Fin
     const why = 'It avoids leading. If another member fails, writes may wait for this disk.';
     warn('disk_slow', what, why, 'Check the disk, and what else uses it. See docs/recovery.md.');
   }
-  const lag = lagOf(view, one);
   if (lag !== null && lag > lagEntriesMax) {
     const why = 'It cannot replace a member that fails.';
     const advice = 'Wait if it has just started. Otherwise check its disk and network.';

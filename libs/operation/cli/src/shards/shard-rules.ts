@@ -1,10 +1,9 @@
-import { isAlive } from '../cluster-view.ts';
-import type { ShardLayout } from '../shards/shard-layout.ts';
-import { summarize } from '../shards/shard-summary.ts';
-import type { ClusterSummary } from '../shards/shard-summary.ts';
-import type { ShardView } from '../shards/shard-views.ts';
-import { examine } from './examine.ts';
-import type { Finding } from './finding.ts';
+import { examine, isAlive } from '@kiwi/admin-api/health';
+import type { Finding } from '@kiwi/admin-api/health';
+import type { ShardLayout } from './shard-layout.ts';
+import { summarize } from './shard-summary.ts';
+import type { ClusterSummary } from './shard-summary.ts';
+import type { ShardView } from './shard-views.ts';
 
 const silent: Finding = {
   code: 'no_majority',

@@ -1,0 +1,59 @@
+import type { NameTrouble } from '@kiwi/kernel/names';
+
+/** A member as `GET /cluster/status` describes it. */
+export interface Member {
+  readonly node_id: number;
+  readonly address: string;
+  readonly role: string;
+  readonly health: string;
+  readonly last_contact_ms: number | null;
+  readonly match_index: number | null;
+  readonly is_leader: boolean;
+}
+
+export interface NodeStatus {
+  readonly node_id: number;
+  readonly address: string;
+  readonly version: string;
+  readonly mode: string;
+  /** Only a cluster with shards reports it. */
+  readonly shard?: { readonly index: number; readonly count: number; readonly machine: number };
+  readonly role: string;
+  readonly term: number;
+  readonly leader_id: number | null;
+  readonly leader_address: string | null;
+  readonly last_applied: number;
+  readonly last_index: number;
+  readonly uptime_ms: number;
+  readonly members: readonly Member[];
+  readonly differences?: readonly Difference[];
+  readonly damage?: { readonly error: string; readonly obstacle: string | null };
+  readonly disk_shortage?: string;
+  readonly lookups?: readonly NameTrouble[];
+}
+
+/** A member whose data differs from the others'. */
+export interface Difference {
+  readonly node_id: number;
+  readonly area: string;
+  readonly is_outvoted: boolean;
+}
+
+export interface Readiness {
+  readonly status: string;
+  readonly reason?: string;
+  readonly warnings?: readonly string[];
+}
+
+/** The values of `GET /metrics` by name. */
+export type Metrics = ReadonlyMap<string, number>;
+
+/** Sums the values of each metric over its labels. Those of feeds and certificates keep them. */
+export function metricsOf(series: Iterable<readonly [name: string, labels: string, value: number]>): Metrics {
+  const sums = new Map<string, number>();
+  for (const [name, labels, value] of series) {
+    const key = /^kiwi_(feed|certificate)_/.test(name) ? name + labels : name;
+    sums.set(key, (sums.get(key) ?? 0) + value);
+  }
+  return sums;
+}

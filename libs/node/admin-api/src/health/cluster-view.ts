@@ -1,0 +1,109 @@
+import type { Difference, Member, Metrics, NodeStatus, Readiness } from './answers.ts';
+
+/** What one member says about itself. Null fields: it did not answer in time, or refused. */
+export interface MemberView {
+  readonly member: Member;
+  readonly status: NodeStatus | null;
+  readonly readiness: Readiness | null;
+  readonly metrics: Metrics | null;
+  /** Why the member refused a part of this. */
+  readonly refusal: string | null;
+}
+
+export interface ClusterView {
+  /** The status from the leader, or from the node that was asked when no leader answers. */
+  readonly status: NodeStatus;
+  readonly members: readonly MemberView[];
+}
+
+/** Most rules need only what the members say about themselves. */
+export type Members = Pick<ClusterView, 'members'>;
+
+/** Whether the member finds its disk much slower than those of a majority. */
+export function hasSlowDisk({ metrics }: MemberView): boolean {
+  return metrics?.get('kiwi_disk_slow') === 1;
+}
+
+export function hasAnswered({ status, readiness }: MemberView): boolean {
+  return status !== null || readiness !== null;
+}
+
+/** Whether a member runs, as far as it or the leader says. */
+export function isAlive(view: MemberView): boolean {
+  return hasAnswered(view) || view.member.health === 'healthy';
+}
+
+/** Log entries that a member lacks. Null when nobody knows. */
+export function lagOf({ status }: ClusterView, view: MemberView): number | null {
+  const position = view.member.match_index ?? view.status?.last_index ?? null;
+  return position === null ? null : Math.max(0, status.last_index - position);
+}
+
+/** Where the data of a member differs, as any member has seen it. */
+export function differencesOf({ members }: Members, { member }: MemberView): Difference[] {
+  return members
+    .flatMap(({ status }) => status?.differences ?? [])
+    .filter(({ node_id }) => node_id === member.node_id);
+}
+
+export function isLeader({ status }: ClusterView, { member }: MemberView): boolean {
+  return member.node_id === status.leader_id;
+}
+
+export interface BackupState {
+  /** `stopped`: members have a backup, and none of them copies. `unknown`: no metrics. */
+  readonly state: 'copying' | 'stopped' | 'none' | 'unknown';
+  /** Age of the oldest write that is not copied. Null unless a member copies. */
+  readonly lagSeconds: number | null;
+  /** Unix time of the last moment at which everything was copied, as far as members remember. */
+  readonly lastSuccessSeconds: number | null;
+}
+
+/** The backup of the cluster. The leader copies, and the others stand by. */
+export function backupStateOf({ members }: Members): BackupState {
+  const known = members.flatMap(({ metrics }) => (metrics === null ? [] : [metrics]));
+  const configured = known.filter((metrics) => metrics.has('kiwi_backup_copying'));
+  const copying = configured.find((metrics) => metrics.get('kiwi_backup_copying') === 1);
+  const successes = configured.flatMap(
+    (metrics) => metrics.get('kiwi_backup_last_success_timestamp_seconds') ?? [],
+  );
+  const withoutBackup = known.length === 0 ? 'unknown' : 'none';
+  return {
+    state: copying ? 'copying' : configured.length > 0 ? 'stopped' : withoutBackup,
+    lagSeconds: copying?.get('kiwi_backup_lag_seconds') ?? null,
+    lastSuccessSeconds: successes.length === 0 ? null : Math.max(...successes),
+  };
+}
+
+/** A member with data on disk, as `kiwi status --json` shows it. Counts are since its start. */
+export interface StorageState {
+  /** `waiting_for_upgrade`: its budget is not in force, because a member runs an older release. */
+  readonly state: 'on_disk' | 'waiting_for_upgrade';
+  readonly budget_bytes: number;
+  readonly data_bytes: number;
+  readonly stored_bytes: number;
+  /** The share of lookups that found their key in memory. It is null before the first one. */
+  readonly hit_rate: number | null;
+  readonly reads: number;
+  readonly merge_backlog_bytes: number;
+  readonly runs_per_stack: number;
+}
+
+/** Returns null for a member that keeps all data in memory, still loads them, or does not tell. */
+export function storageStateOf({ metrics }: MemberView): StorageState | null {
+  if (metrics?.has('kiwi_storage_on_disk') !== true) return null;
+  if (metrics.get('kiwi_loading') === 1) return null;
+  const figure = (name: string): number => metrics.get(`kiwi_storage_${name}`) ?? 0;
+  const lookups = figure('hits_total') + figure('misses_total');
+  return {
+    state: figure('on_disk') === 1 ? 'on_disk' : 'waiting_for_upgrade',
+    budget_bytes: figure('budget_bytes'),
+    data_bytes: figure('data_bytes'),
+    stored_bytes: figure('stored_bytes'),
+    hit_rate: lookups === 0 ? null : figure('hits_total') / lookups,
+    reads: figure('reads_total'),
+    merge_backlog_bytes: figure('merge_backlog_bytes'),
+    runs_per_stack: figure('runs_per_stack'),
+  };
+}
+

@@ -30,6 +30,11 @@ export function dialOptions(host: string): { host: string; lookup: LookupFunctio
   return { host: nameOfHost(host), lookup };
 }
 
+/** Why a dial failed. Node.js wraps the errors of several addresses in one that has no message. */
+export function dialError(error: Error & { readonly errors?: readonly Error[] }): Error {
+  return error.errors?.[0] ?? error;
+}
+
 /**
  * Node.js runs only two look-ups of a process at a time, on threads that the disk needs too. Two
  * slow names would delay all others, so an overdue look-up moves the work to another process.

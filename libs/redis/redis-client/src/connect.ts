@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { connect as connectEncrypted } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { operationError } from '@kiwi/kernel';
-import { dialOptions, systemNames } from '@kiwi/kernel/names';
+import { dialError, dialOptions, systemNames } from '@kiwi/kernel/names';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { logIn, LoginError } from './log-in.ts';
 import { hostAndPort } from './server-address.ts';
@@ -60,14 +60,9 @@ async function untilConnected<S extends DialedSocket>(
   await new Promise<void>((resolve, reject) => {
     socket.once(tls === null ? 'connect' : 'secureConnect', resolve);
     // The listener stays, so that an error cannot end the process before the caller listens.
-    socket.on('error', (error) => reject(firstOf(error)));
+    socket.on('error', (error) => reject(dialError(error)));
   });
   return socket;
-}
-
-/** For a name with several addresses, Node.js wraps their errors in one that has no message. */
-function firstOf(error: Error & { readonly errors?: readonly Error[] }): Error {
-  return error.errors?.[0] ?? error;
 }
 
 const dialMsMax = 10_000;

@@ -2,7 +2,7 @@ import { request as requestHttp } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { Readable } from 'node:stream';
-import { dialOptions } from '@kiwi/kernel/names';
+import { dialError, dialOptions } from '@kiwi/kernel/names';
 
 /** An upload shows its progress in steps of this size. */
 const stepBytes = 64 * 1024;
@@ -35,8 +35,7 @@ export async function exchange(
     return await responseOf(answer, onProgress);
   } catch (error) {
     signal.throwIfAborted();
-    // For a name with several addresses, Node.js wraps their errors in one that has no message.
-    throw (error as Partial<AggregateError>).errors?.[0] ?? error;
+    throw dialError(error as Error);
   } finally {
     // A store may refuse an upload without reading its rest.
     if (!request.writableEnded) request.destroy();

@@ -16,7 +16,7 @@ function* filesIn(folder) {
   }
 }
 
-const sources = ['apps', 'libs']
+export const sources = ['apps', 'libs']
   .flatMap((folder) => [...filesIn(join(root, folder))])
   .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
 

@@ -1,7 +1,7 @@
 export { AuditLog } from './logging/audit-log.ts';
 export { createLogger } from './logging/create-logger.ts';
 export type { RootLogger } from './logging/create-logger.ts';
-export { logLevels } from './logging/log-record.ts';
+export { logEventTable } from './logging/log-event-table.ts';
 export { ErrorCounter } from './metrics/error-counter.ts';
 export {
   bytesBounds,

@@ -1,4 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
+import { auditEvents } from './log-event-table.ts';
 
 /** The audited events and the fields recorded for each. */
 export interface AuditEvents {
@@ -52,12 +53,7 @@ export interface AuditEvents {
   readonly client_killed: { readonly client: string; readonly by: string };
 }
 
-const warnings: ReadonlySet<keyof AuditEvents> = new Set([
-  'auth_failed',
-  'disk_failed',
-  'member_left',
-  'recovery_started',
-]);
+type AuditEvent = keyof typeof auditEvents.warn | keyof typeof auditEvents.info;
 
 /**
  * Records who did what to the node and the cluster, as log records with `audit: true`. They are
@@ -77,8 +73,8 @@ export class AuditLog {
     this.#logger = logger.child({ audit: true });
   }
 
-  record<Name extends keyof AuditEvents>(name: Name, fields: AuditEvents[Name]): void {
-    if (warnings.has(name)) this.#logger.warn(name, { ...fields });
+  record<Name extends AuditEvent>(name: Name, fields: AuditEvents[Name]): void {
+    if (name in auditEvents.warn) this.#logger.warn(name, { ...fields });
     else this.#logger.info(name, { ...fields });
     this.onRecord(name, fields);
   }

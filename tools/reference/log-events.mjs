@@ -4,6 +4,8 @@ import { sources } from './sources.mjs';
 
 /** A level and a name, as in `.warn('name'`, `#warnIf('name'` or `'warn', event: 'name'`. */
 const logging = /[.#'](debug|info|warn|error|record)(?:(?:If)?\(|',\s+event:)\s*'([a-z][\w.]*)'/g;
+/** Comments hold examples, and an awaited `info` is the command INFO of a Redis client. */
+const notLogging = /^ *\*.*|await [\w.#]+/gm;
 
 /** Fails unless the source logs exactly the events of the table, at their levels. */
 export function logEventTables() {
@@ -17,7 +19,7 @@ export function logEventTables() {
     );
     return section(topic, table(['Event', 'Level', 'Meaning'], rows));
   });
-  const calls = sources.flatMap(({ text }) => [...text.replace(/^ *\*.*/gm, '').matchAll(logging)]);
+  const calls = sources.flatMap(({ text }) => [...text.replace(notLogging, '').matchAll(logging)]);
   const logged = new Set(calls.map(([, method, name]) => `${method}('${name}')`));
   const faults = [
     ...[...logged].filter((call) => !declared.has(call)).map((call) => `Declare ${call}.`),

@@ -16,10 +16,7 @@ export function memberJson(member: MemberStatus) {
 }
 
 /** The JSON of `GET /cluster/status`. */
-export function statusJson(
-  status: NodeStatus,
-  members: readonly MemberStatus[],
-) {
+export function statusJson(status: NodeStatus, members: readonly MemberStatus[]) {
   const { shard } = status;
   return {
     node_id: status.nodeId,

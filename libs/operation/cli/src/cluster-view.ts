@@ -1,5 +1,11 @@
 import { storageStateOf } from '@kiwi/admin-api/health';
-import type { ClusterView, Member, MemberView, NodeStatus, StorageState } from '@kiwi/admin-api/health';
+import type {
+  ClusterView,
+  Member,
+  MemberView,
+  NodeStatus,
+  StorageState,
+} from '@kiwi/admin-api/health';
 import { CliError, UnreachableError } from './cli-error.ts';
 import { AdminClient, memberTargets } from './node/admin-client.ts';
 import type { Target } from './node/target.ts';

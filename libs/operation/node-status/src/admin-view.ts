@@ -147,7 +147,11 @@ export class AdminView implements AdminPort {
     const status = statusJson(this.status(), this.members());
     const member = status.members.find(({ is_self }) => is_self);
     if (member === undefined) return null;
-    const readiness = readinessOf({ loading: persistence.loading !== null, suspended: this.suspended, warnings: clocks.warnings });
+    const readiness = readinessOf({
+      loading: persistence.loading !== null,
+      suspended: this.suspended,
+      warnings: clocks.warnings,
+    });
     const metrics = metricsOf(this.#options.metrics.figures());
     return examineMember({ member, status, readiness, metrics, refusal: null }, clock.wallClock());
   }

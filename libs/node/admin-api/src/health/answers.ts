@@ -49,7 +49,9 @@ export interface Readiness {
 export type Metrics = ReadonlyMap<string, number>;
 
 /** Sums the values of each metric over its labels. Those of feeds and certificates keep them. */
-export function metricsOf(series: Iterable<readonly [name: string, labels: string, value: number]>): Metrics {
+export function metricsOf(
+  series: Iterable<readonly [name: string, labels: string, value: number]>,
+): Metrics {
   const sums = new Map<string, number>();
   for (const [name, labels, value] of series) {
     const key = /^kiwi_(feed|certificate)_/.test(name) ? name + labels : name;

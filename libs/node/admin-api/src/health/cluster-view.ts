@@ -106,4 +106,3 @@ export function storageStateOf({ metrics }: MemberView): StorageState | null {
     runs_per_stack: figure('runs_per_stack'),
   };
 }
-

@@ -71,11 +71,17 @@ describe('a member by itself', () => {
     const status = { damage: { error: 'EIO', obstacle: null } };
     const view = cluster(3, { 2: { status, metrics: { ...expiry(-1), kiwi_disk_slow: 1 } } });
     expect(codesOf(view)).toEqual(['certificate_expired', 'disk_damaged', 'disk_slow']);
-    expect(view.members.map((one) => examineMember(one, nowMs))).toEqual([[], examine(view, nowMs), []]);
+    expect(view.members.map((one) => examineMember(one, nowMs))).toEqual([
+      [],
+      examine(view, nowMs),
+      [],
+    ]);
   });
 
   it('misses the backup only if it leads', () => {
-    const found = cluster(2).members.map((one) => examineMember({ ...one, metrics: new Map() }, nowMs));
+    const found = cluster(2).members.map((one) =>
+      examineMember({ ...one, metrics: new Map() }, nowMs),
+    );
     expect(found).toMatchObject([[{ code: 'no_backup' }], []]);
   });
 });

@@ -10,7 +10,10 @@ import { memberFindings } from './member-rules.ts';
 
 /** Checks a cluster at a moment in Unix milliseconds. The most serious findings come first. */
 export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
-  return bySeverity([...consensusFindings(view), ...ofMembers(view, nowMs, (one) => lagOf(view, one))]);
+  return bySeverity([
+    ...consensusFindings(view),
+    ...ofMembers(view, nowMs, (one) => lagOf(view, one)),
+  ]);
 }
 
 /** Checks what a member can tell without asking the others. */

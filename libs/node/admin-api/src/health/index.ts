@@ -1,6 +1,15 @@
 export { metricsOf } from './answers.ts';
 export type { Member, Metrics, NodeStatus, Readiness } from './answers.ts';
-export { backupStateOf, differencesOf, hasAnswered, hasSlowDisk, isAlive, isLeader, lagOf, storageStateOf } from './cluster-view.ts';
+export {
+  backupStateOf,
+  differencesOf,
+  hasAnswered,
+  hasSlowDisk,
+  isAlive,
+  isLeader,
+  lagOf,
+  storageStateOf,
+} from './cluster-view.ts';
 export type { BackupState, ClusterView, MemberView, StorageState } from './cluster-view.ts';
 export { examine, examineMember } from './examine.ts';
 export type { Finding } from './finding.ts';

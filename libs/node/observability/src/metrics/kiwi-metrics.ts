@@ -91,7 +91,7 @@ export class KiwiMetrics {
       data: this.#source.data?.(),
       storage: this.#source.storage?.(),
       feeds: undefined,
-shards: undefined,
+      shards: undefined,
     };
   }
 }

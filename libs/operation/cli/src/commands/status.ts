@@ -1,4 +1,13 @@
-import { backupStateOf, differencesOf, hasAnswered, hasSlowDisk, isAlive, isLeader, lagOf, storageStateOf } from '@kiwi/admin-api/health';
+import {
+  backupStateOf,
+  differencesOf,
+  hasAnswered,
+  hasSlowDisk,
+  isAlive,
+  isLeader,
+  lagOf,
+  storageStateOf,
+} from '@kiwi/admin-api/health';
 import type { BackupState, ClusterView, MemberView, Metrics } from '@kiwi/admin-api/health';
 import { counted } from '@kiwi/kernel';
 import { storageTable, viewCluster } from '../cluster-view.ts';

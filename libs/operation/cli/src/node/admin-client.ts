@@ -42,7 +42,9 @@ export class AdminClient {
     const answer = await this.#send('/metrics');
     if (answer.status !== 200) throw new CliError(refusalOf(answer));
     const lines = [...answer.text.matchAll(/^([a-z_]+)(\{[^}\n]*\})? (\S+)/gm)];
-    return metricsOf(lines.map(([, name = '', labels = '', value]) => [name, labels, Number(value)]));
+    return metricsOf(
+      lines.map(([, name = '', labels = '', value]) => [name, labels, Number(value)]),
+    );
   }
 
   /** @throws CliError with the reason when the cluster refuses the change */

@@ -40,7 +40,7 @@ export function assessShard(record: ShardRecord, answers: ReadonlyMap<number, An
   const processes = [...answers].map(([machine, answer]): ShardProcess => {
     const member = members.find(({ id }) => machineOf(id) === machine);
     const told = isReport(answer) ? answer.state : null;
-const state = withFindings(told, member?.id ?? machine, `machine ${machine}`);
+    const state = withFindings(told, member?.id ?? machine, `machine ${machine}`);
     const contact = answer === null ? 'silent' : state === null ? 'earlier' : 'answers';
     if (member === undefined) {
       return { machine, role: 'forwarder', contact, lagEntries: null, state };

@@ -88,7 +88,10 @@ export class ClusterWatch implements Watch {
       atMs,
       isFirst,
       ...cluster,
-      members: members.map((member) => ({ ...member, state: withFindings(stateOf(member.id), member.id, member.address) })),
+      members: members.map((member) => ({
+        ...member,
+        state: withFindings(stateOf(member.id), member.id, member.address),
+      })),
       points,
       events: events.sort((a, b) => a.atMs - b.atMs),
     };

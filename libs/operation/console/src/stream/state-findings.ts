@@ -3,14 +3,22 @@ import type { Readiness } from '@kiwi/admin-api/health';
 import type { NodeState } from '../browser/console-data.ts';
 
 /** What a node knows of its readiness without asking the leader. */
-export function readinessOf(state: Pick<NodeState, 'loading' | 'suspended' | 'warnings'>): Readiness {
+export function readinessOf(
+  state: Pick<NodeState, 'loading' | 'suspended' | 'warnings'>,
+): Readiness {
   const { loading, suspended, warnings } = state;
   const reason = loading ? 'it is loading its data' : suspended;
-  return reason === null ? { status: 'ready', warnings } : { status: 'not_ready', reason, warnings };
+  return reason === null
+    ? { status: 'ready', warnings }
+    : { status: 'not_ready', reason, warnings };
 }
 
 /** Applies the rules of health to the figures of a node that sends no findings, such as 1.0. */
-export function withFindings(state: NodeState | null, id: number, address: string): NodeState | null {
+export function withFindings(
+  state: NodeState | null,
+  id: number,
+  address: string,
+): NodeState | null {
   if (state === null || Array.isArray(state.findings)) return state;
   const figures = {
     kiwi_loading: Number(state.loading),

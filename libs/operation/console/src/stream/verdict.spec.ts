@@ -45,7 +45,13 @@ function cluster(
   return { ...rest, points: {}, events: [], members, ...change };
 }
 
-const finding = (code: string) => cluster(3, [], {}, { findings: [{ code, severity: 'warning', what: 'What.', why: 'Why.', advice: 'Do.' }] });
+const finding = (code: string) =>
+  cluster(
+    3,
+    [],
+    {},
+    { findings: [{ code, severity: 'warning', what: 'What.', why: 'Why.', advice: 'Do.' }] },
+  );
 
 describe('the first line of the page', () => {
   test.each([
@@ -116,8 +122,14 @@ describe('the first line of the page', () => {
       'Member 2 (10.0.0.2:7379) warns: its clock is wrong',
       /Clocks/,
     ],
-['a finding of the member itself', finding('disk_damaged'), 'attention', 'What', /^Why. Do.$/],
-['a finding about the setup', finding('no_backup'), 'healthy', 'All 3 members are healthy', /One voter/],
+    ['a finding of the member itself', finding('disk_damaged'), 'attention', 'What', /^Why. Do.$/],
+    [
+      'a finding about the setup',
+      finding('no_backup'),
+      'healthy',
+      'All 3 members are healthy',
+      /One voter/,
+    ],
   ])('with %s', (_case, update, level, title, detail) => {
     expect(verdictOf(update)).toEqual({ level, title, detail: expect.stringMatching(detail) });
   });

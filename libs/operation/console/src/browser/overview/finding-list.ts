@@ -4,7 +4,12 @@ import { element, setText } from '../view/dom.ts';
 /** All findings of the members. It is hidden without any. */
 export class FindingList {
   readonly #list = element('ul', { class: 'events' });
-  readonly root = element('section', { class: 'panel wide', hidden: '' }, element('h2', {}, 'Findings'), this.#list);
+  readonly root = element(
+    'section',
+    { class: 'panel wide', hidden: '' },
+    element('h2', {}, 'Findings'),
+    this.#list,
+  );
 
   show(states: readonly (NodeState | null)[]): void {
     const findings = states.flatMap((state) => state?.findings ?? []);

@@ -2,7 +2,16 @@ import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts
 import type { ClusterHistory } from '../live/cluster-history.ts';
 import { isUp, problemsOf } from '../live/verdict.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
-import { bytes, capital, count, duration, milliseconds, percent, shortCount, unknown } from '../view/format.ts';
+import {
+  bytes,
+  capital,
+  count,
+  duration,
+  milliseconds,
+  percent,
+  shortCount,
+  unknown,
+} from '../view/format.ts';
 import { figureCells, figureTable } from './figure-table.ts';
 import { Sparkline } from './sparkline.ts';
 

@@ -4,7 +4,16 @@ import { figureCells, figureTable } from '../overview/figure-table.ts';
 import { processKey } from '../shards-data.ts';
 import type { ConsoleMachine, ShardProcess, ShardsUpdate } from '../shards-data.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
-import { bytes, capital, count, duration, milliseconds, percent, shortCount, unknown } from '../view/format.ts';
+import {
+  bytes,
+  capital,
+  count,
+  duration,
+  milliseconds,
+  percent,
+  shortCount,
+  unknown,
+} from '../view/format.ts';
 import { sumOf } from './data-totals.ts';
 import { isMember, isReachable, problemsIn, processesOn } from './shard-facts.ts';
 

@@ -15,6 +15,10 @@ import { bucketBytes, expiryIndexBytes, heapKeyBytes, nominalValueBytes } from '
 /** The figures of the first revisions: the share of unused room, and a deadline with its key. */
 const formerFreeShare = 1 / 6;
 const formerDeadlineBytes = 68;
+/** What the third revision leaves out for a member of a large sorted set, and for a deadline. */
+const furtherMemberBytes = 14;
+const furtherFieldDeadlineBytes = 64;
+const packedMembersMax = 128;
 
 /**
  * The estimated memory of a key with its value, in bytes. Scripts can act on it, so each revision
@@ -31,7 +35,16 @@ export function keyUsage(
     return rules < revision.second ? bytes : Math.round(bytes - historyBytes(value));
   }
   const deadline = hasDeadline ? firstDeadlineBytes + expiryIndexBytes : 0;
-  return Math.round(entryHeaderBytes + bucketBytes + deadline + key.length + valueUsage(value));
+  const valueBytes = valueUsage(value) + (rules < revision.fifth ? 0 : furtherUsage(value));
+  return Math.round(entryHeaderBytes + bucketBytes + deadline + key.length + valueBytes);
+}
+
+function furtherUsage(value: ReadonlyValue): number {
+  if (typeof value !== 'object') return 0;
+  if (value.type === 'hash') return value.expiring * furtherFieldDeadlineBytes;
+  return value.type === 'zset' && value.size > packedMembersMax
+    ? value.size * furtherMemberBytes
+    : 0;
 }
 
 function valueUsage(value: ReadonlyValue): number {

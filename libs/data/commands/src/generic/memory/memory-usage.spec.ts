@@ -42,7 +42,7 @@ describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
     return runner;
   }
 
-  describe.each([revision.second, revision.third])('at revision %d', (rules) => {
+  describe.each([revision.second, revision.third, revision.fifth])('at revision %d', (rules) => {
     it.each([12, 50, 100, 700])('is the same for %i elements, whatever came before', (count) => {
       const shrunk = filled(3_000, rules);
       const removed = add === 'RPUSH' ? [`${3_000 - count}`] : names(3_000).slice(count);
@@ -53,7 +53,10 @@ describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
 
     it.each([3, 5_000])('is near the memory that %i elements take', (count) => {
       const runner = restarted(filled(count, rules));
-      const ratio = usageOf(runner) / nominalBytesOf(runner);
+      // Old logs keep their figure for sorted sets, which is too low.
+      const isTooLow = add === 'ZADD' && rules < revision.fifth;
+      const ratio =
+        usageOf(runner) / (isTooLow ? nominalBytesOf(runner) : runner.keyspace.contentBytes);
       expect(Math.abs(ratio - 1)).toBeLessThan(0.15);
     });
   });
@@ -63,6 +66,13 @@ describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
     expect(Math.abs(usageOf(runner) - nominalBytesOf(runner))).toBeLessThan(10);
     expect(usageOf(runner)).not.toBe(usageOf(filled(200, revision.second)));
   });
+});
+
+it('MEMORY USAGE is near the memory that fields with deadlines take', () => {
+  const runner = start(revision.fifth);
+  const pairs = names(5_000).flatMap((name) => [name, name]);
+  runner.run('HSETEX', 'k', 'EX', '99', 'FIELDS', '5000', ...pairs);
+  expect(Math.abs(usageOf(runner) / runner.keyspace.contentBytes - 1)).toBeLessThan(0.15);
 });
 
 /** The memory of the only key without the spare room on this node, which no reply may show. */

@@ -11,6 +11,8 @@ export type ContentText = string | ReadonlyChunkedString;
 
 /** Receives the content of a value. */
 export interface ContentVisitor {
+  /** Whether a page has fewer elements if they are long. It helps whoever visits a page often. */
+  readonly wantsShortPages?: boolean;
   /** Something whose order matters. */
   element(text: ContentText): void;
   /** Something whose order does not matter, perhaps with its value or score. */

@@ -18,6 +18,7 @@ export class ContentHash implements ContentVisitor {
   work = 0;
   /** Whether the page has a text that goes on behind the window of this pass. */
   needsAnotherPass = false;
+  wantsShortPages = false;
   #offset = 0;
   /** The two halves of the hash of the current item. */
   #high = 0;

@@ -4,6 +4,7 @@ import {
   heldKeys,
   nextFilledSlot,
   prefetchPage,
+  revision,
   slotCount,
   typeOf,
   visitContent,
@@ -15,7 +16,8 @@ import { Passes } from './passes.ts';
 
 /**
  * Members compare only steps of one version. Use a new one with every change to what a step over
- * existing data covers, or to how it is computed. Release 0.3 knows version 1.
+ * existing data covers, or to how it is computed, unless a revision switches it.
+ * Release 0.3 knows version 1.
  */
 export function digestVersionAt({ type, pass }: DigestCursor): number {
   return workFrom(type, pass) === workPerStep ? 1 : 2;
@@ -111,6 +113,8 @@ export interface DigestStep {
  */
 export function digestStep(state: DigestedState, from: DigestCursor): DigestStep {
   const hash = new ContentHash();
+  // Members compare at one index of the log, so they agree on the revision.
+  hash.wantsShortPages = state.keyspace.revision >= revision.fifth;
   const digests: [number, string][] = [];
   let next = from;
   while (next.area < areaCount && hash.work < workPerStep) {
@@ -197,6 +201,7 @@ function digestKey(
     const later =
       pass === 0 ? null : new Passes(pass, workFrom(type, pass) - hash.work, key, facts);
     if (later === null) hash.beginPage(pass, key, facts);
+    else later.wantsShortPages = hash.wantsShortPages;
     const following: ContentCursor | null = visitContent(value, page, later ?? hash);
     pass += later?.addTo(hash) ?? 1;
     if (!hash.needsAnotherPass) [page, pass] = [following, 0];

@@ -6,6 +6,7 @@ import { ContentHash, workPerWindow } from './content-hash.ts';
  * disk at every visit, so a visit for each pass would hold up the node for seconds.
  */
 export class Passes implements ContentVisitor {
+  wantsShortPages = false;
   readonly #hashes: ContentHash[];
   readonly #workLeft: number;
 

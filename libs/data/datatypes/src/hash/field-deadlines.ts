@@ -1,7 +1,9 @@
+import { hash32 } from '../map/linear-hashing.ts';
 import { arrayBytes, heapNumberBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import type { PartOwner } from '../part/part.ts';
 import { upToScore } from '../sorted-set/score-order.ts';
 import { ScoreTree } from '../sorted-set/score-tree.ts';
+import { addToPart, DueCounts } from './due-counts.ts';
 
 /** The latest deadline of a field (the year 4199). Redis stores it in 46 bits. */
 export const fieldDeadlineMax = 2 ** 46 - 1;
@@ -18,6 +20,7 @@ const unstored: PartOwner = { contentOf: () => [] };
 export class FieldDeadlines {
   /** A list has fields and deadlines in turn, in no order and without spare room. */
   private body: (string | number)[] | ScoreTree = [];
+  private dueCounts: DueCounts | null = null;
 
   get size(): number {
     return Array.isArray(this.body) ? this.body.length / 2 : this.body.size;
@@ -26,8 +29,8 @@ export class FieldDeadlines {
   /** The memory, with a second copy of each name. */
   get heapBytes(): number {
     const { body } = this;
-    if (!Array.isArray(body)) return objectBytes(1) + body.heapBytes;
-    let bytes = objectBytes(1) + arrayBytes(body.length);
+    if (!Array.isArray(body)) return objectBytes(2) + body.heapBytes;
+    let bytes = objectBytes(2) + arrayBytes(body.length);
     for (const item of body) {
       bytes += typeof item === 'string' ? stringBytes(item.length) : heapNumberBytes;
     }
@@ -44,6 +47,7 @@ export class FieldDeadlines {
 
   set(field: string, deadlineMs: number): void {
     const { body } = this;
+    this.dueCounts?.moved(field, this.get(field), deadlineMs);
     if (!Array.isArray(body)) return void body.set(field, deadlineMs);
     const at = body.indexOf(field);
     if (at >= 0) body[at + 1] = deadlineMs;
@@ -59,6 +63,7 @@ export class FieldDeadlines {
   /** Returns true if the field had a deadline. */
   delete(field: string): boolean {
     const { body } = this;
+    this.dueCounts?.moved(field, this.get(field));
     if (!Array.isArray(body)) return body.delete(field);
     const at = body.indexOf(field);
     if (at >= 0) this.body = body.toSpliced(at, 2);
@@ -100,6 +105,13 @@ export class FieldDeadlines {
     for (let at = 0; at < body.length; at += 2) {
       if ((body[at + 1] as number) <= timeMs) visit(body[at] as string, body[at + 1] as number);
     }
+  }
+
+  /** Takes their fields off the sizes of the hash's parts. */
+  subtractUntil(timeMs: number, sizes: number[]): void {
+    const { body } = this;
+    if (Array.isArray(body)) this.forUntil(timeMs, (field) => addToPart(sizes, hash32(field), -1));
+    else (this.dueCounts ??= new DueCounts()).subtract(sizes, timeMs, body);
   }
 
   copy(): FieldDeadlines {

@@ -152,9 +152,11 @@ export class HashValue extends PartitionedMap<string> {
     this.forEach((_, field) => visit(field));
   }
 
-  /** The number of fields in each part. */
-  partSizes(): number[] {
-    return this.parts().map(({ size }) => size);
+  /** The number of fields in each part, without those that are due at a time. */
+  partSizes(timeMs: number): number[] {
+    const sizes = this.parts().map(({ size }) => size);
+    this.deadlines?.subtractUntil(timeMs, sizes);
+    return sizes;
   }
 
   entriesOfPart(index: number): Iterable<MapEntry<string>> {
@@ -215,11 +217,6 @@ export class HashValue extends PartitionedMap<string> {
   /** The number of fields whose deadline is not after a time. */
   dueCount(timeMs: number): number {
     return this.deadlines === null ? 0 : this.deadlines.countUntil(timeMs);
-  }
-
-  /** Visits these fields in any order. */
-  forDue(timeMs: number, visit: (field: string) => void): void {
-    this.deadlines?.forUntil(timeMs, visit);
   }
 
   /** These fields, in the order of iteration. It walks the whole hash. */
@@ -424,5 +421,4 @@ export type ReadonlyHashValue = Pick<
   | 'firstDeadline'
   | 'expiring'
   | 'dueCount'
-  | 'forDue'
 >;

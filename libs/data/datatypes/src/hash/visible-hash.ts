@@ -1,11 +1,10 @@
-import { hash32, partIndex } from '../map/linear-hashing.ts';
 import type { MapEntry, MapPage } from '../map/partitioned-map.ts';
 import type { HashValue, ReadonlyHashValue } from './hash-value.ts';
 
 /**
  * A hash as it appears at a certain time: without the fields whose deadline has passed. Many
  * fields may wait for their deletion for a long time, so access by name does not depend on their
- * number. Access by position takes a step for each of them.
+ * number. Access by position counts each of them only once.
  */
 export class VisibleHash implements ReadonlyHashValue {
   readonly type = 'hash' as const;
@@ -49,10 +48,6 @@ export class VisibleHash implements ReadonlyHashValue {
     return this.hash.dueCount(timeMs);
   }
 
-  forDue(timeMs: number, visit: (field: string) => void): void {
-    this.hash.forDue(timeMs, visit);
-  }
-
   get(field: string): string | undefined {
     return this.isDue(field) ? undefined : this.hash.get(field);
   }
@@ -85,12 +80,7 @@ export class VisibleHash implements ReadonlyHashValue {
   }
 
   partSizes(): number[] {
-    const sizes = this.hash.partSizes();
-    this.forDue(
-      this.timeMs,
-      (field) => (sizes[partIndex(hash32(field), sizes.length)] as number)--,
-    );
-    return sizes;
+    return this.hash.partSizes(this.timeMs);
   }
 
   *entriesOfPart(index: number): Generator<MapEntry<string>, void, undefined> {

@@ -1,4 +1,5 @@
 import { SizePeaks } from '../encoding/size-peaks.ts';
+import { DueCounts } from '../hash/due-counts.ts';
 import { HashValue, hashUsageBytes } from '../hash/hash-value.ts';
 import type { ReadonlyHashValue } from '../hash/hash-value.ts';
 import { MapPart } from '../map/map-part.ts';
@@ -21,6 +22,7 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
   firstDeadline = Infinity;
   private readonly order = new HashParts(this.store, this.names);
   private readonly deadlines = new ElementTree(this.store, areas.deadlines, true);
+  private dueCounts: DueCounts | null = null;
   /** The length of all fields and values, and their memory as separate strings. */
   private lengths = 0;
   private textBytes = 0;
@@ -46,9 +48,12 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     return this.expiring === 0 ? undefined : this.deadlines.at(0)[0];
   }
 
-  /** Takes the content of a hash in memory. This one must be empty. */
-  fill(hash: HashValue): this {
-    for (const part of hash.parts()) this.appendPart(part, (field) => hash.deadlineOf(field));
+  /** Takes the content of a hash in memory, in steps. This one must be empty. */
+  *fill(hash: HashValue): Generator<this, this, undefined> {
+    for (const part of hash.parts()) {
+      this.appendPart(part, (field) => hash.deadlineOf(field));
+      yield this;
+    }
     this.peaks.raiseTo(hash.peaks.entries, hash.peaks.elementBytes);
     return this;
   }
@@ -104,13 +109,9 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     return timeMs < this.firstDeadline ? 0 : this.deadlines.countBefore(upToScore(timeMs));
   }
 
-  forDue(timeMs: number, visit: (field: string) => void): void {
-    this.deadlines.forRange(0, this.dueCount(timeMs), visit);
-  }
-
   dueFields(timeMs: number): string[] {
     const due: { field: string; part: number; rank: number }[] = [];
-    this.forDue(timeMs, (field) => {
+    this.deadlines.forRange(0, this.dueCount(timeMs), (field) => {
       due.push({ field, part: this.order.partOf(field), rank: this.names.get(field)?.number ?? 0 });
     });
     return due.sort((a, b) => a.part - b.part || a.rank - b.rank).map(({ field }) => field);
@@ -143,8 +144,11 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
     for (let part = 0; part < this.order.count; part++) yield* this.entriesOfPart(part);
   }
 
-  partSizes(): number[] {
-    return this.order.allSizes();
+  partSizes(timeMs: number): number[] {
+    const sizes = this.order.allSizes();
+    if (timeMs < this.firstDeadline) return sizes;
+    (this.dueCounts ??= new DueCounts()).subtract(sizes, timeMs, this.deadlines);
+    return sizes;
   }
 
   *entriesOfPart(index: number): Generator<MapEntry<string>, void, undefined> {
@@ -211,6 +215,7 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
 
   private moveDeadline(field: string, fromMs: number | undefined, toMs: number | undefined): void {
     const { deadlines } = this;
+    this.dueCounts?.moved(field, fromMs, toMs);
     if (fromMs !== undefined) deadlines.delete(field, fromMs);
     if (toMs !== undefined) deadlines.insert(field, toMs);
     if (fromMs !== this.firstDeadline) {

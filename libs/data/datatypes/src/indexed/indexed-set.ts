@@ -8,7 +8,7 @@ import type { ReadonlySetValue, SetPage } from '../set/set-value.ts';
 import { packedLength } from '../string/packed-elements.ts';
 import { areas } from './element-store.ts';
 import { ElementTree } from './element-tree.ts';
-import { IndexedValue } from './indexed-value.ts';
+import { IndexedValue, membersPerStep } from './indexed-value.ts';
 import { memberEntry } from './name-index.ts';
 
 /**
@@ -34,9 +34,12 @@ export class IndexedSet extends IndexedValue implements ReadonlySetValue {
     return setUsageBytes(this.peaks, this.size, this.packedBytes);
   }
 
-  /** Takes the content of a set in memory. This one must be empty. */
-  fill(set: ReadonlySetValue): this {
-    set.forEach((member) => this.append(member));
+  /** Takes the content of a set in memory, in steps. This one must be empty. */
+  *fill(set: ReadonlySetValue): Generator<this, this, undefined> {
+    while (this.size < set.size) {
+      this.append(set.at(this.size) as string);
+      if (this.size % membersPerStep === 0) yield this;
+    }
     const { integerEntries, entries, elementBytes } = set.peaks;
     this.peaks.restore(integerEntries, entries, elementBytes);
     return this;

@@ -14,7 +14,7 @@ import {
 import type { ReadonlySortedSetValue, ScoredMember } from '../sorted-set/sorted-set-value.ts';
 import { areas } from './element-store.ts';
 import { ElementTree } from './element-tree.ts';
-import { IndexedValue } from './indexed-value.ts';
+import { IndexedValue, membersPerStep } from './indexed-value.ts';
 import { memberEntry } from './name-index.ts';
 
 /** A copy has leaves of this many elements. */
@@ -44,9 +44,13 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
     return sortedSetUsageBytes(this.size, this.memberBytes);
   }
 
-  /** Takes the content of a set in memory. This one must be empty. */
-  fill(set: ReadonlySortedSetValue): this {
-    set.forRange(0, set.size, (member, score) => this.append(member, score));
+  /** Takes the content of a set in memory, in steps. This one must be empty. */
+  *fill(set: ReadonlySortedSetValue): Generator<this, this, undefined> {
+    while (this.size < set.size) {
+      const count = Math.min(membersPerStep, set.size - this.size);
+      set.forRange(this.size, count, (member, score) => this.append(member, score));
+      yield this;
+    }
     this.peaks.raiseTo(set.peaks.entries, set.peaks.elementBytes);
     return this;
   }

@@ -7,6 +7,9 @@ import { numberBytesMax, RecordReader, RecordWriter } from './record-bytes.ts';
 /** The memory of a value without its pieces, with what its store needs for it. */
 const residentBytes = 1500;
 
+/** A step of `fill` copies this many members. */
+export const membersPerStep = 128;
+
 /**
  * A hash, set or sorted set that lives in the records of a store, so it may be larger than memory.
  * Every method gives the same result as that of the class in memory, and so does every later one

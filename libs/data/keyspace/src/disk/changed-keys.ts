@@ -75,6 +75,7 @@ export class ChangedKeys {
   willChange(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this.#table;
     this.#formerBytes = key.length + cursor.room;
+    if (slotIndex === this.recordedSlots) this.#large.early.abandon(cursor.heapValue);
     if (cursor.has(changedFlag) || slotIndex >= this.recordedSlots) return;
     cursor.setFlag(changedFlag, true);
     const record = this.#recordAtCursor();

@@ -120,7 +120,7 @@ export class DiskStore {
     this.writeChanges();
     let left = count;
     for (const stored of this.#tables) {
-      while (left > 0 && stored.isMoving) left -= stored.moveSlot();
+      while (left > 0 && stored.isMoving) left -= stored.moveStep();
     }
     this.configure(this.#settings);
   }

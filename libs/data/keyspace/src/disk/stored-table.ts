@@ -19,13 +19,14 @@ import { deadlineOfRecord, KeyRecord, readLargeReference } from './format/key-re
 import type { LargeReference } from './format/key-record.ts';
 import type { TableSummary } from './format/runs-header.ts';
 import { keyPlace, sectionsOf, slotPlace } from './format/sections.ts';
+import { bytesPerMovedKey } from './large/early-copies.ts';
 import { indexedBytesMin, isIndexed, shouldBeIndexed } from './large/indexing.ts';
 import { LargeValues } from './large/large-values.ts';
 import { isPaged } from './large/paged-value.ts';
 import { StoredDeadlines } from './stored-deadlines.ts';
 
-/** Moving this much of a large value takes about as long as moving a small key. */
-const bytesPerMovedKey = 256;
+/** A smaller value moves to disk within a few milliseconds. */
+const copiedEarlyBytesMin = 256 * 1024;
 
 /** A listing reads few keys at first, because most callers stop early. */
 const firstListedKeys = 32;
@@ -54,6 +55,8 @@ export class StoredTable {
   #absentKey: string | null = null;
   /** Whether the next hit is the lookup for which {@link loadAhead} has loaded its key. */
   #isLoadedAhead = false;
+  /** The steps that are left before the next slot moves to disk. */
+  #copying: Iterator<number, void> | null = null;
 
   constructor(disk: DiskStore, table: Table, logicalBytes = 0, lastLargeId = 0) {
     const { records } = disk;
@@ -116,16 +119,34 @@ export class StoredTable {
     return slotIndex < this.changes.recordedSlots;
   }
 
+  /** Moves more data to disk, and returns the work in small keys. No change may be unwritten. */
+  moveStep(): number {
+    const step = (this.#copying ??= this.#copyLargeValues(this.changes.recordedSlots)).next();
+    if (step.done !== true) return step.value;
+    this.#copying = null;
+    return this.#moveSlot();
+  }
+
+  *#copyLargeValues(slotIndex: number): Generator<number, void, undefined> {
+    const { table } = this;
+    const bytesMin = Math.max(this.#indexedBytesMin, copiedEarlyBytesMin);
+    if (table.memory.valueBytes < bytesMin) return;
+    for (const key of keysOf(table.slots[slotIndex])) {
+      if (!table.seekInMemory(slotIndex, key, keyHash(key, table.hashSeed))) continue;
+      const value = table.cursor.heapValue;
+      if (value !== null && shouldBeIndexed(value, bytesMin)) yield* this.large.early.make(value);
+    }
+  }
+
   /**
-   * Turns the keys of the first slot without records into records, and returns the work in small
-   * keys. They leave the arena, so the data are never in memory twice. No change may be unwritten.
+   * Turns the keys of the first slot without records into records. They leave the arena, so the
+   * data are never in memory twice.
    */
-  moveSlot(): number {
+  #moveSlot(): number {
     const { table, changes } = this;
     const slotIndex = changes.recordedSlots;
     const slot = table.slots[slotIndex];
-    const keys: string[] = [];
-    for (const part of slot?.parts() ?? []) part.sample(0, part.size, keys);
+    const keys = keysOf(slot);
     if (slot !== undefined) slot.largeStrings = null;
     table.open.packKeys(slotIndex, keys);
     changes.recordedSlots = table.counts.nextFilledSlot(slotIndex + 1);
@@ -301,6 +322,12 @@ export class StoredTable {
       throw namedPageError(`a key of slot ${slotIndex}`, error);
     }
   }
+}
+
+function keysOf(slot: Slot | undefined): string[] {
+  const keys: string[] = [];
+  for (const part of slot?.parts() ?? []) part.sample(0, part.size, keys);
+  return keys;
 }
 
 /** The records of a table. Null if its keys are in memory alone. */

@@ -125,6 +125,11 @@ export class Summary {
     return low;
   }
 
+  /** No record of a block has a lower place. */
+  placeOf(block: number): number {
+    return this.#view.getFloat64(8 * block, true);
+  }
+
   /** Tells whether the target may also be in the block before this one. */
   mayPrecede(block: number, target: Position): boolean {
     if (block === 0 || this.#view.getFloat64(8 * block, true) !== target.place) return false;

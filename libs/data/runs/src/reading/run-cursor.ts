@@ -81,11 +81,15 @@ export interface BlockFeed {
   open(summary: Summary, block: number, reader: BlockReader): boolean;
 }
 
+/** No place compares as at or above this, not even Infinity. */
+export const noEnd = NaN;
+
 /** Walks over a run from a position on. */
 export class RunCursor implements Cursor {
   readonly record = new RecordView();
   readonly #run: Run;
   readonly #feed: BlockFeed;
+  readonly #endPlace: number;
   readonly #reader = new BlockReader();
   /** Null once the cursor has reached it. */
   #start: Position | null;
@@ -97,12 +101,14 @@ export class RunCursor implements Cursor {
   #opened: Summary | null = null;
   #number = 0;
 
-  constructor(run: Run, from: Position, feed: BlockFeed) {
+  /** @param endPlace it reads no block that begins at this place or later */
+  constructor(run: Run, from: Position, feed: BlockFeed, endPlace = noEnd) {
     const start = run.from !== null && compare(from, run.from) < 0 ? run.from : from;
     let page = indexOf(run.pages, start);
     while (page > 0 && isAmbiguous((run.pages[page] as Page).separator, start)) page--;
     this.#run = run;
     this.#feed = feed;
+    this.#endPlace = endPlace;
     this.#start = start;
     this.#page = start.place > (run.pages[page] as Page).lastPlace ? page + 1 : page;
   }
@@ -128,11 +134,12 @@ export class RunCursor implements Cursor {
   #openBlock(): Step {
     if (this.#summary === null) {
       const page = this.#run.pages[this.#page];
-      if (page === undefined) return 'end';
+      if (page === undefined || page.separator.place >= this.#endPlace) return 'end';
       this.#summary = this.#feed.summary(page);
       if (this.#summary === null) return 'stalled';
       this.#block = this.#start === null ? 0 : firstBlock(this.#summary, this.#start);
     }
+    if (this.#summary.placeOf(this.#block) >= this.#endPlace) return 'end';
     if (!this.#feed.open(this.#summary, this.#block, this.#reader)) return 'stalled';
     this.#opened = this.#summary;
     this.#number = this.#summary.firstRecordOf(this.#block);

@@ -98,7 +98,12 @@ export class SectionState {
   }
 
   /** Returns false if the scan has stalled. `from` must stay as it is. */
-  scan(from: Position, mode: ReadMode, visit: (record: StoredRecord) => boolean): boolean {
+  scan(
+    from: Position,
+    mode: ReadMode,
+    visit: (record: StoredRecord) => boolean,
+    endPlace: number,
+  ): boolean {
     const { stacks } = this;
     const start = this.#gaps.skip(from);
     // The tombstones before the first live record, or -1 behind it.
@@ -111,7 +116,9 @@ export class SectionState {
     };
     for (let index = indexOf(stacks, start), isFirst = true; index < stacks.length; index++) {
       const [separator, to] = rangeOf(stacks, index);
-      const records = this.#merger(stacks[index] as Stack, isFirst ? start : separator, to, mode);
+      const first = isFirst ? start : separator;
+      if (first.place >= endPlace) break;
+      const records = this.#merger(stacks[index] as Stack, first, to, mode, endPlace);
       isFirst = false;
       for (let step = records.next(); step !== 'end'; step = records.next()) {
         if (step === 'stalled') {
@@ -120,6 +127,7 @@ export class SectionState {
           return false;
         }
         const { record } = records;
+        if (record.place >= endPlace) break;
         if (!record.isTombstone) {
           if (passed >= 0) noteGap(gapTombstonesMin);
           if (!visit(record)) return true;
@@ -157,12 +165,18 @@ export class SectionState {
     [this.active, this.frozen] = [this.frozen, this.active];
   }
 
-  #merger(stack: Stack, from: Position, to: Position | null, mode: ReadMode): Merger {
+  #merger(
+    stack: Stack,
+    from: Position,
+    to: Position | null,
+    mode: ReadMode,
+    endPlace: number,
+  ): Merger {
     const { reader } = this.#core;
     const memtables = [this.active, this.frozen].filter(({ isEmpty }) => !isEmpty);
     return new Merger([
       ...memtables.map((memtable) => memtable.cursor(from, to)),
-      ...stack.runs.map((run) => new RunCursor(run, from, new ScanFeed(reader, mode))),
+      ...stack.runs.map((run) => new RunCursor(run, from, new ScanFeed(reader, mode), endPlace)),
     ]);
   }
 }

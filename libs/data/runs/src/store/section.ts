@@ -1,5 +1,6 @@
 import { PageMiss } from '../errors.ts';
 import type { ReadMode } from '../reading/page-reader.ts';
+import { noEnd } from '../reading/run-cursor.ts';
 import { positionOf, RecordView } from '../records/record-view.ts';
 import type { Room, StoredRecord } from '../records/record-view.ts';
 import type { SectionState } from './section-state.ts';
@@ -61,13 +62,20 @@ export class Section {
    * Visits the records from a position on, in order, while `visit` returns true. `visit` must not
    * call the store. A `PageMiss` may follow some visits: go on behind the last visited record, at
    * its place and `key + '\0'`.
+   *
+   * @param endPlace the scan ends before this place, without reading a long record there
    */
-  scan(place: number, key: string, visit: (record: StoredRecord) => boolean): void {
+  scan(
+    place: number,
+    key: string,
+    visit: (record: StoredRecord) => boolean,
+    endPlace = noEnd,
+  ): void {
     if (Number.isNaN(place)) throw new RangeError('The place of a record must be a number.');
     const { reader } = this.#core;
     const from = positionOf(place, key);
-    if (!this.#state.scan(from, this.#modeAt(place, key), visit)) {
-      const attempt = () => this.#state.scan(from, 'prefetching', () => false);
+    if (!this.#state.scan(from, this.#modeAt(place, key), visit, endPlace)) {
+      const attempt = () => this.#state.scan(from, 'prefetching', () => false, endPlace);
       throw new PageMiss(this.#follow(place, key, attempt));
     }
     reader.cache.settle();

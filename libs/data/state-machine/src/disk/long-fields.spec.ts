@@ -44,12 +44,11 @@ describe('a write that returns fields', () => {
   });
 });
 
-// A scan of the names ends at the next record, which is the first long value.
 it.each([
-  ['HKEYS h', 1],
+  ['HKEYS h', 0],
   ['HSTRLEN h a', 0],
-  ['HRANDFIELD h 5', 1],
-  ['HGETALL h', 6],
+  ['HRANDFIELD h 5', 0],
+  ['HGETALL h', 5],
 ])('%s on a hash in pieces reads up to %i long values', async (line, count) => {
   const fields = ['a', 'b', 'c', 'd', 'e'];
   const [runner, inMemory] = [runnerWith([...fields, 'due']), runnerWith(fields)];

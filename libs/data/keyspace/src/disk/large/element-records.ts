@@ -1,6 +1,6 @@
 import { areas, IndexedHash, IndexedSet, IndexedSortedSet } from '@kiwi/datatypes';
 import type { Area, ElementStore, Piece, RecentElement, RecordBytes } from '@kiwi/datatypes';
-import type { Section } from '@kiwi/runs';
+import type { Section, StoredRecord } from '@kiwi/runs';
 import { MalformedPage, namedPageError } from '../../pages/page-reader.ts';
 import type { IndexedCollection, ValueType } from '../../value.ts';
 import type { LeafCache, LeafWriter } from './leaf-cache.ts';
@@ -33,18 +33,18 @@ function stepOf(id: number): number {
  * double has no room for the low bits of the number, so the key then begins with the number.
  */
 export class ElementRecords implements ElementStore, LeafWriter<Piece> {
+  readonly id: number;
   readonly loaded = new Set<Piece>();
   readonly recent: RecentElement;
   readonly #section: ElementSection;
   readonly #cache: LeafCache;
-  readonly #id: number;
   readonly #step: number;
 
   constructor(section: ElementSection, cache: LeafCache, id: number) {
     this.#section = section;
     this.#cache = cache;
     this.recent = cache.recent;
-    this.#id = id;
+    this.id = id;
     this.#step = stepOf(id);
   }
 
@@ -84,16 +84,17 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
     fromKey = '',
   ): void {
     const start = this.#placeOf(area, 0);
-    this.#section.scan(this.#placeOf(area, from), this.#keyOf(from, fromKey), (record) => {
-      if (record.place >= start + numbersPerArea) return false;
+    const visitRecord = (record: StoredRecord): boolean => {
       const { key } = record;
       if (this.#step === 1) return visit(record.place - start, key, record);
       return visit(Buffer.from(key.slice(0, 4), 'latin1').readUInt32BE(), key.slice(4), record);
-    });
+    };
+    const end = start + numbersPerArea;
+    this.#section.scan(this.#placeOf(area, from), this.#keyOf(from, fromKey), visitRecord, end);
   }
 
   missing(what: string): unknown {
-    return namedPageError(`value ${this.#id}`, new MalformedPage(`${what} is missing`));
+    return namedPageError(`value ${this.id}`, new MalformedPage(`${what} is missing`));
   }
 
   keep(piece: Piece, isChanged: boolean): void {
@@ -149,7 +150,7 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
   }
 
   #placeOf(area: Area, number: number): number {
-    const start = this.#id * placesPerValue + area * numbersPerArea;
+    const start = this.id * placesPerValue + area * numbersPerArea;
     return start + (this.#step === 1 ? number : number - (number % this.#step));
   }
 

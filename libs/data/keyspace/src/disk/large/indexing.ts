@@ -37,6 +37,20 @@ export function shouldBeWhole({ size, memoryBytes }: IndexedCollection, bytesMin
 }
 
 export function indexedCopy(value: IndexableCollection, store: ElementStore): IndexedCollection {
+  return finished(copySteps(value, store));
+}
+
+/** Each step yields the copy as far as it has come. The original must not change meanwhile. */
+type CopySteps = Generator<IndexedCollection, IndexedCollection, undefined>;
+
+function finished(steps: CopySteps): IndexedCollection {
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done === true) return value;
+  }
+}
+
+export function copySteps(value: IndexableCollection, store: ElementStore): CopySteps {
   if (value.type === 'hash') return new IndexedHash(store).fill(value);
   if (value.type === 'set') return new IndexedSet(store).fill(value);
   return new IndexedSortedSet(store).fill(value);

@@ -12,6 +12,7 @@ import type { SectionNames } from '../format/sections.ts';
 import type { BusyOwner, BusyValues } from './busy-values.ts';
 import type { ChangedParts, PartsHome } from './changed-parts.ts';
 import { chunkCountFor, chunkPosition } from './directory.ts';
+import { EarlyCopies } from './early-copies.ts';
 import { elementPlaces, ElementRecords } from './element-records.ts';
 import { HugeKeys } from './huge-keys.ts';
 import { indexedCopy, isIndexed, shouldBeIndexed, shouldBeWhole } from './indexing.ts';
@@ -46,6 +47,7 @@ export class LargeValues implements BusyOwner {
   lastId: number;
   busyBytes = 0;
   readonly huge: HugeKeys;
+  readonly early: EarlyCopies;
   readonly #name: string;
   readonly #section: Section;
   readonly #elements: Section;
@@ -62,6 +64,7 @@ export class LargeValues implements BusyOwner {
     this.#disk = disk;
     this.lastId = lastId;
     this.huge = new HugeKeys(this.#section);
+    this.early = new EarlyCopies(this.#elements, () => this.#recordsFor());
   }
 
   /** Reads the value of a key. */
@@ -112,15 +115,14 @@ export class LargeValues implements BusyOwner {
   formOf(value: HeapValue, indexedBytesMin: number): HeapValue {
     let form = value;
     if (shouldBeIndexed(value, indexedBytesMin)) {
-      form = this.#index((records) => indexedCopy(value, records));
+      form = this.#index(this.early.take(value) ?? indexedCopy(value, this.#recordsFor()));
     } else if (!isIndexedCollection(value)) return value;
     else if (shouldBeWhole(value, indexedBytesMin)) form = value.clone();
     else if (!this.#releasedByValue.has(value)) {
       value.writeHeader();
-      form = this.#index((records) => {
-        recordsOf(value).copyTo(records);
-        return records.valueOf(value.type).open();
-      });
+      const records = this.#recordsFor();
+      recordsOf(value).copyTo(records);
+      form = this.#index(records.valueOf(value.type).open());
     } else return value;
     // One command may convert many values, so the former ones must not pile up.
     const former = this.#releasedByValue.get(value);
@@ -157,6 +159,7 @@ export class LargeValues implements BusyOwner {
   /** Must be called when the section is dropped. */
   forgetAll(): void {
     this.#disk.changedParts.forgetSection(this.#name);
+    this.early.forgetAll();
     for (const { value, paged } of this.#held.values()) {
       if (value !== null) this.#disk.busy.forget(value);
       if (isIndexedCollection(value)) recordsOf(value).forgetAll();
@@ -181,16 +184,16 @@ export class LargeValues implements BusyOwner {
     }
   }
 
-  /** Makes an indexed value, which waits for its key like a released one. */
-  #index(fill: (records: ElementRecords) => IndexedCollection): IndexedCollection {
-    const value = fill(this.#recordsFor(++this.lastId));
-    const large = this.#valueOf(referenceTo(this.lastId, value), value);
+  /** A new indexed value waits for its key like a released one. */
+  #index(value: IndexedCollection): IndexedCollection {
+    const large = this.#valueOf(referenceTo(recordsOf(value).id, value), value);
     this.#released.set(large.id, large);
     this.#releasedByValue.set(value, large);
     return value;
   }
 
-  #recordsFor(id: number): ElementRecords {
+  /** Without an id, the records are those of a new value. */
+  #recordsFor(id = ++this.lastId): ElementRecords {
     return new ElementRecords(this.#elements, this.#disk.paging.leaves, id);
   }
 

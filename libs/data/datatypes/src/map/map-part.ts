@@ -19,6 +19,9 @@ export interface EntriesPart<V> extends Part, Iterable<[string, V]> {
   delete(key: string): boolean;
   forEach(visit: (value: V, key: string) => void): void;
   keys(): Iterable<string>;
+  /** Only a part with a table has these; see {@link MapPart}. */
+  added?(): number;
+  deleted?(): number;
 }
 
 /**

@@ -104,8 +104,8 @@ export class PartitionedMap<V> implements PartedValue {
     const before = part.get(key);
     part.set(key, value);
     if (before !== undefined) return before;
-    if (part instanceof MapPart) this.places += part.added();
     if (this.several !== null) this.total++;
+    this.places += part.added?.() ?? 0;
     if (this.size > this.partCount * partEntriesMax) this.split();
     return undefined;
   }
@@ -122,7 +122,7 @@ export class PartitionedMap<V> implements PartedValue {
     if (value === undefined) return undefined;
     if (part.epoch !== this.tracker.epoch) this.tracker.touch(this, part);
     part.delete(key);
-    if (part instanceof MapPart) this.places += part.deleted();
+    this.places += part.deleted?.() ?? 0;
     if (this.several !== null) {
       this.total--;
       if (this.total < this.several.length * partEntriesMin) this.merge(this.several);
@@ -279,10 +279,13 @@ export class PartitionedMap<V> implements PartedValue {
     const target = new MapPart<V>(count);
     if (target.epoch !== this.tracker.epoch) this.tracker.touch(this, target);
     // Deleting half of the entries would leave the source a table of twice the size.
-    const entries = [...source];
+    const kept: (string | V)[] = [];
+    source.forEach((value, key) => {
+      if ((hash32(key) & half) === 0) kept.push(key, value);
+      else target.set(key, value);
+    });
     source.clear();
-    for (const [key, value] of entries)
-      ((hash32(key) & half) === 0 ? source : target).set(key, value);
+    for (let at = 0; at < kept.length; at += 2) source.set(kept[at] as string, kept[at + 1] as V);
     this.places += source.filled() + target.filled();
     if (this.several === null) this.total = source.size + target.size;
     parts.push(target);

@@ -61,7 +61,8 @@ export const mapPlaceBytes = 3.5 * wordBytes;
 
 /** The places of a Map or Set that has grown to this many entries. */
 export function tablePlaces(entries: number): number {
-  return entries <= 4 ? 4 : 2 ** (32 - Math.clz32(entries - 1));
+  // A power would be a double, which turns each field that holds it into an object of its own.
+  return entries <= 4 ? 4 : 1 << (32 - Math.clz32(entries - 1));
 }
 
 /** Typical figures of one type of collection, for {@link usageBytes}. */

@@ -43,7 +43,7 @@ export class ScoreTree {
   memberBytes = 0;
   /** Memory of the scores in the map. Small integers take none. */
   private scoreBytes = 0;
-  /** The largest size since the tree was built. */
+  /** The largest size before a removal. Noting it there keeps insertions free of it. */
   private peak = 0;
 
   /** Creates an empty tree. */
@@ -62,7 +62,6 @@ export class ScoreTree {
       this.count(member, score, 1);
     });
     this.tree.resized(first, leaf.size);
-    this.peak = this.size;
   }
 
   /**
@@ -82,7 +81,6 @@ export class ScoreTree {
       });
     }
     yield* this.tree.restore(ordered);
-    this.peak = this.size;
   }
 
   get size(): number {
@@ -102,7 +100,7 @@ export class ScoreTree {
     const { size, peak } = this;
     const leaves = this.partList.count;
     const structure = treeBytes + leaves * leafHeapBytes + (leaves > 1 ? rootBytes : 0);
-    const vacated = Math.min(peak, leaves * elementsMax) - size;
+    const vacated = Math.max(0, Math.min(peak, leaves * elementsMax) - size);
     const elements =
       size * elementBytes + vacated * placeBytes + this.memberBytes + this.scoreBytes;
     return structure + this.scores.tableBytes + elements;
@@ -136,7 +134,6 @@ export class ScoreTree {
     leaf.insert(leaf.placeOf(own, score), own, score);
     this.count(own, score, 1);
     this.tree.resized(leaf, 1);
-    this.peak = Math.max(this.peak, this.size);
     return former === undefined;
   }
 
@@ -144,12 +141,14 @@ export class ScoreTree {
   delete(member: string): boolean {
     const score = this.scores.get(member);
     if (score === undefined) return false;
+    this.peak = Math.max(this.peak, this.size);
     this.scores.delete(member);
     this.take(member, score);
     return true;
   }
 
   removeRange(position: number, count: number): void {
+    this.peak = Math.max(this.peak, this.size);
     let rest = count;
     while (rest > 0) {
       const { leaf, offset } = this.tree.placeAt(position);

@@ -5,24 +5,27 @@ import { killChildren } from './harness/child-process.ts';
 import { programArguments } from './harness/command-line.ts';
 
 /**
- * The memory test: `nx run kiwi-e2e:memory -- [--types=hash,list] [--only=PATTERN]`. Exits with
- * status 1 if a command has ended a node.
+ * The memory test: `nx run kiwi-e2e:memory -- [--types=hash,list] [--only=PATTERN] [--jobs=3]`.
+ * Exits with status 1 if a command has ended a node.
  */
 const { values } = parseArgs({
   args: programArguments(),
-  options: { types: { type: 'string' }, only: { type: 'string', default: '' } },
+  options: {
+    types: { type: 'string' },
+    only: { type: 'string', default: '' },
+    jobs: { type: 'string', default: '3' },
+  },
 });
 const types = valueTypes.filter((type) => values.types?.split(',').includes(type) ?? true);
 if (types.length === 0) throw new RangeError(`--types takes some of ${valueTypes.join(',')}`);
+const jobs = Number(values.jobs);
+if (!Number.isInteger(jobs) || jobs < 1) throw new RangeError('--jobs takes a positive integer');
 
 // The test cleans up at an exit, which a signal would skip.
 process.on('exit', () => void killChildren());
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130));
 
-const failures: string[] = [];
-for (const type of types) {
-  const log = (line: string) => console.log(`${type}  ${line}`);
-  failures.push(...(await testMemory({ type, only: new RegExp(values.only), log })));
-}
+const only = new RegExp(values.only);
+const failures = await testMemory({ types, only, jobs, log: console.log });
 console.log([...failures, `failures=${failures.length}`].join('\n'));
 process.exit(failures.length === 0 ? 0 : 1);

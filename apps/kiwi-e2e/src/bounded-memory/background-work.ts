@@ -4,7 +4,14 @@ import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 import { callsOf } from './calls.ts';
-import { deathOf, fill, patienceMs, send, smallNodeFlags, startSmall } from './small-node.ts';
+import {
+  deathOf,
+  patienceMs,
+  plainNodeFlags,
+  send,
+  smallNodeFlags,
+  startSmall,
+} from './small-node.ts';
 import type { Shape } from './values.ts';
 
 /** The shape of the values in each database of a node. */
@@ -15,14 +22,14 @@ export interface BackgroundWork {
   readonly cause: (node: KiwiProcess, databases: Databases, heap: number) => Promise<void>;
 }
 
-export function backgroundWork(type: ValueType): BackgroundWork[] {
+export function backgroundWork(type: ValueType, hasBudget: boolean): BackgroundWork[] {
   const works: BackgroundWork[] = [
     { name: 'expiry of keys', cause: expire('PEXPIREAT KEY DEADLINE', 'DBSIZE') },
     { name: 'eviction', cause: evict },
     { name: 'records of feeds', cause: record },
     {
       name: 'snapshots and digests',
-      cause: (_, databases, heap) => catchUp(type, databases, heap),
+      cause: (node, _, heap) => catchUp(node, heap, hasBudget ? smallNodeFlags : plainNodeFlags),
     },
   ];
   const cause = expire('HPEXPIREAT KEY DEADLINE FIELDS 1 f0', 'HEXISTS KEY f0');
@@ -72,23 +79,28 @@ async function evict(node: KiwiProcess): Promise<void> {
   await until(node, 'a write fits', hasRoom);
 }
 
-/** A member misses all writes, receives them in a snapshot, and then compares its data. */
-async function catchUp(type: ValueType, databases: Databases, heap: number): Promise<void> {
-  const cluster = await KiwiCluster.prepared(3, [
-    ...smallNodeFlags,
-    '--cluster-digest-interval-ms=1',
-  ]);
-  const [first, second, late] = [cluster.node(0), cluster.node(1), cluster.node(2)];
-  const run = async (): Promise<void> => {
-    for (const [db, shape] of databases) await fill(first, db, type, shape);
-    await startSmall(late, heap);
-    const roundsMin = (await roundsOf(late)) + 2;
-    await until(late, 'all data are compared', async () => (await roundsOf(late)) >= roundsMin);
+/** A new member receives all data in a snapshot, compares them, and leaves again. */
+async function catchUp(first: KiwiProcess, heap: number, flags: readonly string[]): Promise<void> {
+  const cluster = await KiwiCluster.prepared(1, flags);
+  const [late, address] = [cluster.node(0), `127.0.0.1:${first.port}`];
+  const restartBoth = async (digestMs: number): Promise<void> => {
+    const both = ['--cluster-enabled=true', `--cluster-digest-interval-ms=${digestMs}`];
+    await Promise.all([first.kill(), late.kill()]);
+    await Promise.all([
+      startSmall(first, heap, [...both, '--cluster-node-id=1', `--cluster-members=1:${address}`]),
+      startSmall(late, heap, [...both, '--cluster-node-id=2', `--cluster-join=${address}`]),
+    ]);
   };
+  const untilLate = (what: string, holds: () => Promise<boolean>) =>
+    Promise.race([until(late, what, holds), deathOf(first)]);
   try {
-    await Promise.all(cluster.nodes.map((node) => startSmall(node, heap)));
-    await late.kill();
-    await Promise.race([run(), deathOf(first), deathOf(second)]);
+    await restartBoth(0);
+    await untilLate('the new member votes', async () => (await late.status()).role !== 'learner');
+    // A leader now needs both members, so its first round covers all data on both.
+    await restartBoth(1);
+    await untilLate('all data are compared', async () => (await roundsOf(late)) > 0);
+    const leave = () => send(first, 0, [['RAFT.NODE', 'REMOVE', '2']]);
+    await until(first, 'the member has left', async () => (await leave()).startsWith('+OK'));
   } finally {
     await cluster.destroy();
   }

@@ -1,6 +1,7 @@
 /**
  * No command ends a node. Every case runs against large, cold and oddly shaped values, under the
- * smallest heap that the manual allows. The node must answer or refuse, and start again.
+ * smallest heap that the manual allows, and on a nearly full node without a budget. The node must
+ * answer or refuse, and start again.
  */
 import { rmSync } from 'node:fs';
 import { messageOf } from '@kiwi/kernel';
@@ -12,11 +13,14 @@ import { callsOf, forms } from './calls.ts';
 import type { Form } from './calls.ts';
 import { casesByType, genericCases, keylessCases } from './command-cases.ts';
 import type { Cases } from './command-cases.ts';
+import { setups } from './setups.ts';
+import type { Setup } from './setups.ts';
 import {
   copyData,
   expectAlive,
   fill,
-  heaps,
+  fillUp,
+  plainNodeFlags,
   send,
   smallNodeFlags,
   startSmall,
@@ -25,32 +29,24 @@ import { keysOf, shapes } from './values.ts';
 import type { ShapeName } from './values.ts';
 
 export interface MemoryTestOptions {
-  readonly type: ValueType;
+  readonly types: readonly ValueType[];
   /** Chooses among the names of the trials, such as `HGETALL KEY (many, script)`. */
   readonly only: RegExp;
+  /** How many nodes are tried at the same time. */
+  readonly jobs: number;
   readonly log: (line: string) => void;
 }
 
-/** Each has a database of its own, so that one case can consume the values of all. */
-const layouts: readonly (readonly [ShapeName, Form])[] = [
-  ['many', 'pipeline'],
-  ['many', 'multi'],
-  ['many', 'script'],
-  ['largest', 'alone'],
-  ['crowded', 'alone'],
-  ['lump', 'multi'],
-];
-
-/** The manual adds working memory for large values and results, which only `many` lacks. */
-const heapOf = (shape: ShapeName): number =>
-  shape === 'many' ? heaps.smallest : heaps.forLargestValues;
-
 interface Trial {
+  readonly name: string;
+  readonly line: string;
   readonly shape: ShapeName;
+  readonly form: Form;
   readonly db: number;
 }
 
-const isFirstOfShape = ({ shape, db }: Trial): boolean => layouts[db - 1]?.[0] !== shape;
+/** These types take longest, so they begin first. */
+const slowTypes: readonly ValueType[] = ['hash', 'set', 'zset'];
 
 const databasesOf = (trials: readonly Trial[]): Databases =>
   new Map(trials.map(({ db, shape }) => [db, shapes[shape]]));
@@ -66,27 +62,45 @@ export function casesOf(type: ValueType): Cases {
 /** Runs each trial once. Returns those that have failed, each with its reason. */
 export async function testMemory(options: MemoryTestOptions): Promise<string[]> {
   const failures: string[] = [];
-  for (const heap of Object.values(heaps)) failures.push(...(await runTrials(options, heap)));
+  const queue = options.types
+    .toSorted((a, b) => slowTypes.indexOf(b) - slowTypes.indexOf(a))
+    .flatMap((type) => setups.map((setup) => () => runTrials(type, setup, options)))
+    .values();
+  const work = async (): Promise<void> => {
+    for (const run of queue) failures.push(...(await run()));
+  };
+  await Promise.all(Array.from({ length: options.jobs }, work));
   return failures;
 }
 
-/** Runs the trials that have this heap. */
-async function runTrials({ type, only, log }: MemoryTestOptions, heap: number): Promise<string[]> {
-  const trialsOf = (line: string) =>
-    layouts
-      .map(([shape, form], db) => ({ shape, form, db, name: `${line} (${shape}, ${form})` }))
-      .filter(({ shape, name }) => heapOf(shape) === heap && only.test(name));
-  const { keeping, consuming } = casesOf(type);
-  const works = backgroundWork(type)
-    .map(({ name, cause }) => ({ name, cause, trials: trialsOf(name).filter(isFirstOfShape) }))
+/** The trials of a case, in rounds that use each database at most once. */
+function roundsOf(line: string, { layouts }: Setup, only: RegExp): Trial[][] {
+  const rounds: Trial[][] = [];
+  for (const [db, [shape, formsOfShape]] of layouts.entries()) {
+    formsOfShape
+      .map((form) => ({ name: `${line} (${shape}, ${form})`, line, shape, form, db }))
+      .filter(({ name }) => only.test(name))
+      .forEach((trial, round) => (rounds[round] ??= []).push(trial));
+  }
+  return rounds;
+}
+
+/** Builds the data once. Whatever consumes them gets a copy of their directory. */
+async function runTrials(
+  type: ValueType,
+  setup: Setup,
+  { only, log }: MemoryTestOptions,
+): Promise<string[]> {
+  const { heap, hasBudget } = setup;
+  const keeping = casesOf(type).keeping.flatMap((line) => roundsOf(line, setup, only).flat());
+  const consuming = casesOf(type).consuming.flatMap((line) => roundsOf(line, setup, only));
+  const works = backgroundWork(type, hasBudget)
+    .map((work) => ({ ...work, trials: roundsOf(work.name, setup, only)[0] ?? [] }))
     .filter(({ trials }) => trials.length > 0);
-  const all = [
-    ...[...keeping, ...consuming].flatMap(trialsOf),
-    ...works.flatMap(({ trials }) => trials),
-  ];
+  const all = [...keeping, ...consuming.flat(), ...works.flatMap(({ trials }) => trials)];
   if (all.length === 0) return [];
-  log(`The heap has ${heap} MiB.`);
-  const cluster = await KiwiCluster.prepared(1, smallNodeFlags);
+  const title = `${type}, heap ${heap}`;
+  const cluster = await KiwiCluster.prepared(1, hasBudget ? smallNodeFlags : plainNodeFlags);
   const [node, saved] = [cluster.node(0), `${cluster.directory}-saved`];
   const failures: string[] = [];
   const cleanUp = (): void => {
@@ -106,11 +120,11 @@ async function runTrials({ type, only, log }: MemoryTestOptions, heap: number): 
     try {
       const outcome = await trial();
       await expectAlive(node);
-      log(`ok    ${name}, ${Date.now() - startedMs} ms ${outcome ?? ''}`);
+      log(`ok    ${title}: ${name}, ${Date.now() - startedMs} ms ${outcome ?? ''}`);
       return true;
     } catch (error) {
-      failures.push(`${type}: ${name}: ${messageOf(error)}`);
-      log(`FAIL  ${name}: ${messageOf(error)}`);
+      failures.push(`${title}: ${name}: ${messageOf(error)}`);
+      log(`FAIL  ${title}: ${name}: ${messageOf(error)}`);
       return false;
     }
   }
@@ -119,26 +133,33 @@ async function runTrials({ type, only, log }: MemoryTestOptions, heap: number): 
     await attempt(`the start after ${what}`, () => node.kill().then(() => startSmall(node, heap)));
   }
 
-  async function run(line: string): Promise<void> {
-    for (const { shape, form, db, name } of trialsOf(line)) {
+  async function run(trials: readonly Trial[]): Promise<void> {
+    for (const { name, line, shape, form, db } of trials) {
       const commands = forms[form](callsOf(line, shapes[shape]), keysOf(shapes[shape]));
       const refusal = async () => /^-.{0,60}/m.exec(await send(node, db, commands))?.[0];
       if (!(await attempt(name, refusal))) await restore();
     }
   }
 
-  try {
+  async function build(): Promise<void> {
     await startSmall(node, heap);
     for (const [db, shape] of databasesOf(all)) await fill(node, db, type, shape);
+    if (!hasBudget) await fillUp(node);
+    // Each copy then starts without replaying the log.
+    await send(node, 0, [['SAVE']]);
     await node.stop();
     copyData(cluster.directory, saved);
     await startSmall(node, heap);
-    for (const line of keeping) await run(line);
+  }
+
+  try {
+    if (!(await attempt('building the values', build))) return failures;
+    await run(keeping);
     await restartAfter('the cases that keep their values');
-    for (const line of consuming.filter((one) => trialsOf(one).length > 0)) {
+    for (const round of consuming) {
       await restore();
-      await run(line);
-      await restartAfter(line);
+      await run(round);
+      await restartAfter(round.map(({ name }) => name).join(' and '));
     }
     for (const { name, cause, trials } of works) {
       await restore();

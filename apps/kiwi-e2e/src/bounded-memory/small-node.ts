@@ -12,20 +12,23 @@ const budgetMebibytes = 8;
 /** The rule of `docs/disk.md` sizes the machine, and Kiwi takes half of that for its heap. */
 const heapFor = (valueMebibytes: number): number =>
   Math.floor((1.7 * budgetMebibytes + 300 + 8 * valueMebibytes) / 2);
-export const heaps = { smallest: heapFor(0), forLargestValues: heapFor(64) };
-export const smallNodeFlags = [
-  `--storage-memory-bytes=${budgetMebibytes}mb`,
-  '--enable-debug-command=yes',
-];
+export const heaps = { smallest: heapFor(0), forLargestValues: heapFor(64), withoutBudget: 128 };
+export const plainNodeFlags = ['--enable-debug-command=yes'];
+export const smallNodeFlags = [`--storage-memory-bytes=${budgetMebibytes}mb`, ...plainNodeFlags];
 
 /** Long enough for a machine that is busy with other tests. */
 export const patienceMs = 300_000;
+const ballastDb = 13;
 const endMark = 'the-end-of-the-case';
 /** After these, a connection does not echo the mark. */
 const takeovers = ['SYNC', 'PSYNC', 'MULTI'];
 
-export async function startSmall(node: KiwiProcess, heapMebibytes: number): Promise<void> {
-  node.launch([], { heapMebibytes });
+export async function startSmall(
+  node: KiwiProcess,
+  heapMebibytes: number,
+  flags: readonly string[] = [],
+): Promise<void> {
+  node.launch(flags, { heapMebibytes });
   await Promise.race([node.ready(patienceMs), deathOf(node)]);
 }
 
@@ -48,6 +51,20 @@ export async function fill(node: KiwiProcess, db: number, type: ValueType, shape
       }
     }
   });
+}
+
+/** Adds strings on the heap until the node refuses them, and then leaves it about 4 MB. */
+export async function fillUp(node: KiwiProcess): Promise<void> {
+  const keysOfStep = (step: number) => Array.from({ length: 50 }, (_, i) => `{b}${step}:${i}`);
+  const text = 'x'.repeat(20_000);
+  for (let step = 0; ; step++) {
+    const pairs = keysOfStep(step).flatMap((key) => [key, text]);
+    const reply = await send(node, ballastDb, [['MSET', ...pairs]]);
+    if (reply.startsWith('+OK')) continue;
+    if (reply === '') await deathOf(node);
+    if (!reply.startsWith('-OOM')) throw new Error(`the node was not filled: ${reply}`);
+    return void (await send(node, ballastDb, [['DEL', ...[0, 1, 2, 3].flatMap(keysOfStep)]]));
+  }
 }
 
 /**

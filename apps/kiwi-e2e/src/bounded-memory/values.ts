@@ -19,6 +19,9 @@ export const shapes = {
   crowded: { keys: 2, elements: 1_000_000, elementBytes: 8 },
   /** It cannot be read in pieces. */
   lump: { keys: 6, elements: 1, elementBytes: 30_000_000 },
+  /** For a node without a budget. A copy of either exceeds the room that it has left. */
+  spread: { keys: 44, elements: 40, elementBytes: 16_000 },
+  dense: { keys: 2, elements: 120_000, elementBytes: 8 },
   /** It shows that a case is a valid call. */
   small: { keys: 2, elements: 4, elementBytes: 10 },
 } as const satisfies Record<string, Shape>;

@@ -3,7 +3,7 @@ import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
 import { isInline } from './entries/entry.ts';
 import { ExpiryCounts } from './expiry-counts.ts';
-import type { ChangeListener, KeyObserver } from './key-observer.ts';
+import type { KeyChange, KeyObserver } from './key-observer.ts';
 import { Table } from './table/table.ts';
 import { typeOf } from './value.ts';
 import type { Value, ValueType } from './value.ts';
@@ -19,8 +19,8 @@ import type { Value, ValueType } from './value.ts';
  */
 export class Database extends DatabaseReader {
   private readonly changeCounter = new ChangeCounter();
-  private observer: KeyObserver | null = null;
-  changeListener: ChangeListener | null = null;
+  /** The keyspace sets them. Null stands for none, and costs a write one comparison. */
+  observers: readonly KeyObserver[] | null = null;
   readonly expiryCounts = new ExpiryCounts();
   /** The fields of one hash that have just expired, for one event. */
   private unreported: { readonly key: string; readonly fields: string[] } | null = null;
@@ -58,11 +58,9 @@ export class Database extends DatabaseReader {
     this.accessed(slotIndex, key);
     if (typeof value === 'object') {
       this.table.openValue(slotIndex, key, this.expected.hashOf(key), value);
-      if (type === undefined || value.type === type) {
-        this.changeCounter.willChange(value);
-        this.changeListener?.keyOpened(this.index, key);
-      }
-      if (this.observer !== null) this.observer.keyChanged(this.index, key);
+      const isOfType = type === undefined || value.type === type;
+      if (isOfType) this.changeCounter.willChange(value);
+      if (this.observers !== null) this.tell(key, isOfType ? 'opened' : 'signalled');
     }
     return value;
   }
@@ -116,15 +114,12 @@ export class Database extends DatabaseReader {
     if (!this.seek(slotIndex, key)) return false;
     const hidden = this.isHidden();
     // A followed Redis deletes its expired keys with DEL.
-    if (this.changeListener !== null) {
-      const isOverdue = this.table.cursor.deadlineMs <= this.clock.nowMs;
-      if (isOverdue) this.willExpire(slotIndex, key);
-      else this.changeListener.keyChanged(this.index, key);
-    }
+    const isOverdue = this.observers !== null && this.table.cursor.deadlineMs <= this.clock.nowMs;
+    if (isOverdue) this.willExpire(slotIndex, key);
     this.table.remove(slotIndex, key, this.expected.hashOf(key));
     this.changeCounter.keyDeleted();
     if (hidden) this.expired(key);
-    else if (this.observer !== null) this.observer.keyChanged(this.index, key);
+    else if (this.observers !== null) this.tell(key, isOverdue ? 'signalled' : 'written');
     return !hidden;
   }
 
@@ -142,14 +137,13 @@ export class Database extends DatabaseReader {
     const value = this.find(slotIndex, key);
     if (value === undefined) return undefined;
     this.table.remove(slotIndex, key, this.expected.hashOf(key));
-    if (this.observer !== null) this.observer.keyChanged(this.index, key);
-    this.changeListener?.keyChanged(this.index, key);
+    if (this.observers !== null) this.tell(key, 'written');
     return value;
   }
 
-  /** Tells the observer of a change to something that has this name, but is kept elsewhere. */
+  /** Tells the observers of a change to something that has this name, but is kept elsewhere. */
   signal(key: string): void {
-    if (this.observer !== null) this.observer.keyChanged(this.index, key);
+    this.tell(key, 'signalled');
   }
 
   /**
@@ -171,14 +165,13 @@ export class Database extends DatabaseReader {
 
   /** Deletes all keys at once. */
   clear(): void {
-    if (this.observer !== null) this.observer.keysCleared(this.index);
+    this.observers?.forEach((one) => one.keysCleared?.(this.index));
     this.empty();
   }
 
   /** Works like {@link clear}, without notifying observers; `Keyspace.flushAll` does that. */
   empty(): void {
     const { tracker } = this.table;
-    this.changeListener?.keysReplaced(this.index);
     if (this.size === 0) return;
     this.changeCounter.add(this.size);
     const { pages } = this.table;
@@ -207,7 +200,7 @@ export class Database extends DatabaseReader {
     const slotIndex = this.expected.slotOf(key);
     this.seek(slotIndex, key);
     if (isKey) {
-      if (this.changeListener !== null) this.willExpire(slotIndex, key);
+      this.willExpire(slotIndex, key);
       this.table.remove(slotIndex, key, this.expected.hashOf(key));
       this.expired(key);
       this.expiryCounts.keysInBackground++;
@@ -228,8 +221,7 @@ export class Database extends DatabaseReader {
     if (hash.size === 0) table.remove(slotIndex, key, this.expected.hashOf(key));
     else table.setDeadline(slotIndex, key, this.expected.hashOf(key), table.cursor.deadlineMs);
     this.changeCounter.add(1);
-    if (this.observer !== null) this.observer.keyExpired(this.index, key, field);
-    this.changeListener?.keyChanged(this.index, key);
+    this.observers?.forEach((one) => one.keyExpired?.(this.index, key, field));
     this.expiryCounts.fields++;
     this.expiryCounts.fieldsInBackground++;
     if (this.listener === null) return;
@@ -248,14 +240,8 @@ export class Database extends DatabaseReader {
 
   /** Exchanges all keys with another database in O(1). */
   swapContents(other: Database): void {
-    for (const { index } of [this, other]) this.changeListener?.keysReplaced(index);
     [this.table, other.table] = [other.table, this.table];
     this.changeCounter.add(1);
-  }
-
-  /** Reports changes of keys to this observer from now on; null stops it. */
-  observeKeys(observer: KeyObserver | null): void {
-    this.observer = observer;
   }
 
   /** Replaces the content of the database. */
@@ -274,13 +260,17 @@ export class Database extends DatabaseReader {
 
   /** Leaves the table's cursor at the key. */
   private willExpire(slotIndex: number, key: string): void {
-    this.changeListener?.keyWillExpire(this.index, key);
-    this.seek(slotIndex, key);
+    if (this.observers === null) return;
+    for (const one of this.observers) {
+      if (one.keyWillExpire === undefined) continue;
+      one.keyWillExpire(this.index, key);
+      this.seek(slotIndex, key);
+    }
   }
 
   private expired(key: string): void {
     this.expiryCounts.keys++;
-    if (this.observer !== null) this.observer.keyExpired(this.index, key);
+    this.observers?.forEach((one) => one.keyExpired?.(this.index, key));
     this.notify('x', 'expired', key);
   }
 
@@ -296,7 +286,7 @@ export class Database extends DatabaseReader {
     if (table.seek(slotIndex, key, hash)) {
       const isExpired = this.isHidden();
       if (isExpired) this.expiryCounts.keys++;
-      if (isExpired && this.changeListener !== null) this.willExpire(slotIndex, key);
+      if (isExpired) this.willExpire(slotIndex, key);
       const untilMs = deadlineMs ?? (isExpired ? Infinity : table.cursor.deadlineMs);
       table.replace(slotIndex, key, hash, value, untilMs);
       this.accessed(slotIndex, key);
@@ -310,7 +300,10 @@ export class Database extends DatabaseReader {
 
   private changed(key: string): void {
     this.changeCounter.add(1);
-    if (this.observer !== null) this.observer.keyChanged(this.index, key);
-    this.changeListener?.keyChanged(this.index, key);
+    if (this.observers !== null) this.tell(key, 'written');
+  }
+
+  private tell(key: string, change: KeyChange): void {
+    for (const one of this.observers ?? []) one.keyChanged?.(this.index, key, change);
   }
 }

@@ -21,7 +21,7 @@ export type { Prefetch } from './disk/prefetch-scan.ts';
 export type { RunsCut } from './disk/runs-cut.ts';
 export { EvictionCandidates, accessKindOf, isVolatile } from './eviction.ts';
 export type { EvictionCandidate, EvictionPolicy } from './eviction.ts';
-export type { KeyEventClass, KeyEventListener, KeyObserver } from './key-observer.ts';
+export type { KeyChange, KeyEventClass, KeyEventListener, KeyObserver } from './key-observer.ts';
 export { keySlot, slotCount } from './key-slot.ts';
 export { databaseCount, Keyspace } from './keyspace.ts';
 export { newestRevision, revision } from './revision.ts';
@@ -46,7 +46,6 @@ export type { ContentCursor, ContentText, ContentVisitor } from './types/content
 export { heldKeys, nextFilledSlot } from './held-keys.ts';
 export type { HeldKey } from './held-keys.ts';
 export { visitContent } from './types/value-types.ts';
-export type { ChangeListener } from './key-observer.ts';
 export { isForeignId, isRecordId, markAfter } from './feeds/feed-clock.ts';
 export type { FeedId } from './feeds/feed-clock.ts';
 export { feedAddress, feedKey, isFeedKey } from './feeds/feed-key.ts';

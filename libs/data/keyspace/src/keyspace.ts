@@ -17,8 +17,7 @@ import type { StoredTable } from './disk/stored-table.ts';
 import { partSeed } from './entries/key-hash.ts';
 import { KeyWarmer } from './entries/key-warmer.ts';
 import { Feeds } from './feeds/feeds.ts';
-import { KeyObservers } from './key-observer.ts';
-import type { ChangeListener, KeyEventListener, KeyObserver } from './key-observer.ts';
+import type { KeyEventListener, KeyObserver } from './key-observer.ts';
 import { KeyspaceClock } from './keyspace-clock.ts';
 import { LookupCounter } from './lookup-counter.ts';
 import { newestRevision, revision } from './revision.ts';
@@ -60,7 +59,7 @@ export class Keyspace {
   #cut: KeyspaceCut | RunsCut | null = null;
   /** Creates the access table for a number of keys; null while accesses are not tracked. */
   #newAccess: ((keys: number) => AccessTable) | null = null;
-  readonly #observers: KeyObserver[] = [];
+  #observers: readonly KeyObserver[] = [];
   /** The value of `changes` at the last committed cut. */
   #changesAtCut = 0;
   #tidiedChanges = 0;
@@ -261,7 +260,7 @@ export class Keyspace {
     const second = this.databases[b];
     if (first === undefined || second === undefined) throw new RangeError('no such database');
     if (first === second) return;
-    for (const observer of this.#observers) observer.databasesSwapped(a, b);
+    for (const observer of this.#observers) observer.databasesSwapped?.(a, b);
     first.swapContents(second);
   }
 
@@ -270,23 +269,18 @@ export class Keyspace {
    * costs nothing.
    */
   addKeyObserver(observer: KeyObserver): void {
-    if (this.#observers.includes(observer)) return;
-    this.#observers.push(observer);
-    this.#observeKeys();
+    if (!this.#observers.includes(observer)) this.#observeKeys([...this.#observers, observer]);
   }
 
   removeKeyObserver(observer: KeyObserver): void {
-    const index = this.#observers.indexOf(observer);
-    if (index < 0) return;
-    this.#observers.splice(index, 1);
-    this.#observeKeys();
+    this.#observeKeys(this.#observers.filter((one) => one !== observer));
   }
 
-  #observeKeys(): void {
-    const [first = null, ...others] = this.#observers;
-    const observer =
-      first === null || others.length === 0 ? first : new KeyObservers([first, ...others]);
-    for (const database of this.databases) database.observeKeys(observer);
+  /** A list never changes, because an observer may remove itself while the others are told. */
+  #observeKeys(observers: readonly KeyObserver[]): void {
+    this.#observers = observers;
+    for (const database of this.databases)
+      database.observers = observers.length > 0 ? observers : null;
   }
 
   /**
@@ -297,13 +291,8 @@ export class Keyspace {
     for (const database of this.databases) database.listenToEvents(listener);
   }
 
-  /** Reports changes to the writer of feeds from now on; null stops it. */
-  listenToChanges(listener: ChangeListener | null): void {
-    for (const database of this.databases) database.changeListener = listener;
-  }
-
   flushAll(): void {
-    for (const observer of this.#observers) observer.keysCleared(null);
+    for (const observer of this.#observers) observer.keysCleared?.(null);
     for (const database of this.databases) database.empty();
   }
 
@@ -423,7 +412,7 @@ export class Keyspace {
       database.replaceContents(loaded.tables[database.index] ?? this.#newTable());
     }
     this.#changesAtCut = this.changes;
-    for (const observer of this.#observers) observer.keysReplaced();
+    for (const observer of this.#observers) observer.keysReplaced?.();
     this.#beginAccess();
   }
 

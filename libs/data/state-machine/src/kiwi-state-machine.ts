@@ -421,7 +421,8 @@ export class KiwiStateMachine implements StateMachine {
     feeds.onChanged = () => {
       const recorder = feeds.list.length > 0 ? this.#feedRecorder : null;
       if (recorder === null) this.#feedRecorder.clear();
-      this.#keyspace.listenToChanges(recorder);
+      if (recorder === null) this.#keyspace.removeKeyObserver(this.#feedRecorder);
+      else this.#keyspace.addKeyObserver(recorder);
       executor.feeds = recorder;
       if (scripts !== null) scripts.feeds = recorder;
     };

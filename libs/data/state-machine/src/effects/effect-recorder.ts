@@ -88,20 +88,4 @@ export class EffectRecorder implements Effects, KeyObserver {
   keyExpired(db: number, key: string, field?: string): void {
     this.#stream.add(db, field === undefined ? ['DEL', key] : ['HDEL', key, field]);
   }
-
-  keyChanged(): void {
-    // The commands are recorded.
-  }
-
-  keysCleared(): void {
-    // The commands are recorded.
-  }
-
-  keysReplaced(): void {
-    // The stream is replaced together with the keys.
-  }
-
-  databasesSwapped(): void {
-    // The commands are recorded.
-  }
 }

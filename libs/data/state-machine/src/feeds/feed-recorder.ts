@@ -2,12 +2,13 @@ import { feedValueOf, fieldDeadlinesOf } from '@kiwi/commands';
 import type { Room } from '@kiwi/commands';
 import { recordBytes, revision } from '@kiwi/keyspace';
 import type {
-  ChangeListener,
   Database,
   Feed,
   FeedEvent,
   FeedId,
+  KeyChange,
   KeyFacts,
+  KeyObserver,
   Keyspace,
 } from '@kiwi/keyspace';
 
@@ -41,7 +42,7 @@ const valueBytesPerWork = 16;
  * Writes the records of all feeds. It gathers the keys that a step changes, and reads their values
  * when the step has ended. The `Executor` decides where that is.
  */
-export class FeedRecorder implements ChangeListener {
+export class FeedRecorder implements KeyObserver {
   readonly #keyspace: Keyspace;
   readonly #room: Room;
   #changed: ChangedKey[] = [];
@@ -59,12 +60,14 @@ export class FeedRecorder implements ChangeListener {
     this.#keyspace = keyspace;
   }
 
-  keyChanged(db: number, key: string): void {
-    if (this.#isCovered(db, key)) this.#add({ db, key });
+  keyChanged(db: number, key: string, change: KeyChange): void {
+    if (change === 'signalled' || !this.#isCovered(db, key)) return;
+    if (change === 'opened') this.#opened.push({ db, key });
+    else this.#add({ db, key });
   }
 
-  keyOpened(db: number, key: string): void {
-    if (this.#isCovered(db, key)) this.#opened.push({ db, key });
+  keyExpired(db: number, key: string, field?: string): void {
+    if (field !== undefined) this.keyChanged(db, key, 'written');
   }
 
   /** An expiry is a step of its own, and comes before the step that finds the key overdue. */
@@ -74,7 +77,12 @@ export class FeedRecorder implements ChangeListener {
     this.#asStored(() => this.#writeStep([{ db, key, event: 'expired' }]));
   }
 
-  keysReplaced(db: number): void {
+  databasesSwapped(a: number, b: number): void {
+    for (const db of [a, b]) this.keysCleared(db);
+  }
+
+  keysCleared(db: number | null): void {
+    if (db === null) return this.#keyspace.databases.forEach((_, one) => this.keysCleared(one));
     this.commandEnded(true);
     this.#changed = this.#changed.filter((one) => one.db !== db);
     if (!this.#reset.includes(db)) this.#reset.push(db);

@@ -236,10 +236,6 @@ export class Waiters implements KeyObserver {
     this.keyChanged(db, key);
   }
 
-  keysReplaced(): void {
-    // The waiters are replaced together with the keys.
-  }
-
   keysCleared(db: number | null): void {
     this.#byKey.forEach((byKey, index) => {
       if (db !== null && db !== index) return;

@@ -134,11 +134,9 @@ describe('watchers', () => {
   });
 
   it('cost nothing when there are none: keys are not observed', () => {
-    let observed = false;
-    db(0).observeKeys = (observer) => void (observed = observer !== null);
     watches.watch(run, 1, 0, ['a']);
-    expect(observed).toBe(true);
+    expect(db(0).observers).toHaveLength(1);
     watches.release(run, 1);
-    expect(observed).toBe(false);
+    expect(db(0).observers).toBeNull();
   });
 });

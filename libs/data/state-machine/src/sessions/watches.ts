@@ -115,22 +115,11 @@ export class Watches implements KeyObserver {
     this.#observeWhileNeeded();
   }
 
+  /** Expired and flushed keys need no notice, because EXEC checks whether the keys still exist. */
   keyChanged(db: number, key: string): void {
     const watchers = this.#watchers[db]?.get(key);
     if (watchers === undefined) return;
     for (const set of [...watchers]) this.#break(set);
-  }
-
-  keyExpired(): void {
-    // EXEC checks whether the keys still exist.
-  }
-
-  keysReplaced(): void {
-    // The watches are replaced together with the keys.
-  }
-
-  keysCleared(): void {
-    // EXEC checks this, as for expiry.
   }
 
   databasesSwapped(a: number, b: number): void {

@@ -95,7 +95,8 @@ async function catchUp(first: KiwiProcess, heap: number, flags: readonly string[
     Promise.race([until(late, what, holds), deathOf(first)]);
   try {
     await restartBoth(0);
-    await untilLate('the new member votes', async () => (await late.status()).role !== 'learner');
+    const members = async () => (await fetch(`http://${address}/cluster/members`)).text();
+    await untilLate('both vote', async () => (await members()).match(/"voter"/g)?.length === 2);
     // A leader now needs both members, so its first round covers all data on both.
     await restartBoth(1);
     await untilLate('all data are compared', async () => (await roundsOf(late)) > 0);

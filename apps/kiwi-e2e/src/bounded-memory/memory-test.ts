@@ -73,13 +73,18 @@ export async function testMemory(options: MemoryTestOptions): Promise<string[]> 
   return failures;
 }
 
-/** The trials of a case, in rounds that use each database at most once. */
-function roundsOf(line: string, { layouts }: Setup, only: RegExp): Trial[][] {
+/**
+ * The trials of a case, in rounds that use each database at most once.
+ *
+ * @param turn chooses one of the forms of each shape
+ */
+function roundsOf(line: string, { layouts }: Setup, only: RegExp, turn?: number): Trial[][] {
   const rounds: Trial[][] = [];
   for (const [db, [shape, formsOfShape]] of layouts.entries()) {
     formsOfShape
       .map((form) => ({ name: `${line} (${shape}, ${form})`, line, shape, form, db }))
       .filter(({ name }) => only.test(name))
+      .filter((_, i, { length }) => turn === undefined || i === turn % length)
       .forEach((trial, round) => (rounds[round] ??= []).push(trial));
   }
   return rounds;
@@ -93,7 +98,10 @@ async function runTrials(
 ): Promise<string[]> {
   const { heap, hasBudget } = setup;
   const keeping = casesOf(type).keeping.flatMap((line) => roundsOf(line, setup, only).flat());
-  const consuming = casesOf(type).consuming.flatMap((line) => roundsOf(line, setup, only));
+  // A full node loads all data at each start, so its cases take the forms in turn.
+  const consuming = casesOf(type).consuming.flatMap((line, i) =>
+    roundsOf(line, setup, only, hasBudget ? undefined : i),
+  );
   const works = backgroundWork(type, hasBudget)
     .map((work) => ({ ...work, trials: roundsOf(work.name, setup, only)[0] ?? [] }))
     .filter(({ trials }) => trials.length > 0);

@@ -215,7 +215,7 @@ export class Keyspace {
 
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
-    let bytes = this.#disk?.paging.leaves.bytes ?? 0;
+    let bytes = this.#disk?.heapBytes ?? 0;
     for (const { contents } of this.allDatabases) bytes += contents.memory.heapBytes;
     return bytes;
   }

@@ -93,7 +93,14 @@ export class DiskStore {
   /** The memory of changed records, of what the store has cached of its runs, and of leaves. */
   get recordBytes(): number {
     const { dirtyBytes, cacheBytes } = this.records.statistics;
-    return dirtyBytes + cacheBytes + this.paging.leaves.bytes;
+    return dirtyBytes + cacheBytes + this.heapBytes;
+  }
+
+  /** The share of that which is on the heap. */
+  get heapBytes(): number {
+    let { bytes } = this.paging.leaves;
+    for (const { large } of this.#tables) bytes += large.heldBytes;
+    return bytes;
   }
 
   /**
@@ -250,7 +257,8 @@ export class DiskStore {
 }
 
 const cachedBytesOf = (stored: StoredTable): number => stored.cachedBytes;
-const heapBytesOf = (stored: StoredTable): number => stored.table.memory.valueBytes;
+const heapBytesOf = (stored: StoredTable): number =>
+  stored.table.memory.valueBytes + stored.large.heldBytes;
 
 /** The table that has the most to give, if all together exceed the limit. */
 function largestAbove(

@@ -90,7 +90,7 @@ export class StoredTable {
 
   /** The memory that the cached keys take, with the gaps between them. */
   get cachedBytes(): number {
-    return this.table.memory.allocatedBytes - this.#hand.passedBytes;
+    return this.table.memory.allocatedBytes + this.large.heldBytes - this.#hand.passedBytes;
   }
 
   /** Whether keys have left memory, and the hand has not finished their slab. */

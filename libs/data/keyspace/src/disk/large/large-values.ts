@@ -20,6 +20,9 @@ import { isPaged, PagedValue, shouldBePaged } from './paged-value.ts';
 import type { Paging } from './paged-value.ts';
 import { partCountOf, readLargeValue, tagOf } from './part-records.ts';
 
+/** The memory of a `LargeValue` with its reference, its key and its place in a map. */
+const bytesPerHeld = 320;
+
 /** What the large values of all tables have in common. */
 interface SharedByTables {
   readonly records: RecordStore;
@@ -65,6 +68,11 @@ export class LargeValues implements BusyOwner {
     this.lastId = lastId;
     this.huge = new HugeKeys(this.#section);
     this.early = new EarlyCopies(this.#elements, () => this.#recordsFor());
+  }
+
+  /** The memory that ties the loaded values to their records. */
+  get heldBytes(): number {
+    return this.#held.size * bytesPerHeld;
   }
 
   /** Reads the value of a key. */

@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { GCProfiler } from 'node:v8';
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import { Keyspace } from '@kiwi/keyspace';
-import { MemoryCheckpoint } from '@kiwi/keyspace/testing';
+import { inMemory, Keyspace, visitContent } from '@kiwi/keyspace';
+import type { ContentCursor } from '@kiwi/keyspace';
+import { MemoryCheckpoint, MemoryRuns } from '@kiwi/keyspace/testing';
 import { loadLua } from '@kiwi/scripting/node';
 import { KiwiStateMachine, logFeatures, ScriptEngine } from '@kiwi/state-machine';
 import { batchEntry } from '@kiwi/state-machine/testing';
@@ -22,13 +23,16 @@ export interface Measurement {
   readonly loaded: Figures;
 }
 
-const commandsPerEntry = 200;
+/** It is a multiple of two and three, so that a wait stays in one entry with its command. */
+const commandsPerEntry = 198;
+const budgetBytes = 256 * 1024 * 1024;
 
 class Member {
   readonly keyspace = new Keyspace();
   readonly machine: KiwiStateMachine;
 
-  constructor() {
+  constructor({ hasBudget }: Shape) {
+    if (hasBudget === true) this.keyspace.diskSettings = { ...inMemory, memoryBytes: budgetBytes };
     const scripts = new ScriptEngine({ lua: loadLua, commands: () => commands });
     const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands]);
     const local = { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined };
@@ -37,7 +41,9 @@ class Member {
   }
 
   /** The commands go through the log, so their strings have the form that they have on a node. */
-  write({ count, linesOf }: Shape): this {
+  write({ count, linesOf, add }: Shape): this {
+    add?.(this.machine);
+    this.keyspace.settle();
     const lines = Array.from({ length: count }, (_, i) => linesOf(i)).flat();
     for (let at = 0; at < lines.length; at += commandsPerEntry) {
       this.#apply(lines.slice(at, at + commandsPerEntry));
@@ -47,18 +53,23 @@ class Member {
     return this;
   }
 
-  restarted(): Member {
-    const [member, checkpoint] = [new Member(), new MemoryCheckpoint()];
-    checkpoint.write(this.keyspace.beginCut());
+  async restarted(shape: Shape): Promise<Member> {
+    const member = new Member(shape);
+    const checkpoint = shape.hasBudget === true ? new MemoryRuns() : new MemoryCheckpoint();
+    if (checkpoint instanceof MemoryRuns) await checkpoint.save(this.keyspace);
+    else checkpoint.write(this.keyspace.beginCut());
     checkpoint.loadInto(member.keyspace);
     member.machine.load(this.machine.appliedIndex, structuredClone(this.machine.save()));
+    if (shape.hasBudget === true) for (const one of [this, member]) one.#readAll();
     return member;
   }
 
   get estimates(): Omit<Figures, 'real'> {
-    const { scripts, users, watches, waiters } = this.machine;
-    let estimate = this.keyspace.heapBytes;
-    for (const one of [scripts?.store, users, watches, waiters]) estimate += one?.memoryBytes ?? 0;
+    const { scripts, users, watches, waiters, receipts, taken, uploads } = this.machine;
+    let estimate = this.keyspace.heapBytes + receipts.heapBytes + taken.heapBytes;
+    estimate += uploads.totalBytes + (scripts?.functions.infoBytes ?? 0);
+    for (const one of [scripts?.store, scripts?.functions, users, watches, waiters])
+      estimate += one?.memoryBytes ?? 0;
     let former = estimate;
     for (const db of this.keyspace.databases) {
       for (const key of db.keys()) {
@@ -67,6 +78,27 @@ class Member {
       }
     }
     return { estimate, former };
+  }
+
+  /** Brings all values from the disk into the cache. */
+  #readAll(): void {
+    const ignore = () => undefined;
+    for (const db of this.keyspace.allDatabases) {
+      for (const key of [...db.keys()]) {
+        const value = db.peek(key) ?? '';
+        // Only a field that is asked for by name stays in the cache.
+        const names: string[] = [];
+        const visitor = {
+          element: ignore,
+          member: (name: string) => names.push(name),
+          detail: ignore,
+        };
+        let cursor: ContentCursor | null = [];
+        while (cursor !== null) cursor = visitContent(value, cursor, visitor);
+        if (typeof value === 'object' && value.type === 'hash')
+          for (const name of names) value.get(name);
+      }
+    }
   }
 
   #apply(lines: readonly string[]): void {
@@ -92,13 +124,13 @@ async function heapInUse({ hasBuffers }: Shape): Promise<number> {
 /** The real figure is what dropping a member frees, so compiled code is no part of it. */
 async function totalsOf(shape: Shape): Promise<Measurement> {
   const members: Member[] = [];
-  const fill = () => {
-    const member = new Member().write(shape);
-    members.push(member, member.restarted());
+  const fill = async () => {
+    const member = new Member(shape).write(shape);
+    members.push(member, await member.restarted(shape));
     return members.map(({ estimates }) => estimates);
   };
   const figures: Figures[] = [];
-  const estimates = fill();
+  const estimates = await fill();
   let before = await heapInUse(shape);
   for (const one of estimates) {
     members.shift();
@@ -118,8 +150,10 @@ export async function* measureShapes(
   await totalsOf(nothing);
   const onHeap = await totalsOf(nothing);
   const withBuffers = await totalsOf({ ...nothing, hasBuffers: true });
+  const onDisk = await totalsOf({ ...nothing, hasBudget: true });
   for (const [name, shape] of shapes) {
-    const empty = shape.hasBuffers === true ? withBuffers : onHeap;
+    const empty =
+      shape.hasBudget === true ? onDisk : shape.hasBuffers === true ? withBuffers : onHeap;
     const { written, loaded } = await totalsOf(shape);
     yield [name, { written: less(written, empty.written), loaded: less(loaded, empty.loaded) }];
   }

@@ -1,3 +1,6 @@
+import { onceArguments } from '@kiwi/state-machine';
+import type { KiwiStateMachine } from '@kiwi/state-machine';
+
 /** State of one kind, large enough that the noise of the heap does not matter. */
 export interface Shape {
   readonly count: number;
@@ -7,6 +10,10 @@ export interface Shape {
   readonly hasBuffers?: boolean;
   /** Whether writing it fills a cache with a limit of its own, so that only a restart shows it. */
   readonly fillsCache?: boolean;
+  /** Whether the data are on disk, with a budget that can cache them all. */
+  readonly hasBudget?: boolean;
+  /** Adds state that no command of a client makes. */
+  readonly add?: (machine: KiwiStateMachine) => void;
 }
 
 const shape = (count: number, linesOf: Shape['linesOf']): Shape => ({ count, linesOf });
@@ -104,7 +111,32 @@ const bufferShapes = {
   'large Bloom filters': shape(100, (i) => [`BF.INSERT {k}${i} CAPACITY 20000 ITEMS a b c`]),
 };
 
-export const shapes: Readonly<Record<string, Shape>> = {
+const forwarded = (sender: number, sequence: number, ...call: string[]) => {
+  const ticket = { sender: text(sender, 24), sequence, firstAwaited: 0, isRetry: false };
+  return onceArguments({
+    ticket,
+    serialSeen: 0,
+    protocol: 2,
+    calls: [call],
+    transaction: null,
+  }).join(' ');
+};
+const taken = (count: number, size: number) =>
+  shape(count, (i) => [
+    ...rpush('list', new Elements(i * size, size)),
+    `KIWI.BLOCK ${i} ${text(i, 24)} 0 1`,
+    `BLMPOP 0 1 list LEFT COUNT ${size}`,
+  ]);
+/** Tabs stand for blanks. */
+const libraries = (count: number, size: number): Shape => ({
+  ...shape(count, (i) => [
+    `FUNCTION LOAD #!lua\tname=l${i}\nlocal\tf=function()end\tfor\tj=1,${size}\tdo\t` +
+      `redis.register_function{function_name='F${i}_'..j,callback=f,description='${long(i)}'}end`,
+  ]),
+  hasBuffers: true,
+});
+
+const inMemory: Readonly<Record<string, Shape>> = {
   ...plainShapes,
   ...Object.fromEntries(
     Object.entries(bufferShapes).map(([name, one]) => [name, { ...one, hasBuffers: true }]),
@@ -204,4 +236,38 @@ export const shapes: Readonly<Record<string, Shape>> = {
   'watched keys': shape(2000, (i) => [`KIWI.WATCH 1 ${text(i)}`]),
   waiters: shape(1000, (i) => [`KIWI.BLOCK ${i}`, `BLPOP ${text(i)} 0`]),
   'awaited keys': shape(1, () => ['KIWI.BLOCK 1', `BLPOP ${new Elements(0, 5000).words()} 0`]),
+  'receipts of many senders': shape(2500, (i) => [forwarded(i, 1, 'INCR', 'k')]),
+  'receipts of one sender': shape(5000, (i) => [forwarded(0, i + 1, 'GETSET', 'k', text(i))]),
+  'receipts with arrays': shape(500, (i) => [
+    ...rpush('list', new Elements(30 * i, 30)),
+    forwarded(0, i + 1, 'LPOP', 'list', '30'),
+  ]),
+  'taken elements': taken(1100, 1),
+  'taken ranges': taken(100, 100),
+  libraries: libraries(100, 1),
+  functions: libraries(10, 600),
+  uploads: {
+    ...shape(0, () => []),
+    hasBuffers: true,
+    add: ({ uploads }) => {
+      for (let i = 0; i < 4; i++)
+        uploads.add({ node: 2, incarnation: 1 }, i, 2 ** 21, 0, Buffer.alloc(9));
+    },
+  },
+};
+
+/** These cover values that move as a whole, that are indexed, and that load leaf by leaf. */
+const alsoOnDisk =
+  /^(short strings|a feed|(hashes|hashes with deadlines|sets|sorted sets|lists|streams|pending entries|JSON objects):)/;
+
+export const shapes: Readonly<Record<string, Shape>> = {
+  ...inMemory,
+  ...Object.fromEntries(
+    Object.entries(inMemory)
+      .filter(([name]) => alsoOnDisk.test(name))
+      .map(([name, one]) => [
+        `${name}, with a budget`,
+        { ...one, hasBudget: true, hasBuffers: false },
+      ]),
+  ),
 };

@@ -78,6 +78,10 @@ export function luaRevision(rules: Revision): LuaRevision {
  */
 const librariesBytesMax = 128 * 1024 * 1024;
 
+/** The memory of the objects around a library, and around each of its functions. */
+const libraryBytes = 1200;
+const functionBytes = 240;
+
 const noRoom = new CommandError(
   'OOM function libraries may use 128 MiB together. Delete some with FUNCTION DELETE.',
 );
@@ -88,6 +92,8 @@ export interface StoredLibrary {
   readonly library: FunctionLibrary;
   /** The names of its functions by their lower case. */
   readonly names: NameMap<string>;
+  /** The memory of what describes its functions. */
+  readonly infoBytes: number;
 }
 
 /** A function and its library. */
@@ -121,6 +127,13 @@ export class FunctionStore {
   get memoryBytes(): number {
     let bytes = 0;
     for (const stored of this.#libraries.values()) bytes += bytesOf(stored);
+    return bytes;
+  }
+
+  /** What the libraries take on the heap beyond that figure, which old logs depend on. */
+  get infoBytes(): number {
+    let bytes = 0;
+    for (const { infoBytes } of this.#libraries.values()) bytes += infoBytes;
     return bytes;
   }
 
@@ -241,6 +254,10 @@ function bytesOf({ source, library }: StoredLibrary): number {
 
 function storedLibrary(name: string, source: string, library: FunctionLibrary): StoredLibrary {
   const names = new NameMap<string>();
-  for (const one of library.functions.keys()) names.set(one.toLowerCase(), one);
-  return { name, source, library, names };
+  let infoBytes = libraryBytes;
+  for (const [one, { description }] of library.functions) {
+    names.set(one.toLowerCase(), one);
+    infoBytes += functionBytes + 2 * one.length + (description?.length ?? 0);
+  }
+  return { name, source, library, names, infoBytes };
 }

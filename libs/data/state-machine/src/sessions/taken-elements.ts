@@ -22,6 +22,8 @@ export interface StoredTaken {
 const takenBytesMax = 32 * 1024 * 1024;
 const bytesPerPop = 200;
 const bytesPerArgument = 32;
+/** What a pop takes beyond these figures, which old logs depend on. */
+const furtherBytes = 160;
 
 /**
  * The elements that blocking pops have removed, until their clients have the replies. It is part of
@@ -35,6 +37,11 @@ export class TakenElements {
 
   get size(): number {
     return this.#pops.size;
+  }
+
+  /** The estimated memory on this node. */
+  get heapBytes(): number {
+    return this.#bytes + this.size * furtherBytes;
   }
 
   /** @param name empty for a pop whose reply cannot get lost while its node lives */

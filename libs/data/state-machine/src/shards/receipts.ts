@@ -29,6 +29,10 @@ const sendersMax = 50_000;
 const sweepEvery = 256;
 /** The limit for all replies that this node keeps. */
 const replyBytesMax = 64 * 1024 * 1024;
+/** The memory of a sender's name and receipt, of its map of replies, and around each reply. */
+const senderBytes = 190;
+const repliesBytes = 230;
+const bytesPerReply = 112;
 
 const noReceipt: Receipt = [0, 0, 0];
 
@@ -43,6 +47,11 @@ export class Receipts {
   #dropped = noReceipt;
   readonly #replies = new Map<string, Map<number, string>>();
   #replyBytes = 0;
+
+  /** The estimated memory on this node. */
+  get heapBytes(): number {
+    return this.#senders.size * senderBytes + this.#replies.size * repliesBytes + this.#replyBytes;
+  }
 
   /**
    * Whether a write has certainly not been executed.
@@ -66,9 +75,11 @@ export class Receipts {
     if (!this.#senders.delete(sender) || this.serial % sweepEvery === 0) this.#dropOld(nowMs);
     this.#senders.set(sender, [sequence, ++this.serial, nowMs]);
     this.#dropReplies(sender, firstAwaited);
-    if (this.#replyBytes + reply.length > replyBytesMax) return;
+    if (this.#replyBytes + bytesPerReply + reply.length > replyBytesMax) return;
+    // Reading a character joins the pieces of a reply, which take several times its length.
+    reply.charCodeAt(0);
     this.#replies.set(sender, (this.#replies.get(sender) ?? new Map()).set(sequence, reply));
-    this.#replyBytes += reply.length;
+    this.#replyBytes += bytesPerReply + reply.length;
   }
 
   /** Returns the receipts for a checkpoint, or null when no write was ever forwarded. */
@@ -100,7 +111,7 @@ export class Receipts {
     for (const [sequence, reply] of replies) {
       if (sequence >= before) return;
       replies.delete(sequence);
-      this.#replyBytes -= reply.length;
+      this.#replyBytes -= bytesPerReply + reply.length;
     }
   }
 }

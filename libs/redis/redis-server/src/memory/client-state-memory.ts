@@ -65,9 +65,12 @@ export class ClientStateMemory {
 
   /** The part on the heap. That is everything but the images of function libraries. */
   get heapBytes(): number {
-    const { scripts } = this.#sources.coordinator.stateMachine;
+    const { scripts, receipts, taken } = this.#sources.coordinator.stateMachine;
     return (
       (scripts?.store.memoryBytes ?? 0) +
+      (scripts?.functions.infoBytes ?? 0) +
+      receipts.heapBytes +
+      taken.heapBytes +
       this.#bytesOf('users') +
       this.#bytesOf('watches') +
       this.#bytesOf('subscriptions') +

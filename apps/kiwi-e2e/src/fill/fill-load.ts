@@ -67,9 +67,11 @@ export class FillLoad {
     const { prefix, type, shape } = dice.pick(this.#families);
     const { keeping, consuming } = dice.chance(0.15) ? genericCases : casesByType[type];
     const line = dice.pick([...keeping, ...consuming].filter((one) => !one.startsWith('FLUSH')));
-    // Replies of many times the memory and waits would only cost time.
+    // Sizes far beyond the memory, and waits, would only cost time.
     const draws = Math.ceil(this.#roomBytes / (shape.elementBytes + 4 * overheadBytes.element));
+    const size = Math.round(this.#roomBytes * dice.pick([0.1, 0.5, 1.5]));
     const brief = line
+      .replace(/\b[1-6]0{7,8}\b/, `${size}`)
       .replace('-ALL', `-${Math.min(draws, this.#plan.elements)}`)
       .replace(/(?<=^B[LZ]MPOP )1|(?<=^B[LRZ].* )1$/, '0.01');
     const repeats = / \*[^K]|COUNTED/.test(line);

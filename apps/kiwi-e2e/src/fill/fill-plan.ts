@@ -46,7 +46,7 @@ export function drawPlan(dice: SeededRandom, dataMebibytes: number | null): Fill
   };
   if (dataMebibytes === null) return plan;
   const defaults = { budgets: 0, maxmemory: '0', policy: 'noeviction', hasCheckpoints: false };
-  const mix = { types: valueTypes, keys: 'mixed', elements: 200_000 } as const;
+  const mix = { types: valueTypes, keys: 'mixed', elements: 20 * dataMebibytes } as const;
   return { ...plan, ...defaults, ...mix, limits: { dataMebibytes } };
 }
 

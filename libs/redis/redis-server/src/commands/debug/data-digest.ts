@@ -1,8 +1,9 @@
-import { hash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { formatDouble, shortestDecimal } from '@kiwi/datatypes';
 import { visitContent } from '@kiwi/keyspace';
 import type {
   ContentCursor,
+  ContentText,
   ContentVisitor,
   Database,
   Keyspace,
@@ -10,6 +11,8 @@ import type {
 } from '@kiwi/keyspace';
 
 const digestBytes = 20;
+/** A long string is hashed in slices, because a full node has no room for a copy of it. */
+const sliceBytes = 64 * 1024;
 /** Redis's numbers for value types. The types of modules share one. */
 const typeNumbers = {
   string: 0,
@@ -59,7 +62,7 @@ function addValue(digest: Digest, database: Database, key: string): void {
 
 function addContent(digest: Digest, value: ReadonlyValue): void {
   const visitor: ContentVisitor = {
-    element: (text) => digest.mix(String(text)),
+    element: (text) => digest.mix(text),
     member: (name, other) => {
       if (other === undefined) digest.add(name);
       else addPair(digest, name, typeof other === 'number' ? scoreText(other) : other);
@@ -85,7 +88,7 @@ class Digest {
   readonly bytes = Buffer.alloc(digestBytes);
 
   /** Combines by XOR, so the order does not matter. */
-  add(part: string | Buffer): void {
+  add(part: ContentText | Buffer): void {
     const other = sha1(part);
     for (let i = 0; i < digestBytes; i++) {
       this.bytes[i] = (this.bytes[i] as number) ^ (other[i] as number);
@@ -93,14 +96,20 @@ class Digest {
   }
 
   /** Mixes in a part, so the order matters. */
-  mix(part: string | Buffer): void {
+  mix(part: ContentText | Buffer): void {
     this.add(part);
     sha1(this.bytes).copy(this.bytes);
   }
 }
 
-function sha1(part: string | Buffer): Buffer {
-  return hash('sha1', typeof part === 'string' ? Buffer.from(part, 'latin1') : part, 'buffer');
+function sha1(part: ContentText | Buffer): Buffer {
+  if (Buffer.isBuffer(part)) return hash('sha1', part, 'buffer');
+  if (part.length <= sliceBytes) return sha1(Buffer.from(String(part), 'latin1'));
+  const whole = createHash('sha1');
+  for (let at = 0; at < part.length; at += sliceBytes) {
+    whole.update(part.slice(at, Math.min(at + sliceBytes, part.length)), 'latin1');
+  }
+  return whole.digest();
 }
 
 function bigEndian(number: number): Buffer {

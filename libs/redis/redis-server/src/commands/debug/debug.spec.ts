@@ -13,6 +13,8 @@ const data = [
   'SET text hello',
   'SET number 12345',
   'APPEND number 6',
+  'SETRANGE long 200000 end',
+  'SETRANGE long 65534 border',
   'SET expiring soon EX 1000',
   'RPUSH list a b c a',
   'SADD set x y z',

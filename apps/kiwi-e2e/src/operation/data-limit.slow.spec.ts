@@ -1,5 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
+import { callsOf } from '../bounded-memory/calls.ts';
+import { send } from '../bounded-memory/small-node.ts';
+import { shapes } from '../bounded-memory/values.ts';
 import { ask, withClient } from '../harness/ask.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 
@@ -29,6 +32,25 @@ needs(it, 'prlimit').each([200, 16_000])(
       await node.kill();
       await start();
       expect(await ask(node, 'DBSIZE')).toBe(keys);
+    } finally {
+      await cluster.destroy();
+    }
+  },
+  120_000,
+);
+
+needs(it, 'prlimit')(
+  'a node under `ulimit -d` refuses a compressed string before it unpacks it',
+  async () => {
+    const cluster = await KiwiCluster.prepared(1);
+    const node = cluster.node(0);
+    const restore = (bytes: number) =>
+      send(node, 0, callsOf(`RESTORE k 0 DUMP:${bytes}`, shapes.lump));
+    try {
+      node.launch([], { dataMebibytes: 400 });
+      await node.ready(60_000);
+      expect(await restore(400e6)).toMatch(/^-OOM/);
+      expect(await restore(4e6)).toMatch(/^\+OK/);
     } finally {
       await cluster.destroy();
     }

@@ -44,7 +44,7 @@ function versionFor(value: ReadonlyValue): number {
  * The value of a payload that DUMP of Kiwi or of Redis up to version 8 made. Null when version or
  * checksum is wrong. Throws `MalformedPayload` for any other invalid bytes.
  *
- * @param hold is told about how much of the heap each element of a collection is going to take
+ * @param hold is told about how much memory each string or element is going to take
  */
 export function deserialize(
   payload: string,
@@ -67,7 +67,8 @@ export function deserialize(
   if (type === moduleType && isCborJson(bytes.subarray(1))) {
     throw new MalformedPayload('JSON in CBOR that `portablePayload` has not translated');
   }
-  if (hold !== undefined && type !== rdbTypes.string && type !== moduleType) {
+  if (type === rdbTypes.string || type === moduleType) reader.onString = hold ?? null;
+  else if (hold !== undefined) {
     const isScored = type === rdbTypes.zset || type === rdbTypes.zsetText;
     reader.onString = (length) => hold(length + (isScored ? scoredBytes : elementBytes));
   }

@@ -1,6 +1,8 @@
 import { bitmapCommands } from './bitmap/bitmap-commands.ts';
 import { bloomCommands } from './bloom/bloom-commands.ts';
 import { feed } from './feed/feed-command.ts';
+import { inFirstRevision } from './former/first-revision.ts';
+import { upToThirdRevision } from './former/third-revision.ts';
 import { genericCommands } from './generic/generic-commands.ts';
 import { geoCommands } from './geo/geo-commands.ts';
 import { hashCommands } from './hash/hash-commands.ts';
@@ -31,5 +33,7 @@ export const dataCommands: readonly DataCommand[] = [
   ...streamCommands,
   ...stringCommands,
 ]
+  .map(upToThirdRevision)
+  .map(inFirstRevision)
   .map(askingForRoom)
   .map(heldUntilItsRevision);

@@ -54,7 +54,7 @@ export {
 } from './limits/reserving.ts';
 export type { Room } from './table/room.ts';
 export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-budget.ts';
-export { refusalOfSize, refusalOnArrival } from './limits/size-refusal.ts';
+export { refusalOfSize, refusalOnArrival } from './size-refusal.ts';
 export { isIndexedType } from './table/value-types.ts';
 export { writeFeedInfo } from './feed/feed-info.ts';
 export { feedValueOf, fieldDeadlinesOf } from './feed/feed-value.ts';

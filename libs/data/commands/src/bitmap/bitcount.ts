@@ -4,8 +4,8 @@ import { revision } from '@kiwi/keyspace';
 import { perElement } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
+import type { CommandHandler } from '../table/command.ts';
 import { bitmapCommand, oneKey } from '../table/definition.ts';
-import { followsRedis8 } from '../table/later-commands.ts';
 import { bitRange, byteStringAt, isBitUnit } from './bit-arguments.ts';
 import type { BitRange } from './bit-arguments.ts';
 
@@ -26,27 +26,24 @@ export const bitcount = bitmapCommand({
   complexity: 'O(N)',
   revisionOf: (args) => (args.length === 3 ? revision.second : revision.first),
   work: perElement(1),
-  handler: ({ db, keyspace }, args, reply) => {
-    const key = args[1] as string;
-    // Redis 7.2 looks at the key first, so it overlooks wrong arguments if there is none.
-    if (followsRedis8(keyspace)) checkArguments(args);
-    const value = byteStringAt(db, key);
-    if (value.length === 0 && !db.has(key)) return reply.integer(0);
-    if (args.length === 3 && keyspace.revision < revision.second) throw syntaxError;
+  handler: (context, args, reply) => {
     if (args.length > 5) throw syntaxError;
-    const start = Number(integerArgument(args[2] ?? '0'));
-    const end = Number(integerArgument(args[3] ?? '-1'));
-    // Redis 7.2 answers this before it reads the unit.
-    if (start < 0 && end < 0 && start > end) reply.integer(0);
-    else reply.integer(countOnes(value, bitRange(value.length, start, end, isBitUnit(args[4]))));
+    for (const bound of args.slice(2, 4)) integerArgument(bound);
+    isBitUnit(args[4]);
+    countBits(context, args, reply);
   },
 });
 
-function checkArguments(args: readonly string[]): void {
+export const countBits: CommandHandler = ({ db }, args, reply) => {
+  const key = args[1] as string;
+  const value = byteStringAt(db, key);
+  if (value.length === 0 && !db.has(key)) return reply.integer(0);
   if (args.length > 5) throw syntaxError;
-  for (const bound of args.slice(2, 4)) integerArgument(bound);
-  isBitUnit(args[4]);
-}
+  const start = Number(integerArgument(args[2] ?? '0'));
+  const end = Number(integerArgument(args[3] ?? '-1'));
+  if (start < 0 && end < 0 && start > end) reply.integer(0);
+  else reply.integer(countOnes(value, bitRange(value.length, start, end, isBitUnit(args[4]))));
+};
 
 function countOnes(value: ByteString, { first, last }: BitRange): number {
   if (first > last) return 0;
@@ -85,25 +82,32 @@ export const bitpos = bitmapCommand({
   summary: 'Returns the position of the first bit that is one or zero in the string at a key.',
   complexity: 'O(N)',
   work: perElement(1),
-  handler: ({ db, keyspace }, args, reply) => {
-    const bit = integerArgument(args[2] as string);
-    if (bit !== 0 && bit !== 1) throw notABit;
-    const key = args[1] as string;
-    // Redis 7.2 looks at the key first, so it overlooks wrong arguments if there is none.
-    if (followsRedis8(keyspace)) {
-      if (args.length > 6) throw syntaxError;
-      rangeArguments(args);
-    }
-    const value = byteStringAt(db, key);
-    if (value.length === 0 && !db.has(key)) return reply.integer(bit === 1 ? -1 : 0);
-    const { start, end, isBit } = rangeArguments(args);
+  handler: (context, args, reply) => {
+    bitArgument(args);
     if (args.length > 6) throw syntaxError;
-    const range = bitRange(value.length, start, end, isBit);
-    const position = firstPosition(value, range, bit);
-    const isBehind = position === -1 && bit === 0 && args[4] === undefined;
-    reply.integer(isBehind && range.first <= range.last ? value.length * 8 : position);
+    rangeArguments(args);
+    findBit(context, args, reply);
   },
 });
+
+export const findBit: CommandHandler = ({ db }, args, reply) => {
+  const bit = bitArgument(args);
+  const key = args[1] as string;
+  const value = byteStringAt(db, key);
+  if (value.length === 0 && !db.has(key)) return reply.integer(bit === 1 ? -1 : 0);
+  const { start, end, isBit } = rangeArguments(args);
+  if (args.length > 6) throw syntaxError;
+  const range = bitRange(value.length, start, end, isBit);
+  const position = firstPosition(value, range, bit);
+  const isBehind = position === -1 && bit === 0 && args[4] === undefined;
+  reply.integer(isBehind && range.first <= range.last ? value.length * 8 : position);
+};
+
+function bitArgument(args: readonly string[]): 0 | 1 {
+  const bit = integerArgument(args[2] as string);
+  if (bit !== 0 && bit !== 1) throw notABit;
+  return bit;
+}
 
 function rangeArguments(args: readonly string[]): { start: number; end: number; isBit: boolean } {
   const start = Number(integerArgument(args[3] ?? '0'));

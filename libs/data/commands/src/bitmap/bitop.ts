@@ -4,7 +4,7 @@ import { revision } from '@kiwi/keyspace';
 import { reservedBytesOf } from '../limits/reserving.ts';
 import { heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source } from '../limits/sources.ts';
-import { perElement, whenStoring } from '../limits/work.ts';
+import { perElement } from '../limits/work.ts';
 import { chunkedBytes, plainStringBytesMax } from '../string/string-value.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import { bitmapCommand, keyAt, keysFrom } from '../table/definition.ts';
@@ -43,12 +43,12 @@ export const bitop = bitmapCommand({
   summary: 'Combines the bits of the strings at several keys and stores the result at a key.',
   complexity: 'O(N)',
   revisionOf,
-  work: whenStoring(perElement(4), perElement(16)),
+  work: perElement(16),
   handler: (context, args, reply) => {
-    const { db, keyspace, effects } = context;
+    const { db, effects } = context;
     const name = (args[1] as string).toUpperCase();
     const operation = operations.find((one) => one === name);
-    if (operation === undefined || revisionOf(args) > keyspace.revision) throw syntaxError;
+    if (operation === undefined) throw syntaxError;
     if (isContrast(operation) && args.length < 5) {
       throw new CommandError(
         `ERR BITOP ${operation} must be called with at least two source keys.`,

@@ -2,7 +2,7 @@ import type { Position } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { perElement } from '../limits/work.ts';
 import { sortedSetAt } from '../sorted-set/sorted-set-at.ts';
-import type { CommandContext, CommandHandler, KeySpec, Work } from '../table/command.ts';
+import type { CommandHandler, KeySpec, Work } from '../table/command.ts';
 import { geoCommand, keyAt, oneKey } from '../table/definition.ts';
 import { positionArgument, radiusArgument } from './geo-arguments.ts';
 import type { Radius } from './geo-arguments.ts';
@@ -139,10 +139,7 @@ const common = {
     'O(N + log M) where N is the number of elements in the cells around the shape and M that of all elements.',
 } as const;
 
-function formOf({ keyspace }: CommandContext, target: string | null): SearchForm {
-  const mayBePolygon = keyspace.revision >= revision.second;
-  return { isSearch: true, mayStore: false, mayBePolygon, target };
-}
+const formOf = (target: string | null): SearchForm => ({ isSearch: true, mayStore: false, target });
 
 /** @param first the position of the first option */
 function revisionFrom(first: number) {
@@ -155,8 +152,7 @@ function revisionFrom(first: number) {
 const searchWork =
   (units: number): Work =>
   (context, args, command) => {
-    const isPolygon =
-      context.keyspace.revision >= revision.second && args.some((arg) => /^bypolygon$/i.test(arg));
+    const isPolygon = args.some((arg) => /^bypolygon$/i.test(arg));
     return perElement(units + (isPolygon ? args.length / 4 : 0))(context, args, command);
   };
 
@@ -172,7 +168,7 @@ export const geosearch = geoCommand({
   work: searchWork(20),
   handler: (context, args, reply) => {
     const set = sortedSetAt(context.db, args[1] as string);
-    answerSearch(context, set, searchRequest(set, args, 2, formOf(context, null)), reply);
+    answerSearch(context, set, searchRequest(set, args, 2, formOf(null)), reply);
   },
 });
 
@@ -189,6 +185,6 @@ export const geosearchstore = geoCommand({
   handler: (context, args, reply) => {
     const [, target = '', source = ''] = args;
     const set = sortedSetAt(context.db, source);
-    answerSearch(context, set, searchRequest(set, args, 3, formOf(context, target)), reply);
+    answerSearch(context, set, searchRequest(set, args, 3, formOf(target)), reply);
   },
 });

@@ -40,8 +40,6 @@ export interface SearchRequest {
 export interface SearchForm {
   /** GEOSEARCH and GEOSEARCHSTORE: centre and shape are among the options, in any order. */
   readonly isSearch: boolean;
-  /** Whether BYPOLYGON is allowed. */
-  readonly mayBePolygon?: boolean;
   /** Whether STORE and STOREDIST are allowed. */
   readonly mayStore: boolean;
   /** The target key of GEOSEARCHSTORE, which also accepts STOREDIST; otherwise null. */
@@ -87,7 +85,7 @@ export function searchRequest(
       target = args[++i] as string;
       storesDistance = option === 'storedist';
     } else if (option === 'storedist' && isSearch && form.target !== null) storesDistance = true;
-    else if (option === 'bypolygon' && form.mayBePolygon === true && following >= 2) {
+    else if (option === 'bypolygon' && isSearch && following >= 2) {
       if ((from ?? radius ?? box) !== null) throw syntaxError;
       vertices = verticesArgument(args, i + 1);
       i += 1 + 2 * vertices.length;

@@ -13,7 +13,7 @@ import type { JsonNode } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import { harmlessBytes, noRoomMidway } from '../limits/reserving.ts';
 import { mebibytes } from '../limits/size-budget.ts';
-import { valueTooLarge } from '../limits/size-refusal.ts';
+import { valueTooLarge } from '../limits/growth-checks.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 

@@ -1,5 +1,4 @@
 import { stringBytesMax } from '@kiwi/datatypes';
-import { revision } from '@kiwi/keyspace';
 import { keyArguments } from '../table/command-keys.ts';
 import type { CommandContext, CommandInfo, Work } from '../table/command.ts';
 import { bytesPerElement, paidSizeOf } from '../table/value-types.ts';
@@ -11,7 +10,10 @@ export const unitsPerKey = 50;
 const namesPerPart = 1024;
 const unitsPerName = 10;
 
-/** Units for each element of all values that a command reads. */
+/**
+ * Units for each element of all values that a command reads. If it stores them, a unit should buy
+ * about two bytes, so that a script cannot fill the memory between two pauses.
+ */
 export const perElement =
   (units: number): Work =>
   (context, args, command) =>
@@ -25,38 +27,30 @@ export const perElementOfSmallest =
     return sizes.length === 0 ? 0 : units * sizes.length * Math.min(...sizes);
   };
 
-/**
- * Work of a command that stores what it reads. From the second revision on, a unit buys about two
- * bytes, so that a script cannot fill the memory between two pauses.
- */
-export const whenStoring =
-  (first: Work, later: Work): Work =>
-  (context, args, command) =>
-    (context.keyspace.revision >= revision.second ? later : first)(context, args, command);
-
-/** Units for each element that one page of a scan visits. */
-export const perPage: Work = (context, args, command) => {
+/** Units for each element that a scan asks for. A negative count gives negative units. */
+export const perWanted: Work = (context, args, command) => {
   const option = args.findIndex((arg) => arg.toLowerCase() === 'count');
   const count = option === -1 ? defaultPage : Number(args[option + 1]);
   const [size = context.db.size] = sizesOf(context, args, command);
-  const units = unitsPerKey * Math.min(count, size) || 0;
-  // The first revision refunds work for a negative count.
-  if (context.keyspace.revision < revision.second) return units;
-  // A page of a collection looks at all names of one of its parts, whatever the count is.
-  const part = command.keys.length === 0 ? 0 : Math.min(size, namesPerPart);
-  return Math.max(0, units) + unitsPerName * part;
+  return unitsPerKey * Math.min(count, size) || 0;
+};
+
+/** A page of a collection also looks at all names of one of its parts, whatever the count is. */
+export const perPage: Work = (context, args, command) => {
+  const part = Math.min(sizesOf(context, args, command)[0] ?? 0, namesPerPart);
+  return Math.max(0, perWanted(context, args, command)) + unitsPerName * part;
 };
 
 /** Units for a string that grows to hold a bit. Null bytes fill the gap. */
 export function growthWork(
-  { db, keyspace }: CommandContext,
+  { db }: CommandContext,
   [, key = '']: readonly string[],
   bit: number,
 ): number {
   // The command refuses such an offset, and its error tells more.
   if (bit >= stringBytesMax * 8) return 0;
   const elements = Math.max(0, bit / 8 / bytesPerElement - paidSizeOf(db.peek(key))) || 0;
-  return keyspace.revision >= revision.second ? (elements * bytesPerElement) / 2 : elements;
+  return (elements * bytesPerElement) / 2;
 }
 
 /** Units for each pair of a byte of one string and a byte of another. */

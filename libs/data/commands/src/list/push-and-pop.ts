@@ -1,7 +1,6 @@
 import { ListValue } from '@kiwi/datatypes';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { poppingAny, refusalOfTaking } from '../limits/huge-value-checks.ts';
 import { needMemory, stringOverheadBytes } from '../limits/reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from '../limits/size-budget.ts';
 import { countArgument, timeoutArgument, wrongArgumentCount } from '../table/arguments.ts';
@@ -96,8 +95,6 @@ function popping(name: string, end: ListEnd): DataCommand {
     summary: `Takes elements from the ${end === 'left' ? 'beginning' : 'end'} of a list.`,
     complexity: 'O(N) where N is the number of elements returned.',
     work: 'constant',
-    formerSizeCheck: (db, [, key = '', count], hugeValueAt) =>
-      refusalOfTaking(db, hugeValueAt, key, Number(count)),
     handler: (context, args, reply) => {
       const { db } = context;
       const key = args[1] as string;
@@ -167,7 +164,6 @@ export const lmpop = listCommand({
   summary: 'Removes and returns elements of the first list that is not empty.',
   complexity: 'O(N+M) where N is the number of keys and M that of elements returned.',
   work: 'constant',
-  formerSizeCheck: poppingAny,
   handler: (context, args, reply) => {
     const request = multiPopArguments(args, 1, ends);
     checkPop(context, request, request.where);
@@ -187,7 +183,6 @@ export const blmpop = listCommand({
   complexity: 'O(N+M) where N is the number of keys and M that of elements returned.',
   waitsFor: { type: 'list' },
   work: 'constant',
-  formerSizeCheck: poppingAny,
   handler: (context, args, reply) => {
     const request = multiPopArguments(args, 2, ends);
     const timeoutMs = timeoutArgument(args[1] as string);

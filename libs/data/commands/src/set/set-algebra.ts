@@ -1,7 +1,6 @@
 import { SetValue, unshared } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
 import { exceedsLimit } from '../limits/gathering.ts';
-import { uniting } from '../limits/huge-value-checks.ts';
 import {
   needMemory,
   reservedBytesOf,
@@ -11,7 +10,7 @@ import {
 import { resultTooLarge, SizeBudget } from '../limits/size-budget.ts';
 import { batchBytes, heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
-import { perElement, perElementOfSmallest, whenStoring } from '../limits/work.ts';
+import { perElement, perElementOfSmallest } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError, wrongType } from '../table/command-error.ts';
 import type { CommandContext, DataCommand, KeyFlag } from '../table/command.ts';
@@ -139,10 +138,7 @@ function* siftedInBatches(
 type Operation = (sets: readonly Operand[], context: CommandContext) => SetValue;
 
 /** What differs between the commands of the operations. */
-type Described = Pick<
-  DataCommand,
-  'name' | 'summary' | 'complexity' | 'work' | 'formerSizeCheck' | 'grownKeysOf'
->;
+type Described = Pick<DataCommand, 'name' | 'summary' | 'complexity' | 'work' | 'grownKeysOf'>;
 
 /** A command that returns the operation's result for the sets at all keys. */
 function reading(operation: Operation, described: Described): DataCommand {
@@ -205,7 +201,7 @@ export const sdiffstore = storing(difference, 'OW', {
   name: 'sdiffstore',
   summary: 'Stores the members of the first set that are in none of the others.',
   complexity: perMember,
-  work: whenStoring(perElement(30), perElement(50)),
+  work: perElement(50),
 });
 
 const perSmallest =
@@ -238,8 +234,7 @@ export const sunionstore = storing(union, 'OW', {
   name: 'sunionstore',
   summary: 'Stores the union of several sets.',
   complexity: perMember,
-  work: whenStoring(perElement(30), perElement(50)),
-  formerSizeCheck: uniting,
+  work: perElement(50),
 });
 
 const noKeys = new CommandError('ERR numkeys should be greater than 0');

@@ -2,7 +2,7 @@ import type { ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { Revision } from '@kiwi/keyspace';
 import { gatheringBudget } from '../limits/gathering.ts';
-import { perElement, whenStoring } from '../limits/work.ts';
+import { perElement } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandHandler, KeySpec } from '../table/command.ts';
@@ -145,7 +145,7 @@ export const zrangestore = sortedSetCommand({
   since: '6.2.0',
   summary: 'Stores the elements of a sorted set within a range of positions, scores or members.',
   complexity: 'O(log N + M) where N is the number of elements and M that of those stored.',
-  work: whenStoring(() => 0, perElement(40)),
+  work: perElement(40),
   handler: (context, args, reply) => {
     const { db, keyspace } = context;
     const [, target = '', source = ''] = args;

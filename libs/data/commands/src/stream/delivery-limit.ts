@@ -12,11 +12,9 @@ import type {
   StreamId,
 } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
-import { firstOf, isAboveLimit, refusalOfTaking } from '../limits/huge-value-checks.ts';
 import { harmlessBytes, needMemory } from '../limits/reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from '../limits/size-budget.ts';
-import { CommandError } from '../table/command-error.ts';
-import type { CommandContext, DueTime, SizeCheck } from '../table/command.ts';
+import type { CommandContext, DueTime } from '../table/command.ts';
 import { namesClaim, readArguments } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { isStream } from './stream-at.ts';
@@ -127,30 +125,6 @@ function checkPending(
   }
   needMemory(context, entries * pendingBytes);
 }
-
-/** The check of XREADGROUP before the fourth revision. */
-export const readingForGroup: SizeCheck = (db, args, hugeValueAt) => {
-  try {
-    const { keys, ids, group, count } = readArguments(args, 'xreadgroup');
-    return firstOf(keys, (key, i) => {
-      const stream = isAboveLimit(hugeValueAt(db, key)) ? db.peek(key) : undefined;
-      if (typeof stream !== 'object' || stream.type !== 'stream') return null;
-      const found = stream.group(group?.name ?? '');
-      if (found === undefined) return null;
-      if (ids[i] !== '>') {
-        const pending = found.consumer(group?.consumer ?? '')?.pendingCount ?? 0;
-        return refusalOfTaking(db, hugeValueAt, key, Math.min(count, pending));
-      }
-      if (refusalOfTaking(db, hugeValueAt, key, count) === null) return null;
-      const unread = stream.entries(streamIdAfter(found.lastId) ?? streamIdMax, streamIdMax);
-      return refusalOfTaking(db, hugeValueAt, key, unread.countUpTo(count));
-    });
-  } catch (error) {
-    // The command reports its invalid arguments itself.
-    if (error instanceof CommandError) return null;
-    throw error;
-  }
-};
 
 function spendEntry(budget: SizeBudget, stream: ReadonlyStreamValue, id: StreamId): void {
   const cursor = stream.entries(id, id);

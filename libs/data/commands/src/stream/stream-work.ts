@@ -1,5 +1,4 @@
 import type { ReadonlyStreamValue } from '@kiwi/datatypes';
-import { revision } from '@kiwi/keyspace';
 import { keysOf } from '../table/command-keys.ts';
 import type { Work } from '../table/command.ts';
 
@@ -8,16 +7,14 @@ const unitsPerLookup = 10;
 /** The options of XADD, XTRIM and XREADGROUP are among this many arguments. */
 const optionsMax = 16;
 
-/** Work for each stream of a call. The first revision knows none of the calls that have it. */
+/** Work for each stream of a call. */
 export const perStream =
   (work: (stream: ReadonlyStreamValue, args: readonly string[]) => number): Work =>
-  ({ db, keyspace }, args, command) => {
-    if (keyspace.revision < revision.second) return 0;
-    return keysOf(command, args).reduce((sum, key) => {
+  ({ db }, args, command) =>
+    keysOf(command, args).reduce((sum, key) => {
       const value = db.peek(key);
       return typeof value === 'object' && value.type === 'stream' ? sum + work(value, args) : sum;
     }, 0);
-  };
 
 function names(args: readonly string[], option: string): boolean {
   for (let i = 2; i < Math.min(args.length, optionsMax); i++) {

@@ -7,7 +7,7 @@ import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { groupReadOnFeeds } from './feed-positions.ts';
 import { beginDeliveries, hasLaterStreams } from './deliveries.ts';
-import { checkGroupRead, claimTimeOf, readingForGroup } from './delivery-limit.ts';
+import { checkGroupRead, claimTimeOf } from './delivery-limit.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import type { GroupBefore } from './group-effects.ts';
 import { countNew, readHistory, readNew } from './group-reading.ts';
@@ -162,7 +162,6 @@ export const xreadgroup = streamCommand({
   waitsFor: { type: 'stream', orNothing: true, dueTimeOf: claimTimeOf },
   revisionOf: (args) => (namesClaim(args) ? revision.second : revision.first),
   work: claimingWork,
-  formerSizeCheck: readingForGroup,
   handler: (context, args, reply) => {
     const { keyspace, blocking, effects } = context;
     const request = readArguments(args, 'xreadgroup', keyspace.revision);

@@ -69,9 +69,7 @@ function hasDigest(value: StoredString, digest: string): boolean {
 /** The hash that IFDEQ and IFDNE compute of the value. */
 export const digestWork: Work = (context, args, command) => {
   const isHashed = args.length > 3 && args.some((arg) => /^ifd(?:eq|ne)$/i.test(arg));
-  return isHashed && context.keyspace.revision >= revision.second
-    ? perElement(4)(context, args, command)
-    : 0;
+  return isHashed ? perElement(4)(context, args, command) : 0;
 };
 
 const notAString = new CommandError('ERR Key should be of string type if conditions are specified');

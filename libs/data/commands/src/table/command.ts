@@ -334,8 +334,6 @@ export interface DataCommand extends CommandInfo {
     | ((db: Database, args: readonly string[]) => Prefetch);
   /** Refuses a call that needs too much memory. Default: the check of `grownKeysOf`. */
   readonly sizeCheck?: SizeCheck;
-  /** The check before the fourth revision, from which on the handler counts elements instead. */
-  readonly formerSizeCheck?: SizeCheck;
   /** The keys whose values a call may grow. Default: with the flag `denyoom`, its `RW` keys. */
   readonly grownKeysOf?: (args: readonly string[]) => readonly string[];
   /** Whether its reply differs from node to node, so that a replicated script cannot use it. */
@@ -366,7 +364,7 @@ export interface DataCommand extends CommandInfo {
   readonly logFeature?: LogFeature;
   /**
    * The revision that brings the options of this call, so that a client learns why it cannot use
-   * them yet. Under an earlier revision, the handler must treat them as unknown.
+   * them yet. Under an earlier revision, they must count as unknown; see `former/`.
    */
   readonly revisionOf?: (args: readonly string[]) => Revision;
   /**

@@ -1,7 +1,7 @@
 import type { Database, Keyspace, ReadonlyValue, Value } from '@kiwi/keyspace';
-import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
+import { holdingAll } from '../../limits/huge-value-checks.ts';
 import { reservedBytesOf } from '../../limits/reserving.ts';
-import { perElement, whenStoring } from '../../limits/work.ts';
+import { perElement } from '../../limits/work.ts';
 import { noSuchKey, syntaxError } from '../../table/command-error.ts';
 import type { CommandContext, KeyFlag, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt, oneKey } from '../../table/definition.ts';
@@ -91,7 +91,6 @@ export const move = genericCommand({
   summary: 'Moves a key to another database unless a key of that name exists there.',
   databasesOf: (args) => args.slice(2),
   sizeCheck: holdingAll,
-  formerSizeCheck: formerHoldingAll,
   handler: ({ db, keyspace, room }, args, reply) => {
     const key = args[1] as string;
     const target = databaseArgument(keyspace, args[2] as string);
@@ -138,10 +137,9 @@ export const copy = genericCommand({
   since: '6.2.0',
   summary: 'Copies a key with its time to live to another name or database.',
   complexity: 'O(N) where N is the number of elements; O(1) for strings.',
-  work: whenStoring(perElement(20), perElement(40)),
+  work: perElement(40),
   databasesOf: (args) => args.filter((_, i) => i > 3 && args[i - 1]?.toLowerCase() === 'db'),
   sizeCheck: holdingAll,
-  formerSizeCheck: formerHoldingAll,
   transfer: 'copy',
   handler: ({ db, keyspace, room }, args, reply) => {
     const source = args[1] as string;

@@ -3,7 +3,6 @@ import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext, DataCommand } from '../../table/command.ts';
 import { containerOf, helpOf } from '../../table/container.ts';
 import { genericCommand, keyAt } from '../../table/definition.ts';
-import { followsRedis8 } from '../../table/later-commands.ts';
 import { encodingOf } from '../../table/value-types.ts';
 
 const frequencyNotTracked = new CommandError(
@@ -15,13 +14,6 @@ const idleTimeNotTracked = new CommandError(
   'ERR An LFU maxmemory policy is selected, idle time not tracked. ' +
     'Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.',
 );
-
-/**
- * Redis 7.2 shares the objects of integers below this one, and reports the largest possible
- * reference count for them.
- */
-const sharedIntegers = 10_000;
-const sharedReferences = 2 ** 31 - 1;
 
 const common = {
   syntax: 'key',
@@ -51,7 +43,7 @@ const encoding = genericCommand({
     if (value === undefined) return reply.null();
     const name = encodingOf(value, context.encodingLimits);
     const isExtended = name === 'listpack' && hasFieldDeadlines(value);
-    reply.bulk(isExtended && followsRedis8(context.keyspace) ? 'listpackex' : name);
+    reply.bulk(isExtended ? 'listpackex' : name);
   },
 });
 
@@ -94,17 +86,10 @@ const refcount = genericCommand({
   since: '2.2.3',
   summary: 'Returns how many references Redis would hold to a value.',
   handler: (context, args, reply) => {
-    const value = inspected(context, args);
-    if (value === undefined) reply.null();
-    else if (isSharedInteger(value) && !followsRedis8(context.keyspace)) {
-      reply.integer(sharedReferences);
-    } else reply.integer(1);
+    if (inspected(context, args) === undefined) reply.null();
+    else reply.integer(1);
   },
 });
-
-function isSharedInteger(value: ReadonlyValue): boolean {
-  return typeof value === 'number' && value >= 0 && value < sharedIntegers;
-}
 
 const lines = [
   'ENCODING <key>',

@@ -12,7 +12,7 @@ import {
 } from '@kiwi/rdb';
 import { tooMuchMemory } from '../../json/json-memory.ts';
 import { units } from '../../json/json-work.ts';
-import { formerHoldingAll, holdingAll } from '../../limits/huge-value-checks.ts';
+import { holdingAll } from '../../limits/huge-value-checks.ts';
 import {
   needMemory,
   reservedBytesOf,
@@ -41,7 +41,6 @@ export const dump = genericCommand({
   tips: ['nondeterministic_output'],
   work: perElement(8),
   sizeCheck: holdingAll,
-  formerSizeCheck: formerHoldingAll,
   handler: (context, args, reply) => {
     const value = context.db.lookup(args[1] as string);
     if (value === undefined) return reply.null();

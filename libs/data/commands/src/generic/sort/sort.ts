@@ -1,7 +1,6 @@
 import { ListValue, unshared } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { serialize } from '@kiwi/rdb';
-import { formerHoldingAll } from '../../limits/huge-value-checks.ts';
 import { reserveResult, stringOverheadBytes } from '../../limits/reserving.ts';
 import { quoted, SizeBudget, sizeLimit } from '../../limits/size-budget.ts';
 import { perElement } from '../../limits/work.ts';
@@ -116,7 +115,6 @@ function sortPatterns(args: readonly string[]): string[] {
 const common = {
   arity: -2,
   keyPatternsOf: sortPatterns,
-  formerSizeCheck: formerHoldingAll,
   complexity:
     'O(N+M*log(M)) where N is the number of elements and M the number of elements in the reply.',
   work: perElement(60),

@@ -1,7 +1,6 @@
 import { fieldDeadlineMax, int64Max } from '@kiwi/datatypes';
 import type { Int64 } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
-import type { Keyspace } from '@kiwi/keyspace';
 import {
   integerArgument,
   integerArgumentBetween,
@@ -9,7 +8,6 @@ import {
 } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { DataCommand } from '../../table/command.ts';
-import { followsRedis8 } from '../../table/later-commands.ts';
 
 const fieldsMisplaced = new CommandError(
   'ERR Mandatory argument FIELDS is missing or not at the right position',
@@ -57,13 +55,21 @@ export function fieldsBlock(
   return args.slice(at + 2, end);
 }
 
-/** Redis prints the option as a C string, which ends at a NUL byte, without final line breaks. */
-export function unknownArgument(text: string, keyspace: Keyspace): CommandError {
-  const [shown = ''] = text.split('\0', 1);
-  let end = shown.length;
-  while (followsRedis8(keyspace) && /[\r\n]/.test(shown.charAt(end - 1))) end--;
-  return new CommandError(`ERR unknown argument: ${shown.slice(0, end)}`);
-}
+/** How the commands about the deadlines of fields read their arguments. */
+export const fieldGrammar = {
+  /** Works like {@link fieldsBlock}, for HGETEX and HSETEX. */
+  items(args: Call, at: number, width: number, wrongCount: CommandError): Call {
+    if (at + 1 === args.length) throw wrongCount;
+    return fieldsBlock(args, at, width);
+  },
+  /** Redis prints the option as a C string, which ends at a NUL byte, without final line breaks. */
+  unknown(text: string): CommandError {
+    const [shown = ''] = text.split('\0', 1);
+    let end = shown.length;
+    while (/[\r\n]/.test(shown.charAt(end - 1))) end--;
+    return new CommandError(`ERR unknown argument: ${shown.slice(0, end)}`);
+  },
+};
 
 /** Reads a number of fields: a positive 64-bit integer. */
 function positiveCount(text: string, error: CommandError): number {
@@ -117,26 +123,17 @@ export function withFieldsLast(args: Call, first: number, width: number): Call {
   return [...args.slice(0, start), ...args.slice(end), ...args.slice(start, end)];
 }
 
-/**
- * Lets a command take its options after the fields too, as Redis 8 does. From the fourth revision
- * on, its handler reads them there itself, and so has the errors of Redis 8.8.
- */
+/** Declares that options after the fields need the second revision. */
 export function withOptionsAnywhere(
   command: DataCommand,
   first: number,
   width: number,
 ): DataCommand {
-  const { handler, revisionOf } = command;
   return {
     ...command,
     revisionOf: (args) =>
       withFieldsLast(args, first, width) === args
-        ? (revisionOf?.(args) ?? revision.first)
+        ? (command.revisionOf?.(args) ?? revision.first)
         : revision.second,
-    handler(context, args, reply) {
-      const rules = context.keyspace.revision;
-      const mayReorder = rules >= revision.second && rules < revision.fourth;
-      handler(context, mayReorder ? withFieldsLast(args, first, width) : args, reply);
-    },
   };
 }

@@ -1,19 +1,12 @@
-import type { Database, Keyspace } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
 import type { CommandHandler } from '../../table/command.ts';
 import { hashCommand, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
-import { followsRedis8 } from '../../table/later-commands.ts';
 import { hashAt, hashChanged, hashForWrite } from '../hash-at.ts';
 import type { WritableHash } from '../hash-at.ts';
-import {
-  fieldDeadline,
-  fieldsBlock,
-  fieldsClause,
-  fieldsRepeated,
-  unknownArgument,
-} from './field-arguments.ts';
+import { fieldDeadline, fieldGrammar, fieldsBlock, fieldsRepeated } from './field-arguments.ts';
 import type { FieldTime } from './field-arguments.ts';
 
 const noField = -2;
@@ -23,7 +16,9 @@ const fieldDeleted = 2;
 
 type Condition = 'nx' | 'xx' | 'gt' | 'lt';
 
-const countNotGreater = new CommandError('ERR Parameter `numFields` should be greater than 0');
+export const countNotGreater = new CommandError(
+  'ERR Parameter `numFields` should be greater than 0',
+);
 const fieldsMissing = new CommandError('ERR missing FIELDS argument');
 const fieldsEmpty = new CommandError(
   'ERR FIELDS requires at least numfields and one field argument',
@@ -42,13 +37,13 @@ export interface ExpiredFields {
 }
 
 /** Reads the condition and the fields in any order. */
-function expireOptions(args: readonly string[], keyspace: Keyspace): ExpireOptions {
+function expireOptions(args: readonly string[]): ExpireOptions {
   const conditions = new Set<Condition>();
   let fields: readonly string[] | null = null;
   for (let i = 3; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
     if (isCondition(option)) conditions.add(option);
-    else if (option !== 'fields') throw unknownArgument(args[i] as string, keyspace);
+    else if (option !== 'fields') throw fieldGrammar.unknown(args[i] as string);
     else if (fields !== null) throw fieldsRepeated;
     else if (i + 2 >= args.length) throw fieldsEmpty;
     else {
@@ -61,14 +56,7 @@ function expireOptions(args: readonly string[], keyspace: Keyspace): ExpireOptio
   return { condition: [...conditions][0] ?? null, fields };
 }
 
-/** Reads them in the order, and with the errors, of Redis 7.4. */
-function formerExpireOptions(args: readonly string[]): ExpireOptions {
-  const option = (args[3] as string).toLowerCase();
-  const condition = isCondition(option) ? option : null;
-  return { condition, fields: fieldsClause(args, condition === null ? 3 : 4, countNotGreater) };
-}
-
-function isCondition(text: string): text is Condition {
+export function isCondition(text: string): text is Condition {
   return text === 'nx' || text === 'xx' || text === 'gt' || text === 'lt';
 }
 
@@ -111,13 +99,13 @@ export function fieldsExpired(
   hashChanged(db, key, hash);
 }
 
-function expireHandler(name: string, time: FieldTime): CommandHandler {
-  return ({ db, keyspace, nowMs, effects }, args, reply) => {
+export function expireHandler(name: string, readOptions = expireOptions): CommandHandler {
+  const time: FieldTime = { unitMs: name[1] === 'p' ? 1 : 1000, relative: !name.endsWith('at') };
+  return ({ db, nowMs, effects }, args, reply) => {
     const key = args[1] as string;
     const found = hashAt(db, key);
     const deadlineMs = fieldDeadline(integerArgument(args[2] as string), time, nowMs, name);
-    const readOptions = followsRedis8(keyspace) ? expireOptions : formerExpireOptions;
-    const { condition, fields } = readOptions(args, keyspace);
+    const { condition, fields } = readOptions(args);
     const hash = found === undefined ? undefined : hashForWrite(db, key);
     const changes: ExpiredFields = { set: [], deleted: [] };
     reply.array(fields.length);
@@ -152,7 +140,7 @@ export const hexpire = hashCommand({
   syntax:
     'key seconds:integer [condition(NX | XX | GT | LT)] FIELDS fields{numfields:integer field...}',
   summary: 'Sets the time to live of fields of a hash in seconds.',
-  handler: expireHandler('hexpire', { unitMs: 1000, relative: true }),
+  handler: expireHandler('hexpire'),
 });
 
 export const hpexpire = hashCommand({
@@ -161,7 +149,7 @@ export const hpexpire = hashCommand({
   syntax:
     'key milliseconds:integer [condition(NX | XX | GT | LT)] FIELDS fields{numfields:integer field...}',
   summary: 'Sets the time to live of fields of a hash in milliseconds.',
-  handler: expireHandler('hpexpire', { unitMs: 1, relative: true }),
+  handler: expireHandler('hpexpire'),
 });
 
 export const hexpireat = hashCommand({
@@ -170,7 +158,7 @@ export const hexpireat = hashCommand({
   syntax:
     'key unix-time-seconds:unix-time [condition(NX | XX | GT | LT)] FIELDS fields{numfields:integer field...}',
   summary: 'Sets the Unix time in seconds at which fields of a hash expire.',
-  handler: expireHandler('hexpireat', { unitMs: 1000, relative: false }),
+  handler: expireHandler('hexpireat'),
 });
 
 export const hpexpireat = hashCommand({
@@ -180,5 +168,5 @@ export const hpexpireat = hashCommand({
     'key unix-time-milliseconds:unix-time [condition(NX | XX | GT | LT)] ' +
     'FIELDS fields{numfields:integer field...}',
   summary: 'Sets the Unix time in milliseconds at which fields of a hash expire.',
-  handler: expireHandler('hpexpireat', { unitMs: 1, relative: false }),
+  handler: expireHandler('hpexpireat'),
 });

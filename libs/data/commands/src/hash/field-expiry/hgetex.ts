@@ -1,6 +1,7 @@
 import { lookUp, NameSet } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
 import { stringOverheadBytes } from '../../limits/reserving.ts';
 import { obeysSizeLimits, tooManyElements } from '../../limits/size-budget.ts';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
@@ -8,16 +9,13 @@ import { CommandError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
 import { hashCommand, keyAt, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
-import { followsRedis8 } from '../../table/later-commands.ts';
 import { expireDueFields, hashAt, hashChanged, hashForWrite } from '../hash-at.ts';
 import {
   fieldDeadline,
-  fieldsBlock,
+  fieldGrammar,
   fieldsClause,
   fieldsRepeated,
   fieldTimes,
-  shortCount,
-  unknownArgument,
 } from './field-arguments.ts';
 import { expireField, fieldsExpired } from './hexpire.ts';
 import type { ExpiredFields } from './hexpire.ts';
@@ -36,28 +34,24 @@ interface GetexOptions {
 }
 
 /** Reads `[EX time | PX time | EXAT time | PXAT time | PERSIST] FIELDS count field...`. */
-function getexOptions(args: readonly string[], { nowMs, keyspace }: CommandContext): GetexOptions {
+function getexOptions(
+  args: readonly string[],
+  { nowMs }: CommandContext,
+  grammar: typeof fieldGrammar,
+): GetexOptions {
   let fields: readonly string[] | null = null;
   let deadlineMs: number | null = null;
   let persist = false;
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
     const time = lookUp(fieldTimes, option);
-    if (option === 'fields' && followsRedis8(keyspace)) {
+    if (option === 'fields') {
       if (fields !== null) throw fieldsRepeated;
-      if (i + 1 === args.length) throw wrongCount;
-      fields = fieldsBlock(args, i, 1);
+      fields = grammar.items(args, i, 1, wrongCount);
       i += 1 + fields.length;
       continue;
     }
-    if (option === 'fields') {
-      if (i + 2 >= args.length) throw wrongCount;
-      fields = args.slice(i + 2);
-      if (shortCount(args[i + 1] as string) !== fields.length) throw wrongCount;
-      break;
-    }
-    if (time === undefined && option !== 'persist')
-      throw unknownArgument(args[i] as string, keyspace);
+    if (time === undefined && option !== 'persist') throw grammar.unknown(args[i] as string);
     if (deadlineMs !== null || persist) throw exclusive;
     if (time === undefined) persist = true;
     else {
@@ -110,33 +104,40 @@ export const hgetex = hashCommand({
   summary: 'Returns fields of a hash and sets, changes or removes their time to live.',
   complexity: 'O(N) where N is the number of fields.',
   work: 'constant',
-  handler: (context, args, reply) => {
-    const { db, effects } = context;
-    const key = args[1] as string;
-    const found = hashAt(db, key);
-    const { fields, deadlineMs, persist } = getexOptions(args, context);
-    checkReplySize(context, key, found, fields, db.hasPassed(deadlineMs ?? Infinity));
-    expireDueFields(context, key, fields);
-    const isRead = deadlineMs === null && !persist;
-    const hash = found === undefined || isRead ? undefined : hashForWrite(db, key);
-    const changes: ExpiredFields = { set: [], deleted: [] };
-    const persisted: string[] = [];
-    reply.array(fields.length);
-    for (const field of fields) {
-      const value = found?.get(field);
-      reply.bulkOrNull(value);
-      if (value === undefined || hash === undefined) continue;
-      if (deadlineMs === null) {
-        if (hash.clearDeadline(field)) persisted.push(field);
-      } else if (expireField(db, hash, field, deadlineMs) === 1) changes.set.push(field);
-      else changes.deleted.push(field);
-    }
-    if (persisted.length > 0) db.notify('h', 'hpersist', key, persisted);
-    if (hash !== undefined) fieldsExpired(db, key, hash, changes);
-    if (persist) effects?.replace(['HPERSIST', key, 'FIELDS', String(fields.length), ...fields]);
-    else effects?.replaceAll(fieldEffects(db, key, fields));
-  },
+  handler: getex,
 });
+
+export function getex(
+  context: CommandContext,
+  args: readonly string[],
+  reply: ReplySink,
+  grammar = fieldGrammar,
+): void {
+  const { db, effects } = context;
+  const key = args[1] as string;
+  const found = hashAt(db, key);
+  const { fields, deadlineMs, persist } = getexOptions(args, context, grammar);
+  checkReplySize(context, key, found, fields, db.hasPassed(deadlineMs ?? Infinity));
+  expireDueFields(context, key, fields);
+  const isRead = deadlineMs === null && !persist;
+  const hash = found === undefined || isRead ? undefined : hashForWrite(db, key);
+  const changes: ExpiredFields = { set: [], deleted: [] };
+  const persisted: string[] = [];
+  reply.array(fields.length);
+  for (const field of fields) {
+    const value = found?.get(field);
+    reply.bulkOrNull(value);
+    if (value === undefined || hash === undefined) continue;
+    if (deadlineMs === null) {
+      if (hash.clearDeadline(field)) persisted.push(field);
+    } else if (expireField(db, hash, field, deadlineMs) === 1) changes.set.push(field);
+    else changes.deleted.push(field);
+  }
+  if (persisted.length > 0) db.notify('h', 'hpersist', key, persisted);
+  if (hash !== undefined) fieldsExpired(db, key, hash, changes);
+  if (persist) effects?.replace(['HPERSIST', key, 'FIELDS', String(fields.length), ...fields]);
+  else effects?.replaceAll(fieldEffects(db, key, fields));
+}
 
 export const hgetdel = hashCommand({
   name: 'hgetdel',

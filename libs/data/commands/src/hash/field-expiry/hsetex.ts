@@ -1,20 +1,13 @@
 import { lookUp } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
 import { hashCommand, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
-import { followsRedis8 } from '../../table/later-commands.ts';
 import { expireDueFields, fieldsOfPairs, hashAt, hashForWrite, setFields } from '../hash-at.ts';
-import {
-  fieldDeadline,
-  fieldsBlock,
-  fieldsRepeated,
-  fieldTimes,
-  shortCount,
-  unknownArgument,
-} from './field-arguments.ts';
+import { fieldDeadline, fieldGrammar, fieldsRepeated, fieldTimes } from './field-arguments.ts';
 import { expireField, fieldsExpired } from './hexpire.ts';
 
 const exclusiveTimes = new CommandError(
@@ -42,7 +35,11 @@ interface SetexOptions {
  * Reads `[NX | XX] [FNX | FXX] [EX time | PX time | EXAT time | PXAT time | KEEPTTL] FIELDS count
  * field value...`.
  */
-function setexOptions(args: readonly string[], { nowMs, keyspace }: CommandContext): SetexOptions {
+function setexOptions(
+  args: readonly string[],
+  { nowMs, keyspace }: CommandContext,
+  grammar: typeof fieldGrammar,
+): SetexOptions {
   let pairs: readonly string[] | null = null;
   let deadlineMs: number | null = null;
   let keepDeadlines = false;
@@ -51,19 +48,11 @@ function setexOptions(args: readonly string[], { nowMs, keyspace }: CommandConte
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();
     const time = lookUp(fieldTimes, option);
-    if (option === 'fields' && followsRedis8(keyspace)) {
+    if (option === 'fields') {
       if (pairs !== null) throw fieldsRepeated;
-      if (i + 1 === args.length) throw wrongCount;
-      pairs = fieldsBlock(args, i, 2);
+      pairs = grammar.items(args, i, 2, wrongCount);
       i += 1 + pairs.length;
       continue;
-    }
-    if (option === 'fields') {
-      if (i + 3 >= args.length) throw wrongCount;
-      const count = shortCount(args[i + 1] as string);
-      if (2 * count !== args.length - i - 2) throw wrongCount;
-      pairs = args.slice(i + 2);
-      break;
     }
     if ((option === 'nx' || option === 'xx') && keyspace.revision >= revision.second) {
       if (keyCondition !== null && keyCondition !== option) throw syntaxError;
@@ -75,8 +64,7 @@ function setexOptions(args: readonly string[], { nowMs, keyspace }: CommandConte
       condition = option;
       continue;
     }
-    if (time === undefined && option !== 'keepttl')
-      throw unknownArgument(args[i] as string, keyspace);
+    if (time === undefined && option !== 'keepttl') throw grammar.unknown(args[i] as string);
     if (deadlineMs !== null || keepDeadlines) throw exclusiveTimes;
     if (time === undefined) keepDeadlines = true;
     else {
@@ -107,35 +95,43 @@ export const hsetex = hashCommand({
     return word?.length === 2 ? revision.second : revision.first;
   },
   work: 'constant',
-  handler: (context, args, reply) => {
-    const { db, effects } = context;
-    const key = args[1] as string;
-    const { pairs, deadlineMs, keepDeadlines, condition, keyCondition } = setexOptions(
-      args,
-      context,
-    );
-    const found = hashAt(db, key);
-    const fields = fieldsOfPairs(pairs, 0);
-    const isRefused = (field: string) => (found?.has(field) === true) !== (condition === 'fxx');
-    const isKeyRefused = keyCondition === (found === undefined ? 'xx' : 'nx');
-    if (isKeyRefused || (condition !== null && fields.some(isRefused))) {
-      expireDueFields(context, key, fields);
-      // Redis replicas have got the deletion of expired fields already.
-      effects?.replace();
-      return reply.integer(0);
-    }
-    setFields(context, key, pairs, 0, keepDeadlines);
-    db.notify('h', 'hset', key, fields);
-    if (deadlineMs !== null) {
-      const hash = hashForWrite(db, key);
-      for (const field of fields) {
-        if (hash?.has(field) === true) expireField(db, hash, field, deadlineMs);
-      }
-      const isOver = db.hasPassed(deadlineMs);
-      const changes = { set: isOver ? [] : fields, deleted: isOver ? fields : [] };
-      if (hash !== undefined) fieldsExpired(db, key, hash, changes);
-    }
-    effects?.replaceAll([['HSET', key, ...pairs], ...fieldEffects(db, key, fields)]);
-    reply.integer(1);
-  },
+  handler: setex,
 });
+
+export function setex(
+  context: CommandContext,
+  args: readonly string[],
+  reply: ReplySink,
+  grammar = fieldGrammar,
+): void {
+  const { db, effects } = context;
+  const key = args[1] as string;
+  const { pairs, deadlineMs, keepDeadlines, condition, keyCondition } = setexOptions(
+    args,
+    context,
+    grammar,
+  );
+  const found = hashAt(db, key);
+  const fields = fieldsOfPairs(pairs, 0);
+  const isRefused = (field: string) => (found?.has(field) === true) !== (condition === 'fxx');
+  const isKeyRefused = keyCondition === (found === undefined ? 'xx' : 'nx');
+  if (isKeyRefused || (condition !== null && fields.some(isRefused))) {
+    expireDueFields(context, key, fields);
+    // Redis replicas have got the deletion of expired fields already.
+    effects?.replace();
+    return reply.integer(0);
+  }
+  setFields(context, key, pairs, 0, keepDeadlines);
+  db.notify('h', 'hset', key, fields);
+  if (deadlineMs !== null) {
+    const hash = hashForWrite(db, key);
+    for (const field of fields) {
+      if (hash?.has(field) === true) expireField(db, hash, field, deadlineMs);
+    }
+    const isOver = db.hasPassed(deadlineMs);
+    const changes = { set: isOver ? [] : fields, deleted: isOver ? fields : [] };
+    if (hash !== undefined) fieldsExpired(db, key, hash, changes);
+  }
+  effects?.replaceAll([['HSET', key, ...pairs], ...fieldEffects(db, key, fields)]);
+  reply.integer(1);
+}

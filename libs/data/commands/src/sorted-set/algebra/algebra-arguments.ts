@@ -80,7 +80,6 @@ export function algebraRequest(
       i += count;
     } else if (option === 'aggregate' && form.isWeighted && following >= 1) {
       aggregate = aggregateOf(args[++i] as string);
-      if (aggregate === 'count' && context.keyspace.revision < revision.second) throw syntaxError;
     } else if (option === 'withscores' && form.returnsElements) withScores = true;
     else if (option === 'limit' && form.isCount && following >= 1)
       limit = limitOf(args[++i] as string);

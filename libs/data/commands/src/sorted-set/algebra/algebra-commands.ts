@@ -1,6 +1,5 @@
 import { SortedSetValue } from '@kiwi/datatypes';
 import type { ScoredMember } from '@kiwi/datatypes';
-import { uniting } from '../../limits/huge-value-checks.ts';
 import { perElement, perElementOfSmallest } from '../../limits/work.ts';
 import type { DataCommand, KeySpec, Work } from '../../table/command.ts';
 import { keyAt, sortedSetCommand } from '../../table/definition.ts';
@@ -120,10 +119,7 @@ export const zunion = answering('zunion', ofAll, perElement(60));
 export const zinter = answering('zinter', ofEach, perElementOfSmallest(60));
 export const zdiff = answering('zdiff', ofFirst, perElement(60));
 
-export const zunionstore: DataCommand = {
-  ...storing('zunionstore', ofAll, '2.0.0', perElement(80)),
-  formerSizeCheck: uniting,
-};
+export const zunionstore = storing('zunionstore', ofAll, '2.0.0', perElement(80));
 export const zinterstore = storing('zinterstore', ofEach, '2.0.0', perElementOfSmallest(80));
 export const zdiffstore = storing('zdiffstore', ofFirst, '6.2.0', perElement(80));
 

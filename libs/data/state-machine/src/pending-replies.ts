@@ -58,6 +58,7 @@ export class PendingReplies implements ReplyLimit {
     }
     this.writeBegins(reply, mark);
     this.#read = command;
+    if (this.#keyspace.disk === null) return;
     this.#args = args;
     this.#db = db;
   }

@@ -80,22 +80,34 @@ export function runWithRoom(
   reply: ReplySink,
   addsArguments = false,
 ): void {
-  const { room } = context;
   try {
-    for (let isFirst = true; ; isFirst = false) {
-      try {
-        if (addsArguments) reserveArguments(command, context, args);
-        return command.handler(context, args, reply);
-      } catch (error) {
-        if (error !== noRoom || room === undefined) throw error;
-        if (isFirst && context.unpaidWork !== undefined) context.unpaidWork += reclaimingUnits;
-        // After a further attempt, only its own reservations come back.
-        if (!(room.reclaim() && isFirst) && !room.trimFeeds()) throw error;
-      }
-    }
+    if (addsArguments) reserveArguments(command, context, args);
+    command.handler(context, args, reply);
+  } catch (error) {
+    if (error !== noRoom) throw error;
+    runAgain(command, context, args, reply, addsArguments);
   } finally {
-    room?.commandEnded();
+    context.room?.commandEnded();
   }
+}
+
+function runAgain(
+  ...[command, context, args, reply, addsArguments]: Parameters<typeof runWithRoom>
+): void {
+  const { room } = context;
+  if (context.unpaidWork !== undefined) context.unpaidWork += reclaimingUnits;
+  let hasMore = room?.reclaim() === true;
+  for (; hasMore || room?.trimFeeds() === true; hasMore = false) {
+    try {
+      if (addsArguments === true) reserveArguments(command, context, args);
+      return command.handler(context, args, reply);
+    } catch (error) {
+      if (error !== noRoom) throw error;
+      // Only the reservations of this attempt come back.
+      room?.reclaim();
+    }
+  }
+  throw noRoom;
 }
 
 function reserveArguments(

@@ -1,6 +1,6 @@
 /**
  * An alternative to ReplyEncoder's string, for comparison: writes bytes one by one, and values with
- * latin1Write.
+ * `write`.
  */
 export class GrowingBuffer {
   constructor() {
@@ -39,7 +39,7 @@ export class GrowingBuffer {
     bytes[at++] = 0x0d;
     bytes[at++] = 0x0a;
     if (length < 24) for (let i = 0; i < length; i++) bytes[at + i] = value.charCodeAt(i);
-    else bytes.latin1Write(value, at, length);
+    else bytes.write(value, at, length, 'latin1');
     at += length;
     bytes[at++] = 0x0d;
     bytes[at++] = 0x0a;

@@ -1,5 +1,3 @@
-import type { Latin1Buffer } from '../string/byte-strings.ts';
-
 /** The kinds of records of one value. Stores depend on these numbers. */
 export const areas = {
   /** The figures of the value, and the roots of its trees. */
@@ -18,7 +16,7 @@ export type Area = (typeof areas)[keyof typeof areas];
 
 /** The content `bytes[from, to)` of a record. It is valid until the next call on the store. */
 export interface RecordBytes {
-  readonly bytes: Latin1Buffer;
+  readonly bytes: Buffer;
   readonly from: number;
   readonly to: number;
 }

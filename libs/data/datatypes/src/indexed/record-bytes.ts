@@ -1,5 +1,4 @@
 import { writeText } from '../string/byte-strings.ts';
-import type { Latin1Buffer } from '../string/byte-strings.ts';
 import type { RecordBytes } from './element-store.ts';
 
 /** The most that {@link RecordWriter.number} writes. */
@@ -7,17 +6,16 @@ export const numberBytesMax = 9;
 /** Integers below this are varints. */
 const shortEnd = 2 ** 49;
 
-const scratch = Buffer.allocUnsafeSlow(16 * 1024) as Latin1Buffer;
+const scratch = Buffer.allocUnsafeSlow(16 * 1024);
 
 /** Builds the content of a record. It is valid until the next writer is made. */
 export class RecordWriter implements RecordBytes {
-  readonly bytes: Latin1Buffer;
+  readonly bytes: Buffer;
   readonly from = 0;
   to = 0;
 
   constructor(bytesMax: number) {
-    this.bytes =
-      bytesMax <= scratch.length ? scratch : (Buffer.allocUnsafeSlow(bytesMax) as Latin1Buffer);
+    this.bytes = bytesMax <= scratch.length ? scratch : Buffer.allocUnsafeSlow(bytesMax);
   }
 
   /** An integer from 0 on is a varint of itself plus 1. Any other number is 0 and a double. */
@@ -45,7 +43,7 @@ export class RecordWriter implements RecordBytes {
 
 /** Reads what a {@link RecordWriter} wrote. The store has verified the bytes. */
 export class RecordReader {
-  private readonly bytes: Latin1Buffer;
+  private readonly bytes: Buffer;
   private readonly to: number;
   private at: number;
 
@@ -72,6 +70,6 @@ export class RecordReader {
   }
 
   text(length: number): string {
-    return length === 0 ? '' : this.bytes.latin1Slice(this.at, (this.at += length));
+    return length === 0 ? '' : this.bytes.toString('latin1', this.at, (this.at += length));
   }
 }

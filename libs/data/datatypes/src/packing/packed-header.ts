@@ -1,5 +1,3 @@
-import type { Latin1Buffer } from '../string/byte-strings.ts';
-
 /** The lowest three bits of the first byte. Checkpoints store them, so never change one. */
 export const packedKinds = {
   hash: 1,
@@ -60,7 +58,7 @@ export class PackedHeader {
   }
 
   /** Writes the header and the padding for a text of this length. Returns the place of the text. */
-  write(bytes: Latin1Buffer, at: number, textBytes: number): number {
+  write(bytes: Buffer, at: number, textBytes: number): number {
     const { kind, isAtPeak } = this;
     let end = at + 1;
     if (kind !== packedKinds.json) end = writeNumber(bytes, end, this.size);
@@ -76,7 +74,7 @@ export class PackedHeader {
   }
 
   /** Damaged bytes give wrong figures, but never an error. */
-  read(bytes: Latin1Buffer, from: number, to: number): this {
+  read(bytes: Buffer, from: number, to: number): this {
     const first = bytes[from] as number;
     const kind = first & kindMask;
     this.textFrom = from + 1;
@@ -110,7 +108,7 @@ export class PackedHeader {
     return hasPeaks(kind) && this.integerEntries === integers && this.entries === size - integers;
   }
 
-  private readNumber(bytes: Latin1Buffer): number {
+  private readNumber(bytes: Buffer): number {
     let byte = bytes[this.textFrom++] ?? 0;
     let value = byte % continues;
     for (let i = 1, unit = continues; byte >= continues && i < numberBytesMax; i++) {
@@ -136,7 +134,7 @@ function numberBytes(value: number): number {
   return bytes;
 }
 
-function writeNumber(bytes: Latin1Buffer, from: number, value: number): number {
+function writeNumber(bytes: Buffer, from: number, value: number): number {
   let at = from;
   let rest = value;
   for (; rest >= continues; rest = Math.floor(rest / continues)) {

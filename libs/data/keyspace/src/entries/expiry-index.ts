@@ -1,4 +1,3 @@
-import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { Entries } from './entries.ts';
 import { keyStart, longKey, positionOffset } from './entry.ts';
 
@@ -171,8 +170,8 @@ function isKeyBefore(
   otherSlab: number,
   otherAt: number,
 ): boolean {
-  const one = entries.bytes[slab] as Latin1Buffer;
-  const other = entries.bytes[otherSlab] as Latin1Buffer;
+  const one = entries.bytes[slab] as Buffer;
+  const other = entries.bytes[otherSlab] as Buffer;
   const length = one[at + 1] as number;
   const otherLength = other[otherAt + 1] as number;
   if (length === longKey || otherLength === longKey) {

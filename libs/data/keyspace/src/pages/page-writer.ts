@@ -1,5 +1,4 @@
 import { writeText } from '@kiwi/datatypes';
-import type { Latin1Buffer } from '../arena/bytes.ts';
 
 /** The version of the page format. It is the first byte of each page. */
 export const pageVersion = 3;
@@ -28,7 +27,7 @@ const slackBytes = 64 * 1024;
  * entry and yield until the page has been taken. That is why writing functions are generators.
  */
 export class PageWriter {
-  readonly #buffer = Buffer.allocUnsafeSlow(chunkBytes + slackBytes) as Latin1Buffer;
+  readonly #buffer = Buffer.allocUnsafeSlow(chunkBytes + slackBytes);
   #length = pageHeaderBytes;
 
   get isFull(): boolean {
@@ -82,7 +81,7 @@ export class PageWriter {
     while (from < value.length) {
       if (this.isFull) yield;
       const to = Math.min(value.length, from + chunkBytes - this.#length + 1);
-      this.#length += this.#buffer.latin1Write(value.slice(from, to), this.#length);
+      this.#length += this.#buffer.write(value.slice(from, to), this.#length, 'latin1');
       from = to;
     }
   }

@@ -1,5 +1,4 @@
 import { copyBytes, noBytes } from '../records/bytes.ts';
-import type { Latin1Buffer } from '../records/bytes.ts';
 import { compare } from '../records/record-view.ts';
 import type { Position, RecordView } from '../records/record-view.ts';
 import { checksumBytes } from './checksum.ts';
@@ -55,7 +54,7 @@ export class BlockReader {
   #place = 0;
 
   /** The range includes the checksum. */
-  open(bytes: Latin1Buffer, from: number, to: number): void {
+  open(bytes: Buffer, from: number, to: number): void {
     this.#bytes = bytes;
     this.#at = from;
     this.#end = to - checksumBytes;

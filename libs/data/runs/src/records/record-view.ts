@@ -1,19 +1,18 @@
 import { allocate, compareBytes, noBytes, writeText } from './bytes.ts';
-import type { Latin1Buffer } from './bytes.ts';
 
 /** A record whose value is `bytes[from, to)`. It is valid until the next call on the store. */
 export interface StoredRecord {
   readonly place: number;
   /** Each access builds the string. */
   readonly key: string;
-  readonly bytes: Latin1Buffer;
+  readonly bytes: Buffer;
   readonly from: number;
   readonly to: number;
 }
 
 /** The room for a value. The caller fills all of it before the next call on the store. */
 export interface Room {
-  readonly bytes: Latin1Buffer;
+  readonly bytes: Buffer;
   readonly from: number;
 }
 
@@ -29,7 +28,7 @@ export class RecordView implements StoredRecord {
   fingerprint = -1;
 
   get key(): string {
-    return this.bytes.latin1Slice(this.keyFrom, this.from);
+    return this.bytes.toString('latin1', this.keyFrom, this.from);
   }
 
   get keyLength(): number {
@@ -46,7 +45,7 @@ export function positionOf(place: number, key: string): Position {
   const position = new RecordView();
   position.place = place;
   if (key === '') return position;
-  position.bytes = Buffer.from(key, 'latin1') as Latin1Buffer;
+  position.bytes = Buffer.from(key, 'latin1');
   position.from = position.to = key.length;
   return position;
 }
@@ -59,7 +58,7 @@ export function lastingPosition(place: number, key: string): Position {
 /** Turns the arguments of one call after the other into a position, without allocating. */
 export class Probe {
   readonly #position = new RecordView();
-  readonly #bytes: Latin1Buffer;
+  readonly #bytes: Buffer;
   /** The key in those bytes. A write often follows a lookup of its key. */
   #key = '';
 

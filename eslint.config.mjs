@@ -35,7 +35,7 @@ export default [
   ...nx.configs['flat/base'],
   ...nx.configs['flat/typescript'],
   ...nx.configs['flat/javascript'],
-  { ignores: ['**/dist', '**/out-tsc'] },
+  { ignores: ['**/dist', '**/out-tsc', 'coverage'] },
   {
     files: ['**/*.ts'],
     rules: {
@@ -65,6 +65,16 @@ export default [
           selector:
             'MemberExpression[object.name=/^(describe|it|test)$/][property.name=/^(skip|only|todo)$/]',
           message: 'Only `needs` of @kiwi/test-needs skips tests, so that each run lists them.',
+        },
+        {
+          selector:
+            ':matches(Program, ExportNamedDeclaration) > VariableDeclaration > [id.name="module"]',
+          message: '`npx jest` compiles to CommonJS, where this name is taken.',
+        },
+        {
+          selector:
+            'ImportDeclaration[source.value="@jest/globals"] ~ * AwaitExpression:not(:function *)',
+          message: '`npx jest` compiles to CommonJS, so a spec awaits only in a test or a hook.',
         },
       ],
     },

@@ -6,11 +6,40 @@ useTemporaryFolder();
 /** The name of a spec says in which tier it runs. Without a tier, all specs run. */
 const tier = process.env.TEST_TIER;
 
-module.exports = {
-  cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
+const compileTo = (type) => [
+  require.resolve('@swc/jest'),
+  {
+    swcrc: false,
+    // Inline maps would triple the text that V8 scans for every spec.
+    sourceMaps: true,
+    module: { type },
+    jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+  },
+];
+
+/** Jest loads ES modules only with a flag of Node.js, so `npx jest` gets CommonJS. */
+const stockLoader = {
+  setupFiles: [require.resolve('./tools/jest/sandbox.cjs')],
+  // These two packages come only as ES modules.
+  transform: { '\\.ts$|node_modules.(cborg|s3mini).+js$': compileTo('commonjs') },
+  transformIgnorePatterns: [],
+  moduleNameMapper: { '^cborg$': join(__dirname, 'node_modules/cborg/cborg.js') },
+};
+
+/** `npm test` sets that flag, and runs many specs in less than half the time. */
+const sharedLoader = {
   testEnvironment: require.resolve('./tools/jest/environment.cjs'),
-  runner: require.resolve('./tools/jest/lanes.cjs'),
   runtime: require.resolve('./tools/jest/runtime.cjs'),
+  extensionsToTreatAsEsm: ['.ts'],
+  transform: { '\\.ts$': compileTo('es6') },
+};
+
+module.exports = {
+  ...(process.env.NODE_OPTIONS?.includes('--experimental-vm-modules') ? sharedLoader : stockLoader),
+  cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
+  runner: require.resolve('./tools/jest/lanes.cjs'),
+  // Specs import the other libraries from their TypeScript sources, never from dist/.
+  testEnvironmentOptions: { customExportConditions: ['@kiwi/source', 'node', 'node-addons'] },
   // Fake timers replace the real ones, and Node.js itself needs these.
   fakeTimers: { doNotFake: ['nextTick', 'queueMicrotask'] },
   injectGlobals: false,
@@ -18,17 +47,5 @@ module.exports = {
   testTimeout: 60_000,
   testMatch: [`<rootDir>/src/**/*${tier === 'slow' ? '.slow' : ''}.spec.ts`],
   testPathIgnorePatterns: ['/node_modules/', ...(tier === 'quick' ? ['[.]slow[.]spec'] : [])],
-  extensionsToTreatAsEsm: ['.ts'],
-  transform: {
-    '^.+\\.ts$': [
-      require.resolve('@swc/jest'),
-      {
-        swcrc: false,
-        // Inline maps would triple the text that V8 scans for every spec.
-        sourceMaps: true,
-        module: { type: 'es6' },
-        jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
-      },
-    ],
-  },
+  coveragePathIgnorePatterns: ['/node_modules/', '/src/(.*/)?(testing|scenarios)/'],
 };

@@ -27,6 +27,7 @@ module.exports = class {
 
   constructor({ projectConfig }) {
     this.fakeTimersModern = new ModernFakeTimers({ config: projectConfig, global: globalThis });
+    this.exportConditions = () => projectConfig.testEnvironmentOptions.customExportConditions;
     process.env = { ...process.env };
     // No spec needs them, and each child would parse them for longer than the rest of its start.
     delete process.env.NODE_EXTRA_CA_CERTS;
@@ -47,11 +48,6 @@ module.exports = class {
     }
     for (const storage of storages) storage.disable();
     storages.clear();
-  }
-
-  /** Specs import the other libraries from their TypeScript sources, never from dist/. */
-  exportConditions() {
-    return ['@kiwi/source', 'node', 'node-addons'];
   }
 
   getVmContext() {

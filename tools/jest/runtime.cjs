@@ -42,6 +42,18 @@ module.exports = class extends Runtime {
     return createRequire(path)(path);
   }
 
+  /** The counters outlive a spec as their modules do, so each spec takes only its own counts. */
+  getAllCoverageInfoCopy() {
+    const reached = {};
+    for (const [path, file] of Object.entries(globalThis.__coverage__ ?? {})) {
+      const { s, f, b } = file;
+      if (![s, f].some((counts) => Object.values(counts).some(Boolean))) continue;
+      reached[path] = { ...file, ...structuredClone({ s, f, b }) };
+      for (const counts of [s, f, ...Object.values(b)]) for (const id in counts) counts[id] = 0;
+    }
+    return reached;
+  }
+
   getSourceMaps() {
     return sourceMaps;
   }

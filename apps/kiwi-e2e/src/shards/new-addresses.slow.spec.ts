@@ -1,4 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -8,7 +9,7 @@ import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from './connections.ts';
 import { layoutOf, operate } from './machines.ts';
 
-const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));
+const directory = mkdtempSync(join(tmpdir(), 'kiwi-e2e-'));
 const connections = new Connections();
 let machines: KiwiProcess[] = [];
 afterAll(async () => {

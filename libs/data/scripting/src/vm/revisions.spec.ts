@@ -4,8 +4,8 @@ import { loadLua } from '../node/load-lua.ts';
 import { plainCall } from '../testing/extreme-calls.ts';
 import { ScriptVm } from './script-vm.ts';
 
-const module = loadLua();
-const newVm = (): ScriptVm => new ScriptVm({ module, redisVersion: '7.2.4' });
+const lua = loadLua();
+const newVm = (): ScriptVm => new ScriptVm({ module: lua, redisVersion: '7.2.4' });
 const shared = newVm();
 const spent = 'used up its budget of work';
 

@@ -6,7 +6,7 @@ import type { ScriptHost } from '../runtime/script-host.ts';
 import { sha1 } from '../runtime/sha1.ts';
 import { ScriptSyntaxError, ScriptVm } from './script-vm.ts';
 
-const module = loadLua();
+const lua = loadLua();
 
 /** A Redis with GET, SET and LPUSH. */
 function memoryHost(): ScriptHost {
@@ -46,7 +46,7 @@ function run(vm: ScriptVm, source: string, settings: Settings = {}): Outcome {
   return { reply: reply.take().toString(), units };
 }
 
-const newVm = (): ScriptVm => new ScriptVm({ module, redisVersion: '7.2.4' });
+const newVm = (): ScriptVm => new ScriptVm({ module: lua, redisVersion: '7.2.4' });
 
 describe('a script', () => {
   const vm = newVm();

@@ -22,7 +22,7 @@ import { failover } from './server/failover.ts';
 import { info } from './server/info.ts';
 import { latency } from './server/latency.ts';
 import { lolwut } from './server/lolwut.ts';
-import { module } from './server/module.ts';
+import { moduleCommand } from './server/module.ts';
 import { monitor } from './server/monitor.ts';
 import { role } from './server/replication-info.ts';
 import { commandlog, slowlog } from './server/slowlog.ts';
@@ -49,7 +49,7 @@ export const sessionCommands: readonly SessionCommand[] = [
   latency,
   lolwut,
   memory,
-  module,
+  moduleCommand,
   monitor,
   ping,
   psync,

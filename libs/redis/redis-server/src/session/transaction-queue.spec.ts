@@ -1,14 +1,16 @@
-import { describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { MemoryServer } from '../testing/memory-server.ts';
 import { TransactionQueue } from './transaction-queue.ts';
 import type { QueuedCommand } from './transaction-queue.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** A server for its command table. */
-const server = await MemoryServer.start();
-const command = server.redis.context.commands.find('set');
-await server.stop();
+let command: QueuedCommand['command'] | undefined;
+beforeAll(async () => {
+  const server = await MemoryServer.start();
+  command = server.redis.context.commands.find('set');
+  await server.stop();
+});
 
 function queued(frameBytes: number, args: readonly string[] = ['set']): QueuedCommand {
   if (command === undefined) throw new Error('there is no SET');

@@ -24,7 +24,7 @@ const list: ServerCommand = {
   run: writeModules,
 };
 
-export const module: ServerCommand = container({
+export const moduleCommand: ServerCommand = container({
   name: 'module',
   since: '4.0.0',
   summary: 'Commands about modules, which Kiwi does not load.',

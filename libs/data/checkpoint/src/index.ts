@@ -3,5 +3,6 @@ export type { StateMemory } from './checkpoint-store.ts';
 export { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 export type { CheckpointMeta } from './checkpoint-meta.ts';
 export { CheckpointStatus } from './checkpoint-status.ts';
+/** @public The example of the README imports this. */
 export type { CheckpointFiles } from './checkpoint-files.ts';
 export { lifetimeOf } from './keyspace-save.ts';

@@ -40,6 +40,7 @@ export { KeyspaceLoader } from './checkpoint/keyspace-loader.ts';
 export type { LoadedKeyspace } from './disk/open-runs.ts';
 export type { KeyspaceCut } from './checkpoint/keyspace-cut.ts';
 export { fitsTables, isPartPage } from './checkpoint/page-key.ts';
+/** @public The example of the README imports this. */
 export { finish } from './pages/steps.ts';
 export type { Steps } from './pages/steps.ts';
 export type { ContentCursor, ContentText, ContentVisitor } from './types/content-visitor.ts';

@@ -8,6 +8,7 @@ export type {
   BasicCredentials,
 } from './access/admin-access.ts';
 export { parseBasic } from './access/admin-access.ts';
+/** @public The example of the README imports this. */
 export { createAdminApi, deferredAdminApi } from './create-admin-api.ts';
 export type { AttachedAdminApi } from './create-admin-api.ts';
 export { statusJson } from './status-json.ts';

@@ -2,7 +2,6 @@ export { AuditLog } from './logging/audit-log.ts';
 export { createLogger } from './logging/create-logger.ts';
 export type { RootLogger } from './logging/create-logger.ts';
 export { logEventTable } from './logging/log-event-table.ts';
-export { ErrorCounter } from './metrics/error-counter.ts';
 export {
   bytesBounds,
   commandSecondsBounds,

@@ -2,11 +2,12 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { killChildren } from './harness/child-process.ts';
 import { exitAtSignals } from './harness/command-line.ts';
 import { listPresentRelease, presentNumber, recordOf, releases } from './releases/release-list.ts';
+import { recordPrograms } from './releases/release-programs.ts';
 import { checkData, recordData } from './releases/stored-data.ts';
 import { recordSurface } from './releases/surface.ts';
 
 /**
- * Records the surface, data directories and backups of the present version: `npm run
+ * Records the surface, programs, data directories and backups of the present version: `npm run
  * release:record`. It replaces the record until the release has its commit.
  */
 if (releases.some(({ number, commit }) => number === presentNumber && commit !== null)) {
@@ -19,6 +20,7 @@ const record = recordOf(presentNumber);
 rmSync(record, { recursive: true, force: true });
 mkdirSync(record);
 await recordSurface(record);
+recordPrograms(record);
 for (const kind of ['three', 'leveldb', 'disk', 'pinned', 'backup', 'disk-backup'] as const) {
   await recordData(record, kind);
   await checkData(record, kind);

@@ -10,31 +10,52 @@ interface Manifest {
 
 type EntryPoint = readonly [specifier: string, declarations: string];
 
+/** The names of the libraries that are packed. The reference has a page for each. */
+export const packedLibraries = (): string[] =>
+  readdirSync(join(root, 'docs/reference/api')).map((page) => basename(page, '.md'));
+
+export interface Export {
+  readonly specifier: string;
+  readonly name: string;
+  readonly symbol: ts.Symbol;
+  readonly isTypeOnly: boolean;
+}
+
 /** Each export of the packages for other projects, and each public member of these. */
 export function librarySurface(): string[] {
-  // The reference has a page for each library that is packed.
-  const libraries = readdirSync(join(root, 'docs/reference/api'));
-  const entryPoints: readonly EntryPoint[] = [
+  return readExports().exported.flatMap(({ specifier, name, symbol }) => {
+    const line = `export ${specifier} ${name}`;
+    return [line, ...publicMembersOf(symbol).map((member) => `${line}.${member}`)];
+  });
+}
+
+export function readExports(
+  entryPoints: readonly EntryPoint[] = [
     ['kiwi', join(root, 'apps/kiwi-server/dist/embedded/index.d.ts')],
-    ...libraries.flatMap((page) => entryPointsOf(basename(page, '.md'))),
-  ];
+    ...packedLibraries().flatMap(entryPointsOf),
+  ],
+): { readonly exported: readonly Export[]; readonly checker: ts.TypeChecker } {
   const program = ts.createProgram(
     entryPoints.map(([, file]) => file),
     { module: ts.ModuleKind.NodeNext, noLib: true, types: [] },
   );
   const checker = program.getTypeChecker();
-  return entryPoints.flatMap(([specifier, file]) => {
+  const exported = entryPoints.flatMap(([specifier, file]) => {
     const source = program.getSourceFile(file);
     const module = source && checker.getSymbolAtLocation(source);
     if (module === undefined) throw new Error(`${file} is missing: run "npm run build" first`);
-    return checker.getExportsOfModule(module).flatMap((exported) => {
-      const isAlias = (exported.flags & ts.SymbolFlags.Alias) !== 0;
-      const members = publicMembersOf(isAlias ? checker.getAliasedSymbol(exported) : exported);
-      const line = `export ${specifier} ${exported.name}`;
-      return [line, ...members.map((member) => `${line}.${member}`)];
-    });
+    return checker.getExportsOfModule(module).map((symbol) => ({
+      specifier,
+      name: symbol.name,
+      symbol: originOf(symbol, checker),
+      isTypeOnly: symbol.declarations?.some(ts.isTypeOnlyExportDeclaration) ?? false,
+    }));
   });
+  return { exported, checker };
 }
+
+export const originOf = (symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol =>
+  (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
 
 function entryPointsOf(library: string): EntryPoint[] {
   const folder = realpathSync(join(root, 'node_modules/@kiwi', library));

@@ -6,7 +6,8 @@ module.exports = {
   cacheDirectory,
   testTimeout,
   reporters: ['default', '<rootDir>/tools/jest/skips.cjs'],
-  maxWorkers: availableParallelism(),
+  // Slow specs often wait, so every two cores have room for a third worker.
+  maxWorkers: Math.floor(availableParallelism() * (process.env.TEST_TIER === 'slow' ? 1.5 : 1)),
   // A worker keeps the modules of every spec. Collecting a large heap pauses it for seconds.
   workerIdleMemoryLimit: '600MB',
 };

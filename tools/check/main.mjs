@@ -7,11 +7,14 @@ import { once } from 'node:events';
  * specs use one core each. A lane runs its npm scripts one after the other.
  */
 const quick = [[['lint'], ['build', 'test:quick']]];
-const rest = [[['build', 'test:slow']], [['test:bare', 'test:versions']]];
+const rest = [[['build', 'test:slow']], [['coverage', 'test:versions -- --node=newest']]];
 
 async function passes(script) {
   const startedMs = Date.now();
-  const [code] = await once(spawn('npm', ['run', script], { stdio: 'inherit' }), 'exit');
+  const [code] = await once(
+    spawn('npm', ['run', ...script.split(' ')], { stdio: 'inherit' }),
+    'exit',
+  );
   const seconds = Math.round((Date.now() - startedMs) / 1000);
   console.log(`npm run ${script} ${code === 0 ? 'passed' : 'failed'} after ${seconds} s.`);
   return code === 0;

@@ -1,4 +1,5 @@
 const { EventEmitter, once } = require('node:events');
+const { availableParallelism } = require('node:os');
 const { setImmediate: nextTurn } = require('node:timers/promises');
 const { default: TestRunner } = require('jest-runner');
 
@@ -7,21 +8,25 @@ const coresPerCluster = 2;
 /** The harness of kiwi-e2e divides its ports into this many ranges, one for each running spec. */
 const portRanges = 4;
 /** These specs of kiwi-e2e put no load on a cluster while they watch the clock. */
-const lightSpecs =
-  /^(deployment|docs|examples|oracle|package|quick-start|releases|security(?!.tls)|users)\b/;
+const lightSpecs = [
+  /^(deployment|docs|examples|oracle|package|quick-start|releases|users)\b/,
+  /^(determinism|heap-estimates|backup.s3|feeds.feed-operation|security(?!.tls|.members))\b/,
+  /^(migration.import-export|shards.moving-data|operation.(command-line|data-limit|full-disk))\b/,
+];
 /** These take minutes. If one started last, the other workers would have nothing to do. */
-const longSpecs = /\b(kiwi-package|stored-data)\.slow\b/;
+const longSpecs = /\b(kiwi-package|machines-suite|stored-data)\.slow\b/;
 
 function laneOf({ path }) {
   const [, name] = path.split(/[/\\]kiwi-e2e[/\\]src[/\\]/);
   if (name === undefined) return 'libraries';
-  return lightSpecs.test(name) ? 'light' : 'clusters';
+  return lightSpecs.some((pattern) => pattern.test(name)) ? 'light' : 'clusters';
 }
 
 /**
  * Chooses the next spec whenever a worker is free. Clusters that compete for the same cores miss
  * their heartbeats and time limits, so only one runs for every two cores. Their specs also wait a
- * lot, and the other workers use that time: first for libraries, then for light specs of kiwi-e2e.
+ * lot, and the other workers use that time. Libraries mostly compute and light specs often wait, so
+ * they mix best when a worker takes from the lane in which the fewest run.
  */
 class Lanes {
   #waiting = { clusters: [], libraries: [], light: [] };
@@ -42,7 +47,9 @@ class Lanes {
     // Jest frees a worker a moment before it reports the end of its spec.
     await nextTurn();
     for (;;) {
-      const lane = Object.keys(this.#waiting).find((name) => this.#canStart(name));
+      const [lane] = Object.keys(this.#waiting)
+        .filter((name) => this.#canStart(name))
+        .sort((a, b) => this.#running[a] - this.#running[b]);
       if (lane !== undefined) {
         this.#running[lane]++;
         return this.#waiting[lane].shift();
@@ -83,7 +90,7 @@ module.exports = class extends TestRunner {
   }
 
   runTests(tests, watcher, options) {
-    const cores = this._globalConfig.maxWorkers;
+    const cores = Math.min(this._globalConfig.maxWorkers, availableParallelism());
     this.#lanes = options.serial || cores === 1 ? null : new Lanes(tests, cores);
     const copies = tests.map((test) => ({ ...test }));
     return super.runTests(copies, watcher, options);

@@ -24,8 +24,8 @@ const help = `Usage: npm run test:versions [-- [--node LINE]... [--download] [SP
 Runs specs with ${versions.join(', ')} of Node.js, one after the other.
 
 SPEC         part of a path, as for "npm test"; by default the specs that depend on Node.js itself
---node LINE  only this line, such as 24; by default all but the line that runs this command, since
-             "npm test" covers that one
+--node LINE  only this line, such as 24 or newest; by default all but the line that runs this
+             command, since "npm test" covers that one
 --download   only download these releases, so that a later run need not wait for them
 
 The npm package of each Node.js is for Linux on x64. Elsewhere, run "npm test" with a Node.js that
@@ -52,7 +52,8 @@ async function main() {
   const specs = positionals.length > 0 ? positionals : defaultSpecs;
   const command = values.download ? ['node', '--version'] : ['npm', 'test', '--', ...specs];
   for (const line of lines) {
-    const version = versions.find((one) => lineOf(one) === line);
+    const version =
+      line === 'newest' ? versions.at(-1) : versions.find((one) => lineOf(one) === line);
     if (version === undefined)
       throw new Error(`--node ${line} is not among ${versions.join(', ')}`);
     process.stdout.write(`\nNode.js ${version}\n`);

@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { inSoak } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 
-const failovers = 10;
+const failovers = inSoak(10, 3);
 
 /** The reply of every node to the same command. A follower answers reads from its own state. */
 async function answers(nodes: readonly KiwiProcess[], ...command: string[]): Promise<unknown[]> {

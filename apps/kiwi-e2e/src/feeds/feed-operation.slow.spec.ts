@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { firstUpdate } from '../console/first-update.ts';
 import { runKiwi } from '../harness/child-process.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
@@ -40,7 +40,7 @@ afterAll(async () => {
   await Promise.all(clusters.map((cluster) => cluster.destroy()));
 });
 
-describe.each([1, 2])('a feed with data on disk in %i shards', (shards) => {
+describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (shards) => {
   const streamsOf = (count: number) =>
     count === 1 ? ['__feed__:f'] : ['__feed__:f:0', '__feed__:f:1'];
   const flagsOf = (count: number) => (count === 1 ? [] : [`--shards=${count}`]);

@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { soakFeed } from './feed-soak.ts';
 
 // The environment of RQ has redis-py.
 const withRedisPy = needs(it, 'rq');
 
-for (const shards of [1, 2]) {
+for (const shards of inSoak([1, 2], [2])) {
   withRedisPy(
     `ioredis, node-redis and redis-py miss and repeat nothing through a kill, with ${shards} shards`,
     async () => {

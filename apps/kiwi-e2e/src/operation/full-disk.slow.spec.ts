@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmdirSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { needsThat } from '@kiwi/test-needs';
+import { inSoak, needsThat } from '@kiwi/test-needs';
 import { ask, withClient } from '../harness/ask.ts';
 import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
@@ -92,7 +92,7 @@ needsThat(
   describe.each(['segments', 'leveldb'])('with the engine %s', (engine) => {
     const flag = `--cluster-log-engine=${engine}`;
 
-    it.each([1, 3])(
+    it.each(inSoak([1, 3], engine === 'segments' ? [3] : [1]))(
       '%d nodes start, serve reads, and recover after deletions',
       async (count) => {
         const node = await start(count, flag);

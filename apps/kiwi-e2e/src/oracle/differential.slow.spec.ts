@@ -12,7 +12,7 @@ import {
   stateCommands,
 } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { handWrittenCases, randomCase } from './oracle-run.ts';
 import { OracleTarget } from './oracle-target.ts';
@@ -43,7 +43,7 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
 
   const scripts = [
     ...handWrittenCases().filter((script) => referenceOf(script) === followedRedis),
-    ...Array.from({ length: 60 }, (_, i) => randomCase(i + 1)),
+    ...Array.from({ length: inSoak(60, 12) }, (_, i) => randomCase(i + 1)),
   ].map((script, i) => ({ ...script, protocol: i % 2 === 0 ? (2 as const) : (3 as const) }));
 
   it.each(scripts)(

@@ -2,6 +2,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { inSoak } from '@kiwi/test-needs';
 import { recordOf, releases } from './release-list.ts';
 import { checkData, kindsIn } from './stored-data.ts';
 
@@ -10,7 +11,13 @@ const cases = releases.flatMap(({ number }, place) =>
   kindsIn(recordOf(number)).map((kind) => ({ number, kind, starts: place === 0 ? 3 : 2 })),
 );
 
-it.each(cases)(
+/** All records of the newest release, and the oldest record of each kind. */
+const sample = cases.filter(
+  (one) =>
+    one.number === releases.at(-1)?.number || one === cases.find(({ kind }) => kind === one.kind),
+);
+
+it.each(inSoak(cases, sample))(
   'what release $number wrote is complete: $kind',
   ({ number, kind, starts }) =>
     expect(checkData(recordOf(number), kind, starts)).resolves.toBeUndefined(),

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { needs, needsSystem } from '@kiwi/test-needs';
+import { inSoak, needs, needsSystem } from '@kiwi/test-needs';
 import { runKiwi, runProgram, startChild } from '../harness/child-process.ts';
 import { freePorts } from '../harness/free-ports.ts';
 import { KiwiProcess } from '../harness/kiwi-process.ts';
@@ -89,7 +89,7 @@ for (const program of ['redis-server', 'redis-server-8.8', 'valkey-server-9.1'] 
 }
 
 describe('An ACL file', () => {
-  needsSystem(it, 'the address 127.0.0.2').each([1, 2])(
+  needsSystem(it, 'the address 127.0.0.2').each(inSoak([1, 2], [2]))(
     'is in force from the first start, with %d shards',
     async (shards) => {
       const [port = 0] = await freePorts(1, shards);

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { build, machines, mutants, timeoutMs } from './testing/run-command.ts';
 
@@ -17,7 +18,8 @@ describe('whole machines', () => {
   it(
     'pass the scenario of every mutant, and fail it with the mutant',
     async () => {
-      const output = await mutants();
+      // The other specs need a core too.
+      const output = await mutants(`--workers=${Math.ceil(availableParallelism() / 2)}`);
       expect(output).toMatch(/^upload-page-forgotten: no alarm: .*checkpoint_stale_pages/m);
       expect(output).toMatch(/^upload-page-lost-unnoticed: checkpoints load: /m);
     },

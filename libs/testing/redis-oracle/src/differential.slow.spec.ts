@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
 import { newestRevision } from '@kiwi/keyspace';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import {
   followedRedis,
   isAmong,
@@ -25,7 +25,10 @@ import { describeMismatch, runScriptPipelined } from './run-script.ts';
 import { HandlerSubject } from './handler-subject.ts';
 
 /** `ORACLE_SEEDS=500` compares 500 random sequences of commands. */
-const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 3) }, (_, i) => i + 1);
+const seeds = Array.from(
+  { length: Number(process.env['ORACLE_SEEDS'] ?? inSoak(3, 1)) },
+  (_, i) => i + 1,
+);
 /**
  * A sequence takes a few seconds, more on a busy machine. After a time-out it would keep running
  * and disturb the next one.

@@ -1,0 +1,13 @@
+// The step of the soak that runs what `check:all` leaves out as repetition. An argument limits it
+// to the specs with that text in their path.
+import { execFileSync } from 'node:child_process';
+import { specsWith } from './source-files.mjs';
+
+const [part = ''] = process.argv.slice(2);
+const env = { ...process.env, TEST_SOAK: 'yes', TEST_SKIPS: 'fail' };
+const npm = (...args) => execFileSync('npm', args, { env, stdio: 'inherit' });
+
+const specs = specsWith(/\binSoak\(/).filter((spec) => spec.includes(part));
+if (specs.length === 0) throw new Error(`No spec that calls inSoak matches "${part}".`);
+npm('test', '--', ...specs);
+if (part === '') for (const script of ['test:bare', 'test:versions']) npm('run', script);

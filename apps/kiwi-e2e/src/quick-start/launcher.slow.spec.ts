@@ -8,8 +8,9 @@ import { freePorts } from '../harness/free-ports.ts';
 const cwd = mkdtempSync(join(tmpdir(), 'kiwi-launcher-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
+// Without the bundle, loading the modules alone takes several seconds of processor time.
 const node = (env: NodeJS.ProcessEnv, ...args: string[]) =>
-  runProgram(process.execPath, args, { cwd, env });
+  runProgram(process.execPath, args, { cwd, env, timeoutMs: 55_000 });
 
 describe('The command kiwi', () => {
   it('needs no shell, which Windows lacks', () => {

@@ -27,7 +27,6 @@ export class ScriptMember {
     keyspace: this.#keyspace,
     commands: new CommandTable([...dataCommands, ...this.#scripts.commands]),
     scripts: this.#scripts,
-    local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
     onFault: ({ name }, error) => {
       throw new Error(`${name} failed`, { cause: error });
     },

@@ -35,8 +35,7 @@ class Member {
     if (hasBudget === true) this.keyspace.diskSettings = { ...inMemory, memoryBytes: budgetBytes };
     const scripts = new ScriptEngine({ lua: loadLua, commands: () => commands });
     const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands]);
-    const local = { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined };
-    this.machine = new KiwiStateMachine({ keyspace: this.keyspace, commands, scripts, local });
+    this.machine = new KiwiStateMachine({ keyspace: this.keyspace, commands, scripts });
     this.machine.features.enable(logFeatures.filter((feature) => feature !== 'sizeLimits'));
   }
 

@@ -85,7 +85,7 @@ export class UsersCopy implements SharedUsers {
   }
 }
 
-const digests = new WeakMap<Users, string>();
+const digests = new WeakMap<object, string>();
 
 /** Answers `readUsers` on a voter of shard 0. The read is linearizable. */
 export async function readUsers(

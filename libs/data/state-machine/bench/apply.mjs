@@ -23,7 +23,6 @@ class Machine {
     keyspace: new Keyspace(),
     commands: new CommandTable([...dataCommands, ...this.#scripts.commands]),
     scripts: this.#scripts,
-    local: { node: 1, incarnation: 1, execute: () => undefined, gap: () => undefined },
     onFault: ({ name }, error) => {
       throw new Error(`${name} failed`, { cause: error });
     },

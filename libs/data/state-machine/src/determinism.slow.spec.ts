@@ -17,7 +17,7 @@ import {
 } from './entry/control-entries.ts';
 import { KiwiStateMachine } from './kiwi-state-machine.ts';
 import { ScriptEngine } from './scripts/script-engine.ts';
-import { encodeBlock, encodeEffects, encodeFull } from './sessions/session-frames.ts';
+import { blockFrame, effectsFrame, fullFrame } from './frames/all-frames.ts';
 import { batchEntry } from './testing/random-commands.ts';
 import { randomScript } from './testing/random-scripts.ts';
 
@@ -96,7 +96,6 @@ class Member {
     keyspace: this.keyspace,
     commands: new CommandTable([...dataCommands, ...this.scripts.commands]),
     scripts: this.scripts,
-    local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
     expiredPerEntryMax: 3,
     onFault: ({ name }, error) => this.faults.push(`${name}: ${String(error)}`),
   });
@@ -166,12 +165,13 @@ function* entries(seed: number): Generator<Entry> {
     for (let left = 1 + (index % 6); left > 0; left--) {
       let call = next(calls);
       while (!isWrite(call)) call = next(calls);
-      if (call.command.flags.includes('blocking')) add(call.db, encodeBlock(index * 10 + left));
+      if (call.command.flags.includes('blocking'))
+        add(call.db, blockFrame.of({ id: index * 10 + left, pop: null }).frame);
       add(call.db, encodeCommand([...call.args]));
     }
     for (const { args, db } of chosenFrom(index)) add(db, encodeCommand([...args]));
     for (let i = 0; i < scriptsPerEntry; i++) {
-      if (index % 8 === 0) add(0, encodeFull());
+      if (index % 8 === 0) add(0, fullFrame.of({}).frame);
       const script = randomScript(() => random.next());
       const isLimited = index % 3 === 0 && /^(?:EVAL|FCALL)$/.test(script[0] as string);
       const caller = isLimited ? ['ACL', 'RUNAS', 'limited'] : [];
@@ -180,7 +180,8 @@ function* entries(seed: number): Generator<Entry> {
     if (index % 10 === 5) add(0, encodeCommand(['ACL', 'SETUSER', 'limited', ...rulesAt(index)]));
     if (index % 100 === 99) add(0, encodeCommand(['ACL', 'DELUSER', 'limited']));
     // The stream ends after a while, and another one begins.
-    if (index % 150 === 7 || index % 150 === 47) add(0, encodeEffects(`stream ${index}`, 8_000));
+    if (index % 150 === 7 || index % 150 === 47)
+      add(0, effectsFrame.of({ id: `stream ${index}`, durationMs: 8_000 }).frame);
     const node = 1 + (index % sequences.length);
     const sequence = (sequences[node - 1] = (sequences[node - 1] ?? 0) + 1);
     const data = builder.build({ node, incarnation: 1, sequence }, 0);

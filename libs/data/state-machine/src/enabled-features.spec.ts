@@ -8,11 +8,9 @@ import { KiwiStateMachine } from './kiwi-state-machine.ts';
 
 function start() {
   const keyspace = new Keyspace();
-  const local = { node: 0, incarnation: 0, execute: () => undefined, gap: () => undefined };
   const machine = new KiwiStateMachine({
     keyspace,
     commands: new CommandTable(dataCommands),
-    local,
   });
   const enable = (features: readonly LogFeature[]) =>
     machine.apply([{ index: 1, term: 1, kind: 'command', data: encodeFeaturesEntry(features, 5) }]);

@@ -190,6 +190,7 @@ export class Executor {
 
   /** Forgets a logged command that has paused, because the state is replaced. */
   forgetPaused(): void {
+    this.isPaused = false;
     this.#pausedArgs = null;
     this.#isInTransaction = false;
   }
@@ -234,11 +235,6 @@ export class Executor {
     return this.#keyspace.clock.tickWanted;
   }
 
-  /** Sets the mark for {@link takeBack}, when several commands write one reply. */
-  markReply(mark: number): void {
-    this.#replyMark = mark;
-  }
-
   /** Removes the reply of the last command that {@link runFor} ran. */
   takeBack(reply: RewindableReply): void {
     reply.rewind(this.#replyMark);
@@ -262,86 +258,57 @@ export class Executor {
     return this.#keyspace.clock.nowMs;
   }
 
-  /**
-   * Runs a logged command as every node does.
-   * @throws an unexpected exception of the handler. The state is then unfit for any further use.
-   */
+  /** Runs a logged command that has no client. */
   write(command: DataCommand, args: readonly string[], db: number, reply: ReplySink): void {
-    const refusal = this.#admit(command, args, this.#pausedArgs === args);
-    if (refusal !== null) {
-      reply.error(refusal);
-      return;
-    }
-    this.#random = this.#entryRandom;
-    this.isLogged = true;
-    this.#clientReply = null;
-    this.#keyspace.lookups.weight = 0;
-    const context = this.#context;
-    context.db = this.#keyspace.databases[db] as CommandContext['db'];
-    context.room = this.room;
-    const effects = this.#effects;
-    this.#begin(effects, command, args);
-    try {
-      this.#handle(command, args, reply);
-      if (effects !== null) effects.end(command, args, context.db);
-    } catch (error) {
-      if (error === commandPaused) this.#pause(args);
-      else {
-        if (effects !== null) effects.failed();
-        reply.error(this.#errorLine(command, error));
-      }
-    }
-    this.#end();
+    this.runFor(command, args, db, null, true, reply);
+  }
+
+  /** Runs a command that only reads, on this node alone. */
+  read(command: DataCommand, args: readonly string[], db: number, reply: RewindableReply): void {
+    this.runFor(command, args, db, reply, false);
+  }
+
+  /** The reads share one limit of work, and {@link takeBack} removes all their replies. */
+  readTogether(reply: RewindableReply, reads: () => void): void {
+    const mark = reply.mark();
+    this.scriptWork?.transactionBegins();
+    reads();
+    this.scriptWork?.transactionEnds();
+    this.#replyMark = mark;
   }
 
   /**
-   * Runs a command on the node of its client. If the handler throws, its partial reply is removed.
-   * Reads have their own random numbers, because all nodes must draw the entry's numbers in the
-   * same way.
+   * Runs a command. Reads have their own random numbers, because all nodes must draw the entry's
+   * numbers in the same way.
+   * @param client the place for the reply; null on nodes other than the client's
+   * @throws an unexpected exception of a logged command. The state is then unfit for any use.
    */
   runFor(
     command: DataCommand,
     args: readonly string[],
     db: number,
-    reply: RewindableReply,
+    client: RewindableReply | null,
     logged: boolean,
+    reply: ReplySink = client ?? this.#nullReply,
   ): void {
     this.#random = logged ? this.#entryRandom : this.#readRandom;
     this.isLogged = logged;
+    this.isPaused = false;
     this.#keyspace.lookups.weight = logged ? 0 : 1;
-    const context = this.#context;
-    context.db = this.#keyspace.databases[db] as CommandContext['db'];
-    context.room = logged ? this.room : this.#ownRoom;
-    this.#replyMark = reply.mark();
-    this.#clientReply = reply;
+    this.#context.room = logged ? this.room : this.#ownRoom;
+    this.#clientReply = client;
+    const mark = (this.#replyMark = client === null ? 0 : client.mark());
     const refusal = logged
       ? this.#admit(command, args, this.#pausedArgs === args)
       : this.#refusal(command, args);
-    if (refusal !== null) {
-      reply.error(refusal);
-      return;
-    }
-    const observer = this.#observer;
-    if (observer !== null) observer.begin(command, args, reply);
-    const effects = logged ? this.#effects : null;
-    if (logged) this.#begin(effects, command, args);
-    else this.isPaused = false;
-    try {
-      this.#handleForClient(command, args, reply);
-      if (effects !== null) effects.end(command, args, context.db);
-    } catch (error) {
-      reply.rewind(this.#replyMark);
-      if (error === commandPaused) this.#pause(logged ? args : null);
-      else {
-        if (effects !== null) effects.failed();
-        reply.error(this.#errorLine(command, error));
-      }
-    }
-    if (logged) this.#end();
-    if (observer === null) return;
-    const runsAgain = this.isPaused || this.#wait !== null || (!logged && this.tickWanted);
-    if (runsAgain) observer.suspend(args, reply);
-    else observer.end(command, args, reply);
+    if (refusal !== null) return reply.error(refusal);
+    if (logged) this.#pausedArgs = null;
+    this.#run(command, args, db, reply, client, mark, logged ? this.#effects : null);
+    if (!logged) return;
+    if (this.isPaused) this.#pausedArgs = args;
+    this.#endStep();
+    this.#keyspace.makeRoom();
+    this.position.commandEnds();
   }
 
   /**
@@ -359,31 +326,48 @@ export class Executor {
   ): void {
     const refusal = this.#admit(command, args, this.#isContinued);
     if (refusal !== null) return reply.error(refusal);
-    const context = this.#context;
-    context.db = this.#keyspace.databases[db] as CommandContext['db'];
-    const mark = reply.mark();
-    // A script has no effects of its own, and must not begin them again after a pause.
+    // A script has no effects of its own.
     const effects = command.runsScript === true ? null : this.#effects;
+    reply.limit = limit;
+    this.#run(command, args, db, reply, reply, reply.mark(), effects);
+    reply.limit = null;
+    if (this.isPaused) throw commandPaused;
+    this.#keyspace.makeRoom();
+  }
+
+  /** @param kept the reply if anybody keeps it. A handler that throws leaves nothing in it. */
+  #run(
+    command: DataCommand,
+    args: readonly string[],
+    db: number,
+    reply: ReplySink,
+    kept: RewindableReply | null,
+    mark: number,
+    effects: EffectRecorder | null,
+  ): void {
+    const context = this.#context;
     const client = this.#clientReply;
+    context.db = this.#keyspace.databases[db] as CommandContext['db'];
     if (client !== null) this.#observer?.begin(command, args, client);
-    effects?.begin(command, args);
+    // The effects of a command that continues belong to those before its pause.
+    if (effects !== null && !this.#isContinued) effects.begin(command, args);
     try {
-      reply.limit = limit;
-      this.#handle(command, args, reply);
-      reply.limit = null;
+      if (reply !== client) this.#handle(command, args, reply);
+      else this.#handleForClient(command, args, client);
       effects?.end(command, args, context.db);
     } catch (error) {
-      reply.limit = null;
-      if (error === commandPaused) {
-        if (client !== null) this.#observer?.suspend(args, client);
-        throw error;
+      if (kept?.limit) kept.limit = null;
+      kept?.rewind(mark);
+      if (error === commandPaused) this.isPaused = true;
+      else {
+        effects?.failed();
+        reply.error(this.#errorLine(command, error));
       }
-      effects?.failed();
-      reply.rewind(mark);
-      reply.error(this.#errorLine(command, error));
     }
-    if (client !== null) this.#observer?.end(command, args, client);
-    this.#keyspace.makeRoom();
+    if (client === null) return;
+    const runsAgain = this.isPaused || this.#wait !== null || (!this.isLogged && this.tickWanted);
+    if (runsAgain) this.#observer?.suspend(args, client);
+    else this.#observer?.end(command, args, client);
   }
 
   /** Tells the observer of an error in the reply that {@link runWithin} was given. */
@@ -405,8 +389,7 @@ export class Executor {
     { grant, took }: Pick<Blocking, 'grant' | 'took'>,
   ): WaitRequest | null {
     this.#context.blocking = { isRetry, block: this.#block, grant, took };
-    if (reply === null) this.write(command, args, db, this.#nullReply);
-    else this.runFor(command, args, db, reply, true);
+    this.runFor(command, args, db, reply, true);
     this.#context.blocking = null;
     const wait = this.#wait;
     this.#wait = null;
@@ -449,13 +432,6 @@ export class Executor {
     return this.refusalOf === null ? null : this.refusalOf(command, args);
   }
 
-  /** The effects of a command that continues belong to those before its pause. */
-  #begin(effects: EffectRecorder | null, command: DataCommand, args: readonly string[]): void {
-    this.isPaused = false;
-    this.#pausedArgs = null;
-    if (effects !== null && !this.#isContinued) effects.begin(command, args);
-  }
-
   /**
    * A step of the feeds is a command, a script or a transaction, on every member alike. A pause
    * does not end it.
@@ -463,18 +439,6 @@ export class Executor {
   #endStep(): void {
     if (this.feeds === null || this.#isInTransaction || this.#pausedArgs !== null) return;
     this.feeds.endStep();
-  }
-
-  #end(): void {
-    this.#endStep();
-    this.#keyspace.makeRoom();
-    this.position.commandEnds();
-  }
-
-  /** @param args null for a read, which begins again elsewhere */
-  #pause(args: readonly string[] | null): void {
-    this.isPaused = true;
-    this.#pausedArgs = args;
   }
 
   /**

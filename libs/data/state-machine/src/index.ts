@@ -21,7 +21,6 @@ export {
 } from './entry/control-entries.ts';
 export { batchBefore, batchContent, uploadedCommands } from './batches/batch-commands.ts';
 export type { BatchCommand, UploadChunk } from './batches/batch-commands.ts';
-export type { Continuation } from './entry/entry-queue.ts';
 export type { ScriptOrder } from './entry/control-entries.ts';
 export type { ApplyPosition } from './faults/apply-position.ts';
 export { featureOfRevision, revisionOf } from './enabled-features.ts';
@@ -32,7 +31,6 @@ export { EffectStream } from './effects/effect-stream.ts';
 export type { StoredEffectStream } from './effects/effect-stream.ts';
 export { readOnlyReplica } from './scripts/callable-commands.ts';
 export type { FollowedPiece, StoredFollowing, StreamPosition } from './following/followed-redis.ts';
-export { encodeFollowed, followingArguments } from './following/followed-redis.ts';
 export { Executor } from './executor.ts';
 export type { ExecutionObserver, RewindableReply } from './executor.ts';
 export { KiwiStateMachine } from './kiwi-state-machine.ts';
@@ -40,37 +38,11 @@ export type { LocalBatches } from './kiwi-state-machine.ts';
 export { emptyState } from './stored-state.ts';
 export type { StoredState } from './stored-state.ts';
 export { fenceGap, AppliedSequences } from './applied-sequences.ts';
-export {
-  encodeAbort,
-  encodeBlock,
-  encodeCluster,
-  encodeDelivered,
-  encodeAfter,
-  encodeEffects,
-  encodeEvict,
-  encodeFull,
-  encodeGone,
-  encodeChunk,
-  encodePresent,
-  encodePublish,
-  encodePutBack,
-  encodeTake,
-  encodeTimeOut,
-  encodeUnblock,
-  encodeUnwatch,
-  encodeUploaded,
-  encodeWatch,
-  transactionFrames,
-} from './sessions/session-frames.ts';
-export type { SessionFrame, Wait } from './sessions/session-frames.ts';
-export { loggedSteps, runTransaction } from './sessions/transaction.ts';
-export type {
-  Publication,
-  Transaction,
-  TransactionCommand,
-  TransactionPublication,
-  TransactionStep,
-} from './sessions/transaction.ts';
+export * from './frames/all-frames.ts';
+export type { OutcomeListener } from './frames/frame-kind.ts';
+export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts';
+export type { Publication } from './sessions/publication.ts';
+export type { Applier, Reader, StateView, UsersView } from './state-view.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
 export type { StoredUpload } from './sessions/uploads.ts';
 export { killErrorOf } from './scripts/script-control.ts';
@@ -85,7 +57,7 @@ export { homeName, readHomeName } from './sessions/presence.ts';
 export type { Answers } from './sessions/presence.ts';
 export type { Reservation } from './sessions/reservations.ts';
 export type { StoredTaken, Taken } from './sessions/taken-elements.ts';
-export type { LocalWaiters } from './sessions/waiter-service.ts';
+export type { BlockOutcome, LocalWaiters, Pop } from './sessions/waiter-service.ts';
 export { observedKeyBytes } from './sessions/watches.ts';
 export { waitingBytes } from './sessions/waiters.ts';
 export type { StoredWaiter } from './sessions/waiters.ts';
@@ -102,7 +74,6 @@ export {
   isPinnedCall,
   refusalOfCrossing,
 } from './shards/call-slot.ts';
-export { encodePin } from './shards/pinned-databases.ts';
 export { onceArguments } from './shards/once-frame.ts';
 export { fenceArguments, fenceFrame, readFence } from './shards/fence-command.ts';
 export type { Fence } from './shards/fence-command.ts';

@@ -6,7 +6,7 @@ import { BatchBuilder } from './entry/batch-builder.ts';
 import { stampBatch } from './entry/batch-header.ts';
 import { encodeClockEntry } from './entry/control-entries.ts';
 import { KiwiStateMachine } from './kiwi-state-machine.ts';
-import { blockFrame } from './sessions/session-frames.ts';
+import { blockFrame } from './frames/all-frames.ts';
 
 /** The state machine of a node that creates no batches. */
 function observer(): { machine: KiwiStateMachine; keyspace: Keyspace; gaps: number[] } {
@@ -18,7 +18,9 @@ function observer(): { machine: KiwiStateMachine; keyspace: Keyspace; gaps: numb
     local: {
       node: 9,
       incarnation: 1,
-      execute: () => undefined,
+      framesOf: () => {
+        throw new Error('this node has formed no batch');
+      },
       gap: (sequence) => void gaps.push(sequence),
     },
     expiredPerEntryMax: 2,
@@ -87,7 +89,7 @@ describe('KiwiStateMachine', () => {
     const { machine, keyspace } = observer();
     machine.features.enable(['reservations']);
     const pop = [
-      [blockFrame, '1'],
+      [blockFrame.name, '1'],
       ['BLPOP', 'jobs', '0'],
     ];
     machine.apply([

@@ -3,13 +3,20 @@ import { CommandTable, feedPage, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
+import { BatchRun } from './batches/batch-run.ts';
+import { EntryFrames } from './batches/entry-frames.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { DiskGate } from './disk/disk-gate.ts';
 import { EffectRecording } from './effect-recording.ts';
 import { EffectStream } from './effects/effect-stream.ts';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import { EnabledFeatures } from './enabled-features.ts';
-import { EntryFormatError, entrySeed, readBatchHeader } from './entry/batch-header.ts';
+import {
+  batchHeaderBytes,
+  EntryFormatError,
+  entrySeed,
+  readBatchHeader,
+} from './entry/batch-header.ts';
 import {
   isClockEntry,
   isFeaturesEntry,
@@ -34,12 +41,12 @@ import { SkippedCommands } from './faults/skipped-commands.ts';
 import { FeedRecorder } from './feeds/feed-recorder.ts';
 import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
+import type { FrameSource } from './frames/frame-source.ts';
 import { AppliedSequences } from './applied-sequences.ts';
-import { RemoteBatches } from './remote-batches.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
 import { TakenElements } from './sessions/taken-elements.ts';
-import type { Publication } from './sessions/transaction.ts';
+import type { Publication } from './sessions/publication.ts';
 import { Uploads } from './sessions/uploads.ts';
 import { WaiterService } from './sessions/waiter-service.ts';
 import type { LocalWaiters } from './sessions/waiter-service.ts';
@@ -62,11 +69,8 @@ import { UserCommands } from './users/user-commands.ts';
 export interface LocalBatches {
   readonly node: number;
   readonly incarnation: number;
-  /**
-   * Runs the commands of this node's batch, which is next in the log. Called inside `apply`.
-   * Returns what is left when it pauses; see {@link KiwiStateMachine.mustPause}.
-   */
-  execute(sequence: number, executor: Executor): Continuation | undefined;
+  /** The frames of this node's batch, which is next in the log. Called inside `apply`. */
+  framesOf(sequence: number): FrameSource;
   /** Reports a batch of this node out of sequence. The missing ones must be sent again. */
   gap(sequence: number): void;
   /** The waiting commands of this node. Undefined when it never has any. */
@@ -76,7 +80,8 @@ export interface LocalBatches {
 export interface KiwiStateMachineOptions {
   readonly keyspace: Keyspace;
   readonly commands: CommandTable;
-  readonly local: LocalBatches;
+  /** Undefined for a node that forms no batches. */
+  readonly local?: LocalBatches;
   /**
    * Maximum number of due keys deleted per entry, so that no entry takes long. It is part of the
    * replicated behaviour and must be the same on all nodes.
@@ -130,13 +135,12 @@ export class KiwiStateMachine implements StateMachine {
   readonly userCommands: UserCommands;
   /** Lets entries wait for their keys and for checkpoints, if the data are on disk. */
   readonly diskGate: DiskGate;
-  readonly #keyspace: Keyspace;
+  readonly keyspace: Keyspace;
   /** The commands that log entries may hold. */
   readonly commands: LoggedCommands;
-  readonly #local: LocalBatches;
+  readonly #local: LocalBatches | undefined;
   readonly #expiredPerEntryMax: number;
-  readonly #onEvicted: (keys: number) => void;
-  readonly #remote = new RemoteBatches(this);
+  readonly onEvicted: (keys: number) => void;
   readonly #recording: EffectRecording;
   readonly #feedRecorder: FeedRecorder;
   /** Receives the messages that transactions publish, except those of this node's clients. */
@@ -156,7 +160,7 @@ export class KiwiStateMachine implements StateMachine {
   #hasFailed = false;
 
   constructor(options: KiwiStateMachineOptions) {
-    this.#keyspace = options.keyspace;
+    this.keyspace = options.keyspace;
     this.features = new EnabledFeatures(options.keyspace);
     this.pinned = new PinnedDatabases(options.keyspace, this.cluster, this.features);
     this.watches = new Watches(options.keyspace);
@@ -170,7 +174,7 @@ export class KiwiStateMachine implements StateMachine {
     this.userCommands = new UserCommands(this.users, this.scripts);
     this.#local = options.local;
     this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
-    this.#onEvicted = options.onEvicted ?? (() => undefined);
+    this.onEvicted = options.onEvicted ?? (() => undefined);
     const executor = new Executor(options.keyspace, options.onFault ?? (() => undefined));
     this.executor = executor;
     if (options.scripts !== undefined) {
@@ -233,7 +237,7 @@ export class KiwiStateMachine implements StateMachine {
       receipts: this.receipts.stored(),
       room: this.executor.room.stored(),
       taken: this.taken.stored(),
-      feeds: this.#keyspace.feeds.stored(),
+      feeds: this.keyspace.feeds.stored(),
     };
   }
 
@@ -253,7 +257,7 @@ export class KiwiStateMachine implements StateMachine {
       skipped: () => this.skips.replaceWith(state.skipped),
       users: () => this.users.replaceWith(state.users),
       uploads: () => this.uploads.replaceWith(state.uploads),
-      scripts: () => this.scripts?.replaceWith(state.scripts, this.#keyspace.revision),
+      scripts: () => this.scripts?.replaceWith(state.scripts, this.keyspace.revision),
       waiters: () => this.waiters.replaceWith(state.waiters),
       origins: () => this.origins.replaceWith(state.origins),
       watches: () => this.watches.replaceWith(state.watches),
@@ -264,7 +268,7 @@ export class KiwiStateMachine implements StateMachine {
       receipts: () => this.receipts.replaceWith(state.receipts),
       room: () => this.executor.room.replaceWith(state.room),
       taken: () => this.taken.replaceWith(state.taken),
-      feeds: () => this.#keyspace.feeds.replaceWith(state.feeds),
+      feeds: () => this.keyspace.feeds.replaceWith(state.feeds),
     };
     for (const load of Object.values(loaders)) load();
     if (wasPaused) this.onPause();
@@ -324,14 +328,6 @@ export class KiwiStateMachine implements StateMachine {
     this.#entries.resume();
   }
 
-  /**
-   * Whether an entry must pause before its next command, because its scripts have taken long. All
-   * nodes pause at the same commands.
-   */
-  get mustPause(): boolean {
-    return this.scripts?.work.isOverBudget === true;
-  }
-
   #execute({ index, term, data: bytes }: Entry): Continuation {
     this.waits.presence.forget();
     const data = asBuffer(bytes);
@@ -351,40 +347,40 @@ export class KiwiStateMachine implements StateMachine {
       return null;
     }
     if (isFeaturesEntry(data)) {
-      const former = this.#keyspace.revision;
+      const former = this.keyspace.revision;
       this.features.enable(readFeaturesEntry(data));
-      this.scripts?.functions.rulesChanged(former, this.#keyspace.revision);
+      this.scripts?.functions.rulesChanged(former, this.keyspace.revision);
       return null;
     }
     const header = readBatchHeader(data);
     this.executor.beginEntry(header.timestampMs, header.seed);
     this.#recording.beginEntry();
-    const own = header.node === this.#local.node && header.incarnation === this.#local.incarnation;
+    const local = this.#local;
+    const own =
+      header.node === local?.node && header.incarnation === local.incarnation ? local : null;
     const verdict = this.origins.admit(header);
     let rest: Continuation = null;
     if (verdict === 'next') {
       if (header.sequence === 1) {
         this.incarnationBegan(header);
-        // Its freed reservations pass on first. A batch must not begin with ready keys, because its
-        // own node serves them after each operation, and the other nodes after each frame.
+        // Its freed reservations pass on before its first command can take their elements.
         this.waits.serveReady();
       }
       this.waits.presence.batchBegins(header, term);
-      rest = own
-        ? (this.#local.execute(header.sequence, this.executor) ?? null)
-        : this.#remote.execute(data, header);
-    } else if (verdict === 'gap' && own) {
-      this.#local.gap(header.sequence);
-    }
+      const source =
+        own?.framesOf(header.sequence) ??
+        new EntryFrames(this, data.subarray(batchHeaderBytes), header.commandCount);
+      rest = new BatchRun(this, header, source).run();
+    } else if (verdict === 'gap') own?.gap(header.sequence);
     return whenDone(rest, () => this.#endEntry());
   }
 
   #endEntry(): null {
     this.#expireDue(this.#expiredPerEntryMax);
-    this.#keyspace.feeds.trim(this.#keyspace.clock.appliedMs);
+    this.keyspace.feeds.trim(this.keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();
-    if (this.waiters.timed.nextMs <= this.#keyspace.clock.appliedMs) this.#serveDueWaiters();
-    this.#keyspace.settle();
+    if (this.waiters.timed.nextMs <= this.keyspace.clock.appliedMs) this.#serveDueWaiters();
+    this.keyspace.settle();
     return null;
   }
 
@@ -399,7 +395,7 @@ export class KiwiStateMachine implements StateMachine {
     const formerMs = this.executor.nowMs;
     this.#expireDue(expiredPerClockEntryMax);
     const isNothingDue =
-      this.followed.isFollowing || (this.#keyspace.nextDeadline() ?? Infinity) > formerMs;
+      this.followed.isFollowing || (this.keyspace.nextDeadline() ?? Infinity) > formerMs;
     if (isNothingDue && timestampMs < formerMs) this.executor.setClock(timestampMs);
     this.waiters.timed.resetAll();
     if (this.waiters.hasReady) this.waits.serveReady();
@@ -408,36 +404,24 @@ export class KiwiStateMachine implements StateMachine {
   /** A Redis that the cluster follows deletes its expired keys itself. */
   #expireDue(limit: number): void {
     if (this.followed.isFollowing) return;
-    expireDue(this.#keyspace, this.executor, limit);
+    expireDue(this.keyspace, this.executor, limit);
     this.executor.feeds?.endExpiry();
   }
 
   /** Nothing is recorded while there is no feed, because it slows down every write. */
   #connectFeeds(): void {
     const { executor, scripts, pinned } = this;
-    const { feeds } = this.#keyspace;
+    const { feeds } = this.keyspace;
     const shard = scripts?.shard ?? null;
     feeds.partOf = (db) => feedPartOf(shard, pinned.list, db);
     feeds.onChanged = () => {
       const recorder = feeds.list.length > 0 ? this.#feedRecorder : null;
       if (recorder === null) this.#feedRecorder.clear();
-      if (recorder === null) this.#keyspace.removeKeyObserver(this.#feedRecorder);
-      else this.#keyspace.addKeyObserver(recorder);
+      if (recorder === null) this.keyspace.removeKeyObserver(this.#feedRecorder);
+      else this.keyspace.addKeyObserver(recorder);
       executor.feeds = recorder;
       if (scripts !== null) scripts.feeds = recorder;
     };
-  }
-
-  /** Runs a command that was submitted while memory was full: see `DataCommand.runsScript`. */
-  whileFull<T>(run: () => T): T {
-    const { scripts } = this;
-    if (scripts === null) return run();
-    scripts.isMemoryFull = true;
-    try {
-      return run();
-    } finally {
-      scripts.isMemoryFull = false;
-    }
   }
 
   /** Drops what the earlier incarnations of a node have left. */
@@ -446,26 +430,6 @@ export class KiwiStateMachine implements StateMachine {
     this.waiters.incarnationBegan(run);
     this.taken.incarnationBegan(run);
     this.uploads.incarnationBegan(run);
-  }
-
-  /**
-   * Deletes keys to free memory. They may have changed since the leader chose them. Those of a
-   * Redis that the cluster follows remain.
-   * @param isVolatile delete only keys that have a deadline
-   */
-  evict(db: number, isVolatile: boolean, keys: readonly string[]): void {
-    const database = this.#keyspace.databases[db];
-    let evicted = 0;
-    for (const key of database === undefined || this.followed.isFollowing ? [] : keys) {
-      if (isVolatile && database?.deadline(key) === null) continue;
-      if (database?.delete(key) !== true) continue;
-      database.notify('e', 'evicted', key);
-      if (this.effects.isActive) this.effects.add(db, ['DEL', key]);
-      this.executor.feeds?.endStep('evicted');
-      evicted++;
-      this.#keyspace.makeRoom();
-    }
-    if (evicted > 0) this.#onEvicted(evicted);
   }
 
   #serveDueWaiters(): void {

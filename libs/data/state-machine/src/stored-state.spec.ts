@@ -58,7 +58,6 @@ function newMachine(): KiwiStateMachine {
     keyspace: new Keyspace(),
     commands,
     scripts: new ScriptEngine({ lua: loadLua, commands: () => commands }),
-    local: { node: 0, incarnation: 0, execute: () => undefined, gap: () => undefined },
   });
 }
 

@@ -3,11 +3,11 @@ import type { Entry } from '@kiwi/raft-core';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import {
   BatchBuilder,
+  chunkOf,
   encodeClockEntry,
   onceArguments,
-  encodeChunk,
-  encodeUploaded,
   stampBatch,
+  uploadedFrame,
 } from '@kiwi/state-machine';
 import { locateShards } from './locate-shards.ts';
 import { locate } from './locate.ts';
@@ -216,13 +216,13 @@ it('--before finds a script that ran with the permissions of a user', async () =
 it.each(['DEL', '14:0'])('--before %s finds a command in parts where it ran', async (before) => {
   const large = encodeCommand(['DEL', 'large']);
   const frames = [
-    encodeChunk(1, large, 0, 6),
+    chunkOf(1, large, 0, 6).frame,
     encodeCommand(['DEL', 'small']),
-    encodeChunk(1, large, 6, 100),
-    encodeUploaded(1),
+    chunkOf(1, large, 6, 100).frame,
+    uploadedFrame.of({ upload: 1 }).frame,
     // This one lacks a part, so it never ran.
-    encodeChunk(2, large, 0, 6),
-    encodeUploaded(2),
+    chunkOf(2, large, 0, 6).frame,
+    uploadedFrame.of({ upload: 2 }).frame,
   ];
   expect(await undoneIndex(sourceWith(frames.map((frame, i) => [i + 1, frame])), before)).toBe(14);
 });

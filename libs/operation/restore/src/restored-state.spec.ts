@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { keySlot } from '@kiwi/keyspace';
-import { encodeFeaturesEntry, followingArguments, logFeatures } from '@kiwi/state-machine';
+import { encodeFeaturesEntry, haltFrame, linkFrame, logFeatures } from '@kiwi/state-machine';
 import { batchEntry } from '@kiwi/state-machine/testing';
 import type { RestoreSource } from './restore-source.ts';
 import { RestoredState } from './restored-state.ts';
@@ -40,8 +40,8 @@ it('tells that the cluster lacked data of the Redis that it followed', async () 
   const files = await CheckpointStorage.open({ directory, release: '1.0.0' });
   const commands = [
     ['REPLICAOF', '127.0.0.1', '6379'],
-    followingArguments.link('one', ''),
-    followingArguments.halt('one', 'MSETEX is unknown'),
+    linkFrame.of({ link: 'one', fault: '' }).args,
+    haltFrame.of({ link: 'one', fault: 'MSETEX is unknown' }).args,
   ].map((args) => ({ db: 0, args }));
   const origin = { node: 1, incarnation: 1, sequence: 1 };
   const log = [encodeFeaturesEntry(logFeatures, 1), batchEntry(commands, origin, 2, 1)];

@@ -67,7 +67,6 @@ export class RestoredState {
       commands: new CommandTable(logged),
       scripts,
       // No batch in the log is of this process.
-      local: { node: 0, incarnation: 0, execute: () => undefined, gap: () => undefined },
     });
     this.#store = new CheckpointStore({
       files,

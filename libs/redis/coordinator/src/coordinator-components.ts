@@ -1,6 +1,6 @@
 import { silentLogger, stoppableClock } from '@kiwi/kernel';
 import { KiwiStateMachine } from '@kiwi/state-machine';
-import type { LocalBatches } from '@kiwi/state-machine';
+import type { Applier, LocalBatches, StateView } from '@kiwi/state-machine';
 import { BatchWindow } from './batching/batch-window.ts';
 import { OpenBatches } from './batching/open-batches.ts';
 import { Clocks } from './clock/clocks.ts';
@@ -83,7 +83,7 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   const limits = { ...defaultLimits, ...options.limits };
   const run = { node: options.node, incarnation: options.incarnation };
   const statistics = new CoordinatorStatistics(keyspace);
-  const stateMachine = new KiwiStateMachine({
+  const machine = new KiwiStateMachine({
     keyspace,
     commands,
     ...(scripts !== undefined && { scripts }),
@@ -91,6 +91,8 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
     onEvicted: (keys) => (statistics.evictedKeys += keys),
     onFault: (command, error) => logger.error('command_failed', { command: command.name, error }),
   });
+  const stateMachine: StateView = machine;
+  const applier: Applier = machine;
   const consensus = new Consensus(String(options.node));
   const logFeatures = new LogFeatures({
     node: consensus.node,
@@ -100,14 +102,14 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   });
   const turn = new Turn(options.atEndOfTurn, endOfTurn);
   const answered = new AnsweredClients(turn);
-  const runner = new OperationRunner(answered);
+  const runner = new OperationRunner(answered, stateMachine.executor);
   const clock = ownClockOf(options);
   const base = { ...options, clock, logger, limits, run, statistics, stateMachine, consensus };
   const shared = { ...base, outerClock: options.clock, logFeatures, turn, answered, runner };
   const progress = new ReplicationProgress(shared);
   const clocks = new Clocks(shared);
   const flow = new FlowControl({ ...shared, clocks });
-  return { ...shared, progress, clocks, flow };
+  return { ...shared, applier, progress, clocks, flow };
 }
 
 /** The timers of the components end when the coordinator stops. */

@@ -1,13 +1,12 @@
 import type { DataCommand } from '@kiwi/commands';
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
-import { encodeEffects, encodeFull } from '@kiwi/state-machine';
+import { effectsFrame, fullFrame } from '@kiwi/state-machine';
 import type {
-  Continuation,
-  Executor,
-  KiwiStateMachine,
+  Applier,
+  FrameSource,
   LocalBatches,
   RewindableReply,
-  Transaction,
+  StateView,
 } from '@kiwi/state-machine';
 import type { Clocks } from './clock/clocks.ts';
 import type { Suspension } from './cluster/consensus.ts';
@@ -17,11 +16,10 @@ import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
 import { Housekeeping } from './housekeeping.ts';
 import type { MemoryGuard } from './memory/memory-guard.ts';
-import type { WriteBatch } from './operations/batch.ts';
 import type { CoordinatorClient } from './operations/client.ts';
-import { warmKeys } from './operations/operation-runner.ts';
 import { Operation } from './operations/operation.ts';
-import type { LocalAction, LoggedEffect } from './operations/operation.ts';
+import type { LocalAction } from './operations/operation.ts';
+import { OwnFrames } from './operations/own-frames.ts';
 import { receivePeerMessage } from './peer-messages.ts';
 import type { CoordinatorOptions } from './coordinator-options.ts';
 import { partsOf } from './coordinator-components.ts';
@@ -31,6 +29,7 @@ import type { LongScripts } from './scripts/long-scripts.ts';
 import type { Fences } from './submitting/fences.ts';
 import type { FollowedLog } from './submitting/followed-log.ts';
 import { largeFrameBytesMin } from './submitting/large-commands.ts';
+import type { Transaction } from './submitting/transactions.ts';
 import type { BlockedOperations } from './waiting/blocked-operations.ts';
 import type { HandOvers } from './waiting/hand-overs.ts';
 import { replyLost } from './waiting/time-outs.ts';
@@ -43,7 +42,9 @@ import { replyLost } from './waiting/time-outs.ts';
 export class Coordinator implements LocalBatches {
   readonly node: number;
   readonly incarnation: number;
-  readonly stateMachine: KiwiStateMachine;
+  readonly stateMachine: StateView;
+  /** The same state machine for Raft and the checkpoints, which alone may change it. */
+  readonly applier: Applier;
   readonly statistics: CoordinatorStatistics;
   /** Tells on how many other nodes the log is durable. */
   readonly progress: ReplicationProgress;
@@ -68,8 +69,8 @@ export class Coordinator implements LocalBatches {
   readonly longScripts: LongScripts;
   readonly #components: CoordinatorComponents;
   readonly #housekeeping: Housekeeping;
-  /** The operations that are left of a batch that has paused. */
-  #unfinished: Operation[] = [];
+  /** The batch of this node that is being applied, or has paused. */
+  #unfinished: OwnFrames | null = null;
   readonly #leaderListeners: ((leader: NodeId | null) => void)[] = [];
 
   constructor(options: CoordinatorOptions) {
@@ -79,6 +80,7 @@ export class Coordinator implements LocalBatches {
     this.#components = components;
     this.#housekeeping = new Housekeeping(components);
     this.stateMachine = components.stateMachine;
+    this.applier = components.applier;
     this.statistics = components.statistics;
     this.progress = components.progress;
     this.logFeatures = components.logFeatures;
@@ -210,7 +212,7 @@ export class Coordinator implements LocalBatches {
    * called the script waits for it.
    */
   busyErrorFor(client: CoordinatorClient): string | null {
-    return this.#unfinished[0]?.client === client ? null : this.longScripts.busyError;
+    return this.#unfinished?.client === client ? null : this.longScripts.busyError;
   }
 
   /**
@@ -231,40 +233,17 @@ export class Coordinator implements LocalBatches {
       log.refuse(client, consensus.suspension.writeRefusal);
       return;
     }
-    if (command.runsScript === true) {
-      const { isFull } = this.memory;
-      const after = transactions.messagesAfter(client);
-      if (isFull || after !== '') {
-        const own = frame.subarray(start, end);
-        const frames = (isFull ? [encodeFull(), own] : [own]).map((one) => ({ db, frame: one }));
-        const run = this.#effectOf(client, command, args, db);
-        const whileFull: LoggedEffect = (reply) => this.stateMachine.whileFull(() => run(reply));
-        transactions.submitFrames(
-          client,
-          after,
-          frames,
-          [{ command, args }],
-          isFull ? whileFull : run,
-        );
-        return;
+    if (command.runsScript === true || end - start >= largeFrameBytesMin) {
+      const before = command.runsScript === true ? transactions.orderOfMessages(client, db) : [];
+      if (command.runsScript === true && this.memory.isFull) before.push(fullFrame.of({}, db));
+      if (before.length > 0 || end - start >= largeFrameBytesMin) {
+        const step = { command, args, db, frame: frame.subarray(start, end) };
+        return largeCommands.submit(client, [...before, step]);
       }
     }
-    if (end - start >= largeFrameBytesMin && largeCommands.takes(client, end - start)) {
-      const effect = this.#effectOf(client, command, args, db);
-      largeCommands.submit(client, db, frame.subarray(start, end), effect, [{ command, args }]);
-      return;
-    }
     const operation = new Operation('write', client, command, args, db, null);
+    if (start === 0 && end === frame.length) operation.frame = frame;
     openBatches.addLogged(operation).add(db, frame, start, end);
-  }
-
-  #effectOf(
-    client: CoordinatorClient,
-    command: DataCommand,
-    args: readonly string[],
-    db: number,
-  ): LoggedEffect {
-    return this.#components.runner.effectOf(client, command, args, db, this.stateMachine.executor);
   }
 
   /** Submits a transaction. It is logged unless it only reads and has no watched keys. */
@@ -365,43 +344,21 @@ export class Coordinator implements LocalBatches {
    * is applied here.
    */
   prolongEffects(id: string, durationMs: number): Promise<void> {
-    const { log, stateMachine } = this.#components;
-    const applied = () => stateMachine.prolongEffects(id, durationMs);
-    return log.commitOwn(encodeEffects(id, durationMs), applied);
+    return this.#components.log.commitOwn(effectsFrame.of({ id, durationMs }));
   }
 
-  execute(sequence: number, executor: Executor): Continuation {
-    const { reads, writes } = this.#components;
+  framesOf(sequence: number): FrameSource {
+    const { clock, observer, reads, turn, writes } = this.#components;
     const batch = writes.applied(sequence);
     reads.runBefore(batch.readsBefore);
-    if (batch.answers !== null) this.stateMachine.waits.presence.answered(batch.answers);
-    return this.#executeFrom(batch, 0, executor);
-  }
-
-  #executeFrom(batch: WriteBatch, start: number, executor: Executor): Continuation {
-    const { clock, observer, runner, turn, writes } = this.#components;
-    const { operations } = batch;
-    for (let i = start; i < operations.length; i++) {
-      warmKeys(operations, i, executor);
-      runner.run(operations[i] as Operation, executor, true);
-      if (executor.isPaused) return this.#pauseAt(batch, i, executor);
-      if (this.stateMachine.waiters.hasReady) this.stateMachine.waits.serveReady();
-      if (this.stateMachine.mustPause) return this.#pauseAt(batch, i + 1, executor);
-    }
-    const now = clock.now();
-    this.statistics.batchApplied(batch);
-    observer?.writeBatch(batch.operations.length, now - batch.formedMs);
-    writes.progressed(now);
-    turn.schedule();
-    return null;
-  }
-
-  #pauseAt(batch: WriteBatch, position: number, executor: Executor): Continuation {
-    this.#unfinished = batch.operations.slice(position);
-    return () => {
-      this.#unfinished = [];
-      return this.#executeFrom(batch, position, executor);
-    };
+    return (this.#unfinished = new OwnFrames(this.#components, batch, () => {
+      const now = clock.now();
+      this.#unfinished = null;
+      this.statistics.batchApplied(batch);
+      observer?.writeBatch(batch.operations.length, now - batch.formedMs);
+      writes.progressed(now);
+      turn.schedule();
+    }));
   }
 
   gap(): void {
@@ -415,7 +372,8 @@ export class Coordinator implements LocalBatches {
   stateReplaced(): void {
     const { timeOuts, waitingCommands, writes } = this.#components;
     const skipped = this.fences.stateReplaced();
-    timeOuts.failOperations(this.#unfinished.splice(0));
+    timeOuts.failOperations(this.#unfinished?.unanswered() ?? []);
+    this.#unfinished = null;
     timeOuts.failSkipped(skipped);
     waitingCommands.stateReplaced(replyLost);
     this.handOvers.stateReplaced();
@@ -443,7 +401,7 @@ export class Coordinator implements LocalBatches {
   get #isIdle(): boolean {
     const { answered, largeCommands, openBatches, reads, writes } = this.#components;
     return (
-      this.#unfinished.length === 0 &&
+      this.#unfinished?.client === undefined &&
       writes.idle &&
       reads.idle &&
       !reads.postponed.isBusy &&

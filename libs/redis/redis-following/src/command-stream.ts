@@ -1,6 +1,5 @@
-import type { FollowedStep } from '@kiwi/coordinator';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
-import type { StreamPosition } from '@kiwi/state-machine';
+import type { EncodedFrame, StreamPosition } from '@kiwi/state-machine';
 import { PermanentError } from './permanent-error.ts';
 import type { SourceCommands } from './source-commands.ts';
 
@@ -9,7 +8,7 @@ const transactionBytesMax = 512 * 1024 * 1024;
 
 /** What a Redis replicated up to a position at which another link can continue. */
 export interface StreamPiece {
-  readonly steps: readonly FollowedStep[];
+  readonly steps: readonly EncodedFrame[];
   readonly bytes: number;
   readonly offset: number;
   readonly database: number;
@@ -24,7 +23,7 @@ export class CommandStream {
   /** The offset after everything that was fed. */
   #fed: number;
   #database: number;
-  #steps: FollowedStep[] = [];
+  #steps: EncodedFrame[] = [];
   #bytes = 0;
   #isInTransaction = false;
 

@@ -4,7 +4,7 @@ import type { Logger } from '@kiwi/kernel';
 import { addingCalls, decodeValue, payloadOf, RdbParser } from '@kiwi/rdb';
 import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { SourceConnection } from '@kiwi/redis-client';
-import type { FollowedStep } from '@kiwi/coordinator';
+import type { EncodedFrame } from '@kiwi/state-machine';
 import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 import type { PieceQueue } from './piece-queue.ts';
 import type { SourceCommands } from './source-commands.ts';
@@ -32,7 +32,7 @@ export async function loadSnapshot(
   }
   const parser = new RdbParser({ splitsValues: true });
   const next = () => lasting(() => parser.next());
-  let steps: FollowedStep[] = [];
+  let steps: EncodedFrame[] = [];
   let bytes = 0;
   let loaded = 0;
   let database = 0;
@@ -68,7 +68,7 @@ export async function loadSnapshot(
 }
 
 /** The first piece of a large value creates its key. Nobody reads it before the file has ended. */
-function stepsOf(record: RdbRecord, commands: SourceCommands): (FollowedStep | null)[] {
+function stepsOf(record: RdbRecord, commands: SourceCommands): (EncodedFrame | null)[] {
   if (record.kind !== 'key' || (record.piece ?? 'first') === 'first') {
     return [stepOf(record, commands)];
   }
@@ -76,7 +76,7 @@ function stepsOf(record: RdbRecord, commands: SourceCommands): (FollowedStep | n
   return calls.map((call) => commands.step(call, record.database));
 }
 
-function stepOf(record: RdbRecord, commands: SourceCommands): FollowedStep | null {
+function stepOf(record: RdbRecord, commands: SourceCommands): EncodedFrame | null {
   if (record.kind === 'key') return commands.step(restoreCall(record), record.database);
   if (record.kind === 'function') return commands.step(['FUNCTION', 'LOAD', record.source], 0);
   const lacking = lackingDataOfRecord(record);

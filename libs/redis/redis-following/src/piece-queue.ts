@@ -1,6 +1,7 @@
 import { pause } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
-import type { FollowedStep, Coordinator } from '@kiwi/coordinator';
+import type { Coordinator } from '@kiwi/coordinator';
+import type { EncodedFrame } from '@kiwi/state-machine';
 import { FailedCommand } from './permanent-error.ts';
 
 /** Pieces on their way into the log. More would only fill memory. */
@@ -45,7 +46,7 @@ export class PieceQueue {
 
   /** Rejects when an earlier piece did not get into the log. */
   async submit(
-    steps: readonly FollowedStep[],
+    steps: readonly EncodedFrame[],
     bytes: number,
     { offset, database }: PieceEnd,
     onApplied: () => void = () => undefined,

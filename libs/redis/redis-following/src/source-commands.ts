@@ -11,20 +11,19 @@ import {
   revisionOfCall,
 } from '@kiwi/commands';
 import type { DataCommand, LackingData } from '@kiwi/commands';
-import type { FollowedStep } from '@kiwi/coordinator';
 import { databaseCount, keySlot } from '@kiwi/keyspace';
 import type { ServerSettings } from '@kiwi/redis-server';
 import { divide } from '@kiwi/redis-shards';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { PinnedList, Shard } from '@kiwi/sharding';
 import {
-  encodePublish,
   isPinnedCall,
   isSlotOf,
+  publishFrame,
   refusalOfCrossing,
   slotsOfCall,
 } from '@kiwi/state-machine';
-import type { KiwiStateMachine } from '@kiwi/state-machine';
+import type { EncodedFrame, StateView } from '@kiwi/state-machine';
 import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 
 /** Redis also replicates commands that have no effect on data. */
@@ -32,14 +31,14 @@ const ignored = new Set(['ping', 'replconf', 'script']);
 
 /** Turns commands that a Redis replicates into steps for the log. */
 export class SourceCommands {
-  readonly #machine: Pick<KiwiStateMachine, 'commands' | 'followed' | 'pinned'>;
+  readonly #machine: Pick<StateView, 'commands' | 'followed' | 'pinned'>;
   readonly #replicated = new CommandTable(replicatedCommands);
   readonly #settings: Pick<ServerSettings, 'skipUnsupported'>;
   readonly #shard: Shard | null;
 
   /** @param shard keeps only what concerns this shard */
   constructor(
-    machine: Pick<KiwiStateMachine, 'commands' | 'followed' | 'pinned'>,
+    machine: Pick<StateView, 'commands' | 'followed' | 'pinned'>,
     settings: Pick<ServerSettings, 'skipUnsupported'>,
     shard: Shard | null,
   ) {
@@ -54,7 +53,7 @@ export class SourceCommands {
    * @throws PermanentError for a command, a type or a database that Kiwi does not have
    * @throws UnfinishedUpgrade for a call that the rules in force do not have
    */
-  step(received: readonly string[], db: number, frame: Buffer | null = null): FollowedStep | null {
+  step(received: readonly string[], db: number, frame: Buffer | null = null): EncodedFrame | null {
     const name = (received[0] ?? '').toLowerCase();
     if (ignored.has(name)) return null;
     checkDatabase(db);
@@ -77,7 +76,7 @@ export class SourceCommands {
   }
 
   /** Records data as left out if the operator has chosen that, and otherwise throws as `step`. */
-  stepWithout(lacking: LackingData, db: number): FollowedStep | null {
+  stepWithout(lacking: LackingData, db: number): EncodedFrame | null {
     checkDatabase(db);
     if (!this.#settings.skipUnsupported) {
       throw new PermanentError(
@@ -123,10 +122,10 @@ function checkDatabase(db: number): void {
   if (!(db < databaseCount)) throw new PermanentError(`it uses database ${db}, and Kiwi has 16`);
 }
 
-function publication(args: readonly string[], db: number): FollowedStep {
+function publication(args: readonly string[], db: number): EncodedFrame {
   const isSharded = args[0]?.toLowerCase() === 'spublish';
   const published = { isSharded, channel: args[1] ?? '', message: args[2] ?? '' };
-  return { publication: published, db, frame: encodePublish(published) };
+  return publishFrame.of(published, db);
 }
 
 /**

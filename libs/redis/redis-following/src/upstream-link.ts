@@ -3,8 +3,8 @@ import { onSharedTimer, pause, randomUuid } from '@kiwi/kernel';
 import type { Cancel, Randomness } from '@kiwi/kernel';
 import type { Follower } from '@kiwi/redis-server';
 import type { Coordinator } from '@kiwi/coordinator';
-import { followingArguments } from '@kiwi/state-machine';
-import type { StoredFollowing } from '@kiwi/state-machine';
+import { haltFrame, linkFrame, syncedFrame } from '@kiwi/state-machine';
+import type { EncodedFrame, StoredFollowing } from '@kiwi/state-machine';
 import { FailedCommand, PermanentError } from './permanent-error.ts';
 import { UpstreamReader } from './upstream-reader.ts';
 import type { UpstreamReaderOptions } from './upstream-reader.ts';
@@ -106,17 +106,17 @@ export class UpstreamLink implements Follower {
     }
   }
 
-  #changesFor(link: string, fault: PermanentError): readonly (readonly string[])[] {
+  #changesFor(link: string, fault: PermanentError): readonly EncodedFrame[] {
     const { message } = fault;
     if (this.#coordinator.logFeatures.isSupported('secondRevision')) {
-      return [followingArguments.halt(link, message)];
+      return [haltFrame.of({ link, fault: message })];
     }
     // Members of an earlier release cannot halt, and have moved past a failed command. A position
     // in a stream that no Redis knows makes their next link copy everything again.
-    const ended = followingArguments.link(randomUuid(this.#options.random), message);
+    const ended = linkFrame.of({ link: randomUuid(this.#options.random), fault: message });
     if (!(fault instanceof FailedCommand) || this.#state?.data !== 'complete') return [ended];
     const position = { replicationId: unknownStream, offset: fault.offset, database: 0 };
-    return [followingArguments.synced(link, position), ended];
+    return [syncedFrame.of({ link, ...position }), ended];
   }
 
   async #link(attempt: Attempt): Promise<never> {
@@ -144,7 +144,7 @@ export class UpstreamLink implements Follower {
     }
     const id = randomUuid(this.#options.random);
     try {
-      await this.#coordinator.followed.change(followingArguments.link(id, fault));
+      await this.#coordinator.followed.change(linkFrame.of({ link: id, fault }));
     } catch {
       return false;
     }

@@ -6,7 +6,7 @@ import type { Dial } from '@kiwi/redis-client';
 import type { ServerSettings, Shards } from '@kiwi/redis-server';
 import { mergedStreamId } from '@kiwi/redis-shards';
 import type { Coordinator } from '@kiwi/coordinator';
-import { followingArguments } from '@kiwi/state-machine';
+import { resyncFrame, syncedFrame } from '@kiwi/state-machine';
 import type { StoredFollowing, StreamPosition } from '@kiwi/state-machine';
 import { CommandStream } from './command-stream.ts';
 import { loadSnapshot } from './full-resync.ts';
@@ -91,7 +91,7 @@ export class UpstreamReader {
     if (shards !== null && replicationId === mergedStreamId(shards)) {
       throw new PermanentError('it belongs to this cluster');
     }
-    await followed.change(followingArguments.resync(this.#id, replicationId));
+    await followed.change(resyncFrame.of({ link: this.#id, replicationId }));
     const { state } = stateMachine.followed;
     if (state?.link === this.#id && state.data !== 'partial') {
       throw new PermanentError('it belongs to this cluster');
@@ -106,7 +106,7 @@ export class UpstreamReader {
   ): Promise<never> {
     const { coordinator } = this.#options;
     const position = { replicationId, offset, database };
-    await coordinator.followed.change(followingArguments.synced(this.#id, position));
+    await coordinator.followed.change(syncedFrame.of({ link: this.#id, ...position }));
     this.#acknowledge(connection);
     const stream = new CommandStream(this.#commands, position);
     const pieces = this.#pieces(connection, offset);

@@ -35,7 +35,6 @@ export class CheckpointedNode {
       keyspace,
       commands: new CommandTable(dataCommands),
       // This node forms no batches.
-      local: { node: 0, incarnation: 0, execute: () => undefined, gap: () => undefined },
     });
     this.store = new CheckpointStore({
       files,

@@ -3,15 +3,16 @@ import { randomWrites } from '@kiwi/redis-oracle';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import {
-  encodeBlock,
-  encodeGone,
-  encodeChunk,
-  encodeUnblock,
-  encodeUploaded,
-  encodeWatch,
-  transactionFrames,
+  blockFrame,
+  chunkOf,
+  goneFrame,
+  unblockFrame,
+  uploadedFrame,
+  watchFrame,
 } from '@kiwi/state-machine';
-import type { Incarnation, SessionFrame } from '@kiwi/state-machine';
+import { transactionFrames } from '@kiwi/state-machine/testing';
+import type { Incarnation } from '@kiwi/state-machine';
+import type { FrameBytes } from '@kiwi/state-machine/testing';
 
 /** What a batch may contain, including commands about connections. */
 export type LogItem =
@@ -144,29 +145,31 @@ export class FrameWriter {
   #lastUpload = 0;
   readonly #uploads = new Map<number, OpenUpload>();
 
-  framesOf(item: LogItem, { node, incarnation }: Incarnation): readonly SessionFrame[] {
+  framesOf(item: LogItem, { node, incarnation }: Incarnation): readonly FrameBytes[] {
     switch (item.kind) {
       case 'commands':
         return item.commands.map(frameOf);
       case 'block':
         return [
-          { db: item.command.db, frame: encodeBlock(++this.#waiters) },
+          { db: item.command.db, frame: blockFrame.of({ id: ++this.#waiters, pop: null }).frame },
           frameOf(item.command),
         ];
       case 'unblock':
-        return [{ db: 0, frame: encodeUnblock(Math.max(1, this.#waiters - item.back)) }];
+        return [unblockFrame.of({ id: Math.max(1, this.#waiters - item.back) })];
       case 'watch':
-        return [{ db: item.db, frame: encodeWatch(item.watcher, [item.key]) }];
+        return [
+          { db: item.db, frame: watchFrame.of({ watcher: item.watcher, keys: [item.key] }).frame },
+        ];
       case 'transaction':
         return transactionFrames(item.watcher, item.commands.map(frameOf));
       case 'gone':
-        return [{ db: 0, frame: encodeGone({ node: item.node, incarnation }) }];
+        return [goneFrame.of({ node: item.node, incarnation })];
       case 'part':
         return this.#nextPart(node, item.db, item.key);
     }
   }
 
-  #nextPart(node: number, db: number, key: string): readonly SessionFrame[] {
+  #nextPart(node: number, db: number, key: string): readonly FrameBytes[] {
     let upload = this.#uploads.get(node);
     if (upload === undefined) {
       const id = ++this.#lastUpload;
@@ -174,17 +177,17 @@ export class FrameWriter {
       this.#uploads.set(node, upload);
     }
     const { id, frames, sentBytes } = upload;
-    const frame = encodeChunk(id, frames, sentBytes, partBytes);
+    const frame = chunkOf(id, frames, sentBytes, partBytes).frame;
     upload.sentBytes += partBytes;
     if (upload.sentBytes < frames.length) return [{ db, frame }];
     this.#uploads.delete(node);
     return [
       { db, frame },
-      { db, frame: encodeUploaded(id) },
+      { db, frame: uploadedFrame.of({ upload: id }).frame },
     ];
   }
 }
 
-function frameOf({ db: at, args: own }: LoggedCommand): SessionFrame {
+function frameOf({ db: at, args: own }: LoggedCommand): FrameBytes {
   return { db: at, frame: encodeCommand([...own]) };
 }

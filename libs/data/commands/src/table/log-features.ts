@@ -17,7 +17,7 @@
  *   all commands do. The leader enables it only if a member has a budget or such data.
  * - `reservations`: a wait takes an element only after its home has shown that it is alive
  *   (`sessions/waiter-service.ts`).
- * - `messageOrder`: KIWI.AFTER (`sessions/session-frames.ts`).
+ * - `messageOrder`: KIWI.AFTER (`frames/transaction-frames.ts`).
  * - `pinnedDatabases`: the databases that stay in shard 0 (`shards/pinned-databases.ts`).
  * - `fourthRevision`: the rules of `revision.fourth`.
  * - `fifthRevision`: the rules of `revision.fifth`.

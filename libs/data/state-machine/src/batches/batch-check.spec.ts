@@ -4,7 +4,8 @@ import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchCheck } from './batch-check.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { encodeChunk, encodeUploaded, transactionFrames } from '../sessions/session-frames.ts';
+import { chunkOf, uploadedFrame } from '../frames/all-frames.ts';
+import { transactionFrames } from '../testing/transaction-frames.ts';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { batchHeaderBytes, stampBatch } from '../entry/batch-header.ts';
 import { encodeClockEntry } from '../entry/control-entries.ts';
@@ -24,7 +25,6 @@ class Leader {
   readonly machine = new KiwiStateMachine({
     keyspace: new Keyspace(),
     commands: new CommandTable(dataCommands),
-    local: { node: 1, incarnation: 1, execute: () => undefined, gap: () => undefined },
   });
   isEarlierTermApplied = true;
   readonly #check = new BatchCheck({
@@ -97,13 +97,15 @@ describe('a batch of another node', () => {
 describe('an upload of another node', () => {
   const unknown = Buffer.concat([frame('SET', 'a', 'x'.repeat(50)), frame('FROB', 'a')]);
   const known = Buffer.concat([frame('SET', 'a', 'x'.repeat(50)), frame('SET', 'b', 'c')]);
-  const part = (frames: Buffer, from: number): Buffer => encodeChunk(7, frames, from, 40);
+  const part = (frames: Buffer, from: number): Buffer => chunkOf(7, frames, from, 40).frame;
 
   it('runs when all its commands are known', () => {
     const leader = new Leader();
     expect(leader.take(batch(1, [part(known, 0)]))).toBe(true);
     expect(leader.take(batch(2, [part(known, 40)]))).toBe(true);
-    expect(leader.take(batch(3, [part(known, 80), encodeUploaded(7)]))).toBe(true);
+    expect(leader.take(batch(3, [part(known, 80), uploadedFrame.of({ upload: 7 }).frame]))).toBe(
+      true,
+    );
     leader.apply();
     expect(leader.machine.uploads.list()).toEqual([]);
   });
@@ -131,10 +133,10 @@ describe('an upload of another node', () => {
 
   it('does not run when an earlier leader let an unknown command in', () => {
     const leader = new Leader();
-    const entry = batch(1, [encodeChunk(7, unknown, 0, unknown.length)]);
+    const entry = batch(1, [chunkOf(7, unknown, 0, unknown.length).frame]);
     stampBatch(entry, 1_000, 1);
     leader.machine.apply([{ index: 1, term: 1, kind: 'command', data: entry }]);
-    expect(() => leader.take(batch(2, [encodeUploaded(7)]))).toThrow(/'FROB'/);
+    expect(() => leader.take(batch(2, [uploadedFrame.of({ upload: 7 }).frame]))).toThrow(/'FROB'/);
   });
 });
 

@@ -3,8 +3,8 @@ import { batchHeaderBytes, EntryFormatError, readBatchHeader } from '../entry/ba
 import type { BatchHeader } from '../entry/batch-header.ts';
 import { FrameScanner } from '../entry/frame-scanner.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
-import { chunkFrame, uploadedFrame } from '../sessions/session-frames.ts';
-import { checkLogFrame, isLogFrame, selectFrame } from './frame-check.ts';
+import { chunkFrame, uploadedFrame } from '../frames/upload-frames.ts';
+import { checkLogFrame, isLogFrame, selectFrame } from '../frames/frame-table.ts';
 import { UploadCheck } from './upload-check.ts';
 import type { UploadState } from './upload-check.ts';
 
@@ -60,11 +60,11 @@ export class BatchCheck {
           return 0;
         }
         checkLogFrame(args, argumentCount);
-        const isUpload = name === chunkFrame || name === uploadedFrame;
+        const isUpload = name === chunkFrame.name || name === uploadedFrame.name;
         if (isUpload && !this.#uploads.isStateKnown) isTooEarly = true;
         else if (isUpload) this.#checkUpload(header, args, frames.subarray(end));
         else if (name === selectFrame) checkDatabase(Number(args[1]));
-        return name === chunkFrame ? Number(args[4]) : 0;
+        return name === chunkFrame.name ? chunkFrame.read(args).bytes : 0;
       },
     });
     scanner.feed(frames);
@@ -86,10 +86,11 @@ export class BatchCheck {
 
   /** @param rest the frames behind this one */
   #checkUpload(header: BatchHeader, args: readonly string[], rest: Buffer): void {
-    const [upload = 0, , offset = 0, chunkBytes = 0] = args.slice(1).map(Number);
-    if (args[0] === uploadedFrame) this.#uploads.run(header, upload);
-    else if (chunkBytes > rest.length) throw new EntryFormatError('a batch ends within a part');
-    else this.#uploads.part(header, upload, offset, rest.subarray(0, chunkBytes));
+    if (args[0] === uploadedFrame.name)
+      return this.#uploads.run(header, uploadedFrame.read(args).upload);
+    const { upload, offset, bytes } = chunkFrame.read(args);
+    if (bytes > rest.length) throw new EntryFormatError('a batch ends within a part');
+    this.#uploads.part(header, upload, offset, rest.subarray(0, bytes));
   }
 }
 

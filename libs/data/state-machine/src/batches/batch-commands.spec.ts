@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { batchBefore, batchContent } from './batch-commands.ts';
-import { encodeBlock, encodeChunk, transactionFrames } from '../sessions/session-frames.ts';
+import { blockFrame, chunkOf } from '../frames/all-frames.ts';
+import { transactionFrames } from '../testing/transaction-frames.ts';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { readBatchHeader } from '../entry/batch-header.ts';
 
@@ -21,9 +22,9 @@ const transaction = transactionFrames(null, [
 const batch = batchOf([
   [0, command('SET', 'a', '1')],
   [3, command('DEL', 'b', 'c', 'd')],
-  [0, encodeChunk(1, Buffer.from('*1\r\n$8\r\nFLUSHALL\r\n'), 0, 10)],
+  [0, chunkOf(1, Buffer.from('*1\r\n$8\r\nFLUSHALL\r\n'), 0, 10).frame],
   ...transaction.map(({ db, frame }) => [db, frame] as const),
-  [0, encodeBlock(5)],
+  [0, blockFrame.of({ id: 5, pop: null }).frame],
   [0, command('BLPOP', 'list', '0')],
   [0, command('set', 'a', '2')],
 ]);

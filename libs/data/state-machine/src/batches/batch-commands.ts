@@ -2,17 +2,10 @@ import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import { batchHeaderBytes, readBatchHeader, setCommandCount } from '../entry/batch-header.ts';
 import { isFeaturesEntry, isSkipEntry } from '../entry/control-entries.ts';
 import { FrameScanner, readArgumentsMax, readBytesMax } from '../entry/frame-scanner.ts';
-import {
-  blockFrame,
-  execFrame,
-  fullFrame,
-  isSessionFrame,
-  chunkFrame,
-  uploadedFrame,
-} from '../sessions/session-frames.ts';
+import { chunkFrame, uploadedFrame } from '../frames/upload-frames.ts';
 import { onceFrame, readOnce } from '../shards/once-frame.ts';
 import { calledAsUser } from '../users/user-commands.ts';
-import { selectFrame } from './frame-check.ts';
+import { findKind, isLogFrame, selectFrame } from '../frames/frame-table.ts';
 
 /** A command in a log entry. */
 export interface BatchCommand {
@@ -88,28 +81,26 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
     needsArguments: () => true,
     command: (args, argumentCount, end) => {
       const [name = ''] = args;
-      const rawBytes = name === chunkFrame ? Number(args[4]) : 0;
+      const rawBytes = name === chunkFrame.name ? chunkFrame.read(args).bytes : 0;
       const isSelect = name === selectFrame;
       const begin = groupPosition ?? position;
+      const bound = findKind(name)?.binds(args) ?? 0;
       if (isSelect) db = Number(args[1]);
-      else if (name === execFrame || name === blockFrame || name === fullFrame) {
+      else if (bound > 0) {
         groupPosition = begin;
-        if (name === execFrame) groupLeft = Number(args[2]);
+        groupLeft = bound;
       } else {
-        if (!isSessionFrame(name)) {
+        if (!isLogFrame(name)) {
           const frame = { bytes: frames, start: position.end, end };
           for (const call of callsOf(frame, args, argumentCount)) {
             found.commands.push({ ...call, db, position: begin });
           }
-        } else if (name === uploadedFrame) {
+        } else if (name === uploadedFrame.name) {
           found.uploadEnds.push({ upload: `${origin}/${args[1]}`, db, position: begin });
-        } else if (name === chunkFrame) {
-          found.uploadChunks.push({
-            upload: `${origin}/${args[1]}`,
-            totalBytes: Number(args[2]),
-            offset: Number(args[3]),
-            bytes: frames.subarray(end, end + rawBytes),
-          });
+        } else if (name === chunkFrame.name) {
+          const { upload, totalBytes, offset } = chunkFrame.read(args);
+          const bytes = frames.subarray(end, end + rawBytes);
+          found.uploadChunks.push({ upload: `${origin}/${upload}`, totalBytes, offset, bytes });
         }
         if (--groupLeft <= 0) groupPosition = null;
       }

@@ -3,7 +3,7 @@ import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { EntryCommands } from './entry-commands.ts';
 import { Executor } from '../executor.ts';
-import { encodeChunk } from '../sessions/session-frames.ts';
+import { chunkOf } from '../frames/all-frames.ts';
 
 describe('EntryCommands', () => {
   it.each([0, 1, 31, 32, 33, 200])('returns all of %i commands in order, then null', (count) => {
@@ -22,8 +22,8 @@ describe('EntryCommands', () => {
     const bytes = Buffer.from('*1\r\n$4\r\nPING\r\n and what is no frame');
     const frames = Buffer.concat([
       encodeCommand(['PING']),
-      encodeChunk(1, bytes, 0, 5),
-      encodeChunk(1, bytes, 5, 100),
+      chunkOf(1, bytes, 0, 5).frame,
+      chunkOf(1, bytes, 5, 100).frame,
       encodeCommand(['SET', 'a', 'b']),
     ]);
     const read = new EntryCommands(frames, new Executor(new Keyspace(), () => undefined));

@@ -1,7 +1,7 @@
 import { expectedKeysMax } from '@kiwi/keyspace';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import type { Executor } from '../executor.ts';
-import { chunkFrame } from '../sessions/session-frames.ts';
+import { chunkFrame } from '../frames/upload-frames.ts';
 
 /**
  * Reads the commands of an entry from its frames. It reads some of them ahead, so that the executor
@@ -45,8 +45,8 @@ export class EntryCommands {
       const args = this.#parser.next();
       if (args === null) break;
       group.push(args);
-      if (args[0] === chunkFrame) {
-        this.#readPart(Number(args[4]));
+      if (args[0] === chunkFrame.name) {
+        this.#readPart(chunkFrame.read(args).bytes);
         break;
       }
       this.#executor.expect(db, args);

@@ -4,9 +4,9 @@ import { FrameScanner } from '../entry/frame-scanner.ts';
 import type { FrameVisitor } from '../entry/frame-scanner.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import { AppliedSequences } from '../applied-sequences.ts';
-import { chunkFrame, uploadedFrame } from '../sessions/session-frames.ts';
+import { chunkFrame, uploadedFrame } from '../frames/upload-frames.ts';
 import type { Uploads } from '../sessions/uploads.ts';
-import { checkLogFrame, isLogFrame } from './frame-check.ts';
+import { checkLogFrame, isLogFrame } from '../frames/frame-table.ts';
 
 /** An upload as far as it was checked. `fault`: it must not run. */
 interface CheckedUpload {
@@ -47,7 +47,7 @@ export class UploadCheck {
       command: (args, argumentCount) => {
         const [name = ''] = args;
         if (!isLogFrame(name)) commands.commandOf(args, argumentCount);
-        else if (name === chunkFrame || name === uploadedFrame) {
+        else if (name === chunkFrame.name || name === uploadedFrame.name) {
           throw new EntryFormatError('an upload contains another one');
         } else checkLogFrame(args, argumentCount);
         return 0;

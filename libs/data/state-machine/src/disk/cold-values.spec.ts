@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { inMemory } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { loadLua } from '@kiwi/scripting/node';
-import { execFrame } from '../sessions/session-frames.ts';
+import { execFrame } from '../frames/all-frames.ts';
 import { batchOf, FaultyMember, framesOf } from '../testing/faulty-member.ts';
 
 const mebibyte = 1024 * 1024;
@@ -37,7 +37,7 @@ const script = "for _, key in ipairs(ARGV) do redis.call('HSET', key, 'new', 'va
 describe('an entry that changes more cold values than fit into memory', () => {
   it.each([
     ['a pipeline', changes],
-    ['a transaction', [[execFrame, '-', String(keys.length)], ...changes]],
+    ['a transaction', [[execFrame.name, '-', String(keys.length)], ...changes]],
     ['a script', [['EVAL', script, '0', ...keys]]],
   ])('lets them go between the commands of %s', (_, commands) => {
     const member = new ColdMember();

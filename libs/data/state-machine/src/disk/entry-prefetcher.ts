@@ -4,10 +4,10 @@ import { allOf, prefetchWithValue } from '@kiwi/keyspace';
 import type { Database, DiskStore, Keyspace, Prefetch } from '@kiwi/keyspace';
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
-import { selectFrame } from '../batches/frame-check.ts';
+import { findKind, selectFrame } from '../frames/frame-table.ts';
 import { batchHeaderBytes, isBatchEntry } from '../entry/batch-header.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
-import { evictFrame, chunkFrame, watchFrame } from '../sessions/session-frames.ts';
+import { chunkFrame } from '../frames/upload-frames.ts';
 import { onceFrame, readOnce } from '../shards/once-frame.ts';
 import { calledAsUser } from '../users/user-commands.ts';
 
@@ -24,11 +24,15 @@ function* entryCalls(entry: Buffer): Generator<EntryCall, void, undefined> {
   const parser = new RequestParser(replayRequestLimits);
   parser.feed(entry.subarray(batchHeaderBytes));
   let db = 0;
-  for (let args = parser.next(); args !== null && args[0] !== chunkFrame; args = parser.next()) {
-    const [name] = args;
+  for (
+    let args = parser.next();
+    args !== null && args[0] !== chunkFrame.name;
+    args = parser.next()
+  ) {
+    const [name = ''] = args;
+    const kind = findKind(name);
     if (name === selectFrame) db = Number(args[1]);
-    else if (name === evictFrame || name === watchFrame)
-      yield { db, args: ['del', ...args.slice(2)] };
+    else if (kind !== undefined) yield { db, args: ['del', ...kind.keys(args)] };
     else if (name !== onceFrame) yield { db, args: calledAsUser(args) };
     else for (const call of readOnce(args).calls) yield { db, args: calledAsUser(call) };
   }

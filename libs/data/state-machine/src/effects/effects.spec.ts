@@ -7,7 +7,8 @@ import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { ScriptEngine } from '../scripts/script-engine.ts';
-import { encodeEffects, transactionFrames } from '../sessions/session-frames.ts';
+import { effectsFrame } from '../frames/all-frames.ts';
+import { transactionFrames } from '../testing/transaction-frames.ts';
 
 const start = 1_767_225_600_000;
 const table = new CommandTable(dataCommands);
@@ -24,13 +25,12 @@ beforeEach(() => {
     keyspace,
     commands: new CommandTable([...dataCommands, ...scripts.commands]),
     scripts,
-    local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
   });
   bytes = [];
   machine.effects.onBytes = (part) => bytes.push(part);
   index = 0;
   nowMs = start;
-  apply(encodeEffects('stream', 60_000));
+  apply(effectsFrame.of({ id: 'stream', durationMs: 60_000 }).frame);
 });
 
 /** Applies one entry with these frames. Returns its effects. */
@@ -163,12 +163,12 @@ it.each([
 it('the stream ends when no entry prolongs it, and the next one has another id', () => {
   expect(machine.effects).toMatchObject({ id: 'stream', offset: bytesOf('PING') });
   nowMs += 59_999;
-  expect(apply(encodeEffects('other', 60_000))).toEqual(['PING']);
+  expect(apply(effectsFrame.of({ id: 'other', durationMs: 60_000 }).frame)).toEqual(['PING']);
   expect(machine.effects).toMatchObject({ id: 'stream', offset: 2 * bytesOf('PING') });
   nowMs += 60_000;
   expect(run('SET a 1')).toEqual([]);
   expect(machine.effects.stored()).toBeNull();
-  apply(encodeEffects('other', 60_000));
+  apply(effectsFrame.of({ id: 'other', durationMs: 60_000 }).frame);
   expect(machine.effects).toMatchObject({ id: 'other', offset: bytesOf('PING') });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
-import { transactionFrames } from '../sessions/session-frames.ts';
+import { transactionFrames } from '../testing/transaction-frames.ts';
 import { batchOf, FaultyMember, framesOf } from '../testing/faulty-member.ts';
 import { ApplyPosition } from './apply-position.ts';
 

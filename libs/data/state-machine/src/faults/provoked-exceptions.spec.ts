@@ -19,8 +19,7 @@ const seeds = Array.from({ length: Number(process.env['RUNS'] ?? 12) }, (_, i) =
 /** A member that a Redis replica follows, because the effects for it are more work. */
 function start() {
   const keyspace = new Keyspace();
-  const local = { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined };
-  const machine = new KiwiStateMachine({ keyspace, commands: table, local });
+  const machine = new KiwiStateMachine({ keyspace, commands: table });
   machine.features.enable(logFeatures);
   machine.executor.beginEntry(1_800_000_000_000, 1);
   machine.prolongEffects('a'.repeat(40), 60_000);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
 import { loadLua } from '@kiwi/scripting/node';
 import { encodeScriptEntry, encodeSkipEntry } from '../entry/control-entries.ts';
-import { transactionFrames } from '../sessions/session-frames.ts';
+import { transactionFrames } from '../testing/transaction-frames.ts';
 import { batchOf, entryOf, FaultyMember, framesOf } from '../testing/faulty-member.ts';
 
 const id = '1-2-00c0ffee';

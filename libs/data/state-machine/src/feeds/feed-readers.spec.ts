@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from '@jest/globals';
 import { pageArguments, raisesFeedClock } from '@kiwi/commands';
 import { formatStreamId, streamIdMax, streamIdMin } from '@kiwi/datatypes';
 import { loadLua } from '@kiwi/scripting/node';
-import { blockFrame } from '../sessions/session-frames.ts';
+import { blockFrame } from '../frames/all-frames.ts';
 import { FeedMember } from '../testing/feed-member.ts';
 
 let member: FeedMember;
@@ -23,10 +23,10 @@ it('a reader of a dropped feed cannot go on in a new one of that name', () => {
 it('an ordinary key with the name of a feed keeps nobody waiting', () => {
   const { waiters } = member.machine;
   member.apply('FEED CREATE f PREFIX k', 'SET __feed__:f text');
-  member.apply(`${blockFrame} 1`, 'XREAD BLOCK 0 STREAMS __feed__:f $');
+  member.apply(`${blockFrame.name} 1`, 'XREAD BLOCK 0 STREAMS __feed__:f $');
   member.apply('SET k 1');
   expect(waiters.size).toBe(0);
-  member.apply('DEL __feed__:f', `${blockFrame} 2`, 'BLPOP __feed__:f 0', 'SET k 2');
+  member.apply('DEL __feed__:f', `${blockFrame.name} 2`, 'BLPOP __feed__:f 0', 'SET k 2');
   expect(waiters.size).toBe(1);
   member.apply('RPUSH __feed__:f element');
   expect(waiters.size).toBe(0);

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { loadLua } from '@kiwi/scripting/node';
 import { encodeClockEntry } from '../entry/control-entries.ts';
-import { evictFrame, execFrame } from '../sessions/session-frames.ts';
+import { evictFrame, execFrame } from '../frames/all-frames.ts';
 import { FeedMember } from '../testing/feed-member.ts';
 
 let member: FeedMember;
@@ -36,7 +36,7 @@ describe('the records of a feed', () => {
 
   it('are one for each key of a command, transaction or script, in the order of the keys', () => {
     member.apply('MSET k2 a k1 b');
-    member.apply(`${execFrame} - 3`, 'INCR k4', 'RENAME k1 k3', 'INCR k4');
+    member.apply(`${execFrame.name} - 3`, 'INCR k4', 'RENAME k1 k3', 'INCR k4');
     member.apply(script('for i = 1, 3000 do redis.call("INCR", "k" .. 6 - i % 2) end'));
     expect(lines()).toEqual([
       ...['set k1 b 1', 'set k2 a 0'],
@@ -103,8 +103,8 @@ describe('the records of a feed', () => {
   });
 
   it('tell an eviction, a flush and an exchange of databases', () => {
-    member.apply('SET k1 a', `${evictFrame} all k1`, 'FLUSHALL', 'SWAPDB 1 2', 'SWAPDB 1 0');
-    member.apply(`${execFrame} - 3`, 'SET k2 a', 'FLUSHDB', 'SET k3 b');
+    member.apply('SET k1 a', `${evictFrame.name} all k1`, 'FLUSHALL', 'SWAPDB 1 2', 'SWAPDB 1 0');
+    member.apply(`${execFrame.name} - 3`, 'SET k2 a', 'FLUSHDB', 'SET k3 b');
     expect(lines().slice(1)).toEqual([
       ...['evicted k1 0', 'reset 0', 'reset 0', 'reset 1', 'set k3 b 0'],
     ]);

@@ -6,7 +6,7 @@ import { NullReply } from '@kiwi/resp-protocol';
 import type { Executor } from '../executor.ts';
 import { readOnlyReplica } from '../scripts/callable-commands.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
-import { FollowedRedis, haltFrame, linkFrame, resyncFrame, syncedFrame } from './followed-redis.ts';
+import { FollowedRedis } from './followed-redis.ts';
 import type { FollowedPiece, StoredFollowing } from './followed-redis.ts';
 
 const loading = 'LOADING Redis is loading the dataset in memory';
@@ -43,8 +43,6 @@ export class FollowedData {
   readonly following = new FollowedRedis();
   readonly #host: FollowedDataHost;
   readonly #reply = new FailureReply();
-  /** The piece whose commands run. */
-  #piece: FollowedPiece | null = null;
 
   constructor(host: FollowedDataHost) {
     this.#host = host;
@@ -78,34 +76,18 @@ export class FollowedData {
     return state.data === 'partial' && isReader ? loading : null;
   }
 
-  /** Applies a frame of `followingArguments`. Returns false for any other frame. */
-  apply(args: readonly string[]): boolean {
-    const { following } = this;
-    const [name, first = '', second = '', third = '', fourth = ''] = args;
-    const { nowMs } = this.#host.executor;
-    if (name === linkFrame) following.link(first, second);
-    else if (name === haltFrame) following.halt(first, second);
-    else if (name === resyncFrame) {
-      // The address may belong to this cluster. It would delete its own data.
-      const isItself = second !== '' && second === this.#host.ownStream();
-      if (!isItself && following.beginResync(first)) this.#deleteAll();
-      this.#host.executor.feeds?.endStep();
-    } else if (name === syncedFrame) {
-      const position = { offset: Number(second), database: Number(third), replicationId: fourth };
-      following.synchronized(first, position, nowMs);
-    } else return false;
-    return true;
+  /** Deletes all data for a full copy, unless there is a newer link. */
+  resync(link: string, replicationId: string): void {
+    // The address may belong to this cluster. It would delete its own data.
+    const isItself = replicationId !== '' && replicationId === this.#host.ownStream();
+    if (!isItself && this.following.beginResync(link)) this.#deleteAll();
+    this.#host.executor.feeds?.endStep();
   }
 
-  /** Whether the commands of a piece must be applied. */
-  admits(piece: FollowedPiece): boolean {
-    this.#piece = piece;
-    return this.following.admit(piece, this.#host.executor.nowMs);
-  }
-
-  /** Begins to run commands of the followed Redis. Call `endCommands` after them. */
+  /** The commands until `endCommands` are a transaction of the followed Redis. */
   beginCommands(): void {
     const { keyspace, executor, scripts } = this.#host;
+    executor.beginTransaction();
     keyspace.clock.keepsExpired = true;
     executor.refusalOf = null;
     executor.repeat(true);
@@ -118,20 +100,24 @@ export class FollowedData {
    *
    * @returns the fault, for people, or null
    */
-  run(command: DataCommand, args: readonly string[], db: number): string | null {
+  run(
+    piece: FollowedPiece,
+    command: DataCommand,
+    args: readonly string[],
+    db: number,
+  ): string | null {
     if (this.state?.loss?.isHalted === true) return null;
     const reply = this.#reply;
     this.#write(command, args, db);
     if (reply.line === null) return null;
     const fault = failureOf(command, args, reply.line);
     reply.line = null;
-    if (this.#piece !== null && this.revision >= revision.second) {
-      this.following.halt(this.#piece.link, fault, this.#piece.from);
-    }
+    if (this.revision >= revision.second) this.following.halt(piece.link, fault, piece.from);
     return fault;
   }
 
   endCommands(): void {
+    this.#host.executor.endTransaction();
     this.#host.keyspace.clock.keepsExpired = false;
     this.#host.executor.repeat(false);
     this.#guard();

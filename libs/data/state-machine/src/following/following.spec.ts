@@ -6,7 +6,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { encodeFollowed, followingArguments } from './followed-redis.ts';
+import { followedFrame, linkFrame, resyncFrame, syncedFrame } from '../frames/all-frames.ts';
 
 const nowMs = 1_800_000_000_000;
 
@@ -16,7 +16,6 @@ class Member {
   readonly machine = new KiwiStateMachine({
     keyspace: this.keyspace,
     commands: new CommandTable(dataCommands),
-    local: { node: 1, incarnation: 1, execute: () => undefined, gap: () => undefined },
   });
   #index = 0;
 
@@ -36,7 +35,7 @@ class Member {
   follow(link: string, from: number, to: number, ...commands: readonly string[]): void {
     const piece = { link, from, to, database: 0 };
     const frames = commands.map((line) => encodeCommand(line.split(' ')));
-    this.apply(encodeFollowed(piece, frames.length), ...frames);
+    this.apply(followedFrame.of({ ...piece, count: frames.length }).frame, ...frames);
   }
 
   value(key: string): unknown {
@@ -49,8 +48,11 @@ function following(): Member {
   const member = new Member();
   member.apply(['SET', 'own', 'data'], ['REPLICAOF', 'host', '6379']);
   const position = { replicationId: 'stream', offset: 100, database: 0 };
-  member.apply(followingArguments.link('a', ''), followingArguments.resync('a', 'stream'));
-  member.apply(followingArguments.synced('a', position));
+  member.apply(
+    linkFrame.of({ link: 'a', fault: '' }).args,
+    resyncFrame.of({ link: 'a', replicationId: 'stream' }).args,
+  );
+  member.apply(syncedFrame.of({ link: 'a', ...position }).args);
   return member;
 }
 
@@ -67,9 +69,9 @@ it('applies each piece of a stream once, and only in order', () => {
 
 it('ignores what an earlier leader has submitted once another one has a link', () => {
   const member = following();
-  member.apply(followingArguments.link('b', ''));
+  member.apply(linkFrame.of({ link: 'b', fault: '' }).args);
   member.follow('a', 100, 110, 'INCR n');
-  member.apply(followingArguments.resync('a', 'stream'));
+  member.apply(resyncFrame.of({ link: 'a', replicationId: 'stream' }).args);
   expect(member.machine.followed.state).toMatchObject({ offset: 100, data: 'complete' });
   member.follow('b', 100, 110, 'INCR n');
   expect(member.value('n')).toBe('1');
@@ -98,7 +100,10 @@ it('leaves the end of keys to the Redis, whose clock may be behind', () => {
 
 it('deletes partial data when the cluster becomes independent', () => {
   const member = following();
-  member.apply(followingArguments.link('b', ''), followingArguments.resync('b', 'stream'));
+  member.apply(
+    linkFrame.of({ link: 'b', fault: '' }).args,
+    resyncFrame.of({ link: 'b', replicationId: 'stream' }).args,
+  );
   member.follow('b', 0, 1, 'SET k v');
   member.apply(['REPLICAOF', 'NO', 'ONE']);
   expect(member.keyspace.databases[0]?.size).toBe(0);
@@ -143,18 +148,25 @@ describe('A followed command that fails', () => {
   it('keeps the link of a new leader from continuing', () => {
     const member = failed();
     const position = { replicationId: 'stream', offset: 110, database: 0 };
-    member.apply(followingArguments.link('b', ''), followingArguments.synced('b', position));
+    member.apply(
+      linkFrame.of({ link: 'b', fault: '' }).args,
+      syncedFrame.of({ link: 'b', ...position }).args,
+    );
     expect(member.machine.followed.state).toMatchObject({ isLinked: false, fault });
   });
 
   it('prevents a takeover until a full copy is complete', () => {
     const member = failed();
     member.apply(['REPLICAOF', 'NO', 'ONE']);
-    member.apply(['REPLICAOF', 'host', '6379'], followingArguments.link('b', ''));
-    member.apply(followingArguments.resync('b', 'stream'), ['REPLICAOF', 'NO', 'ONE']);
+    member.apply(['REPLICAOF', 'host', '6379'], linkFrame.of({ link: 'b', fault: '' }).args);
+    member.apply(resyncFrame.of({ link: 'b', replicationId: 'stream' }).args, [
+      'REPLICAOF',
+      'NO',
+      'ONE',
+    ]);
     expect(member.machine.followed.state?.loss).toEqual({ reason: fault, isHalted: false });
     const position = { replicationId: 'stream', offset: 200, database: 0 };
-    member.apply(followingArguments.synced('b', position), ['REPLICAOF', 'NO', 'ONE']);
+    member.apply(syncedFrame.of({ link: 'b', ...position }).args, ['REPLICAOF', 'NO', 'ONE']);
     expect(member.machine.followed.state).toBeNull();
   });
 

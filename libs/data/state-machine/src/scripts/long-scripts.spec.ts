@@ -8,7 +8,7 @@ import { stampBatch } from '../entry/batch-header.ts';
 import { encodeScriptEntry } from '../entry/control-entries.ts';
 import type { ScriptOrder } from '../entry/control-entries.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { transactionFrames } from '../sessions/session-frames.ts';
+import { transactionFrames } from '../testing/transaction-frames.ts';
 import { emptyState } from '../stored-state.ts';
 import { ScriptEngine } from './script-engine.ts';
 
@@ -23,7 +23,6 @@ class Follower {
     keyspace: this.keyspace,
     commands: new CommandTable([...dataCommands, ...this.scripts.commands]),
     scripts: this.scripts,
-    local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
   });
   readonly kills: string[] = [];
   #index = 0;

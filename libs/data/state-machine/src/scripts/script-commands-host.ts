@@ -18,7 +18,7 @@ import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { outOfMemory } from '../memory/logged-room.ts';
 import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
-import type { Publication } from '../sessions/transaction.ts';
+import type { Publication } from '../sessions/publication.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
 import { readOnlyReplica } from './callable-commands.ts';
 import type { CallableCommand, CallableCommands } from './callable-commands.ts';

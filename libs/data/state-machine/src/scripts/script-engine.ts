@@ -12,7 +12,7 @@ import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { commandPaused } from '../executor.ts';
 import { ScriptWork } from '../script-work.ts';
-import type { Publication } from '../sessions/transaction.ts';
+import type { Publication } from '../sessions/publication.ts';
 import type { PinnedDatabases } from '../shards/pinned-databases.ts';
 import { outOfMemory } from '../memory/logged-room.ts';
 import { CallableCommands } from './callable-commands.ts';

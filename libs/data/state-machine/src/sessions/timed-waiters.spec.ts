@@ -15,11 +15,9 @@ class Member {
 
   constructor() {
     const keyspace = new Keyspace();
-    const local = { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined };
     this.machine = new KiwiStateMachine({
       keyspace,
       commands: new CommandTable(dataCommands),
-      local,
     });
     keyspace.revision = revision.second;
     this.at(0, 'XADD s 1 f v', 'XGROUP CREATE s g 0', 'XREADGROUP GROUP g first STREAMS s >');

@@ -5,7 +5,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { encodeAbort, encodeChunk, encodeUploaded } from './session-frames.ts';
+import { abortFrame, chunkOf, uploadedFrame } from '../frames/all-frames.ts';
 import { uploadBytesMax } from './uploads.ts';
 
 /** A state machine that applies the batches of other nodes. */
@@ -14,7 +14,6 @@ class Member {
   readonly machine = new KiwiStateMachine({
     keyspace: this.keyspace,
     commands: new CommandTable(dataCommands),
-    local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
   });
 
   apply(frames: readonly Buffer[], { node = 1, incarnation = 1, db = 0 } = {}): void {
@@ -35,7 +34,7 @@ class Member {
 function partsOf(upload: number, frames: Buffer, chunkBytes: number): Buffer[] {
   const parts: Buffer[] = [];
   for (let at = 0; at < frames.length; at += chunkBytes) {
-    parts.push(encodeChunk(upload, frames, at, chunkBytes));
+    parts.push(chunkOf(upload, frames, at, chunkBytes).frame);
   }
   return parts;
 }
@@ -51,7 +50,7 @@ describe('Uploads', () => {
       member.apply([encodeCommand(['INCR', 'small'])], { node: 2 });
     }
     expect([member.get('large', 3), member.get('small')]).toEqual([undefined, 3]);
-    member.apply([encodeUploaded(7)], { db: 3 });
+    member.apply([uploadedFrame.of({ upload: 7 }).frame], { db: 3 });
     expect([member.get('large', 3), member.get('large')]).toEqual([value, undefined]);
     expect(member.machine.uploads.list()).toEqual([]);
   });
@@ -64,18 +63,22 @@ describe('Uploads', () => {
       member.apply(first.slice(i, i + 1), { node: 1 });
       member.apply(second.slice(i, i + 1), { node: 2 });
     }
-    member.apply([encodeUploaded(1)], { node: 2 });
-    member.apply([encodeUploaded(1)], { node: 1 });
+    member.apply([uploadedFrame.of({ upload: 1 }).frame], { node: 2 });
+    member.apply([uploadedFrame.of({ upload: 1 }).frame], { node: 1 });
     expect(member.get('large')).toBe(value + 'ab'.repeat(1000));
   });
 
   it('run nothing when they are incomplete, aborted, or of an earlier run of their node', () => {
     const member = new Member();
     const parts = partsOf(1, set, 1000);
-    member.apply([...parts.slice(1), encodeUploaded(1)]);
-    member.apply([...parts, encodeAbort({ node: 1, incarnation: 1 }, 1), encodeUploaded(1)]);
+    member.apply([...parts.slice(1), uploadedFrame.of({ upload: 1 }).frame]);
+    member.apply([
+      ...parts,
+      abortFrame.of({ node: 1, incarnation: 1, upload: 1 }).frame,
+      uploadedFrame.of({ upload: 1 }).frame,
+    ]);
     member.apply(parts);
-    member.apply([encodeUploaded(1)], { incarnation: 2 });
+    member.apply([uploadedFrame.of({ upload: 1 }).frame], { incarnation: 2 });
     expect(member.get('large')).toBeUndefined();
     expect(member.machine.uploads.totalBytes).toBe(0);
   });
@@ -89,6 +92,15 @@ describe('Uploads', () => {
     expect(uploads.list()).toEqual([]);
   });
 
+  it('stay whole on their own node when a snapshot has replaced the state', () => {
+    const [own, leader] = [new Member().machine.uploads, new Member().machine.uploads];
+    const run = { node: 1, incarnation: 1 };
+    leader.add(run, 1, set.length, 0, set.subarray(0, 1000));
+    own.replaceWith(leader.list());
+    own.add(run, 1, set.length, 1000, set.subarray(1000), set);
+    expect(own.take(run, 1)).toEqual(set);
+  });
+
   it('continue from a checkpoint', () => {
     const member = new Member();
     const parts = partsOf(1, set, 1000);
@@ -96,7 +108,7 @@ describe('Uploads', () => {
     const other = new Member();
     const { machine } = member;
     other.machine.load(machine.appliedIndex, machine.save());
-    other.apply([...parts.slice(2), encodeUploaded(1)]);
+    other.apply([...parts.slice(2), uploadedFrame.of({ upload: 1 }).frame]);
     expect(other.get('large')).toBe(value);
   });
 });

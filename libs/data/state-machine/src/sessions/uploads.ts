@@ -16,13 +16,6 @@ interface Upload {
   receivedBytes: number;
 }
 
-/** The position of a chunk in its upload. */
-interface ChunkPlace {
-  readonly totalBytes: number;
-  readonly offset: number;
-  readonly chunkBytes: number;
-}
-
 interface OfIncarnation {
   readonly incarnation: number;
   readonly uploads: Map<number, Upload>;
@@ -31,7 +24,7 @@ interface OfIncarnation {
 /**
  * Large commands that are being uploaded to the log, part of the replicated state. A node uploads
  * the frames of a large command in chunks. Each chunk has its own log entry, so that other entries
- * fit in between. A last, small entry then incarnations the command.
+ * fit in between. A last, small entry then runs the command.
  *
  * An upload ends when it is taken or aborted, or when its node begins a new incarnation.
  */
@@ -50,6 +43,7 @@ export class Uploads {
   /**
    * Adds a chunk. A chunk that does not continue its upload ends it, because nobody will complete
    * it.
+   * @param whole the complete upload, if this node has it anyway
    */
   add(
     incarnation: Incarnation,
@@ -57,30 +51,20 @@ export class Uploads {
     totalBytes: number,
     offset: number,
     chunk: Uint8Array,
+    whole?: Buffer,
   ): void {
-    const known = this.#extend(
-      incarnation,
-      upload,
-      { totalBytes, offset, chunkBytes: chunk.length },
-      () => Buffer.allocUnsafeSlow(totalBytes),
-    );
-    known?.bytes.set(chunk, offset);
-  }
-
-  /** As `add`, on the node that already holds the complete upload: nothing is copied. */
-  addOwn(
-    incarnation: Incarnation,
-    upload: number,
-    bytes: Buffer,
-    offset: number,
-    chunkBytes: number,
-  ): void {
-    this.#extend(
-      incarnation,
-      upload,
-      { totalBytes: bytes.length, offset, chunkBytes },
-      () => bytes,
-    );
+    const uploads = this.#uploadsOf(incarnation);
+    let known = uploads.get(upload);
+    if (known === undefined && offset === 0 && totalBytes <= uploadBytesMax) {
+      known = { bytes: whole ?? Buffer.allocUnsafeSlow(totalBytes), receivedBytes: 0 };
+      uploads.set(upload, known);
+    }
+    if (offset !== known?.receivedBytes || offset + chunk.length > known.bytes.length) {
+      uploads.delete(upload);
+      return;
+    }
+    if (known.bytes !== whole) known.bytes.set(chunk, offset);
+    known.receivedBytes += chunk.length;
   }
 
   /**
@@ -124,27 +108,6 @@ export class Uploads {
     for (const { upload, bytes, receivedBytes, ...incarnation } of stored) {
       this.#uploadsOf(incarnation).set(upload, { bytes, receivedBytes });
     }
-  }
-
-  /** Returns null when the chunk does not continue the upload. */
-  #extend(
-    incarnation: Incarnation,
-    upload: number,
-    { totalBytes, offset, chunkBytes }: ChunkPlace,
-    bytesOfNew: () => Buffer,
-  ): Upload | null {
-    const uploads = this.#uploadsOf(incarnation);
-    let known = uploads.get(upload);
-    if (known === undefined && offset === 0 && totalBytes <= uploadBytesMax) {
-      uploads.set(upload, (known = { bytes: bytesOfNew(), receivedBytes: 0 }));
-    }
-    if (known === undefined) return null;
-    if (offset !== known.receivedBytes || offset + chunkBytes > known.bytes.length) {
-      uploads.delete(upload);
-      return null;
-    }
-    known.receivedBytes += chunkBytes;
-    return known;
   }
 
   #uploadsOf(incarnation: Incarnation): Map<number, Upload> {

@@ -1,14 +1,12 @@
 import type { DataCommand } from '@kiwi/commands';
 import { isFeedKey, revision, typeOf } from '@kiwi/keyspace';
 import type { Keyspace, ValueType } from '@kiwi/keyspace';
-import { NullReply } from '@kiwi/resp-protocol';
 import type { EnabledFeatures } from '../enabled-features.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import type { Executor, RewindableReply } from '../executor.ts';
 import { Presence } from './presence.ts';
 import type { Home } from './presence.ts';
 import { Grants } from './reservations.ts';
-import type { Wait } from './session-frames.ts';
 import type { Taken, TakenElements } from './taken-elements.ts';
 import type { ReadyKey, Waiter, Waiters } from './waiters.ts';
 import type { Incarnation } from './watches.ts';
@@ -25,6 +23,16 @@ export interface LocalWaiters {
   lost(id: number): void;
 }
 
+/** What the log must know of a command that may wait, so that no element gets lost. */
+export interface Pop {
+  /** `TakenElements` keeps what the command removes under this name. */
+  readonly name: string;
+  /** See `Home`. */
+  readonly forwarder: number;
+  /** Whether the node submits it again, so that its client may have gone since. */
+  readonly isRepeated: boolean;
+}
+
 /** How the first run of a command has ended. */
 export type BlockOutcome =
   | { readonly waiter: Waiter; readonly timeoutMs: number }
@@ -37,7 +45,7 @@ export interface WaiterServiceHost {
   readonly executor: Executor;
   readonly commands: LoggedCommands;
   readonly features: EnabledFeatures;
-  readonly local: Incarnation & { readonly waiting?: LocalWaiters };
+  readonly local?: Incarnation & { readonly waiting?: LocalWaiters };
 }
 
 /**
@@ -50,7 +58,6 @@ export class WaiterService {
   readonly #host: WaiterServiceHost;
   readonly #waiters: Waiters;
   readonly #grants: Grants;
-  readonly #nullReply = new NullReply();
 
   constructor(host: WaiterServiceHost) {
     this.#host = host;
@@ -64,12 +71,14 @@ export class WaiterService {
    */
   block(
     { node, incarnation }: Incarnation,
-    { id, name, forwarder, isRepeated }: Wait,
+    id: number,
+    pop: Pop | null,
     command: DataCommand,
     args: readonly string[],
     db: number,
     reply: RewindableReply | null,
   ): BlockOutcome {
+    const { name = '', forwarder = 0, isRepeated = false } = pop ?? {};
     const grants = this.#grants;
     const home = { node, incarnation, forwarder };
     // A command that has just come from its client shows by itself that its home is alive.
@@ -129,13 +138,9 @@ export class WaiterService {
   /** Returns the elements of the pop with this name, unless they are delivered or back already. */
   putBack(name: string): void {
     const taken = this.#host.taken.remove(name);
-    if (taken !== undefined) this.restore(taken);
-  }
-
-  /** Runs the command that returns taken elements. */
-  restore({ putBack, db }: Taken): void {
+    if (taken === undefined) return;
     const { executor, commands } = this.#host;
-    executor.write(commands.commandOf(putBack), putBack, db, this.#nullReply);
+    executor.runFor(commands.commandOf(taken.putBack), taken.putBack, taken.db, null, true);
   }
 
   /**
@@ -207,7 +212,7 @@ export class WaiterService {
 
   #localOf({ node, incarnation }: Incarnation): LocalWaiters | undefined {
     const { local } = this.#host;
-    return node === local.node && incarnation === local.incarnation ? local.waiting : undefined;
+    return node === local?.node && incarnation === local.incarnation ? local.waiting : undefined;
   }
 
   #typeAt({ db, key }: ReadyKey): ValueType | null {

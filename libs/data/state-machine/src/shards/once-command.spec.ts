@@ -11,7 +11,6 @@ function member() {
   const { executor, receipts, once } = new KiwiStateMachine({
     keyspace: new Keyspace(),
     commands: new CommandTable(dataCommands),
-    local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
   });
   const increment = (ticket: Partial<Ticket>, request: Partial<OnceRequest> = {}): string => {
     const reply = new ReplyEncoder();

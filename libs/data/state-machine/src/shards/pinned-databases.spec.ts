@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { Keyspace } from '@kiwi/keyspace';
 import { ClusterIdentity } from '../cluster-identity.ts';
 import { EnabledFeatures } from '../enabled-features.ts';
-import { PinnedDatabases, pinFrame } from './pinned-databases.ts';
+import { PinnedDatabases } from './pinned-databases.ts';
 
 function emptyState() {
   const [keyspace, cluster] = [new Keyspace(), new ClusterIdentity()];
@@ -12,7 +12,7 @@ function emptyState() {
 
 it('a new shard takes the list, and shuts out releases that do not know such lists', () => {
   const { pinned, features } = emptyState();
-  pinned.apply([pinFrame, 'founding', '0', '3']);
+  pinned.pin([0, 3], true);
   expect([pinned.list, features.list()]).toEqual([[0, 3], ['pinnedDatabases']]);
 });
 
@@ -20,8 +20,8 @@ it.each(['an id', 'a key'])('a shard with %s keeps its list, unless it is the on
   const { pinned, cluster, keyspace } = emptyState();
   if (what === 'an id') cluster.name('cluster');
   else keyspace.databases[1]?.put('key', 'value');
-  pinned.apply([pinFrame, 'founding', '1']);
+  pinned.pin([1], true);
   expect(pinned.list).toEqual([]);
-  pinned.apply([pinFrame, 'always', '1']);
+  pinned.pin([1], false);
   expect(pinned.list).toEqual([1]);
 });

@@ -8,9 +8,9 @@ import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { ScriptEngine } from '../scripts/script-engine.ts';
-import type { SessionFrame } from '../sessions/session-frames.ts';
+import type { FrameBytes } from './transaction-frames.ts';
 
-export const framesOf = (...commands: string[][]): SessionFrame[] =>
+export const framesOf = (...commands: string[][]): FrameBytes[] =>
   commands.map((args) => ({ db: 0, frame: encodeCommand(args) }));
 
 export const entryOf = (index: number, data: Buffer): Entry => ({
@@ -21,7 +21,7 @@ export const entryOf = (index: number, data: Buffer): Entry => ({
 });
 
 /** A batch of another node, with the seed 0xc0ffee. */
-export function batchOf(index: number, frames: readonly SessionFrame[], sequence = index): Entry {
+export function batchOf(index: number, frames: readonly FrameBytes[], sequence = index): Entry {
   const builder = new BatchBuilder();
   for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);
   const data = builder.build({ node: 1, incarnation: 1, sequence }, 0);
@@ -45,7 +45,6 @@ export class FaultyMember {
       keyspace: this.keyspace,
       commands: table,
       scripts,
-      local: { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined },
       onFault: ({ name }) => this.answeredFaults.push(name),
     });
     this.machine.features.enable(logFeatures);

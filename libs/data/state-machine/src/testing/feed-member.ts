@@ -23,8 +23,7 @@ export class FeedMember {
   constructor(lua: () => WasmModule) {
     const scripts = new ScriptEngine({ lua, commands: () => commands });
     const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands]);
-    const local = { node: 9, incarnation: 1, execute: () => undefined, gap: () => undefined };
-    this.machine = new KiwiStateMachine({ keyspace: this.keyspace, commands, scripts, local });
+    this.machine = new KiwiStateMachine({ keyspace: this.keyspace, commands, scripts });
     this.machine.features.enable(logFeatures);
   }
 

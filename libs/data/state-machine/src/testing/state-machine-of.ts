@@ -7,6 +7,5 @@ export function stateMachineOf(keyspace: Keyspace): KiwiStateMachine {
   return new KiwiStateMachine({
     keyspace,
     commands: new CommandTable(dataCommands),
-    local: { node: 0, incarnation: 0, execute: () => undefined, gap: () => undefined },
   });
 }

@@ -56,7 +56,7 @@ export interface BackedUpComponents {
   readonly raft: RaftNode;
   readonly log: LogStorage;
   readonly checkpoints: CheckpointStorage;
-  readonly cluster: ClusterIdentity;
+  readonly cluster: Pick<ClusterIdentity, 'id'>;
   /** Called when a file of the checkpoint fails its check. */
   readonly onDamage?: (error: unknown) => void;
 }

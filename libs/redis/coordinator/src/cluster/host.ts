@@ -1,6 +1,6 @@
 import type { Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
-import type { Incarnation, KiwiStateMachine } from '@kiwi/state-machine';
+import type { Incarnation, StateView } from '@kiwi/state-machine';
 import type { Turn } from '../turn.ts';
 import type { Consensus } from './consensus.ts';
 import type { LogFeatures } from './log-features.ts';
@@ -12,7 +12,7 @@ interface Shared {
   readonly clock: Clock;
   readonly run: Incarnation;
   readonly keyspace: Keyspace;
-  readonly stateMachine: KiwiStateMachine;
+  readonly stateMachine: StateView;
   readonly consensus: Consensus;
   readonly logFeatures: LogFeatures;
   readonly peers: PeerChannel;

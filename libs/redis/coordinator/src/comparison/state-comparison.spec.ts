@@ -200,7 +200,7 @@ describe('a round of digests', () => {
       roundOf({ ...state, scripts: { list: () => [{ source, kind: 'loaded' }] } });
     expect(withScript('return 1')).not.toEqual(withScript('return 2'));
     const before = roundOf(state);
-    const { users } = (cluster.nodes[0] as MemoryNode).coordinator.stateMachine;
+    const { users } = (cluster.nodes[0] as MemoryNode).coordinator.applier;
     users.set(users.changed('default', ['-get'], null));
     expect(roundOf(state)).not.toEqual(before);
   });

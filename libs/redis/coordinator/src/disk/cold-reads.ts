@@ -52,16 +52,16 @@ export class ColdReads {
   #prefetch(operation: Operation): boolean {
     const { disk, databases } = this.#keyspace;
     if (disk === null || operation.isPrefetched) return false;
-    const { command, args, db, effect } = operation;
+    const { command, args, db, submission } = operation;
     const { prefetchesMax } = disk.records;
     const reads = this.#reads;
     const database = databases[db];
     if (command !== null && database !== undefined) {
       prefetchCommand(database, command, args, reads, prefetchesMax);
     }
-    if (effect?.steps !== undefined) {
-      for (const step of effect.steps) {
-        if (!('command' in step) || reads.length >= prefetchesMax) continue;
+    if (submission !== null) {
+      for (const step of submission.steps) {
+        if ('action' in step || step.command === null || reads.length >= prefetchesMax) continue;
         const own = databases[step.db];
         if (own !== undefined) prefetchCommand(own, step.command, step.args, reads, prefetchesMax);
       }

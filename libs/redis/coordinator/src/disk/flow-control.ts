@@ -1,6 +1,6 @@
 import { cutPressure } from '@kiwi/keyspace';
 import type { LogIndex, NodeId } from '@kiwi/raft-core';
-import type { KiwiStateMachine } from '@kiwi/state-machine';
+import type { StateView } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import { decodeNumbers, encodeNumbers, peerMessageKind } from '../cluster/peer-channel.ts';
 
@@ -15,7 +15,7 @@ const expiryLeadMs = 300;
 
 export interface FlowControlHost extends Host<'clock' | 'keyspace' | 'consensus' | 'peers'> {
   readonly clocks: { now(): number };
-  readonly stateMachine: Pick<KiwiStateMachine, 'diskGate' | 'followed'>;
+  readonly stateMachine: Pick<StateView, 'diskGate' | 'followed'>;
 }
 
 /**

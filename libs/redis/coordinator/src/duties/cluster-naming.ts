@@ -1,4 +1,5 @@
-import { encodeCluster, encodePin } from '@kiwi/state-machine';
+import { clusterFrame, pinFrame } from '@kiwi/state-machine';
+import type { EncodedFrame } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { CoordinatorOptions } from '../coordinator-options.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
@@ -35,12 +36,9 @@ export class ClusterNaming {
     if (newClusterId === undefined || stateMachine.cluster.id !== '') return;
     if (!logFeatures.isSupported('clusterId')) return;
     const id = newClusterId();
-    const pinned = pinning?.hasShards === true ? pinning.databases : [];
-    const pin = pinned.length > 0 ? [encodePin(pinned, true)] : [];
-    this.#submit([...pin, encodeCluster(id)], () => {
-      if (pinned.length > 0) stateMachine.pinned.pin(pinned, true);
-      stateMachine.cluster.name(id);
-    });
+    const databases = pinning?.hasShards === true ? pinning.databases : [];
+    const pin = databases.length > 0 ? [pinFrame.of({ isFounding: true, databases })] : [];
+    this.#submit([...pin, clusterFrame.of({ id })]);
   }
 
   /** The list changes nothing here, but a restore into several shards needs it. */
@@ -50,17 +48,12 @@ export class ClusterNaming {
     const { databases } = pinning;
     if (databases.join() === stateMachine.pinned.list.join()) return;
     if (!logFeatures.isSupported('pinnedDatabases')) return;
-    this.#submit([encodePin(databases, false)], () => stateMachine.pinned.pin(databases, false));
+    this.#submit([pinFrame.of({ isFounding: false, databases })]);
   }
 
-  #submit(frames: readonly Buffer[], apply: () => void): void {
+  #submit(frames: readonly EncodedFrame[]): void {
     this.#isUnderWay = true;
     const over = () => (this.#isUnderWay = false);
-    const applied = () => {
-      apply();
-      over();
-    };
-    const inDatabase0 = frames.map((frame) => ({ db: 0, frame }));
-    this.#host.log.submitOwn(inDatabase0, applied, over);
+    this.#host.log.submitOwn(frames, { applied: over, lost: over });
   }
 }

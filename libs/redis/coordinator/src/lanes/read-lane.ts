@@ -1,4 +1,4 @@
-import type { Executor } from '@kiwi/state-machine';
+import type { Reader } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import { ReadBatch } from '../operations/batch.ts';
@@ -37,7 +37,7 @@ export class ReadLane {
   onLongRead: (operation: Operation) => void = () => undefined;
   readonly postponed: PostponedReads;
   readonly #host: ReadLaneHost;
-  readonly #executor: Executor;
+  readonly #executor: Reader;
   #waiting: ReadBatch[] = [];
   #lastId = 0;
   /** Batches up to this id have a read point… */
@@ -200,10 +200,8 @@ export class ReadLane {
   }
 
   #runOne(operation: Operation): void {
-    const executor = this.#executor;
-    this.#host.runner.run(operation, executor, false);
-    if (!executor.isPaused) return;
-    executor.forgetRead();
+    if (this.#host.runner.run(operation, false)) return;
+    this.#executor.forgetRead();
     this.onLongRead(operation);
   }
 

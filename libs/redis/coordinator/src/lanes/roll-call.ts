@@ -11,14 +11,16 @@
  * appending the batch, because answers count only in an entry of their term.
  */
 import type { NodeId } from '@kiwi/raft-core';
-import { fedKeys, homeName, readHomeName } from '@kiwi/state-machine';
-import type { Answers, Incarnation, KiwiStateMachine } from '@kiwi/state-machine';
+import { fedKeys, homeName, presentFrame, readHomeName } from '@kiwi/state-machine';
+import type { Answers, Incarnation, StateView } from '@kiwi/state-machine';
 import type { Clocks } from '../clock/clocks.ts';
 import type { Host } from '../cluster/host.ts';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import type { WriteBatch } from '../operations/batch.ts';
 import type { Forwarder } from '../operations/client.ts';
-import type { LoggedCall, Operation } from '../operations/operation.ts';
+import { isLogged } from '../operations/operation.ts';
+import type { CommandStep, Operation } from '../operations/operation.ts';
+import { isAwaited } from '../operations/unheard-operation.ts';
 
 /** A batch waits this long for an answer. */
 export const answerMsMax = 50;
@@ -162,7 +164,7 @@ export class RollCall {
     if (open.size === 0 && this.#calls.delete(id)) cancelTimer();
     if (batch?.isHeld !== true || [...open.values()].includes(true)) return;
     batch.isHeld = false;
-    if (answers.homes.length > 0) batch.answers = { ...answers, homes: [...answers.homes] };
+    if (answers.homes.length > 0) batch.answers = presentFrame.of(answers);
     this.#host.turn.schedule();
   }
 
@@ -188,15 +190,16 @@ interface ServedHomes {
  */
 function servedHomes(
   run: Incarnation,
-  { waiters, commands }: KiwiStateMachine,
+  { waiters, commands }: StateView,
   operations: readonly Operation[],
 ): ServedHomes {
   /** The keys that the clients of each forwarder feed. Undefined stands for all keys. */
   const fed = new Map<number, Set<string | undefined>>();
-  for (const { kind, client, command, args, effect } of operations) {
-    if (kind !== 'write') continue;
-    for (const call of command === null ? (effect?.calls ?? []) : [{ command, args }]) {
-      for (const key of keysOf(call)) {
+  for (const operation of operations) {
+    const { kind, client, submission } = operation;
+    if (kind !== 'write' || !isAwaited(operation)) continue;
+    for (const { command, args } of submission?.steps.filter(isLogged) ?? [operation]) {
+      for (const key of command === null ? [] : keysOf({ command, args })) {
         const sender = client.forwarder?.id ?? 0;
         fed.set(sender, (fed.get(sender) ?? new Set<string | undefined>()).add(key));
       }
@@ -216,7 +219,10 @@ function servedHomes(
   }
   return { present: [...present].filter((home) => !unsure.has(home)), unsure: [...unsure] };
 
-  function keysOf({ command, args }: LoggedCall): readonly (string | undefined)[] {
+  function keysOf({
+    command,
+    args,
+  }: Pick<CommandStep, 'command' | 'args'>): readonly (string | undefined)[] {
     return fedKeys(commands, command, args) ?? [undefined];
   }
 }

@@ -1,6 +1,6 @@
 import { EvictionCandidates, isUnreadable } from '@kiwi/keyspace';
 import type { EvictionCandidate, Keyspace } from '@kiwi/keyspace';
-import { encodeEvict } from '@kiwi/state-machine';
+import { evictFrame } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
 import type { MemorySettings } from './memory-limits.ts';
@@ -69,13 +69,13 @@ export class EvictionChoice {
   }
 }
 
-export interface LoggedEvictionHost extends Host<'stateMachine' | 'consensus'> {
+export interface LoggedEvictionHost extends Host<'consensus'> {
   readonly log: LogSubmitter;
 }
 
 /** Deletes keys through a log entry. Calls back when the entry has been applied or lost. */
 export function evictThroughLog(
-  { consensus, stateMachine, log }: LoggedEvictionHost,
+  { consensus, log }: LoggedEvictionHost,
   keysByDatabase: ReadonlyMap<number, readonly string[]>,
   isVolatile: boolean,
   done: () => void,
@@ -84,13 +84,8 @@ export function evictThroughLog(
     done();
     return;
   }
-  const frames = Array.from(keysByDatabase, ([db, keys]) => ({
-    db,
-    frame: encodeEvict(isVolatile, keys),
-  }));
-  const applied = () => {
-    for (const [db, keys] of keysByDatabase) stateMachine.evict(db, isVolatile, keys);
-    done();
-  };
-  log.submitOwn(frames, applied, done);
+  const frames = Array.from(keysByDatabase, ([db, keys]) =>
+    evictFrame.of({ isVolatile, keys }, db),
+  );
+  log.submitOwn(frames, { applied: done, lost: done });
 }

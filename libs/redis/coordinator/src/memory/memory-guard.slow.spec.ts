@@ -131,17 +131,6 @@ describe('a memory limit', () => {
     await cluster.until(() => leader.coordinator.memory.isFull);
     expect(keysOf(leader)).toHaveLength(100);
   });
-
-  it('with volatile-* does not evict a key that has lost its deadline in the meantime', async () => {
-    const { leader } = await limited(1, 500_000, { maxmemoryPolicy: 'volatile-lru' });
-    const { databases } = leader.keyspace;
-    databases[0]?.putKeepingTtl('a', '1');
-    databases[0]?.putUntil('b', '1', Number.MAX_SAFE_INTEGER);
-    leader.coordinator.stateMachine.evict(0, true, ['a', 'b', 'missing']);
-    expect(keysOf(leader)).toEqual(['a']);
-    leader.coordinator.stateMachine.evict(0, false, ['a']);
-    expect(keysOf(leader)).toEqual([]);
-  });
 });
 
 describe('the capacity of a node', () => {

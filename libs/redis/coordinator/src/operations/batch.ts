@@ -1,6 +1,6 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { BatchBuilder, encodePresent } from '@kiwi/state-machine';
-import type { Answers, BatchOrigin } from '@kiwi/state-machine';
+import { BatchBuilder } from '@kiwi/state-machine';
+import type { BatchOrigin, EncodedFrame } from '@kiwi/state-machine';
 import type { Operation } from './operation.ts';
 import { isAwaited, noOperation } from './unheard-operation.ts';
 
@@ -32,7 +32,7 @@ export class WriteBatch {
   /** Whether it must not be sent yet, because its `RollCall` lacks answers. */
   isHeld = false;
   /** The result of its roll call. Null if nobody was asked or has answered. */
-  answers: Answers | null = null;
+  answers: EncodedFrame | null = null;
   /** Applied, or dropped before it was sent. */
   done = false;
   /**
@@ -111,17 +111,17 @@ export class WriteBatch {
     }
     if (this.entry !== null) return this.entry;
     const { frames, answers } = this;
-    if (answers !== null) frames.prepend(encodePresent(answers));
+    if (answers !== null) frames.prepend(answers.frame);
     return (this.entry = frames.build(origin, this.timestampMinMs));
   }
 }
 
 function framesOf(operations: readonly Operation[]): BatchBuilder {
   const frames = new BatchBuilder();
-  for (const { kind, command, args, db, effect } of operations) {
+  for (const { kind, command, args, db, frame, submission } of operations) {
     if (kind !== 'write') continue;
-    const own = command === null ? [] : [{ db, frame: encodeCommand(args) }];
-    for (const { db, frame } of effect?.frames ?? own) frames.add(db, frame, 0, frame.length);
+    const own = command === null ? [] : [{ db, frame: frame ?? encodeCommand(args) }];
+    for (const { db, frame } of submission?.frames ?? own) frames.add(db, frame, 0, frame.length);
   }
   return frames;
 }

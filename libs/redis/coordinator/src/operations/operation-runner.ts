@@ -1,87 +1,60 @@
-import type { DataCommand } from '@kiwi/commands';
 import { expectedKeysMax } from '@kiwi/keyspace';
-import { NullReply } from '@kiwi/resp-protocol';
-import type { Executor } from '@kiwi/state-machine';
+import type { Reader, RewindableReply } from '@kiwi/state-machine';
 import type { AnsweredClients } from './answered-clients.ts';
 import type { ReadTracker, CoordinatorClient } from './client.ts';
-import type { LoggedEffect, Operation } from './operation.ts';
+import type { Operation, Step } from './operation.ts';
 
-const nullReply = new NullReply();
-
-/** Runs the operations of applied batches and of reads, and writes their replies. */
+/** Runs the operations that are not logged, and writes their replies. */
 export class OperationRunner {
-  /** The client whose operation is currently running. */
+  /** The client whose operation is currently running, be it logged or not. */
   running: CoordinatorClient | null = null;
   readonly #answered: AnsweredClients;
+  readonly #executor: Reader;
 
-  constructor(answered: AnsweredClients) {
+  constructor(answered: AnsweredClients, executor: Reader) {
     this.#answered = answered;
+    this.#executor = executor;
   }
 
   /**
-   * If the command pauses, `executor.isPaused` is set, and the operation must run again.
-   * @param inLog whether it waited for the log
+   * Returns false if the command has paused, so that it must run again in the log.
+   * @param inLog whether it waited for the log. Then it cannot pause.
    */
-  run(operation: Operation, executor: Executor, inLog: boolean): void {
-    const { command, client } = operation;
+  run({ client, command, args, db, submission, action }: Operation, inLog: boolean): boolean {
+    const executor = this.#executor;
     this.running = client;
     if (command !== null) {
-      const logged = operation.kind === 'write';
-      executor.runFor(command, operation.args, operation.db, client.reply, logged);
+      executor.read(command, args, db, client.reply);
       if (executor.isPaused) {
         this.running = null;
-        return;
+        return false;
       }
-      if (client.tracking !== null && client.tracking !== undefined)
-        this.#track(client.tracking, operation, executor, inLog);
-    } else if (operation.effect !== null) {
-      executor.isPaused = false;
-      const outcome = operation.effect.run(client.reply);
-      if (executor.isPaused) {
-        this.running = null;
-        return;
+      // A read that wants a tick loses its reply, and runs again.
+      if (client.tracking && (inLog || !executor.tickWanted)) {
+        client.tracking.remember(command, args);
+        client.tracking.ended();
       }
-      client.tracking?.ended();
-      if (outcome === 'waiting') {
-        this.running = null;
-        client.pendingInLog--;
-        return;
-      }
-    } else if (operation.action !== null) {
-      operation.action();
-    }
+    } else if (submission !== null) this.#runTogether(submission.steps, client);
+    else action?.();
     this.running = null;
     this.#answered.add(client, inLog);
+    return true;
   }
 
-  /** The effect of a command that is logged in another form than its frame. */
-  effectOf(
-    { tracking }: CoordinatorClient,
-    command: DataCommand,
-    args: readonly string[],
-    db: number,
-    executor: Executor,
-  ): LoggedEffect {
-    return (reply) => {
-      if (reply === null) executor.write(command, args, db, nullReply);
-      else {
-        executor.runFor(command, args, db, reply, true);
-        if (!executor.isPaused) tracking?.remember(command, args);
-      }
-      return 'done';
-    };
+  /** Runs a step that is not logged. */
+  runStep(step: Step, reply: RewindableReply, tracking: ReadTracker | null): void {
+    if ('action' in step) step.action();
+    else if (step.command !== null) {
+      this.#executor.read(step.command, step.args, step.db, reply);
+      tracking?.remember(step.command, step.args);
+    }
   }
 
-  #track(
-    tracking: ReadTracker,
-    { command, args }: Operation,
-    executor: Executor,
-    inLog: boolean,
-  ): void {
-    // The reply will be removed and the command run again.
-    if (command === null || (!inLog && executor.tickWanted)) return;
-    tracking.remember(command, args);
-    tracking.ended();
+  #runTogether(steps: readonly Step[], { reply, tracking = null }: CoordinatorClient): void {
+    this.#executor.readTogether(reply, () => {
+      for (const step of steps) this.runStep(step, reply, tracking);
+    });
+    tracking?.ended();
   }
 }
 
@@ -92,7 +65,7 @@ export class OperationRunner {
 export function warmKeys(
   operations: readonly Operation[],
   position: number,
-  executor: Executor,
+  executor: Reader,
 ): void {
   if (position % expectedKeysMax !== 0) return;
   const end = Math.min(position + expectedKeysMax, operations.length);

@@ -1,5 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
-import type { RewindableReply, SessionFrame, TransactionStep } from '@kiwi/state-machine';
+import type { EncodedFrame } from '@kiwi/state-machine';
 import type { CoordinatorClient } from './client.ts';
 
 /**
@@ -12,33 +12,32 @@ export type OperationKind = 'write' | 'read' | 'local';
 /** What a local operation does when it is its turn. */
 export type LocalAction = () => void;
 
-/**
- * Runs when the entry of an {@link Effect} is applied, and makes the same changes as its frames on
- * other nodes. `reply` is null when the client has already been answered. Returns `waiting` when
- * `BlockedOperations` will reply later.
- */
-export type LoggedEffect = (reply: RewindableReply | null) => 'done' | 'waiting';
-
-/** A command with its arguments, as the log has them. */
-export interface LoggedCall {
+/** A data command among other steps. */
+export interface CommandStep extends EncodedFrame {
   readonly command: DataCommand;
-  readonly args: readonly string[];
+  /** False for a read, which runs only on the client's node. */
+  readonly isLogged?: boolean;
 }
 
-/**
- * The effect of an operation that is more than a single command: a transaction, WATCH, or a command
- * that may wait.
- */
-export interface Effect {
-  readonly run: LoggedEffect;
-  /** Its frames in the log. Empty when it is not logged. */
-  readonly frames: readonly SessionFrame[];
+/** An action writes a reply, such as that of PING. It runs only if the client still waits. */
+export type Step = EncodedFrame | CommandStep | { readonly action: LocalAction };
+
+export function isLogged(step: Step): step is EncodedFrame {
+  return !('action' in step) && (!('isLogged' in step) || step.isLogged !== false);
+}
+
+/** An operation that is more than a single command: a transaction, WATCH, or a blocking command. */
+export interface Submission {
+  /** If any step is logged, the first one is. */
+  readonly steps: readonly Step[];
+  /** What the entry holds of them. The other logged steps are in an upload. */
+  readonly frames: readonly EncodedFrame[];
   /** Whether it changes no data. Then the client can safely repeat it, whatever happened to it. */
-  readonly onlyReads: boolean;
-  /** The commands that it logs, so that `RollCall` can tell whom they may serve. */
-  readonly calls?: readonly LoggedCall[];
-  /** The steps of a transaction that is not logged, so that their keys can be prefetched. */
-  readonly steps?: readonly TransactionStep[];
+  readonly onlyReads?: boolean;
+  /** Whether its client goes on waiting after the last step; see `BlockedOperations`. */
+  readonly isWaiting?: (() => boolean) | undefined;
+  /** It is called inside `apply`, after the last step. */
+  readonly applied?: (() => void) | undefined;
 }
 
 /** A command of a client on its way through the coordinator. */
@@ -49,7 +48,9 @@ export class Operation {
   readonly args: readonly string[];
   readonly db: number;
   readonly action: LocalAction | null;
-  readonly effect: Effect | null;
+  readonly submission: Submission | null;
+  /** The frame of a command that is no part of a pipeline. It may differ from `args`. */
+  frame: Buffer | null = null;
   /** Whether it has had its one wait for the disk. */
   isPrefetched = false;
 
@@ -60,7 +61,7 @@ export class Operation {
     args: readonly string[],
     db: number,
     action: LocalAction | null,
-    effect: Effect | null = null,
+    submission: Submission | null = null,
   ) {
     this.kind = kind;
     this.client = client;
@@ -68,7 +69,7 @@ export class Operation {
     this.args = args;
     this.db = db;
     this.action = action;
-    this.effect = effect;
+    this.submission = submission;
   }
 }
 

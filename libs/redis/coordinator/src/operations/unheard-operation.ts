@@ -1,5 +1,5 @@
 import { NullReply } from '@kiwi/resp-protocol';
-import type { RewindableReply } from '@kiwi/state-machine';
+import type { EncodedFrame, RewindableReply } from '@kiwi/state-machine';
 import type { CoordinatorClient } from './client.ts';
 import { Operation } from './operation.ts';
 
@@ -54,6 +54,11 @@ const nobody = new LogRelease(() => undefined);
 /** Replaces an operation that has ended. */
 export const noOperation = new Operation('local', nobody, null, [], 0, () => undefined);
 
+/** An operation for a frame that belongs to a batch as a whole. */
+export function operationOf(frame: EncodedFrame): Operation {
+  return new Operation('write', nobody, null, [], 0, null, { steps: [frame], frames: [frame] });
+}
+
 /** Whether a client waits for the reply. */
 export function isAwaited({ client }: Operation): boolean {
   return !(client instanceof LogRelease);
@@ -68,8 +73,7 @@ export function isUnheard({ kind, client }: Operation): boolean {
  * Replaces an operation that was sent and whose client has already been answered. It makes its
  * changes, and its reply is dropped.
  */
-export function unheard({ kind, command, args, db, effect }: Operation): Operation {
+export function unheard({ kind, command, args, db, submission }: Operation): Operation {
   if (kind !== 'write') return noOperation;
-  const withoutReply = effect && { ...effect, run: () => effect.run(null) };
-  return new Operation('write', nobody, command, args, db, null, withoutReply);
+  return new Operation('write', nobody, command, args, db, null, submission);
 }

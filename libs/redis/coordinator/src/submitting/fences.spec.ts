@@ -1,6 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
+import { encodeCommand } from '@kiwi/resp-protocol';
 import { fenceArguments, fenceGap } from '@kiwi/state-machine';
-import type { Fence } from '@kiwi/state-machine';
+import type { Fence, KiwiStateMachine } from '@kiwi/state-machine';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
 
@@ -58,6 +59,23 @@ it('the other clients of a fenced node notice nothing', async () => {
   expect(await everywhere(lost, 'GET', 'n')).toEqual(['$1\r\n8\r\n']);
 });
 
+it('a write that is sent anew keeps its logged form', async () => {
+  const { leader, lost } = await lostMember();
+  const { coordinator } = lost;
+  const client = cluster.client(lost);
+  const { setListener } = coordinator.stateMachine.userCommands;
+  const frame = encodeCommand(['ACL', 'SETLISTENER', 'ann']);
+  coordinator.write(client, setListener, ['ACL', 'SETUSER', 'ann'], 0, frame, 0, frame.length);
+  await cluster.sleep(20);
+  await log(leader, { node: coordinator.node, incarnation: 1, guest: 1 });
+  cluster.heal();
+  expect(await client.answers()).toBe('+OK\r\n');
+  await everywhere(lost, 'GET', 'k');
+  expect(leader.coordinator.stateMachine.users.list()).toEqual(
+    coordinator.stateMachine.users.list(),
+  );
+});
+
 it('a write that has timed out comes before later ones on its node, and not after a fence', async () => {
   const { leader, lost } = await lostMember(500);
   const client = cluster.client(lost);
@@ -85,11 +103,8 @@ it('a node that finds a fence in a snapshot tells applied batches from skipped o
   }
   const sequence =
     coordinator.stateMachine.origins.lastSequence(coordinator.node, 1) + 1 + 2 * fenceGap;
-  for (const {
-    coordinator: {
-      stateMachine: { origins },
-    },
-  } of cluster.nodes) {
+  for (const one of cluster.nodes) {
+    const { origins } = one.coordinator.applier as KiwiStateMachine;
     const others = origins.list().filter(({ node }) => node !== coordinator.node);
     origins.replaceWith([...others, { node: coordinator.node, incarnation: 1, sequence }]);
   }

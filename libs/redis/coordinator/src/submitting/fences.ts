@@ -1,5 +1,5 @@
 import { fenceGap } from '@kiwi/state-machine';
-import type { Fence, Incarnation, KiwiStateMachine } from '@kiwi/state-machine';
+import type { Fence, Incarnation, StateView } from '@kiwi/state-machine';
 import type { WriteLane } from '../lanes/write-lane.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import type { WriteBatch } from '../operations/batch.ts';
@@ -15,7 +15,7 @@ const givenUp = 'CLUSTERDOWN The command was given up; it was not executed';
 export interface FencesHost {
   /** The current run of this node. */
   readonly run: Incarnation;
-  readonly stateMachine: KiwiStateMachine;
+  readonly stateMachine: StateView;
   readonly writes: WriteLane;
   readonly answered: AnsweredClients;
 }

@@ -2,15 +2,16 @@ import type { Clock, PeerStatus } from '@kiwi/raft-core';
 import {
   BatchBuilder,
   batchHeaderBytes,
-  encodeAbort,
-  encodeChunk,
-  encodeUploaded,
+  abortFrame,
+  chunkOf,
+  uploadedFrame,
 } from '@kiwi/state-machine';
-import type { Incarnation, KiwiStateMachine, SessionFrame } from '@kiwi/state-machine';
+import type { EncodedFrame, Incarnation, StateView } from '@kiwi/state-machine';
 import type { LogFeatures } from '../cluster/log-features.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
-import { tooSlow } from '../operations/operation.ts';
-import type { LoggedCall, LoggedEffect } from '../operations/operation.ts';
+import { isLogged, tooSlow } from '../operations/operation.ts';
+import type { Step } from '../operations/operation.ts';
+import { LogRelease } from '../operations/unheard-operation.ts';
 import type { LogSubmitter } from './log-submitter.ts';
 
 /**
@@ -32,7 +33,7 @@ export interface LargeCommandsHost {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clock: Clock;
-  readonly stateMachine: Pick<KiwiStateMachine, 'uploads'>;
+  readonly stateMachine: Pick<StateView, 'uploads'>;
   readonly logFeatures: LogFeatures;
   readonly log: LogSubmitter;
 }
@@ -43,9 +44,7 @@ interface LargeCommand {
   readonly client: CoordinatorClient;
   readonly db: number;
   readonly frame: Buffer;
-  /** Runs the command on the client's node. */
-  readonly effect: LoggedEffect;
-  readonly calls: readonly LoggedCall[];
+  readonly steps: readonly Step[];
   readonly submitted: () => void;
   submittedBytes: number;
   /** The last chunk was applied at this time, in monotonic ms. */
@@ -76,29 +75,28 @@ export class LargeCommands {
     return this.#waiting.length === 0;
   }
 
-  /** Whether a command of this client must be uploaded. */
-  takes(client: CoordinatorClient, frameBytes: number): boolean {
-    const isLarge = frameBytes >= largeFrameBytesMin;
-    return isLarge && client.isHeldBack === false && this.#host.logFeatures.isSupported('uploads');
-  }
-
   /**
-   * @param frame must not change afterwards
-   * @param submitted called when the command has its position in the log or was refused. Then the
+   * Submits steps that stay together in one entry, and uploads their frames first if necessary.
+   * @param submitted called when the steps have their position in the log or were refused. Then the
    * client may submit again.
    */
   submit(
     client: CoordinatorClient,
-    db: number,
-    frame: Buffer,
-    effect: LoggedEffect,
-    calls: readonly LoggedCall[],
-    submitted: () => void = () => undefined,
+    steps: readonly Step[],
+    submitted = (): void => undefined,
   ): void {
+    const { log, logFeatures } = this.#host;
+    const frames = steps.filter(isLogged);
+    const isLarge = frames.reduce((sum, { frame }) => sum + frame.length, 0) >= largeFrameBytesMin;
+    if (!isLarge || client.isHeldBack !== false || !logFeatures.isSupported('uploads')) {
+      log.submit(client, steps, { frames });
+      return submitted();
+    }
+    const { db, frame } = frames.length === 1 ? (frames[0] as EncodedFrame) : joined(frames);
     client.pending++;
     client.isHeldBack = true;
     this.#waiting.push({
-      ...{ upload: ++this.#lastUpload, client, db, frame, effect, calls, submitted },
+      ...{ upload: ++this.#lastUpload, client, db, frame, steps, submitted },
       ...{ submittedBytes: 0, progressMs: this.#host.clock.now(), isOver: false },
     });
     this.#submitChunks();
@@ -118,8 +116,7 @@ export class LargeCommands {
       if (owner.node === run.node) continue;
       const peer = peers.find(({ id }) => id === String(owner.node));
       if (peer !== undefined && peer.lastContactMs <= lostUploadMs) continue;
-      const frame = encodeAbort(owner, upload);
-      log.submitOwn([{ db: 0, frame }], () => stateMachine.uploads.abort(owner, upload));
+      log.submitOwn([abortFrame.of({ ...owner, upload })]);
     }
   }
 
@@ -135,7 +132,7 @@ export class LargeCommands {
   }
 
   #submitChunk(command: LargeCommand): void {
-    const { run, clock, stateMachine, log } = this.#host;
+    const { clock, log } = this.#host;
     const { upload, frame } = command;
     const offset = command.submittedBytes;
     const bytes = Math.min(chunkBytes, frame.length - offset);
@@ -154,27 +151,17 @@ export class LargeCommands {
       }
     };
     this.#chunksUnderWay++;
-    const add = () => {
-      stateMachine.uploads.addOwn(run, upload, frame, offset, bytes);
-      applied();
-    };
-    log.submitOwn([{ db: 0, frame: encodeChunk(upload, frame, offset, bytes) }], add, lost);
+    log.submitOwn([chunkOf(upload, frame, offset, bytes)], { applied, lost });
   }
 
   /** All chunks are in the log. Now submit the command itself. */
   #complete(command: LargeCommand): void {
-    const { run, stateMachine, log } = this.#host;
-    const { client, db, upload, effect, calls } = command;
+    const { client, db, upload, steps } = command;
     this.#release(command);
-    let isUploaded: boolean | null = null;
-    const runUpload: LoggedEffect = (reply) => {
-      // A command that pauses comes here several times.
-      isUploaded ??= stateMachine.uploads.take(run, upload) !== null;
-      if (isUploaded) return effect(reply);
-      reply?.error(tooSlow);
-      return 'done';
-    };
-    log.submit(client, [{ db, frame: encodeUploaded(upload) }], runUpload, { calls });
+    const uploaded = uploadedFrame.of({ upload }, db, (isComplete, reply) => {
+      if (!isComplete) (client instanceof LogRelease ? client.reply : reply)?.error(tooSlow);
+    });
+    this.#host.log.submit(client, [uploaded, ...steps], { frames: [uploaded] });
     // A time-out or a fence may still withdraw the command, and nothing would take its upload.
     this.#abort(upload);
     command.submitted();
@@ -196,19 +183,13 @@ export class LargeCommands {
   }
 
   #abort(upload: number): void {
-    const { run, stateMachine, log } = this.#host;
-    log.submitOwn(
-      [{ db: 0, frame: encodeAbort(run, upload) }],
-      () => stateMachine.uploads.abort(run, upload),
-      () => log.submitLater(() => this.#abort(upload)),
-    );
+    this.#host.log.insistOn(abortFrame.of({ ...this.#host.run, upload }));
   }
 }
 
-/** Joins the frames of a transaction into one upload. It begins in database 0. */
-export function joinedFrames(frames: readonly SessionFrame[]): Buffer {
+function joined(frames: readonly EncodedFrame[]): Pick<EncodedFrame, 'db' | 'frame'> {
   const builder = new BatchBuilder();
   for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);
   const origin = { node: 0, incarnation: 0, sequence: 0 };
-  return builder.build(origin, 0).subarray(batchHeaderBytes);
+  return { db: 0, frame: builder.build(origin, 0).subarray(batchHeaderBytes) };
 }

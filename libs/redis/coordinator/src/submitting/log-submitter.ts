@@ -1,16 +1,21 @@
-import type { SessionFrame } from '@kiwi/state-machine';
+import type { EncodedFrame } from '@kiwi/state-machine';
 import type { OpenBatches } from '../batching/open-batches.ts';
 import type { Consensus } from '../cluster/consensus.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
-import { Operation } from '../operations/operation.ts';
-import type { Effect, LoggedEffect } from '../operations/operation.ts';
+import { isLogged, Operation } from '../operations/operation.ts';
+import type { Step, Submission } from '../operations/operation.ts';
 import { LogRelease } from '../operations/unheard-operation.ts';
 
 export interface LogSubmitterHost {
   readonly consensus: Consensus;
   readonly openBatches: OpenBatches;
   readonly answered: AnsweredClients;
+}
+
+interface Ending extends Pick<Submission, 'applied'> {
+  /** It gets an error line when the frames did not get into the log, or that is unknown. */
+  readonly lost?: (line: string) => void;
 }
 
 /** Submits operations that are more than a single command to the log. */
@@ -23,55 +28,42 @@ export class LogSubmitter {
     this.#host = host;
   }
 
-  /**
-   * Submits frames on behalf of a client. `effect` runs when they are applied. Returns null when
-   * they were rejected.
-   */
+  /** Submits steps that stay together in one entry. Returns null when they were rejected. */
   submit(
     client: CoordinatorClient,
-    frames: readonly SessionFrame[],
-    effect: LoggedEffect,
-    { onlyReads = false, calls = [] }: Partial<Pick<Effect, 'onlyReads' | 'calls'>> = {},
+    steps: readonly Step[],
+    options: Partial<Submission> = {},
   ): Operation | null {
     const { consensus, openBatches } = this.#host;
     if (consensus.suspension !== null) {
       this.refuse(client, consensus.suspension.writeRefusal);
       return null;
     }
-    const whole = { run: effect, frames, onlyReads, calls };
-    const operation = new Operation('write', client, null, [], 0, null, whole);
+    const { frames = steps.filter(isLogged), onlyReads = false, isWaiting, applied } = options;
+    const submission = { steps, frames, onlyReads, isWaiting, applied };
+    const operation = new Operation('write', client, null, [], 0, null, submission);
     const builder = openBatches.addLogged(operation);
     for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);
     return operation;
   }
 
-  /**
-   * Submits frames for which no client waits.
-   *
-   * @param applied runs when they are applied, and makes the same changes as on other nodes
-   * @param lost called with an error line when they did not get into the log, or that is unknown
-   */
+  /** Submits frames for which no client waits. */
   submitOwn(
-    frames: readonly SessionFrame[],
-    applied: () => void,
-    lost: (line: string) => void = () => undefined,
+    frames: readonly EncodedFrame[],
+    { applied, lost = () => undefined }: Ending = {},
   ): void {
-    this.submit(new LogRelease(lost), frames, () => {
-      applied();
-      return 'done';
-    });
+    this.submit(new LogRelease(lost), frames, { applied });
   }
 
-  /**
-   * Works like `submitOwn`. Resolves when the frame is applied here, and rejects when it is lost.
-   */
-  async commitOwn(frame: Buffer, applied: () => void): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      const done = () => {
-        applied();
-        resolve();
-      };
-      this.submitOwn([{ db: 0, frame }], done, (line) => reject(new Error(line)));
+  /** Submits a frame until it is applied here. A second copy in the log must do no harm. */
+  insistOn(frame: EncodedFrame): void {
+    this.submitOwn([frame], { lost: () => this.submitLater(() => this.insistOn(frame)) });
+  }
+
+  /** Resolves when the frame is applied here, and rejects when it is lost. */
+  async commitOwn(frame: EncodedFrame): Promise<void> {
+    await new Promise<void>((applied, reject) => {
+      this.submitOwn([frame], { applied, lost: (line) => reject(new Error(line)) });
     });
   }
 

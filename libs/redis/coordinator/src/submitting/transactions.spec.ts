@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { encodePublish } from '@kiwi/state-machine';
+import { publishFrame } from '@kiwi/state-machine';
 import { snapshotOf } from '@kiwi/keyspace/testing';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
@@ -131,12 +131,7 @@ describe('transactions', () => {
     });
     const client = cluster.client(node);
     const publication = { isSharded: false, channel: 'news', message: 'hello' };
-    const published = {
-      publication,
-      db: 0,
-      frame: encodePublish(publication),
-      action: () => client.reply.integer(7),
-    };
+    const published = publishFrame.of(publication, 0, () => client.reply.integer(7));
     const args = ['SET', 'a', '1'];
     const command = dataCommands.find(({ name }) => name === 'set') as DataCommand;
     const set = { command, args, db: 0, isLogged: true, frame: encodeCommand(args) };

@@ -1,32 +1,23 @@
-import { NullReply } from '@kiwi/resp-protocol';
-import {
-  encodeAfter,
-  encodeUnwatch,
-  encodeWatch,
-  loggedSteps,
-  runTransaction,
-  transactionFrames,
-} from '@kiwi/state-machine';
-import type {
-  Incarnation,
-  RewindableReply,
-  SessionFrame,
-  Transaction,
-  TransactionCommand,
-  TransactionPublication,
-} from '@kiwi/state-machine';
+import { afterFrame, execFrame, unwatchFrame, watchFrame } from '@kiwi/state-machine';
+import type { EncodedFrame } from '@kiwi/state-machine';
 import type { OpenBatches } from '../batching/open-batches.ts';
 import type { Host } from '../cluster/host.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
-import { Operation } from '../operations/operation.ts';
-import type { LoggedCall, LoggedEffect } from '../operations/operation.ts';
-import { joinedFrames } from './large-commands.ts';
+import { isLogged, Operation } from '../operations/operation.ts';
+import type { Step } from '../operations/operation.ts';
 import type { LargeCommands } from './large-commands.ts';
 import type { LogSubmitter } from './log-submitter.ts';
 
-export interface TransactionsHost extends Host<'stateMachine' | 'logFeatures'> {
-  /** The current run of this node. */
-  readonly run: Incarnation;
+/** What a client queued between MULTI and EXEC. Each step writes one reply. */
+export interface Transaction {
+  readonly steps: readonly Step[];
+  /** The transaction runs only if this watcher's keys are unchanged. Null: always. */
+  readonly watcher: number | null;
+  /** Whether the client has sent its only step without MULTI, and gets just that reply. */
+  readonly isImplicit?: boolean;
+}
+
+export interface TransactionsHost extends Host<'logFeatures'> {
   readonly log: LogSubmitter;
   readonly largeCommands: LargeCommands;
   readonly openBatches: OpenBatches;
@@ -38,7 +29,6 @@ export interface TransactionsHost extends Host<'stateMachine' | 'logFeatures'> {
  */
 export class Transactions {
   readonly #host: TransactionsHost;
-  readonly #nullReply = new NullReply();
   #lastWatcher = 0;
 
   constructor(host: TransactionsHost) {
@@ -46,76 +36,38 @@ export class Transactions {
   }
 
   /** Submits a transaction. It is logged unless it only reads and has no watched keys. */
-  submit(client: CoordinatorClient, transaction: Transaction): void {
-    const { executor } = this.#host.stateMachine;
-    const logged = loggedSteps(transaction);
-    const isLogged = logged.length > 0 || transaction.watcher !== null;
-    if (!isLogged && !transaction.steps.some((step) => 'action' in step)) {
-      const run = (reply: RewindableReply | null) => {
-        if (reply !== null) runTransaction(transaction, executor, reply, client.tracking ?? null);
-        return 'done' as const;
-      };
-      const effect = { run, frames: [], onlyReads: true, steps: transaction.steps };
-      this.#host.openBatches.addUnlogged(new Operation('read', client, null, [], 0, null, effect));
+  submit(client: CoordinatorClient, { steps, watcher, isImplicit = false }: Transaction): void {
+    const { largeCommands, log, openBatches } = this.#host;
+    const logged = steps.filter(isLogged);
+    const header = isImplicit ? [] : [{ action: () => client.reply.array(steps.length) }];
+    if (logged.length === 0 && watcher === null && !steps.some((step) => 'action' in step)) {
+      const reads = { steps: [...header, ...steps], frames: [] };
+      openBatches.addUnlogged(new Operation('read', client, null, [], 0, null, reads));
       return;
     }
-    const { watcher } = transaction;
     let isOver = false;
-    const effect = (reply: RewindableReply | null) => {
+    const db = logged[0]?.db ?? 0;
+    const exec = execFrame.of({ watcher, count: logged.length }, db, (isRun, reply) => {
       isOver = true;
-      this.#run(client, transaction, logged, reply);
-      return 'done' as const;
-    };
-    const submitted = () => {
+      if (!isRun) reply?.nullArray();
+    });
+    const mayPublish = logged.some(({ command }) => command === null || command.runsScript);
+    const order = mayPublish ? this.orderOfMessages(client, db) : [];
+    largeCommands.submit(client, [...order, exec, ...header, ...steps], () => {
       if (watcher === null) return;
       // If the transaction did not get into the log, the watch continues until it is released.
       const releaseIfLost = () => {
-        if (!isOver) this.#host.log.submitLater(() => this.unwatch(watcher));
+        if (!isOver) log.submitLater(() => this.unwatch(watcher));
       };
-      this.#host.openBatches.addUnlogged(
-        new Operation('local', client, null, [], 0, releaseIfLost),
-      );
-    };
-    const calls = logged.filter((step) => 'command' in step);
-    const mayPublish = logged.some(
-      (step) => 'publication' in step || step.command.runsScript === true,
-    );
-    const after = mayPublish ? this.messagesAfter(client) : '';
-    this.submitFrames(client, after, transactionFrames(watcher, logged), calls, effect, submitted);
+      openBatches.addUnlogged(new Operation('local', client, null, [], 0, releaseIfLost));
+    });
   }
 
-  /** What the log must say about the order of the client's next messages, or an empty text. */
-  messagesAfter({ publisher }: CoordinatorClient): string {
-    const after = publisher?.afterInLog ?? '';
-    return after !== '' && this.#host.logFeatures.isSupported('messageOrder') ? after : '';
-  }
-
-  /**
-   * Submits frames that stay together in one entry.
-   * @param after the result of `messagesAfter`
-   */
-  submitFrames(
-    client: CoordinatorClient,
-    after: string,
-    commands: readonly SessionFrame[],
-    calls: readonly LoggedCall[],
-    run: LoggedEffect,
-    submitted: () => void = () => undefined,
-  ): void {
-    const { largeCommands, log, stateMachine } = this.#host;
-    const db = commands[0]?.db ?? 0;
-    const frames = after === '' ? commands : [{ db, frame: encodeAfter(after) }, ...commands];
-    const effect: LoggedEffect = (reply) => {
-      if (after !== '') stateMachine.executor.messagesAfter = after;
-      return run(reply);
-    };
-    const frameBytes = frames.reduce((sum, { frame }) => sum + frame.length, 0);
-    if (largeCommands.takes(client, frameBytes)) {
-      largeCommands.submit(client, 0, joinedFrames(frames), effect, calls, submitted);
-    } else {
-      log.submit(client, frames, effect, { calls });
-      submitted();
-    }
+  /** What the log must say about the order of the client's next messages, if anything. */
+  orderOfMessages({ publisher }: CoordinatorClient, db: number): EncodedFrame[] {
+    const positions = publisher?.afterInLog ?? '';
+    const isNeeded = positions !== '' && this.#host.logFeatures.isSupported('messageOrder');
+    return isNeeded ? [afterFrame.of({ positions }, db)] : [];
   }
 
   /** Returns a number for the keys that a connection watches until its next EXEC or UNWATCH. */
@@ -125,43 +77,12 @@ export class Transactions {
 
   /** Submits WATCH. Changes of these keys count from its position in the log on. */
   watch(client: CoordinatorClient, watcher: number, db: number, keys: readonly string[]): void {
-    const { run, stateMachine, log } = this.#host;
-    log.submit(client, [{ db, frame: encodeWatch(watcher, keys) }], (reply) => {
-      stateMachine.watches.watch(run, watcher, db, keys);
-      reply?.ok();
-      return 'done';
-    });
+    const ok = { action: () => client.reply.ok() };
+    this.#host.log.submit(client, [watchFrame.of({ watcher, keys }, db), ok]);
   }
 
   /** Removes all watched keys of a watcher eventually. There is no reply. */
   unwatch(watcher: number): void {
-    const { run, stateMachine, log } = this.#host;
-    log.submitOwn(
-      [{ db: 0, frame: encodeUnwatch(watcher) }],
-      () => stateMachine.watches.release(run, watcher),
-      () => log.submitLater(() => this.unwatch(watcher)),
-    );
-  }
-
-  #run(
-    { tracking }: CoordinatorClient,
-    transaction: Transaction,
-    logged: readonly (TransactionCommand | TransactionPublication)[],
-    reply: RewindableReply | null,
-  ): void {
-    const { run, stateMachine } = this.#host;
-    const { executor, watches } = stateMachine;
-    const { watcher } = transaction;
-    const isRun = watcher === null || watches.release(run, watcher);
-    if (!isRun) reply?.nullArray();
-    else if (reply !== null) runTransaction(transaction, executor, reply, tracking ?? null);
-    else {
-      executor.beginTransaction();
-      for (const step of logged) {
-        if ('publication' in step) stateMachine.onPublished(step.publication);
-        else executor.write(step.command, step.args, step.db, this.#nullReply);
-      }
-      executor.endTransaction();
-    }
+    this.#host.log.insistOn(unwatchFrame.of({ watcher }));
   }
 }

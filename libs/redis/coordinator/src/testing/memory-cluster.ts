@@ -157,7 +157,7 @@ export class MemoryCluster {
         storage: disk,
         storageRetryMs: 50,
         transport: network.transport(id),
-        stateMachine: coordinator.stateMachine,
+        stateMachine: coordinator.applier,
         heartbeatIntervalMs: 20,
         electionTimeoutMinMs: 150,
         electionTimeoutMaxMs: 300,

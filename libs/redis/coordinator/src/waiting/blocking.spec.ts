@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import type { KiwiStateMachine } from '@kiwi/state-machine';
 import { snapshotOf } from '@kiwi/keyspace/testing';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
@@ -55,7 +56,12 @@ describe('waiting commands', () => {
     const { node, incarnation } = follower.coordinator;
     const command = { db: 0, keys: ['k'], args: ['BLPOP', 'k', '0'] };
     for (const { coordinator } of cluster.nodes) {
-      coordinator.stateMachine.waiters.add({ node, incarnation, id: 77, ...command });
+      (coordinator.applier as KiwiStateMachine).waiters.add({
+        node,
+        incarnation,
+        id: 77,
+        ...command,
+      });
     }
     const reply = cluster.client(follower).block('BLPOP', 'k', '0');
     await waiting(2);
@@ -73,7 +79,12 @@ describe('waiting commands', () => {
     await cluster.until(() => stateMachine.features.has('reservations'));
     const command = { name: 'pop', db: 0, keys: ['k'], args: ['BLPOP', 'k', '0'] };
     for (const { coordinator } of cluster.nodes) {
-      coordinator.stateMachine.waiters.add({ node, incarnation, id: 77, ...command });
+      (coordinator.applier as KiwiStateMachine).waiters.add({
+        node,
+        incarnation,
+        id: 77,
+        ...command,
+      });
     }
     const push = cluster.client(follower).run('RPUSH', 'k', 'a');
     follower.coordinator.stateReplaced();
@@ -137,7 +148,7 @@ describe('waiting commands', () => {
     const [reply] = await popOnEach([other]);
     const { node, incarnation } = other.coordinator;
     for (const one of cluster.nodes)
-      one.coordinator.stateMachine.waits.giveUp({ node, incarnation });
+      (one.coordinator.applier as KiwiStateMachine).waits.giveUp({ node, incarnation });
     await waiting(1);
     await cluster.client(leader).run('RPUSH', 'k', 'a');
     expect(await reply).toBe(popped('a'));

@@ -1,5 +1,5 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { encodeDelivered, encodePutBack } from '@kiwi/state-machine';
+import { deliveredFrame, putBackFrame } from '@kiwi/state-machine';
 import type { Incarnation, Taken } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
@@ -52,40 +52,30 @@ export class HandOvers {
 
   /** Call it ten times a second. */
   refresh(): void {
-    while (this.#delivered.length > 0) this.#report(this.#delivered.splice(-namesPerFrameMax));
+    while (this.#delivered.length > 0) {
+      const names = this.#delivered.splice(-namesPerFrameMax);
+      this.#host.log.insistOn(deliveredFrame.of({ names }));
+    }
   }
 
   /** Returns the elements of a pop for a forwarder that has lost the reply. The client gets OK. */
   putBackFor(client: CoordinatorClient, name: string): void {
-    const { log, logFeatures, stateMachine } = this.#host;
+    const { log, logFeatures } = this.#host;
     if (!logFeatures.isSupported('reservations')) return log.refuse(client, notKept);
-    log.submit(client, [{ db: 0, frame: encodePutBack(name) }], (reply) => {
-      stateMachine.waits.putBack(name);
-      reply?.ok();
-      return 'done';
-    });
-  }
-
-  #report(names: readonly string[]): void {
-    const { log, stateMachine } = this.#host;
-    log.submitOwn(
-      [{ db: 0, frame: encodeDelivered(names) }],
-      () => names.forEach((name) => stateMachine.taken.remove(name)),
-      () => log.submitLater(() => this.#report(names)),
-    );
+    log.submit(client, [putBackFrame.of({ name }), { action: () => client.reply.ok() }]);
   }
 
   #putBack(taken: Taken): void {
     const { log, stateMachine } = this.#host;
-    const { name, db, putBack } = taken;
-    const isKept = name !== '';
-    log.submitOwn(
-      [{ db, frame: isKept ? encodePutBack(name) : encodeCommand(putBack) }],
-      () => (isKept ? stateMachine.waits.putBack(name) : stateMachine.waits.restore(taken)),
-      (line) => {
-        // Otherwise a snapshot contains the change.
-        if (!line.startsWith('INDETERMINATE')) log.submitLater(() => this.#putBack(taken));
-      },
-    );
+    const { name, db, putBack: args } = taken;
+    const frame =
+      name === ''
+        ? { command: stateMachine.commands.commandOf(args), args, db, frame: encodeCommand(args) }
+        : putBackFrame.of({ name }, db);
+    const lost = (line: string) => {
+      // Otherwise a snapshot contains the change.
+      if (!line.startsWith('INDETERMINATE')) log.submitLater(() => this.#putBack(taken));
+    };
+    log.submitOwn([frame], { lost });
   }
 }

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import type { KiwiStateMachine } from '@kiwi/state-machine';
 import { snapshotOf } from '@kiwi/keyspace/testing';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { answerMsMax } from '../lanes/roll-call.ts';
@@ -277,7 +278,7 @@ describe('a forwarded wait', () => {
     const [, first] = await start();
     await wait(first, 'BLPOP q 0', forwarder(false));
     await run(first, 'RPUSH q job');
-    for (const { waits } of machinesOf()) waits.giveUp(first.coordinator);
+    for (const { waits } of machinesOf() as KiwiStateMachine[]) waits.giveUp(first.coordinator);
     await cluster.sleep(500);
     expect(await run(first, 'LLEN q')).toBe(':1\r\n');
     await expectSameState();

@@ -134,7 +134,7 @@ export class TimeOuts {
     if (wasSent) batch.operations[position] = unheard(operation);
     else batch.withdraw(position);
     const mayTakeEffect =
-      wasSent && operation.kind === 'write' && operation.effect?.onlyReads !== true;
+      wasSent && operation.kind === 'write' && operation.submission?.onlyReads !== true;
     this.#timedOut[mayTakeEffect ? 'outcomeUnknown' : 'notExecuted']++;
     const refusal = this.#host.consensus.suspension?.writeRefusal ?? this.#notExecuted;
     this.#host.answered.fail(operation, mayTakeEffect ? outcomeUnknown : refusal, true);

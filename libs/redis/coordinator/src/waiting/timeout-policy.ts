@@ -1,5 +1,5 @@
 import type { Clock } from '@kiwi/raft-core';
-import type { Incarnation, KiwiStateMachine } from '@kiwi/state-machine';
+import type { Incarnation, StateView } from '@kiwi/state-machine';
 import type { Consensus } from '../cluster/consensus.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
 
@@ -19,7 +19,7 @@ export interface TimeoutPolicyHost {
   readonly run: Incarnation;
   readonly clock: Clock;
   readonly consensus: Pick<Consensus, 'leader' | 'busySigns'>;
-  readonly stateMachine: Pick<KiwiStateMachine, 'origins' | 'isPaused'> & {
+  readonly stateMachine: Pick<StateView, 'origins' | 'isPaused'> & {
     readonly diskGate?: { readonly isWaiting: boolean };
   };
   readonly writes: Pick<WriteLane, 'idle'>;

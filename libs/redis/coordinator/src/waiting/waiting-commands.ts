@@ -31,19 +31,13 @@ import { waitTimeoutOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { PeerStatus } from '@kiwi/raft-core';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import {
-  encodeBlock,
-  encodeGone,
-  encodeTake,
-  encodeTimeOut,
-  encodeUnblock,
-} from '@kiwi/state-machine';
-import type { Incarnation, RewindableReply, Taken, Wait } from '@kiwi/state-machine';
+import { blockFrame, goneFrame, takeFrame, timeOutFrame, unblockFrame } from '@kiwi/state-machine';
+import type { BlockOutcome, Incarnation, Pop, RewindableReply, Taken } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { RollCall } from '../lanes/roll-call.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
-import type { LoggedEffect, Operation } from '../operations/operation.ts';
+import type { Operation } from '../operations/operation.ts';
 import type { CoordinatorLimits } from '../coordinator-options.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
 import { BlockedOperations, newHeir } from './blocked-operations.ts';
@@ -135,12 +129,11 @@ export class WaitingCommands {
    */
   unblockFor(client: CoordinatorClient, blocked: CoordinatorClient, ending: Ending): void {
     const id = this.#idOf.get(blocked) ?? 0;
-    this.#host.log.submit(client, [{ db: 0, frame: encodeUnblock(id) }], (reply) => {
-      // Every member ends the wait, so this one must do so even without a client to answer.
-      const hasEnded = this.#ended(id, ending);
+    const unblock = unblockFrame.of({ id }, 0, (hasEnded, reply) => {
+      if (hasEnded) this.#answer(id, ending);
       reply?.integer(hasEnded ? 1 : 0);
-      return 'done';
     });
+    this.#host.log.submit(client, [unblock]);
   }
 
   /**
@@ -181,39 +174,35 @@ export class WaitingCommands {
       if (run.node === this.#host.run.node) continue;
       const peer = peers.find(({ id }) => id === String(run.node));
       if (peer !== undefined && peer.lastContactMs <= lostNodeMs) continue;
-      const frames = [{ db: 0, frame: encodeGone(run) }];
-      this.#host.log.submitOwn(frames, () => this.#host.stateMachine.waits.giveUp(run));
+      this.#host.log.submitOwn([goneFrame.of(run)]);
     }
   }
 
   #submit(blocking: BlockingOperation, frame: Buffer): void {
     const { id, client, command, args, db } = blocking;
-    const { run, stateMachine, log, handOvers } = this.#host;
     this.#idOf.set(client, id);
-    const wait = this.#waitOf(blocking);
-    const frames = [
-      { db, frame: encodeBlock(id, wait) },
-      { db, frame },
-    ];
-    const effect: LoggedEffect = (reply) => {
-      this.#submitted.delete(id);
-      const taker = reply === null || client.closed === true ? newHeir() : client;
-      const outcome = stateMachine.waits.block(run, wait, command, args, db, taker.reply);
-      client.tracking?.remember(command, args);
-      if (outcome.waiter === null) {
-        if (outcome.taken !== null) handOvers.add(taker, outcome.taken);
-        return 'done';
-      }
-      // The wait may be submitted again, when an argument such as `$` would mean something else.
-      const resolved = outcome.waiter.args;
-      this.blocked.add({ ...blocking, args: resolved, client: taker }, outcome.timeoutMs);
-      taker.waitBegan?.(resolved);
-      if (outcome.waiter.reservation !== undefined) this.blocked.reserved(id);
-      return 'waiting';
-    };
-    const onlyReads = !command.flags.includes('write');
-    const operation = log.submit(client, frames, effect, { onlyReads, calls: [blocking] });
+    const block = blockFrame.of({ id, pop: this.#popOf(blocking) }, db, (outcome, reply) =>
+      this.#ran(blocking, outcome, reply === null || client.closed === true ? newHeir() : client),
+    );
+    const operation = this.#host.log.submit(client, [block, { command, args, db, frame }], {
+      onlyReads: !command.flags.includes('write'),
+      isWaiting: () => this.blocked.has(id),
+    });
     if (operation !== null) this.#limitWait(blocking, operation);
+  }
+
+  /** The command has run for the first time. */
+  #ran(blocking: BlockingOperation, outcome: BlockOutcome, taker: CoordinatorClient): void {
+    this.#submitted.delete(blocking.id);
+    if (outcome.waiter === null) {
+      if (outcome.taken !== null) this.#host.handOvers.add(taker, outcome.taken);
+      return;
+    }
+    // The wait may be submitted again, when an argument such as `$` would mean something else.
+    const resolved = outcome.waiter.args;
+    this.blocked.add({ ...blocking, args: resolved, client: taker }, outcome.timeoutMs);
+    taker.waitBegan?.(resolved);
+    if (outcome.waiter.reservation !== undefined) this.blocked.reserved(blocking.id);
   }
 
   #limitWait({ id, command, args, submittedMs }: BlockingOperation, operation: Operation): void {
@@ -237,42 +226,34 @@ export class WaitingCommands {
     this.#host.answered.add(client, false);
   }
 
-  /** What the log must know of a command besides its number, so that no element gets lost. */
-  #waitOf({ id, client, command, isRepeated }: BlockingOperation): Wait {
+  #popOf({ id, client, command, isRepeated }: BlockingOperation): Pop | null {
     const { run, consensus, logFeatures } = this.#host;
     const { forwarder = null } = client;
     // A node without peers never gets a snapshot.
     const isAtRisk = command.flags.includes('write') && (forwarder !== null || !consensus.isAlone);
-    if (!isAtRisk || !logFeatures.isSupported('reservations'))
-      return { id, name: '', forwarder: 0, isRepeated: false };
+    if (!isAtRisk || !logFeatures.isSupported('reservations')) return null;
     const name = forwarder?.popName || `${run.node}.${run.incarnation}.${id}`;
-    return { id, name, forwarder: forwarder?.id ?? 0, isRepeated };
+    return { name, forwarder: forwarder?.id ?? 0, isRepeated };
   }
 
   #take(id: number): void {
-    const { run, log, stateMachine } = this.#host;
-    log.submitOwn(
-      [{ db: 0, frame: encodeTake(id) }],
-      () => stateMachine.waits.take(run, id),
-      () => log.submitLater(() => this.blocked.reserved(id)),
-    );
+    const { log } = this.#host;
+    const lost = () => log.submitLater(() => this.blocked.reserved(id));
+    log.submitOwn([takeFrame.of({ id })], { lost });
   }
 
   #timeOut(id: number): void {
-    const { run, log, logFeatures, stateMachine } = this.#host;
+    const { log, logFeatures } = this.#host;
     const ending: Ending = (reply) => reply.nullArray();
     if (!logFeatures.isSupported('reservations') || !this.blocked.hasClient(id))
       return this.#end(id, ending);
     const again = () => log.submitLater(() => this.#timeOut(id));
-    log.submitOwn(
-      [{ db: 0, frame: encodeTimeOut(id) }],
-      () => {
-        if (stateMachine.waits.timeOut(run, id)) this.#answer(id, ending);
-        // Elements are reserved for it, but they may be gone when it takes them.
-        else if (this.blocked.has(id)) again();
-      },
-      again,
-    );
+    const timeOut = timeOutFrame.of({ id }, 0, (hasEnded) => {
+      if (hasEnded) this.#answer(id, ending);
+      // Elements are reserved for it, but they may be gone when it takes them.
+      else if (this.blocked.has(id)) again();
+    });
+    log.submitOwn([timeOut], { lost: again });
   }
 
   /**
@@ -280,19 +261,10 @@ export class WaitingCommands {
    * was served before.
    */
   #end(id: number, ending: Ending): void {
-    const { log } = this.#host;
-    log.submitOwn(
-      [{ db: 0, frame: encodeUnblock(id) }],
-      () => this.#ended(id, ending),
-      () => log.submitLater(() => this.#end(id, ending)),
-    );
-  }
-
-  /** A wait ends at this position in the log. Returns false when it had already ended. */
-  #ended(id: number, ending: Ending): boolean {
-    const hasEnded = this.#host.stateMachine.waits.unblock(this.#host.run, id);
-    if (hasEnded) this.#answer(id, ending);
-    return hasEnded;
+    const unblock = unblockFrame.of({ id }, 0, (hasEnded) => {
+      if (hasEnded) this.#answer(id, ending);
+    });
+    this.#host.log.insistOn(unblock);
   }
 
   #answer(id: number, ending: Ending): void {

@@ -7,7 +7,7 @@ import { MemoryServer } from '../testing/memory-server.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import { adoptUsers } from './catch-up.ts';
 
-const namesOf = (users: Users): string => users.all.map(({ name }) => name).join(' ');
+const namesOf = (users: Pick<Users, 'all'>): string => users.all.map(({ name }) => name).join(' ');
 
 describe('A node with configured users', () => {
   /** A node with its record, which starts with the users of these names. */

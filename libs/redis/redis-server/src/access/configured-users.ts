@@ -9,6 +9,7 @@ import {
 import type { CommandRuleCheck, ParsedUserFile, StoredUser, User } from '@kiwi/access-control';
 import { ConfigError, pause } from '@kiwi/kernel';
 import type { Logger, Timers } from '@kiwi/kernel';
+import type { UsersView } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 
 /** The pause between two attempts to give the cluster the users. */
@@ -17,7 +18,7 @@ const retryMsMax = 1_000;
 
 /** The users in the replicated state, as far as this node knows them. */
 export interface ClusterUsers {
-  readonly copy: Users;
+  readonly copy: UsersView;
   /** It is false while `copy` is a placeholder. */
   readonly areKnown: boolean;
   /**
@@ -74,7 +75,7 @@ export class ConfiguredUsers {
     else if (this.#isNew) this.#record(this.#digest);
   }
 
-  get inForce(): Users {
+  get inForce(): UsersView {
     return this.#pending ?? this.#options.cluster.copy;
   }
 
@@ -151,7 +152,7 @@ function usersOf(list: readonly User[]): Users {
   return users;
 }
 
-function digestOf(users: Users): string {
+function digestOf(users: UsersView): string {
   return createHash('sha256').update(formatUserFile(users.all), 'latin1').digest('hex');
 }
 

@@ -219,7 +219,7 @@ export class DownstreamReplicas {
   }
 
   /** What replicas have does not fit the stream any more. They connect again. */
-  #moved({ id, offset }: EffectStream): void {
+  #moved({ id, offset }: Pick<EffectStream, 'id' | 'offset'>): void {
     this.backlog.reset(offset);
     this.#trimAt = 0;
     const saved = this.#saved;

@@ -1,7 +1,7 @@
 import { mapEntryBytes, NameSet, stringBytes, unshared } from '@kiwi/datatypes';
 import { sumOf } from '@kiwi/kernel';
 import { observedKeyBytes } from '@kiwi/state-machine';
-import type { TransactionStep } from '@kiwi/state-machine';
+import type { Step } from '@kiwi/coordinator';
 import { redirectionOf } from './cluster-view.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { changesSomething, loggedCallOf, ownFrame } from './logged-call.ts';
@@ -130,7 +130,7 @@ export class SessionTransactions {
     }
   }
 
-  stepsOf(queue: TransactionQueue): TransactionStep[] {
+  stepsOf(queue: TransactionQueue): Step[] {
     const session = this.#session;
     return queue.steps(session.db, {
       refuse: ({ command, args }, db) => this.#refusalInTransaction(command, args, db),

@@ -42,6 +42,6 @@ function report(session: Session, { data }: RegisteredCommand, args: readonly st
   const { running } = longScripts;
   if (running?.functionName === null) session.reply.error(busyErrorOf(running));
   else if (data !== null) {
-    stateMachine.executor.runFor(data, args, session.db, session.reply, false);
+    stateMachine.executor.read(data, args, session.db, session.reply);
   }
 }

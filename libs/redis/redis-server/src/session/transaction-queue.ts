@@ -1,6 +1,7 @@
+import type { Step } from '@kiwi/coordinator';
 import { stringBytes } from '@kiwi/datatypes';
-import { encodePublish } from '@kiwi/state-machine';
-import type { Publication, TransactionStep } from '@kiwi/state-machine';
+import { publishFrame } from '@kiwi/state-machine';
+import type { Publication } from '@kiwi/state-machine';
 import type { RegisteredCommand } from './command-registry.ts';
 import type { LoggedCall } from './logged-call.ts';
 
@@ -87,7 +88,7 @@ export class TransactionQueue {
   /**
    * The steps of the transaction, each with its database. SELECT applies to the steps after it.
    */
-  steps(db: number, { refuse, logged, run }: QueuedCommandRunner): TransactionStep[] {
+  steps(db: number, { refuse, logged, run }: QueuedCommandRunner): Step[] {
     let current = db;
     return this.commands.map((queued) => {
       const { command, args, frame } = queued;
@@ -104,7 +105,7 @@ export class TransactionQueue {
       const action = () => run(queued);
       const publication = publicationOf(queued);
       if (publication === null) return { action };
-      return { action, publication, db: current, frame: encodePublish(publication) };
+      return publishFrame.of(publication, current, action);
     });
   }
 }

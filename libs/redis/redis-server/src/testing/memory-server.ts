@@ -83,7 +83,7 @@ export class MemoryServer {
       members: [{ id: '1', address: '', role: 'voter' }],
       storage: new MemoryLogStorage(),
       transport: new MemoryNetwork().transport('1'),
-      stateMachine: coordinator.stateMachine,
+      stateMachine: coordinator.applier,
       readStamp: () => coordinator.readStamp(),
     });
     coordinator.start(raft);

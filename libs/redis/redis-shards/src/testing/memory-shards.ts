@@ -39,7 +39,8 @@ export class MemoryShards {
     const machine = new MemoryShards(count, pinned);
     for (const index of allShards(count)) {
       await machine.#add({ machine: 1, shard: index }, options);
-      machine.server(index).redis.context.coordinator.stateMachine.pinned.replaceWith(pinned);
+      const { applier, stateMachine } = machine.server(index).redis.context.coordinator;
+      applier.load(stateMachine.appliedIndex, { ...applier.save(), pinnedDatabases: pinned });
     }
     return machine;
   }

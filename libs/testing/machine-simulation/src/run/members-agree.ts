@@ -74,9 +74,9 @@ export class Lockstep {
   }
 
   watch({ components }: KiwiServer): void {
-    const { stateMachine } = components.coordinator;
-    const apply = stateMachine.apply.bind(stateMachine);
-    stateMachine.apply = (entries) => {
+    const { applier, stateMachine } = components.coordinator;
+    const apply = applier.apply.bind(applier);
+    applier.apply = (entries) => {
       apply(entries);
       if (!stateMachine.isPaused) this.#compare(components);
     };

@@ -1,4 +1,5 @@
 import type { KiwiServer } from '@kiwi/kiwi-server/processes';
+import type { KiwiStateMachine } from '@kiwi/state-machine';
 import type { LogRecord } from '../machines/surroundings.ts';
 
 /** Every run has these events, so their number says nothing. */
@@ -19,7 +20,7 @@ export function pathOf({ event }: LogRecord): string | null {
 
 /** Counts the decisions of a state machine that no log record reports. It changes none. */
 export function watchDecisions(server: KiwiServer, reached: (path: string) => void): void {
-  const { origins, receipts } = server.components.coordinator.stateMachine;
+  const { origins, receipts } = server.components.coordinator.applier as KiwiStateMachine;
   watchColdReads(server, reached);
   const admit = origins.admit.bind(origins);
   origins.admit = (origin) => {

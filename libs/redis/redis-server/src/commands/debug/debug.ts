@@ -219,7 +219,7 @@ function isAllowed({ context, unixSocket, address }: Client): boolean {
 function look(client: Session, read: DataCommand, args: readonly string[]): void {
   const { coordinator } = client.context;
   if (!client.transactions.isRunning) coordinator.read(client, read, args, client.db);
-  else coordinator.stateMachine.executor.runFor(read, args, client.db, client.reply, true);
+  else coordinator.stateMachine.executor.read(read, args, client.db, client.reply);
 }
 
 /**

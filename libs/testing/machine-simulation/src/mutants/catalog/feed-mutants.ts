@@ -23,9 +23,9 @@ export const feedMutants: readonly Mutant[] = [
     name: 'feed-misses-eviction',
     mistake: 'An evicted key gets no record.',
     scenario: feeds.evictedKeys,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: "this.executor.feeds?.endStep('evicted');",
-    replace: 'this.executor.feeds?.clear();',
+    file: 'libs/data/state-machine/src/frames/memory-frames.ts',
+    find: "executor.feeds?.endStep('evicted');",
+    replace: 'executor.feeds?.clear();',
   },
   {
     name: 'feed-merge-ignores-lowest-clock',

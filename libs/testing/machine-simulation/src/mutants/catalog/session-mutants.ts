@@ -33,9 +33,8 @@ export const sessionMutants: readonly Mutant[] = [
     mistake: 'The other nodes apply a batch again that its node has sent twice.',
     scenario: writes.resentBatch,
     file: machine,
-    find: "} else if (verdict === 'gap' && own) {",
-    replace:
-      "} else if (verdict === 'duplicate' && !own) {\nrest = this.#remote.execute(data, header);\n} else if (verdict === 'gap' && own) {",
+    find: "if (verdict === 'next') {",
+    replace: "if (verdict === 'next' || (verdict === 'duplicate' && own === null)) {",
   },
   {
     name: 'origins-not-restored',

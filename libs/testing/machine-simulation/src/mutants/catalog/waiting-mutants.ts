@@ -16,9 +16,9 @@ export const waitingMutants: readonly Mutant[] = [
     name: 'wait-outlives-a-late-unblock',
     mistake: 'A CLIENT UNBLOCK that has timed out ends the wait only on the other members.',
     scenario: waiting.lateUnblock,
-    file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
-    find: 'const hasEnded = this.#ended(id, ending);',
-    replace: 'const hasEnded = reply !== null && this.#ended(id, ending);',
+    file: 'libs/redis/coordinator/src/operations/unheard-operation.ts',
+    find: "if (kind !== 'write') return noOperation;",
+    replace: "if (kind !== 'write' || submission !== null) return noOperation;",
   },
   {
     name: 'wait-given-up-is-forgotten',
@@ -47,7 +47,7 @@ export const waitingMutants: readonly Mutant[] = [
   },
   {
     name: 'wait-overtaken-after-a-restart',
-    mistake: 'The first pop of a restarted node takes a freed reservation, but only on that node.',
+    mistake: 'The first pop of a restarted node takes a freed reservation from the next waiter.',
     scenario: waiting.workerReturns,
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
     find: '        this.waits.serveReady();',

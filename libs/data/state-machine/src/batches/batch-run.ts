@@ -1,0 +1,71 @@
+import type { DataCommand } from '@kiwi/commands';
+import type { BatchOrigin } from '../entry/batch-header.ts';
+import type { Continuation } from '../entry/entry-queue.ts';
+import type { Group, RunningBatch } from '../frames/frame-kind.ts';
+import type { FrameSource } from '../frames/frame-source.ts';
+import { kindOf } from '../frames/frame-table.ts';
+import type { WritableState } from '../frames/writable-state.ts';
+
+/** Applies one batch. Every member does it here, and differs only in the source of the frames. */
+export class BatchRun implements RunningBatch {
+  readonly origin: BatchOrigin;
+  readonly source: FrameSource;
+  readonly #state: WritableState;
+  #group: Group | null = null;
+  #leftInGroup = 0;
+
+  constructor(state: WritableState, origin: BatchOrigin, source: FrameSource) {
+    this.#state = state;
+    this.origin = origin;
+    this.source = source;
+  }
+
+  /**
+   * Returns what is left when the batch pauses: in a long script, or after scripts that have taken
+   * long together. All members pause at the same commands.
+   * @throws EntryFormatError when the entry cannot be decoded
+   */
+  run(): Continuation {
+    const { source } = this;
+    const { executor, scripts, waiters, waits } = this.#state;
+    for (let frame = source.current(); frame !== null; frame = source.current()) {
+      const { command, args, db } = frame;
+      if (command === null) kindOf(args[0] as string).apply(this.#state, frame, this);
+      else {
+        if (this.#group?.run === undefined) this.write(command, args, db);
+        else this.#group.run(command, args, db);
+        if (executor.isPaused) return this.#pause();
+      }
+      source.advance();
+      if (this.#group !== null) {
+        if (this.#leftInGroup-- > 0) continue;
+        this.#endGroup();
+      }
+      if (waiters.hasReady) waits.serveReady();
+      if (scripts?.work.isOverBudget === true) return this.#pause();
+    }
+    // A restore may have cut the batch within what a followed Redis has sent.
+    this.#endGroup();
+    return null;
+  }
+
+  write(command: DataCommand, args: readonly string[], db: number): void {
+    this.#state.executor.runFor(command, args, db, this.source.reply, true);
+  }
+
+  group(group: Group): void {
+    this.#endGroup();
+    this.#group = group;
+    this.#leftInGroup = group.count;
+  }
+
+  #endGroup(): void {
+    this.#group?.end?.();
+    this.#group = null;
+  }
+
+  #pause(): Continuation {
+    this.source.pause?.();
+    return () => this.run();
+  }
+}

@@ -1,0 +1,7 @@
+// Every kind of frame that these files export is checked, applied and exported by the library.
+export * from './cluster-frames.ts';
+export * from './following-frames.ts';
+export * from './memory-frames.ts';
+export * from './transaction-frames.ts';
+export * from './upload-frames.ts';
+export * from './wait-frames.ts';

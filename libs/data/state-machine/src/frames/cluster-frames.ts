@@ -1,0 +1,33 @@
+import { parsePinned } from '@kiwi/sharding';
+import { EntryFormatError } from '../entry/batch-header.ts';
+import { flag, listOf, text, wholeNumber } from './fields.ts';
+import { FrameKind } from './frame-kind.ts';
+
+/** Gives the cluster its id. Only the first one counts. */
+export const clusterFrame = new FrameKind({
+  name: 'KIWI.CLUSTER',
+  fields: { id: text },
+  apply: ({ cluster }, { id }) => cluster.name(id),
+});
+
+/**
+ * Each of several shards logs its pinned databases with `founding`, before the id of its group.
+ * That counts only in a group without an id and without keys, which could be in the wrong shard
+ * afterwards. The only shard of a cluster has all keys anyway, and logs them with `always`.
+ */
+export const pinFrame = new FrameKind({
+  name: 'KIWI.PIN',
+  fields: { isFounding: flag('founding', 'always'), databases: listOf(wholeNumber, 1) },
+  apply({ pinned }, { isFounding, databases }) {
+    const list = parsePinned(databases.map(String));
+    if (list === null) throw new EntryFormatError('log entry pins a database that does not exist');
+    pinned.pin(list, isFounding);
+  },
+});
+
+/** Begins the stream of effects with this id, or prolongs it, by the log's clock. */
+export const effectsFrame = new FrameKind({
+  name: 'KIWI.EFFECTS',
+  fields: { id: text, durationMs: wholeNumber },
+  apply: (state, { id, durationMs }) => state.prolongEffects(id, durationMs),
+});

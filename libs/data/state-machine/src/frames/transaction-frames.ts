@@ -1,0 +1,55 @@
+import { flag, listOf, text, wholeNumber } from './fields.ts';
+import type { Field } from './fields.ts';
+import { FrameKind } from './frame-kind.ts';
+import type { Place } from './frame-kind.ts';
+
+export const watchFrame = new FrameKind({
+  name: 'KIWI.WATCH',
+  fields: { watcher: wholeNumber, keys: listOf(text, 0) },
+  keys: ({ keys }) => keys,
+  apply: ({ watches }, { watcher, keys }, { batch, frame }) =>
+    watches.watch(batch.origin, watcher, frame.db, keys),
+});
+
+export const unwatchFrame = new FrameKind({
+  name: 'KIWI.UNWATCH',
+  fields: { watcher: wholeNumber },
+  apply: ({ watches }, { watcher }, { batch }) => watches.release(batch.origin, watcher),
+});
+
+const optionalWatcher: Field<number | null> = {
+  read: (args, at) => (args[at] === '-' ? null : Number(args[at])),
+  write: (watcher) => String(watcher ?? '-'),
+};
+
+/** The next frames are a transaction. It tells whether they run: no watched key has changed. */
+export const execFrame = new FrameKind({
+  name: 'KIWI.EXEC',
+  fields: { watcher: optionalWatcher, count: wholeNumber },
+  binds: ({ count }) => count,
+  apply({ watches, executor }, { watcher, count }, { batch, tell }: Place<boolean>) {
+    const isRun = watcher === null || watches.release(batch.origin, watcher);
+    tell(isRun);
+    if (!isRun) return batch.source.skip(count);
+    batch.group({ count, end: () => executor.endTransaction() });
+    executor.beginTransaction();
+  },
+});
+
+/**
+ * A message in a transaction, which every member sends to its own subscribers at the same point.
+ * A client that waits is told to send it itself, because its reply counts the receivers.
+ */
+export const publishFrame = new FrameKind({
+  name: 'KIWI.PUBLISH',
+  fields: { isSharded: flag('1', '0'), channel: text, message: text },
+  apply: (state, publication, { batch, tell }: Place<void>) =>
+    batch.source.reply === null ? state.onPublished(publication) : tell(),
+});
+
+/** Says what subscribers get before the next messages of the entry. */
+export const afterFrame = new FrameKind({
+  name: 'KIWI.AFTER',
+  fields: { positions: text },
+  apply: ({ executor }, { positions }) => (executor.messagesAfter = positions),
+});

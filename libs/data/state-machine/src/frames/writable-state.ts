@@ -1,0 +1,32 @@
+import type { Keyspace } from '@kiwi/keyspace';
+import type { ClusterIdentity } from '../cluster-identity.ts';
+import type { EffectStream } from '../effects/effect-stream.ts';
+import type { Executor } from '../executor.ts';
+import type { FollowedData } from '../following/followed-data.ts';
+import type { ScriptEngine } from '../scripts/script-engine.ts';
+import type { Publication } from '../sessions/publication.ts';
+import type { TakenElements } from '../sessions/taken-elements.ts';
+import type { Uploads } from '../sessions/uploads.ts';
+import type { WaiterService } from '../sessions/waiter-service.ts';
+import type { Waiters } from '../sessions/waiters.ts';
+import type { Watches } from '../sessions/watches.ts';
+import type { PinnedDatabases } from '../shards/pinned-databases.ts';
+
+/** The state machine as frames see it. The rest of the node has only a `StateView`. */
+export interface WritableState {
+  readonly keyspace: Keyspace;
+  readonly executor: Executor;
+  readonly scripts: ScriptEngine | null;
+  readonly watches: Watches;
+  readonly waiters: Waiters;
+  readonly waits: WaiterService;
+  readonly taken: TakenElements;
+  readonly uploads: Uploads;
+  readonly cluster: ClusterIdentity;
+  readonly pinned: PinnedDatabases;
+  readonly effects: EffectStream;
+  readonly followed: FollowedData;
+  prolongEffects(id: string, durationMs: number): void;
+  onPublished(publication: Publication): void;
+  onEvicted(keys: number): void;
+}

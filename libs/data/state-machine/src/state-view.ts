@@ -1,0 +1,83 @@
+import type { Executor } from './executor.ts';
+import type { KiwiStateMachine as Machine } from './kiwi-state-machine.ts';
+import type { ScriptEngine } from './scripts/script-engine.ts';
+
+/** Shows only these members, and lets only the `Hooks` be assigned. */
+type View<Whole, Members extends keyof Whole, Hooks extends keyof Whole = never> = Readonly<
+  Pick<Whole, Members>
+> &
+  Pick<Whole, Hooks>;
+
+/** The two ways to change the state: Raft applies an entry, or a checkpoint is loaded. */
+export type Applier = Pick<
+  Machine,
+  'apply' | 'expect' | 'readyFor' | 'save' | 'load' | 'users' | 'uploads'
+>;
+
+/** The executor for commands that are not logged. */
+export type Reader = View<Executor, 'read' | 'readTogether' | 'takeBack' | 'forgetRead'> &
+  View<Executor, 'beginReads' | 'nowMs' | 'tickWanted' | 'isPaused' | 'expect' | 'warm'> &
+  View<Executor, 'position' | 'messagesAfter' | 'refusalOf'> &
+  View<Executor, 'observe' | 'useEncodingLimits' | 'replyRoom', 'ownFreeBytes'> & {
+    readonly room: Figures<Executor['room'], 'left' | 'reservedSince'>;
+  };
+
+/** Shows the numbers, texts and flags of a part, and these of its other members. */
+type Figures<Whole, Members extends keyof Whole = never, Hooks extends keyof Whole = never> = View<
+  Whole,
+  Members,
+  Hooks
+> & {
+  readonly [
+    Name in keyof Whole as Whole[Name] extends number | string | boolean ? Name : never
+  ]: Whole[Name];
+};
+
+export type UsersView = Figures<
+  Machine['users'],
+  'default' | 'all' | 'list' | 'find' | 'changed' | 'growthBy',
+  'onChanged'
+>;
+
+type Scripts = Figures<ScriptEngine, 'commands' | 'list' | 'declaresNoWrites'> &
+  View<ScriptEngine, 'observe', 'mayMoveToLog' | 'onDenied' | 'runningMs'> & {
+    readonly store: Figures<ScriptEngine['store'], 'growthBy'>;
+    readonly functions: Figures<ScriptEngine['functions'], 'libraries'>;
+    readonly control: Figures<ScriptEngine['control'], 'running'>;
+    readonly work: Figures<ScriptEngine['work'], 'turnBegins'>;
+  };
+
+/**
+ * The state machine as the rest of the node sees it. List nothing here that changes replicated
+ * state: whoever wants a change submits a command or a frame.
+ */
+export interface StateView
+  extends
+    View<Machine, 'appliedIndex' | 'isPaused' | 'diskGate' | 'save'>,
+    View<Machine, 'commands' | 'userCommands' | 'replicaOf' | 'once' | 'fence'>,
+    Pick<Machine, 'onPublished' | 'onPause' | 'onFence' | 'onKill' | 'onPassing' | 'awaitedIndex'> {
+  readonly executor: Reader;
+  readonly scripts: Scripts | null;
+  readonly origins: Figures<Machine['origins'], 'list' | 'lastSequence' | 'lastIncarnation'>;
+  readonly watches: Figures<Machine['watches'], 'list' | 'has'>;
+  readonly waiters: Figures<
+    Machine['waiters'],
+    'list' | 'find' | 'runs' | 'areAllAt' | 'waitingAnywhere'
+  > & { readonly timed: Figures<Machine['waiters']['timed']> };
+  readonly taken: Figures<Machine['taken'], 'stored'>;
+  readonly uploads: Figures<Machine['uploads'], 'list'>;
+  readonly receipts: Figures<Machine['receipts'], 'stored'>;
+  readonly users: UsersView;
+  readonly cluster: Figures<Machine['cluster'], never, 'onKnown'>;
+  readonly features: Figures<Machine['features'], 'has' | 'list', 'onEnabled'>;
+  readonly pinned: Figures<Machine['pinned'], 'list'>;
+  readonly effects: Figures<Machine['effects'], never, 'onBytes' | 'onMoved'>;
+  readonly skips: Figures<
+    Machine['skips'],
+    'list' | 'awaited' | 'request' | 'decided' | 'giveUp',
+    'onSkipped'
+  >;
+  readonly followed: Figures<Machine['followed'], 'state' | 'refusalOf'> & {
+    readonly following: View<Machine['followed']['following'], 'leftOut'>;
+  };
+}

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { sealPayload } from '@kiwi/rdb/testing';
 import { needs } from '@kiwi/test-needs';
 import { callsOf } from '../bounded-memory/calls.ts';
 import { send } from '../bounded-memory/small-node.ts';
@@ -50,6 +51,19 @@ needs(it, 'prlimit')(
       node.launch([], { dataMebibytes: 400 });
       await node.ready(60_000);
       expect(await restore(400e6)).toMatch(/^-OOM/);
+      // The same string as the text of a document, as a node of a stream, and as a library.
+      const compressed = callsOf('ECHO DUMP:400000000', shapes.lump)[0]?.[1]?.slice(1, -10);
+      const around = (head: string) =>
+        sealPayload(Buffer.from(`${head}${compressed}\0`, 'latin1'), 10);
+      const json = around('\x07\x81\x45\xe2\x52\x38\xdf\x91\x2c\x03\x05');
+      for (const command of [
+        ['RESTORE', 'k', '0', json],
+        ['EVAL', 'return redis.pcall("RESTORE", "k", 0, ARGV[1])', '0', json],
+        ['RESTORE', 'k', '0', around(`\x0f\x01\x10${'\0'.repeat(16)}`)],
+        ['FUNCTION', 'RESTORE', around('\xf5')],
+      ]) {
+        expect(`${command[0]} ${await send(node, 0, [command])}`).toMatch(/^\w+ -OOM/);
+      }
       expect(await restore(4e6)).toMatch(/^\+OK/);
     } finally {
       await cluster.destroy();

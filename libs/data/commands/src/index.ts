@@ -51,6 +51,7 @@ export {
   noRoomMidway,
   reservedBytesOf,
   runWithRoom,
+  WorkingMemory,
 } from './limits/reserving.ts';
 export type { Room } from './table/room.ts';
 export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-budget.ts';

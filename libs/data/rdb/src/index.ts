@@ -1,5 +1,6 @@
 export { addingCalls } from './file/adding-calls.ts';
 export { decodeValue, isStream, payloadOf, recordOfPayload } from './file/decode-value.ts';
+export { inspectedBytesOf } from './file/inspected-bytes.ts';
 export { incompleteStreamAux, RdbFileWriter } from './file/rdb-file-writer.ts';
 export { RdbParser, readRdb, readRdbInBatches } from './file/rdb-parser.ts';
 export type {

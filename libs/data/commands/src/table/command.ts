@@ -384,6 +384,8 @@ export interface DataCommand extends CommandInfo {
    * call for which it has no room.
    */
   readonly parsedBytesOf?: (args: readonly string[]) => number;
+  /** What the other functions here unpack from compressed arguments. A node asks this first. */
+  readonly unpackedBytesOf?: (args: readonly string[]) => number;
   /** States what wakes the command when it waits. Default: any change of one of its keys. */
   readonly waitsFor?: WaitsFor;
   /** Only a container has subcommands; `containerOf` creates one. */

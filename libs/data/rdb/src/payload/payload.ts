@@ -66,11 +66,19 @@ export function portableFunctionPayload(payload: string): string {
   return sealPayload(bytes.subarray(0, -footerBytes), baseVersion);
 }
 
-/** The source code of the libraries in a payload. Null if version, checksum or content is wrong. */
-export function readFunctionPayload(payload: string): string[] | null {
+/**
+ * The source code of the libraries in a payload. Null if version, checksum or content is wrong.
+ *
+ * @param hold is told the length of each source before that is unpacked
+ */
+export function readFunctionPayload(
+  payload: string,
+  hold?: (bytes: number) => void,
+): string[] | null {
   const bytes = Buffer.from(payload, 'latin1');
   if (!isSealed(bytes) || versionOf(payload) > versionMax) return null;
   const reader = new RdbReader(bytes, bytes.length - footerBytes);
+  reader.onString = hold ?? null;
   return unlessMalformed(() => {
     const sources: string[] = [];
     while (reader.remaining > 0) {

@@ -1,6 +1,5 @@
-import { CommandError, containerOf, globMatch, helpLines } from '@kiwi/commands';
-import type { DataCommand } from '@kiwi/commands';
-import type { Revision } from '@kiwi/keyspace';
+import { CommandError, containerOf, globMatch, helpLines, WorkingMemory } from '@kiwi/commands';
+import type { CommandContext, DataCommand } from '@kiwi/commands';
 import { readFunctionPayload, writeFunctionPayload } from '@kiwi/rdb';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { StoredLibrary } from './function-store.ts';
@@ -133,7 +132,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           since: '7.0.0',
           summary: 'Adds the libraries of a value that FUNCTION DUMP returned.',
           complexity: 'O(N) where N is the number of functions on the payload',
-          handler: ({ keyspace }, args, reply) => restore(engine, keyspace.revision, args, reply),
+          handler: (context, args, reply) => restore(engine, context, args, reply),
         },
         {
           ...subcommand,
@@ -237,7 +236,7 @@ function tooManyArguments([, name]: readonly string[]): CommandError {
 
 function restore(
   { functions }: ScriptEngine,
-  rules: Revision,
+  context: CommandContext,
   args: readonly string[],
   reply: ReplySink,
 ): void {
@@ -248,7 +247,8 @@ function restore(
       'ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.',
     );
   }
-  const sources = readFunctionPayload(args[2] as string);
+  const [rules, memory] = [context.keyspace.revision, new WorkingMemory(context)];
+  const sources = readFunctionPayload(args[2] as string, (bytes) => memory.hold(bytes));
   if (sources === null) throw new CommandError('ERR DUMP payload version or checksum are wrong');
   functions.atomically(() => {
     if (policy === 'flush') functions.clear();

@@ -24,6 +24,8 @@ export class RegisteredCommand extends CountedCommand {
   readonly noMulti: boolean;
   /** Whether it may use memory, so that it is rejected when no memory is left. */
   readonly denyOom: boolean;
+  /** See `DataCommand`. This copy is quicker to reach, because definitions differ in shape. */
+  readonly unpackedBytesOf: DataCommand['unpackedBytesOf'];
   readonly subcommands: ReadonlyMap<string, RegisteredCommand> | null;
 
   constructor(info: DataCommand | SessionCommand) {
@@ -37,6 +39,7 @@ export class RegisteredCommand extends CountedCommand {
     this.publishes = info.name === 'publish' || info.name === 'spublish';
     this.noMulti = info.flags.includes('no_multi');
     this.denyOom = info.flags.includes('denyoom');
+    this.unpackedBytesOf = this.data?.unpackedBytesOf;
     const subcommands = this.session?.subcommands ?? this.data?.subcommands;
     this.subcommands =
       subcommands === undefined

@@ -35,16 +35,21 @@ export function refusalOfMemory(
   return mayGrow ? refusalOfGrowth(session, command, args) : null;
 }
 
+/** An error line if this process cannot even look into the arguments of a call, else null. */
+export function refusalOfUnpacking({ context }: Session, bytes: number): string | null {
+  const fits = bytes <= harmlessParsedBytes || context.coordinator.memory.hasRoomFor(bytes);
+  return fits ? null : outOfMemory;
+}
+
 /** An error line if a command asks for a value that would not fit, else null. */
 function refusalOfDemand(
-  { context, db }: Session,
+  session: Session,
   command: RegisteredCommand,
   args: readonly string[],
 ): string | null {
-  const parsedBytes = command.data?.parsedBytesOf?.(args) ?? 0;
-  if (parsedBytes > harmlessParsedBytes && !context.coordinator.memory.hasRoomFor(parsedBytes)) {
-    return outOfMemory;
-  }
+  const { context, db } = session;
+  const refusal = refusalOfUnpacking(session, command.data?.parsedBytesOf?.(args) ?? 0);
+  if (refusal !== null) return refusal;
   if (!command.denyOom || command.data?.demandOf === undefined) return null;
   try {
     const { bytes } = command.data.demandOf(context.keyspace.databases[db] as Database, args);

@@ -3,6 +3,7 @@ import { revision, typeOf, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Value } from '@kiwi/keyspace';
 import {
   deserialize,
+  inspectedBytesOf,
   jsonBytesInPayload,
   MalformedPayload,
   portablePayload,
@@ -110,6 +111,7 @@ function valueOf(context: CommandContext, payload: string): Value {
  */
 function checkDocument(context: CommandContext, payload: string): void {
   if (context.keyspace.revision < revision.fourth) return;
+  needMemory(context, inspectedBytesOf(payload));
   const bytes = jsonBytesInPayload(payload, true);
   if (bytes > jsonBytesMax) throw badFormat;
   if (context.unpaidWork !== undefined) {
@@ -137,6 +139,7 @@ export const restore = genericCommand({
   since: '2.6.0',
   summary: 'Creates a key from a value serialized by DUMP.',
   complexity: 'O(N) where N is the size of the value.',
+  unpackedBytesOf: (args) => inspectedBytesOf(args[3] as string),
   portableArgs(args) {
     const payload = portablePayload(args[3] as string);
     return payload === null ? null : args.with(3, payload);

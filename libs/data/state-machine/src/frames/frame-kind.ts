@@ -45,7 +45,7 @@ interface Declaration<Values, Outcome> {
   readonly apply: (state: WritableState, values: NoInfer<Values>, place: Place<Outcome>) => void;
 }
 
-export type OutcomeListener<Outcome> = (outcome: Outcome, reply: RewindableReply | null) => void;
+type OutcomeListener<Outcome> = (outcome: Outcome, reply: RewindableReply | null) => void;
 
 const ignore = (): void => undefined;
 

@@ -82,6 +82,23 @@ describe('a server with default settings and a small heap', () => {
     expect(await ask('HGETALL', 'hash')).toHaveLength(60_000);
   }, 120_000);
 
+  it('lets a script build texts that exceed the free heap', async () => {
+    cluster = await KiwiCluster.prepared(1);
+    node = cluster.node(0);
+    await launch(80);
+    await fill((i) => ['SET', `key:${i}`, longString]);
+    for (const text of [
+      's',
+      'cjson.encode({s})',
+      'cmsgpack.pack(s)',
+      'struct.pack("s", s)',
+      'string.format("<%s>", s)',
+    ]) {
+      const script = `local s = string.rep("x", 5e7) return #${text}`;
+      expect(await ask('EVAL_RO', script, '0')).toBeGreaterThanOrEqual(5e7);
+    }
+  }, 120_000);
+
   it('gives advice when the data needs a larger heap', async () => {
     cluster = await KiwiCluster.prepared(1);
     node = cluster.node(0);

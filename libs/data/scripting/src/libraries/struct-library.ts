@@ -105,16 +105,16 @@ export class StructLibrary implements LuaLibrary {
   #pack(state: LuaStatePointer): number {
     const result = new TextBuilder(this.#context, state);
     let argument = 1;
-    const add = (piece: string): void => {
-      this.#context.charge(unitsPerValue + piece.length / 16);
-      result.add(piece);
+    const add = (piece: string, suffix = ''): void => {
+      this.#context.charge(unitsPerValue + (piece.length + suffix.length) / 16);
+      result.add(piece, suffix);
     };
     const format = textArgument(this.#context, state, 1, 'pack');
     for (const field of this.#fields(state, 'pack', format, () => result.length)) {
       const { option, size, padding, isLittleEndian } = field;
       add('\0'.repeat(padding));
       if (option === 'x') add('\0');
-      else if (option === 's') add(`${textArgument(this.#context, state, ++argument, 'pack')}\0`);
+      else if (option === 's') add(textArgument(this.#context, state, ++argument, 'pack'), '\0');
       else if (option === 'c') {
         const text = textArgument(this.#context, state, ++argument, 'pack');
         const wanted = size === 0 ? text.length : size;

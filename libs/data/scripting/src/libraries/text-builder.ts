@@ -26,9 +26,10 @@ export class TextBuilder {
     return this.#blocked + this.#tail.length;
   }
 
-  add(piece: string): void {
-    this.#tail += piece;
-    if (this.#tail.length >= blockBytes) this.#endBlock();
+  add(piece: string, suffix = ''): void {
+    const bytes = this.#tail.length + piece.length + suffix.length;
+    if (bytes < blockBytes) this.#tail += piece + suffix;
+    else this.#endBlock([this.#tail, piece, suffix], bytes);
   }
 
   /** Adds a text in which each byte that has an entry in `escapes` is replaced by it. */
@@ -39,7 +40,7 @@ export class TextBuilder {
       const escape = escapes[text.charCodeAt(at)];
       if (escape === undefined) continue;
       this.#context.surcharge(4);
-      this.add(text.slice(from, at) + escape);
+      this.add(text.slice(from, at), escape);
       from = at + 1;
     }
     this.add(text.slice(from));
@@ -68,11 +69,15 @@ export class TextBuilder {
     else machine.pushBlocks(this.#state, [...this.#blocks, Buffer.from(this.#tail, 'latin1')]);
   }
 
-  #endBlock(): void {
-    this.#context.surcharge(this.#tail.length / bytesPerUnit);
-    this.#requireRoom(this.length);
-    this.#blocks.push(Buffer.from(this.#tail, 'latin1'));
-    this.#blocked = this.length;
+  /** Joining the pieces as strings would copy a long one onto the heap. */
+  #endBlock(pieces: readonly string[], bytes: number): void {
+    this.#context.surcharge(bytes / bytesPerUnit);
+    this.#requireRoom(this.#blocked + bytes);
+    const block = Buffer.allocUnsafe(bytes);
+    let at = 0;
+    for (const piece of pieces) at += block.write(piece, at, 'latin1');
+    this.#blocks.push(block);
+    this.#blocked += bytes;
     this.#tail = '';
   }
 

@@ -140,7 +140,9 @@ export class StringLibrary implements LuaLibrary {
     const length = text.length * count;
     context.charge(length / 64);
     if (length > context.heapBytesMax) machine.raise(state, 'not enough memory');
-    machine.pushText(state, text.repeat(text === '' ? 0 : count));
+    // From a mebibyte on, the text of a buffer stays outside the heap, which may be nearly full.
+    const long = length > 2 ** 20 ? Buffer.alloc(length, text, 'latin1') : null;
+    machine.pushText(state, long?.toString('latin1') ?? text.repeat(text === '' ? 0 : count));
     return 1;
   }
 }

@@ -262,8 +262,8 @@ describe('CLIENT TRACKING', () => {
 
   it('reports keys that expire without being accessed', async () => {
     await reader.command('CLIENT', 'TRACKING', 'ON');
-    await writer.command('SET', 'k', 'v', 'PX', '30');
-    await reader.command('GET', 'k');
+    // Outside a transaction, a pause could let the key expire before it is read.
+    await reader.pipeline([['MULTI'], ['SET', 'k', 'v', 'PX', '30'], ['GET', 'k'], ['EXEC']]);
     expect(await told()).toEqual(['invalidate', ['k']]);
     expect(await reader.command('GET', 'k')).toMatchObject({ type: 'null' });
   });

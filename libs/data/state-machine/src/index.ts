@@ -40,7 +40,7 @@ export { fenceGap, AppliedSequences } from './applied-sequences.ts';
 export * from './frames/all-frames.ts';
 export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts';
 export type { Publication } from './sessions/publication.ts';
-export type { Applier, Reader, StateView, UsersView } from './state-view.ts';
+export type { Applier, Reader, StateView, UsersView, KeyspaceView } from './state-view.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
 export type { StoredUpload } from './sessions/uploads.ts';
 export { killErrorOf } from './scripts/script-control.ts';

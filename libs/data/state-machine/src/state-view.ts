@@ -1,3 +1,4 @@
+import type { Database, DiskStore, Keyspace } from '@kiwi/keyspace';
 import type { Executor } from './executor.ts';
 import type { KiwiStateMachine as Machine } from './kiwi-state-machine.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
@@ -31,6 +32,17 @@ type Figures<Whole, Members extends keyof Whole = never, Hooks extends keyof Who
   readonly [
     Name in keyof Whole as Whole[Name] extends number | string | boolean ? Name : never
   ]: Whole[Name];
+};
+
+/** The keys as the coordinator sees them. Its methods change only how this node holds them. */
+export type KeyspaceView = Figures<Keyspace, 'nextDeadline' | 'tidy' | 'trackAccess'> & {
+  readonly clock: Figures<Keyspace['clock']>;
+  readonly databases: readonly View<Database, 'expiryCounts'>[];
+  readonly feeds: Figures<Keyspace['feeds']> & {
+    readonly list: readonly View<Keyspace['feeds']['list'][number], 'definition'>[];
+  };
+  readonly disk: Figures<DiskStore> | null;
+  readonly diskSettings: Readonly<Keyspace['diskSettings']>;
 };
 
 export type UsersView = Figures<

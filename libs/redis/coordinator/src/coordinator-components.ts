@@ -1,5 +1,6 @@
 import { silentLogger, stoppableClock } from '@kiwi/kernel';
-import { KiwiStateMachine } from '@kiwi/state-machine';
+import { cutPressure } from '@kiwi/keyspace';
+import { digestStep, KiwiStateMachine } from '@kiwi/state-machine';
 import type { Applier, LocalBatches, StateView } from '@kiwi/state-machine';
 import { BatchWindow } from './batching/batch-window.ts';
 import { OpenBatches } from './batching/open-batches.ts';
@@ -8,6 +9,7 @@ import { Consensus } from './cluster/consensus.ts';
 import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
 import { StateComparison } from './comparison/state-comparison.ts';
+import { ColdReads } from './disk/cold-reads.ts';
 import { FlowControl } from './disk/flow-control.ts';
 import { ClusterNaming } from './duties/cluster-naming.ts';
 import { CommandSkipping } from './duties/command-skipping.ts';
@@ -16,7 +18,7 @@ import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
 import { WriteLane } from './lanes/write-lane.ts';
-import { evictThroughLog } from './memory/eviction-choice.ts';
+import { EvictionChoice, evictThroughLog } from './memory/eviction-choice.ts';
 import { MemoryGuard } from './memory/memory-guard.ts';
 import { RoomLogging } from './memory/room-logging.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
@@ -73,7 +75,11 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 
   const timeOuts = new TimeOuts(features);
-  const comparison = new StateComparison(foundation);
+  const { scripts, users } = foundation.stateMachine;
+  const comparison = new StateComparison({
+    ...foundation,
+    digestFrom: (from) => digestStep({ keyspace: options.keyspace, scripts, users }, from),
+  });
   lanes.link.beforeAppend(() => roomLogging.beforeBatch());
   return { ...features, timeOuts, comparison, roomLogging };
 }
@@ -108,7 +114,11 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   const shared = { ...base, outerClock: options.clock, logFeatures, turn, answered, runner };
   const progress = new ReplicationProgress(shared);
   const clocks = new Clocks(shared);
-  const flow = new FlowControl({ ...shared, clocks });
+  const flow = new FlowControl({
+    ...shared,
+    clocks,
+    cutPressure: () => cutPressure(keyspace.disk),
+  });
   return { ...shared, applier, progress, clocks, flow };
 }
 
@@ -122,7 +132,7 @@ function lanesOf(foundation: Foundation) {
   const link = new LeaderLink(foundation);
   const rollCall = new RollCall(foundation);
   const writes = new WriteLane({ ...foundation, link, rollCall });
-  const reads = new ReadLane(foundation);
+  const reads = new ReadLane({ ...foundation, cold: new ColdReads(foundation.keyspace) });
   return { link, rollCall, writes, reads };
 }
 
@@ -132,6 +142,7 @@ function memoryOf(
   const { keyspace, random, clock, consensus, stateMachine } = components;
   const memory: MemoryGuard = new MemoryGuard({
     keyspace,
+    choice: new EvictionChoice(keyspace, () => clock.now(), random),
     random,
     now: () => clock.now(),
     isLeader: () => consensus.isLeader,

@@ -1,5 +1,5 @@
 import { sumOf } from '@kiwi/kernel';
-import type { Keyspace } from '@kiwi/keyspace';
+import type { KeyspaceView } from '@kiwi/state-machine';
 import type { WriteBatch } from './operations/batch.ts';
 
 /** Plain counters for INFO and metrics. */
@@ -10,9 +10,9 @@ export class CoordinatorStatistics {
   batchedOperations = 0;
   /** Keys deleted to free memory. */
   evictedKeys = 0;
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: KeyspaceView;
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: KeyspaceView) {
     this.#keyspace = keyspace;
   }
 

@@ -1,6 +1,6 @@
 import { onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
-import type { Keyspace } from '@kiwi/keyspace';
+import type { KeyspaceView } from '@kiwi/state-machine';
 import type { CoordinatorComponents } from './coordinator-components.ts';
 
 const housekeepingMs = 100;
@@ -90,7 +90,7 @@ export class Housekeeping {
 }
 
 /** An entry for a deadline that cannot be read would stop the node. The disk reports its damage. */
-function nextDeadlineOf(keyspace: Keyspace): number {
+function nextDeadlineOf(keyspace: KeyspaceView): number {
   try {
     return keyspace.nextDeadline() ?? Infinity;
   } catch (error) {

@@ -1,6 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
-import type { Keyspace } from '@kiwi/keyspace';
-import type { Incarnation, StateView } from '@kiwi/state-machine';
+import type { Incarnation, KeyspaceView, StateView } from '@kiwi/state-machine';
 import type { Turn } from '../turn.ts';
 import type { Consensus } from './consensus.ts';
 import type { LogFeatures } from './log-features.ts';
@@ -11,7 +10,7 @@ import type { Clock } from '@kiwi/raft-core';
 interface Shared {
   readonly clock: Clock;
   readonly run: Incarnation;
-  readonly keyspace: Keyspace;
+  readonly keyspace: KeyspaceView;
   readonly stateMachine: StateView;
   readonly consensus: Consensus;
   readonly logFeatures: LogFeatures;

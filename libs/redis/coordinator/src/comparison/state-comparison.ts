@@ -1,7 +1,7 @@
 import { onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
-import { areaCount, digestStep, startOf } from '@kiwi/state-machine';
+import { areaCount, startOf } from '@kiwi/state-machine';
 import type { DigestStep } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
@@ -16,9 +16,10 @@ const patienceMs = 10_000;
 const waitingMax = 64;
 
 export interface StateComparisonHost extends Host<
-  'clock' | 'keyspace' | 'stateMachine' | 'consensus' | 'peers' | 'logger'
+  'clock' | 'stateMachine' | 'consensus' | 'peers' | 'logger'
 > {
   readonly run: { readonly node: number; readonly incarnation: number };
+  readonly digestFrom: (from: DigestQuestion['from']) => DigestStep;
   readonly digestIntervalMs?: number;
   readonly isLoading?: () => boolean;
 }
@@ -144,12 +145,12 @@ export class StateComparison {
   }
 
   #digest({ index, from }: DigestQuestion): DigestStep | null {
-    const { clock, stateMachine, keyspace, logger, isLoading } = this.#host;
-    const { appliedIndex, isPaused, scripts, users } = stateMachine;
+    const { clock, stateMachine, digestFrom, logger, isLoading } = this.#host;
+    const { appliedIndex, isPaused } = stateMachine;
     if (appliedIndex > index || isPaused || isLoading?.() === true) return null;
     const startedMs = clock.now();
     try {
-      return digestStep({ keyspace, scripts, users }, from);
+      return digestFrom(from);
     } catch (error) {
       // This may run inside apply on all members. A check must not be what stops a cluster.
       if (isUnreadable(error)) logger.warn('digest_skipped', { error });

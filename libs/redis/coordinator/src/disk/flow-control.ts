@@ -1,4 +1,3 @@
-import { cutPressure } from '@kiwi/keyspace';
 import type { LogIndex, NodeId } from '@kiwi/raft-core';
 import type { StateView } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
@@ -14,6 +13,7 @@ const slowBatchMs = 100;
 const expiryLeadMs = 300;
 
 export interface FlowControlHost extends Host<'clock' | 'keyspace' | 'consensus' | 'peers'> {
+  readonly cutPressure: () => number;
   readonly clocks: { now(): number };
   readonly stateMachine: Pick<StateView, 'diskGate' | 'followed'>;
 }
@@ -41,7 +41,7 @@ export class FlowControl {
 
   /** Whether this node, as leader, takes batches only slowly. */
   get isSlowed(): boolean {
-    return this.#isMajorityBehind || cutPressure(this.#host.keyspace.disk) >= 1;
+    return this.#isMajorityBehind || this.#host.cutPressure() >= 1;
   }
 
   /** Whether a member would serve at once as leader, as far as this node knows. */

@@ -1,7 +1,6 @@
-import type { Keyspace } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
 import { encodeFeaturesEntry, logFeatures } from '@kiwi/state-machine';
-import type { LogFeature } from '@kiwi/state-machine';
+import type { KeyspaceView, LogFeature } from '@kiwi/state-machine';
 import type { Clocks } from '../clock/clocks.ts';
 import type { Host } from '../cluster/host.ts';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
@@ -9,7 +8,7 @@ import { peerMessageKind } from '../cluster/peer-channel.ts';
 export interface FeatureEnablingHost extends Host<
   'stateMachine' | 'consensus' | 'logFeatures' | 'peers' | 'logger'
 > {
-  readonly keyspace: Pick<Keyspace, 'disk' | 'diskSettings'>;
+  readonly keyspace: Pick<KeyspaceView, 'disk' | 'diskSettings'>;
   readonly clocks: Clocks;
   /** Whether a member has announced its features since this node started. Default: all have. */
   readonly hasAnnounced?: (member: NodeId) => boolean;

@@ -1,5 +1,4 @@
-import type { Keyspace } from '@kiwi/keyspace';
-import { ColdReads } from '../disk/cold-reads.ts';
+import type { ColdReads } from '../disk/cold-reads.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { Turn } from '../turn.ts';
@@ -16,9 +15,9 @@ export class PostponedReads {
   readonly #turn: Turn;
   readonly #resumed = new Set<CoordinatorClient>();
 
-  constructor(keyspace: Keyspace, turn: Turn) {
+  constructor(cold: ColdReads, turn: Turn) {
     this.#turn = turn;
-    this.#cold = new ColdReads(keyspace);
+    this.#cold = cold;
     this.#cold.onLoaded = (client) => this.resume(client);
   }
 

@@ -1,5 +1,6 @@
 import type { Reader } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
+import type { ColdReads } from '../disk/cold-reads.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import { ReadBatch } from '../operations/batch.ts';
 import type { WriteBatch } from '../operations/batch.ts';
@@ -11,11 +12,10 @@ import type { CoordinatorObserver } from '../coordinator-options.ts';
 import { retryMs } from './leader-link.ts';
 import { PostponedReads } from './postponed-reads.ts';
 
-export interface ReadLaneHost extends Host<
-  'clock' | 'keyspace' | 'stateMachine' | 'consensus' | 'turn'
-> {
+export interface ReadLaneHost extends Host<'clock' | 'stateMachine' | 'consensus' | 'turn'> {
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
+  readonly cold: ColdReads;
   readonly runner: OperationRunner;
   readonly answered: AnsweredClients;
   readonly observer?: CoordinatorObserver;
@@ -56,7 +56,7 @@ export class ReadLane {
 
   constructor(host: ReadLaneHost) {
     this.#host = host;
-    this.postponed = new PostponedReads(host.keyspace, host.turn);
+    this.postponed = new PostponedReads(host.cold, host.turn);
     this.#executor = host.stateMachine.executor;
   }
 

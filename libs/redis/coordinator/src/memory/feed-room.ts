@@ -1,11 +1,11 @@
 import { revision } from '@kiwi/keyspace';
-import type { Keyspace } from '@kiwi/keyspace';
+import type { KeyspaceView } from '@kiwi/state-machine';
 import type { NodeId } from '@kiwi/raft-core';
 import { emptyBytes } from './memory-limits.ts';
 import type { MemoryCapacity, MemoryLimits } from './memory-limits.ts';
 
 export interface FeedRoomHost {
-  readonly keyspace: Keyspace;
+  readonly keyspace: KeyspaceView;
   /** Returns the time in monotonic ms. */
   readonly now: () => number;
   /** Sets `Feeds.roomBytes` through a log entry. The entry may be lost. */

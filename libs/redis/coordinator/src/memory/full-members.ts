@@ -1,4 +1,4 @@
-import type { Keyspace } from '@kiwi/keyspace';
+import type { KeyspaceView } from '@kiwi/state-machine';
 import type { NodeId } from '@kiwi/raft-core';
 import type { MemoryCapacity } from './memory-limits.ts';
 
@@ -23,9 +23,9 @@ interface Report extends MemoryCapacity {
  */
 export class FullMembers {
   readonly #reports = new Map<NodeId, Report>();
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: KeyspaceView;
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: KeyspaceView) {
     this.#keyspace = keyspace;
   }
 

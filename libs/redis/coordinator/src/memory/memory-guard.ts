@@ -1,7 +1,7 @@
 import { accessKindOf, isVolatile } from '@kiwi/keyspace';
 import type { EvictionPolicy } from '@kiwi/keyspace';
 import type { NodeId } from '@kiwi/raft-core';
-import { EvictionChoice } from './eviction-choice.ts';
+import type { EvictionChoice } from './eviction-choice.ts';
 import { FeedRoom } from './feed-room.ts';
 import type { FeedRoomHost } from './feed-room.ts';
 import { FullMembers } from './full-members.ts';
@@ -25,6 +25,7 @@ export type MemoryPressure = (typeof memoryPressure)[keyof typeof memoryPressure
 
 /** What the guard needs of the coordinator. */
 export interface MemoryGuardHost extends FeedRoomHost {
+  readonly choice: EvictionChoice;
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
   readonly isLeader: () => boolean;
@@ -63,7 +64,6 @@ const validMs = 3_000;
 export class MemoryGuard {
   readonly #host: MemoryGuardHost;
   readonly #limits: MemoryLimits;
-  readonly #choice: EvictionChoice;
   readonly #fullMembers: FullMembers;
   readonly #feedRoom: FeedRoom;
   #measureOther = () => 0;
@@ -88,7 +88,6 @@ export class MemoryGuard {
     this.#limits = new MemoryLimits(host.keyspace);
     this.#fullMembers = new FullMembers(host.keyspace);
     this.#feedRoom = new FeedRoom(host, this.#limits);
-    this.#choice = new EvictionChoice(host.keyspace, host.now, host.random);
   }
 
   /**
@@ -283,7 +282,7 @@ export class MemoryGuard {
       return;
     }
     const onHeap = excess === ownExcess ? exceeded === 'heap' : members.onHeap;
-    const keys = this.#choice.choose(excess, onHeap, settings);
+    const keys = this.#host.choice.choose(excess, onHeap, settings);
     if (keys.size === 0) {
       this.#become(memoryPressure.full);
       return;

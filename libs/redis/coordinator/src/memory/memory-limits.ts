@@ -1,5 +1,6 @@
 import { revision } from '@kiwi/keyspace';
-import type { EvictionPolicy, Keyspace } from '@kiwi/keyspace';
+import type { EvictionPolicy } from '@kiwi/keyspace';
+import type { KeyspaceView } from '@kiwi/state-machine';
 
 /** Settings that CONFIG SET may change at any time. The names are Redis's. */
 export interface MemorySettings {
@@ -60,9 +61,9 @@ export class MemoryLimits {
   realHeapCapacity = Infinity;
   /** The limit that the last call of `excess` found exceeded, or null. */
   exceeded: MemoryLimit | null = null;
-  readonly #keyspace: Keyspace;
+  readonly #keyspace: KeyspaceView;
 
-  constructor(keyspace: Keyspace) {
+  constructor(keyspace: KeyspaceView) {
     this.#keyspace = keyspace;
   }
 

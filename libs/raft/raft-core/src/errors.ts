@@ -23,11 +23,22 @@ export type RaftErrorCode =
 /** An operating error of a Raft node. Test `code`, never the message. */
 export class RaftError extends Error {
   readonly code: RaftErrorCode;
+  /** With `RAFT_NOT_LEADER`, the node to ask instead, if it is known. Otherwise null. */
+  readonly leader: string | null;
+  /** Whether nothing has happened, and the same request may succeed in a moment at the leader. */
+  readonly isRetryable: boolean;
 
-  constructor(code: RaftErrorCode, message: string, options?: { cause?: unknown }) {
+  constructor(
+    code: RaftErrorCode,
+    message: string,
+    options?: { cause?: unknown; leader?: string | null; isRetryable?: boolean },
+  ) {
     super(message, options);
     this.name = 'RaftError';
     this.code = code;
+    this.leader = options?.leader ?? null;
+    this.isRetryable =
+      options?.isRetryable ?? (code === 'RAFT_NOT_LEADER' || code === 'RAFT_OVERLOADED');
   }
 }
 

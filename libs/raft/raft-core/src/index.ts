@@ -49,7 +49,13 @@ export { HeldMessages } from './node/held-messages.ts';
 export type { LogStorage, LogWrite } from './ports/log-storage.ts';
 export type { SnapshotReader, SnapshotReceiver, SnapshotStore } from './ports/snapshot-store.ts';
 export type { Transport, TransportHandler } from './ports/transport.ts';
-export type { SnapshottingStateMachine, StateMachine } from './ports/state-machine.ts';
+export { readsLiveState, snapshotPieces } from './ports/snapshot-pieces.ts';
+export type {
+  AsyncSnapshottingStateMachine,
+  AsyncStateMachine,
+  SnapshottingStateMachine,
+  StateMachine,
+} from './ports/state-machine.ts';
 export type { Clock } from './ports/clock.ts';
 export { InvariantViolation, RaftError } from './errors.ts';
 export type { RaftErrorCode } from './errors.ts';
@@ -58,7 +64,8 @@ export { RaftNode } from './node/raft-node.ts';
 export type { NodeStatus } from './node/raft-node.ts';
 export type { NodeNotification, NotificationOf, NotificationType } from './node/listeners.ts';
 export type { SnapshotOptions } from './node/snapshots/snapshot-options.ts';
-export type { RaftNodeOptions } from './node/raft-node-options.ts';
+export { foundCluster } from './node/founding.ts';
+export type { NodeOptions, RaftNodeOptions } from './node/raft-node-options.ts';
 export type { Outcome, ReadPoint } from './node/requests.ts';
 export { MemoryLogStorage } from './memory/memory-log-storage.ts';
 export { MemorySnapshotStore } from './memory/memory-snapshot-store.ts';

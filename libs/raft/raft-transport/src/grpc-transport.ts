@@ -114,6 +114,7 @@ export class GrpcTransport implements Transport {
       clock: this.#settings.clock,
       grpc: this.#settings.grpc,
       reflection: options.reflection ?? true,
+      ...(options.tls !== undefined && { tls: options.tls }),
     });
     this.#addServices();
   }
@@ -125,6 +126,11 @@ export class GrpcTransport implements Transport {
       return { id, address, state, roundTripMs, pendingBytes };
     });
     return { state: this.#state, port: this.server.port, peers };
+  }
+
+  /** `RaftNode` rejects larger entries. */
+  get messageBytesMax(): number {
+    return this.#settings.limits.messageBytesMax;
   }
 
   /** The cluster that this node belongs to; see {@link GrpcTransportOptions.clusterId}. */

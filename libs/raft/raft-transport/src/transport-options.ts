@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { credentials } from '@grpc/grpc-js';
+import { createSecureContext } from 'node:tls';
 import type { ChannelCredentials } from '@grpc/grpc-js';
-import { ConfigError, silentLogger } from '@kiwi/kernel';
+import { ConfigError, messageOf, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { systemRandom, unrefClock } from '@kiwi/raft-core';
 import type { Clock, NodeId, Random } from '@kiwi/raft-core';
-import type { BusySignOptions } from './busy/busy-signs.ts';
+import type { BusySignOptions, MemberCertificate } from './busy/busy-signs.ts';
+import { memberCredentials } from './link/member-credentials.ts';
 import type { GrpcNetwork } from './network/grpc-network.ts';
 import { systemGrpc } from './system-grpc.ts';
 
@@ -15,8 +16,8 @@ const mebibyte = 1024 * 1024;
 export interface TransportLimits {
   /**
    * Maximum size of sent and accepted messages: the data of the entries in one append, or one
-   * payload. A larger message is dropped and logged as an error, so this must be above the size of
-   * the application's proposals. At most {@link messageBytesCeiling}.
+   * payload. A larger message is dropped and logged as an error, and `RaftNode` rejects a larger
+   * proposal. All members need the same value. At most {@link messageBytesCeiling}.
    */
   readonly messageBytesMax: number;
   /**
@@ -90,7 +91,15 @@ export interface GrpcTransportOptions {
   readonly listen?: { readonly host: string; readonly port: number };
   /** Whether gRPC clients can ask for the services and their messages. Default: true. */
   readonly reflection?: boolean;
-  /** It is called for each connection to a peer, so certificates can change. Default: no TLS. */
+  /**
+   * The node's `key` and `cert`, and the cluster's authority `ca`. The listener and all connections
+   * to peers then use TLS, and both sides check each other's certificate. Default: no TLS.
+   */
+  readonly tls?: MemberCertificate;
+  /**
+   * Takes the place of `tls` for dialing only. It is called for each connection to a peer, so
+   * certificates can change.
+   */
   readonly credentials?: () => ChannelCredentials;
   /**
    * The secrets of the cluster, read at each handshake, so they can be exchanged while the nodes
@@ -125,7 +134,7 @@ export interface GrpcTransportOptions {
 
 /** The options with all defaults. */
 export interface TransportSettings extends Required<
-  Omit<GrpcTransportOptions, 'listen' | 'reflection' | 'busySigns'>
+  Omit<GrpcTransportOptions, 'listen' | 'tls' | 'reflection' | 'busySigns'>
 > {
   /** The id may become known while the node runs. */
   clusterId: string;
@@ -176,13 +185,16 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
   checkRange('controlQueueBytesMax', limits.controlQueueBytesMax, 1, Number.MAX_SAFE_INTEGER);
   checkRange('receiveWindowBytes', limits.receiveWindowBytes, 65_535, windowBytesCeiling);
   for (const [name, value] of Object.entries(timing)) checkRange(name, value, 1, 3_600_000);
-  const { busySigns = null } = options;
+  const { tls } = options;
+  const busySigns = options.busySigns
+    ? { ...(tls && { certificate: () => tls }), ...options.busySigns }
+    : null;
   checkRange('busyTimeoutMs', busySigns?.busyTimeoutMs ?? 0, 0, 3_600_000);
   return {
     id: options.id,
     clusterId: options.clusterId ?? '',
     address: options.address,
-    credentials: options.credentials ?? (() => credentials.createInsecure()),
+    credentials: credentialsOf(options),
     secrets: options.secrets ?? (() => noSecrets),
     accepts: options.accepts ?? (() => true),
     busySigns: busySigns?.busyTimeoutMs === 0 ? null : busySigns,
@@ -195,6 +207,32 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     randomBytes: options.randomBytes ?? randomBytes,
     grpc: options.grpc ?? systemGrpc,
   };
+}
+
+function credentialsOf({
+  tls,
+  credentials,
+  listen,
+}: GrpcTransportOptions): () => ChannelCredentials {
+  if (tls === undefined) {
+    // This is no error, because a proxy in front of the listener may end TLS.
+    if (listen !== undefined && credentials?.()._isSecure() === true) {
+      process.emitWarning(
+        'the transport dials with TLS but listens without it; set the option tls',
+        'RaftWarning',
+      );
+    }
+    return credentials ?? memberCredentials(null);
+  }
+  // Without `ca`, Node.js would accept a certificate of any public authority.
+  if (!tls.ca || !(tls.pfx || (tls.key && tls.cert)))
+    throw invalid('tls', 'needs key, cert and ca');
+  try {
+    const context = createSecureContext(tls);
+    return credentials ?? memberCredentials(() => context);
+  } catch (error) {
+    throw invalid('tls', `needs the contents of a key and its certificate: ${messageOf(error)}`);
+  }
 }
 
 const noSecrets: MemberSecrets = { accepted: [], isRequired: false };

@@ -103,6 +103,28 @@ describe('FileSnapshotStore', () => {
     expect(restarted.contents()).toEqual(run.contents());
   });
 
+  it('makes a snapshot durable before it changes a state on disk', async () => {
+    const peer = runOver(directory, new SimulatedDisk().process());
+    await peer.store.open();
+    peer.set('of', 'the peer');
+    await peer.store.save(meta(9));
+    const disk = new SimulatedDisk();
+    const run = runOver(directory, disk.process());
+    await run.store.openKeeping?.(0);
+    const receiver = await run.store.receive(meta(9));
+    await receiver.write(await sent(peer.store));
+    await receiver.install();
+    expect(run.contents()).toEqual({});
+    await receiver.loadInstalled?.();
+    expect(run.contents()).toEqual(peer.contents());
+
+    for (const index of [0, 9, 10]) {
+      const restarted = runOver(directory, disk.afterPowerLoss('nothing').process());
+      expect(await restarted.store.openKeeping?.(index)).toMatchObject({ index: 9 });
+      expect(restarted.contents()).toEqual(index > 9 ? {} : peer.contents());
+    }
+  });
+
   it('refuses a snapshot that differs from the announced one', async () => {
     const peer = runOver(directory, new SimulatedDisk().process());
     await peer.store.open();

@@ -1,11 +1,13 @@
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { readsLiveState, snapshotPieces } from '@kiwi/raft-core';
 import type {
+  LogIndex,
   SnapshotMeta,
   SnapshotReader,
   SnapshotReceiver,
   SnapshotStore,
-  SnapshottingStateMachine,
+  AsyncSnapshottingStateMachine,
 } from '@kiwi/raft-core';
 import { CheckpointStorage } from '../checkpoint-storage.ts';
 import { notOpenError, streamError } from '../errors.ts';
@@ -17,7 +19,7 @@ import { decodeSnapshotMeta, encodeSnapshotMeta } from './snapshot-meta.ts';
 export interface FileSnapshotStoreOptions {
   /** Used by this store alone; no second process may open it. Created if it does not exist. */
   readonly directory: string;
-  readonly stateMachine: SnapshottingStateMachine;
+  readonly stateMachine: AsyncSnapshottingStateMachine;
   /** The application's release, recorded in the files. Default: `unnamed`. */
   readonly release?: string;
   readonly fileSystem?: FileSystem;
@@ -36,9 +38,14 @@ export interface FileSnapshotStoreOptions {
 export class FileSnapshotStore implements SnapshotStore {
   readonly #options: FileSnapshotStoreOptions;
   #storage: CheckpointStorage | null = null;
+  #isStateOnDisk = false;
 
   constructor(options: FileSnapshotStoreOptions) {
     this.#options = options;
+  }
+
+  get readsLiveState(): boolean {
+    return readsLiveState(this.#options.stateMachine);
   }
 
   /**
@@ -47,8 +54,22 @@ export class FileSnapshotStore implements SnapshotStore {
    * @throws what `CheckpointStorage.open` and its `pages` throw, and what the state machine's
    *   `restore` does
    */
-  async open(): Promise<SnapshotMeta | null> {
+  open(): Promise<SnapshotMeta | null> {
+    return this.#open(0);
+  }
+
+  /** Works like `open`, but keeps a state on disk that is newer than the snapshot. */
+  openKeeping(appliedIndex: LogIndex): Promise<SnapshotMeta | null> {
+    this.#isStateOnDisk = true;
+    return this.#open(appliedIndex);
+  }
+
+  async #open(appliedIndex: LogIndex): Promise<SnapshotMeta | null> {
     const { directory, release = 'unnamed', fileSystem, logger, stateMachine } = this.#options;
+    // A missing `restore` would otherwise show only after the log has been shortened.
+    if (typeof stateMachine?.restore !== 'function') {
+      throw new TypeError('FileSnapshotStore needs a stateMachine with snapshot and restore');
+    }
     const storage = await CheckpointStorage.open({
       directory,
       release,
@@ -58,8 +79,13 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#storage = storage;
     if (storage.current === null) return null;
     const meta = decodeSnapshotMeta(storage.current.meta, directory);
-    await stateMachine.restore(bytesOf(storage.pages(), directory));
+    if (appliedIndex <= meta.index) await this.#load();
     return meta;
+  }
+
+  #load(): Promise<void> {
+    const { stateMachine, directory } = this.#options;
+    return stateMachine.restore(bytesOf(this.#opened().pages(), directory));
   }
 
   /**
@@ -67,7 +93,7 @@ export class FileSnapshotStore implements SnapshotStore {
    * throws
    */
   save(meta: SnapshotMeta): Promise<void> {
-    return this.#write(meta, this.#options.stateMachine.snapshot());
+    return this.#write(meta, snapshotPieces(this.#options.stateMachine));
   }
 
   async #write(
@@ -103,6 +129,7 @@ export class FileSnapshotStore implements SnapshotStore {
     return {
       write: (chunk) => receiver.write(chunk),
       install: async () => this.#install(meta, await receiver.finish()),
+      ...(this.#isStateOnDisk && { loadInstalled: () => this.#load() }),
       abort: () => receiver.abort(),
     };
   }
@@ -118,10 +145,15 @@ export class FileSnapshotStore implements SnapshotStore {
     if (meta.index !== announced.index || meta.term !== announced.term) {
       throw streamError(`is that of index ${meta.index}, and not of ${announced.index}`);
     }
+    if (this.#isStateOnDisk) {
+      await received.commit();
+      return;
+    }
     // Memory first, because only there can the old state be restored if the other half fails.
-    const before = stateMachine.snapshot();
-    await stateMachine.restore(bytesOf(received.pages(), 'what a peer sent'));
+    const pieces = snapshotPieces(stateMachine);
+    const before = this.readsLiveState ? await copiesOf(pieces) : pieces;
     try {
+      await stateMachine.restore(bytesOf(received.pages(), 'what a peer sent'));
       await received.commit();
     } catch (error) {
       await stateMachine.restore(asAsync(before));
@@ -133,6 +165,12 @@ export class FileSnapshotStore implements SnapshotStore {
     if (this.#storage === null) throw notOpenError(this.#options.directory);
     return this.#storage;
   }
+}
+
+async function copiesOf(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array[]> {
+  const copies: Uint8Array[] = [];
+  for await (const piece of pieces) copies.push(Buffer.from(piece));
+  return copies;
 }
 
 async function* asAsync(

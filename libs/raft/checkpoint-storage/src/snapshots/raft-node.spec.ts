@@ -109,3 +109,31 @@ it('A RaftNode with a FileSnapshotStore catches up by a snapshot of its leader, 
   expect(again.machine.texts).toEqual(texts);
   expect(again.node.status).toMatchObject({ snapshotIndex: index, firstIndex: index + 1 });
 });
+
+it('A RaftNode with lastApplied keeps what it has applied after its snapshot', async () => {
+  const [stateMachine, storage, disk] = [new Texts(), new MemoryLogStorage(), new SimulatedDisk()];
+  let lastApplied = 0;
+  for (const text of ['one', 'two', 'three']) {
+    const store = new FileSnapshotStore({
+      directory: '/s',
+      stateMachine,
+      fileSystem: disk.process(),
+    });
+    const node = new RaftNode({
+      id: 'a',
+      members: [{ id: 'a', address: '', role: 'voter' }],
+      transport: new MemoryNetwork().transport('a'),
+      snapshots: { store, trailingBytes: 0 },
+      stateMachine,
+      storage,
+      lastApplied,
+    });
+    await node.start();
+    await node.waitForLeader();
+    await node.propose(Buffer.from(text));
+    if (text === 'one') await node.snapshot();
+    await node.stop();
+    lastApplied = node.status.appliedIndex;
+  }
+  expect(stateMachine.texts).toEqual(['one', 'two', 'three']);
+});

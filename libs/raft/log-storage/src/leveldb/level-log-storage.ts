@@ -170,6 +170,11 @@ export class LevelLogStorage implements LogStorage {
     return this.#require().identity;
   }
 
+  /** @throws StorageError `KIWI_STORAGE_FOREIGN` when the directory belongs to another node */
+  claimFor(nodeId: string): Promise<void> {
+    return this.identity.claim({ nodeId });
+  }
+
   /**
    * @throws StorageError `KIWI_STORAGE_WRITE_FAILED`, also for every later write until the storage
    *   is closed and opened again; `KIWI_LOG_GAP` when the write does not continue the log.

@@ -3,6 +3,7 @@ import type { RaftResponse } from './events.ts';
 import type { LeaderLease } from './leader-lease.ts';
 import type { Replication } from './replication.ts';
 import type { MonotonicMs, NodeId, RequestId } from './types.ts';
+import { temporaryReasons } from './temporary-reasons.ts';
 
 interface Transfer {
   /** Null when there was no request; see `PriorityHandover`. */
@@ -39,7 +40,7 @@ export class LeadershipTransfer {
     if (target === state.id) {
       this.#respond(id, { type: 'done' });
     } else if (this.#transfer !== null) {
-      this.#respond(id, { type: 'rejected', reason: 'another transfer is in progress' });
+      this.#respond(id, { type: 'rejected', reason: temporaryReasons.transferring });
     } else if (target === null || !state.quorum.incoming.includes(target)) {
       this.#respond(id, { type: 'rejected', reason: 'there is no such voter to transfer to' });
     } else {
@@ -57,7 +58,7 @@ export class LeadershipTransfer {
     const progress = this.#replication.progress(transfer.target);
     if (now >= transfer.deadline) {
       this.#transfer = null;
-      const reason = `the transfer to ${transfer.target} did not happen in time`;
+      const reason = `the transfer to ${transfer.target} ${temporaryReasons.late}`;
       this.#respond(transfer.id, { type: 'rejected', reason });
     } else if (!transfer.asked && progress?.matchIndex === log.lastIndex) {
       transfer.asked = true;

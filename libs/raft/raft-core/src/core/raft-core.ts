@@ -121,6 +121,10 @@ export class RaftCore {
   get commitIndex(): LogIndex {
     return this.#state.log.commitIndex;
   }
+  /** The last entry that is durable here. */
+  get persistedIndex(): LogIndex {
+    return this.#state.log.persistedIndex;
+  }
   get appliedIndex(): LogIndex {
     return this.#state.log.appliedIndex;
   }

@@ -4,6 +4,7 @@ import type { Replication } from './replication.ts';
 import type { Member, Membership, MembershipChange, MonotonicMs, RequestId } from './types.ts';
 import { encodeMembership } from './membership/membership-codec.ts';
 import { leaveJoint, planChange } from './membership/planned-change.ts';
+import { temporaryReasons } from './temporary-reasons.ts';
 
 /** A learner that lacks at most this many committed entries has caught up. */
 const caughtUpEntriesMax = 1000;
@@ -99,13 +100,11 @@ export class Reconfiguration {
   #notNow(): string | null {
     const { membership, membershipIndex, log } = this.#state;
     if (membership.outgoing.length > 0 || log.commitIndex < membershipIndex) {
-      return 'another change of the members is in progress';
+      return temporaryReasons.changing;
     }
     // Without this condition, two leaders could each change the members without knowing the other's
     // change (the bug of 2015).
-    return this.#hasCommittedInOwnTerm()
-      ? null
-      : 'the leader has not committed an entry of its own term yet; try again';
+    return this.#hasCommittedInOwnTerm() ? null : temporaryReasons.newLeader;
   }
 
   #start(change: MembershipChange): string | null {

@@ -1,8 +1,10 @@
-import type { SnapshotMeta } from '../core/types.ts';
+import { copyOf } from '../bytes.ts';
+import type { LogIndex, SnapshotMeta } from '../core/types.ts';
 import { RaftError } from '../errors.ts';
 import { crc32 } from '../crc32.ts';
 import type { SnapshotReader, SnapshotReceiver, SnapshotStore } from '../ports/snapshot-store.ts';
-import type { SnapshottingStateMachine } from '../ports/state-machine.ts';
+import type { AsyncSnapshottingStateMachine } from '../ports/state-machine.ts';
+import { readsLiveState, snapshotPieces } from '../ports/snapshot-pieces.ts';
 
 interface StoredSnapshot {
   readonly meta: SnapshotMeta;
@@ -14,15 +16,16 @@ const checksumBytes = 4;
 
 /** Snapshots in memory, for tests and examples. */
 export class MemorySnapshotStore implements SnapshotStore {
-  readonly #stateMachine: SnapshottingStateMachine;
+  readonly #stateMachine: AsyncSnapshottingStateMachine;
   #newest: StoredSnapshot | null;
+  #isStateOnDisk = false;
 
   /**
    * @param before the store of the same node's last incarnation, whose content remains, as on a
    * disk after
    *   a restart
    */
-  constructor(stateMachine: SnapshottingStateMachine, before?: MemorySnapshotStore) {
+  constructor(stateMachine: AsyncSnapshottingStateMachine, before?: MemorySnapshotStore) {
     this.#stateMachine = stateMachine;
     this.#newest = before === undefined ? null : before.#newest;
   }
@@ -38,18 +41,24 @@ export class MemorySnapshotStore implements SnapshotStore {
     return this.meta;
   }
 
-  save(meta: SnapshotMeta): Promise<void> {
-    return this.#keep(meta, this.#stateMachine.snapshot());
+  async openKeeping(appliedIndex: LogIndex): Promise<SnapshotMeta | null> {
+    this.#isStateOnDisk = true;
+    return appliedIndex > (this.meta?.index ?? 0) ? this.meta : this.open();
   }
 
-  async #keep(
-    meta: SnapshotMeta,
-    pieces: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-  ): Promise<void> {
+  get readsLiveState(): boolean {
+    return readsLiveState(this.#stateMachine);
+  }
+
+  save(meta: SnapshotMeta): Promise<void> {
+    return this.#keep(meta, snapshotPieces(this.#stateMachine));
+  }
+
+  async #keep(meta: SnapshotMeta, pieces: AsyncIterable<Uint8Array>): Promise<void> {
     const collected: Uint8Array[] = [];
     let checksum = 0;
     for await (const piece of pieces) {
-      collected.push(piece.slice());
+      collected.push(copyOf(piece));
       checksum = crc32(piece, checksum);
     }
     const end = new Uint8Array(checksumBytes);
@@ -78,15 +87,17 @@ export class MemorySnapshotStore implements SnapshotStore {
     let chunks: Uint8Array[] | null = [];
     return Promise.resolve({
       write: (chunk) => {
-        chunks?.push(chunk.slice());
+        chunks?.push(copyOf(chunk));
         return Promise.resolve();
       },
       install: async () => {
         if (chunks === null) throw new RaftError('RAFT_REJECTED', 'the snapshot was given up');
         const bytes = joined(chunks);
-        await this.#stateMachine.restore(piecesOf(checked(bytes)));
+        const state = checked(bytes);
+        if (!this.#isStateOnDisk) await this.#stateMachine.restore(piecesOf(state));
         this.#newest = { meta, bytes };
       },
+      ...(this.#isStateOnDisk && { loadInstalled: async () => void (await this.open()) }),
       abort: () => {
         chunks = null;
         return Promise.resolve();

@@ -1,7 +1,9 @@
 import type { Entry, LogIndex } from '../core/types.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStorage } from '../ports/log-storage.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
+import type { AsyncStateMachine } from '../ports/state-machine.ts';
+import { ReadAhead } from './read-ahead.ts';
+import type { StateGate } from './state-gate.ts';
 
 /** Maximum size of the entries passed to the state machine in one call. */
 const sliceBytesMax = 64 * 1024;
@@ -16,7 +18,9 @@ const loadBytesMax = 4 * 1024 * 1024;
 const turnMsMax = 10;
 
 export interface ApplierOptions {
-  readonly stateMachine: StateMachine;
+  readonly stateMachine: AsyncStateMachine;
+  /** It is closed during an asynchronous `apply`. */
+  readonly gate?: StateGate;
   readonly storage: LogStorage;
   readonly clock: Clock;
   readonly appliedIndex: LogIndex;
@@ -51,6 +55,10 @@ export class Applier {
   #stopped = false;
   #paused = false;
   #applying = false;
+  #inFlight: Promise<void> | null = null;
+  /** Whether a snapshot is reading the state. */
+  #isFrozen = false;
+  #firstSliceEntries = firstSliceEntries;
   /** Maximum number of entries in the next slice. */
   #sliceEntries = firstSliceEntries;
   #cancelResume: (() => void) | null = null;
@@ -72,11 +80,26 @@ export class Applier {
   }
 
   /**
-   * True within `StateMachine.apply`. The state is then between two entries or in the middle of
-   * one.
+   * True within `StateMachine.apply`, and until its promise resolves. The state is then between two
+   * entries or in the middle of one.
    */
   get isApplying(): boolean {
-    return this.#applying;
+    return this.#applying || this.#inFlight !== null;
+  }
+
+  /** The end of the current asynchronous `apply`, or null. Neither `pause` nor `stop` ends it. */
+  get inFlight(): Promise<void> | null {
+    return this.#inFlight;
+  }
+
+  /** Applies nothing until `reading` has settled. */
+  freezeDuring(reading: Promise<unknown>): void {
+    this.#isFrozen = true;
+    const thaw = () => {
+      this.#isFrozen = false;
+      this.commit(this.#commitIndex);
+    };
+    reading.then(thaw, thaw);
   }
 
   commit(index: LogIndex): void {
@@ -98,7 +121,7 @@ export class Applier {
   }
 
   /** Continues after `appliedIndex`, which is the current state of the state machine. */
-  resume(appliedIndex: LogIndex): void {
+  resume(appliedIndex: LogIndex = this.#appliedIndex): void {
     this.#paused = false;
     this.#appliedIndex = appliedIndex;
     this.#pump();
@@ -109,13 +132,15 @@ export class Applier {
     this.#cancelResume?.();
   }
 
-  #pump(): void {
+  /** @param startedAt the beginning of the turn, if this call continues one */
+  #pump(startedAt: number | null = null): void {
+    if (this.#inFlight !== null) return;
     const { clock } = this.#options;
     this.#busy = true;
     this.#cancelResume = null;
-    let startedAt: number | null = null;
-    this.#sliceEntries = firstSliceEntries;
+    this.#sliceEntries = this.#firstSliceEntries;
     while (this.#appliedIndex < this.#commitIndex && !this.#stopped && !this.#paused) {
+      if (this.#isFrozen) break;
       if (startedAt !== null && clock.now() - startedAt > turnMsMax) {
         this.#cancelResume = clock.schedule(0, () => this.#pump());
         return;
@@ -132,7 +157,7 @@ export class Applier {
       if (startedAt === null && this.#commitIndex > this.#appliedIndex + slice.length) {
         startedAt = clock.now();
       }
-      if (!this.#apply(slice)) return;
+      if (!this.#apply(slice, startedAt)) return;
     }
     this.#busy = false;
   }
@@ -197,6 +222,7 @@ export class Applier {
       (entries) => {
         // The applier was paused in the meantime, and may have been resumed at another index.
         if (!this.#busy || this.#paused || this.#appliedIndex + 1 !== from) return;
+        if (this.#inFlight !== null) return;
         if (entries[0]?.index !== from) {
           this.#fail(new Error(`the storage did not return entry ${from}`));
           return;
@@ -218,7 +244,8 @@ export class Applier {
     this.#readAhead.begin(from, this.#commitIndex);
   }
 
-  #apply(entries: readonly Entry[]): boolean {
+  /** Returns whether the entries are applied now. */
+  #apply(entries: readonly Entry[], startedAt: number | null): boolean {
     const last = entries[entries.length - 1];
     if (last === undefined || entries[0]?.index !== this.#appliedIndex + 1) {
       this.#fail(new Error(`entry ${this.#appliedIndex + 1} is missing where it is to be applied`));
@@ -226,19 +253,49 @@ export class Applier {
     }
     const isHeld = last.index <= this.#heldIndex;
     const commands = isHeld ? [] : entries.every(isCommand) ? entries : entries.filter(isCommand);
-    let results: readonly unknown[] | undefined;
+    let results: ReturnType<AsyncStateMachine['apply']> = undefined;
     this.#applying = true;
     try {
-      if (commands.length > 0) results = this.#options.stateMachine.apply(commands) ?? undefined;
+      if (commands.length > 0) results = this.#options.stateMachine.apply(commands);
     } catch (error) {
       this.#fail(error);
       return false;
     } finally {
       this.#applying = false;
     }
+    if (isPromise(results)) {
+      this.#awaitApply(entries, results, startedAt ?? this.#options.clock.now());
+      return false;
+    }
     this.#appliedIndex = last.index;
-    this.#options.applied(entries, results);
+    this.#options.applied(entries, results ?? undefined);
     return true;
+  }
+
+  #awaitApply(
+    entries: readonly Entry[],
+    applying: PromiseLike<readonly unknown[] | void>,
+    startedAt: number,
+  ): void {
+    const { gate, applied, failed } = this.#options;
+    // Each call probably waits for a disk, so it gets as many entries as possible.
+    this.#firstSliceEntries = sliceEntriesMax;
+    gate?.close();
+    this.#inFlight = Promise.resolve(applying)
+      .then((results) => {
+        this.#inFlight = null;
+        this.#appliedIndex += entries.length;
+        if (!this.#stopped) applied(entries, results ?? undefined);
+        gate?.open();
+        this.#pump(startedAt);
+      })
+      .catch((error: unknown) => {
+        this.#inFlight = null;
+        this.#stopped = true;
+        // This counts even after a stop, because a suspended node would resume with this state.
+        failed(error);
+        gate?.fail(error);
+      });
   }
 
   /** Stops for good, because applying must never continue after a gap. */
@@ -253,38 +310,6 @@ function isCommand(entry: Entry): boolean {
   return entry.kind === 'command';
 }
 
-/**
- * Reads the log in batches, each while the caller is still processing the previous one. Holds at
- * most one batch.
- */
-class ReadAhead {
-  readonly #storage: LogStorage;
-  readonly #bytesMax: number;
-  #ahead: { readonly from: LogIndex; readonly batch: Promise<readonly Entry[]> } | null = null;
-
-  /** @param bytesMax size of a batch */
-  constructor(storage: LogStorage, bytesMax: number) {
-    this.#storage = storage;
-    this.#bytesMax = bytesMax;
-  }
-
-  /** Returns the batch that begins with entry `from`. Rejects like the storage. */
-  read(from: LogIndex, to: LogIndex): Promise<readonly Entry[]> {
-    const ahead = this.#ahead;
-    this.#ahead = null;
-    return ahead?.from === from ? ahead.batch : this.#storage.read(from, to, this.#bytesMax);
-  }
-
-  /** Starts to read the next batch. */
-  begin(from: LogIndex, to: LogIndex): void {
-    const batch = this.#storage.read(from, to, this.#bytesMax);
-    // The caller of `read` gets the error.
-    batch.catch(() => undefined);
-    this.#ahead = { from, batch };
-  }
-
-  /** Drops the batch that was read ahead. */
-  drop(): void {
-    this.#ahead = null;
-  }
+function isPromise(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 }

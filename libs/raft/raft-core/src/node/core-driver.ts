@@ -2,7 +2,7 @@ import type { RaftEffect, RaftEvent } from '../core/events.ts';
 import type { RaftMessage } from '../core/messages.ts';
 import { RaftCore } from '../core/raft-core.ts';
 import type { StoredLog } from '../core/stored-state.ts';
-import type { Entry, LogIndex, SnapshotMeta, Term } from '../core/types.ts';
+import type { Entry, LogIndex, Term } from '../core/types.ts';
 import { messageOf, RaftError } from '../errors.ts';
 import { Applier } from './applier.ts';
 import { ClientRequests } from './client-requests.ts';
@@ -13,31 +13,16 @@ import { MessageGuard, notAMember } from './message-guard.ts';
 import type { NodeSettings } from './raft-node-options.ts';
 import { NodeSnapshots } from './snapshots/node-snapshots.ts';
 import { Ticker } from './ticker.ts';
+import { readsLiveState } from '../ports/snapshot-pieces.ts';
+import type { FoundState } from './found-state.ts';
+import type { StateGate } from './state-gate.ts';
 
 const noTime = {};
 
-/** The state from which a driver starts. */
-export interface FoundState {
-  readonly stored: StoredLog;
-  /** The newest snapshot, from which the state machine was loaded, or null. */
-  readonly snapshot: SnapshotMeta | null;
-  /** The state machine's progress in an earlier driver, or null at the start of the node. */
-  readonly state: RetainedState | null;
-}
-
-/** What remains of a driver that ended because its storage failed. */
-interface RetainedState {
-  /**
-   * Index up to which the state machine has applied the log. It may be beyond the end of the stored
-   * log, because entries that are durable on others are committed and may be applied before they
-   * are durable here.
-   */
-  readonly index: LogIndex;
-  readonly bytesSinceSnapshot: number;
-}
-
 /** Receives the reports of a driver. */
 export interface DriverHost {
+  readonly gate: StateGate;
+  warn(text: string): void;
   notify(notification: NodeNotification): void;
   /** Called at each tick while this node leads with a slow disk. */
   leadsSlowly(): void;
@@ -174,16 +159,19 @@ export class CoreDriver {
 
   /** Resolves when an ended driver no longer writes anything. */
   async idle(): Promise<void> {
+    if (this.#applier.inFlight !== null) await this.#applier.inFlight;
     await this.snapshots?.stop();
     await this.#disk.idle();
   }
 
   #restoredCore(found: FoundState): RaftCore {
     const { stored, snapshot } = found;
-    const { options, config, random, snapshots } = this.#settings;
-    const { members } = options;
+    const { members, config, random, snapshots } = this.#settings;
     const membership = { members, outgoing: [] };
-    const lastApplied = found.state === null ? options.lastApplied : agreedIndex(found);
+    // With snapshots, the applier passes over the entries that a state on disk has already. They
+    // count towards the next snapshot, or else frequent restarts would let the log grow forever.
+    const atStart = snapshots === null ? found.diskIndex : undefined;
+    const lastApplied = found.state === null ? atStart : agreedIndex(found);
     const state = { ...stored, membership, lastApplied, ...(snapshots !== null && { snapshot }) };
     return RaftCore.restore(config, state, random);
   }
@@ -198,6 +186,7 @@ export class CoreDriver {
         if (!this.#active) return;
         this.#held.persisted(ticket);
         this.step({ type: 'persisted', ticket });
+        if (this.#settings.isStateOnDisk) this.#commit(this.core.commitIndex);
       },
       failed: (ticket, error) => {
         if (!this.#active) return;
@@ -207,14 +196,15 @@ export class CoreDriver {
     });
   }
 
-  #newApplier({ state }: FoundState): Applier {
+  #newApplier({ state, diskIndex = 0 }: FoundState): Applier {
     const { options, clock } = this.#settings;
     return new Applier({
       stateMachine: options.stateMachine,
       storage: options.storage,
       clock,
       appliedIndex: this.core.appliedIndex,
-      stateIndex: state?.index ?? 0,
+      stateIndex: state?.index ?? diskIndex,
+      gate: this.#host.gate,
       entries: (from, to, bytesMax) => this.core.entries(from, to, bytesMax),
       applied: (entries, results) => this.#applied(entries, results),
       failed: (error) =>
@@ -225,7 +215,14 @@ export class CoreDriver {
   #nodeSnapshots({ snapshot, state }: FoundState): NodeSnapshots | null {
     const { snapshots: options, clock } = this.#settings;
     if (options === null) return null;
+    const isLive =
+      options.store.readsLiveState ?? readsLiveState(this.#settings.options.stateMachine);
     return new NodeSnapshots({
+      gate: this.#host.gate,
+      saving: (writing) => {
+        if (isLive) this.#applier.freezeDuring(writing);
+      },
+      stateLost: (error) => this.#host.failed(error, 'the state machine failed in restore'),
       options,
       clock,
       snapshot,
@@ -236,9 +233,12 @@ export class CoreDriver {
       isPaused: () => this.#settings.options.stateMachine.isPaused === true,
       step: (event) => this.step(event),
       appliedIndex: () => this.#applier.stateIndex,
-      pauseApply: () => this.#applier.pause(),
+      pauseApply: () => {
+        this.#applier.pause();
+        return this.#applier.inFlight;
+      },
       resumeApply: (installed) => {
-        this.#applier.resume(installed?.index ?? this.core.appliedIndex);
+        this.#applier.resume(installed?.index);
         if (installed !== null) this.requests.installed(installed);
       },
       failed: (error) => this.#host.notify({ type: 'snapshotFailed', error }),
@@ -247,8 +247,9 @@ export class CoreDriver {
 
   #stepCore(event: RaftEvent): readonly RaftEffect[] {
     const effects = this.core.step(event);
-    this.#settings.options.trace?.(event, effects);
+    // The effects keep their order even if the trace calls the node.
     for (const effect of effects) this.#queue.push(effect);
+    this.#settings.options.trace?.(event, effects);
     return effects;
   }
 
@@ -276,7 +277,7 @@ export class CoreDriver {
         this.#held.send(effect.to, this.#stamped(effect.message), effect.after);
         break;
       case 'commit':
-        this.#applier.commit(effect.index);
+        this.#commit(effect.index);
         break;
       case 'loadEntries':
         this.#loadEntries(effect);
@@ -302,10 +303,24 @@ export class CoreDriver {
     }
   }
 
+  /** A state on disk waits for the log, so that a crash never leaves it ahead. */
+  #commit(index: LogIndex): void {
+    const { isStateOnDisk } = this.#settings;
+    this.#applier.commit(isStateOnDisk ? Math.min(index, this.core.persistedIndex) : index);
+  }
+
   #storeSnapshot(effect: Extract<RaftEffect, { type: 'storeSnapshot' }>): void {
+    if (this.snapshots === null) {
+      const text = `${effect.from} sends a snapshot, so this node needs the option snapshots`;
+      this.#host.notify({
+        type: 'snapshotFailed',
+        error: new RaftError('RAFT_INVALID_CONFIG', text),
+      });
+      return;
+    }
     const { index } = effect.snapshot;
     if (index > this.stateIndex) {
-      this.snapshots?.store(effect);
+      this.snapshots.store(effect);
       return;
     }
     // When the last driver failed, the stored log ended before this state, and the leader has
@@ -345,6 +360,11 @@ export class CoreDriver {
   #applied(entries: readonly Entry[], results: readonly unknown[] | undefined): void {
     const last = entries[entries.length - 1];
     if (last === undefined) return;
+    if (results?.[0] instanceof Promise) {
+      this.#host.warn(
+        'apply returned an array of promises, which nobody awaits; make apply itself async',
+      );
+    }
     this.step({ type: 'applied', index: last.index });
     this.requests.applied(entries, results);
     this.snapshots?.applied(entries);

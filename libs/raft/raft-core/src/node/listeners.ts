@@ -64,6 +64,10 @@ export class Listeners {
     return () => set.delete(any);
   }
 
+  has(type: NotificationType): boolean {
+    return (this.#byType.get(type)?.size ?? 0) > 0;
+  }
+
   notify(notification: NodeNotification): void {
     const set = this.#byType.get(notification.type);
     if (set === undefined) return;

@@ -5,7 +5,7 @@ import type { LogIndex, Member, NodeId, Random } from '../core/types.ts';
 import { RaftError } from '../errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStorage } from '../ports/log-storage.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
+import type { AsyncStateMachine, StateMachine } from '../ports/state-machine.ts';
 import type { Transport } from '../ports/transport.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
@@ -80,7 +80,7 @@ export interface RaftNodeOptions {
   readonly isFitToLead?: (member: NodeId) => boolean;
   /**
    * Index up to which the state machine has already applied the log, if it stores its state on
-   * disk. The log must be durable up to there. Cannot be combined with `snapshots`.
+   * disk. It takes the place of the state machine's `readAppliedIndex`.
    */
   readonly lastApplied?: LogIndex;
   /**
@@ -98,9 +98,26 @@ export interface RaftNodeOptions {
   readonly onWrite?: (durationMs: number, entries: number, bytes: number) => void;
 }
 
+/** The options that `RaftNode` takes. They allow more than {@link RaftNodeOptions}. */
+export interface NodeOptions<Result = unknown> extends Omit<
+  RaftNodeOptions,
+  'members' | 'stateMachine'
+> {
+  /**
+   * See `RaftNodeOptions.members`. Leave it out after `foundCluster`, and once a node has joined.
+   * The node then refuses to start from an emptied log, whose vote could undo committed entries.
+   */
+  readonly members?: readonly Member[] | undefined;
+  readonly stateMachine: AsyncStateMachine<Result>;
+}
+
 /** The options of a node, validated and with defaults. */
 export interface NodeSettings {
-  readonly options: RaftNodeOptions;
+  readonly options: NodeOptions;
+  /** The members until the log names others. */
+  readonly members: readonly Member[];
+  readonly isStateOnDisk: boolean;
+  readonly entryBytesMax: number;
   readonly config: RaftConfig;
   readonly snapshots: CompleteSnapshotOptions | null;
   readonly clock: Clock;
@@ -108,26 +125,55 @@ export interface NodeSettings {
   readonly storageRetryMs: number;
 }
 
+/**
+ * An append holds at most this share of a message as data, because a tiny entry takes many times
+ * its size on the wire.
+ */
+const appendShare = 1 / 32;
+
 /** @throws RaftError `RAFT_INVALID_CONFIG` */
-export function nodeSettings(options: RaftNodeOptions): NodeSettings {
-  const { id, members, snapshots, clock = systemClock, random = systemRandom } = options;
-  const { storageRetryMs = 1000 } = options;
-  if (!(storageRetryMs > 0)) {
-    throw new RaftError('RAFT_INVALID_CONFIG', 'storageRetryMs must be above 0');
+export function nodeSettings(options: NodeOptions): NodeSettings {
+  const { id, members = [], snapshots, clock = systemClock, random = systemRandom } = options;
+  const { storageRetryMs = 1000, stateMachine, storage, transport, lastApplied } = options;
+  if (id === undefined) refuse('the option id is missing');
+  if (typeof stateMachine?.apply !== 'function') refuse('stateMachine must have the method apply');
+  if (typeof storage?.open !== 'function') refuse('storage must be a log storage');
+  if (typeof transport?.start !== 'function') refuse('transport must be a transport');
+  if (!(storageRetryMs > 0)) refuse('storageRetryMs must be above 0');
+  checkMembers(id, members);
+  const entryBytesMax = transport.messageBytesMax ?? Infinity;
+  const complete =
+    snapshots === undefined ? null : completeSnapshotOptions(snapshots, entryBytesMax);
+  const isStateOnDisk = (lastApplied ?? stateMachine.readAppliedIndex) !== undefined;
+  if (isStateOnDisk && complete !== null && complete.store.openKeeping === undefined) {
+    refuse('a state on disk needs a snapshot store with openKeeping, such as FileSnapshotStore');
   }
-  const joins = members.length === 0;
-  if (!joins && !members.some((member) => member.id === id)) {
-    throw new RaftError('RAFT_INVALID_CONFIG', `${id} is not one of the members`);
-  }
-  if (new Set(members.map((member) => member.id)).size !== members.length) {
-    throw new RaftError('RAFT_INVALID_CONFIG', 'two members have the same id');
-  }
+  const config = raftConfig(options);
+  const appendBytesMax = Math.min(
+    config.limits.appendBytesMax,
+    Math.ceil(entryBytesMax * appendShare),
+  );
   return {
     options,
-    config: raftConfig(options),
-    snapshots: snapshots === undefined ? null : completeSnapshotOptions(snapshots),
+    members,
+    isStateOnDisk,
+    entryBytesMax,
+    config: { ...config, limits: { ...config.limits, appendBytesMax } },
+    snapshots: complete,
     clock,
     random,
     storageRetryMs,
   };
+}
+
+function checkMembers(id: NodeId, members: readonly Member[]): void {
+  const odd = members.findIndex(({ role }) => role !== 'voter' && role !== 'learner');
+  if (odd >= 0) refuse(`members[${odd}].role must be 'voter' or 'learner'`);
+  const ids = new Set(members.map((member) => member.id));
+  if (ids.size > 0 && !ids.has(id)) refuse(`${id} is not one of the members`);
+  if (ids.size !== members.length) refuse('two members have the same id');
+}
+
+function refuse(text: string): never {
+  throw new RaftError('RAFT_INVALID_CONFIG', text);
 }

@@ -1,3 +1,4 @@
+import { copyOf, isBytes, typeName } from '../bytes.ts';
 import type { RaftEvent } from '../core/events.ts';
 import { RaftCore } from '../core/raft-core.ts';
 import type { RaftStatus } from '../core/status.ts';
@@ -14,18 +15,22 @@ import type {
   Term,
 } from '../core/types.ts';
 import { messageOf, RaftError } from '../errors.ts';
+import { warn } from '../system/warning.ts';
 import { abortableChange, abortableRead } from './abortable.ts';
 import type { Abortable } from './abortable.ts';
 import { Listeners } from './listeners.ts';
 import type { NodeNotification, NotificationOf, NotificationType } from './listeners.ts';
 import { CoreDriver } from './core-driver.ts';
-import type { FoundState } from './core-driver.ts';
+import { checkComplete, findStateOnDisk } from './found-state.ts';
+import type { FoundState } from './found-state.ts';
 import { nodeSettings } from './raft-node-options.ts';
-import type { NodeSettings, RaftNodeOptions } from './raft-node-options.ts';
+import type { NodeOptions, NodeSettings } from './raft-node-options.ts';
 import type { Outcome, ReadPoint } from './requests.ts';
 import { RecoveryPause, StorageRecovery, isPermanent } from './storage-recovery.ts';
 import { Successor } from './successor.ts';
 import { TransportPeers } from './transport-peers.ts';
+import { malformedChange } from './malformed-change.ts';
+import { StateGate } from './state-gate.ts';
 
 export interface NodeStatus extends RaftStatus {
   /**
@@ -36,6 +41,9 @@ export interface NodeStatus extends RaftStatus {
   /** Why the node failed permanently, or null. */
   readonly failed: Error | null;
 }
+
+/** How often `waitForLeader` looks, so that the steps of the core need not. */
+const leaderPollMs = 5;
 
 type Phase = 'new' | 'starting' | 'running' | 'suspended' | 'stopped';
 
@@ -50,11 +58,13 @@ type Phase = 'new' | 'starting' | 'running' | 'suspended' | 'stopped';
  * const node = new RaftNode({ id: 'a', members, stateMachine, storage, transport });
  * await node.start();
  */
-export class RaftNode {
+export class RaftNode<Result = unknown> {
   readonly #settings: NodeSettings;
   readonly #listeners: Listeners;
   readonly #peers: TransportPeers;
   readonly #successor: Successor;
+  readonly #gate = new StateGate();
+  #lastWarning = '';
   #driver: CoreDriver | null = null;
   #phase: Phase = 'new';
   readonly #pause: RecoveryPause;
@@ -65,11 +75,12 @@ export class RaftNode {
   #stopping: Promise<void> | null = null;
 
   /** Validates the options without starting anything. @throws RaftError `RAFT_INVALID_CONFIG` */
-  constructor(options: RaftNodeOptions) {
+  constructor(options: NodeOptions<Result>) {
     this.#settings = nodeSettings(options);
     const { clock, config, storageRetryMs } = this.#settings;
     this.#pause = new RecoveryPause(storageRetryMs);
     this.#listeners = new Listeners(clock);
+    this.listensTo = this.listensTo.bind(this);
     this.#successor = new Successor(this.#settings);
     this.#peers = new TransportPeers({
       id: options.id,
@@ -81,7 +92,7 @@ export class RaftNode {
 
   /**
    * Opens the storage, continues from its content, and joins the cluster. Does not wait for a
-   * leader.
+   * leader: see {@link waitForLeader}.
    */
   start(): Promise<void> {
     if (this.#phase !== 'new') {
@@ -93,12 +104,17 @@ export class RaftNode {
   }
 
   async #start(): Promise<void> {
-    const { storage, transport, snapshots } = this.#settings.options;
+    const { options, isStateOnDisk } = this.#settings;
+    const { id, storage, transport, snapshots } = options;
     const stored = await storage.open();
     let driver: CoreDriver;
     try {
-      const snapshot = (await snapshots?.store.open()) ?? null;
-      driver = this.#newDriver({ stored, snapshot, state: null });
+      if (storage.claimFor !== undefined) await storage.claimFor(id);
+      const found = isStateOnDisk
+        ? await findStateOnDisk(options, stored)
+        : { stored, snapshot: (await snapshots?.store.open()) ?? null, state: null };
+      checkComplete(options, found);
+      driver = this.#newDriver(found);
       await transport.start({
         message: (from, message) => this.#driver?.receive(from, message),
         peerUnreachable: (peer) => this.#driver?.step({ type: 'peerUnreachable', peer }),
@@ -117,11 +133,34 @@ export class RaftNode {
   }
 
   /**
-   * Proposes one entry and resolves with its outcome. Never rejects. If `signal` aborts first, the
+   * Resolves with the id of the leader, as soon as this node knows one that has committed an entry
+   * of its term. That leader serves reads, proposals and changes of the members.
+   *
+   * @throws RaftError `RAFT_STOPPED` or `RAFT_FAILED`; the reason of `signal` when that aborts
+   */
+  async waitForLeader({ signal }: Abortable = {}): Promise<NodeId> {
+    for (;;) {
+      signal?.throwIfAborted();
+      if (this.#phase === 'new' || this.#phase === 'stopped') throw this.#notRunning();
+      const core = this.#activeDriver()?.core;
+      if (core?.leader != null && core.termAt(core.commitIndex) === core.term) return core.leader;
+      await new Promise<void>((resolve) => this.#settings.clock.schedule(leaderPollMs, resolve));
+    }
+  }
+
+  /** The size of the largest entry that the transport carries. */
+  get entryBytesMax(): number {
+    return this.#settings.entryBytesMax;
+  }
+
+  /**
+   * Proposes a copy of `data` and resolves with its outcome. Never rejects. If `signal` aborts, the
    * outcome is `indeterminate`. Without a signal, there is no time limit: the proposal of a
    * deposed, isolated leader is settled when this node receives the new leader's entries.
    */
-  propose(data: Uint8Array, { signal }: Abortable = {}): Promise<Outcome> {
+  propose(data: Uint8Array, { signal }: Abortable = {}): Promise<Outcome<Result>> {
+    const reason = this.#objectionTo(data);
+    if (reason !== null) return Promise.resolve({ type: 'rejected', reason, isPermanent: true });
     const driver = this.#activeDriver();
     if (driver === null) {
       return Promise.resolve({ type: 'rejected', reason: this.#notRunning().message });
@@ -129,15 +168,21 @@ export class RaftNode {
     if (signal?.aborted === true) {
       return Promise.resolve({ type: 'rejected', reason: 'aborted before it was proposed' });
     }
-    return driver.requests.propose(data, signal);
+    return driver.requests.propose(copyOf(data), signal) as Promise<Outcome<Result>>;
   }
 
   /**
    * Appends entries, all or none, if this node leads, without tracking their outcome. For callers
    * that recognise their entries when they are applied. When the disk is idle, the write starts
-   * within this call.
+   * within this call. The bytes are not copied, and belong to the log from now on.
+   *
+   * @throws RaftError `RAFT_REJECTED` if an entry is no `Uint8Array`, or is too large
    */
   offer(data: readonly Uint8Array[]): 'accepted' | 'notLeader' | 'overloaded' {
+    for (const entry of data) {
+      const reason = this.#objectionTo(entry);
+      if (reason !== null) throw new RaftError('RAFT_REJECTED', reason);
+    }
     const driver = this.#activeDriver();
     if (driver?.core.role !== 'leader' || data.length === 0) return 'notLeader';
     return driver.requests.offer(data);
@@ -178,7 +223,10 @@ export class RaftNode {
    * Runs `query` on the state machine. By default the read is `linearizable`: everything
    * acknowledged before this call is applied here first. A `local` read runs immediately on the
    * current state of this node, which may be arbitrarily old. Errors as for {@link readIndex}; a
-   * local read only fails if `signal` is already aborted.
+   * local read only fails if `signal` aborts, or an asynchronous state machine has failed.
+   *
+   * The query starts between two calls of an asynchronous `apply`. It runs again if a snapshot has
+   * replaced a state on disk before its promise settled.
    */
   async read<T>(
     query: () => T,
@@ -187,7 +235,7 @@ export class RaftNode {
     const { consistency, signal } = options;
     if (consistency !== 'local') await abortableRead(() => this.#readIndex(), signal);
     else signal?.throwIfAborted();
-    return query();
+    return abortableRead(() => this.#gate.query(query), this.#gate.isClosed ? signal : undefined);
   }
 
   /**
@@ -201,7 +249,8 @@ export class RaftNode {
     const { status } = this;
     const isOther = status.role === 'leader' && target !== undefined && target !== status.id;
     const objection = isOther ? this.#successor.objectionTo(target, status) : null;
-    if (objection !== null) return Promise.reject(new RaftError('RAFT_REJECTED', objection));
+    if (objection !== null)
+      return Promise.reject(new RaftError('RAFT_REJECTED', objection, { isRetryable: true }));
     const chosen = target ?? this.#successor.fittest(status);
     return this.#do((id) => ({ type: 'transferLeadership', id, target: chosen }), signal);
   }
@@ -216,6 +265,8 @@ export class RaftNode {
    *   `membership` later; `RAFT_STOPPED` or `RAFT_FAILED`: the same, if the change had started.
    */
   changeMembership(change: MembershipChange, { signal }: Abortable = {}): Promise<void> {
+    const fault = malformedChange(change);
+    if (fault !== null) return Promise.reject(new RaftError('RAFT_REJECTED', fault));
     return this.#do((id) => ({ type: 'changeMembership', id, change }), signal);
   }
 
@@ -284,7 +335,7 @@ export class RaftNode {
 
   /** The members in force here; see the `membership` notification for changes. */
   get membership(): Membership {
-    const { members } = this.#settings.options;
+    const { members } = this.#settings;
     return this.#driver?.core.membership ?? { members, outgoing: [] };
   }
 
@@ -340,6 +391,8 @@ export class RaftNode {
 
   #newDriver(found: FoundState): CoreDriver {
     const driver = new CoreDriver(this.#settings, found, {
+      gate: this.#gate,
+      warn: (text) => this.#warn(text),
       notify: (notification) => this.#notify(notification),
       leadsSlowly: () => this.#seekRelief(),
       writeFailed: (cause) => this.#writeFailed(cause),
@@ -360,16 +413,36 @@ export class RaftNode {
   }
 
   #blankCore(): RaftCore {
-    const { options, config } = this.#settings;
+    const { members, config } = this.#settings;
     const hardState = { term: 0, votedFor: null, commitIndex: 0 };
     const log = { firstIndex: 1, lastIndex: 0, compactedTerm: 0, terms: [], memberships: [] };
-    const membership = { members: options.members, outgoing: [] };
+    const membership = { members, outgoing: [] };
     return RaftCore.restore(config, { hardState, ...log, membership }, { next: () => 0 });
   }
 
   #notify(notification: NodeNotification): void {
     if (notification.type === 'membership') this.#peers.follow(notification.membership);
+    const { type } = notification;
+    if ((type === 'failed' || type === 'snapshotFailed') && !this.#listeners.has(type)) {
+      this.#warn(`${type}: ${notification.error.message}`);
+    }
     this.#listeners.notify(notification);
+  }
+
+  #warn(text: string): void {
+    if (text !== this.#lastWarning) warn(this.#settings.options.id, text);
+    this.#lastWarning = text;
+  }
+
+  /** Why these data must not become an entry, or null. */
+  #objectionTo(data: unknown): string | null {
+    if (!isBytes(data)) return `an entry must have the type Uint8Array, not ${typeName(data)}`;
+    if (data.byteLength <= this.entryBytesMax) return null;
+    const excess = `exceeds the transport's messageBytesMax of ${this.entryBytesMax}`;
+    const isAlone = this.#isOnlyVoter && this.membership.members.length === 1;
+    if (!isAlone) return `an entry of ${data.byteLength} bytes ${excess}`;
+    this.#warn(`an entry ${excess}, so no member can join until a snapshot has replaced it`);
+    return null;
   }
 
   /** Sends a request that is answered with `done`. */
@@ -414,6 +487,8 @@ export class RaftNode {
 
   /** Continues with a new core and the current state machine. */
   #resume(ended: CoreDriver, stored: StoredLog): void {
+    // A call of the state machine that was in flight may have failed in the meantime.
+    if (this.#failure !== null) return;
     let driver: CoreDriver;
     try {
       driver = this.#newDriver(ended.leave(stored));
@@ -434,7 +509,7 @@ export class RaftNode {
     const failure = new RaftError('RAFT_FAILED', `${what}: ${messageOf(cause)}`, { cause });
     this.#failure = failure;
     this.#quiesce(failure);
-    this.#listeners.notify({ type: 'failed', error: failure });
+    this.#notify({ type: 'failed', error: failure });
     // Peers see the connection close and need not wait for a time-out.
     this.#settings.options.transport.stop().catch(() => undefined);
   }

@@ -1,4 +1,5 @@
 import type { RaftResponse } from '../core/events.ts';
+import { isTemporary } from '../core/temporary-reasons.ts';
 import type { LogIndex, NodeId, RequestId } from '../core/types.ts';
 import { RaftError } from '../errors.ts';
 
@@ -7,13 +8,14 @@ import { RaftError } from '../errors.ts';
  * and never will be. `indeterminate` means that this node cannot know: it may already be committed,
  * or may be later.
  */
-export type Outcome =
+export type Outcome<Result = unknown> =
   /**
    * Committed and applied on this node. `result` is the state machine's return value for the entry.
    */
-  | { readonly type: 'committed'; readonly index: LogIndex; readonly result: unknown }
+  | { readonly type: 'committed'; readonly index: LogIndex; readonly result: Result }
   | { readonly type: 'notLeader'; readonly leader: NodeId | null }
-  | { readonly type: 'rejected'; readonly reason: string }
+  /** With `isPermanent`, the data itself is at fault, so a retry is useless. */
+  | { readonly type: 'rejected'; readonly reason: string; readonly isPermanent?: true }
   | { readonly type: 'indeterminate'; readonly reason: string }
   | { readonly type: 'overloaded' };
 
@@ -78,12 +80,20 @@ export function refusal(response: RaftResponse): Outcome {
 /** The error of a request that was not granted. */
 export function errorOf(response: RaftResponse): RaftError {
   switch (response.type) {
-    case 'notLeader':
-      return new RaftError('RAFT_NOT_LEADER', 'there is no leader that could answer now');
+    case 'notLeader': {
+      const { leader } = response;
+      const text =
+        leader === null
+          ? 'there is no leader that could answer now'
+          : `this node does not lead; ask ${leader}`;
+      return new RaftError('RAFT_NOT_LEADER', text, { leader });
+    }
     case 'overloaded':
       return new RaftError('RAFT_OVERLOADED', 'too many requests are waiting');
     case 'rejected':
-      return new RaftError('RAFT_REJECTED', response.reason);
+      return new RaftError('RAFT_REJECTED', response.reason, {
+        isRetryable: isTemporary(response.reason),
+      });
     case 'indeterminate':
       return new RaftError('RAFT_INDETERMINATE', response.reason);
     default:

@@ -1,5 +1,5 @@
 import type { StoredLog } from '../core/stored-state.ts';
-import type { Entry, HardState, LogIndex, SnapshotMeta, Term } from '../core/types.ts';
+import type { Entry, HardState, LogIndex, NodeId, SnapshotMeta, Term } from '../core/types.ts';
 
 /** One atomic write. */
 export interface LogWrite {
@@ -33,6 +33,8 @@ export interface LogWrite {
  */
 export interface LogStorage {
   open(): Promise<StoredLog>;
+  /** Binds the open storage to this node for good. It rejects if another node has done so. */
+  claimFor?(id: NodeId): Promise<void>;
   write(write: LogWrite): Promise<void>;
   /**
    * Entries from `from` to `to` (both inclusive), in order. Stops when `bytesMax` of data is

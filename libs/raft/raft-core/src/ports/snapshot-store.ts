@@ -1,4 +1,4 @@
-import type { SnapshotMeta } from '../core/types.ts';
+import type { LogIndex, SnapshotMeta } from '../core/types.ts';
 
 /**
  * Stores a node's snapshots: durable copies of its state machine that replace the log before them.
@@ -18,6 +18,14 @@ export interface SnapshotStore {
    * Returns null and leaves the state machine unchanged when there is none.
    */
   open(): Promise<SnapshotMeta | null>;
+  /**
+   * Takes the place of `open` for a state on disk, which it keeps if `appliedIndex` is above the
+   * index of the snapshot. An equal index is not enough, because a crash may have interrupted
+   * `restore` after it wrote that index.
+   */
+  openKeeping?(appliedIndex: LogIndex): Promise<SnapshotMeta | null>;
+  /** Whether `save` takes no cut. The node then applies nothing until it has settled. */
+  readonly readsLiveState?: boolean;
   /**
    * Creates a snapshot of the state machine at the time of this call. The written data must be that
    * state, although more entries are applied in the meantime. So take a cheap, consistent cut
@@ -59,6 +67,11 @@ export interface SnapshotReceiver {
    * not a complete snapshot. So the data itself must reveal missing, additional or altered bytes.
    */
   install(): Promise<void>;
+  /**
+   * If this exists, `install` only makes the snapshot durable, and the node calls this to load it.
+   * A state on disk needs that order. A rejection fails the node, and its next start loads again.
+   */
+  loadInstalled?(): Promise<void>;
   /** Drops the received data. */
   abort(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import type { Entry } from '../core/types.ts';
+import type { Entry, LogIndex } from '../core/types.ts';
 
 /**
  * The application that Raft replicates. All calls come in log order, from one node, never
@@ -30,17 +30,39 @@ export interface StateMachine {
   readyFor?(entries: readonly Entry[]): number | Promise<unknown>;
 }
 
+/** A state machine whose `apply` may return a promise. Every `StateMachine` is one. */
+export interface AsyncStateMachine<Result = unknown> extends Omit<StateMachine, 'apply'> {
+  /**
+   * Works like `StateMachine.apply`. Until a returned promise has resolved, the node starts no
+   * other `apply`, no snapshot and no query. So the promise cannot wait for a request to the node.
+   */
+  apply(
+    entries: readonly Entry[],
+  ): readonly Result[] | void | PromiseLike<readonly Result[] | void>;
+  /**
+   * Only a state machine that keeps its state on disk has this method. Its `apply` stores the index
+   * of the last entry in one atomic write with the changes. This returns that index, or 0. The node
+   * asks at its start, and applies only later entries.
+   */
+  readAppliedIndex?(): LogIndex | PromiseLike<LogIndex>;
+}
+
 /** A state machine that can be serialised, for the existing snapshot stores. */
 export interface SnapshottingStateMachine extends StateMachine {
   /**
    * The state at the time of this call, in pieces. They are read later, while more entries are
    * applied, and must not contain these changes. Copy small data, or return data that never
-   * changes. (A generator function would read the state too late, at the first request.)
+   * changes. A generator function may read the state itself, because the node then applies nothing
+   * until the snapshot is saved.
    */
   snapshot(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /**
    * Replaces the state by one written by `snapshot` on any node, possibly split at other positions.
-   * If it rejects, the old state must be unchanged.
+   * If it rejects, the old state must be unchanged, unless it is on disk.
    */
   restore(pieces: AsyncIterable<Uint8Array>): Promise<void>;
 }
+
+/** An `AsyncStateMachine` that can be serialised. */
+export interface AsyncSnapshottingStateMachine<Result = unknown>
+  extends AsyncStateMachine<Result>, Pick<SnapshottingStateMachine, 'snapshot' | 'restore'> {}

@@ -27,6 +27,8 @@ export interface TransportHandler {
  * - Queues are bounded. Messages that do not fit are dropped and reported by `peerUnreachable`.
  */
 export interface Transport {
+  /** The size of the largest entry or snapshot chunk that it carries. Default: no limit. */
+  readonly messageBytesMax?: number;
   start(handler: TransportHandler): Promise<void>;
   /**
    * Replaces the set of peers. Connections to removed peers are closed. The set never contains this

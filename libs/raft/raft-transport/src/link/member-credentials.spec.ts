@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createSecureContext, createServer } from 'node:tls';
@@ -6,13 +5,7 @@ import { Client } from '@grpc/grpc-js';
 import { describe, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
 import { memberCredentials } from './member-credentials.ts';
-
-/** A key, followed by its self-signed certificate. */
-function certificateFor(name: string): Buffer {
-  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', '-'];
-  const subject = ['-subj', '/CN=member', '-addext', `subjectAltName=${name}`];
-  return execFileSync('openssl', ['req', '-x509', ...key, ...subject], { stdio: 'pipe' });
-}
+import { certificateFor } from '../testing/certificate.ts';
 
 /** The server name that a member hears when it is called, or why the caller gave up. */
 async function call(host: string, certifiedName: string): Promise<unknown> {

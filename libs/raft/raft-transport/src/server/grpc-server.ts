@@ -2,6 +2,8 @@ import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server as NetServer } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { createServer as createTlsServer } from 'node:tls';
+import type { SecureContextOptions } from 'node:tls';
 import type {
   MethodDefinition,
   ServerDuplexStream,
@@ -30,6 +32,8 @@ export interface GrpcServerOptions {
   readonly grpcBytesMax: number;
   /** Maximum size of accepted messages, if less is enough. Default: `grpcBytesMax`. */
   readonly requestBytesMax?: number;
+  /** With it, the server's own listener speaks TLS, and demands a certificate signed by `ca`. */
+  readonly tls?: SecureContextOptions;
   readonly logger?: Logger;
   /** Whether clients can ask for the services and their messages. Default: true. */
   readonly reflection?: boolean;
@@ -51,6 +55,7 @@ export class GrpcServer {
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #status: ServingStatus;
+  readonly #tls: SecureContextOptions | undefined;
   readonly #hasReflection: boolean;
   readonly #services: ServiceDefinition[] = [];
   /** The key is the path. */
@@ -62,6 +67,7 @@ export class GrpcServer {
 
   constructor(options: GrpcServerOptions) {
     this.#logger = options.logger ?? silentLogger;
+    this.#tls = options.tls;
     this.#hasReflection = options.reflection ?? true;
     this.#clock = options.clock ?? unrefClock;
     this.#status = new ServingStatus(this.#clock);
@@ -134,8 +140,7 @@ export class GrpcServer {
       socket.destroy();
       return;
     }
-    this.#sockets.add(socket);
-    socket.once('close', () => this.#sockets.delete(socket));
+    this.#track(socket);
     // The HTTP/2 session reports errors. This listener covers the time before and after the
     // session.
     socket.on('error', () => undefined);
@@ -173,9 +178,29 @@ export class GrpcServer {
     await Promise.all([this.#listenerClosed, ...closing]);
   }
 
+  #track(socket: Duplex): void {
+    this.#sockets.add(socket);
+    socket.once('close', () => this.#sockets.delete(socket));
+  }
+
+  #newListener(): NetServer {
+    if (this.#tls === undefined) return createServer((socket) => this.attach(socket));
+    const options = {
+      ...this.#tls,
+      requestCert: true,
+      rejectUnauthorized: true,
+      ALPNProtocols: ['h2'],
+      handshakeTimeout: idleMsMax,
+    };
+    const listener = createTlsServer(options, (socket) => this.attach(socket));
+    // A stop must also end the connections that are still in their handshake.
+    listener.on('connection', (socket: Duplex) => this.#track(socket));
+    return listener.on('tlsClientError', (_, socket) => socket.destroy());
+  }
+
   #listen(host: string, port: number): Promise<NetServer> {
     return new Promise((resolve, reject) => {
-      const listener = createServer((socket) => this.attach(socket));
+      const listener = this.#newListener();
       listener.on('error', (cause) => {
         const details = { host, port };
         const message = `cannot listen on ${host}:${port}: ${cause.message}`;

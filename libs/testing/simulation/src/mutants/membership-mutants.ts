@@ -8,8 +8,8 @@ export const membershipMutants: readonly Mutant[] = [
     name: 'change-before-a-commit-of-the-own-term',
     origin: 'pitfall 9: the bug of 2015, atomix/copycat#23',
     file: 'reconfiguration.ts',
-    find: 'return this.#hasCommittedInOwnTerm()\n      ? null',
-    replace: 'return this.#checkedAt >= 0\n      ? null',
+    find: 'return this.#hasCommittedInOwnTerm() ? null',
+    replace: 'return this.#checkedAt >= 0 ? null',
     spec: reconfiguration,
   },
   {

@@ -6,6 +6,7 @@ import { SnapshotReceiverIo } from './snapshot-receiver-io.ts';
 import type { CompleteSnapshotOptions } from './snapshot-options.ts';
 import { SnapshotSaver } from './snapshot-saver.ts';
 import { SnapshotSenderIo } from './snapshot-sender-io.ts';
+import type { StateGate } from '../state-gate.ts';
 
 export interface NodeSnapshotsOptions {
   readonly options: CompleteSnapshotOptions;
@@ -15,13 +16,19 @@ export interface NodeSnapshotsOptions {
   /** Number of bytes applied since then. */
   readonly bytesSinceSnapshot: number;
   readonly meta: () => SnapshotMeta | null;
+  readonly gate: StateGate;
+  /** Receives each write of the store as it begins. */
+  readonly saving: (writing: Promise<void>) => void;
+  /** A peer's snapshot has replaced only a part of the state. */
+  readonly stateLost: (error: unknown) => void;
   readonly isApplying: () => boolean;
   /** Whether the state machine is in the middle of a long command. */
   readonly isPaused: () => boolean;
   readonly step: (event: RaftEvent) => void;
   /** Index up to which the state machine has applied the log. */
   readonly appliedIndex: () => LogIndex;
-  readonly pauseApply: () => void;
+  /** Returns the end of an `apply` that is still in flight. */
+  readonly pauseApply: () => Promise<void> | null;
   /** Continues to apply: after the snapshot if one was installed, otherwise where it stopped. */
   readonly resumeApply: (installed: SnapshotMeta | null) => void;
   readonly failed: (error: Error) => void;
@@ -43,6 +50,8 @@ export class NodeSnapshots {
       snapshot: given.snapshot,
       bytesSinceSnapshot: given.bytesSinceSnapshot,
       meta: given.meta,
+      gate: given.gate,
+      saving: given.saving,
       isApplying: given.isApplying,
       isPaused: given.isPaused,
       saved: (index, compactTo) => step({ type: 'snapshotSaved', index, compactTo }),
@@ -54,10 +63,16 @@ export class NodeSnapshots {
       stored: ({ from, transfer, sequence }, stored) =>
         step({ type: 'snapshotStored', from, transfer, sequence, stored }),
       beforeInstall: async () => {
-        given.pauseApply();
+        const applying = given.pauseApply();
         await this.#saver.hold();
+        if (applying !== null) await applying;
         return given.appliedIndex();
       },
+      replaceState: (load) =>
+        given.gate.replace(load).catch((error: unknown) => {
+          given.stateLost(error);
+          throw error;
+        }),
       installed: ({ from, transfer, snapshot }) => {
         this.#saver.installed(snapshot);
         step({ type: 'snapshotInstalled', from, transfer, snapshot });

@@ -43,7 +43,11 @@ export interface CompleteSnapshotOptions extends Required<SnapshotOptions> {
 }
 
 /** @throws RaftError `RAFT_INVALID_CONFIG` */
-export function completeSnapshotOptions(options: SnapshotOptions): CompleteSnapshotOptions {
+export function completeSnapshotOptions(
+  options: SnapshotOptions,
+  messageBytesMax = Infinity,
+): CompleteSnapshotOptions {
+  if (typeof options.store?.open !== 'function') refuse('snapshots.store must be a snapshot store');
   const { logBytes = 64 * mebibyte } = options;
   const complete: CompleteSnapshotOptions = {
     store: options.store,
@@ -52,7 +56,7 @@ export function completeSnapshotOptions(options: SnapshotOptions): CompleteSnaps
     intervalMs: options.intervalMs ?? null,
     isDue: options.isDue ?? (() => false),
     firstNeededIndex: options.firstNeededIndex ?? (() => Infinity),
-    chunkBytesMax: options.chunkBytesMax ?? mebibyte / 2,
+    chunkBytesMax: Math.min(options.chunkBytesMax ?? mebibyte / 2, messageBytesMax),
     sendBytesPerSecondMax: options.sendBytesPerSecondMax ?? 64 * mebibyte,
   };
   const { trailingBytes, intervalMs, chunkBytesMax, sendBytesPerSecondMax } = complete;

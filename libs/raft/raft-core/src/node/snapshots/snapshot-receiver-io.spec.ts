@@ -24,6 +24,7 @@ function setUp(appliedIndex = 0) {
   const receiver = new SnapshotReceiverIo({
     store,
     stored: ({ transfer, sequence }, stored) => log.push(`${transfer}/${sequence} ${stored}`),
+    replaceState: (load) => load(),
     beforeInstall: () => {
       log.push('paused');
       return Promise.resolve(appliedIndex);

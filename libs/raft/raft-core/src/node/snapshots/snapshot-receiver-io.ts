@@ -22,6 +22,8 @@ export interface SnapshotReceiverIoOptions {
    * created. Resolves with the index up to which the state machine has applied the log.
    */
   readonly beforeInstall: () => Promise<LogIndex>;
+  /** Runs `SnapshotReceiver.loadInstalled`. */
+  readonly replaceState: (load: () => Promise<void>) => Promise<void>;
   readonly installed: (effect: StoreEffect) => void;
   /** Nothing was installed, and the state is unchanged. */
   readonly kept: () => void;
@@ -121,6 +123,8 @@ export class SnapshotReceiverIo {
       throw error;
     }
     this.#incoming = null;
+    const load = incoming.receiver.loadInstalled?.bind(incoming.receiver);
+    if (load !== undefined) await this.#options.replaceState(load);
     this.#options.installed(effect);
   }
 

@@ -2,9 +2,11 @@ import type { Entry, LogIndex, MonotonicMs, SnapshotMeta } from '../../core/type
 import { RaftError } from '../../errors.ts';
 import { AppliedBytes } from './applied-bytes.ts';
 import type { CompleteSnapshotOptions } from './snapshot-options.ts';
+import type { StateGate } from '../state-gate.ts';
 
 /** Delay before a failed snapshot is tried again. The log continues to grow in the meantime. */
 const retryMs = 5_000;
+const retryable = { isRetryable: true };
 
 export interface SnapshotSaverOptions {
   readonly options: CompleteSnapshotOptions;
@@ -14,7 +16,10 @@ export interface SnapshotSaverOptions {
   readonly bytesSinceSnapshot: number;
   /** The metadata for a snapshot of the state machine's current state (`RaftCore.snapshotMeta`). */
   readonly meta: () => SnapshotMeta | null;
-  /** Whether the caller is the state machine itself, during `apply`. */
+  readonly gate: StateGate;
+  /** Receives each write of the store as it begins. */
+  readonly saving: (writing: Promise<void>) => void;
+  /** Whether `apply` has begun and not ended. */
   readonly isApplying: () => boolean;
   /** Whether the state machine is in the middle of a long command. */
   readonly isPaused: () => boolean;
@@ -30,6 +35,8 @@ export class SnapshotSaver {
   #current: Promise<LogIndex> | null = null;
   /** Whether a snapshot is being installed, or the run must become idle. */
   #held = false;
+  /** Whether a snapshot became due during an asynchronous `apply`. */
+  #isPostponed = false;
   #ended: RaftError | null = null;
   #now: MonotonicMs = 0;
   #doneAt: MonotonicMs | null = null;
@@ -56,7 +63,8 @@ export class SnapshotSaver {
 
   applied(entries: readonly Entry[]): void {
     this.#bytes.applied(entries);
-    if (this.#bytes.sinceSnapshot >= this.#options.options.logBytes()) this.#saveIfAllowed();
+    const isLong = this.#bytes.sinceSnapshot >= this.#options.options.logBytes();
+    if (isLong || this.#isPostponed) this.#saveIfAllowed();
     this.#saveIfStoreAsks();
   }
 
@@ -84,11 +92,20 @@ export class SnapshotSaver {
     if (this.#options.isApplying()) await Promise.resolve();
     while (this.#current !== null) await this.#current.catch(() => undefined);
     if (this.#ended !== null) throw this.#ended;
+    if (this.#options.isApplying()) return this.#options.gate.pass(() => this.save(evenIfCurrent));
     if (this.#held) {
-      throw new RaftError('RAFT_REJECTED', 'the state is being replaced by a snapshot of a peer');
+      throw new RaftError(
+        'RAFT_REJECTED',
+        'the state is being replaced by a snapshot of a peer',
+        retryable,
+      );
     }
     if (this.#options.isPaused()) {
-      throw new RaftError('RAFT_REJECTED', 'the state machine is in the middle of a long command');
+      throw new RaftError(
+        'RAFT_REJECTED',
+        'the state machine is in the middle of a long command',
+        retryable,
+      );
     }
     const meta = this.#options.meta();
     if (meta === null || meta.index < this.#newestIndex) return this.#newestIndex;
@@ -135,6 +152,8 @@ export class SnapshotSaver {
   #saveIfAllowed(evenIfCurrent = false): void {
     if (this.#current !== null || this.#held || this.#ended !== null) return;
     if (this.#now < this.#retryAt || this.#options.isPaused()) return;
+    this.#isPostponed = this.#options.isApplying();
+    if (this.#isPostponed) return;
     const meta = this.#options.meta();
     if (meta === null || meta.index < this.#newestIndex) return;
     if (meta.index === this.#newestIndex && !evenIfCurrent) return;
@@ -168,6 +187,7 @@ export class SnapshotSaver {
         throw error;
       },
     );
+    this.#options.saving(writing);
     return this.#current;
   }
 }

@@ -1,4 +1,4 @@
-import type { RaftNodeOptions } from '../raft-node-options.ts';
+import type { NodeOptions } from '../raft-node-options.ts';
 import { TestCluster } from './test-cluster.ts';
 
 /**
@@ -13,9 +13,9 @@ export function clusterPerSpec(afterEach: (end: () => Promise<void>) => void) {
     await cluster?.stop();
     cluster = null;
   });
-  const createCluster = (size = 3, options: Partial<RaftNodeOptions> = {}): TestCluster =>
+  const createCluster = (size = 3, options: Partial<NodeOptions> = {}): TestCluster =>
     (cluster = new TestCluster(size, options));
-  const startCluster = (size?: number, options?: Partial<RaftNodeOptions>): Promise<TestCluster> =>
+  const startCluster = (size?: number, options?: Partial<NodeOptions>): Promise<TestCluster> =>
     createCluster(size, options).start();
   return { createCluster, startCluster };
 }

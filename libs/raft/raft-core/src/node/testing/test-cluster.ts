@@ -4,7 +4,7 @@ import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
 import { MemorySnapshotStore } from '../../memory/memory-snapshot-store.ts';
 import { MemoryNetwork } from '../../memory/memory-network.ts';
 import { RaftNode } from '../raft-node.ts';
-import type { RaftNodeOptions } from '../raft-node-options.ts';
+import type { NodeOptions } from '../raft-node-options.ts';
 import type { SnapshotOptions } from '../snapshots/snapshot-options.ts';
 
 /** A node, and the entries that its state machine has applied since the start. */
@@ -25,7 +25,7 @@ export class TestCluster {
   readonly #storages = new Map<NodeId, MemoryLogStorage>();
   readonly #snapshots = new Map<NodeId, MemorySnapshotStore>();
   readonly #running = new Map<NodeId, TestMember>();
-  readonly #options: Partial<RaftNodeOptions>;
+  readonly #options: Partial<NodeOptions>;
   readonly #snapshotOptions: Omit<SnapshotOptions, 'store'> | null;
 
   /**
@@ -34,7 +34,7 @@ export class TestCluster {
    */
   constructor(
     size: number,
-    options: Partial<RaftNodeOptions> = {},
+    options: Partial<NodeOptions> = {},
     snapshotOptions: Omit<SnapshotOptions, 'store'> | null = null,
   ) {
     this.#options = options;
@@ -50,7 +50,7 @@ export class TestCluster {
   /** Starts a node on its existing storage, with an empty state machine. */
   async startNode(
     id: NodeId,
-    options: Partial<RaftNodeOptions> = {},
+    options: Partial<NodeOptions> = {},
     beforeStart: (node: RaftNode) => void = () => undefined,
   ): Promise<TestMember> {
     const storage = this.#storages.get(id) ?? new MemoryLogStorage();

@@ -14,3 +14,10 @@ export interface SimulatedStateMachine extends StateMachine {
   /** Replaces the state with one that `snapshot` wrote on any node. */
   restore?(bytes: Uint8Array): void;
 }
+
+/** A cluster that is stepped by hand cannot await anything, and would report a false violation. */
+export function refuseAsynchronous(need: string): never {
+  throw new TypeError(
+    `SimulatedCluster needs ${need}; testStateMachine takes any state machine of RaftNode`,
+  );
+}

@@ -6,6 +6,7 @@ import type {
   SnapshotChunk,
   SnapshotMeta,
 } from '@kiwi/raft-core';
+import { refuseAsynchronous } from '../application/simulated-state-machine.ts';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import { violated } from '../check/violation-error.ts';
 import type { DurableSnapshot } from '../disk/simulated-snapshot-store.ts';
@@ -71,6 +72,7 @@ export class RunSnapshots {
     const meta = core.snapshotMeta();
     const bytes = stateMachine.snapshot?.();
     if (meta === null || bytes === undefined) return;
+    if (!ArrayBuffer.isView(bytes)) refuseAsynchronous('a snapshot in one Uint8Array');
     world.checker.snapshots.saving(this.#node, meta, stateMachine.digest?.() ?? null);
     this.#saving = true;
     this.#node.snapshotStore.begin({ meta, bytes });

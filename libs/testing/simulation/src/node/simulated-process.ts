@@ -10,6 +10,7 @@ import type {
   SnapshotMeta,
 } from '@kiwi/raft-core';
 import type { PendingRequest } from '../application/request.ts';
+import { refuseAsynchronous } from '../application/simulated-state-machine.ts';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import type { ObservedNode } from '../check/observed-node.ts';
 import { ViolationError, violated } from '../check/violation-error.ts';
@@ -250,6 +251,7 @@ export class SimulatedProcess {
     this.#options.world.checker.applying(this.#node, entries);
     const commands = entries.filter((entry) => entry.kind === 'command');
     const results = commands.length === 0 ? [] : (this.stateMachine.apply(commands) ?? []);
+    if (results instanceof Promise) refuseAsynchronous('a synchronous apply');
     let command = 0;
     for (const entry of entries) {
       const result = entry.kind === 'command' ? results[command++] : undefined;

@@ -148,7 +148,8 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage together
     expect(count).toBeLessThanOrEqual(5 * outputs().split('is leader').length - 5);
 
     // The killed node catches up from its log and its peers.
-    const restarted = start(leader.id, members);
+    const address = `127.0.0.1:${ports[ids.indexOf(leader.id)]}`;
+    const restarted = start(leader.id, [address]);
     await waitUntil(restarted.output, () => countOf(restarted) >= count);
 
     restarted.child.kill('SIGTERM');
@@ -158,7 +159,7 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage together
     // The node has stored a snapshot and starts with it.
     const snapshots = await project.files(`counter-${leader.id}/snapshots`);
     expect(snapshots).toContainEqual(expect.stringMatching(/^manifest-/));
-    const again = start(leader.id, members);
+    const again = start(leader.id, [address]);
     await waitUntil(again.output, () => countOf(again) >= count);
   }, 90_000);
 });

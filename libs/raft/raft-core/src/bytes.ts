@@ -3,9 +3,9 @@ export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || typeName(value) === 'Uint8Array';
 }
 
-/** A `Buffer` overrides `slice` with a method that does not copy. */
+/** The `slice` of a `Buffer` does not copy, and its pool makes a small copy much cheaper. */
 export function copyOf(bytes: Uint8Array): Uint8Array {
-  return Uint8Array.prototype.slice.call(bytes);
+  return Buffer.isBuffer(bytes) ? Buffer.from(bytes) : bytes.slice();
 }
 
 /** The built-in type of a value, such as `String` or `GeneratorFunction`. */

@@ -99,17 +99,14 @@ export interface RaftNodeOptions {
 }
 
 /** The options that `RaftNode` takes. They allow more than {@link RaftNodeOptions}. */
-export interface NodeOptions<Result = unknown> extends Omit<
-  RaftNodeOptions,
-  'members' | 'stateMachine'
-> {
+export type NodeOptions<Result = unknown> = Omit<RaftNodeOptions, 'members' | 'stateMachine'> & {
   /**
    * See `RaftNodeOptions.members`. Leave it out after `foundCluster`, and once a node has joined.
    * The node then refuses to start from an emptied log, whose vote could undo committed entries.
    */
   readonly members?: readonly Member[] | undefined;
   readonly stateMachine: AsyncStateMachine<Result>;
-}
+};
 
 /** The options of a node, validated and with defaults. */
 export interface NodeSettings {

@@ -49,7 +49,7 @@ type Phase = 'new' | 'starting' | 'running' | 'suspended' | 'stopped';
 
 /**
  * A member of a Raft cluster: drives a {@link RaftCore} with a storage, a transport, a state
- * machine, a clock and randomness.
+ * machine, a clock and randomness. `new RaftNode<Result>(…)` types the results of proposals.
  *
  * @example
  * const network = new MemoryNetwork();
@@ -75,7 +75,7 @@ export class RaftNode<Result = unknown> {
   #stopping: Promise<void> | null = null;
 
   /** Validates the options without starting anything. @throws RaftError `RAFT_INVALID_CONFIG` */
-  constructor(options: NodeOptions<Result>) {
+  constructor(options: NodeOptions<NoInfer<Result>>) {
     this.#settings = nodeSettings(options);
     const { clock, config, storageRetryMs } = this.#settings;
     this.#pause = new RecoveryPause(storageRetryMs);

@@ -15,7 +15,7 @@ const defaultSpecs = [
   'apps/kiwi-e2e/src/clients/(one-node|ioredis|node-redis)',
   'libs/redis/redis-server/src/connection/shared-reads',
   'libs/raft/raft-transport/src/server',
-  'libs/raft/raft-transport/src/link/member-credentials',
+  'libs/raft/raft-transport/src/network/member-credentials',
   'apps/kiwi-e2e/src/security/tls',
 ];
 

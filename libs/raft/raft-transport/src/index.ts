@@ -28,5 +28,5 @@ export type {
 } from './transport-options.ts';
 export { findProtoFolder } from './wire/proto-folder.ts';
 export { loadServices, peerServiceName, raftServiceName } from './wire/services.ts';
-export { memberCredentials } from './link/member-credentials.ts';
+export { memberCredentials } from './network/member-credentials.ts';
 export type { BusySignOptions, MemberCertificate } from './busy/busy-signs.ts';

@@ -6,7 +6,7 @@ import type { Logger } from '@kiwi/kernel';
 import { systemRandom, unrefClock } from '@kiwi/raft-core';
 import type { Clock, NodeId, Random } from '@kiwi/raft-core';
 import type { BusySignOptions, MemberCertificate } from './busy/busy-signs.ts';
-import { memberCredentials } from './link/member-credentials.ts';
+import { memberCredentials } from './network/member-credentials.ts';
 import type { GrpcNetwork } from './network/grpc-network.ts';
 import { systemGrpc } from './system-grpc.ts';
 

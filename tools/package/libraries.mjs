@@ -8,6 +8,7 @@ export const publishedLibraries = [
   'raft-core',
   'raft-transport',
   'rdb',
+  'replica',
   'resp-protocol',
   'scripting',
   'simulation',
@@ -22,6 +23,17 @@ export function withDependencies(names) {
     }
   }
   return [...all];
+}
+
+/** The libraries inside another's tarball. A service installs `replica` and nothing else. */
+export function bundledWith(name) {
+  return name === 'replica' ? withDependencies([name]).slice(1) : [];
+}
+
+/** The tarballs that a user of these libraries installs. */
+export function tarballsFor(names) {
+  const of = (name) => (bundledWith(name).length > 0 ? name : withDependencies([name]));
+  return [...new Set([...names, ...names.flatMap(of)])];
 }
 
 export function isOwn(packageName) {

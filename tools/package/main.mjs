@@ -3,7 +3,7 @@
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { publishedLibraries, withDependencies } from './libraries.mjs';
+import { publishedLibraries, tarballsFor } from './libraries.mjs';
 import { packLibraries } from './pack-libraries.mjs';
 import { npmPack } from './programs.mjs';
 import { root } from './workspace.mjs';
@@ -13,7 +13,7 @@ function main() {
     allowPositionals: true,
     options: { to: { type: 'string', default: 'dist/packages' } },
   });
-  const known = ['kiwi', ...withDependencies(publishedLibraries)];
+  const known = ['kiwi', ...tarballsFor(publishedLibraries)];
   const names = positionals.length > 0 ? positionals : known;
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) {
@@ -21,7 +21,7 @@ function main() {
   }
   const folder = resolve(values.to);
   mkdirSync(folder, { recursive: true });
-  const libraries = withDependencies(names.filter((name) => name !== 'kiwi'));
+  const libraries = tarballsFor(names.filter((name) => name !== 'kiwi'));
   const tarballs = [
     ...(names.includes('kiwi') ? npmPack([root], folder) : []),
     ...(libraries.length > 0 ? packLibraries(libraries, folder) : []),

@@ -8,6 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { bundledWith, withDependencies } from './libraries.mjs';
 import { compile, npmPack } from './programs.mjs';
 import { publishedManifest } from './published-manifest.mjs';
 import { writeLicenses } from './third-party-licenses.mjs';
@@ -23,9 +24,12 @@ export function packLibraries(names, destination) {
   mkdirSync(join(root, 'dist'), { recursive: true });
   const stage = mkdtempSync(join(root, 'dist', 'stage-'));
   try {
-    const folders = names.map((name) => stageLibrary(name, join(stage, name)));
-    compile(folders);
-    return npmPack(folders, destination);
+    compile(withDependencies(names).map((name) => stageLibrary(name, join(stage, name))));
+    for (const name of names) bundleInto(name, stage);
+    return npmPack(
+      names.map((name) => join(stage, name)),
+      destination,
+    );
   } finally {
     rmSync(stage, { recursive: true, force: true });
   }
@@ -47,6 +51,27 @@ function stageLibrary(name, folder) {
     if (manifest.files.includes(extra)) cpSync(source, join(folder, extra), { recursive: true });
   }
   return folder;
+}
+
+/**
+ * Puts compiled libraries into the `node_modules` of another. That one takes over their
+ * dependencies, because npm would otherwise expect these in the tarball too.
+ */
+function bundleInto(name, stage) {
+  if (bundledWith(name).length === 0) return;
+  const noPeers = { peerDependencies: {}, peerDependenciesMeta: {} };
+  const outer = { ...publishedManifest(manifestOf(name)), ...noPeers, bundleDependencies: [] };
+  for (const library of bundledWith(name)) {
+    const { dependencies, ...inner } = publishedManifest(manifestOf(library));
+    const folder = join(stage, name, 'node_modules', inner.name);
+    for (const part of inner.files) {
+      cpSync(join(stage, library, part), join(folder, part), { recursive: true });
+    }
+    writeJson(join(folder, 'package.json'), { ...inner, ...noPeers });
+    Object.assign(outer.dependencies, dependencies, { [inner.name]: inner.version });
+    outer.bundleDependencies.push(inner.name);
+  }
+  writeJson(join(stage, name, 'package.json'), outer);
 }
 
 function projectOf(library, manifest, folder) {

@@ -8,6 +8,7 @@ export type {
   LogOperation,
   RecordDatabase,
 } from './database/log-database.ts';
+export { openDatabase } from './database/log-database.ts';
 export { lockDirectory } from './database/directory-lock.ts';
 export type { DirectoryLock } from './database/directory-lock.ts';
 export { NodeIdentityStore } from './database/node-identity-store.ts';

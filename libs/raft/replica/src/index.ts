@@ -1,0 +1,16 @@
+export { ReplicaError } from './errors.ts';
+export type { ReplicaErrorCode } from './errors.ts';
+export type { Codec } from './machine/codec.ts';
+export type {
+  ApplyContext,
+  DiskMachine,
+  KeyRange,
+  Machine,
+  MachineBasics,
+  ReadonlyTable,
+  Table,
+} from './machine/machine.ts';
+export { foundCluster } from './members/directory.ts';
+export { openReplica } from './open-replica.ts';
+export type { MemberOptions, ReplicaOptions } from './options.ts';
+export type { ReadOptions, Replica, ReplicaMember, SubmitOptions } from './replica.ts';

@@ -1,0 +1,67 @@
+import type { Member, RaftNode } from '@kiwi/raft-core';
+import type { GrpcTransport } from '@kiwi/raft-transport';
+import type { MemberReply, MemberRequest } from './member-calls.ts';
+import { memberIdOf } from './node-id.ts';
+
+/** How a leader decides a request about membership. An exception means: ask again later. */
+export async function decide(
+  request: MemberRequest,
+  node: RaftNode,
+  transport: GrpcTransport,
+): Promise<MemberReply> {
+  const { clusterId } = transport;
+  if (request.type !== 'join' && request.clusterId !== clusterId) {
+    throw new Error('it belongs to another cluster');
+  }
+  // A deposed leader may not know the newest members, and would tell one that it is removed.
+  if (node.role === 'leader') await node.readIndex();
+  const { id: ownId, role, leader, membership, isMembershipPending } = node.status;
+  const { members } = membership;
+  if (role !== 'leader') {
+    const address = members.find(({ id }) => id === leader)?.address;
+    const reason = leader === null ? 'it knows no leader' : 'it does not lead';
+    return { type: 'later', reason, leader: address };
+  }
+  if (isMembershipPending || membership.outgoing.length > 0) {
+    throw new Error('another change of the members is in progress');
+  }
+
+  const runs = ({ id }: Member) =>
+    id === ownId || transport.status.peers.some((it) => it.id === id && it.state === 'connected');
+  const assertStopped = (member: Member) => {
+    if (runs(member)) throw new Error(`${memberIdOf(member.id)} still runs at ${member.address}`);
+  };
+  const { nodeId: id } = request;
+  const known = members.find((member) => member.id === id);
+  if (request.type === 'remove') {
+    if (known === undefined) return { type: 'done', clusterId };
+    const voters = members.filter((member) => member !== known && member.role === 'voter');
+    if (2 * voters.filter(runs).length <= voters.length) {
+      return { type: 'refused', reason: 'the other members would have no running majority' };
+    }
+    // The next leader removes this one, so writes pause for a moment only.
+    if (id === ownId) await node.transferLeadership();
+    if (id === ownId) throw new Error('it has handed over the lead');
+    await node.remove(id);
+  } else if (known !== undefined) {
+    const { address } = request;
+    if (known.address === address) return { type: 'done', clusterId };
+    if (id !== ownId) assertStopped(known);
+    await node.changeMembership({ readdress: [{ id, address }] });
+  } else if (request.type === 'return') {
+    return { type: 'removed', reason: 'the cluster has removed this member' };
+  } else {
+    const { address } = request;
+    const former = members.find((member) => memberIdOf(member.id) === memberIdOf(id));
+    const rival = members.find((member) => member !== former && member.address === address);
+    if (rival !== undefined) {
+      return { type: 'refused', reason: `${memberIdOf(rival.id)} has the address ${address}` };
+    }
+    if (former !== undefined) {
+      assertStopped(former);
+      await node.remove(former.id);
+    }
+    await node.addLearner({ id, address }, { promoteWhenCaughtUp: true });
+  }
+  return { type: 'done', clusterId };
+}

@@ -1,0 +1,74 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { SegmentLogStorage } from '@kiwi/log-storage';
+import { foundCluster as foundLog } from '@kiwi/raft-core';
+import { demand, ReplicaError } from '../errors.ts';
+import { checkMember } from '../options.ts';
+import type { MemberOptions } from '../options.ts';
+import { memberIdOf, newNodeId } from './node-id.ts';
+
+export interface Identity {
+  readonly nodeId: string;
+  readonly clusterId: string;
+}
+
+export function folderOf(
+  { directory }: MemberOptions,
+  name: 'log' | 'snapshots' | 'state',
+): string {
+  return resolve(directory, name);
+}
+
+/**
+ * Makes an unused directory the first member of a new cluster. Call it once in the life of a
+ * cluster, never at each start: after the loss of a disk, that would begin a second cluster.
+ */
+export async function foundCluster(options: MemberOptions): Promise<void> {
+  checkMember(options);
+  const seeds = 'join' in options ? [options.join ?? []].flat() : [];
+  demand(seeds.length === 0, 'a member either founds a cluster or joins one');
+  const log = new SegmentLogStorage({ directory: folderOf(options, 'log') });
+  let isFounded = false;
+  await claimDirectory(options, log, async (nodeId) => {
+    await log.close();
+    await foundLog(log, [{ id: nodeId, address: options.address }]);
+    await log.open();
+    isFounded = true;
+    return randomUUID();
+  });
+  if (!isFounded) throw directoryError(options, 'is in a cluster already; only open it');
+}
+
+/**
+ * Returns whose directory this is, and leaves its log closed.
+ *
+ * @param enter brings a directory without a cluster into one, and returns that cluster's id
+ */
+export async function claimDirectory(
+  options: MemberOptions,
+  log: SegmentLogStorage,
+  enter: (nodeId: string) => Promise<string>,
+): Promise<Identity> {
+  const { lastIndex } = await log.open();
+  try {
+    const { nodeId = newNodeId(options.id), clusterId } = log.identity.owner ?? {};
+    if (!nodeId.startsWith(`${options.id}#`)) {
+      throw directoryError(options, `belongs to ${memberIdOf(nodeId)}, and this is ${options.id}`);
+    }
+    if (clusterId !== undefined) return { nodeId, clusterId };
+    const folders = [folderOf(options, 'snapshots'), folderOf(options, 'state')];
+    if (lastIndex > 0 || folders.some((folder) => existsSync(folder))) {
+      throw directoryError(options, "holds only part of a member's files; use an empty one");
+    }
+    const identity = { nodeId, clusterId: await enter(nodeId) };
+    await log.identity.claim(identity);
+    return identity;
+  } finally {
+    await log.close();
+  }
+}
+
+export function directoryError({ directory }: MemberOptions, problem: string): ReplicaError {
+  return new ReplicaError('REPLICA_DIRECTORY', `the directory ${resolve(directory)} ${problem}`);
+}

@@ -1,0 +1,112 @@
+import { FileSnapshotStore } from '@kiwi/checkpoint-storage';
+import { SegmentLogStorage } from '@kiwi/log-storage';
+import { RaftNode } from '@kiwi/raft-core';
+import { GrpcTransport } from '@kiwi/raft-transport';
+import { ReplicaError } from './errors.ts';
+import type { AnyMachine, DiskMachine, Machine, ReadonlyTable } from './machine/machine.ts';
+import { decide } from './members/admission.ts';
+import { claimDirectory, directoryError, folderOf } from './members/directory.ts';
+import type { Identity } from './members/directory.ts';
+import { MemberCalls } from './members/member-calls.ts';
+import { waitFor } from './members/wait-for.ts';
+import { settingsOf } from './options.ts';
+import type { ReplicaOptions, Settings } from './options.ts';
+import type { Replica } from './replica.ts';
+import { RunningReplica } from './running-replica.ts';
+import { openLevel } from './state/database.ts';
+import type { Database } from './state/database.ts';
+import { MemoryStore } from './state/memory-store.ts';
+import { ReplicatedState } from './state/replicated-state.ts';
+import { TableStore } from './state/table-store.ts';
+
+const logBytesMin = 16 * 1024 * 1024;
+
+/**
+ * Starts a member, and resolves when it has caught up and votes. That needs a majority, so open
+ * several members of one process together. An unused directory joins the cluster at `join`.
+ */
+export function openReplica<State extends object, Command, Result>(
+  options: ReplicaOptions & { readonly machine: Machine<State, Command, Result> },
+): Promise<Replica<State, Command, Result>>;
+export function openReplica<Value, Command, Result>(
+  options: ReplicaOptions & { readonly machine: DiskMachine<Value, Command, Result> },
+): Promise<Replica<ReadonlyTable<Value>, Command, Result>>;
+export async function openReplica(
+  options: ReplicaOptions & { readonly machine: AnyMachine },
+): Promise<Replica<unknown, unknown, unknown>> {
+  const settings = settingsOf(options);
+  const { machine, logger } = settings;
+  let database: Database | undefined;
+  const openTable = async (onDisk: DiskMachine<unknown, unknown, unknown>) => {
+    database = await openLevel(folderOf(settings, 'state'), logger);
+    const store = new TableStore(onDisk, database);
+    return new ReplicatedState(onDisk, store, await store.open());
+  };
+  // A faulty initial state is refused before the cluster hears of this member.
+  const begun =
+    'storage' in machine ? machine : new ReplicatedState(machine, new MemoryStore(machine));
+  const calls = new MemberCalls(settings);
+  const storage = new SegmentLogStorage({ directory: folderOf(settings, 'log'), logger });
+  const identity = await claimDirectory(settings, storage, (id) => join(id, settings, calls));
+  const release = async () => database?.close();
+  try {
+    const state = begun instanceof ReplicatedState ? begun : await openTable(begun);
+    const transport = newTransport(settings, identity);
+    const node = new RaftNode({
+      ...{ id: identity.nodeId, members: [], storage, transport, trailingPeers: true },
+      ...machineOptions(settings, state),
+    });
+    calls.serve(transport.server, (request) => decide(request, node, transport));
+    const parts = { settings, identity, state, node, transport, calls, release };
+    return await RunningReplica.start(parts);
+  } catch (error) {
+    await release();
+    throw error;
+  }
+}
+
+/** Returns the id of the cluster that has taken the node in. */
+async function join(nodeId: string, settings: Settings, calls: MemberCalls): Promise<string> {
+  const { address } = settings;
+  const seeds = settings.seeds.filter((seed) => seed !== address);
+  if (seeds.length === 0) {
+    const advice = "pass another member's address as join, or call foundCluster once for a new one";
+    throw directoryError(settings, `is in no cluster; ${advice}`);
+  }
+  let clusterId = '';
+  await waitFor(settings, async () => {
+    const reply = await calls.ask(seeds, { type: 'join', nodeId, address });
+    if (reply.type === 'later') return reply.reason;
+    if (reply.type !== 'done') throw new ReplicaError('REPLICA_REFUSED', reply.reason);
+    clusterId = reply.clusterId;
+    return null;
+  });
+  return clusterId;
+}
+
+function newTransport(settings: Settings, { nodeId, clusterId }: Identity): GrpcTransport {
+  const { address, listen, logger, secret, tls, directStreams = false } = settings;
+  return new GrpcTransport({
+    ...{ id: nodeId, clusterId, address, listen, logger, directStreams, reflection: false },
+    limits: { requestBytesMax: 4096 },
+    ...(secret !== undefined && { secrets: () => ({ accepted: [secret], isRequired: true }) }),
+    ...(tls !== undefined && { tls }),
+  });
+}
+
+function machineOptions(settings: Settings, state: ReplicatedState) {
+  const { machine, snapshotLogBytes, logger } = settings;
+  const stateMachine = {
+    apply: state.apply.bind(state),
+    snapshot: state.snapshot.bind(state),
+    restore: state.restore.bind(state),
+    ...('storage' in machine && { readAppliedIndex: () => state.index }),
+  };
+  const directory = folderOf(settings, 'snapshots');
+  const snapshots = {
+    store: new FileSnapshotStore({ directory, stateMachine, logger }),
+    logBytes: () => snapshotLogBytes ?? Math.max(logBytesMin, state.snapshotBytes),
+    trailingBytes: snapshotLogBytes ?? logBytesMin,
+  };
+  return { stateMachine, snapshots };
+}

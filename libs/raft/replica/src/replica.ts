@@ -1,0 +1,55 @@
+export interface SubmitOptions {
+  /**
+   * Names the request in up to 256 characters. While the cluster remembers it, a repetition on any
+   * member gets the first result, and does not run.
+   */
+  readonly requestId?: string | undefined;
+  /**
+   * The Unix time in milliseconds of the first attempt with this id. With it, a repetition that
+   * comes after the id is forgotten gets `REPLICA_UNKNOWN_OUTCOME`, and does not run either.
+   */
+  readonly since?: number | undefined;
+}
+
+export interface ReadOptions {
+  /** A `local` read asks nobody, and may see an old state. Default: `linearizable`. */
+  readonly consistency?: 'linearizable' | 'local' | undefined;
+}
+
+export interface ReplicaMember {
+  readonly id: string;
+  readonly address: string;
+  /** A learner is catching up, and becomes a voter by itself. */
+  readonly role: 'voter' | 'learner';
+}
+
+/** One member of a replicated service. Its calls reject with a `ReplicaError`. */
+export interface Replica<State, Command, Result> {
+  /**
+   * Runs a command once on every member. It resolves when a majority has the command on disk and
+   * this member has applied it. The commands of one replica run in the order of their calls.
+   */
+  submit(command: Command, options?: SubmitOptions): Promise<Result>;
+  /** Resolves with a copy of the query's answer. It sees every command acknowledged before. */
+  read<Answer>(query: (state: State) => Answer, options?: ReadOptions): Promise<Awaited<Answer>>;
+  /**
+   * Calls `task` whenever this member gains the lead, and now if it leads. The signal aborts when
+   * it loses the lead. Returns a function that ends this.
+   */
+  whileLeading(task: (signal: AbortSignal) => unknown): () => void;
+  /** The id of the leader, as far as this member knows. */
+  readonly leader: string | null;
+  readonly members: readonly ReplicaMember[];
+  /** Removes a member from the cluster, such as one whose machine is gone. */
+  remove(id: string): Promise<void>;
+  /** Removes this member from the cluster, and closes it. */
+  leave(): Promise<void>;
+  /** Stops this member, which stays in the cluster. */
+  close(): Promise<void>;
+  /**
+   * Resolves after `close`, and rejects if the member fails or is removed by another. Unless the
+   * program handles that rejection, Node.js ends the process.
+   */
+  readonly closed: Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}

@@ -1,0 +1,61 @@
+import type { Entry } from '@kiwi/raft-core';
+import { packr } from '../machine/codec.ts';
+import type { LoggedBatch } from './batch.ts';
+
+/**
+ * A session expires this many entries after its last batch. A batch expires as many entries after
+ * it was made, which is earlier, so none can run again after its session is forgotten.
+ */
+export const sessionEntries = 1_000_000;
+
+/** How far the log is applied: its index, its time, and the last batch of each session. */
+export class Progress {
+  index = 0;
+  unixMs = 0;
+  /**
+   * The time that leaders have measured between their entries. No clock that is set can make it
+   * run fast, so nothing that it times expires early.
+   */
+  ageMs = 0;
+  #term = 0;
+  #monotonicMs = 0;
+  #sessions = new Map<string, readonly [number: number, index: number]>();
+
+  static decode(bytes: Uint8Array): Progress {
+    const it = new Progress();
+    const [numbers, sessions] = packr.unpack(bytes);
+    [it.index, it.unixMs, it.ageMs, it.#term, it.#monotonicMs] = numbers;
+    it.#sessions = new Map(sessions);
+    return it;
+  }
+
+  encode(): Uint8Array {
+    const numbers = [this.index, this.unixMs, this.ageMs, this.#term, this.#monotonicMs];
+    return packr.pack([numbers, [...this.#sessions]]);
+  }
+
+  lastBatchOf(session: string): number {
+    return this.#sessions.get(session)?.[0] ?? 0;
+  }
+
+  /** Returns false for a batch that is repeated, has overtaken an awaited one, or has expired. */
+  advance({ index, term }: Entry, batch: LoggedBatch): boolean {
+    if (term === this.#term) this.ageMs += Math.max(0, batch.monotonicMs - this.#monotonicMs);
+    this.index = index;
+    this.unixMs = Math.max(this.unixMs, batch.unixMs);
+    this.#term = term;
+    this.#monotonicMs = batch.monotonicMs;
+    const last = this.lastBatchOf(batch.session);
+    const isNext = batch.number === Math.max(last + 1, batch.firstAwaited);
+    if (!isNext || batch.madeAt + sessionEntries < index) return false;
+    if (last === 0) this.#expireSessions();
+    this.#sessions.set(batch.session, [batch.number, index]);
+    return true;
+  }
+
+  #expireSessions(): void {
+    for (const [session, [, index]] of this.#sessions) {
+      if (index + sessionEntries < this.index) this.#sessions.delete(session);
+    }
+  }
+}

@@ -1,0 +1,220 @@
+import { messageOf, realClock, withTimeout } from '@kiwi/kernel';
+import type { Entry } from '@kiwi/raft-core';
+import { ReplicaError } from '../errors.ts';
+import type { ReplicaErrorCode } from '../errors.ts';
+import { codecOf } from '../machine/codec.ts';
+import type { Codec } from '../machine/codec.ts';
+import { isPromise } from '../machine/machine.ts';
+import type { AnyMachine } from '../machine/machine.ts';
+import { decodeBatch } from './batch.ts';
+import type { LoggedBatch, RequestName } from './batch.ts';
+import { Progress } from './progress.ts';
+import { fingerprintOf, Receipts } from './receipts.ts';
+import { decodeRows, encodeRows, rowKey } from './rows.ts';
+import type { Row } from './rows.ts';
+import type { Store } from './store.ts';
+import { Turns } from './turns.ts';
+
+/** An encoded result, or why there is none. */
+export type Answer = Uint8Array | { readonly code: ReplicaErrorCode; readonly message: string };
+
+export interface StateListener {
+  readonly session: string;
+  /** A batch of that session was applied. */
+  answered(number: number, answers: readonly Answer[]): void;
+  /** A snapshot has replaced the state. It includes the session's batches up to this number. */
+  overtaken(number: number): void;
+  failed(error: Error): void;
+}
+
+/** Work that yields each promise that it must wait for, and so is synchronous without any. */
+type Steps = Generator<PromiseLike<unknown>, void, unknown>;
+
+/**
+ * What Raft replicates: a user's state, and what makes each command run once. It knows its own
+ * index, and skips entries and snapshots that it already includes.
+ */
+export class ReplicatedState {
+  listener: StateListener | null = null;
+  /** The size of the last snapshot that was written or read. */
+  snapshotBytes = 0;
+  /** Whether the synchronous part of the user's `apply` is running. */
+  isApplying = false;
+  readonly commandCodec: Codec<unknown>;
+  readonly resultCodec: Codec<unknown>;
+  readonly #store: Store;
+  readonly #turns = new Turns();
+  #progress: Progress;
+  #receipts: Receipts;
+  /** After a failure, the state may be changed in part, so nothing may use it. */
+  #failure: Error | null = null;
+
+  /** @param stored the progress and the receipts that the store has kept */
+  constructor(machine: AnyMachine, store: Store, stored: readonly Row[] = []) {
+    this.commandCodec = codecOf('command', machine.codecs?.command);
+    this.resultCodec = codecOf('result', machine.codecs?.result);
+    this.#store = store;
+    this.#progress = stored[0] === undefined ? new Progress() : Progress.decode(stored[0][1]);
+    this.#receipts = new Receipts(stored.slice(1), store.changes);
+  }
+
+  get index(): number {
+    return this.#progress.index;
+  }
+
+  apply(entries: readonly Entry[]): void | Promise<void> {
+    return this.#turns.write(() => run(this.#applyAll(entries)));
+  }
+
+  /** Commands wait for an asynchronous query, so it has a time limit. */
+  read(query: (state: unknown) => unknown, timeoutMs: number): unknown {
+    return this.#turns.read(() => {
+      this.#assertIntact();
+      const answer = this.#store.read(query);
+      if (!isPromise(answer)) return answer;
+      return withTimeout(realClock, timeoutMs, Promise.resolve(answer));
+    });
+  }
+
+  snapshot(): AsyncIterable<Uint8Array> {
+    this.#assertIntact();
+    const progress: Row = [rowKey.progress, this.#progress.encode()];
+    return this.#measure(encodeRows([progress], this.#receipts.rows(), this.#store.snapshot()));
+  }
+
+  async restore(pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    const rows = decodeRows(this.#measure(pieces));
+    try {
+      await this.#turns.write(() => this.#restore(rows));
+    } finally {
+      await rows.return(undefined);
+    }
+  }
+
+  async #restore(rows: AsyncGenerator<Row>): Promise<void> {
+    const first = (await rows.next()).value as Row | undefined;
+    if (first?.[0] !== rowKey.progress) throw new Error('this release cannot read the snapshot');
+    const progress = Progress.decode(first[1]);
+    if (progress.index <= this.index) return;
+    const receipts: Row[] = [];
+    async function* others(): AsyncGenerator<Row> {
+      for await (const row of rows) {
+        if (row[0].startsWith(rowKey.receipt)) receipts.push(row);
+        yield row;
+      }
+    }
+    await this.#store.restore(first, others()).catch((cause: unknown) => {
+      throw this.#fail('a snapshot cannot be restored', cause);
+    });
+    this.#progress = progress;
+    this.#receipts = new Receipts(receipts, this.#store.changes);
+    this.listener?.overtaken(progress.lastBatchOf(this.listener.session));
+  }
+
+  async *#measure(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let bytes = 0;
+    for await (const piece of pieces) {
+      bytes += piece.length;
+      yield piece;
+    }
+    this.snapshotBytes = bytes;
+  }
+
+  *#applyAll(entries: readonly Entry[]): Steps {
+    this.#assertIntact();
+    const before = this.index;
+    try {
+      for (const entry of entries) {
+        if (entry.index <= before) continue;
+        const batch = decodeBatch(entry.data);
+        if (this.#progress.advance(entry, batch)) yield* this.#applyBatch(batch);
+      }
+      if (this.#store.commit === undefined || this.index === before) return;
+      this.#store.changes?.set(rowKey.progress, this.#progress.encode());
+      yield this.#store.commit();
+    } catch (cause) {
+      throw this.#fail(`apply failed in entry ${this.index}`, cause);
+    }
+  }
+
+  *#applyBatch({ session, number, commands, names }: LoggedBatch): Steps {
+    const { unixMs, ageMs } = this.#progress;
+    const context = Object.freeze({ time: unixMs });
+    const isOwn = session === this.listener?.session;
+    const answers: Answer[] = [];
+    this.#receipts.expire(ageMs);
+    for (let i = 0; i < commands.length; i++) {
+      const command = commands[i] as Uint8Array;
+      const name = names[i] ?? null;
+      let answer = name && this.#answerWithoutRunning(name, command);
+      if (answer === null) {
+        this.isApplying = true;
+        let result = this.#store.apply(this.commandCodec.decode(command), context);
+        this.isApplying = false;
+        if (isPromise(result)) result = yield result;
+        if (!isOwn && name === null) continue;
+        // A result may be part of the state, which the next command changes.
+        answer = this.#encodeResult(result);
+        if (name !== null) {
+          this.#receipts.add(name[0], ageMs + name[1], command, 'code' in answer ? null : answer);
+        }
+      }
+      answers.push(answer);
+    }
+    if (isOwn) this.listener?.answered(number, answers);
+  }
+
+  #answerWithoutRunning([id, keepMs, since]: RequestName, command: Uint8Array): Answer | null {
+    const receipt = this.#receipts.find(id);
+    if (receipt !== null) {
+      if (receipt.fingerprint !== fingerprintOf(command)) {
+        return { code: 'REPLICA_INVALID', message: `another command had the request id ${id}` };
+      }
+      return receipt.result ?? lostResult('it could not be encoded');
+    }
+    // The other half of the time allows for a caller's clock that is ahead.
+    if (since !== null && this.#progress.unixMs - since > keepMs / 2) {
+      const message = `the request ${id} is so old that its first attempt may be forgotten`;
+      return { code: 'REPLICA_UNKNOWN_OUTCOME', message };
+    }
+    if (!this.#receipts.isFull) return null;
+    return { code: 'REPLICA_OVERLOADED', message: 'too many request ids are remembered' };
+  }
+
+  #encodeResult(result: unknown): Answer {
+    try {
+      return this.resultCodec.encode(result);
+    } catch (error) {
+      return lostResult(messageOf(error));
+    }
+  }
+
+  #assertIntact(): void {
+    if (this.#failure !== null) throw this.#failure;
+  }
+
+  #fail(what: string, cause: unknown): Error {
+    this.isApplying = false;
+    this.#failure = new ReplicaError('REPLICA_FAILED', `${what}: ${messageOf(cause)}`, { cause });
+    this.listener?.failed(this.#failure);
+    return this.#failure;
+  }
+}
+
+export function lostResult(reason: string): Answer {
+  const message = `the command was applied, but its result is lost: ${reason}`;
+  return { code: 'REPLICA_RESULT_LOST', message };
+}
+
+function run(steps: Steps): void | Promise<void> {
+  let step = steps.next();
+  if (step.done) return undefined;
+  return (async () => {
+    while (!step.done) {
+      step = await step.value.then(
+        (value) => steps.next(value),
+        (error: unknown) => steps.throw(error),
+      );
+    }
+  })();
+}

@@ -11,6 +11,7 @@ const benchmarks = {
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   disk: ['disk/main.mjs', 'data larger than memory, beside Kvrocks'],
+  replica: ['replica/main.mjs', '@kiwi/replica beside hashicorp/raft and PySyncObj'],
   micro: ['micro/main.mjs', "each part of a command's path in isolation"],
   transport: [
     '../../libs/raft/raft-transport/bench/round-trips.mjs',

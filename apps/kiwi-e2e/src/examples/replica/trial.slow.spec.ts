@@ -96,6 +96,7 @@ async function trial(service: Service): Promise<void> {
   const children: RunningProgram[] = [];
   const acknowledged = new Map<string, string>();
   let leader = 0;
+  let starting = 0;
   let errors = '';
   let phase: 'writing' | 'finishing' | 'over' = 'writing';
 
@@ -103,6 +104,7 @@ async function trial(service: Service): Promise<void> {
     const child = project.start('server.mjs', [`m${i}`, addressOf(i), `${ports[i]}`, addressOf(0)]);
     let isReady = false;
     children[i] = child;
+    starting++;
     child.stderr.on('data', (text) => (errors += text));
     child.stdout.on('data', (text: Buffer) => {
       if (text.includes('leads')) leader = i;
@@ -113,6 +115,7 @@ async function trial(service: Service): Promise<void> {
       () => isReady,
       40_000,
     );
+    starting--;
   }
   async function restart(...members: number[]): Promise<void> {
     const killed = children.filter((_, i) => members.includes(i));
@@ -131,6 +134,8 @@ async function trial(service: Service): Promise<void> {
       // The padding fills the log, so that members make snapshots and send them.
       const body = JSON.stringify({ ...service.command(key), padding: 'x'.repeat(20_000) });
       await deliver(key, body, writer + n);
+      // A member that starts needs the processor. Each kill meets the writers at full speed.
+      if (starting > 0) await sleep(250);
     }
   }
   async function deliver(key: string, body: string, first: number): Promise<void> {

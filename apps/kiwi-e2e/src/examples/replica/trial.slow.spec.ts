@@ -122,6 +122,9 @@ async function trial(service: Service): Promise<void> {
     for (const child of killed) expect(child.kill('SIGKILL') || errors).toBe(true);
     await Promise.all(killed.map((child) => once(child, 'exit')));
     await Promise.all(members.map(start));
+    await writesGoOn();
+  }
+  async function writesGoOn(): Promise<void> {
     const before = acknowledged.size;
     await waitUntil(
       () => `writes go on\n${errors}`,
@@ -144,6 +147,8 @@ async function trial(service: Service): Promise<void> {
         method: 'POST',
         body,
         headers: { 'idempotency-key': key },
+        // `fetch` may never settle if its server dies while it connects.
+        signal: AbortSignal.timeout(15_000),
       })
         .then(async (response) => response.ok && acknowledged.set(key, await response.text()))
         .catch(() => sleep(100));
@@ -154,8 +159,10 @@ async function trial(service: Service): Promise<void> {
   await Promise.all([0, 1, 2].map(start));
   const writers = Array.from({ length: 8 }, (_, writer) => write(writer));
   try {
+    await writesGoOn();
     for (let kill = 0; kill < kills; kill++) await restart(leader);
     await start(3);
+    await writesGoOn();
     await restart(0, 1, 2, 3);
     phase = 'finishing';
     await Promise.all(writers);

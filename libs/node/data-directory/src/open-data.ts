@@ -102,6 +102,7 @@ async function openFiles(
       if (isMarked && !isBeginningAnew) await mark.remove();
       await storage.identity.claim(claim);
       const incarnation = await storage.identity.bumpIncarnation();
+      if (wasNeverUsed && isBeginningAnew) stored = await mark.prepare(storage, stored);
       const opened = isBeginningAnew
         ? new RebuiltStorage(storage, stored, mark)
         : new OpenedStorage(storage, stored);

@@ -14,7 +14,9 @@ import type { Logger } from '@kiwi/kernel';
 import { withRepairPort } from '@kiwi/listener';
 import type { NodeWorld } from '@kiwi/listener';
 import { AuditLog } from '@kiwi/observability';
+import type { RebuildPoint } from '@kiwi/raft-core';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
+import { requestRebuild } from './request-rebuild.ts';
 
 const retryMs = 1_000;
 const memberAdvice =
@@ -68,12 +70,12 @@ async function rebuildFromPeers(
   const peers = otherAddresses(configuration);
   if (peers.length === 0) throw withAdvice(damage, 'Restore a backup: there is no other member.');
   logger.error('data_damaged', { error: damage, dataDirectory });
-  await withRepairPort(configuration, world, () =>
+  const point = await withRepairPort(configuration, world, () =>
     askUntilAgreed(peers, configuration, logger, world),
   );
   // Leave the mark before moving the data. Without it, a node that dies in between would start with
   // the members of its configuration.
-  await new RebuiltMark(dataDirectory, world.disk).leave(cluster.nodeId);
+  await new RebuiltMark(dataDirectory, world.disk).leave(cluster.nodeId, point);
   const movedTo = await putAside(world, dataDirectory);
   const nodeId = String(cluster.nodeId);
   new AuditLog(logger).record('recovery_started', { nodeId, damage: damage.code, movedTo });
@@ -90,14 +92,13 @@ async function askUntilAgreed(
   configuration: Configuration,
   logger: Logger,
   world: NodeWorld,
-): Promise<void> {
+): Promise<RebuildPoint | null> {
   const { nodeId } = configuration.cluster;
   const remote = await remoteNodesBeforeStart(configuration, logger, world);
   for (;;) {
     for (const peer of await discover(peers, world)) {
       try {
-        await remote.ask(peer, { type: 'rebuildMember', nodeId });
-        return;
+        return await requestRebuild(remote, peer, nodeId);
       } catch (error) {
         logger.warn('rebuild_refused', { peer, error });
       }

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { messageOf, StorageError } from '@kiwi/kernel';
-import type { LogStorage, LogWrite, StoredLog } from '@kiwi/raft-core';
-import { exists } from '../disk/disk.ts';
+import { rebuiltHardState } from '@kiwi/raft-core';
+import type { LogStorage, LogWrite, RebuildPoint, StoredLog } from '@kiwi/raft-core';
+import { exists, readText } from '../disk/disk.ts';
 import type { Disk } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles } from '../layout.ts';
@@ -29,9 +30,23 @@ export class RebuiltMark {
   }
 
   /** Durable when it resolves. */
-  async leave(nodeId: number): Promise<void> {
+  async leave(nodeId: number, point: RebuildPoint | null = null): Promise<void> {
     const text = `node ${nodeId} is being rebuilt from the other members of its cluster\n`;
-    await this.#disk.replaceFile(this.#path, text);
+    const goal = point === null ? '' : `up to entry ${point.commitIndex} of term ${point.term}\n`;
+    await this.#disk.replaceFile(this.#path, text + goal);
+  }
+
+  /**
+   * Hands the point of the rebuild to an unused log, which keeps it for as long as Raft needs it.
+   * The mark of an earlier release has none. Resolves with the content of the log.
+   */
+  async prepare(log: LogStorage, stored: StoredLog): Promise<StoredLog> {
+    const text = await readText(this.#disk, this.#path);
+    const match = /^up to entry (\d+) of term (\d+)$/m.exec(text ?? '');
+    if (match === null) return stored;
+    const hardState = rebuiltHardState({ commitIndex: Number(match[1]), term: Number(match[2]) });
+    await log.write({ hardState, reset: null, truncateFrom: null, entries: [] });
+    return { ...stored, hardState };
   }
 
   /**

@@ -6,6 +6,8 @@ import { decodeMembership, encodeMembership } from './membership/membership-code
 import { MembershipHistory } from './membership/membership-history.ts';
 import { Quorum } from './quorum.ts';
 import { RaftLog } from './raft-log.ts';
+import { decodeVote, encodeVote } from './rebuild-point.ts';
+import type { RebuildPoint } from './rebuild-point.ts';
 import { repairedState } from './repaired-state.ts';
 import type { StoredState } from './stored-state.ts';
 import type {
@@ -50,6 +52,9 @@ export class CoreState {
   snapshotIndex: LogIndex;
   #term: Term;
   #votedFor: NodeId | null;
+  /** The point that the log of this rebuilt member has yet to reach. */
+  #rebuild: RebuildPoint | null;
+  #knowsMembers: boolean;
   #leader: NodeId | null = null;
   #leaderTerm: Term = 0;
   readonly #memberships: MembershipHistory;
@@ -66,7 +71,10 @@ export class CoreState {
     this.writes = new WriteLedger(stored.hardState.commitIndex);
     this.#memberships = new MembershipHistory(stored);
     this.#term = stored.hardState.term;
-    this.#votedFor = stored.hardState.votedFor;
+    const vote = decodeVote(stored.hardState);
+    this.#votedFor = vote.votedFor;
+    this.#rebuild = vote.rebuild;
+    this.#knowsMembers = found.memberships.length > 0 || found.membership.members.length > 0;
     this.snapshotIndex = stored.snapshot?.index ?? 0;
     if (reset !== null) {
       // The last entry of the snapshot may have a term that this node has not written yet. It has
@@ -82,6 +90,7 @@ export class CoreState {
     this.#memberships.applied(this.log.appliedIndex);
     this.#quorum = new Quorum(this.membership);
     this.#peers = this.#peersOf(this.membership);
+    this.#settleRebuild();
     this.#mayCampaign = this.#findMayCampaign();
     invariant(this.log.lastTerm <= this.#term, 'the stored log holds a term above the stored term');
     this.role = this.passiveRole;
@@ -127,7 +136,7 @@ export class CoreState {
   /**
    * Whether this node is a voter, or was one and does not know yet that the membership without it
    * is committed. Until then, its log may be the only one that allows an election (Raft thesis,
-   * section 4.2.2).
+   * section 4.2.2). The memberships that a rebuilt member passes through do not count.
    */
   get mayCampaign(): boolean {
     return this.#mayCampaign;
@@ -155,6 +164,16 @@ export class CoreState {
   /** The role of a node that neither leads nor campaigns. */
   get passiveRole(): Role {
     return this.#mayCampaign ? 'follower' : 'learner';
+  }
+
+  /**
+   * Whether a candidate's log may lack what this rebuilt member has forgotten. Any other candidate
+   * can have its vote, because a leader may promote it before it has caught up.
+   */
+  predatesRebuild(lastIndex: LogIndex, lastTerm: Term): boolean {
+    if (this.#rebuild === null) return false;
+    const { term, commitIndex } = this.#rebuild;
+    return lastTerm < term || lastIndex < commitIndex;
   }
 
   /**
@@ -199,6 +218,7 @@ export class CoreState {
       changed = true;
     }
     if (changed) this.#membershipChanged();
+    else if (this.#rebuild !== null) this.#settleRole();
   }
 
   /**
@@ -286,11 +306,24 @@ export class CoreState {
   }
 
   #settleRole(): void {
+    this.#settleRebuild();
     this.#mayCampaign = this.#findMayCampaign();
     if (this.role === 'follower' || this.role === 'learner') this.setRole(this.passiveRole);
   }
 
+  #settleRebuild(): void {
+    const before = this.#rebuild;
+    if (this.#quorum.isOnly(this.id)) {
+      // A new node becomes the only voter only after it has stored a joint membership. So this one
+      // sees its own past: it is being rebuilt, even if nobody has prepared its log.
+      if (!this.#knowsMembers) this.#rebuild ??= { term: 0, commitIndex: 0 };
+    } else if (before !== null && this.log.lastIndex >= before.commitIndex) this.#rebuild = null;
+    this.#knowsMembers = this.membership.members.length > 0;
+    if (this.#rebuild !== before) this.writes.repeatHardState();
+  }
+
   #findMayCampaign(): boolean {
+    if (this.#rebuild !== null) return false;
     const { versions } = this.#memberships;
     return versions.some(({ membership }) => new Quorum(membership).isVoter(this.id));
   }
@@ -305,7 +338,8 @@ export class CoreState {
   takeEffects(): readonly RaftEffect[] {
     const effects = this.#effects;
     this.#effects = [];
-    const { term, votedFor } = this;
+    const { term } = this;
+    const votedFor = encodeVote(this.#votedFor, this.#rebuild);
     const { commitIndex, lastIndex } = this.log;
     const write = this.writes.close({ term, votedFor, commitIndex }, lastIndex);
     if (write !== null) effects.unshift(write);

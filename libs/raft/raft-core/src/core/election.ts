@@ -137,6 +137,7 @@ export class Election {
       free &&
       !this.#hearsLeader() &&
       !this.#goesBefore(from, request) &&
+      !state.predatesRebuild(request.lastLogIndex, request.lastLogTerm) &&
       state.log.isCoveredBy(request.lastLogIndex, request.lastLogTerm);
     // Answers any candidate: only the candidate judges whether it or this node is a voter
     // (etcd#10998). A pre-vote promises nothing, so only the term in the answer must be durable.
@@ -170,6 +171,7 @@ export class Election {
       // This also applies in the current term: the promise to the last leader holds even when the
       // leader is no longer known.
       (request.transfer || !this.#hearsLeader()) &&
+      !state.predatesRebuild(request.lastLogIndex, request.lastLogTerm) &&
       (state.votedFor === null || state.votedFor === from) &&
       state.log.isCoveredBy(request.lastLogIndex, request.lastLogTerm);
     if (granted) {

@@ -40,6 +40,7 @@ export interface Entry {
  */
 export interface HardState {
   readonly term: Term;
+  /** A storage keeps this text as it is. On a member that is being rebuilt, it is more than an id. */
   readonly votedFor: NodeId | null;
   readonly commitIndex: LogIndex;
 }
@@ -95,7 +96,7 @@ export interface MembershipChange {
    * Members that lost their data and will start without it. They become learners, their old
    * acknowledgements no longer count, and they become voters again automatically once they have
    * caught up. The change must be committed (`done`) before they start, because until then their
-   * empty logs would count in elections.
+   * empty logs would count in elections. Call `prepareRebuild` for each of them in between.
    */
   readonly rebuild?: readonly NodeId[];
   /** Voters or learners to be removed. */

@@ -1,3 +1,4 @@
+import { decodeVote } from '../core/rebuild-point.ts';
 import { InvariantViolation } from '../errors.ts';
 import type { Entry, LogIndex, Membership, NodeId, Term } from '../core/types.ts';
 import { Quorum } from '../core/quorum.ts';
@@ -44,7 +45,8 @@ export class Safety {
   voted({ id, durable }: CheckedNode, candidate: NodeId, term: Term): void {
     const { hardState } = durable;
     const isDurable =
-      hardState.term > term || (hardState.term === term && hardState.votedFor === candidate);
+      hardState.term > term ||
+      (hardState.term === term && decodeVote(hardState).votedFor === candidate);
     check(isDurable, `the vote of ${id} for ${candidate} in term ${term} is not on its disk`);
     const key = `${term} ${id}`;
     const other = this.#votes.get(key) ?? candidate;

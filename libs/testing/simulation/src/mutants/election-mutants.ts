@@ -27,7 +27,7 @@ export const electionMutants: readonly Mutant[] = [
     name: 'vote-forgotten-at-restart',
     origin: 'pitfall 3: RedisLabs/raft d23f390; Jepsen RedisRaft #52',
     file: 'core-state.ts',
-    find: 'this.#votedFor = stored.hardState.votedFor;',
+    find: 'this.#votedFor = vote.votedFor;',
     replace: 'this.#votedFor = null;',
   },
   {

@@ -1,3 +1,4 @@
+import { rebuiltHardState } from '../../core/rebuild-point.ts';
 import type { NodeId } from '../../core/types.ts';
 import { emptyDisk } from '../disk.ts';
 import type { World } from '../world.ts';
@@ -51,6 +52,16 @@ export const clusterCommands: readonly Command[] = [
       const node = nodeOf(world, id);
       node.forgetMembers();
       world.start(node);
+    },
+  },
+  {
+    pattern: 'restart A as rebuilt by A',
+    run: (world, [id = '', leader = '']) => {
+      const { core } = nodeOf(world, leader);
+      if (core === null) throw new Error(`${leader} is down`);
+      const node = nodeOf(world, id);
+      node.forgetMembers();
+      world.replaceDisk(node, { ...emptyDisk, hardState: rebuiltHardState(core.status) });
     },
   },
   {

@@ -40,7 +40,7 @@ export interface Entry {
  */
 export interface HardState {
   readonly term: Term;
-  /** A storage keeps this text as it is. On a member that is being rebuilt, it is more than an id. */
+  /** A storage keeps this text as it is. During a rebuild, it holds more than an id. */
   readonly votedFor: NodeId | null;
   readonly commitIndex: LogIndex;
 }

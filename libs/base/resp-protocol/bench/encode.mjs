@@ -33,7 +33,7 @@ function replies(encode, perWrite, makeEncoder = () => new ReplyEncoder()) {
             encode(encoder, i);
           }
           const taken = encoder.take();
-          written += typeof taken === 'string' ? socket.write(taken, 0, 'latin1') : taken.length;
+          written += typeof taken === 'string' ? socket.latin1Write(taken, 0) : taken.length;
         }
         if (written < operations * 4) throw new Error('lost replies');
       },

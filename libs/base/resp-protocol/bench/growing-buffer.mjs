@@ -1,6 +1,6 @@
 /**
  * An alternative to ReplyEncoder's string, for comparison: writes bytes one by one, and values with
- * `write`.
+ * latin1Write.
  */
 export class GrowingBuffer {
   constructor() {
@@ -39,7 +39,7 @@ export class GrowingBuffer {
     bytes[at++] = 0x0d;
     bytes[at++] = 0x0a;
     if (length < 24) for (let i = 0; i < length; i++) bytes[at + i] = value.charCodeAt(i);
-    else bytes.write(value, at, length, 'latin1');
+    else bytes.latin1Write(value, at, length);
     at += length;
     bytes[at++] = 0x0d;
     bytes[at++] = 0x0a;

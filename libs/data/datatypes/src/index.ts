@@ -223,6 +223,6 @@ export type { ReadonlyConsumerGroup, ReadonlyStreamValue } from './stream/stream
 export { xxh64 } from './xxh3/xxh64.ts';
 export { xxh128 } from './xxh3/xxh128.ts';
 export { blockOf, byteOf, writeText, stringBytesMax, unshared } from './string/byte-strings.ts';
-export type { ByteString } from './string/byte-strings.ts';
+export type { ByteString, Latin1Buffer } from './string/byte-strings.ts';
 export { ChunkedString, chunkBytes } from './string/chunked-string.ts';
 export type { ReadonlyChunkedString } from './string/chunked-string.ts';

@@ -1,3 +1,5 @@
+import type { Latin1Buffer } from '../string/byte-strings.ts';
+
 /** The kinds of records of one value. Stores depend on these numbers. */
 export const areas = {
   /** The figures of the value, and the roots of its trees. */
@@ -16,7 +18,7 @@ export type Area = (typeof areas)[keyof typeof areas];
 
 /** The content `bytes[from, to)` of a record. It is valid until the next call on the store. */
 export interface RecordBytes {
-  readonly bytes: Buffer;
+  readonly bytes: Latin1Buffer;
   readonly from: number;
   readonly to: number;
 }

@@ -1,4 +1,5 @@
 import { writeText } from '../string/byte-strings.ts';
+import type { Latin1Buffer } from '../string/byte-strings.ts';
 import type { RecordBytes } from './element-store.ts';
 
 /** The most that {@link RecordWriter.number} writes. */
@@ -6,16 +7,17 @@ export const numberBytesMax = 9;
 /** Integers below this are varints. */
 const shortEnd = 2 ** 49;
 
-const scratch = Buffer.allocUnsafeSlow(16 * 1024);
+const scratch = Buffer.allocUnsafeSlow(16 * 1024) as Latin1Buffer;
 
 /** Builds the content of a record. It is valid until the next writer is made. */
 export class RecordWriter implements RecordBytes {
-  readonly bytes: Buffer;
+  readonly bytes: Latin1Buffer;
   readonly from = 0;
   to = 0;
 
   constructor(bytesMax: number) {
-    this.bytes = bytesMax <= scratch.length ? scratch : Buffer.allocUnsafeSlow(bytesMax);
+    this.bytes =
+      bytesMax <= scratch.length ? scratch : (Buffer.allocUnsafeSlow(bytesMax) as Latin1Buffer);
   }
 
   /** An integer from 0 on is a varint of itself plus 1. Any other number is 0 and a double. */
@@ -43,7 +45,7 @@ export class RecordWriter implements RecordBytes {
 
 /** Reads what a {@link RecordWriter} wrote. The store has verified the bytes. */
 export class RecordReader {
-  private readonly bytes: Buffer;
+  private readonly bytes: Latin1Buffer;
   private readonly to: number;
   private at: number;
 
@@ -70,6 +72,6 @@ export class RecordReader {
   }
 
   text(length: number): string {
-    return length === 0 ? '' : this.bytes.toString('latin1', this.at, (this.at += length));
+    return length === 0 ? '' : this.bytes.latin1Slice(this.at, (this.at += length));
   }
 }

@@ -1,3 +1,5 @@
+import type { Latin1Buffer } from '../string/byte-strings.ts';
+
 /** The lowest three bits of the first byte. Checkpoints store them, so never change one. */
 export const packedKinds = {
   hash: 1,
@@ -58,7 +60,7 @@ export class PackedHeader {
   }
 
   /** Writes the header and the padding for a text of this length. Returns the place of the text. */
-  write(bytes: Buffer, at: number, textBytes: number): number {
+  write(bytes: Latin1Buffer, at: number, textBytes: number): number {
     const { kind, isAtPeak } = this;
     let end = at + 1;
     if (kind !== packedKinds.json) end = writeNumber(bytes, end, this.size);
@@ -74,7 +76,7 @@ export class PackedHeader {
   }
 
   /** Damaged bytes give wrong figures, but never an error. */
-  read(bytes: Buffer, from: number, to: number): this {
+  read(bytes: Latin1Buffer, from: number, to: number): this {
     const first = bytes[from] as number;
     const kind = first & kindMask;
     this.textFrom = from + 1;
@@ -108,7 +110,7 @@ export class PackedHeader {
     return hasPeaks(kind) && this.integerEntries === integers && this.entries === size - integers;
   }
 
-  private readNumber(bytes: Buffer): number {
+  private readNumber(bytes: Latin1Buffer): number {
     let byte = bytes[this.textFrom++] ?? 0;
     let value = byte % continues;
     for (let i = 1, unit = continues; byte >= continues && i < numberBytesMax; i++) {
@@ -134,7 +136,7 @@ function numberBytes(value: number): number {
   return bytes;
 }
 
-function writeNumber(bytes: Buffer, from: number, value: number): number {
+function writeNumber(bytes: Latin1Buffer, from: number, value: number): number {
   let at = from;
   let rest = value;
   for (; rest >= continues; rest = Math.floor(rest / continues)) {

@@ -11,6 +11,7 @@ import { atOnce } from '../part/part.ts';
 import { SetValue } from '../set/set-value.ts';
 import { SortedSetValue } from '../sorted-set/sorted-set-value.ts';
 import { StreamValue } from '../stream/stream-value.ts';
+import type { Latin1Buffer } from '../string/byte-strings.ts';
 import { packedValueBytesMax } from './packed-header.ts';
 import { packedUsageBytes } from './packed-usage.ts';
 import { isPackedValue, packedLengthOf, packValue, unpackValue } from './packed-value.ts';
@@ -31,8 +32,8 @@ function pick<T>(random: Random, choices: readonly T[]): T {
   return choices[random(choices.length)] as T;
 }
 
-function packed(value: PackableValue): Buffer {
-  const bytes = Buffer.alloc(packedLengthOf(value));
+function packed(value: PackableValue): Latin1Buffer {
+  const bytes = Buffer.alloc(packedLengthOf(value)) as Latin1Buffer;
   packValue(value, bytes, 0);
   return bytes;
 }
@@ -41,7 +42,7 @@ function packed(value: PackableValue): Buffer {
 function repacked<V extends PackableValue>(value: V): V {
   const length = packedLengthOf(value);
   if (length < 0) return value;
-  const bytes = Buffer.allocUnsafe(length + 2).fill(0xee);
+  const bytes = Buffer.allocUnsafe(length + 2).fill(0xee) as Latin1Buffer;
   packValue(value, bytes, 1);
   const isSound =
     length >= 4 &&

@@ -9,6 +9,7 @@ import { SetValue } from '../set/set-value.ts';
 import { isPackedText } from '../sorted-set/packed-text.ts';
 import { SortedSetValue } from '../sorted-set/sorted-set-value.ts';
 import { writeText } from '../string/byte-strings.ts';
+import type { Latin1Buffer } from '../string/byte-strings.ts';
 import { endAt, longLength, packedElementsMax } from '../string/packed-elements.ts';
 import { kindMask, PackedHeader, packedKinds, packedValueBytesMax } from './packed-header.ts';
 
@@ -37,7 +38,7 @@ export function packedLengthOf(collection: PartedValue & { readonly type: string
 /** Writes a collection for which {@link packedLengthOf} is not -1. There must be room for it. */
 export function packValue(
   collection: PartedValue & { readonly type: string },
-  bytes: Buffer,
+  bytes: Latin1Buffer,
   at: number,
 ): void {
   if (!isPackable(collection)) throw new RangeError(`a ${collection.type} has no packed form`);
@@ -49,9 +50,9 @@ export function packValue(
  * A new, untracked collection that shares no memory with `bytes`. They must come from
  * {@link packValue} or have passed `isPackedValue`.
  */
-export function unpackValue(bytes: Buffer, from: number, to: number): PackableValue {
+export function unpackValue(bytes: Latin1Buffer, from: number, to: number): PackableValue {
   const { kind, size, textFrom, textTo } = header.read(bytes, from, to);
-  const text = bytes.toString('latin1', textFrom, textTo);
+  const text = bytes.latin1Slice(textFrom, textTo);
   switch (kind) {
     case packedKinds.hash:
       return HashValue.unpacked(text, size, header);
@@ -102,7 +103,7 @@ function unknownKind(): RangeError {
  * that length can then be written over it. It is -1 in every other case, also for another type.
  */
 export function packedFieldAt(
-  bytes: Buffer,
+  bytes: Latin1Buffer,
   from: number,
   to: number,
   field: string,
@@ -123,17 +124,17 @@ export function packedFieldAt(
 
 // These work like those of `packed-elements.ts`, on bytes instead of a string.
 
-function startAt(bytes: Buffer, at: number): number {
+function startAt(bytes: Latin1Buffer, at: number): number {
   return (bytes[at] as number) < longLength ? at + 1 : at + 2;
 }
 
-function endInBytes(bytes: Buffer, at: number): number {
+function endInBytes(bytes: Latin1Buffer, at: number): number {
   const first = bytes[at] as number;
   if (first < longLength) return at + 1 + first;
   return at + 2 + ((first & ~longLength) << 8) + (bytes[at + 1] as number);
 }
 
-function isText(bytes: Buffer, from: number, to: number, text: string): boolean {
+function isText(bytes: Latin1Buffer, from: number, to: number, text: string): boolean {
   if (to - from !== text.length) return false;
   for (let i = text.length - 1; i >= 0; i--) {
     if (bytes[from + i] !== text.charCodeAt(i)) return false;
@@ -148,11 +149,11 @@ const integerBytesMax = 8;
  * methods of its result are safe. It takes one step per element. It does not replace a checksum:
  * changed or repeated elements pass.
  */
-export function isPackedValue(bytes: Buffer, from: number, to: number): boolean {
+export function isPackedValue(bytes: Latin1Buffer, from: number, to: number): boolean {
   if (from < 0 || to > bytes.length || to <= from || to - from > packedValueBytesMax) return false;
   const { kind, size, entries, integerEntries, textFrom, textTo } = header.read(bytes, from, to);
   if (textTo <= textFrom || header.lengthWith(textTo - textFrom) !== to - from) return false;
-  const text = bytes.toString('latin1', textFrom, textTo);
+  const text = bytes.latin1Slice(textFrom, textTo);
   if (kind === packedKinds.json) return isPackedJson(text);
   if (size === 0 || size > (kind === packedKinds.integers ? integersMax : packedElementsMax)) {
     return false;

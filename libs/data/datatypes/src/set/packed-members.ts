@@ -1,5 +1,6 @@
 import { bufferBytes, mapEntryBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { writeText } from '../string/byte-strings.ts';
+import type { Latin1Buffer } from '../string/byte-strings.ts';
 
 /** Longer members are stored as separate strings, because changes move bytes. */
 const packedLengthMax = 254;
@@ -12,7 +13,7 @@ const groupMembers = 2 ** groupBits;
 const bytesMin = 64;
 const groupsMin = 16;
 
-const noBytes = Buffer.alloc(0);
+const noBytes = Buffer.alloc(0) as Latin1Buffer;
 const noStarts = new Uint32Array(0);
 
 /** Memory without the members. */
@@ -58,7 +59,7 @@ export class PackedMembers {
     const start = this.startOf(number) + 1;
     const length = bytes[start - 1] as number;
     if (length === isApart) return this.apart?.get(number) as string;
-    return bytes.toString('latin1', start, start + length);
+    return bytes.latin1Slice(start, start + length);
   }
 
   /** Whether the member with this number equals `member`. */
@@ -129,7 +130,7 @@ export class PackedMembers {
   /** Copies the members of another instance. */
   protected copyFrom({ count, bytes, end, starts, step, apart }: PackedMembers): void {
     this.count = count;
-    this.bytes = Buffer.from(bytes);
+    this.bytes = Buffer.from(bytes) as Latin1Buffer;
     this.end = end;
     this.starts = starts.slice();
     this.step = step;
@@ -190,7 +191,7 @@ export class PackedMembers {
   }
 
   private resize(length: number): void {
-    const bytes = Buffer.allocUnsafeSlow(length);
+    const bytes = Buffer.allocUnsafeSlow(length) as Latin1Buffer;
     this.bytes.copy(bytes, 0, 0, this.end);
     this.bytes = bytes;
   }

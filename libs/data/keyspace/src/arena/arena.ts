@@ -1,4 +1,5 @@
 import { viewOf } from './bytes.ts';
+import type { Latin1Buffer } from './bytes.ts';
 import { fittedSlabBytes, mappedSlabBytesMin, slabMemory } from './slab-memory.ts';
 
 /** Bits of an offset in a slab, and of a slab's number. */
@@ -12,7 +13,7 @@ const smallArenaBytes = 1024 * 1024;
 const smallSlabBytes = 64 * 1024;
 const slabBytesMax = 32 * 1024 * 1024;
 
-const noBytes = Buffer.alloc(0);
+const noBytes = Buffer.alloc(0) as Latin1Buffer;
 const noWords = new Int32Array(0);
 const noView = viewOf(noBytes);
 
@@ -43,7 +44,7 @@ export class Slab {
  */
 export class Arena {
   /** The memory of each slab by its number: as bytes, as 32-bit words, and for unaligned access. */
-  readonly bytes: Buffer[] = [];
+  readonly bytes: Latin1Buffer[] = [];
   readonly words: Int32Array[] = [];
   readonly views: DataView[] = [];
   /** The slabs in use, from the oldest to the newest. */
@@ -63,7 +64,7 @@ export class Arena {
   private readonly freeNumbers: number[] = [];
   private headLength = 0;
   /** The memory of a dropped slab. Under steady writes, the next slab takes it. */
-  private spare: Buffer | null = null;
+  private spare: Latin1Buffer | null = null;
 
   get wastedBytes(): number {
     return this.usedBytes - this.liveBytes;
@@ -148,7 +149,7 @@ export class Arena {
   private drop(slab: Slab): void {
     const { number } = slab;
     this.dropSpare();
-    this.spare = this.bytes[number] as Buffer;
+    this.spare = this.bytes[number] as Latin1Buffer;
     this.usedBytes -= slab.wastedBytes;
     this.bytes[number] = noBytes;
     this.words[number] = noWords;

@@ -1,10 +1,12 @@
+import type { Latin1Buffer } from '@kiwi/datatypes';
+
 /** The type of all memory in the arena and in pages. */
-export type {};
+export type { Latin1Buffer };
 
 /** The bytes as a string. */
 export function latin1Text({ buffer, byteOffset, byteLength }: Uint8Array): string {
-  const bytes = Buffer.from(buffer, byteOffset, byteLength);
-  return bytes.toString('latin1', 0, byteLength);
+  const bytes = Buffer.from(buffer, byteOffset, byteLength) as Latin1Buffer;
+  return bytes.latin1Slice(0, byteLength);
 }
 
 /** Up to this length, a loop is faster than making the views that a native copy needs. */

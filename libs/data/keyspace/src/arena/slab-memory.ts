@@ -1,3 +1,5 @@
+import type { Latin1Buffer } from './bytes.ts';
+
 const hugePageBytes = 2 * 1024 * 1024;
 /** The C library puts a header of less than this size in front of an area. */
 const headerBytes = 4096;
@@ -31,15 +33,15 @@ export function fittedSlabBytes(length: number): number {
 }
 
 /** Memory for a slab, with arbitrary content. */
-export function slabMemory(length: number): Buffer {
+export function slabMemory(length: number): Latin1Buffer {
   const isMapped = isUntouchedFree && length >= mappedSlabBytesMin;
-  if (!isMapped) return Buffer.allocUnsafeSlow(length);
+  if (!isMapped) return Buffer.allocUnsafeSlow(length) as Latin1Buffer;
   // V8 would count the whole area of an ArrayBuffer, and collect all garbage after every second
   // one. It does not count shared memory, so this function counts what the slabs really use.
   unreportedBytes += length;
   if (unreportedBytes > collectionBytes) requestCollection();
   const area = new SharedArrayBuffer(Math.max(length, mappedBytes));
-  return Buffer.from(area, 0, length);
+  return Buffer.from(area, 0, length) as Latin1Buffer;
 }
 
 /** Makes V8 collect garbage soon, in small steps. The requested memory is never touched. */

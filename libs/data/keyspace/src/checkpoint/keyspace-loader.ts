@@ -1,6 +1,7 @@
 import { NameMap, packedLengthOf } from '@kiwi/datatypes';
 import type { Part } from '@kiwi/datatypes';
 import { viewOf } from '../arena/bytes.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import {
   entryEnd,
   entryHeaderBytes,
@@ -290,7 +291,7 @@ export class KeyspaceLoader {
 }
 
 /** The entries of a page before the first one that was on the heap. Damage only miscounts them. */
-function inlineEntriesIn(bytes: Buffer): number {
+function inlineEntriesIn(bytes: Latin1Buffer): number {
   let count = 0;
   for (let at = 0; at + entryHeaderBytes <= bytes.length;) {
     if (bytes[at] === deadlineTag) at += deadlineItemBytes;
@@ -306,7 +307,7 @@ function inlineEntriesIn(bytes: Buffer): number {
 /** Adds an entry that is whole in the page. Most need no change, and their key no string. */
 function addInline(
   part: SlotPart,
-  bytes: Buffer,
+  bytes: Latin1Buffer,
   view: DataView,
   at: number,
   deadlineMs: number,

@@ -1,4 +1,5 @@
 import { copyBytes, viewOf } from '../arena/bytes.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { Entries } from '../entries/entries.ts';
 import {
   entryEnd,
@@ -43,7 +44,7 @@ export interface SeparateEntry {
 /** A copy of a slot part as the items of its page. One object serves all parts of a cut in turn. */
 export class PartContent {
   /** Deadlines, and the entries that are whole in the arena. */
-  bytes = Buffer.alloc(0);
+  bytes = Buffer.alloc(0) as Latin1Buffer;
   length = 0;
   separate: SeparateEntry[] = [];
   #view = viewOf(this.bytes);
@@ -60,7 +61,7 @@ export class PartContent {
   }
 
   readonly #add = (entries: Entries, slab: number, at: number): void => {
-    const source = entries.bytes[slab] as Buffer;
+    const source = entries.bytes[slab] as Latin1Buffer;
     const from = keyStart(source, at);
     const length = entryEnd(source, at) - from;
     this.#reserve(deadlineItemBytes + entryHeaderBytes + length);
@@ -87,7 +88,7 @@ export class PartContent {
   #reserve(length: number): void {
     const needed = this.length + length;
     if (needed <= this.bytes.length) return;
-    const grown = Buffer.allocUnsafeSlow(Math.max(bytesMin, 2 * needed));
+    const grown = Buffer.allocUnsafeSlow(Math.max(bytesMin, 2 * needed)) as Latin1Buffer;
     this.bytes.copy(grown, 0, 0, this.length);
     this.bytes = grown;
     this.#view = viewOf(grown);

@@ -1,6 +1,7 @@
 import { packedLengthOf, packValue } from '@kiwi/datatypes';
 import { RunBuilder } from '@kiwi/runs';
 import type { Pace, PageSink, Section } from '@kiwi/runs';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { HeapValue } from '../arena/heap-values.ts';
 import type { DiskSettings } from '../disk/disk-settings.ts';
 import { KeyRecord } from '../disk/format/key-record.ts';
@@ -134,7 +135,7 @@ class TableBuilder implements TableSummary {
   readonly #firstDeadlines: Sink;
   readonly #parts: Sink;
   readonly #record = new KeyRecord();
-  readonly #inline = Buffer.alloc(inlineTextMax);
+  readonly #inline = Buffer.alloc(inlineTextMax) as Latin1Buffer;
   readonly #elements: Sink;
   readonly #revision: Revision;
   readonly #indexedBytesMin: number;
@@ -220,7 +221,7 @@ class TableBuilder implements TableSummary {
     const isText = typeof value === 'string';
     const length = isText ? value.length : packedLengthOf(value);
     if (length < 0 || length > inlineTextMax) return this.#largeRecordOf(value, deadlineMs);
-    if (isText) bytes.write(value, 0, 'latin1');
+    if (isText) bytes.latin1Write(value, 0);
     else packValue(value, bytes, 0);
     return this.#record.set(isText ? textKind : packedKind, deadlineMs, bytes, 0, length);
   }

@@ -1,4 +1,5 @@
 import { offsetBits } from '../arena/arena.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { Entries } from './entries.ts';
 import { holdsKey } from './entry.ts';
 
@@ -64,7 +65,7 @@ export function findBucket(
     if (low === 0) return -1;
     const high = words[at] as number;
     if (((high ^ hash) & hashMask) !== 0) continue;
-    const bytes = entries.bytes[slabOf(high, low)] as Buffer;
+    const bytes = entries.bytes[slabOf(high, low)] as Latin1Buffer;
     if (holdsKey(bytes, low & offsetMask, key, entries.heap)) return at;
   }
 }

@@ -1,6 +1,7 @@
 import { writeText } from '@kiwi/datatypes';
 import { Arena } from '../arena/arena.ts';
 import { copyBytes } from '../arena/bytes.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import { HeapValues } from '../arena/heap-values.ts';
 import type { Value } from '../value.ts';
 import { offsetMask, slabOf } from './bucket.ts';
@@ -39,12 +40,12 @@ export class Entries extends Arena {
   readonly expiries: ExpiryIndex = new ExpiryIndex(this);
 
   keyAt(slab: number, at: number): string {
-    return readKey(this.bytes[slab] as Buffer, at, this.heap);
+    return readKey(this.bytes[slab] as Latin1Buffer, at, this.heap);
   }
 
   /** The value of an entry of any kind but `storedKind`. */
   valueAt(slab: number, at: number): Value {
-    const bytes = this.bytes[slab] as Buffer;
+    const bytes = this.bytes[slab] as Latin1Buffer;
     const from = valueStart(bytes, at);
     const kind = kindAt(bytes, at);
     if (isOnHeap(kind)) return this.heap.get(readReference(bytes, from));
@@ -53,7 +54,7 @@ export class Entries extends Arena {
 
   /** The deadline of the key in Unix milliseconds; Infinity if it has none. */
   deadlineAt(slab: number, at: number): number {
-    if (!hasFlag(this.bytes[slab] as Buffer, at, anyDeadlineFlag)) return Infinity;
+    if (!hasFlag(this.bytes[slab] as Latin1Buffer, at, anyDeadlineFlag)) return Infinity;
     return (this.views[slab] as DataView).getFloat64(at + deadlineOffset, true);
   }
 
@@ -63,7 +64,7 @@ export class Entries extends Arena {
    * meaning, but without a use the reads would be optimised away.
    */
   warm(high: number, low: number): number {
-    const bytes = this.bytes[slabOf(high, low)] as Buffer;
+    const bytes = this.bytes[slabOf(high, low)] as Latin1Buffer;
     const at = low & offsetMask;
     if (at + 2 * cacheLineBytes >= bytes.length) return 0;
     const second = bytes[at + cacheLineBytes] as number;
@@ -74,7 +75,7 @@ export class Entries extends Arena {
   create(key: string, flags: number, room: number): number {
     const prefix = prefixBytes(flags);
     const at = this.allocate(prefix + keyRoomFor(key) + room);
-    const bytes = this.bytes[this.head.number] as Buffer;
+    const bytes = this.bytes[this.head.number] as Latin1Buffer;
     const isLong = key.length > inlineKeyMax;
     writeHeader(bytes, at, flags, isLong ? longKey : key.length, room);
     if (isLong) writeReference(bytes, at + prefix, this.heap.add(key));
@@ -88,7 +89,7 @@ export class Entries extends Arena {
    * its offset.
    */
   move(slab: number, at: number, flags: number, room: number, keptBytes: number): number {
-    const bytes = this.bytes[slab] as Buffer;
+    const bytes = this.bytes[slab] as Latin1Buffer;
     const before = bytes[at] as number;
     const length = entryEnd(bytes, at) - at;
     const prefix = prefixBytes(flags);
@@ -101,7 +102,7 @@ export class Entries extends Arena {
     const head = this.head.number;
     const source = this.views[slab] as DataView;
     const target = this.views[head] as DataView;
-    writeHeader(this.bytes[head] as Buffer, to, flags, bytes[at + 1] as number, room);
+    writeHeader(this.bytes[head] as Latin1Buffer, to, flags, bytes[at + 1] as number, room);
     const rank = (flags & rankFlag) === 0 ? 0 : rankBytes;
     const copied = rank + keyRoom(bytes, at) + keptBytes;
     copyBytes(source, keyStart(bytes, at) - rank, target, to + prefix - rank, copied);
@@ -115,7 +116,7 @@ export class Entries extends Arena {
 
   /** Removes an entry with its first deadline and its heap values. */
   discard(slab: number, at: number): void {
-    const bytes = this.bytes[slab] as Buffer;
+    const bytes = this.bytes[slab] as Latin1Buffer;
     if (hasFlag(bytes, at, anyDeadlineFlag)) this.expiries.remove(slab, at);
     if (bytes[at + 1] === longKey) this.heap.remove(readReference(bytes, keyStart(bytes, at)));
     if (isOnHeap(kindAt(bytes, at))) this.heap.remove(readReference(bytes, valueStart(bytes, at)));
@@ -124,29 +125,29 @@ export class Entries extends Arena {
 
   /** Copies an entry of another arena, but not into the expiry index. Returns its offset. */
   copyFrom(other: Entries, slab: number, at: number): number {
-    const length = entryEnd(other.bytes[slab] as Buffer, at) - at;
+    const length = entryEnd(other.bytes[slab] as Latin1Buffer, at) - at;
     const to = this.allocate(length);
     const head = this.head.number;
-    const bytes = this.bytes[head] as Buffer;
+    const bytes = this.bytes[head] as Latin1Buffer;
     copyBytes(other.views[slab] as DataView, at, this.views[head] as DataView, to, length);
     if (bytes[to + 1] === longKey) this.takeReference(other, bytes, keyStart(bytes, to));
     if (isOnHeap(kindAt(bytes, to))) this.takeReference(other, bytes, valueStart(bytes, to));
     return to;
   }
 
-  private takeReference(other: Entries, bytes: Buffer, at: number): void {
+  private takeReference(other: Entries, bytes: Latin1Buffer, at: number): void {
     writeReference(bytes, at, this.heap.add(other.heap.get(readReference(bytes, at))));
   }
 
   private bury(slab: number, at: number): void {
-    const bytes = this.bytes[slab] as Buffer;
+    const bytes = this.bytes[slab] as Latin1Buffer;
     bytes[at] = (bytes[at] as number) | tombstoneFlag;
     this.release(slab, at, entryEnd(bytes, at) - at);
   }
 }
 
 function writeHeader(
-  bytes: Buffer,
+  bytes: Latin1Buffer,
   at: number,
   flags: number,
   keyLength: number,

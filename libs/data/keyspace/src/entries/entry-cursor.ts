@@ -1,5 +1,6 @@
 import { packValue, writeText } from '@kiwi/datatypes';
 import { copyBytes } from '../arena/bytes.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { HeapValue } from '../arena/heap-values.ts';
 import type { Collection, Value } from '../value.ts';
 import { highWord, lowWord, offsetMask, slabOf } from './bucket.ts';
@@ -48,8 +49,8 @@ export class EntryCursor {
   }
 
   /** The memory that contains the entry. */
-  get bytes(): Buffer {
-    return this.entries.bytes[this.slab] as Buffer;
+  get bytes(): Latin1Buffer {
+    return this.entries.bytes[this.slab] as Latin1Buffer;
   }
 
   get kind(): number {

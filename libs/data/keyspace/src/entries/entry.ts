@@ -1,4 +1,5 @@
 import { isPackedValue, packedValueBytesMax, unpackValue } from '@kiwi/datatypes';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { HeapValues } from '../arena/heap-values.ts';
 import type { Value } from '../value.ts';
 
@@ -58,11 +59,11 @@ export const rankBytes = 6;
 export const deadlineOffset = entryHeaderBytes;
 export const positionOffset = deadlineOffset + 8;
 
-export function kindAt(bytes: Buffer, at: number): number {
+export function kindAt(bytes: Latin1Buffer, at: number): number {
   return (bytes[at] as number) & kindMask;
 }
 
-export function hasFlag(bytes: Buffer, at: number, flag: number): boolean {
+export function hasFlag(bytes: Latin1Buffer, at: number, flag: number): boolean {
   return ((bytes[at] as number) & flag) !== 0;
 }
 
@@ -70,12 +71,12 @@ export function isOnHeap(kind: number): boolean {
   return kind === heapKind || kind === openKind;
 }
 
-export function valueLength(bytes: Buffer, at: number): number {
+export function valueLength(bytes: Latin1Buffer, at: number): number {
   return (bytes[at + 2] as number) | ((bytes[at + 3] as number) << 8);
 }
 
 /** The bytes of the key in the entry. */
-export function keyRoom(bytes: Buffer, at: number): number {
+export function keyRoom(bytes: Latin1Buffer, at: number): number {
   const length = bytes[at + 1] as number;
   return length === longKey ? referenceBytes : length;
 }
@@ -91,34 +92,34 @@ export function prefixBytes(flags: number): number {
 }
 
 /** The offset of the key. */
-export function keyStart(bytes: Buffer, at: number): number {
+export function keyStart(bytes: Latin1Buffer, at: number): number {
   return at + prefixBytes(bytes[at] as number);
 }
 
 /** The offset of the value. */
-export function valueStart(bytes: Buffer, at: number): number {
+export function valueStart(bytes: Latin1Buffer, at: number): number {
   return keyStart(bytes, at) + keyRoom(bytes, at);
 }
 
 /** The end of the entry. */
-export function entryEnd(bytes: Buffer, at: number): number {
+export function entryEnd(bytes: Latin1Buffer, at: number): number {
   return valueStart(bytes, at) + valueLength(bytes, at);
 }
 
 /** The rank of an entry; 0 if it has none. */
-export function rankAt(bytes: Buffer, at: number): number {
+export function rankAt(bytes: Latin1Buffer, at: number): number {
   if (!hasFlag(bytes, at, rankFlag)) return 0;
   return bytes.readUIntLE(keyStart(bytes, at) - rankBytes, rankBytes);
 }
 
 /** Does nothing if the entry has no room for a rank. */
-export function writeRank(bytes: Buffer, at: number, rank: number): void {
+export function writeRank(bytes: Latin1Buffer, at: number, rank: number): void {
   if (!hasFlag(bytes, at, rankFlag)) return;
   bytes.writeUIntLE(rank, keyStart(bytes, at) - rankBytes, rankBytes);
 }
 
 /** Whether the entry has this key. */
-export function holdsKey(bytes: Buffer, at: number, key: string, heap: HeapValues): boolean {
+export function holdsKey(bytes: Latin1Buffer, at: number, key: string, heap: HeapValues): boolean {
   const { length } = key;
   const from = keyStart(bytes, at);
   if (length > inlineKeyMax) {
@@ -129,14 +130,14 @@ export function holdsKey(bytes: Buffer, at: number, key: string, heap: HeapValue
   return true;
 }
 
-export function readKey(bytes: Buffer, at: number, heap: HeapValues | null): string {
+export function readKey(bytes: Latin1Buffer, at: number, heap: HeapValues | null): string {
   const from = keyStart(bytes, at);
   const length = bytes[at + 1] as number;
-  if (length !== longKey) return bytes.toString('latin1', from, from + length);
+  if (length !== longKey) return bytes.latin1Slice(from, from + length);
   return (heap as HeapValues).get(readReference(bytes, from)) as string;
 }
 
-export function readReference(bytes: Buffer, at: number): number {
+export function readReference(bytes: Latin1Buffer, at: number): number {
   return (
     (bytes[at] as number) |
     ((bytes[at + 1] as number) << 8) |
@@ -145,7 +146,7 @@ export function readReference(bytes: Buffer, at: number): number {
   );
 }
 
-export function writeReference(bytes: Buffer, at: number, reference: number): void {
+export function writeReference(bytes: Latin1Buffer, at: number, reference: number): void {
   bytes[at] = reference;
   bytes[at + 1] = reference >> 8;
   bytes[at + 2] = reference >> 16;
@@ -158,13 +159,18 @@ export function isInline(kind: number): boolean {
 }
 
 /** The value in these bytes. A collection is a new object, whose changes go nowhere. */
-export function readInline(kind: number, bytes: Buffer, from: number, to: number): Value {
-  if (kind === textKind) return bytes.toString('latin1', from, to);
+export function readInline(kind: number, bytes: Latin1Buffer, from: number, to: number): Value {
+  if (kind === textKind) return bytes.latin1Slice(from, to);
   return kind === numberKind ? bytes.readDoubleLE(from) : unpackValue(bytes, from, to);
 }
 
 /** Whether stored bytes are a value of this kind. */
-export function isValidInline(kind: number, bytes: Buffer, from: number, to: number): boolean {
+export function isValidInline(
+  kind: number,
+  bytes: Latin1Buffer,
+  from: number,
+  to: number,
+): boolean {
   if (kind === numberKind) return to - from === numberBytes;
   return to - from <= inlineTextMax && (kind === textKind || isPackedValue(bytes, from, to));
 }

@@ -1,3 +1,4 @@
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { Entries } from './entries.ts';
 import { keyStart, longKey, positionOffset } from './entry.ts';
 
@@ -170,8 +171,8 @@ function isKeyBefore(
   otherSlab: number,
   otherAt: number,
 ): boolean {
-  const one = entries.bytes[slab] as Buffer;
-  const other = entries.bytes[otherSlab] as Buffer;
+  const one = entries.bytes[slab] as Latin1Buffer;
+  const other = entries.bytes[otherSlab] as Latin1Buffer;
   const length = one[at + 1] as number;
   const otherLength = other[otherAt + 1] as number;
   if (length === longKey || otherLength === longKey) {

@@ -1,4 +1,5 @@
 import { StorageError } from '@kiwi/kernel';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import {
   entryEnd,
   entryHeaderBytes,
@@ -21,15 +22,15 @@ const stepBytes = 64 * 1024;
  * Reads what a `PageWriter` wrote. Throws {@link MalformedPage} instead of reading past the end.
  */
 export class PageReader {
-  readonly #buffer: Buffer;
+  readonly #buffer: Latin1Buffer;
   #at = 0;
   #pauseAt = stepBytes;
 
   constructor(bytes: Uint8Array) {
-    this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength) as Latin1Buffer;
   }
 
-  get bytes(): Buffer {
+  get bytes(): Latin1Buffer {
     return this.#buffer;
   }
 
@@ -88,7 +89,7 @@ export class PageReader {
   string(): string {
     const length = this.integer();
     const at = this.#take(length);
-    return this.#buffer.toString('latin1', at, at + length);
+    return this.#buffer.latin1Slice(at, at + length);
   }
 
   #take(length: number): number {

@@ -1,4 +1,5 @@
 import { writeText } from '@kiwi/datatypes';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 
 /** The version of the page format. It is the first byte of each page. */
 export const pageVersion = 3;
@@ -27,7 +28,7 @@ const slackBytes = 64 * 1024;
  * entry and yield until the page has been taken. That is why writing functions are generators.
  */
 export class PageWriter {
-  readonly #buffer = Buffer.allocUnsafeSlow(chunkBytes + slackBytes);
+  readonly #buffer = Buffer.allocUnsafeSlow(chunkBytes + slackBytes) as Latin1Buffer;
   #length = pageHeaderBytes;
 
   get isFull(): boolean {
@@ -81,7 +82,7 @@ export class PageWriter {
     while (from < value.length) {
       if (this.isFull) yield;
       const to = Math.min(value.length, from + chunkBytes - this.#length + 1);
-      this.#length += this.#buffer.write(value.slice(from, to), this.#length, 'latin1');
+      this.#length += this.#buffer.latin1Write(value.slice(from, to), this.#length);
       from = to;
     }
   }

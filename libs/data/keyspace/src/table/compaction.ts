@@ -1,4 +1,5 @@
 import type { Arena } from '../arena/arena.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { DroppedMemory } from '../arena/slab-memory.ts';
 import { emptiestSlab, isWasteful, Sweep } from '../arena/sweep.ts';
 import type { SweptItems } from '../arena/sweep.ts';
@@ -70,9 +71,9 @@ export function sweptEntries(
 ): SweptItems {
   const { entries } = table;
   return {
-    lengthAt: (slab, at) => entryEnd(entries.bytes[slab] as Buffer, at) - at,
+    lengthAt: (slab, at) => entryEnd(entries.bytes[slab] as Latin1Buffer, at) - at,
     evacuate(slab, at) {
-      if (hasFlag(entries.bytes[slab] as Buffer, at, tombstoneFlag)) return;
+      if (hasFlag(entries.bytes[slab] as Latin1Buffer, at, tombstoneFlag)) return;
       const key = entries.keyAt(slab, at);
       const slotIndex = keySlot(key);
       if (!table.seekInMemory(slotIndex, key, keyHash(key, table.hashSeed))) {

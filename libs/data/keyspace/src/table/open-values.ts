@@ -1,4 +1,5 @@
 import { packedLengthOf } from '@kiwi/datatypes';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import {
   heapKind,
   inlineTextMax,
@@ -86,7 +87,7 @@ export class OpenValues {
       }
       const keys: string[] = [];
       part.forEachEntry((slab, at) => {
-        const isLoose = kindAt(table.entries.bytes[slab] as Buffer, at) === heapKind;
+        const isLoose = kindAt(table.entries.bytes[slab] as Latin1Buffer, at) === heapKind;
         if (isLoose) keys.push(table.entries.keyAt(slab, at));
       });
       for (const key of keys) this.pack(this.looseSlot, key);

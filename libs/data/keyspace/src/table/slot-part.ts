@@ -1,6 +1,7 @@
 import type { Part } from '@kiwi/datatypes';
 import type { Arena } from '../arena/arena.ts';
 import { copyBytes } from '../arena/bytes.ts';
+import type { Latin1Buffer } from '../arena/bytes.ts';
 import { findHash, highWord, lowWord, offsetMask, slabOf } from '../entries/bucket.ts';
 import type { Entries } from '../entries/entries.ts';
 import {
@@ -41,7 +42,7 @@ class UndoLog {
 
   /** Must be called before an entry changes or is removed. */
   keep(entries: Entries, slab: number, at: number): void {
-    const bytes = entries.bytes[slab] as Buffer;
+    const bytes = entries.bytes[slab] as Latin1Buffer;
     if (this.isComplete || hasFlag(bytes, at, changedFlag)) return;
     const offset = this.#copies.copyFrom(entries, slab, at);
     this.#kept.push(this.#copies.head.number, offset);
@@ -133,7 +134,7 @@ export class SlotPart extends EntryHashTable implements Part {
     undo?.forEach(visit);
     if (undo?.isComplete === true) return;
     this.forEachEntry((slab, at) => {
-      if (!hasFlag(entries.bytes[slab] as Buffer, at, changedFlag)) visit(entries, slab, at);
+      if (!hasFlag(entries.bytes[slab] as Latin1Buffer, at, changedFlag)) visit(entries, slab, at);
     });
   }
 
@@ -160,7 +161,7 @@ export class SlotPart extends EntryHashTable implements Part {
     other.completeUndo();
     if (!table.tracker.isCompact) {
       other.forEachRanked((_, slab, at) =>
-        writeRank(entries.bytes[slab] as Buffer, at, table.takeRank()),
+        writeRank(entries.bytes[slab] as Latin1Buffer, at, table.takeRank()),
       );
     }
     for (const [high, low] of other.takeBuckets()) {
@@ -192,7 +193,7 @@ export class SlotPart extends EntryHashTable implements Part {
     this.forEachEntry((slab, at) => {
       undo.keep(entries, slab, at);
       // In a part that the cut does not write, a change of the collection would go unnoticed.
-      const isHeld = kindAt(entries.bytes[slab] as Buffer, at) === heapKind;
+      const isHeld = kindAt(entries.bytes[slab] as Latin1Buffer, at) === heapKind;
       const value = isHeld ? entries.valueAt(slab, at) : null;
       if (value !== null && typeof value === 'object') this.slot.table.tracker.freeze(value);
     });
@@ -203,7 +204,7 @@ export class SlotPart extends EntryHashTable implements Part {
   private clearMarks(): void {
     const { bytes: slabs } = this.entries;
     this.forEachEntry((slab, at) => {
-      const bytes = slabs[slab] as Buffer;
+      const bytes = slabs[slab] as Latin1Buffer;
       if (hasFlag(bytes, at, changedFlag)) bytes[at] = (bytes[at] as number) ^ changedFlag;
     }, true);
   }
@@ -212,7 +213,7 @@ export class SlotPart extends EntryHashTable implements Part {
 function inRankOrder(visitAll: (each: EntryVisitor) => void, visit: EntryVisitor): void {
   const all: { entries: Entries; slab: number; at: number; rank: number }[] = [];
   visitAll((entries, slab, at) => {
-    all.push({ entries, slab, at, rank: rankAt(entries.bytes[slab] as Buffer, at) });
+    all.push({ entries, slab, at, rank: rankAt(entries.bytes[slab] as Latin1Buffer, at) });
   });
   all.sort((a, b) => a.rank - b.rank);
   for (const { entries, slab, at } of all) visit(entries, slab, at);

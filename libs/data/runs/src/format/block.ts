@@ -1,4 +1,5 @@
 import { copyBytes, noBytes } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import { compare } from '../records/record-view.ts';
 import type { Position, RecordView } from '../records/record-view.ts';
 import { checksumBytes } from './checksum.ts';
@@ -54,7 +55,7 @@ export class BlockReader {
   #place = 0;
 
   /** The range includes the checksum. */
-  open(bytes: Buffer, from: number, to: number): void {
+  open(bytes: Latin1Buffer, from: number, to: number): void {
     this.#bytes = bytes;
     this.#at = from;
     this.#end = to - checksumBytes;

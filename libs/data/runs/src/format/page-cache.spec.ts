@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import type { Counters } from '../statistics.ts';
 import { PageCache } from './page-cache.ts';
 import type { Page } from './page.ts';
@@ -8,7 +9,7 @@ function awaitedBlock(bytes: number) {
   const cache = new PageCache({ cacheBytes: 0 } as Counters, Infinity);
   cache.bytesMax = 0;
   const page = { isDead: false, cachedSummary: null, cachedBlocks: null } as Page;
-  cache.addBlock(page, 0, Buffer.alloc(bytes), true);
+  cache.addBlock(page, 0, Buffer.alloc(bytes) as Latin1Buffer, true);
   const isCachedAfter = (isUse: boolean): boolean => {
     cache.block(page, 0, isUse);
     cache.settle();

@@ -1,3 +1,4 @@
+import type { Latin1Buffer } from '../records/bytes.ts';
 import type { Counters } from '../statistics.ts';
 import { summaryIndex } from './checksum.ts';
 import type { Page } from './page.ts';
@@ -97,7 +98,7 @@ export class PageCache {
   }
 
   /** @param isUse false for a prefetch, which leaves the block for a later operation */
-  block(page: Page, index: number, isUse: boolean): Buffer | null {
+  block(page: Page, index: number, isUse: boolean): Latin1Buffer | null {
     const entry = page.cachedBlocks?.get(index);
     if (entry === undefined) return null;
     entry.isReferenced = true;
@@ -113,9 +114,9 @@ export class PageCache {
     this.#add(page.cachedSummary, isAwaited);
   }
 
-  addBlock(page: Page, index: number, bytes: Buffer, isAwaited: boolean): void {
+  addBlock(page: Page, index: number, bytes: Latin1Buffer, isAwaited: boolean): void {
     if (page.isDead) return;
-    const blocks = (page.cachedBlocks ??= new Map<number, Cached<Buffer>>());
+    const blocks = (page.cachedBlocks ??= new Map<number, Cached<Latin1Buffer>>());
     const entry = blocks.get(index) ?? entryOf(bytes, page, index, bytes.length);
     blocks.set(index, entry);
     this.#add(entry, isAwaited);

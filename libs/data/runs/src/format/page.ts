@@ -1,6 +1,7 @@
 import type { StorageError } from '@kiwi/kernel';
 import { corruptPageError } from '../errors.ts';
 import type { PageSource } from '../ports.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import type { Position } from '../records/record-view.ts';
 import type { Cached } from './page-cache.ts';
 import type { Summary } from './summary.ts';
@@ -43,7 +44,7 @@ export class Page implements PageFacts {
 
   /** `PageCache` keeps its entries here, which saves every lookup a search. */
   cachedSummary: Cached<Summary> | null = null;
-  cachedBlocks: Map<number, Cached<Buffer>> | null = null;
+  cachedBlocks: Map<number, Cached<Latin1Buffer>> | null = null;
   /** Whether the page has left the store. */
   isDead = false;
 

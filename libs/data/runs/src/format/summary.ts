@@ -1,3 +1,4 @@
+import type { Latin1Buffer } from '../records/bytes.ts';
 import { compare, RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
 import { checksumBytes, isSealed, seal, seedOf, summaryIndex } from './checksum.ts';
@@ -43,7 +44,7 @@ export function summaryBytesOf(blocks: readonly BlockStart[], records: number): 
  * their end, the fingerprints, the separator keys, and a checksum.
  */
 export function writeSummary(
-  bytes: Buffer,
+  bytes: Latin1Buffer,
   page: Page,
   blocks: readonly BlockStart[],
   fingerprints: Uint16Array,
@@ -61,7 +62,7 @@ export function writeSummary(
     view.setUint32(row, block.offset, true);
     view.setUint16(row + 4, block.firstRecord, true);
     view.setUint32(row + 6, keyAt, true);
-    if (block.separatorKey !== '') keyAt += bytes.write(block.separatorKey, keyAt, 'latin1');
+    if (block.separatorKey !== '') keyAt += bytes.latin1Write(block.separatorKey, keyAt);
     row += rowBytes;
   }
   for (let i = 0; i < records; i++) {
@@ -79,7 +80,7 @@ export class Summary {
   readonly #separator = new RecordView();
 
   /** @throws StorageError `KIWI_CHECKPOINT_CORRUPT` */
-  constructor(page: Page, bytes: Buffer) {
+  constructor(page: Page, bytes: Latin1Buffer) {
     if (!isSealed(bytes, 0, bytes.length, seedOf(page.number, summaryIndex))) {
       throw page.damagedAt(page.summaryAt, 'its summary');
     }

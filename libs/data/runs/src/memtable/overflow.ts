@@ -2,6 +2,7 @@ import type { ScratchFile } from '@kiwi/kernel';
 import { scratchError } from '../errors.ts';
 import { checksumOf } from '../format/checksum.ts';
 import { allocate, readInt32, writeInt32 } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import { headBytes, keyLengthAt, lengthAt, roomAt } from './record-head.ts';
 
 /**
@@ -20,7 +21,7 @@ export class Overflow {
   }
 
   /** Writes the records of a chunk. Returns false if the disk refuses them, so they must stay. */
-  add(number: number, records: Buffer): boolean {
+  add(number: number, records: Latin1Buffer): boolean {
     const rooms = new Map<number, number>();
     for (let at = 0; at < records.length;) {
       const room = readInt32(records, at + roomAt);
@@ -40,7 +41,7 @@ export class Overflow {
   }
 
   /** Returns a copy of one record. @throws StorageError */
-  read(number: number, offset: number): Buffer {
+  read(number: number, offset: number): Latin1Buffer {
     const position = (this.#positions.get(number) as number) + offset;
     try {
       if (this.#file === null) throw new Error('it is closed');
@@ -68,12 +69,12 @@ export class Overflow {
   }
 }
 
-function bytesAt(records: Buffer, at: number): number {
+function bytesAt(records: Latin1Buffer, at: number): number {
   const length = Math.max(readInt32(records, at + lengthAt), 0);
   return headBytes + readInt32(records, at + keyLengthAt) + length;
 }
 
-function checksumAt(records: Buffer, at: number): number {
+function checksumAt(records: Latin1Buffer, at: number): number {
   const ofHead = checksumOf(records, at, at + roomAt, 0);
   return checksumOf(records, at + headBytes, at + bytesAt(records, at), ofHead) | 0;
 }

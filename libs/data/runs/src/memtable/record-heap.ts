@@ -7,6 +7,7 @@ import {
   readInt32,
   writeInt32,
 } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import type { Position, RecordView } from '../records/record-view.ts';
 import { Overflow } from './overflow.ts';
 import { headBytes, keyLengthAt, lengthAt, roomAt } from './record-head.ts';
@@ -32,7 +33,7 @@ export class MemtableMemory {
   openScratch: (() => ScratchFile) | null = null;
   readonly overflows = new Set<Overflow>();
   readonly #counters: { dirtyBytes: number };
-  readonly #spare: Buffer[] = [];
+  readonly #spare: Latin1Buffer[] = [];
 
   constructor(counters: { dirtyBytes: number }) {
     this.#counters = counters;
@@ -42,13 +43,13 @@ export class MemtableMemory {
     this.#counters.dirtyBytes += bytes;
   }
 
-  take(bytes: number): Buffer {
+  take(bytes: number): Latin1Buffer {
     this.count(bytes);
     this.newBytes += bytes;
     return (bytes === chunkBytes ? this.#spare.pop() : undefined) ?? allocate(bytes);
   }
 
-  give(chunk: Buffer): void {
+  give(chunk: Latin1Buffer): void {
     this.count(-chunk.length);
     const bytes = this.#counters.dirtyBytes + (this.#spare.length + 1) * chunkBytes;
     if (chunk.length === chunkBytes && bytes <= this.keptBytes) this.#spare.push(chunk);
@@ -59,7 +60,7 @@ export class MemtableMemory {
 export class RecordHeap {
   readonly #memory: MemtableMemory;
   /** A chunk is null if it has moved to the overflow. */
-  #chunks: (Buffer | null)[] = [];
+  #chunks: (Latin1Buffer | null)[] = [];
   #overflow: Overflow | null = null;
   #overflowBytes = 0;
   /** The last chunk that has a single record. */
@@ -77,7 +78,7 @@ export class RecordHeap {
   add(key: Position, length: number, room = Math.max(length, 0)): number {
     const { keyLength } = key;
     const address = this.#reserve(headBytes + keyLength + room);
-    const chunk = this.#chunks[chunkOf(address)] as Buffer;
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer;
     const at = offsetOf(address);
     writeInt32(chunk, at + keyLengthAt, keyLength);
     writeInt32(chunk, at + lengthAt, length);
@@ -88,7 +89,7 @@ export class RecordHeap {
 
   /** Gives a record a value of another length, and returns its address from now on. */
   resize(address: number, key: Position, length: number): number {
-    const chunk = this.#chunks[chunkOf(address)] as Buffer | null;
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer | null;
     if (chunk === null) return this.add(key, length);
     const at = offsetOf(address);
     const room = readInt32(chunk, at + roomAt);
@@ -109,7 +110,7 @@ export class RecordHeap {
 
   /** Points a view at a record. The index knows its place. */
   show(address: number, view: RecordView): void {
-    const held = this.#chunks[chunkOf(address)] as Buffer | null;
+    const held = this.#chunks[chunkOf(address)] as Latin1Buffer | null;
     const chunk = held ?? this.#read(address);
     const at = held === null ? 0 : offsetOf(address);
     const length = readInt32(chunk, at + lengthAt);
@@ -121,7 +122,7 @@ export class RecordHeap {
   }
 
   compareKey(address: number, other: Position): number {
-    const held = this.#chunks[chunkOf(address)] as Buffer | null;
+    const held = this.#chunks[chunkOf(address)] as Latin1Buffer | null;
     const chunk = held ?? this.#read(address);
     const at = held === null ? 0 : offsetOf(address);
     const from = at + headBytes;
@@ -171,14 +172,14 @@ export class RecordHeap {
     const chunk = this.#chunks[number] ?? noBytes;
     if (chunk === noBytes) return;
     memory.overflows.add((this.#overflow ??= new Overflow(openScratch)));
-    if (!this.#overflow.add(number, chunk.subarray(0, usedBytes))) return;
+    if (!this.#overflow.add(number, chunk.subarray(0, usedBytes) as Latin1Buffer)) return;
     // A cursor may still show one of its records, so the chunk is not used again.
     this.#chunks[number] = null;
     this.#overflowBytes += chunk.length;
     memory.newBytes -= chunk.length;
   }
 
-  #read(address: number): Buffer {
+  #read(address: number): Latin1Buffer {
     return (this.#overflow as Overflow).read(chunkOf(address), offsetOf(address));
   }
 }

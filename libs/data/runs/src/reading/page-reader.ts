@@ -5,6 +5,7 @@ import { pageRecordsMax, Summary } from '../format/summary.ts';
 import type { RunLimits } from '../limits.ts';
 import type { PageSource } from '../ports.ts';
 import { allocate } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import type { Counters } from '../statistics.ts';
 
 /** The failures that are kept for retries. Beyond that, a retry reads again. */
@@ -129,7 +130,7 @@ export class PageReader {
    *
    * @param aheadBytes how much an asynchronous read may fetch, with the blocks that follow
    */
-  block(summary: Summary, index: number, mode: ReadMode, aheadBytes = 0): Buffer | null {
+  block(summary: Summary, index: number, mode: ReadMode, aheadBytes = 0): Latin1Buffer | null {
     const { page } = summary;
     const cached = this.cache.block(page, index, mode !== 'prefetching');
     if (cached !== null) return cached;
@@ -193,7 +194,7 @@ export class PageReader {
     mode: ReadMode,
     from: number,
     to: number,
-    keep: (bytes: Buffer) => void,
+    keep: (bytes: Latin1Buffer) => void,
   ): null {
     const key = keyOf(page, index);
     if (mode === 'trying') this.#queue.throwFailure(key);

@@ -1,3 +1,9 @@
+/** A buffer with the methods behind `toString` and `write`, which skip the choice of encoding. */
+export type Latin1Buffer = Buffer & {
+  latin1Slice(start: number, end: number): string;
+  latin1Write(text: string, offset: number, length?: number): number;
+};
+
 /** Up to this length, a loop is faster than a call into Node.js. */
 const loopBytes = 32;
 /** The same for a loop over words. `copy` also makes a view for each call, which is garbage. */
@@ -7,17 +13,17 @@ const wordLoopBytes = 384;
 type Memory = Buffer & { words?: DataView };
 
 /** Returns memory with any content. It is outside the pool, so it keeps nothing else alive. */
-export function allocate(bytes: number): Buffer {
+export function allocate(bytes: number): Latin1Buffer {
   const memory: Memory = Buffer.allocUnsafeSlow(bytes);
   memory.words = new DataView(memory.buffer, memory.byteOffset, bytes);
-  return memory;
+  return memory as Latin1Buffer;
 }
 
 export const noBytes = allocate(0);
 
-export function writeText(bytes: Buffer, at: number, text: string): void {
+export function writeText(bytes: Latin1Buffer, at: number, text: string): void {
   const { length } = text;
-  if (length > loopBytes) bytes.write(text, at, length, 'latin1');
+  if (length > loopBytes) bytes.latin1Write(text, at, length);
   else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i);
 }
 

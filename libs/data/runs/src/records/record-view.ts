@@ -1,18 +1,19 @@
 import { allocate, compareBytes, noBytes, writeText } from './bytes.ts';
+import type { Latin1Buffer } from './bytes.ts';
 
 /** A record whose value is `bytes[from, to)`. It is valid until the next call on the store. */
 export interface StoredRecord {
   readonly place: number;
   /** Each access builds the string. */
   readonly key: string;
-  readonly bytes: Buffer;
+  readonly bytes: Latin1Buffer;
   readonly from: number;
   readonly to: number;
 }
 
 /** The room for a value. The caller fills all of it before the next call on the store. */
 export interface Room {
-  readonly bytes: Buffer;
+  readonly bytes: Latin1Buffer;
   readonly from: number;
 }
 
@@ -28,7 +29,7 @@ export class RecordView implements StoredRecord {
   fingerprint = -1;
 
   get key(): string {
-    return this.bytes.toString('latin1', this.keyFrom, this.from);
+    return this.bytes.latin1Slice(this.keyFrom, this.from);
   }
 
   get keyLength(): number {
@@ -45,7 +46,7 @@ export function positionOf(place: number, key: string): Position {
   const position = new RecordView();
   position.place = place;
   if (key === '') return position;
-  position.bytes = Buffer.from(key, 'latin1');
+  position.bytes = Buffer.from(key, 'latin1') as Latin1Buffer;
   position.from = position.to = key.length;
   return position;
 }
@@ -58,7 +59,7 @@ export function lastingPosition(place: number, key: string): Position {
 /** Turns the arguments of one call after the other into a position, without allocating. */
 export class Probe {
   readonly #position = new RecordView();
-  readonly #bytes: Buffer;
+  readonly #bytes: Latin1Buffer;
   /** The key in those bytes. A write often follows a lookup of its key. */
   #key = '';
 

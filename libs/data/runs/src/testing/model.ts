@@ -26,7 +26,7 @@ export function put(section: Pick<Section, 'put'>, ...[place, key, value]: Row):
 }
 
 export function valueOf(record: StoredRecord | null): string | null {
-  return record === null ? null : record.bytes.toString('latin1', record.from, record.to);
+  return record === null ? null : record.bytes.latin1Slice(record.from, record.to);
 }
 
 /** Repeats an operation after each miss. */

@@ -10,6 +10,7 @@ import type { Pace, PageSink } from '../ports.ts';
 import { BlockWindow, RunCursor } from '../reading/run-cursor.ts';
 import type { BlockFeed } from '../reading/run-cursor.ts';
 import { allocate } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import { Merger } from '../records/merger.ts';
 import type { Cursor } from '../records/merger.ts';
 import { beforeAll, RecordView } from '../records/record-view.ts';
@@ -153,7 +154,7 @@ export class CutWriter {
       if (buffer.length < page.bytes) buffer = allocate(page.bytes);
       const bytes = buffer.subarray(0, page.bytes);
       await read(page, 0, bytes);
-      const summary = new Summary(page, bytes.subarray(page.summaryAt));
+      const summary = new Summary(page, bytes.subarray(page.summaryAt) as Latin1Buffer);
       for (let block = 0, at = 0; block < page.blocks; block++) {
         at = summary.verify(block, bytes, at);
         if (block % 32 === 31 && pace.over) await pace.yield();

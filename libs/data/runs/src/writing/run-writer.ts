@@ -193,7 +193,7 @@ class RunWriter {
   #beginBlock(record: Position): void {
     const { place, bytes, keyFrom } = record;
     const length = separatorKeyLength(this.#last, record);
-    const separatorKey = length === 0 ? '' : bytes.toString('latin1', keyFrom, keyFrom + length);
+    const separatorKey = length === 0 ? '' : bytes.latin1Slice(keyFrom, keyFrom + length);
     this.#blocks.push({ place, separatorKey, offset: this.#at, firstRecord: this.#records });
     this.#blockAt = this.#at;
   }

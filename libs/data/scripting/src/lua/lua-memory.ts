@@ -1,6 +1,12 @@
 import { byteString } from '@kiwi/resp-protocol';
 import type { WasmMemory } from '../wasm/web-assembly.ts';
 
+/** Buffer's own methods, which its types do not mention. */
+type Latin1Buffer = Buffer & {
+  latin1Slice(start: number, end: number): string;
+  latin1Write(text: string, offset: number, length: number): number;
+};
+
 /** Below this length, a loop is faster than a call of Buffer's method. */
 const longTextBytes = 32;
 const pageBytes = 65_536;
@@ -8,7 +14,7 @@ const pageBytes = 65_536;
 /** The memory of a WebAssembly instance as bytes and numbers, and the byte strings in it. */
 export class LuaMemory {
   readonly #memory: WasmMemory;
-  #bytes: Buffer = noBytes;
+  #bytes: Latin1Buffer = noBytes;
   #words = new Int32Array();
   #doubles = new Float64Array();
 
@@ -19,7 +25,7 @@ export class LuaMemory {
   // Views are empty after the memory has grown.
 
   /** Valid until Lua allocates again. */
-  get bytes(): Buffer {
+  get bytes(): Latin1Buffer {
     if (this.#bytes.length === 0) this.#view();
     return this.#bytes;
   }
@@ -38,7 +44,7 @@ export class LuaMemory {
 
   #view(): void {
     const { buffer } = this.#memory;
-    this.#bytes = Buffer.from(buffer);
+    this.#bytes = Buffer.from(buffer) as Latin1Buffer;
     this.#words = new Int32Array(buffer);
     this.#doubles = new Float64Array(buffer);
   }
@@ -51,7 +57,7 @@ export class LuaMemory {
   writeText(address: number, text: string): void {
     const { bytes } = this;
     const { length } = text;
-    if (length >= longTextBytes) bytes.write(text, address, length, 'latin1');
+    if (length >= longTextBytes) bytes.latin1Write(text, address, length);
     else for (let i = 0; i < length; i++) bytes[address + i] = text.charCodeAt(i);
   }
 
@@ -62,11 +68,11 @@ export class LuaMemory {
   /** The text of a C string. */
   cString(address: number): string {
     const { bytes } = this;
-    return bytes.toString('latin1', address, bytes.indexOf(0, address));
+    return bytes.latin1Slice(address, bytes.indexOf(0, address));
   }
 }
 
-const noBytes = Buffer.alloc(0);
+const noBytes = Buffer.alloc(0) as Latin1Buffer;
 
 /**
  * The memory of a Lua machine at one moment: its credit, its static variables, and its heap up to

@@ -1,4 +1,5 @@
 import type { Section, StoredRecord } from '@kiwi/runs';
+import type { Latin1Buffer } from '../../arena/bytes.ts';
 import {
   firstDeadlineBytes,
   entryHeaderBytes,
@@ -43,7 +44,7 @@ export interface LargeReference {
 const largeReferenceBytes = 27;
 const lengthBytes = 6;
 
-export function readLargeReference(bytes: Buffer, at: number, to = at): LargeReference {
+export function readLargeReference(bytes: Latin1Buffer, at: number, to = at): LargeReference {
   const lengthAt = at + largeReferenceBytes;
   return {
     tag: bytes[at] as number,
@@ -55,9 +56,9 @@ export function readLargeReference(bytes: Buffer, at: number, to = at): LargeRef
   };
 }
 
-export function encodeLargeReference(reference: LargeReference, length?: number): Buffer {
+export function encodeLargeReference(reference: LargeReference, length?: number): Latin1Buffer {
   const size = largeReferenceBytes + (length === undefined ? 0 : lengthBytes);
-  const bytes = Buffer.allocUnsafe(size);
+  const bytes = Buffer.allocUnsafe(size) as Latin1Buffer;
   if (length !== undefined) bytes.writeUIntLE(length, largeReferenceBytes, lengthBytes);
   bytes[0] = reference.tag;
   bytes.writeUIntLE(reference.id, 1, 6);
@@ -78,7 +79,7 @@ export class KeyRecord {
   /** Infinity if the key has none. */
   deadlineMs = Infinity;
   /** The value is in these bytes, which belong to somebody else. */
-  bytes: Buffer = Buffer.alloc(0);
+  bytes = Buffer.alloc(0) as Latin1Buffer;
   from = 0;
   to = 0;
 
@@ -100,7 +101,7 @@ export class KeyRecord {
     return entryHeaderBytes + bucketBytes + earliestDeadline + key.length + value;
   }
 
-  set(kind: number, deadlineMs: number, bytes: Buffer, from: number, to: number): this {
+  set(kind: number, deadlineMs: number, bytes: Latin1Buffer, from: number, to: number): this {
     this.kind = kind;
     this.deadlineMs = deadlineMs;
     this.bytes = bytes;

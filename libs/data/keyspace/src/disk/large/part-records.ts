@@ -38,7 +38,7 @@ export class PartWriter {
     for (let number = 0; number < partCountOf(value); number++) {
       const text = value.slice(number * stringPartBytes, (number + 1) * stringPartBytes);
       const { bytes, from } = sink.put(partPlace(id, number), partKey(id, number), text.length);
-      bytes.write(text, from, 'latin1');
+      bytes.latin1Write(text, from);
     }
   }
 
@@ -90,7 +90,7 @@ export function readLargeValue(section: Section, reference: LargeReference): Hea
   if (reference.tag === 0) {
     const pieces: string[] = [];
     forEachPart(section, reference, ({ bytes, from, to }) =>
-      pieces.push(bytes.toString('latin1', from, to)),
+      pieces.push(bytes.latin1Slice(from, to)),
     );
     return pieces.join('');
   }

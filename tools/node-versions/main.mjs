@@ -13,7 +13,7 @@ const versions = ['20.20.2', '22.24.0', '24.24.0', '26.15.0'];
 const defaultSpecs = [
   'apps/kiwi-e2e/src/quick-start',
   'apps/kiwi-e2e/src/clients/(one-node|ioredis|node-redis)',
-  'libs/redis/redis-server/src/connection/shared-reads',
+  'libs/redis/redis-server/src/connection/(direct-writes|shared-reads)',
   'libs/raft/raft-transport/src/server',
   'libs/raft/raft-transport/src/network/member-credentials',
   'apps/kiwi-e2e/src/security/tls',

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { endpoint } from './connection.ts';
 import type { Connection, ConnectionListener } from './connection.ts';
+import { DirectWrites } from './direct-writes.ts';
 import { receive } from './shared-reads.ts';
 
 /** The part of `net.Socket` that this library uses. A simulated network needs no more than this. */
@@ -17,11 +18,12 @@ export interface ClientSocket extends Duplex {
   destroySoon(): void;
 }
 
-/** A connection over TCP, TLS or a Unix socket. Where it can, it reads past the socket's stream. */
+/** A connection over TCP, TLS or a Unix socket. Where it can, it bypasses the socket's stream. */
 export class SocketConnection implements Connection {
   readonly address: string;
   readonly localAddress: string;
   readonly #socket: ClientSocket;
+  readonly #direct: DirectWrites;
 
   /** @param unixSocket the path of the Unix socket; null for TCP */
   constructor(socket: ClientSocket, unixSocket: string | null) {
@@ -29,10 +31,11 @@ export class SocketConnection implements Connection {
     this.address = ends ?? endpoint(socket.remoteAddress, socket.remotePort);
     this.localAddress = ends ?? endpoint(socket.localAddress, socket.localPort);
     this.#socket = socket;
+    this.#direct = new DirectWrites(socket);
   }
 
   get unsentBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + this.#direct.pendingBytes;
   }
 
   listen({ received, drained, ended, closed }: ConnectionListener): void {
@@ -46,7 +49,9 @@ export class SocketConnection implements Connection {
   }
 
   write(bytes: string | Buffer): void {
-    this.#socket.write(bytes, 'latin1');
+    const socket = this.#socket;
+    if (typeof bytes !== 'string') socket.write(bytes);
+    else if (socket.writableLength > 0 || !this.#direct.write(bytes)) socket.write(bytes, 'latin1');
   }
 
   pause(): void {

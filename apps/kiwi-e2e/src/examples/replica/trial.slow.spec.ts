@@ -62,6 +62,7 @@ it(
 it(
   'the ledger in TypeScript passes its test, and does the same',
   async () => {
+    // The compilation fails unless the types refuse a payment without an amount.
     const wrong = "// @ts-expect-error\nvoid (() => ledger.submit({ account: 'ann' }));\n";
     await project.write('machine.mts', typedMachine);
     await project.write('server.mts', server + wrong);

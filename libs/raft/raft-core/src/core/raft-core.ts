@@ -13,9 +13,7 @@ import { Heartbeats } from './heartbeats.ts';
 import { LeaderLease } from './leader-lease.ts';
 import { LeaderReads } from './leader-reads.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
-import { isAnswer, isFromLeader } from './messages.ts';
-import type { RaftMessage } from './messages.ts';
-import { answerOutdated } from './outdated-requests.ts';
+import { MessageRouter } from './message-router.ts';
 import { PriorityHandover } from './priority-handover.ts';
 import { Proposals } from './proposals.ts';
 import { Reconfiguration } from './reconfiguration.ts';
@@ -61,7 +59,6 @@ const noData = new Uint8Array(0);
 export class RaftCore {
   readonly #state: CoreState;
   readonly #election: Election;
-  readonly #logReceiver: LogReceiver;
   readonly #snapshotReceiver: SnapshotReceiver;
   readonly #replication: Replication;
   readonly #compaction: Compaction;
@@ -74,6 +71,7 @@ export class RaftCore {
   readonly #priorityHandover: PriorityHandover;
   readonly #reconfiguration: Reconfiguration;
   readonly #diskPace: DiskPace;
+  readonly #messages: MessageRouter;
   #lastTick: MonotonicMs | null = null;
 
   private constructor(state: CoreState) {
@@ -82,8 +80,8 @@ export class RaftCore {
       becomeFollower: (term, leader) => this.#becomeFollower(term, leader),
       becomeLeader: () => this.#becomeLeader(),
     });
-    this.#logReceiver = new LogReceiver(state);
-    this.#snapshotReceiver = new SnapshotReceiver(state, this.#logReceiver);
+    const logReceiver = new LogReceiver(state);
+    this.#snapshotReceiver = new SnapshotReceiver(state, logReceiver);
     this.#replication = new Replication(state);
     this.#compaction = new Compaction(state, this.#replication);
     this.#lease = new LeaderLease(state, this.#replication);
@@ -95,6 +93,16 @@ export class RaftCore {
     this.#priorityHandover = new PriorityHandover(state, this.#replication, this.#transfer);
     this.#reconfiguration = new Reconfiguration(state, this.#replication, this.#proposals);
     this.#diskPace = new DiskPace(state);
+    this.#messages = new MessageRouter(state, {
+      election: this.#election,
+      logReceiver,
+      snapshotReceiver: this.#snapshotReceiver,
+      replication: this.#replication,
+      heartbeats: this.#heartbeats,
+      leaderReads: this.#leaderReads,
+      forwardedReads: this.#forwardedReads,
+      becomeFollower: (term, leader) => this.#becomeFollower(term, leader),
+    });
   }
 
   /**
@@ -222,7 +230,7 @@ export class RaftCore {
         this.#tick(event.now, event.aheadMs ?? 0);
         break;
       case 'message':
-        this.#receive(event.from, event.message);
+        this.#messages.receive(event.from, event.message);
         break;
       case 'propose':
         this.#propose(event.id, event.data);
@@ -321,96 +329,6 @@ export class RaftCore {
     this.#heartbeats.tick(aheadMs);
     this.#priorityHandover.tick();
     if (!this.#transfer.underWay) this.#reconfiguration.tick();
-  }
-
-  #receive(from: NodeId, message: RaftMessage): void {
-    switch (message.type) {
-      case 'preVote':
-        return this.#election.handlePreVote(from, message);
-      case 'vote':
-        return this.#election.handleVote(from, message);
-      case 'preVoteResponse':
-        // A pre-vote is granted in the term that the candidate would enter. No node has entered it
-        // yet.
-        if (message.granted) return this.#election.handlePreVoteResponse(from, message);
-        break;
-      default:
-        break;
-    }
-    if (this.#isFromOutsider(from, message)) return;
-    if (message.term > this.#state.term) {
-      this.#becomeFollower(message.term, isFromLeader(message) ? from : null);
-    } else if (message.term < this.#state.term) {
-      return answerOutdated(this.#state, from, message);
-    }
-    this.#receiveCurrent(from, message);
-  }
-
-  /**
-   * An answer to a leader from a node that is not (or no longer) a member. Its higher term must not
-   * depose the leader.
-   */
-  #isFromOutsider(from: NodeId, message: RaftMessage): boolean {
-    const { role } = this.#state;
-    return role === 'leader' && isAnswer(message) && this.#replication.progress(from) === undefined;
-  }
-
-  /** Handles a message of the current term. */
-  #receiveCurrent(from: NodeId, message: RaftMessage): void {
-    const state = this.#state;
-    const progress = this.#replication.progress(from);
-    if (progress !== undefined) progress.lastContact = state.now;
-    switch (message.type) {
-      case 'append':
-        this.#hearLeader(from);
-        this.#logReceiver.handleAppend(from, message);
-        break;
-      case 'heartbeat':
-        this.#hearLeader(from);
-        this.#logReceiver.handleHeartbeat(from, message);
-        break;
-      case 'snapshot':
-        this.#hearLeader(from);
-        this.#snapshotReceiver.handleSnapshot(from, message);
-        break;
-      case 'snapshotResponse':
-        this.#replication.handleSnapshotResponse(from, message);
-        break;
-      case 'appendResponse':
-        this.#replication.handleAppendResponse(from, message);
-        break;
-      case 'heartbeatResponse':
-        this.#heartbeats.answered(from, message);
-        break;
-      case 'voteResponse':
-        this.#election.handleVoteResponse(from, message);
-        break;
-      case 'readIndex':
-        if (state.role === 'leader') {
-          this.#replication.peerAwaits(from);
-          this.#leaderReads.addRemote(from, message.id);
-        } else answerOutdated(this.#state, from, message);
-        break;
-      case 'readIndexResponse':
-        this.#forwardedReads.handleResponse(from, message);
-        break;
-      case 'timeoutNow':
-        this.#election.campaignForTransfer();
-        break;
-      case 'preVote':
-      case 'preVoteResponse':
-      case 'vote':
-        break; // Handled before, or a refusal that only contains its term.
-    }
-  }
-
-  #hearLeader(from: NodeId): void {
-    const { role, leader, passiveRole, term } = this.#state;
-    invariant(role !== 'leader', `${from} claims to lead in this leader's own term`);
-    invariant(leader === null || leader === from, `${leader} and ${from} lead in one term`);
-    if (role !== passiveRole) this.#becomeFollower(term, from);
-    this.#state.setLeader(from);
-    this.#election.leaderHeard();
   }
 
   #propose(id: RequestId, data: readonly Uint8Array[]): void {

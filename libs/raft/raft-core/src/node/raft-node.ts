@@ -2,7 +2,6 @@ import { copyOf, isBytes, typeName } from '../bytes.ts';
 import type { RaftEvent } from '../core/events.ts';
 import { RaftCore } from '../core/raft-core.ts';
 import type { RaftStatus } from '../core/status.ts';
-import type { StoredLog } from '../core/stored-state.ts';
 import type {
   LogIndex,
   Member,
@@ -14,21 +13,17 @@ import type {
   Role,
   Term,
 } from '../core/types.ts';
-import { messageOf, RaftError } from '../errors.ts';
+import { RaftError } from '../errors.ts';
 import { warn } from '../system/warning.ts';
 import { abortableChange, abortableRead } from './abortable.ts';
 import type { Abortable } from './abortable.ts';
+import { Lifecycle } from './lifecycle.ts';
 import { Listeners } from './listeners.ts';
 import type { NodeNotification, NotificationOf, NotificationType } from './listeners.ts';
-import { CoreDriver } from './core-driver.ts';
-import { checkComplete, findStateOnDisk } from './found-state.ts';
-import type { FoundState } from './found-state.ts';
 import { nodeSettings } from './raft-node-options.ts';
 import type { NodeOptions, NodeSettings } from './raft-node-options.ts';
 import type { Outcome, ReadPoint } from './requests.ts';
-import { RecoveryPause, StorageRecovery, isPermanent } from './storage-recovery.ts';
 import { Successor } from './successor.ts';
-import { TransportPeers } from './transport-peers.ts';
 import { malformedChange } from './malformed-change.ts';
 import { StateGate } from './state-gate.ts';
 
@@ -45,8 +40,6 @@ export interface NodeStatus extends RaftStatus {
 /** How often `waitForLeader` looks, so that the steps of the core need not. */
 const leaderPollMs = 5;
 
-type Phase = 'new' | 'starting' | 'running' | 'suspended' | 'stopped';
-
 /**
  * A member of a Raft cluster: drives a {@link RaftCore} with a storage, a transport, a state
  * machine, a clock and randomness. `new RaftNode<Result>(…)` types the results of proposals.
@@ -61,32 +54,22 @@ type Phase = 'new' | 'starting' | 'running' | 'suspended' | 'stopped';
 export class RaftNode<Result = unknown> {
   readonly #settings: NodeSettings;
   readonly #listeners: Listeners;
-  readonly #peers: TransportPeers;
+  readonly #life: Lifecycle;
   readonly #successor: Successor;
   readonly #gate = new StateGate();
   #lastWarning = '';
-  #driver: CoreDriver | null = null;
-  #phase: Phase = 'new';
-  readonly #pause: RecoveryPause;
-  #recovery: StorageRecovery | null = null;
-  #suspension: Error | null = null;
-  #failure: Error | null = null;
-  #starting: Promise<void> | null = null;
-  #stopping: Promise<void> | null = null;
 
   /** Validates the options without starting anything. @throws RaftError `RAFT_INVALID_CONFIG` */
   constructor(options: NodeOptions<NoInfer<Result>>) {
     this.#settings = nodeSettings(options);
-    const { clock, config, storageRetryMs } = this.#settings;
-    this.#pause = new RecoveryPause(storageRetryMs);
-    this.#listeners = new Listeners(clock);
+    this.#listeners = new Listeners(this.#settings.clock);
     this.listensTo = this.listensTo.bind(this);
     this.#successor = new Successor(this.#settings);
-    this.#peers = new TransportPeers({
-      id: options.id,
-      transport: options.transport,
-      clock,
-      keepMs: config.electionTimeoutMaxMs * 2,
+    this.#life = new Lifecycle(this.#settings, {
+      gate: this.#gate,
+      warn: (text) => this.#warn(text),
+      notify: (notification) => this.#notify(notification),
+      leadsSlowly: () => this.#seekRelief(),
     });
   }
 
@@ -95,41 +78,7 @@ export class RaftNode<Result = unknown> {
    * leader: see {@link waitForLeader}.
    */
   start(): Promise<void> {
-    if (this.#phase !== 'new') {
-      return Promise.reject(new RaftError('RAFT_STOPPED', 'a node starts only once'));
-    }
-    this.#phase = 'starting';
-    this.#starting = this.#start();
-    return this.#starting;
-  }
-
-  async #start(): Promise<void> {
-    const { options, isStateOnDisk } = this.#settings;
-    const { id, storage, transport, snapshots } = options;
-    const stored = await storage.open();
-    let driver: CoreDriver;
-    try {
-      if (storage.claimFor !== undefined) await storage.claimFor(id);
-      const found = isStateOnDisk
-        ? await findStateOnDisk(options, stored)
-        : { stored, snapshot: (await snapshots?.store.open()) ?? null, state: null };
-      checkComplete(options, found);
-      driver = this.#newDriver(found);
-      await transport.start({
-        message: (from, message) => this.#driver?.receive(from, message),
-        peerUnreachable: (peer) => this.#driver?.step({ type: 'peerUnreachable', peer }),
-        peerClosed: (peer) => this.#driver?.step({ type: 'peerClosed', peer }),
-        peerBusy: (peer) => this.#driver?.step({ type: 'peerBusy', peer }),
-      });
-      this.#peers.follow(this.membership);
-    } catch (error) {
-      this.#phase = 'stopped';
-      await snapshots?.store.close();
-      await storage.close();
-      throw error;
-    }
-    this.#phase = 'running';
-    driver.begin();
+    return this.#life.start();
   }
 
   /**
@@ -141,8 +90,9 @@ export class RaftNode<Result = unknown> {
   async waitForLeader({ signal }: Abortable = {}): Promise<NodeId> {
     for (;;) {
       signal?.throwIfAborted();
-      if (this.#phase === 'new' || this.#phase === 'stopped') throw this.#notRunning();
-      const core = this.#activeDriver()?.core;
+      if (this.#life.phase === 'new' || this.#life.phase === 'stopped')
+        throw this.#life.notRunning();
+      const core = this.#life.activeDriver?.core;
       if (core?.leader != null && core.termAt(core.commitIndex) === core.term) return core.leader;
       await new Promise<void>((resolve) => this.#settings.clock.schedule(leaderPollMs, resolve));
     }
@@ -161,9 +111,9 @@ export class RaftNode<Result = unknown> {
   propose(data: Uint8Array, { signal }: Abortable = {}): Promise<Outcome<Result>> {
     const reason = this.#objectionTo(data);
     if (reason !== null) return Promise.resolve({ type: 'rejected', reason, isPermanent: true });
-    const driver = this.#activeDriver();
+    const driver = this.#life.activeDriver;
     if (driver === null) {
-      return Promise.resolve({ type: 'rejected', reason: this.#notRunning().message });
+      return Promise.resolve({ type: 'rejected', reason: this.#life.notRunning().message });
     }
     if (signal?.aborted === true) {
       return Promise.resolve({ type: 'rejected', reason: 'aborted before it was proposed' });
@@ -183,7 +133,7 @@ export class RaftNode<Result = unknown> {
       const reason = this.#objectionTo(entry);
       if (reason !== null) throw new RaftError('RAFT_REJECTED', reason);
     }
-    const driver = this.#activeDriver();
+    const driver = this.#life.activeDriver;
     if (driver?.core.role !== 'leader' || data.length === 0) return 'notLeader';
     return driver.requests.offer(data);
   }
@@ -196,7 +146,7 @@ export class RaftNode<Result = unknown> {
    */
   peerAwaits(peer: NodeId): void {
     if (!this.#settings.config.trailingPeers) return;
-    this.#activeDriver()?.step({ type: 'peerAwaits', peer });
+    this.#life.activeDriver?.step({ type: 'peerAwaits', peer });
   }
 
   /**
@@ -212,11 +162,11 @@ export class RaftNode<Result = unknown> {
   }
 
   #readIndex(): Promise<ReadPoint> {
-    const driver = this.#activeDriver();
+    const driver = this.#life.activeDriver;
     if (driver !== null) return driver.requests.readIndex();
-    if (this.#phase !== 'suspended' || !this.#isOnlyVoter)
-      return Promise.reject(this.#notRunning());
-    return Promise.resolve({ index: this.#driver?.stateIndex ?? 0, stamp: 0 });
+    if (this.#life.phase !== 'suspended' || !this.#isOnlyVoter)
+      return Promise.reject(this.#life.notRunning());
+    return Promise.resolve({ index: this.#life.driver?.stateIndex ?? 0, stamp: 0 });
   }
 
   /**
@@ -307,22 +257,22 @@ export class RaftNode<Result = unknown> {
    * @throws RaftError `RAFT_REJECTED`, `RAFT_STOPPED` or `RAFT_FAILED`, and errors of the store
    */
   snapshot({ evenIfCurrent = false } = {}): Promise<LogIndex> {
-    const driver = this.#activeDriver();
-    if (driver === null) return Promise.reject(this.#notRunning());
+    const driver = this.#life.activeDriver;
+    if (driver === null) return Promise.reject(this.#life.notRunning());
     if (driver.snapshots !== null) return driver.snapshots.save(evenIfCurrent);
     const text = 'this node has no snapshot store (option snapshots)';
     return Promise.reject(new RaftError('RAFT_REJECTED', text));
   }
 
   get role(): Role {
-    return this.#driver?.core.role ?? 'follower';
+    return this.#life.driver?.core.role ?? 'follower';
   }
   get term(): Term {
-    return this.#driver?.core.term ?? 0;
+    return this.#life.driver?.core.term ?? 0;
   }
   /** The leader of the current term, if this node knows it. */
   get leader(): NodeId | null {
-    return this.#driver?.core.leader ?? null;
+    return this.#life.driver?.core.leader ?? null;
   }
 
   /**
@@ -330,13 +280,13 @@ export class RaftNode<Result = unknown> {
    * entries that are not durable yet.
    */
   get logMemoryBytes(): number {
-    return this.#driver?.core.logMemoryBytes ?? 0;
+    return this.#life.driver?.core.logMemoryBytes ?? 0;
   }
 
   /** The members in force here; see the `membership` notification for changes. */
   get membership(): Membership {
     const { members } = this.#settings;
-    return this.#driver?.core.membership ?? { members, outgoing: [] };
+    return this.#life.driver?.core.membership ?? { members, outgoing: [] };
   }
 
   /**
@@ -344,7 +294,7 @@ export class RaftNode<Result = unknown> {
    * members do. Applications can ask before they accept a connection or a message of their own.
    */
   listensTo(peer: NodeId): boolean {
-    return this.#driver?.guard.listensTo(peer) ?? true;
+    return this.#life.driver?.guard.listensTo(peer) ?? true;
   }
 
   /**
@@ -352,7 +302,7 @@ export class RaftNode<Result = unknown> {
    * same term at an index are equal up to there.
    */
   termAt(index: LogIndex): Term | null {
-    return this.#driver?.core.termAt(index) ?? null;
+    return this.#life.driver?.core.termAt(index) ?? null;
   }
 
   /**
@@ -360,9 +310,12 @@ export class RaftNode<Result = unknown> {
    * hot paths.
    */
   get status(): NodeStatus {
-    const core = this.#driver?.core ?? this.#blankCore();
+    const core = this.#life.driver?.core ?? this.#blankCore();
     // The core's status is a new object, and copying it would cost more than making it.
-    return Object.assign(core.status, { suspended: this.#suspension, failed: this.#failure });
+    return Object.assign(core.status, {
+      suspended: this.#life.suspension,
+      failed: this.#life.failure,
+    });
   }
 
   /**
@@ -381,35 +334,17 @@ export class RaftNode<Result = unknown> {
    * May be called twice.
    */
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    return this.#stopping;
+    return this.#life.stop();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
 
-  #newDriver(found: FoundState): CoreDriver {
-    const driver = new CoreDriver(this.#settings, found, {
-      gate: this.#gate,
-      warn: (text) => this.#warn(text),
-      notify: (notification) => this.#notify(notification),
-      leadsSlowly: () => this.#seekRelief(),
-      writeFailed: (cause) => this.#writeFailed(cause),
-      failed: (cause, what) => this.#fail(cause, what),
-    });
-    this.#driver = driver;
-    return driver;
-  }
-
   /** A transfer that fails leaves this node the leader, so it is tried again. */
   #seekRelief(): void {
     const target = this.#successor.relief(this.status, this.#settings.clock.now());
     if (target !== null) this.transferLeadership(target).catch(() => undefined);
-  }
-
-  #activeDriver(): CoreDriver | null {
-    return this.#phase === 'running' ? this.#driver : null;
   }
 
   #blankCore(): RaftCore {
@@ -421,7 +356,6 @@ export class RaftNode<Result = unknown> {
   }
 
   #notify(notification: NodeNotification): void {
-    if (notification.type === 'membership') this.#peers.follow(notification.membership);
     const { type } = notification;
     if ((type === 'failed' || type === 'snapshotFailed') && !this.#listeners.has(type)) {
       this.#warn(`${type}: ${notification.error.message}`);
@@ -447,8 +381,8 @@ export class RaftNode<Result = unknown> {
 
   /** Sends a request that is answered with `done`. */
   #do(event: (id: RequestId) => RaftEvent, signal: AbortSignal | undefined): Promise<void> {
-    const driver = this.#activeDriver();
-    if (driver === null) return Promise.reject(this.#notRunning());
+    const driver = this.#life.activeDriver;
+    if (driver === null) return Promise.reject(this.#life.notRunning());
     return abortableChange(() => driver.requests.do(event), signal);
   }
 
@@ -458,88 +392,5 @@ export class RaftNode<Result = unknown> {
     const isOther = (member: Member) => member.role === 'voter' && member.id !== id;
     const isVoter = members.some((member) => member.role === 'voter' && member.id === id);
     return isVoter && !members.some(isOther) && outgoing.length === 0;
-  }
-
-  #writeFailed(cause: unknown): void {
-    const what = 'the storage refused a write';
-    const driver = this.#activeDriver();
-    if (driver === null) return;
-    const { clock, options } = this.#settings;
-    const { storage } = options;
-    if (isPermanent(storage, cause)) {
-      this.#fail(cause, what);
-      return;
-    }
-    const error = new RaftError('RAFT_FAILED', `${what}: ${messageOf(cause)}`, { cause });
-    this.#phase = 'suspended';
-    this.#suspension = error;
-    driver.end(error);
-    this.#recovery = new StorageRecovery({
-      storage,
-      clock,
-      retryMs: this.#pause.failed(clock.now()),
-      idle: () => driver.idle(),
-      recovered: (stored) => this.#resume(driver, stored),
-      failed: (failure) => this.#fail(failure, 'the storage cannot be opened again'),
-    });
-    this.#listeners.notify({ type: 'suspended', error });
-  }
-
-  /** Continues with a new core and the current state machine. */
-  #resume(ended: CoreDriver, stored: StoredLog): void {
-    // A call of the state machine that was in flight may have failed in the meantime.
-    if (this.#failure !== null) return;
-    let driver: CoreDriver;
-    try {
-      driver = this.#newDriver(ended.leave(stored));
-    } catch (error) {
-      this.#fail(error, 'what the storage holds contradicts itself');
-      return;
-    }
-    this.#pause.recovered(this.#settings.clock.now());
-    this.#phase = 'running';
-    this.#suspension = null;
-    this.#recovery = null;
-    this.#listeners.notify({ type: 'resumed' });
-    driver.begin();
-  }
-
-  #fail(cause: unknown, what: string): void {
-    if (this.#failure !== null || this.#phase === 'stopped') return;
-    const failure = new RaftError('RAFT_FAILED', `${what}: ${messageOf(cause)}`, { cause });
-    this.#failure = failure;
-    this.#quiesce(failure);
-    this.#notify({ type: 'failed', error: failure });
-    // Peers see the connection close and need not wait for a time-out.
-    this.#settings.options.transport.stop().catch(() => undefined);
-  }
-
-  async #stop(): Promise<void> {
-    await this.#starting?.catch(() => undefined);
-    const opened = this.#driver !== null && (this.#phase !== 'stopped' || this.#failure !== null);
-    this.#quiesce(new RaftError('RAFT_STOPPED', 'the node was stopped'));
-    if (!opened) return;
-    const { transport, storage, snapshots } = this.#settings.options;
-    await transport.stop();
-    const idle = Promise.all([this.#recovery?.stop(), this.#driver?.idle()]);
-    // Close the store first, so that nothing waits for the end of a long snapshot. The log contains
-    // everything.
-    await snapshots?.store.close();
-    await idle;
-    await storage.close();
-  }
-
-  /** Stops all activity and fails all pending requests. */
-  #quiesce(error: RaftError): void {
-    this.#phase = 'stopped';
-    this.#peers.stop();
-    this.#driver?.end(error);
-  }
-
-  #notRunning(): RaftError {
-    const cause = this.#failure ?? this.#suspension;
-    return cause === null || (this.#failure === null && this.#phase === 'stopped')
-      ? new RaftError('RAFT_STOPPED', 'the node is not running')
-      : new RaftError('RAFT_FAILED', cause.message, { cause });
   }
 }

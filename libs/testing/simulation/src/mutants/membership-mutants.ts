@@ -81,7 +81,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     name: 'answer-of-a-removed-node-deposes-the-leader',
     origin: 'pitfall 17: hashicorp/raft#526',
-    file: 'raft-core.ts',
+    file: 'message-router.ts',
     find: 'if (this.#isFromOutsider(from, message)) return;',
     replace: '',
     spec: reconfiguration,

@@ -1,0 +1,128 @@
+import { invariant } from '../errors.ts';
+import type { CoreState } from './core-state.ts';
+import type { Election } from './election.ts';
+import type { ForwardedReads } from './forwarded-reads.ts';
+import type { Heartbeats } from './heartbeats.ts';
+import type { LeaderReads } from './leader-reads.ts';
+import type { LogReceiver } from './log-receiver.ts';
+import { isAnswer, isFromLeader } from './messages.ts';
+import type { RaftMessage } from './messages.ts';
+import { answerOutdated } from './outdated-requests.ts';
+import type { Replication } from './replication.ts';
+import type { SnapshotReceiver } from './snapshot-receiver.ts';
+import type { NodeId, Term } from './types.ts';
+
+/** The parts of a core that handle messages. */
+interface Parts {
+  readonly election: Election;
+  readonly logReceiver: LogReceiver;
+  readonly snapshotReceiver: SnapshotReceiver;
+  readonly replication: Replication;
+  readonly heartbeats: Heartbeats;
+  readonly leaderReads: LeaderReads;
+  readonly forwardedReads: ForwardedReads;
+  becomeFollower(term: Term, leader: NodeId | null): void;
+}
+
+/** Applies the rules about terms to each message, and passes it to the part that handles it. */
+export class MessageRouter {
+  readonly #state: CoreState;
+  readonly #parts: Parts;
+
+  constructor(state: CoreState, parts: Parts) {
+    this.#state = state;
+    this.#parts = parts;
+  }
+
+  receive(from: NodeId, message: RaftMessage): void {
+    switch (message.type) {
+      case 'preVote':
+        return this.#parts.election.handlePreVote(from, message);
+      case 'vote':
+        return this.#parts.election.handleVote(from, message);
+      case 'preVoteResponse':
+        // A pre-vote is granted in the term that the candidate would enter. No node has entered it
+        // yet.
+        if (message.granted) return this.#parts.election.handlePreVoteResponse(from, message);
+        break;
+      default:
+        break;
+    }
+    if (this.#isFromOutsider(from, message)) return;
+    if (message.term > this.#state.term) {
+      this.#parts.becomeFollower(message.term, isFromLeader(message) ? from : null);
+    } else if (message.term < this.#state.term) {
+      return answerOutdated(this.#state, from, message);
+    }
+    this.#receiveCurrent(from, message);
+  }
+
+  /**
+   * An answer to a leader from a node that is not (or no longer) a member. Its higher term must not
+   * depose the leader.
+   */
+  #isFromOutsider(from: NodeId, message: RaftMessage): boolean {
+    const { role } = this.#state;
+    return (
+      role === 'leader' && isAnswer(message) && this.#parts.replication.progress(from) === undefined
+    );
+  }
+
+  /** Handles a message of the current term. */
+  #receiveCurrent(from: NodeId, message: RaftMessage): void {
+    const state = this.#state;
+    const progress = this.#parts.replication.progress(from);
+    if (progress !== undefined) progress.lastContact = state.now;
+    switch (message.type) {
+      case 'append':
+        this.#hearLeader(from);
+        this.#parts.logReceiver.handleAppend(from, message);
+        break;
+      case 'heartbeat':
+        this.#hearLeader(from);
+        this.#parts.logReceiver.handleHeartbeat(from, message);
+        break;
+      case 'snapshot':
+        this.#hearLeader(from);
+        this.#parts.snapshotReceiver.handleSnapshot(from, message);
+        break;
+      case 'snapshotResponse':
+        this.#parts.replication.handleSnapshotResponse(from, message);
+        break;
+      case 'appendResponse':
+        this.#parts.replication.handleAppendResponse(from, message);
+        break;
+      case 'heartbeatResponse':
+        this.#parts.heartbeats.answered(from, message);
+        break;
+      case 'voteResponse':
+        this.#parts.election.handleVoteResponse(from, message);
+        break;
+      case 'readIndex':
+        if (state.role === 'leader') {
+          this.#parts.replication.peerAwaits(from);
+          this.#parts.leaderReads.addRemote(from, message.id);
+        } else answerOutdated(this.#state, from, message);
+        break;
+      case 'readIndexResponse':
+        this.#parts.forwardedReads.handleResponse(from, message);
+        break;
+      case 'timeoutNow':
+        this.#parts.election.campaignForTransfer();
+        break;
+      case 'preVote':
+      case 'preVoteResponse':
+      case 'vote':
+        break; // Handled before, or a refusal that only contains its term.
+    }
+  }
+
+  #hearLeader(from: NodeId): void {
+    const { role, leader, passiveRole, term } = this.#state;
+    invariant(role !== 'leader', `${from} claims to lead in this leader's own term`);
+    invariant(leader === null || leader === from, `${leader} and ${from} lead in one term`);
+    if (role !== passiveRole) this.#parts.becomeFollower(term, from);
+    this.#state.setLeader(from);
+    this.#parts.election.leaderHeard();
+  }
+}

@@ -148,8 +148,10 @@ export class JsonMemory {
   private expect(count: number): void {
     this.expectWithinLimit(count);
     if (this.heldBytes + count <= this.freeBytes) return;
-    this.freeBytes = this.context.room?.freeBytes ?? Infinity;
-    if (this.heldBytes + count > this.freeBytes) throw noRoomMidway;
+    const { room } = this.context;
+    // The command cannot begin again, so feeds give way at once.
+    while (room?.fits(this.heldBytes + count) === false) if (!room.trimFeeds()) throw noRoomMidway;
+    this.freeBytes = room?.freeBytes ?? Infinity;
   }
 
   private expectWithinLimit(count: number): void {

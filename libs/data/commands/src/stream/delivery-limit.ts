@@ -72,14 +72,15 @@ export function checkClaim(context: CommandContext, key: string, ids: Iterable<S
 /** @param after for each stream, the id after which pending entries are read, or null */
 export function checkGroupRead(
   context: CommandContext,
-  { keys, group: wanted, count, claimAfterMs, noAck }: ReadArguments,
+  request: ReadArguments,
   after: readonly (StreamId | null)[],
 ): void {
+  const { keys, group: wanted, count, claimAfterMs } = request;
   if ((count === 1 && keys.length === 1) || wanted === null) return;
-  if (!isMeasured(context)) {
-    const unreadKeys = keys.filter((_, i) => !noAck && after[i] === null);
-    return checkPending(context, unreadKeys, wanted.name, count);
+  if (keys.length * count * deliveryBytes > harmlessBytes) {
+    checkDeliveries(context, deliveriesMax(context, request, after));
   }
+  if (!isMeasured(context)) return;
   let key = '';
   const budget = new SizeBudget(context, () => tooManyElements(key));
   for (const [i, afterId] of after.entries()) {
@@ -107,23 +108,29 @@ export function checkGroupRead(
   }
 }
 
-/** What a delivered entry takes until it is acknowledged. */
-const pendingBytes = 80;
+/** What a delivery takes while its command runs: the pending entry, its id and its effect. */
+const deliveryBytes = 256;
 
-function checkPending(
-  context: CommandContext,
-  keys: readonly string[],
-  group: string,
-  count: number,
-): void {
-  if (keys.length * count * pendingBytes <= harmlessBytes) return;
-  let entries = 0;
-  for (const key of keys) {
-    const stream = context.db.peek(key) as ReadonlyStreamValue;
-    const start = streamIdAfter((stream.group(group) as ReadonlyConsumerGroup).lastId);
-    if (start !== null) entries += stream.entries(start, streamIdMax).countUpTo(count);
-  }
-  needMemory(context, entries * pendingBytes);
+/** Throws unless a command can keep track of so many deliveries. */
+export function checkDeliveries(context: CommandContext, count: number): void {
+  needMemory(context, count * deliveryBytes);
+}
+
+function deliveriesMax(
+  { db }: CommandContext,
+  { keys, group: wanted, count, claimAfterMs }: ReadArguments,
+  after: readonly (StreamId | null)[],
+): number {
+  return keys.reduce((sum, key, i) => {
+    const stream = db.peek(key) as ReadonlyStreamValue;
+    const group = stream.group(wanted?.name ?? '') as ReadonlyConsumerGroup;
+    if (after[i] !== null) {
+      return sum + Math.min(count, group.consumer(wanted?.consumer ?? '')?.pendingCount ?? 0);
+    }
+    const start = streamIdAfter(group.lastId);
+    const unread = start === null ? 0 : stream.entries(start, streamIdMax).countUpTo(count);
+    return sum + Math.min(count, unread + (claimAfterMs === null ? 0 : group.pendingCount));
+  }, 0);
 }
 
 function spendEntry(budget: SizeBudget, stream: ReadonlyStreamValue, id: StreamId): void {

@@ -20,11 +20,11 @@ export interface Reader {
   readonly consumer: Consumer;
 }
 
-/** An entry that XREADGROUP returns. */
+/** An entry that XREADGROUP returns. Its fields stay in the stream until the reply needs them. */
 export interface ReadEntry {
   readonly id: StreamId;
-  /** Null if the stream no longer has the entry. */
-  readonly fields: readonly string[] | null;
+  /** A pending entry may have left the stream. */
+  readonly exists: boolean;
   /** Only an entry that was claimed has its idle time and delivery count from before that. */
   readonly claimed?: { readonly idleMs: number; readonly count: Uint64 };
 }
@@ -46,7 +46,7 @@ export function readNew(
     const countsGaps = followsRedis8(context.keyspace);
     while (entries.length < count && cursor.next()) {
       stream.deliver(group, noAck ? null : consumer, cursor.id, nowMs, countsGaps);
-      entries.push({ id: cursor.id, fields: cursor.fields() });
+      entries.push({ id: cursor.id, exists: true });
     }
   }
   if (hasClaimed || (!noAck && entries.length > 0)) group.seen(consumer, nowMs, true);
@@ -82,9 +82,9 @@ export function readHistory(
   let own = consumer.pendingFrom(streamIdAfter(after) ?? streamIdMax);
   while (own !== null && entries.length < countMax) {
     const id = own.leaf.idAt(own.offset);
-    const fields = fieldsOf(stream, id);
-    if (fields !== null) deliverAgain(reader, group.findPending(id) as PendingPlace, context);
-    entries.push({ id, fields });
+    const exists = stream.has(id);
+    if (exists) deliverAgain(reader, group.findPending(id) as PendingPlace, context);
+    entries.push({ id, exists });
     own = consumer.pendingAfter(own);
   }
   return entries;
@@ -102,7 +102,7 @@ function claimIdle(
     const { timeMs, count } = group.pendingAt(place);
     deliverAgain(reader, place, context);
     const claimed = { idleMs: idleTime(timeMs, context.nowMs), count };
-    return { id, fields: fieldsOf(stream, id), claimed };
+    return { id, exists: true, claimed };
   });
 }
 
@@ -112,9 +112,4 @@ function deliverAgain(
   { keyspace, nowMs }: CommandContext,
 ): void {
   group.claim(place, consumer, nowMs, countAfterDelivery(keyspace, group.pendingAt(place).count));
-}
-
-function fieldsOf(stream: StreamValue, id: StreamId): readonly string[] | null {
-  const cursor = stream.entries(id, id);
-  return cursor.next() ? cursor.fields() : null;
 }

@@ -13,7 +13,7 @@ import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
-import { checkClaim } from './delivery-limit.ts';
+import { checkClaim, checkDeliveries } from './delivery-limit.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import { intervalStart } from './id-arguments.ts';
 import { consumerOf, groupAt, streamForWrite } from './stream-at.ts';
@@ -132,7 +132,8 @@ export const xautoclaim = streamCommand({
     const { db, nowMs, effects } = context;
     const [, key = '', groupName = '', consumerName = ''] = args;
     const claim = claimArguments(args);
-    groupAt(db, key, groupName);
+    const { pendingCount } = groupAt(db, key, groupName).group;
+    checkDeliveries(context, Math.min(claim.count, pendingCount));
     if (!claim.onlyIds) checkClaim(context, key, idleIds(context, key, groupName, claim));
     const stream = streamForWrite(db, key) as StreamValue;
     const group = stream.group(groupName) as ConsumerGroup;

@@ -1,5 +1,5 @@
 import { compareStreamIds, formatStreamId, streamIdMax } from '@kiwi/datatypes';
-import type { StreamId } from '@kiwi/datatypes';
+import type { EntryCursor, StreamId } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -112,13 +112,18 @@ function readAll(
 }
 
 function writeResult({ source, entries, isClaiming }: Result, reply: ReplySink): void {
-  beginStream(source.key, reply);
+  const { key, stream } = source;
+  beginStream(key, reply);
   reply.array(entries.length);
-  for (const { id, fields, claimed } of entries) {
+  let cursor: EntryCursor | null = null;
+  for (const { id, claimed } of entries) {
     reply.array(isClaiming ? 4 : 2);
     reply.bulk(formatStreamId(id));
-    if (fields === null) reply.nullArray();
-    else writeFields(fields, reply);
+    // New entries follow each other, so they share a cursor.
+    const isNew = source.after === null && claimed === undefined;
+    const at = isNew ? (cursor ??= stream.entries(id, streamIdMax)) : stream.entries(id, id);
+    if (at.next()) writeFields(at.fields(), reply);
+    else reply.nullArray();
     if (!isClaiming) continue;
     reply.integer(claimed?.idleMs ?? 0);
     reply.integer(signed(claimed?.count ?? 0));
@@ -131,10 +136,10 @@ function effectsOf(
   { keyspace }: CommandContext,
 ): (readonly string[])[] {
   const { key, group, consumer, before, after } = source;
-  const delivered = entries.filter(({ fields, claimed }) => {
+  const delivered = entries.filter(({ exists, claimed }) => {
     if (after === null) return !noAck || claimed !== undefined;
     // XCLAIM makes a replica drop an entry that the stream no longer has.
-    return fields !== null || !hasLaterStreams(keyspace);
+    return exists || !hasLaterStreams(keyspace);
   });
   return groupEffects(
     key,

@@ -183,6 +183,14 @@ describe('a feed', () => {
     expect(member.keyspace.feeds.bytes).toBeLessThan(mebibyte);
   });
 
+  it('gives its memory to the work of a JSON command', () => {
+    const member = withRecords();
+    member.run(`JSON.SET j $ [${range(9_000, () => 1).join()}]`);
+    const { bytes } = member.keyspace.feeds;
+    expect(member.run('JSON.NUMINCRBY j $[*] 1')).toContain('[2,2,');
+    expect(member.keyspace.feeds.bytes).toBeLessThan(bytes);
+  });
+
   it('keeps its records if a command cannot fit anyway', () => {
     const member = withRecords();
     expect(member.run('BF.RESERVE r 0.01 9000000')).toBe(refused);
@@ -223,6 +231,20 @@ describe('without any room', () => {
       expect([member.run(line), member.keyspace.changes]).toEqual([refused, changes]);
     },
   );
+
+  it.each([
+    'XREADGROUP GROUP unread c COUNT # NOACK STREAMS x >',
+    'XREADGROUP GROUP g c COUNT # STREAMS x 0',
+    'XREADGROUP GROUP g d COUNT # CLAIM 0 STREAMS x >',
+    'XAUTOCLAIM x g d 0 0 COUNT # JUSTID',
+  ])('%s delivers a few entries, but not all', (line) => {
+    const reader = new Member();
+    reader.rounds('XADD x 1-1# f v', 5000);
+    reader.apply('XGROUP CREATE x g 0', 'XGROUP CREATE x unread 0');
+    reader.run('XREADGROUP GROUP g c STREAMS x >');
+    expect(reader.measure(100_000).run(line.replace('#', '5000'))).toBe(refused);
+    expect(reader.run(line.replace('#', '100'))).toMatch(/\*100\r\n(\*\d\r\n)?\$4\r\n1-10\r/);
+  });
 
   it('small pops still run', () => {
     expect(member.run('ZPOPMIN z 100')).toMatch(/^\*200/);

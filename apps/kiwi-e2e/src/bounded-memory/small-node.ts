@@ -2,6 +2,7 @@ import { copyFileSync, linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { connect } from 'node:net';
 import { basename, join } from 'node:path';
 import type { ValueType } from '@kiwi/keyspace';
+import { fullHeapFlag } from '@kiwi/process-limits/engine-flags';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { withClient } from '../harness/ask.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
@@ -28,7 +29,7 @@ export async function startSmall(
   heapMebibytes: number,
   flags: readonly string[] = [],
 ): Promise<void> {
-  node.launch(flags, { heapMebibytes });
+  node.launch(flags, { heapMebibytes, engineFlags: [fullHeapFlag] });
   await Promise.race([node.ready(patienceMs), deathOf(node)]);
 }
 

@@ -1,5 +1,6 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ValueType } from '@kiwi/keyspace';
+import { fullHeapFlag } from '@kiwi/process-limits/engine-flags';
 import { heaps } from '../bounded-memory/small-node.ts';
 import { valueTypes } from '../bounded-memory/values.ts';
 import type { ProcessLimits } from '../harness/kiwi-process.ts';
@@ -23,7 +24,7 @@ export interface FillPlan {
 }
 
 /** Beside a small heap, V8's usual young generation makes most collections major ones. */
-const engineFlags = ['--max-semi-space-size=2', '--single-threaded-gc'];
+const engineFlags = ['--max-semi-space-size=2', '--single-threaded-gc', fullHeapFlag];
 const evictingPolicies = ['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-ttl'];
 
 /** @param dataMebibytes the memory of nodes with default settings, or null for small nodes */

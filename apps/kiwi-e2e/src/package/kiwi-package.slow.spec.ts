@@ -72,6 +72,10 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
     const script = "return redis.call('GET', KEYS[1])";
     expect(plainReply(await client.command('EVAL', script, '1', 'greeting'))).toBe('hello');
     await client.close();
+    // A flag of V8 that changed after the start would prevent this.
+    await waitUntil('the next start finds compiled code', () =>
+      project.files('node_modules/kiwi/dist/script/cache'),
+    );
 
     for (const path of ['/', '/console/style.css', '/console/live/verdict.js']) {
       const url = `http://127.0.0.1:${port}${path}`;

@@ -39,6 +39,7 @@ describe('The command kiwi', () => {
       env.TEXT,
       expect.stringMatching(heap),
       '--max-semi-space-size=8',
+      '--no-detect-ineffective-gcs-near-heap-limit',
     ]);
   });
 });

@@ -7,6 +7,12 @@ const mebibyte = 1024 * 1024;
 const heapShare = 0.5;
 
 /**
+ * Kiwi judges the heap itself. V8 would end the process after four quick collections that leave
+ * 80 % of it in use, which is normal for a full node.
+ */
+export const fullHeapFlag = '--no-detect-ineffective-gcs-near-heap-limit';
+
+/**
  * V8 flags suitable for a database. By default, V8 limits its heap to 4 GiB whatever the machine
  * has.
  */
@@ -16,7 +22,7 @@ export function engineFlags(
 ): readonly string[] {
   const heapMebibytes = Math.floor((heapBytes ?? memoryBytes * heapShare) / mebibyte);
   // A small young generation stays in the processor's caches.
-  return [`--max-old-space-size=${heapMebibytes}`, '--max-semi-space-size=8'];
+  return [`--max-old-space-size=${heapMebibytes}`, '--max-semi-space-size=8', fullHeapFlag];
 }
 
 /** Makes the C library allocate large memory ranges as huge pages, where Linux supports them. */

@@ -1,6 +1,7 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { ConfigError } from '@kiwi/kernel';
 import { engineFlags } from './engine-flags.ts';
+import { fullHeapFlag } from './engine-flags.ts';
 import { availableMemoryBytes, configuredHeapBytes, heapLimitBytes } from './heap-limit.ts';
 import { isNodeJs } from './runtime.ts';
 
@@ -28,9 +29,8 @@ export class LoadingWatch {
     this.exceeded = new Promise((_resolve, fail) => (reject = fail));
     // The promise may reject when it is no longer awaited.
     this.exceeded.catch(() => undefined);
-    // Kiwi judges the heap from now on. V8 would end the process after four quick collections that
-    // leave 80 % of it in use, which is normal for a full node.
-    if (isNodeJs) setFlagsFromString('--no-detect-ineffective-gcs-near-heap-limit');
+    // A flag that changes after the start makes V8 reject all cached code.
+    if (isNodeJs && !process.execArgv.includes(fullHeapFlag)) setFlagsFromString(fullHeapFlag);
     const heapMax = heapLimitBytes();
     const memoryMax = availableMemoryBytes();
     this.#timer = setInterval(() => {

@@ -21,6 +21,7 @@ const pythonPackages = resolve('bench-results', `pysyncobj-${pySyncObjVersion}`)
 
 const replicaOver = (streams, label) => ({
   label,
+  hasJit: true,
   syncs: 'the log, once for each write',
   prepare({ build }) {
     if (build) compile(['libs/raft/replica/tsconfig.lib.json']);
@@ -60,6 +61,7 @@ const definition = {
   numbers: {
     rounds: [2, 1, 100, 'new clusters of each library, in turn'],
     seconds: [2, 0.1, 600, 'for each load, after a warm-up'],
+    warmup: [20, 0.1, 600, 'seconds in which Node.js compiles the code'],
     port: [0, 0, 65_533, 'the first of three ports; 0 takes free ones'],
   },
   lists: { only: [Object.keys(libraries), 'libraries'] },
@@ -71,8 +73,9 @@ await runProgram(definition, async (tools) => {
     return { ...libraries[name], command: libraries[name].prepare(options), rounds: [] };
   });
   for (let round = 0; round < options.rounds; round++) {
-    for (const { label, command, rounds } of inTurn(round, chosen)) {
-      rounds.push(await measure(command, tools));
+    for (const library of inTurn(round, chosen)) {
+      const { label, rounds } = library;
+      rounds.push(await measure(library, tools));
       say(`round ${round + 1}, ${label}: ${cellsOf(rounds.at(-1)).join(', ')}`);
     }
   }
@@ -88,11 +91,14 @@ function cellsOf([rate, ...times]) {
   return [grouped(rate), ...times.map((ms) => `${ms.toFixed(2)} ms`)];
 }
 
-async function measure(command, { options: { port, seconds }, directory, cleanup }) {
+async function measure({ command, hasJit }, { options, directory, cleanup }) {
+  const { port, seconds } = options;
+  const warmUpSeconds = hasJit ? options.warmup : seconds / 2;
+  const limitMs = Math.ceil(1000 * (30 + warmUpSeconds + 4 * seconds));
   const ports = port === 0 ? await freePorts(3) : [port, port + 1, port + 2];
   const addresses = ports.map((number) => `127.0.0.1:${number}`);
   const members = addresses.map((_, i) =>
-    start([...command, mkdtempSync(join(directory, 'data-')), String(i), ...addresses], seconds),
+    start([...command, mkdtempSync(join(directory, 'data-')), String(i), ...addresses], limitMs),
   );
   const stop = () => Promise.all(members.map((member) => member.stop()));
   cleanup(stop);
@@ -104,20 +110,21 @@ async function measure(command, { options: { port, seconds }, directory, cleanup
       await pause(10);
     }
   };
-  // The first load of each kind only warms up.
+  // V8 compiles the path of an entry after thousands of them, and one writer makes the most.
   await load(256, seconds);
-  const [rate] = await load(256, seconds);
-  await load(1, 2 * seconds);
+  await load(1, warmUpSeconds);
   const [, ...times] = await load(1, seconds);
+  await load(256, seconds / 2);
+  const [rate] = await load(256, seconds);
   await stop();
   return [rate, ...times];
 }
 
-function start([program, ...args], seconds) {
+function start([program, ...args], limitMs) {
   const child = spawn(program, args, {
     stdio: ['pipe', 'pipe', 'inherit'],
     env: { ...process.env, PYTHONPATH: pythonPackages },
-    timeout: Math.ceil(1000 * (30 + 5 * seconds)),
+    timeout: limitMs,
   });
   const ended = once(child, 'exit');
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();

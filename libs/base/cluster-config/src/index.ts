@@ -7,7 +7,7 @@ export type {
   ServerConfiguration,
   TlsConfiguration,
 } from './configuration.ts';
-export { formatAddress, isServiceName, parseMember } from './member-address.ts';
+export { formatAddress, isLoopback, isServiceName, parseMember } from './member-address.ts';
 export type { MemberAddress } from './member-address.ts';
 export {
   foundingMachines,

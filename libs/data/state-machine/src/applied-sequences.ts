@@ -1,3 +1,5 @@
+import { sequenceVerdict } from '@kiwi/raft-core';
+import type { SequenceVerdict } from '@kiwi/raft-core';
 import type { BatchOrigin } from './entry/batch-header.ts';
 
 /**
@@ -6,7 +8,7 @@ import type { BatchOrigin } from './entry/batch-header.ts';
  * - `gap`: an earlier batch is missing. Its origin will send both again.
  * - `stale`: it comes from an earlier incarnation of the node's process, whose clients are gone.
  */
-export type Verdict = 'next' | 'duplicate' | 'gap' | 'stale';
+export type Verdict = SequenceVerdict | 'stale';
 
 /** A fence advances the sequence of a node by this much, far more than it has batches in flight. */
 export const fenceGap = 2 ** 16;
@@ -29,10 +31,9 @@ export class AppliedSequences {
       return 'next';
     }
     if (origin.incarnation < last.incarnation) return 'stale';
-    if (origin.sequence <= last.sequence) return 'duplicate';
-    if (origin.sequence !== last.sequence + 1) return 'gap';
-    last.sequence = origin.sequence;
-    return 'next';
+    const verdict = sequenceVerdict(origin.sequence, last.sequence);
+    if (verdict === 'next') last.sequence = origin.sequence;
+    return verdict;
   }
 
   /**

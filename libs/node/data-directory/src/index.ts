@@ -8,7 +8,6 @@ export { BacklogFile, ClusterIdFile, keepFirstMembers, LastAddress } from './fil
 export {
   markExtraPorts,
   withExtraPorts,
-  isLoopback,
   isProtected,
   mainBindings,
   markProtected,

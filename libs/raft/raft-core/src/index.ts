@@ -64,6 +64,8 @@ export { RaftNode } from './node/raft-node.ts';
 export type { NodeStatus } from './node/raft-node.ts';
 export type { NodeNotification, NotificationOf, NotificationType } from './node/listeners.ts';
 export type { SnapshotOptions } from './node/snapshots/snapshot-options.ts';
+export { AppendedBatches, sequenceVerdict } from './node/batch-sequences.ts';
+export type { BatchName, SequenceVerdict } from './node/batch-sequences.ts';
 export { foundCluster } from './node/founding.ts';
 export { prepareRebuild } from './node/prepare-rebuild.ts';
 export { rebuiltHardState } from './core/rebuild-point.ts';

@@ -11,6 +11,8 @@ it.each<[object, string]>([
   [{ listen: { host: '0.0.0.0', port: 7001 } }, 'needs a secret'],
   [{ secret: '' }, 'secret needs 16 characters'],
   [{ tls: { key: 'k', cert: 'c' } }, 'tls needs key, cert and ca'],
+  [{ tls: { key: 'a.key', cert: 'a.crt', ca: 'ca.crt' } }, 'the content of matching PEM files'],
+  [{ directStreams: 'false' }, 'directStreams is true or false'],
   [{ timeoutMs: Infinity }, 'timeoutMs must be a whole number'],
   [{ machine: { ...machine, count: 0 } }, 'but not count'],
   [{ machine: { ...machine, storage: 'leveldb' } }, 'either the function initial or storage'],

@@ -1,5 +1,7 @@
-import { isServiceName, parseMember } from '@kiwi/cluster-config';
-import { silentLogger } from '@kiwi/kernel';
+import { X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
+import { isLoopback, isServiceName, parseMember } from '@kiwi/cluster-config';
+import { messageOf, silentLogger } from '@kiwi/kernel';
 import type { LogFields, Logger } from '@kiwi/kernel';
 import { demand, demandOnly } from './errors.ts';
 import { checkMachine } from './machine/machine.ts';
@@ -69,12 +71,12 @@ export function settingsOf(options: ReplicaOptions & { readonly machine: AnyMach
   for (const seed of seeds) if (!isServiceName(seed)) placeOf('join', seed);
   demand(typeof listen.host === 'string' && listen.port > 0, 'listen needs a host and a port');
   if (secret === undefined) {
-    const isLoopback = /^(localhost|::1|127(\.\d+){3})$/.test(listen.host);
-    demand(isLoopback, `a member that listens on ${listen.host} needs a secret`);
+    demand(isLoopback(listen.host), `a member that listens on ${listen.host} needs a secret`);
   } else {
     demand(typeof secret === 'string' && secret.length >= 16, 'secret needs 16 characters or more');
   }
-  demand(tls === undefined || Boolean(tls.key && tls.cert && tls.ca), 'tls needs key, cert and ca');
+  if (tls !== undefined) checkTls(tls);
+  demand(typeof (options.directStreams ?? false) === 'boolean', 'directStreams is true or false');
   const warn = (text: string) => process.emitWarning(`Member ${id}: ${text}`, 'ReplicaWarning');
   const logger: Logger = options.logger ?? {
     ...silentLogger,
@@ -82,6 +84,17 @@ export function settingsOf(options: ReplicaOptions & { readonly machine: AnyMach
     child: () => logger,
   };
   return { ...options, seeds, listen, timeoutMs, requestIdMs, logger, warn };
+}
+
+function checkTls(tls: NonNullable<ReplicaOptions['tls']>): void {
+  demand(Boolean(tls?.key && tls.cert && tls.ca), 'tls needs key, cert and ca');
+  try {
+    createSecureContext(tls);
+    // Node.js ignores an authority that it cannot read, and would then trust no member.
+    new X509Certificate(String(tls.ca));
+  } catch (error) {
+    demand(false, `tls needs the content of matching PEM files, not paths: ${messageOf(error)}`);
+  }
 }
 
 function placeOf(name: string, address: string): { readonly host: string; readonly port: number } {

@@ -5,17 +5,19 @@ import { systemClock } from '@kiwi/raft-core';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { demand, demandOnly, ReplicaError } from './errors.ts';
+import { Intake } from './intake.ts';
 import { Leadership } from './leadership.ts';
 import { checkCommand } from './machine/machine.ts';
 import { isWellFormed } from './machine/value-tree.ts';
 import type { Identity } from './members/directory.ts';
-import type { MemberCalls, MemberReply, MemberRequest } from './members/member-calls.ts';
+import type { MemberCalls } from './members/member-calls.ts';
+import type { MemberReply, MemberRequest } from './members/member-messages.ts';
 import { memberIdOf } from './members/node-id.ts';
 import { waitFor } from './members/wait-for.ts';
 import type { Settings } from './options.ts';
 import { Outbox } from './outbox.ts';
 import type { ReadOptions, Replica, ReplicaMember, SubmitOptions } from './replica.ts';
-import { isBatch, stampBatch } from './state/batch.ts';
+import { stampBatch } from './state/batch.ts';
 import type { RequestName } from './state/batch.ts';
 import type { ReplicatedState } from './state/replicated-state.ts';
 
@@ -67,10 +69,15 @@ export class RunningReplica implements Replica<unknown, unknown, unknown> {
       overtaken: (number) => outbox.overtaken(number),
       failed: (error) => void this.#stop(error),
     };
+    const intake = new Intake((data) => this.#offer(data));
     transport.onPeerMessage((from, kind, data) => {
-      if (kind !== batchKind || !isBatch(data) || !node.listensTo(from)) return;
+      if (kind !== batchKind || !node.listensTo(from)) return;
       node.peerAwaits(from);
-      this.#offer(Buffer.from(data));
+      try {
+        intake.receive(from, data, node.term);
+      } catch (error) {
+        settings.warn(`it refuses commands of ${memberIdOf(from)}: ${messageOf(error)}`);
+      }
     });
     node.on('leader', () => outbox.leaderChanged());
     node.on('role', ({ role }) => this.#leadership.set(role === 'leader' && !this.#stopping));

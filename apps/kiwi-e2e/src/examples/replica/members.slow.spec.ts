@@ -141,6 +141,8 @@ needs(it, 'openssl')('works over TLS, and admits nobody without the secret', asy
   const ca = readFileSync(authority.certificate);
   const tls = { key: readFileSync(key), cert: readFileSync(certificate), ca };
   const secret = 'sixteen characters';
+  const withPath = { ...tls, ca: authority.certificate };
+  await expect(open('a', { tls: withPath })).rejects.toMatchObject(code('INVALID'));
   const [, b] = await three({ tls, secret });
   for (const other of [undefined, `${secret}!`]) {
     await expect(open('d', { tls, secret: other })).rejects.toThrow('it has another secret');

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import { killChildren } from '../../harness/child-process.ts';
@@ -10,6 +10,8 @@ import { EmptyProject, pack, root } from '../../package/empty-project.ts';
 
 const kills = Number(process.env['REPLICA_KILLS'] ?? 2);
 const timeoutMs = 120_000 + 10_000 * kills;
+/** After two snapshots, the log has lost its beginning, so a new member needs a snapshot. */
+const compactedAfterBytes = 40 * 1024 * 1024;
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
 const [machine = '', server = '', typedMachine = '', machineTest = '', diskMachine = ''] =
   read('docs/replica.md').match(/(?<=^```[jt]s\n).*?(?=^```$)/gms) ?? [];
@@ -26,18 +28,20 @@ beforeAll(async () => {
 }, 180_000);
 afterEach(async () => {
   await killChildren();
-  rmSync(join(project.folder, 'kiwi-data-ledger'), { recursive: true, force: true });
+  rmSync(join(project.folder, ledger.folder), { recursive: true, force: true });
 });
 afterAll(() => project.remove());
 
 /** Each write counts one up under a key of its own. */
 interface Service {
+  readonly folder: string;
   readonly command: (key: string) => object;
   readonly result: Record<string, number>;
   readonly counts: (body: string) => unknown;
 }
 
 const ledger: Service = {
+  folder: 'kiwi-data-ledger',
   command: (account) => ({ account, amount: 1 }),
   result: { balance: 1 },
   counts: JSON.parse,
@@ -81,6 +85,7 @@ it(
     await project.write('server.mjs', read('examples/level-store/server.mjs'));
     const versionOf = ([key, { version }]: [string, { version: number }]) => [key, version];
     await trial({
+      folder: 'kiwi-data-store',
       command: (key) => ({ key, value: 'text' }),
       result: { version: 1 },
       counts: (body) => Object.fromEntries(JSON.parse(body).map(versionOf)),
@@ -98,6 +103,8 @@ async function trial(service: Service): Promise<void> {
   const acknowledged = new Map<string, string>();
   let leader = 0;
   let starting = 0;
+  let paddingBytes = 20_000;
+  let writtenBytes = 0;
   let errors = '';
   let phase: 'writing' | 'finishing' | 'over' = 'writing';
 
@@ -136,8 +143,9 @@ async function trial(service: Service): Promise<void> {
     for (let n = 0; phase === 'writing'; n++) {
       const key = `${writer}-${n}`;
       // The padding fills the log, so that members make snapshots and send them.
-      const body = JSON.stringify({ ...service.command(key), padding: 'x'.repeat(20_000) });
+      const body = JSON.stringify({ ...service.command(key), padding: 'x'.repeat(paddingBytes) });
       await deliver(key, body, writer + n);
+      writtenBytes += body.length;
       // A member that starts needs the processor. Each kill meets the writers at full speed.
       if (starting > 0) await sleep(250);
     }
@@ -162,6 +170,9 @@ async function trial(service: Service): Promise<void> {
   try {
     await writesGoOn();
     for (let kill = 0; kill < kills; kill++) await restart(leader);
+    paddingBytes *= 20;
+    await waitUntil('the log is long', () => writtenBytes > compactedAfterBytes, 60_000);
+    paddingBytes /= 20;
     await start(3);
     await writesGoOn();
     await restart(0, 1, 2, 3);
@@ -174,6 +185,7 @@ async function trial(service: Service): Promise<void> {
   const expected = Object.fromEntries([...acknowledged.keys()].map((key) => [key, 1]));
   for (const i of children.keys()) {
     expect(service.counts(await (await fetch(urlOf(i))).text())).toEqual(expected);
+    expect(readdirSync(join(project.folder, service.folder, `m${i}`, 'snapshots'))).not.toEqual([]);
   }
   if (kills > 2) process.stdout.write(`${kills} kills, ${acknowledged.size} writes\n${errors}`);
 }

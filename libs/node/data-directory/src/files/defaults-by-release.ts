@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { withoutAutomaticPorts } from '@kiwi/cluster-config';
+import { isLoopback, withoutAutomaticPorts } from '@kiwi/cluster-config';
 import type { Configuration, ServerConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import { ensurePrivate, exists } from '../disk/disk.ts';
@@ -35,11 +35,6 @@ export interface Served {
   readonly access: { readonly defaultUser: { readonly isOpen: boolean } };
   readonly settings: { readonly protectedMode: boolean };
 }
-
-const loopback = /^(?:localhost|127(?:\.\d+){3}|::1)$/i;
-
-/** Whether only this machine reaches a server that listens on `host`. */
-export const isLoopback = (host: string): boolean => loopback.test(host);
 
 /** The hosts on which the main port listens. */
 export function mainBindings({ binding, extraBindings }: ServerConfiguration): readonly string[] {

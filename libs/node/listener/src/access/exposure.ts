@@ -1,5 +1,6 @@
+import { isLoopback } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { isLoopback, mainBindings } from '@kiwi/data-directory';
+import { mainBindings } from '@kiwi/data-directory';
 import type { Served } from '@kiwi/data-directory';
 import type { AccessSample } from '@kiwi/observability';
 import type { Certificates } from '../tls/certificates.ts';

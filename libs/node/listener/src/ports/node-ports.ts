@@ -1,7 +1,7 @@
 import type { AttachedAdminApi } from '@kiwi/admin-api';
-import { ownMember } from '@kiwi/cluster-config';
+import { isLoopback, ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
-import { isLoopback, mainBindings } from '@kiwi/data-directory';
+import { mainBindings } from '@kiwi/data-directory';
 import { NetworkError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { spareConnections } from '@kiwi/process-limits';

@@ -15,7 +15,10 @@ const known = Buffer.allocUnsafeSlow(4096);
 
 /** The tree is valid until the next call. */
 function unpackTree(bytes: Uint8Array): unknown {
-  if (bytes.length > known.length) return packr.unpack(bytes);
+  if (bytes.length > known.length) {
+    // msgpackr reads text faster from a Buffer.
+    return packr.unpack(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+  }
   known.set(bytes);
   return packr.unpack(known, bytes.length);
 }

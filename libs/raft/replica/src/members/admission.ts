@@ -1,6 +1,6 @@
 import type { Member, RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
-import type { MemberReply, MemberRequest } from './member-calls.ts';
+import type { MemberReply, MemberRequest } from './member-messages.ts';
 import { memberIdOf } from './node-id.ts';
 
 /** How a leader decides a request about membership. An exception means: ask again later. */

@@ -3,55 +3,39 @@ import { createSecureContext } from 'node:tls';
 import { Metadata, status } from '@grpc/grpc-js';
 import type { handleUnaryCall, MethodDefinition } from '@grpc/grpc-js';
 import { discover } from '@kiwi/discovery';
-import { messageOf, proofOf, provenSecret, realClock } from '@kiwi/kernel';
+import { messageOf, realClock } from '@kiwi/kernel';
 import { systemNames } from '@kiwi/kernel/names';
-import { memberCredentials, systemGrpc } from '@kiwi/raft-transport';
+import { loadServices, memberCredentials, systemGrpc } from '@kiwi/raft-transport';
 import type { GrpcServer } from '@kiwi/raft-transport';
 import type { Settings } from '../options.ts';
-
-/** Each may be repeated. `return` asks whether a node is still a member, and tells its address. */
-export type MemberRequest = { readonly nodeId: string } & (
-  | { readonly type: 'join'; readonly address: string }
-  | { readonly type: 'return'; readonly address: string; readonly clusterId: string }
-  | { readonly type: 'remove'; readonly clusterId: string }
-);
-
-export type MemberReply =
-  | { readonly type: 'done'; readonly clusterId: string }
-  | { readonly type: 'removed' | 'refused'; readonly reason: string }
-  | { readonly type: 'later'; readonly reason: string; readonly leader?: string | undefined };
+import { replyFormFor, requestForm, seal, unseal } from './member-messages.ts';
+import type { MemberReply, MemberRequest, Sealed } from './member-messages.ts';
 
 const callTimeoutMs = 3000;
-const proofBytes = 32;
-const asBytes = (bytes: object) => bytes as Buffer;
-
-/** A message is JSON after its proof. The proof of a reply also covers the request. */
-const method: MethodDefinition<object, object> = {
-  ...{ path: '/kiwi.replica.v1.Members/Ask', requestStream: false, responseStream: false },
-  ...{ requestSerialize: asBytes, requestDeserialize: asBytes },
-  ...{ responseSerialize: asBytes, responseDeserialize: asBytes },
-};
 
 /** The requests about membership, which a node must be able to make before it has any peers. */
 export class MemberCalls {
+  readonly #method: MethodDefinition<object, object>;
   readonly #secret: string;
   readonly #credentials: ReturnType<typeof memberCredentials>;
 
   constructor({ secret = '', tls }: Pick<Settings, 'secret' | 'tls'>) {
     const context = tls && createSecureContext(tls);
+    const [service] = loadServices(['kiwi/replica/v1/members.proto'], ['kiwi.replica.v1.Members']);
+    this.#method = service?.['Ask'] as MethodDefinition<object, object>;
     this.#secret = secret;
     this.#credentials = memberCredentials(context ? () => context : null);
   }
 
   serve(server: GrpcServer, answer: (request: MemberRequest) => Promise<MemberReply>): void {
-    const ask: handleUnaryCall<Buffer, Buffer> = ({ request }, respond) => {
-      const opened = this.#unseal(request, null) as MemberRequest | null;
+    const ask: handleUnaryCall<Sealed, Sealed> = ({ request }, respond) => {
+      const opened = unseal(requestForm, request, this.#secret);
       if (opened === null) return respond({ code: status.UNAUTHENTICATED });
       void answer(opened)
-        .catch((error: unknown) => ({ type: 'later', reason: messageOf(error) }))
-        .then((reply) => respond(null, this.#seal(reply, request)));
+        .catch((error: unknown): MemberReply => ({ type: 'later', reason: messageOf(error) }))
+        .then((reply) => respond(null, seal(replyFormFor(request), reply, this.#secret)));
     };
-    server.addService({ ask: method }, { ask });
+    server.addService({ Ask: this.#method }, { Ask: ask });
   }
 
   /** Asks everyone behind the seeds at once, and the leaders that they name. It never rejects. */
@@ -81,11 +65,11 @@ export class MemberCalls {
     // Only a newcomer gives up, because a member may meet a stranger at a former peer's address.
     const type = request.type === 'join' ? 'refused' : 'later';
     const otherSecret: MemberReply = { type, reason: 'it has another secret' };
-    const sealed = this.#seal({ ...request, nonce: randomUUID() }, null);
+    const sealed = seal(requestForm, { ...request, nonce: randomUUID() }, this.#secret);
     const channel = systemGrpc.openChannel(address, this.#credentials());
     try {
-      const reply = await channel.call(method, sealed, new Metadata(), callTimeoutMs);
-      return (this.#unseal(reply as Buffer, sealed) as MemberReply | null) ?? otherSecret;
+      const reply = await channel.call(this.#method, sealed, new Metadata(), callTimeoutMs);
+      return unseal(replyFormFor(sealed), reply as Sealed, this.#secret) ?? otherSecret;
     } catch (error) {
       if ((error as { code?: unknown }).code === status.UNAUTHENTICATED) return otherSecret;
       return { type: 'later', reason: messageOf(error) };
@@ -93,20 +77,4 @@ export class MemberCalls {
       channel.close();
     }
   }
-
-  #seal(message: object, request: Buffer | null): Buffer {
-    const text = JSON.stringify(message);
-    return Buffer.concat([proofOf(this.#secret, statementOf(text, request)), Buffer.from(text)]);
-  }
-
-  #unseal(sealed: Buffer, request: Buffer | null): unknown {
-    const text = sealed.toString('utf8', proofBytes);
-    const proofs = [sealed.subarray(0, proofBytes)];
-    const isProven = provenSecret([this.#secret], statementOf(text, request), proofs) !== null;
-    return isProven ? JSON.parse(text) : null;
-  }
-}
-
-function statementOf(text: string, request: Buffer | null): string {
-  return `kiwi replica ${request?.toString('hex', 0, proofBytes) ?? 'asks'} ${text}`;
 }

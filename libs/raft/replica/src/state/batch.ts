@@ -24,19 +24,19 @@ export interface LoggedBatch extends Batch {
 }
 
 const format = 1;
-const headBytes = 17;
+/** The head has the format, the two clocks, and the position of the first command. */
+const headBytes = 21;
+const unreadable = 'this release cannot read the batch';
 
+/** The commands follow the other fields as they are, because msgpackr is slow for many buffers. */
 export function encodeBatch(batch: Batch, firstAwaited: number): Buffer {
   const { session, number, madeAt, commands, names } = batch;
-  const body = packr.pack([session, number, madeAt, firstAwaited, commands, names]);
-  const data = Buffer.allocUnsafe(headBytes + body.length).fill(0, 0, headBytes);
-  data[0] = format;
-  data.set(body, headBytes);
-  return data;
-}
-
-export function isBatch(data: Uint8Array): boolean {
-  return data.length > headBytes && data[0] === format;
+  const lengths = commands.map(({ length }) => length);
+  const fields = packr.pack([session, number, madeAt, firstAwaited, lengths, names]);
+  const head = Buffer.alloc(headBytes);
+  head[0] = format;
+  head.writeUInt32BE(headBytes + fields.length, 17);
+  return Buffer.concat([head, fields, ...commands]);
 }
 
 /** The leader adds its clocks in place, without decoding the batch. */
@@ -47,10 +47,18 @@ export function stampBatch(data: Buffer, unixMs: number, monotonicMs: number): B
 }
 
 export function decodeBatch(bytes: Uint8Array): LoggedBatch {
-  if (!isBatch(bytes)) throw new Error('the log has an entry that this release cannot read');
-  const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  const body = packr.unpack(data.subarray(headBytes));
-  const [session, number, madeAt, firstAwaited, commands, names] = body;
+  const { buffer, byteOffset, length } = bytes;
+  if (length <= headBytes || bytes[0] !== format) throw new Error(unreadable);
+  const data = Buffer.from(buffer, byteOffset, length);
+  let at = data.readUInt32BE(17);
+  const fields = packr.unpack(data.subarray(headBytes, at));
+  const [session, number, madeAt, firstAwaited, lengths, names] = fields;
+  const commands: Uint8Array[] = [];
+  for (const commandBytes of lengths) {
+    commands.push(new Uint8Array(buffer, byteOffset + at, commandBytes));
+    at += commandBytes;
+  }
+  if (at !== length) throw new Error(unreadable);
   const [unixMs, monotonicMs] = [data.readDoubleBE(1), data.readDoubleBE(9)];
   return { session, number, madeAt, firstAwaited, commands, names, unixMs, monotonicMs };
 }

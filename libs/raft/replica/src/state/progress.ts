@@ -1,3 +1,4 @@
+import { sequenceVerdict } from '@kiwi/raft-core';
 import type { Entry } from '@kiwi/raft-core';
 import { packr } from '../machine/codec.ts';
 import type { LoggedBatch } from './batch.ts';
@@ -7,6 +8,8 @@ import type { LoggedBatch } from './batch.ts';
  * it was made, which is earlier, so none can run again after its session is forgotten.
  */
 export const sessionEntries = 1_000_000;
+/** No member can set a longer `requestIdMs`. */
+const keepMsMax = 2 ** 31;
 
 /** How far the log is applied: its index, its time, and the last batch of each session. */
 export class Progress {
@@ -20,18 +23,21 @@ export class Progress {
   #term = 0;
   #monotonicMs = 0;
   #sessions = new Map<string, readonly [number: number, index: number]>();
+  /** For each `requestIdMs` that members have had, the age at its last use. */
+  #keepTimes = new Map<number, number>();
 
   static decode(bytes: Uint8Array): Progress {
     const it = new Progress();
-    const [numbers, sessions] = packr.unpack(bytes);
+    const [numbers, sessions, keepTimes] = packr.unpack(bytes);
     [it.index, it.unixMs, it.ageMs, it.#term, it.#monotonicMs] = numbers;
     it.#sessions = new Map(sessions);
+    it.#keepTimes = new Map(keepTimes);
     return it;
   }
 
   encode(): Uint8Array {
     const numbers = [this.index, this.unixMs, this.ageMs, this.#term, this.#monotonicMs];
-    return packr.pack([numbers, [...this.#sessions]]);
+    return packr.pack([numbers, [...this.#sessions], [...this.#keepTimes]]);
   }
 
   lastBatchOf(session: string): number {
@@ -46,14 +52,32 @@ export class Progress {
     this.#term = term;
     this.#monotonicMs = batch.monotonicMs;
     const last = this.lastBatchOf(batch.session);
-    const isNext = batch.number === Math.max(last + 1, batch.firstAwaited);
-    if (!isNext || batch.madeAt + sessionEntries < index) return false;
-    if (last === 0) this.#expireSessions();
+    const verdict = sequenceVerdict(batch.number, Math.max(last, batch.firstAwaited - 1));
+    if (verdict !== 'next' || batch.madeAt + sessionEntries < index) return false;
+    if (last === 0) this.#expire();
     this.#sessions.set(batch.session, [batch.number, index]);
     return true;
   }
 
-  #expireSessions(): void {
+  /** Returns the age until which a new receipt stays. */
+  keepFor(keepMs: number): number {
+    this.#keepTimes.set(keepMs, this.ageMs);
+    return this.ageMs + keepMs;
+  }
+
+  /** An earlier attempt may have come through a member that has ids kept for a shorter time. */
+  shortestKeepMs(ownMs: number): number {
+    let shortestMs = ownMs;
+    for (const [keepMs, usedAtMs] of this.#keepTimes) {
+      if (this.ageMs - usedAtMs <= ownMs) shortestMs = Math.min(shortestMs, keepMs);
+    }
+    return shortestMs;
+  }
+
+  #expire(): void {
+    for (const [keepMs, usedAtMs] of this.#keepTimes) {
+      if (this.ageMs - usedAtMs > keepMsMax) this.#keepTimes.delete(keepMs);
+    }
     for (const [session, [, index]] of this.#sessions) {
       if (index + sessionEntries < this.index) this.#sessions.delete(session);
     }

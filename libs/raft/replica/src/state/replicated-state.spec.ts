@@ -71,6 +71,16 @@ it('forgets a request id only after measured time, and then refuses a dated repe
   expect(await run('a', { ...late, ...named })).toBe(2);
 });
 
+it('does not repeat a request that a member with a shorter requestIdMs took first', async () => {
+  const database = memoryDatabase();
+  await (await open(counters, database)).run('a', { names: [['id', 1000, 0]] });
+  const { run } = await open(counters, database);
+  const at = (ms: number) => ({ unixMs: ms, monotonicMs: ms });
+  const again = await run('a', { ...at(2000), names: [['id', 10_000, 0]] });
+  expect(again).toBe('REPLICA_UNKNOWN_OUTCOME');
+  expect(await run('a', { ...at(22_000), names: [['other', 10_000, 20_000]] })).toBe(2);
+});
+
 it.each<AnyMachine>([list, counters])(
   'a snapshot has the moment of its call, case %#',
   async (machine) => {

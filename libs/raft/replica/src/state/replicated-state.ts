@@ -156,7 +156,8 @@ export class ReplicatedState {
         // A result may be part of the state, which the next command changes.
         answer = this.#encodeResult(result);
         if (name !== null) {
-          this.#receipts.add(name[0], ageMs + name[1], command, 'code' in answer ? null : answer);
+          const untilMs = this.#progress.keepFor(name[1]);
+          this.#receipts.add(name[0], untilMs, command, 'code' in answer ? null : answer);
         }
       }
       answers.push(answer);
@@ -173,7 +174,8 @@ export class ReplicatedState {
       return receipt.result ?? lostResult('it could not be encoded');
     }
     // The other half of the time allows for a caller's clock that is ahead.
-    if (since !== null && this.#progress.unixMs - since > keepMs / 2) {
+    const safeMs = this.#progress.shortestKeepMs(keepMs) / 2;
+    if (since !== null && this.#progress.unixMs - since > safeMs) {
       const message = `the request ${id} is so old that its first attempt may be forgotten`;
       return { code: 'REPLICA_UNKNOWN_OUTCOME', message };
     }

@@ -1,3 +1,4 @@
+import { AppendedBatches } from '@kiwi/raft-core';
 import type { RaftNode } from '@kiwi/raft-core';
 import { eraseStamp, isStamped, readBatchHeader, stampBatch } from '@kiwi/state-machine';
 import type { AppliedSequences } from '@kiwi/state-machine';
@@ -16,13 +17,6 @@ export interface LeaderClock {
   isLogBeingSet(): boolean;
 }
 
-/** The batches of one origin that this term has appended or found applied: `first` to `last`. */
-interface AppendedBatches {
-  readonly incarnation: number;
-  readonly first: number;
-  last: number;
-}
-
 /**
  * The leader's part in the life of a batch: stamps it with time and seed, and appends it. It never
  * appends a batch twice in the same term, or before its predecessor. Across terms, the sequence
@@ -35,7 +29,7 @@ export class LeaderIntake {
   readonly #clock: LeaderClock;
   readonly #random: () => number;
   readonly #applied: Pick<AppliedSequences, 'lastSequence'>;
-  readonly #appended = new Map<number, AppendedBatches>();
+  readonly #appended = new AppendedBatches();
 
   constructor(
     clock: LeaderClock,
@@ -49,23 +43,19 @@ export class LeaderIntake {
 
   /** A new term has begun. Batches appended in the last term may be lost. */
   termChanged(): void {
-    this.#appended.clear();
+    this.#appended.termChanged();
   }
 
   /** Stamps `entry` and appends it. From then on, the bytes belong to the log. */
   append(node: RaftNode, entry: Buffer): IntakeResult {
-    const { node: from, incarnation, sequence } = readBatchHeader(entry);
-    const known = this.#appended.get(from);
-    // An earlier batch may turn out to be missing before the first batch of a term. Its origin then
-    // sends from there again, and the run starts over.
-    const run = known?.incarnation === incarnation && sequence >= known.first ? known : null;
+    const batch = readBatchHeader(entry);
     // A batch that this term has refused may be committed as an entry of an earlier term. Its
     // origin then never sends it again.
-    if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));
-    if (run !== null && sequence <= run.last) return 'duplicate';
-    if (run !== null && sequence > run.last + 1) return 'gap';
+    const applied = this.#applied.lastSequence(batch.node, batch.incarnation);
+    const verdict = this.#appended.verdict(batch, applied);
+    if (verdict === 'duplicate' || verdict === 'gap') return verdict;
     if (this.#clock.isLogBeingSet()) return 'overloaded';
-    if (!this.admits(from)) return 'overloaded';
+    if (!this.admits(batch.node)) return 'overloaded';
     this.beforeAppend();
     // An entry that was appended in an earlier term may still be in the log, so its bytes must not
     // change.
@@ -75,8 +65,7 @@ export class LeaderIntake {
     // The entry will be submitted again. Without its stamp, it need not be copied then.
     if (result === 'overloaded') eraseStamp(own);
     if (result !== 'accepted') return result;
-    if (run !== null) run.last = sequence;
-    else this.#appended.set(from, { incarnation, first: sequence, last: sequence });
+    this.#appended.add(batch);
     return 'appended';
   }
 }

@@ -25,8 +25,8 @@ export const sessionMutants: readonly Mutant[] = [
     mistake: 'A leader waits for a batch that an entry of an earlier term has brought.',
     scenario: writes.refusedBatchIsCommitted,
     file: intake,
-    find: 'if (run !== null) run.last = Math.max(run.last, this.#applied.lastSequence(from, incarnation));',
-    replace: '',
+    find: 'this.#applied.lastSequence(batch.node, batch.incarnation)',
+    replace: '0',
   },
   {
     name: 'batch-applied-twice',

@@ -7,7 +7,7 @@ export const simulations = (first, seeds) => [
   `libs/testing/simulation/dist/soak-main.js --first=${first} --seeds=${seeds}`,
 ];
 
-export const memoryTest = (type) => `${e2e}/memory-main.js --types=${type}`;
+export const memoryTest = (type, seed) => `${e2e}/memory-main.js --types=${type} --turn=${seed}`;
 
 /** One round with real processes, as the commands of each step. */
 export function roundOf(seed, isShort) {

@@ -64,7 +64,7 @@ try {
   simulate(options);
   if (options.minutes > 0) runProcesses(options);
   for (const type of options.memory) {
-    run(memoryTest(type));
+    run(memoryTest(type, seed));
     passed.memory = [...(passed.memory ?? []), type];
   }
 } catch (error) {

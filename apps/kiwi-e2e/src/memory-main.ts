@@ -2,17 +2,18 @@ import { parseArgs } from 'node:util';
 import { testMemory } from './bounded-memory/memory-test.ts';
 import { valueTypes } from './bounded-memory/values.ts';
 import { killChildren } from './harness/child-process.ts';
-import { programArguments } from './harness/command-line.ts';
+import { programArguments, wholeNumber } from './harness/command-line.ts';
 
 /**
  * The memory test: `nx run kiwi-e2e:memory -- [--types=hash,list] [--only=PATTERN] [--jobs=3]`.
- * Exits with status 1 if a command has ended a node.
+ * `--turn=2` tries other forms. Exits with status 1 if a command has ended a node.
  */
 const { values } = parseArgs({
   args: programArguments(),
   options: {
     types: { type: 'string' },
     only: { type: 'string', default: '' },
+    turn: { type: 'string', default: '1' },
     jobs: { type: 'string', default: '3' },
   },
 });
@@ -25,7 +26,8 @@ if (!Number.isInteger(jobs) || jobs < 1) throw new RangeError('--jobs takes a po
 process.on('exit', () => void killChildren());
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130));
 
+const turn = wholeNumber('turn', values.turn);
 const only = new RegExp(values.only);
-const failures = await testMemory({ types, only, jobs, log: console.log });
+const failures = await testMemory({ types, only, turn, jobs, log: console.log });
 console.log([...failures, `failures=${failures.length}`].join('\n'));
 process.exit(failures.length === 0 ? 0 : 1);

@@ -4,5 +4,7 @@ import { testMemory } from './memory-test.ts';
 // `nx run kiwi-e2e:memory` runs all trials.
 it('a node with the smallest heap survives writes, replies and expiry that exceed it', async () => {
   const only = /^HSET .*many, pipeline|^HGETALL .*many, multi|of fields \(many/;
-  expect(await testMemory({ types: ['hash'], only, jobs: 1, log: () => undefined })).toEqual([]);
+  expect(
+    await testMemory({ types: ['hash'], only, turn: 1, jobs: 1, log: () => undefined }),
+  ).toEqual([]);
 }, 300_000);

@@ -32,6 +32,8 @@ export interface MemoryTestOptions {
   readonly types: readonly ValueType[];
   /** Chooses among the names of the trials, such as `HGETALL KEY (many, script)`. */
   readonly only: RegExp;
+  /** A slow case has only one form in a run. Three turns in a row give it all forms. */
+  readonly turn: number;
   /** How many nodes are tried at the same time. */
   readonly jobs: number;
   readonly log: (line: string) => void;
@@ -94,13 +96,15 @@ function roundsOf(line: string, { layouts }: Setup, only: RegExp, turn?: number)
 async function runTrials(
   type: ValueType,
   setup: Setup,
-  { only, log }: MemoryTestOptions,
+  { only, turn, log }: MemoryTestOptions,
 ): Promise<string[]> {
   const { heap, hasBudget } = setup;
-  const keeping = casesOf(type).keeping.flatMap((line) => roundsOf(line, setup, only).flat());
-  // A full node loads all data at each start, so its cases take the forms in turn.
+  // Trials are slow if their values come from disk, or if the node restarts after each.
+  const keeping = casesOf(type).keeping.flatMap((line, i) =>
+    roundsOf(line, setup, only, hasBudget ? turn + i : undefined).flat(),
+  );
   const consuming = casesOf(type).consuming.flatMap((line, i) =>
-    roundsOf(line, setup, only, hasBudget ? undefined : i),
+    roundsOf(line, setup, only, turn + i),
   );
   const works = backgroundWork(type, hasBudget)
     .map((work) => ({ ...work, trials: roundsOf(work.name, setup, only)[0] ?? [] }))

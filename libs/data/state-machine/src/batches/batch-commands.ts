@@ -96,7 +96,8 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
             found.commands.push({ ...call, db, position: begin });
           }
         } else if (name === uploadedFrame.name) {
-          found.uploadEnds.push({ upload: `${origin}/${args[1]}`, db, position: begin });
+          const { upload } = uploadedFrame.read(args);
+          found.uploadEnds.push({ upload: `${origin}/${upload}`, db, position: begin });
         } else if (name === chunkFrame.name) {
           const { upload, totalBytes, offset } = chunkFrame.read(args);
           const bytes = frames.subarray(end, end + rawBytes);

@@ -13,4 +13,6 @@ const { exports, storeCode } =
   !process.sourceMapsEnabled && isCurrent(script)
     ? loadScript<typeof Cli>(script)
     : { exports: await import('./cli.ts'), storeCode: undefined };
+// Short commands run without the flags of a node, so they need a cache of their own.
+if (process.execArgv.length === 0 && storeCode !== undefined) process.once('exit', storeCode);
 await exports.runCli(argv, storeCode);

@@ -1,15 +1,17 @@
 // The command `nx run simulation:machine-mutants`. The README describes its flags.
 import { availableParallelism } from 'node:os';
-import { Bundler } from './mutants/hunt/bundle.ts';
+import { bundle } from './mutants/hunt/bundle.ts';
 import { hunt } from './mutants/hunt/hunt.ts';
 import { parseHuntOptions } from './mutants/hunt/options.ts';
+import { withSwitches } from './mutants/hunt/switches.ts';
 import { TrialThread } from './mutants/hunt/trial-thread.ts';
 import type { Mutant } from './mutants/mutant.ts';
 
 const options = parseHuntOptions(process.argv.slice(2), availableParallelism());
 const { mutants, only, isTracing, seeds } = options;
-const bundler = new Bundler(mutants);
-const threads = Array.from({ length: options.workers }, () => new TrialThread(bundler));
+const switched = withSwitches(mutants);
+const script = await bundle(switched.sources);
+const threads = Array.from({ length: options.workers }, () => new TrialThread(script));
 let survivors = 0;
 
 const brief = (violation: string): string => violation.replace(/\s+/g, ' ').slice(0, 200);
@@ -33,30 +35,39 @@ async function inThreads(
 }
 
 async function play(thread: TrialThread, { name }: Mutant, code: Mutant | null) {
-  const { violation, trace } = await thread.run(code, { scenarioOf: name, isTracing });
-  if (isTracing) console.log(`${code?.name ?? 'The real code'}:\n${trace.join('\n')}`);
-  return violation;
+  const trial = { scenarioOf: name, isTracing };
+  const isShared = code === null || switched.mutants.has(code);
+  let verdict = isShared ? await thread.runShared(code, trial) : { violation: null, trace: [] };
+  // A switch comes too late for a function that runs while the script loads.
+  if (code !== null && verdict.violation === null) verdict = await thread.runSeparate(code, trial);
+  if (isTracing) console.log(`${code?.name ?? 'The real code'}:\n${verdict.trace.join('\n')}`);
+  return verdict.violation;
 }
 
-/** Each scenario must pass on the real code, and fail with each mutant that names it. */
-async function playScenarios(): Promise<void> {
+/** Each scenario must fail with each mutant that names it, and pass on the real code. */
+function playScenarios(): Promise<void> {
   const oneForEach = new Map(mutants.map((mutant) => [mutant.scenario, mutant]));
-  const ofRealCode = new Map<Mutant['scenario'], string | null>();
-  await inThreads([...oneForEach.values()], async (thread, mutant) => {
-    ofRealCode.set(mutant.scenario, await play(thread, mutant, null));
-  });
-  await inThreads(mutants, async (thread, mutant) => {
-    const violation = ofRealCode.get(mutant.scenario);
-    if (violation === null) report(mutant, await play(thread, mutant, mutant));
-    else report(mutant, null, `ITS SCENARIO FAILS ON THE REAL CODE: ${brief(violation ?? '')}`);
+  return inThreads([...oneForEach.values()], async (thread, one) => {
+    const findings = new Map<Mutant, string | null>();
+    for (const mutant of mutants.filter(({ scenario }) => scenario === one.scenario)) {
+      findings.set(mutant, await play(thread, mutant, mutant));
+    }
+    // This comes last, so that it fails too if an earlier mutant has spoiled the shared script.
+    const violation = await play(thread, one, null);
+    for (const [mutant, finding] of findings) {
+      if (violation === null) report(mutant, finding);
+      else report(mutant, null, `ITS SCENARIO FAILS ON THE REAL CODE: ${brief(violation)}`);
+    }
   });
 }
 
 function searchSeeds(candidates: readonly number[]): Promise<void> {
   return inThreads(mutants, async (thread, mutant) => {
-    const runOn = (code: Mutant | null) => async (seed: number) =>
-      (await thread.run(code, { seed, ...only })).violation;
-    const found = await hunt(candidates, runOn(mutant), runOn(null));
+    const found = await hunt(
+      candidates,
+      async (seed) => (await thread.runSeparate(mutant, { seed, ...only })).violation,
+      async (seed) => (await thread.runShared(null, { seed, ...only })).violation,
+    );
     report(mutant, found && `seed ${found.seed}, attempt ${found.attempts}: ${found.violation}`);
   });
 }

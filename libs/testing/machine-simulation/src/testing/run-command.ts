@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 /** It only ends a run that hangs. The result of a seed does not depend on the machine's speed. */
-export const timeoutMs = 1_800_000;
+export const timeoutMs = 3_600_000;
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 

@@ -1,12 +1,28 @@
 import { createRequire } from 'node:module';
 import { compileFunction } from 'node:vm';
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import type { runTrial, Trial } from './trial.ts';
 
-const loaded = { exports: {} as { runTrial: typeof runTrial } };
+/** A trial on the shared script with the switch of a mutant or none, or on the separate script. */
+export type Order =
+  | { readonly trial: Trial; readonly switchedOn: string | null }
+  | { readonly trial: Trial; readonly newScript: string | null };
 
-// A script replaces the code that the following trials run.
-parentPort?.on('message', async (message: string | Trial) => {
-  if (typeof message !== 'string') parentPort?.postMessage(await loaded.exports.runTrial(message));
-  else compileFunction(message, ['module', 'require'])(loaded, createRequire(import.meta.url));
+let switchedOn: string | null = null;
+
+function load(script: string): typeof runTrial {
+  const loaded = { exports: {} as { runTrial: typeof runTrial } };
+  const evaluate = compileFunction(script, ['module', 'require', '__mutant']);
+  evaluate(loaded, createRequire(import.meta.url), () => switchedOn);
+  return loaded.exports.runTrial;
+}
+
+const runShared = load(workerData as string);
+let runSeparate = runShared;
+
+parentPort?.on('message', async (order: Order) => {
+  const isShared = 'switchedOn' in order;
+  if (isShared) switchedOn = order.switchedOn;
+  else if (order.newScript !== null) runSeparate = load(order.newScript);
+  parentPort?.postMessage(await (isShared ? runShared : runSeparate)(order.trial));
 });

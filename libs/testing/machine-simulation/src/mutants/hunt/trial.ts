@@ -1,4 +1,4 @@
-// The entry point of the script that `Bundler` builds.
+// The entry point of the script that `bundle` builds.
 import { runSeed } from '../../run/run-seed.ts';
 import type { SeedOptions } from '../../run/run-seed.ts';
 import { violationOf } from '../../scenarios/run-scenario.ts';

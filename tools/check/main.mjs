@@ -3,18 +3,32 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 /**
+ * These slow specs only compute, and their results do not depend on the clock. They run at the
+ * lowest priority, so they use the time in which the others wait, and do not delay those.
+ */
+const computingSpecs = [
+  'kiwi-e2e/src/heap-estimates',
+  'machine-simulation/src/(machines-suite|scenarios/dropped-waits)',
+  'testing/simulation/src/(check|mutants|swarm)',
+].join('|');
+const inIdleTime = `test:slow -- --runInBand --testTimeout=3600000 ${computingSpecs}`;
+
+/**
  * A tier is a list of stages. The lanes of a stage run side by side, because ESLint and the quick
  * specs use one core each. A lane runs its npm scripts one after the other.
  */
 const quick = [[['lint'], ['build', 'test:quick']]];
-const rest = [[['build', 'test:slow']], [['coverage', 'test:versions -- --node=newest']]];
+const rest = [
+  [['build']],
+  [[`test:slow -- --testPathIgnorePatterns=${computingSpecs}`], [inIdleTime]],
+  [['coverage', 'test:versions -- --node=newest --quick']],
+];
 
 async function passes(script) {
   const startedMs = Date.now();
-  const [code] = await once(
-    spawn('npm', ['run', ...script.split(' ')], { stdio: 'inherit' }),
-    'exit',
-  );
+  const npm = ['npm', 'run', ...script.split(' ')];
+  const [program, ...args] = script === inIdleTime ? ['nice', '-n', '19', ...npm] : npm;
+  const [code] = await once(spawn(program, args, { stdio: 'inherit' }), 'exit');
   const seconds = Math.round((Date.now() - startedMs) / 1000);
   console.log(`npm run ${script} ${code === 0 ? 'passed' : 'failed'} after ${seconds} s.`);
   return code === 0;

@@ -4,10 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { specsWith } from './source-files.mjs';
 
 const [part = ''] = process.argv.slice(2);
-const env = { ...process.env, TEST_SOAK: 'yes', TEST_SKIPS: 'fail' };
+const env = { ...process.env, TEST_SOAK: 'yes', TEST_TIER: undefined, TEST_SKIPS: 'fail' };
 const npm = (...args) => execFileSync('npm', args, { env, stdio: 'inherit' });
 
-const specs = specsWith(/\binSoak\(/).filter((spec) => spec.includes(part));
+const specs = specsWith(/\binSoak[(<]/).filter((spec) => spec.includes(part));
 if (specs.length === 0) throw new Error(`No spec that calls inSoak matches "${part}".`);
 npm('test', '--', ...specs);
 if (part === '') for (const script of ['test:bare', 'test:versions']) npm('run', script);

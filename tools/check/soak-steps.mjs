@@ -28,6 +28,6 @@ export function roundOf(seed, isShort) {
       // The emulator is too slow for all calls.
       `${e2e}/determinism-main.js --calls=${size(3000, 200)} --seed=${seed} --arm64`,
     ],
-    repeats: [`tools/check/repeats.mjs${size('', ' redis-files')}`],
+    repeats: [`tools/check/repeats.mjs${size('', ' rdb-files')}`],
   };
 }

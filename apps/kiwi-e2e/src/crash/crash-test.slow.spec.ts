@@ -3,8 +3,8 @@ import { inSoak } from '@kiwi/test-needs';
 import { parseCrashOptions } from './crash-options.ts';
 import { CrashTest } from './crash-test.ts';
 
-/** Every fifth round has a standalone node. */
-const rounds = inSoak(10, 5);
+/** The third round has a standalone node. */
+const rounds = inSoak(10, 3);
 
 it('rounds of crashes lose no acknowledged write, and leave all nodes with the same data', async () => {
   const options = parseCrashOptions([

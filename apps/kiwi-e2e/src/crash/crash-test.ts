@@ -29,6 +29,8 @@ const crashMemberFlags = { 2: ['--storage-memory-bytes=0'] };
 
 /** One in this many rounds runs on a standalone node, the others on three nodes. */
 const roundsPerStandalone = 5;
+/** It comes early, so that a short test has both sizes. */
+const firstStandaloneRound = 3;
 const groupCount = 12;
 const queueCount = 3;
 
@@ -91,7 +93,7 @@ export class CrashTest {
   async #rounds(): Promise<CrashTotals> {
     const { rounds } = this.#options;
     for (let round = 1; round <= rounds; round++) {
-      const size = round % roundsPerStandalone === 0 ? 1 : 3;
+      const size = round % roundsPerStandalone === firstStandaloneRound ? 1 : 3;
       const started = performance.now();
       let result: RoundResult;
       try {

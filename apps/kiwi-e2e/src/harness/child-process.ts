@@ -72,4 +72,7 @@ export function runProgram(
 
 /** Runs the program `kiwi`. */
 export const runKiwi = (...args: readonly string[]): Promise<ProgramResult> =>
-  runProgram(process.execPath, [serverProgram, ...args]);
+  // Node.js would parse the certificates of this machine at every start.
+  runProgram(process.execPath, [serverProgram, ...args], {
+    env: { NODE_EXTRA_CA_CERTS: undefined },
+  });

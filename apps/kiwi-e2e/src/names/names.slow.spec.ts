@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { needs, needsThat } from '@kiwi/test-needs';
+import { inSoak, needs, needsThat } from '@kiwi/test-needs';
 import { ask } from '../harness/ask.ts';
 import { runProgram, serverProgram } from '../harness/child-process.ts';
 import { freePorts } from '../harness/free-ports.ts';
@@ -93,9 +93,8 @@ withResolver('members with names', () => {
     return [...files, `--tls-key=${key}`, '--tls-members', '--tls-clients=allowed'];
   }
 
-  it.each([
-    ['members:PORT', 1],
-    ['members:PORT', 2],
+  it.each<[string, number]>([
+    ...inSoak([1, 2], [2]).map((shards): [string, number] => ['members:PORT', shards]),
     ['_kiwi._tcp.members.test', 1],
   ])(
     'join through %s with %i shards, and found no cluster meanwhile',

@@ -44,14 +44,19 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
   const scripts = [
     ...handWrittenCases().filter((script) => referenceOf(script) === followedRedis),
     ...Array.from({ length: inSoak(60, 12) }, (_, i) => randomCase(i + 1)),
-  ].map((script, i) => ({ ...script, protocol: i % 2 === 0 ? (2 as const) : (3 as const) }));
+  ].map((script, i) => ({
+    ...script,
+    protocol: i % 2 === 0 ? (2 as const) : (3 as const),
+    // A follower's path includes nearly all of a standalone node's.
+    runsAlone: i % inSoak(1, 5) === 0,
+  }));
 
   it.each(scripts)(
     '$name',
-    async ({ protocol, ...script }) => {
+    async ({ protocol, runsAlone, ...script }) => {
       const other = protocol === 2 ? 3 : 2;
       const [onAlone, onFollower] = await Promise.all([
-        targets[0]?.run(script, protocol),
+        runsAlone ? targets[0]?.run(script, protocol) : [],
         targets[1]?.run(script, other),
       ]);
       expect(onAlone?.map(describeMismatch)).toEqual([]);

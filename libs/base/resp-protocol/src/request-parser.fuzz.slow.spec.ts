@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { inSoak } from '@kiwi/test-needs';
 import { encodeCommand } from './encode-command.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { RequestParser } from './request-parser.ts';
 
-const inputs = 100_000;
+const inputs = inSoak(100_000, 30_000);
 const { max, min } = Math;
 
 const numbers = [

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { KiwiError } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { LogStorage, StoredLog } from '@kiwi/raft-core';
+import { inSoak } from '@kiwi/test-needs';
 import fc from 'fast-check';
 import { anyLogStep, ModelLog } from '../testing/model-log.ts';
 import type { LogStep } from '../testing/model-log.ts';
@@ -150,7 +151,7 @@ describe('A log in segments', () => {
         expect(await contentOf(last)).toBe(expected);
         await last.close();
       }),
-      { numRuns: Number(process.env['RUNS'] ?? 25) },
+      { numRuns: Number(process.env['RUNS'] ?? inSoak(25, 10)) },
     );
   }, 120_000);
 
@@ -183,7 +184,7 @@ describe('A log in segments', () => {
         expect(await contentOf(later)).toBe(content);
         await later.close();
       }),
-      { numRuns: Number(process.env['RUNS'] ?? 25) },
+      { numRuns: Number(process.env['RUNS'] ?? inSoak(25, 10)) },
     );
   }, 120_000);
 

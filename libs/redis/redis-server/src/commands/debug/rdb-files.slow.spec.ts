@@ -9,7 +9,7 @@ import { decodeValue, RdbFileWriter, readRdb } from '@kiwi/rdb';
 import { everyRedis, OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { digestOf } from './data-digest.ts';
 
 /**
@@ -68,46 +68,52 @@ withServers.each(servers)('An RDB file and redis-server $release', ({ program, r
     return digest;
   }
 
-  it.each([1, 2])('of random data is loaded there with equal data (seed %i)', async (seed) => {
-    const runner = new CommandRunner(dataCommands, Date.now());
-    for (const { db, args } of commands(seed)) {
-      runner.select(db);
-      runner.run(...args);
-    }
-    const writer = new RdbFileWriter();
-    for (const database of runner.keyspace.databases) {
-      for (const key of database.keys()) {
-        const value = database.peek(key);
-        if (value !== undefined) {
-          writer.key(database.index, key, value, database.deadline(key));
+  it.each(inSoak([1, 2], [1]))(
+    'of random data is loaded there with equal data (seed %i)',
+    async (seed) => {
+      const runner = new CommandRunner(dataCommands, Date.now());
+      for (const { db, args } of commands(seed)) {
+        runner.select(db);
+        runner.run(...args);
+      }
+      const writer = new RdbFileWriter();
+      for (const database of runner.keyspace.databases) {
+        for (const key of database.keys()) {
+          const value = database.peek(key);
+          if (value !== undefined) {
+            writer.key(database.index, key, value, database.deadline(key));
+          }
         }
       }
-    }
-    await writeFile(join(folder, 'dump.rdb'), [writer.take(), writer.end()]);
-    await withRedis(async (redis) => {
-      expect(plainReply(await redis.command('SAVE'))).toBe('OK');
-    });
-    expect(await digestOfFile()).toBe(digestOf(runner.keyspace));
-  });
+      await writeFile(join(folder, 'dump.rdb'), [writer.take(), writer.end()]);
+      await withRedis(async (redis) => {
+        expect(plainReply(await redis.command('SAVE'))).toBe('OK');
+      });
+      expect(await digestOfFile()).toBe(digestOf(runner.keyspace));
+    },
+  );
 
-  it.each([3, 4])('of random data saved there is read with equal data (seed %i)', async (seed) => {
-    const keyspace = new Keyspace();
-    await withRedis(async (redis) => {
-      let selected = 0;
-      for (const { db, args } of commands(seed)) {
-        if (db !== selected) await redis.command('SELECT', String((selected = db)));
-        await redis.command(...args);
+  it.each(inSoak([3, 4], [3]))(
+    'of random data saved there is read with equal data (seed %i)',
+    async (seed) => {
+      const keyspace = new Keyspace();
+      await withRedis(async (redis) => {
+        let selected = 0;
+        for (const { db, args } of commands(seed)) {
+          if (db !== selected) await redis.command('SELECT', String((selected = db)));
+          await redis.command(...args);
+        }
+        await redis.command('SAVE');
+      });
+      for await (const record of readRdb([await readFile(join(folder, 'dump.rdb'))])) {
+        if (record.kind !== 'key') continue;
+        const database = keyspace.databases[record.database];
+        database?.put(record.key, decodeValue(record));
+        if (record.deadlineMs !== null) database?.setDeadline(record.key, record.deadlineMs);
       }
-      await redis.command('SAVE');
-    });
-    for await (const record of readRdb([await readFile(join(folder, 'dump.rdb'))])) {
-      if (record.kind !== 'key') continue;
-      const database = keyspace.databases[record.database];
-      database?.put(record.key, decodeValue(record));
-      if (record.deadlineMs !== null) database?.setDeadline(record.key, record.deadlineMs);
-    }
-    expect(digestOf(keyspace)).toBe(await digestOfFile());
-  });
+      expect(digestOf(keyspace)).toBe(await digestOfFile());
+    },
+  );
 
   it('keeps pending entries that a consumer gave back', async () => {
     if (Number.parseFloat(release) < 8.8) return;

@@ -10,7 +10,7 @@ export const waitingMutants: readonly Mutant[] = [
     scenario: waiting.readerIsGivenUp,
     file: 'libs/redis/coordinator/src/waiting/waiting-commands.ts',
     find: 'outcome.waiter.args',
-    replace: 'args',
+    replace: 'blocking.args',
   },
   {
     name: 'wait-outlives-a-late-unblock',

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { reservedCodeBytes } from '@kiwi/process-limits/system-limits';
 import { serverProgram, startChild } from './child-process.ts';
 import type { RunningProgram } from './child-process.ts';
 import { waitUntil } from './wait-until.ts';
@@ -80,7 +81,7 @@ export class KiwiProcess {
     const command = [process.execPath, ...heap, ...engineFlags, this.program, ...flags];
     if (openFilesMax !== undefined) command.unshift('prlimit', `--nofile=${openFilesMax}`);
     if (dataMebibytes !== undefined)
-      command.unshift('prlimit', `--data=${dataMebibytes * 2 ** 20}`);
+      command.unshift('prlimit', `--data=${dataMebibytes * 2 ** 20 + reservedCodeBytes()}`);
     const child = startChild(command[0] as string, command.slice(1), {
       // Node.js would parse the certificates of this machine at every start.
       env: {

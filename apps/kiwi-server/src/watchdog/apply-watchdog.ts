@@ -34,7 +34,9 @@ export class ApplyWatchdog {
     this.#reportLastIncarnation();
     const workerData: WatchdogData = { memory: this.#position.memory, noteFile: this.#noteFile };
     const url = new URL('./watchdog-thread.js', import.meta.url);
-    this.#thread = startThread(url, { workerData, execArgv: [], env: {} });
+    // The default range would take 512 MiB of `ulimit -d`.
+    const resourceLimits = { codeRangeSizeMb: 64 };
+    this.#thread = startThread(url, { workerData, resourceLimits, execArgv: [], env: {} });
     this.#thread.on('error', (error) => this.#logger.error('watchdog_failed', { error }));
     this.#thread.unref();
   }

@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { controlGroupBytes, dataLimitBytes } from './system-limits.ts';
+import { controlGroupBytes, dataLimitBytes, reservedCodeBytes } from './system-limits.ts';
 
 const mebibyte = 1024 * 1024;
 /** The limit for data also counts the stacks of threads, and what the C library has freed. */
@@ -15,9 +15,13 @@ export function sharedMemoryBytes(): number {
   return Math.min(totalmem(), controlGroupBytes(), isShared ? constrained : Infinity);
 }
 
+let codeBytes: number | undefined;
+
 /** The memory that this process may use. */
 export function availableMemoryBytes(): number {
-  const limit = dataLimitBytes();
+  const dataBytes = dataLimitBytes();
+  if (dataBytes === Infinity) return sharedMemoryBytes();
+  const limit = Math.max(0, dataBytes - (codeBytes ??= reservedCodeBytes()));
   return Math.min(sharedMemoryBytes(), Math.max(limit * usableShare - stacksBytes, limit / 2));
 }
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { controlGroupBytes, dataLimitBytes } from './system-limits.ts';
+import { controlGroupBytes, dataLimitBytes, reservedCodeBytes } from './system-limits.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kiwi-limits-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -67,4 +67,11 @@ it.each([
 ])('the limit for the data of a process is the soft one of "%s"', (limits, bytes) => {
   const text = `Max file size  7  7  bytes\nMax data size  ${limits}  bytes`;
   expect(dataLimitBytes(machine({ 'proc/self/limits': text }))).toBe(bytes);
+});
+
+it.each([
+  ['7f0000000000-7f001fd00000 rwxp', 640],
+  ['7f0000000000-7f0000300000 rwxp\n7f0000300000-7f0008000000 ---p', 0],
+])('the mappings %j reserve %d MiB of that limit for code', (maps, mebibytes) => {
+  expect(reservedCodeBytes(machine({ 'proc/self/maps': maps }))).toBe(mebibytes * 2 ** 20);
 });

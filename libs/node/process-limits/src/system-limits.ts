@@ -28,6 +28,24 @@ export function dataLimitBytes(root = '/'): number {
   return limitOf(/^Max data size +(\d+)/m.exec(textOf(root, 'proc/self/limits'))?.[1]);
 }
 
+/** The smallest range for compiled code that V8 gives a thread. Larger ones are multiples. */
+const codeRangeBytes = 64 * 1024 * 1024;
+/** They watch apply, and tell peers that the node is busy. */
+const helperThreads = 2;
+
+/**
+ * What the limit of `ulimit -d` loses to compiled code. From Node.js 24 on, it counts the whole
+ * range that V8 reserves for each thread. Call it before other threads start.
+ */
+export function reservedCodeBytes(root = '/'): number {
+  let bytes = 0;
+  for (const [, start, end] of textOf(root, 'proc/self/maps').matchAll(/^(\w+)-(\w+) rwxp/gm)) {
+    bytes += Number(`0x${end}`) - Number(`0x${start}`);
+  }
+  const ranges = Math.round(bytes / codeRangeBytes);
+  return ranges === 0 ? 0 : (ranges + helperThreads) * codeRangeBytes;
+}
+
 /** The folders of the process's group and its parents below this line of `mountinfo`. */
 function groupFolders(mount: string, groups: string): string[] {
   const isVersion2 = mount.includes(' - cgroup2 ');

@@ -20,7 +20,7 @@ export class ThreadSignSender implements SignSender {
   constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: SignSenderOptions) {
     this.#certificate = certificate;
     const workerData: SignThreadData = { pulses: this.#pulses, intervalMs, busyTimeoutMs, path };
-    const resourceLimits = { maxYoungGenerationSizeMb: 1 };
+    const resourceLimits = { maxYoungGenerationSizeMb: 1, codeRangeSizeMb: 64 };
     this.#thread = new Worker(program, { workerData, resourceLimits });
     // Without the thread, a long computation looks like a failure, which is safe.
     this.#thread.on('error', (error) => logger.error('busy_signs_failed', { error }));

@@ -4,7 +4,7 @@ const e2e = 'apps/kiwi-e2e/dist';
 /** The simulators of whole machines and of Raft alone, for a range of seeds. */
 export const simulations = (first, seeds) => [
   `libs/testing/machine-simulation/dist/machines-main.js --first=${first} --seeds=${seeds}`,
-  `libs/testing/simulation/dist/soak-main.js --first=${first} --seeds=${seeds}`,
+  `libs/raft/simulation/dist/soak-main.js --first=${first} --seeds=${seeds}`,
 ];
 
 export const memoryTest = (type, seed) => `${e2e}/memory-main.js --types=${type} --turn=${seed}`;

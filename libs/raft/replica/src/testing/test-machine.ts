@@ -2,7 +2,6 @@ import { buffer } from 'node:stream/consumers';
 import { inspect } from 'node:util';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { Entry } from '@kiwi/raft-core';
-// eslint-disable-next-line @nx/enforce-module-boundaries -- Only tests load this entry point.
 import { testStateMachine } from '@kiwi/simulation';
 import { demand, demandOnly, ReplicaError } from '../errors.ts';
 import { codecOf } from '../machine/codec.ts';

@@ -6,7 +6,7 @@ import { editedFiles } from './edit.ts';
 import type { Mutant } from './mutant.ts';
 
 /** The same path works from `src` and from `dist`. */
-const raftCore = fileURLToPath(new URL('../../../../raft/raft-core/', import.meta.url));
+const raftCore = fileURLToPath(new URL('../../../raft-core/', import.meta.url));
 /** Inside the workspace, so that the builds find their packages. */
 const builds = fileURLToPath(new URL('../../dist/mutants-built/', import.meta.url));
 

@@ -1,9 +1,9 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { ConfigError } from '@kiwi/kernel';
-import { engineFlags } from './engine-flags.ts';
-import { fullHeapFlag } from './engine-flags.ts';
+import { engineFlags, fullHeapFlag } from './engine-flags.ts';
 import { availableMemoryBytes, configuredHeapBytes, heapLimitBytes } from './heap-limit.ts';
 import { isNodeJs } from './runtime.ts';
+import { mappedFileBytes } from './system-limits.ts';
 
 const mebibyte = 1024 * 1024;
 /** Each turn of the event loop loads megabytes, and V8 reports a collection only turns later. */
@@ -33,14 +33,19 @@ export class LoadingWatch {
     if (isNodeJs && !process.execArgv.includes(fullHeapFlag)) setFlagsFromString(fullHeapFlag);
     const heapMax = heapLimitBytes();
     const memoryMax = availableMemoryBytes();
+    const excess = (): ConfigError | null => {
+      let used = process.memoryUsage.rss();
+      if (used > memoryMax * memoryShareMax) used -= mappedFileBytes();
+      if (used > memoryMax * memoryShareMax) return memoryTooSmall(used, memoryMax);
+      const live = isNodeJs ? oldGenerationBytes() : 0;
+      return live > heapMax * heapShareMax ? heapTooSmall(live, heapMax, memoryMax) : null;
+    };
     this.#timer = setInterval(() => {
-      const used = process.memoryUsage.rss();
-      if (used > memoryMax * memoryShareMax) reject(memoryTooSmall(used, memoryMax));
-      if (!isNodeJs || oldGenerationBytes() <= heapMax * heapShareMax) return;
+      if (excess() === null) return;
       // Garbage is no reason to give up.
-      collectGarbage();
-      const live = oldGenerationBytes();
-      if (live > heapMax * heapShareMax) reject(heapTooSmall(live, heapMax, memoryMax));
+      if (isNodeJs) collectGarbage();
+      const error = excess();
+      if (error !== null) reject(error);
     }, lookMs);
     this.#timer.unref();
   }

@@ -2,7 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { controlGroupBytes, dataLimitBytes, reservedCodeBytes } from './system-limits.ts';
+import {
+  controlGroupBytes,
+  dataLimitBytes,
+  mappedFileBytes,
+  reservedCodeBytes,
+} from './system-limits.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kiwi-limits-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -74,4 +79,10 @@ it.each([
   ['7f0000000000-7f0000300000 rwxp\n7f0000300000-7f0008000000 ---p', 0],
 ])('the mappings %j reserve %d MiB of that limit for code', (maps, mebibytes) => {
   expect(reservedCodeBytes(machine({ 'proc/self/maps': maps }))).toBe(mebibytes * 2 ** 20);
+});
+
+it('only Linux tells which resident memory holds files', () => {
+  const status = 'RssAnon:\t 9 kB\nRssFile:\t 2 kB';
+  expect(mappedFileBytes(machine({ 'proc/self/status': status }))).toBe(2048);
+  expect(mappedFileBytes(machine({}))).toBe(0);
 });

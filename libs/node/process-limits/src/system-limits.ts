@@ -28,6 +28,11 @@ export function dataLimitBytes(root = '/'): number {
   return limitOf(/^Max data size +(\d+)/m.exec(textOf(root, 'proc/self/limits'))?.[1]);
 }
 
+/** The resident memory that holds files, such as Node.js itself. No limit ends a process for it. */
+export function mappedFileBytes(root = '/'): number {
+  return 1024 * Number(/^RssFile:\s+(\d+)/m.exec(textOf(root, 'proc/self/status'))?.[1] ?? 0);
+}
+
 /** The smallest range for compiled code that V8 gives a thread. Larger ones are multiples. */
 const codeRangeBytes = 64 * 1024 * 1024;
 /** They watch apply, and tell peers that the node is busy. */

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
  * Below the range that the kernel uses for outgoing connections. Otherwise such a connection could
  * get the port of a node that is being restarted. Cluster ports lie 10,000 lower.
  */
-const [lowest, highest] = [23_000, 32_000];
+const [lowest, highest] = process.env.TEST_PORTS?.split('-').map(Number) ?? [23_000, 32_000];
 
 /** Random ports on 127.0.0.1 that are currently free. Each is the first of `span` free ones. */
 export async function freePorts(count, span = 1) {

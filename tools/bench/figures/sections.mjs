@@ -10,8 +10,11 @@ const loads = {
   'set-no-pipeline': ['SET, no pipeline', 'SET'],
   get: ['GET', 'GET'],
   queue: ['LPUSH and RPOP', 'all'],
+  'queues-apart': ['6,000 queues', 'RPUSH'],
   mixed: ['Mixed writes', 'writes'],
-  bullmq: ['BullMQ jobs', 'warm'],
+  limiter: ['Rate limiter', 'calls'],
+  bullmq: ['BullMQ jobs, cold', 'all'],
+  'bullmq-warm': ['BullMQ jobs, warm', 'jobs'],
 };
 
 /** Each measures one block of the page, and returns its `text` and further `files` by path. */

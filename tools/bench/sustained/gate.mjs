@@ -17,9 +17,12 @@ const shortForms = [
   { load: 'get', nodes: 1, scale: 0.2 },
   { load: 'hset', nodes: 1, scale: 0.2 },
   { load: 'queue', nodes: 1, scale: 0.2 },
+  { load: 'queues-apart', nodes: 1, scale: 0.15 },
   { load: 'zadd', nodes: 1, scale: 0.1 },
   { load: 'mixed', nodes: 1, scale: 0.1 },
+  { load: 'limiter', nodes: 1, scale: 0.2 },
   { load: 'bullmq', nodes: 1, scale: 0.3 },
+  { load: 'bullmq-warm', nodes: 1, scale: 0.5 },
 ];
 
 const definition = {

@@ -3,6 +3,8 @@ import { preload } from '../common/preload.mjs';
 import { grouped } from '../common/program.mjs';
 import { runBenchmark } from '../common/redis-benchmark.mjs';
 import { rows } from '../datasets/rows.mjs';
+import { loadLimiter } from './limiter.mjs';
+import { fillQueues, pushesAndPops } from './queues.mjs';
 
 const million = 1_000_000;
 const valueBytes = 100;
@@ -32,35 +34,59 @@ export const loads = {
     await builtIn(trial, 'lpush', 2 * million);
     await builtIn(trial, 'rpop', 2 * million);
   },
+  async 'queues-apart'({ port, clients, scale, phase, rest }) {
+    await fillQueues(port);
+    await rest();
+    const count = Math.ceil(2 * million * scale);
+    await phase('RPUSH and LPOP', () =>
+      runCommands({ port, commandsOf: pushesAndPops, clients, depth: pipelined, count }),
+    );
+  },
   zadd: (trial) => builtIn(trial, 'zadd', 2 * million),
   mixed: (trial) => mixed(trial, 3 * million, pipelined),
   'mixed-no-pipeline': (trial) => mixed(trial, million / 2, 1),
-  async bullmq({ port, scale, phase }) {
-    // Only this load pays for loading the package.
-    const { Jobs } = await import('./jobs.mjs');
-    const jobs = new Jobs(port);
-    const count = Math.ceil(4_000 * scale);
-    try {
+  async limiter(trial) {
+    const command = await loadLimiter(trial.port);
+    await builtIn(trial, command, million, { name: 'calls', keys: 100_000 });
+  },
+  bullmq: ({ port, scale, phase }) =>
+    withJobs(port, async (jobs) => {
+      const count = Math.ceil(8_000 * scale);
       await phase('first 400 jobs', () => jobs.run(400));
       await phase(`next ${grouped(count)}`, () => jobs.run(count));
-      await phase(`warm ${grouped(count)}`, () => jobs.run(count));
-    } finally {
-      await jobs.close();
-    }
-  },
+    }),
+  /** V8 still compiles during the first tens of thousands of jobs, which are not measured. */
+  'bullmq-warm': ({ port, scale, phase, rest }) =>
+    withJobs(port, async (jobs) => {
+      const count = Math.ceil(10_000 * scale);
+      await jobs.run(3 * count);
+      await rest();
+      await phase(`jobs after ${grouped(3 * count)}`, () => jobs.run(count));
+    }),
   /** Every trial measures the start, so this one has nothing more to do. */
   start: () => undefined,
 };
 
-/** Runs a test that redis-benchmark knows by name, on a million random keys or elements. */
+/** Runs a command with redis-benchmark, by default on a million random keys or elements. */
 function builtIn({ port, clients, scale, phase }, command, count, how = {}) {
   const { name = command.toUpperCase(), depth = pipelined } = how;
-  const keys = Math.ceil(million * scale);
+  const keys = Math.ceil((how.keys ?? million) * scale);
   // redis-benchmark sends only whole pipelines.
   const requests = depth * Math.ceil((count * scale) / depth);
   return phase(name, () =>
     runBenchmark({ port, command, depth, requests, clients, valueBytes, keys }),
   );
+}
+
+async function withJobs(port, use) {
+  // Only these loads pay for loading the package.
+  const { Jobs } = await import('./jobs.mjs');
+  const jobs = new Jobs(port);
+  try {
+    await use(jobs);
+  } finally {
+    await jobs.close();
+  }
 }
 
 /** Sessions, counters, queues and leaderboards. */

@@ -66,8 +66,8 @@ async function compare(load, builds, program) {
   if (!options['without-redis']) {
     entrants.push({ name: `Redis ${newestRedis().version}`, rival: 'redis', rounds: [] });
   }
-  // The first phase of BullMQ has a fixed size, so Kvrocks could not get a share of it.
-  if (options['with-kvrocks'] && load !== 'bullmq') {
+  // A share of BullMQ's jobs would measure only the start of its client.
+  if (options['with-kvrocks'] && !load.startsWith('bullmq')) {
     const name = `Kvrocks ${kvrocksVersion()}`;
     entrants.push({ name, rival: 'kvrocks', scale: scale * kvrocksShare, rounds: [] });
   }

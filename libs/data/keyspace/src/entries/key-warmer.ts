@@ -65,10 +65,13 @@ export class KeyWarmer {
   add(table: WarmedTable, key: string): void {
     const i = this.count;
     if (i === expectedKeysMax || key.length > rememberedLengthMax) return;
+    const hash = keyHash(key, this.hashSeed);
+    // A repeated key never reaches `find`, which would wait for it and hash all later keys again.
+    if (i > 0 && hash === this.hashes[i - 1] && key === this.keys[i - 1]) return;
     this.keys[i] = key;
     this.tables[i] = table;
     this.slots[i] = keySlot(key);
-    this.hashes[i] = keyHash(key, this.hashSeed);
+    this.hashes[i] = hash;
     this.count = i + 1;
   }
 
@@ -76,7 +79,7 @@ export class KeyWarmer {
   warm(): void {
     const { tables, count } = this;
     this.count = 0;
-    this.at = 0;
+    this.at = this.keys[0] === this.lastKey ? 1 : 0;
     // A single key gains nothing.
     if (count > 1) this.read(count);
     // Otherwise a cleared table would stay in memory.

@@ -121,6 +121,13 @@ export {
   stringBytes,
 } from './memory/heap-bytes.ts';
 export {
+  canPopPacked,
+  canPushPacked,
+  packedListSize,
+  popPacked,
+  pushPacked,
+} from './packing/packed-list.ts';
+export {
   isPackedValue,
   packedFieldAt,
   packedLengthOf,

@@ -1,3 +1,4 @@
+import { canPopPacked, canPushPacked, popPacked, pushPacked } from '@kiwi/datatypes';
 import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
@@ -50,15 +51,21 @@ export class Database extends DatabaseReader {
    *
    * @param type the type that the caller can change. It must refuse a value of another type, which
    *   is therefore left out of {@link changes}.
+   * @param otherTypes whether clients that watch a collection of another type notice the attempt
    */
-  lookupForWrite(key: string, type?: ValueType): Value | undefined {
+  lookupForWrite(
+    key: string,
+    type?: ValueType,
+    otherTypes: 'signalled' | 'untouched' = 'signalled',
+  ): Value | undefined {
     const slotIndex = this.expected.slotOf(key);
     const value = this.find(slotIndex, key);
     if (value === undefined) return undefined;
     this.accessed(slotIndex, key);
     if (typeof value === 'object') {
-      this.table.openValue(slotIndex, key, this.expected.hashOf(key), value);
       const isOfType = type === undefined || value.type === type;
+      if (!isOfType && otherTypes === 'untouched') return value;
+      this.table.openValue(slotIndex, key, this.expected.hashOf(key), value);
       if (isOfType) this.changeCounter.willChange(value);
       if (this.observers !== null) this.tell(key, isOfType ? 'opened' : 'signalled');
     }
@@ -77,6 +84,23 @@ export class Database extends DatabaseReader {
     this.accessed(slotIndex, key);
     this.changed(key);
     return true;
+  }
+
+  /**
+   * Adds an element to a packed list without unpacking it, and returns the new size. Returns
+   * undefined if it did nothing: use {@link lookupForWrite} then.
+   */
+  pushInPlace(key: string, isFirst: boolean, element: string): number | undefined {
+    if (!this.seekResizable(key) || !canPushPacked(this.table.cursor, element)) return undefined;
+    this.willResize(key);
+    return pushPacked(this.table.cursor, isFirst, element);
+  }
+
+  /** Works like {@link pushInPlace}, but removes an element. It never empties a list. */
+  popInPlace(key: string, isFirst: boolean): string | undefined {
+    if (!this.seekResizable(key) || !canPopPacked(this.table.cursor)) return undefined;
+    this.willResize(key);
+    return popPacked(this.table.cursor, isFirst);
   }
 
   /** Must be called after the deadlines of a hash's fields changed in place. */
@@ -296,6 +320,20 @@ export class Database extends DatabaseReader {
       table.access?.added(key, this.clock.nowMs, table.memory.keys);
     }
     this.changed(key);
+  }
+
+  private seekResizable(key: string): boolean {
+    return this.seekVisible(this.expected.slotOf(key), key) && this.table.isResizable;
+  }
+
+  /** Reports the same as {@link lookupForWrite}, which another member may use for this command. */
+  private willResize(key: string): void {
+    const slotIndex = this.expected.slotOf(key);
+    this.table.willChange(slotIndex, key, this.expected.hashOf(key));
+    this.accessed(slotIndex, key);
+    this.changeCounter.settle();
+    this.changeCounter.add(1);
+    if (this.observers !== null) this.tell(key, 'opened');
   }
 
   private changed(key: string): void {

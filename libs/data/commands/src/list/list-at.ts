@@ -18,8 +18,9 @@ export function listAt(db: Database, key: string): ReadonlyListValue | undefined
 
 /** Works like {@link listAt}, for a command that changes the list. */
 export function listForWrite(db: Database, key: string): ListValue | undefined {
-  if (listAt(db, key) === undefined) return undefined;
-  return db.lookupForWrite(key) as ListValue;
+  const value = db.lookupForWrite(key, 'list', 'untouched');
+  if (value === undefined || value instanceof ListValue) return value;
+  throw wrongType;
 }
 
 export function isList(value: ReadonlyValue): value is ReadonlyListValue {
@@ -67,6 +68,13 @@ export function popAt(db: Database, key: string, end: ListEnd, count: number): s
   db.notify('l', end === 'left' ? 'lpop' : 'rpop', key);
   deleteEmptyList(db, key, list);
   return popped;
+}
+
+/** The quick way to pop one element. Returns undefined if it did nothing. */
+export function popInPlace(db: Database, key: string, end: ListEnd): string | undefined {
+  const element = db.popInPlace(key, end === 'left');
+  if (element !== undefined) db.notify('l', end === 'left' ? 'lpop' : 'rpop', key);
+  return element;
 }
 
 /** Deletes the key when its list is empty. */

@@ -124,11 +124,11 @@ export function packedFieldAt(
 
 // These work like those of `packed-elements.ts`, on bytes instead of a string.
 
-function startAt(bytes: Latin1Buffer, at: number): number {
+export function startAt(bytes: Latin1Buffer, at: number): number {
   return (bytes[at] as number) < longLength ? at + 1 : at + 2;
 }
 
-function endInBytes(bytes: Latin1Buffer, at: number): number {
+export function endInBytes(bytes: Latin1Buffer, at: number): number {
   const first = bytes[at] as number;
   if (first < longLength) return at + 1 + first;
   return at + 2 + ((first & ~longLength) << 8) + (bytes[at + 1] as number);

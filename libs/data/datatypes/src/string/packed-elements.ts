@@ -24,7 +24,8 @@ export function packElement(element: string): string {
   return lengthText(element) + element;
 }
 
-function lengthText({ length }: string): string {
+/** What precedes an element in packed form. */
+export function lengthText({ length }: string): string {
   if (length < longLength) return oneCharacter[length] as string;
   return String.fromCharCode(longLength | (length >> 8), length & 0xff);
 }

@@ -97,6 +97,18 @@ export class Arena {
     if (record.liveBytes === 0 && record !== this.head) this.drop(record);
   }
 
+  /** The end of a slab's items. */
+  protected endOf(slab: number): number {
+    return (this.numbered[slab] as Slab).end;
+  }
+
+  /** An item has taken bytes from the gap behind it. A negative number gives them to the gap. */
+  protected grown(slab: number, bytes: number): void {
+    (this.numbered[slab] as Slab).liveBytes += bytes;
+    this.liveBytes += bytes;
+    if (bytes < 0) this.releasedBytes -= bytes;
+  }
+
   /** Ends the newest slab, so that it can be swept. */
   seal(): void {
     const { head } = this;

@@ -10,6 +10,7 @@ import {
   anyDeadlineFlag,
   deadlineOffset,
   entryEnd,
+  entryHeaderBytes,
   hasFlag,
   inlineKeyMax,
   isOnHeap,
@@ -112,6 +113,27 @@ export class Entries extends Arena {
     }
     this.bury(slab, at);
     return to;
+  }
+
+  /**
+   * Changes the room for a value by moving the start of the gap behind it. Returns false if it did
+   * nothing. No sweep stands within that gap, because a sweep leaves no entry behind.
+   */
+  resizeInPlace(slab: number, at: number, room: number): boolean {
+    const bytes = this.bytes[slab] as Latin1Buffer;
+    const end = entryEnd(bytes, at);
+    const newEnd = valueStart(bytes, at) + room;
+    let gapEnd = end;
+    // What remains of the gap needs a header.
+    while (gapEnd !== newEnd && gapEnd < newEnd + entryHeaderBytes) {
+      if (gapEnd === this.endOf(slab) || !hasFlag(bytes, gapEnd, tombstoneFlag)) return false;
+      gapEnd = entryEnd(bytes, gapEnd);
+    }
+    if (gapEnd > newEnd)
+      writeHeader(bytes, newEnd, tombstoneFlag, 0, gapEnd - newEnd - entryHeaderBytes);
+    writeHeader(bytes, at, bytes[at] as number, bytes[at + 1] as number, room);
+    this.grown(slab, newEnd - end);
+    return true;
   }
 
   /** Removes an entry with its first deadline and its heap values. */

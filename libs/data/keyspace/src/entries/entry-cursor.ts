@@ -8,6 +8,7 @@ import type { Entries } from './entries.ts';
 import {
   anyDeadlineFlag,
   deadlineOffset,
+  entryHeaderBytes,
   hasFlag,
   isOnHeap,
   kindAt,
@@ -20,6 +21,9 @@ import {
   valueStart,
   writeReference,
 } from './entry.ts';
+
+/** The gap that a value gets to grow into. It is far below the share that starts a busy sweep. */
+const spareShare = 1 / 16;
 
 /**
  * Points at the entry that was found or added last, reads it and changes it. It is valid until
@@ -154,6 +158,19 @@ export class EntryCursor {
   /** Moves the entry to the newest slab. */
   relocate(): void {
     this.move(this.bytes[this.at] as number, this.room, this.room);
+  }
+
+  /** Changes the room of a value that is in the entry, and keeps as much of it as fits. */
+  resize(room: number): void {
+    if (!this.entries.resizeInPlace(this.slab, this.at, room)) this.relocateWithGap(room);
+  }
+
+  /** Moves the entry to the newest slab, and leaves a gap behind it for {@link resize}. */
+  relocateWithGap(room = this.room): void {
+    const share = Math.floor(room * spareShare);
+    const spare = share < entryHeaderBytes ? 0 : share;
+    this.move(this.bytes[this.at] as number, room + spare, Math.min(room, this.room));
+    this.entries.resizeInPlace(this.slab, this.at, room);
   }
 
   /** Drops the value and makes room for another one. Returns its offset. */

@@ -1,3 +1,4 @@
+import { packedListSize } from '@kiwi/datatypes';
 import type { Arena } from '../arena/arena.ts';
 import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { DroppedMemory } from '../arena/slab-memory.ts';
@@ -29,11 +30,17 @@ const stepWorkBytes = 2 * 1024 * 1024;
 export class Compaction {
   readonly #table: Table;
   readonly #arenas: readonly (readonly [Arena, Sweep, busyShare: number])[];
+  #isIdle = false;
 
   constructor(table: Table) {
     const { entries, hashTables } = table;
     this.#table = table;
-    const move = (): void => table.cursor.relocate();
+    const move = (): void => {
+      // Without a gap, the next push would move a list again, and so cause the next sweep.
+      const needsGap = !this.#isIdle && table.isResizable && packedListSize(table.cursor) > 0;
+      if (needsGap) table.cursor.relocateWithGap();
+      else table.cursor.relocate();
+    };
     this.#arenas = [
       [entries, new Sweep(entries, sweptEntries(table, move)), busyShare],
       [hashTables, new Sweep(hashTables, sweptHashTables(table)), busyTablesShare],
@@ -42,6 +49,7 @@ export class Compaction {
 
   /** Does work in proportion to what was released since the last call, if there are many gaps. */
   keepUp(): void {
+    this.#isIdle = false;
     for (const [arena, sweep, share] of this.#arenas) {
       if (arena.releasedBytes === 0) continue;
       if (isWasteful(arena, share)) {
@@ -54,9 +62,9 @@ export class Compaction {
   /** Does a small, fixed amount of work. */
   step(dropped: DroppedMemory, isBusy: boolean): void {
     // In a full cache, the hand of its clock empties one slab after the other anyway.
-    const isIdle = !isBusy && this.#table.stored?.isUnloading !== true;
+    this.#isIdle = !isBusy && this.#table.stored?.isUnloading !== true;
     for (const [arena, sweep, share] of this.#arenas) {
-      const choice = emptiestSlab(isIdle ? idleShare : share);
+      const choice = emptiestSlab(this.#isIdle ? idleShare : share);
       if (!sweep.run(stepWorkBytes, choice) && !isBusy) arena.trim();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;

@@ -182,6 +182,14 @@ export class Table {
     return true;
   }
 
+  /**
+   * Whether the value of the key is packed and may change its length in place. A cache must open
+   * the value instead, because its budget learns of growth only in that way.
+   */
+  get isResizable(): boolean {
+    return this.stored === null && this.cursor.kind === packedKind;
+  }
+
   /** Removes the key with its deadline. */
   remove(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this;
@@ -243,7 +251,8 @@ export class Table {
     return value.length <= (isCompact ? inlineTextMax : formerInlineTextMax) ? textKind : heapKind;
   }
 
-  private willChange(slotIndex: number, key: string, hash: number): void {
+  /** Must be called before the entry of the key changes. */
+  willChange(slotIndex: number, key: string, hash: number): void {
     this.unpackedKey = null;
     if (this.stored !== null) return this.stored.changes.willChange(slotIndex, key, hash);
     if (this.directory.permitsChanges(slotIndex, this.tracker.epoch)) return;

@@ -14,6 +14,8 @@ import { CheckpointLoader, currentOf } from './checkpoint-loader.ts';
 import type { CheckpointSource, LoadedState } from './checkpoint-loader.ts';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
+import { CheckpointPace } from './checkpoint-pace.ts';
+import type { Pacing } from './checkpoint-pace.ts';
 import { CheckpointSchedule } from './checkpoint-schedule.ts';
 import { CheckpointStatus } from './checkpoint-status.ts';
 import { beginSave, lifetimeOf, RecordingOutput } from './keyspace-save.ts';
@@ -55,6 +57,10 @@ export interface CheckpointStoreOptions {
    * them from memory. It should be made at once.
    */
   readonly onDamaged?: () => void;
+  /** With this, a checkpoint that is not urgent takes only a small share of the time. */
+  readonly pacing?: Pacing;
+  /** Receives each checkpoint as it begins. The promise resolves at its end, also after a failure. */
+  readonly onSaving?: (ended: Promise<unknown>) => void;
   readonly logger?: Logger;
 }
 
@@ -73,6 +79,7 @@ export class CheckpointStore implements SnapshotStore {
   readonly #loader: CheckpointLoader;
   /** The checkpoint in progress; never rejects. */
   #saving: Promise<unknown> | null = null;
+  #pace: CheckpointPace | undefined;
   #isHealing = false;
 
   constructor(options: CheckpointStoreOptions) {
@@ -116,8 +123,8 @@ export class CheckpointStore implements SnapshotStore {
     return snapshot;
   }
 
-  save(snapshot: SnapshotMeta): Promise<void> {
-    const { release, keyspace, stateMachine } = this.#options;
+  save(snapshot: SnapshotMeta, urgency = (): number => 1): Promise<void> {
+    const { release, keyspace, stateMachine, pacing, onSaving } = this.#options;
     const cut = beginSave(keyspace, this.#files);
     const { uploads, ...state } = stateMachine.save();
     const meta = encodeCheckpointMeta({
@@ -127,6 +134,7 @@ export class CheckpointStore implements SnapshotStore {
       uploads: uploads.map(headOf),
     });
     this.status.saveBegun();
+    this.#pace = pacing && new CheckpointPace(keyspace, pacing, urgency);
     const writing = this.#write(cut, uploads, meta, snapshot.index);
     const saving = writing
       .catch(() => undefined)
@@ -134,7 +142,13 @@ export class CheckpointStore implements SnapshotStore {
         if (this.#saving === saving) this.#saving = null;
       });
     this.#saving = saving;
+    onSaving?.(saving);
     return writing;
+  }
+
+  /** Lets the checkpoint in progress go on at full speed. */
+  hurry(): void {
+    this.#pace?.hurry();
   }
 
   async #write(
@@ -144,6 +158,7 @@ export class CheckpointStore implements SnapshotStore {
     index: number,
   ): Promise<void> {
     const slices = this.#slices();
+    slices.restAfter = (sliceMs) => this.#pace?.restAfter(sliceMs) ?? null;
     let writer: CheckpointWriter | null = null;
     let output: RecordingOutput;
     try {
@@ -228,6 +243,7 @@ export class CheckpointStore implements SnapshotStore {
     const keys = this.#files.pagesDamagedBy(error);
     if (keys.length === 0 || this.#isHealing) return;
     this.#isHealing = true;
+    this.hurry();
     this.#logger.error('checkpoint_damaged', { error, pages: keys.length });
     const slices = this.#slices();
     for (const key of keys) {

@@ -25,6 +25,8 @@ const urgentShare = 3;
 export class Slices {
   /** Tells how urgent the work is. From 0 to 1, slices grow beyond their limits. */
   urgency: () => number = () => 0;
+  /** Returns a wait that follows a slice of this length, or null for one turn of the event loop. */
+  restAfter: (sliceMs: number) => Promise<void> | null = () => null;
   readonly #now: () => number;
   readonly #nextTurn: () => Promise<void>;
   readonly #limits: SliceLimits;
@@ -59,7 +61,7 @@ export class Slices {
 
   async yield(): Promise<void> {
     const endedMs = this.#now();
-    await this.#nextTurn();
+    await (this.restAfter(endedMs - this.#begunMs) ?? this.#nextTurn());
     this.#begunMs = this.#now();
     const { minMs, maxMs, share } = this.#limits;
     const turnMs = this.#begunMs - endedMs;

@@ -15,7 +15,10 @@ const lookMs = 500;
 /** The scan reads 29 GB in an hour, and then idles for an hour. */
 const scannedBytesPerSecond = 8_000_000;
 
-export interface DiskWatchOptions extends Pick<SpaceKeeperOptions, 'save' | 'isDispensable'> {
+export interface DiskWatchOptions extends Pick<
+  SpaceKeeperOptions,
+  'save' | 'hurry' | 'isDispensable'
+> {
   readonly data: Pick<NodeData, 'storage' | 'reserve'>;
   readonly keyspace: Keyspace;
   readonly coordinator: Coordinator;

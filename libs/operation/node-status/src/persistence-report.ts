@@ -130,6 +130,11 @@ export class PersistenceReport implements PersistenceView {
     await this.#options.raft.snapshot();
   }
 
+  /** Lets the checkpoint in progress go on at full speed. */
+  hurry(): void {
+    this.#options.store.hurry();
+  }
+
   sample(): PersistenceSample {
     const { status } = this.#options.store;
     return {

@@ -20,8 +20,9 @@ function node() {
     logBytes: 0,
   };
   const save = jest.fn(() => Promise.reject(new Error('ENOSPC')));
+  const hurry = jest.fn();
   const keeper = new SpaceKeeper({
-    ...{ reserve, keyspace, checkpoints, save },
+    ...{ reserve, keyspace, checkpoints, save, hurry },
     files: { pagesToRewrite: () => [] },
     isDispensable: async () => state.isDispensable,
     onChange: () => undefined,
@@ -32,7 +33,7 @@ function node() {
     for (let looks = 0; looks < 2; looks++) await nextTurn(keeper.look());
     return keeper.shortage !== null;
   };
-  return { state, reserve, keyspace, checkpoints, save, keeper, refusesWith };
+  return { state, reserve, keyspace, checkpoints, save, hurry, keeper, refusesWith };
 }
 
 describe('A node with its data in memory', () => {
@@ -44,6 +45,15 @@ describe('A node with its data in memory', () => {
     expect(await refusesWith(619)).toBe(true);
     expect(await refusesWith(620)).toBe(false);
     expect(reserve.bytes).toBe(80);
+  });
+
+  it('hurries a checkpoint when the log could take its room', async () => {
+    const { refusesWith, checkpoints, hurry } = node();
+    checkpoints.savingSinceMs = 0;
+    await refusesWith(1_100);
+    expect(hurry).not.toHaveBeenCalled();
+    await refusesWith(1_099);
+    expect(hurry).toHaveBeenCalled();
   });
 
   it('lets a checkpoint use that room', async () => {

@@ -26,6 +26,8 @@ export interface SpaceKeeperOptions {
   >;
   /** Makes a checkpoint, even if nothing has changed. */
   readonly save: () => Promise<unknown>;
+  /** Lets the checkpoint in progress go on at full speed. */
+  readonly hurry: () => void;
   /** Whether the cluster can go on without this member. It never rejects. */
   readonly isDispensable: () => Promise<boolean>;
   /** Called when `shortage` has changed between two looks. */
@@ -112,11 +114,13 @@ export class SpaceKeeper {
       roomBytes < neededBytes
         ? `${roomBytes} bytes are left, and deletions and a checkpoint need ${Math.ceil(neededBytes)}`
         : null;
+    const isTight = roomBytes < keptBytes + dataBytes + unsavedBytes / 2;
+    if (isSaving && isTight) this.#options.hurry();
     if (isSaving || checkpoints.loading !== null || now() < this.#nextSaveMs) return;
     const isLogLong = unsavedBytes > Math.max(marginBytes, dataBytes * logShareMin);
     const isDue = this.isShort
       ? isLogLong || keyspace.changesSinceCut > 0 || files.pagesToRewrite(Infinity).length > 0
-      : isLogLong && roomBytes < keptBytes + dataBytes + unsavedBytes / 2;
+      : isLogLong && isTight;
     if (isDue) void this.#save();
   }
 

@@ -8,7 +8,7 @@ import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
-import { followMembership } from '@kiwi/membership';
+import { CheckpointTurns, followMembership } from '@kiwi/membership';
 import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
 import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
@@ -69,10 +69,10 @@ export async function assembleConsensus(
   const incarnationRepair = new IncarnationRepair(data, world.random, logger);
   const onSuperseded = incarnationRepair.superseded;
   const coordinator = createReplica(node, peers, redis, { keyspace, isLoading, onSuperseded });
-  const checkpoints = createCheckpoints(node, keyspace, coordinator, () => raft);
+  const { checkpoints, turns } = createCheckpoints(node, peers, keyspace, coordinator, () => raft);
   // With data on disk, checkpoints follow each other so closely that a backup could lose the log.
   let firstNeededIndex = (): number => Infinity;
-  const snapshots = snapshotOptions(configuration.checkpoint, data, checkpoints, () =>
+  const snapshots = snapshotOptions(configuration.checkpoint, data, checkpoints, turns, () =>
     keyspace.disk === null ? Infinity : firstNeededIndex(),
   );
   const firstMembers = await firstMembersOf(node);
@@ -165,12 +165,20 @@ function createReplica(
 }
 
 function createCheckpoints(
-  { world, logger, data, memory }: NodeContext,
+  { world, logger, data, memory, nodeId }: NodeContext,
+  { transport }: TransportComponents,
   keyspace: Keyspace,
   coordinator: Coordinator,
   raft: () => RaftNode,
-): CheckpointStore {
-  return new CheckpointStore({
+): { checkpoints: CheckpointStore; turns: CheckpointTurns } {
+  const turns = new CheckpointTurns({
+    id: nodeId,
+    members: () => raft().membership.members,
+    transport,
+    clock: world.clock,
+    isOnDisk: () => keyspace.disk !== null,
+  });
+  const checkpoints = new CheckpointStore({
     files: data.checkpoints,
     release,
     keyspace,
@@ -180,6 +188,8 @@ function createCheckpoints(
     nextTurn: () => new Promise((resolve) => world.clock.atEndOfTurn(resolve)),
     onReplaced: () => coordinator.stateReplaced(),
     memory: stateMemory(keyspace, memory, world.process.crash),
+    pacing: { clock: world.clock, capacity: memory },
+    onSaving: (ended) => void turns.take(ended),
     // Errors are reported by the event `snapshotFailed`.
     onDamaged: () =>
       void raft()
@@ -187,6 +197,7 @@ function createCheckpoints(
         .catch(() => undefined),
     logger: logger.child({ component: 'checkpoint' }),
   });
+  return { checkpoints, turns };
 }
 
 function createRaft(
@@ -265,6 +276,7 @@ function snapshotOptions(
   { logBytes, trailingBytes, intervalMs, sendBytesPerSecond }: CheckpointConfiguration,
   data: NodeContext['data'],
   store: CheckpointStore,
+  turns: CheckpointTurns,
   firstNeededIndex: () => number,
 ): SnapshotOptions {
   return {
@@ -273,6 +285,7 @@ function snapshotOptions(
     // starts halfway.
     logBytes: () => store.schedule.logBytes(logBytes) + store.uploadBytes,
     isDue: () => store.schedule.isDue,
+    mayBegin: (dueForMs) => turns.mayBegin(dueForMs),
     trailingBytes: Math.min(trailingBytes, data.reserve?.slackBytes ?? Infinity),
     firstNeededIndex,
     intervalMs: intervalMs === 0 ? null : intervalMs,

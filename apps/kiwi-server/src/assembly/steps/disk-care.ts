@@ -39,6 +39,7 @@ export function assembleDiskCare(
     diskWatch: new DiskWatch({
       ...{ ...watched, data, repair, freeBytes, clock, logger },
       save: () => raft.snapshot({ evenIfCurrent: true }),
+      hurry: () => persistence.hurry(),
       isDispensable: () => hasMajorityWithSpace(view, remote),
     }),
     donor: new CheckpointDonor({

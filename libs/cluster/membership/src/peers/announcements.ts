@@ -18,7 +18,7 @@ interface Announcement extends Announced {
 /** The limit of `announce_host`. */
 const hostCharactersMax = 255;
 const portMax = 65_535;
-type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
+export type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
 
 /** This is more nodes than any cluster has. Without a secret, anybody can invent them. */
 const othersMax = 1_000;

@@ -30,8 +30,11 @@ export interface SnapshotStore {
    * Creates a snapshot of the state machine at the time of this call. The written data must be that
    * state, although more entries are applied in the meantime. So take a cheap, consistent cut
    * before returning. Resolves when the snapshot is durable.
+   *
+   * @param urgency lets a store work slowly while there is time. It rises from 0 to 1 while the log
+   *   grows by a quarter of `logBytes`, and is 1 as soon as anybody waits for the snapshot.
    */
-  save(meta: SnapshotMeta): Promise<void>;
+  save(meta: SnapshotMeta, urgency?: () => number): Promise<void>;
   /**
    * Opens the newest snapshot for sending it to a peer, or returns null when there is none. It
    * stays readable until it is closed.

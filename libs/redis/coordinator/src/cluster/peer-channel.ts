@@ -59,6 +59,8 @@ export const peerMessageKind = {
   /** The numbers of the sender's subscribers that have changed, and the answer to that. */
   counts: 61,
   countsReceipt: 62,
+  /** One byte: 1 while the sender writes a checkpoint, and then 0. The coordinator ignores it. */
+  checkpointing: 70,
 } as const;
 
 /**

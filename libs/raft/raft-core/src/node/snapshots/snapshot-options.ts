@@ -28,6 +28,12 @@ export interface SnapshotOptions {
    */
   readonly isDue?: () => boolean;
   /**
+   * Whether a snapshot that has been due for this time may begin, so that members can take turns.
+   * It begins anyway when `logBytes` or `intervalMs` is exceeded by a quarter. Requests and `isDue`
+   * never wait. Default: always.
+   */
+  readonly mayBegin?: (dueForMs: number) => boolean;
+  /**
    * The first entry that another reader of the log still needs, such as a backup. It is asked after
    * each snapshot. The caller must bound what it holds back. Default: Infinity.
    */
@@ -55,6 +61,7 @@ export function completeSnapshotOptions(
     trailingBytes: options.trailingBytes ?? 16 * mebibyte,
     intervalMs: options.intervalMs ?? null,
     isDue: options.isDue ?? (() => false),
+    mayBegin: options.mayBegin ?? (() => true),
     firstNeededIndex: options.firstNeededIndex ?? (() => Infinity),
     chunkBytesMax: Math.min(options.chunkBytesMax ?? mebibyte / 2, messageBytesMax),
     sendBytesPerSecondMax: options.sendBytesPerSecondMax ?? 64 * mebibyte,

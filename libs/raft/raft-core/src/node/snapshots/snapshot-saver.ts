@@ -7,6 +7,8 @@ import type { StateGate } from '../state-gate.ts';
 /** Delay before a failed snapshot is tried again. The log continues to grow in the meantime. */
 const retryMs = 5_000;
 const retryable = { isRetryable: true };
+/** A snapshot may wait for this share of its period, and may then work slowly for as long. */
+const slackShare = 1 / 4;
 
 export interface SnapshotSaverOptions {
   readonly options: CompleteSnapshotOptions;
@@ -41,6 +43,9 @@ export class SnapshotSaver {
   #now: MonotonicMs = 0;
   #doneAt: MonotonicMs | null = null;
   #retryAt: MonotonicMs = 0;
+  #dueAt: MonotonicMs | null = null;
+  /** Whether anybody waits for the snapshot in progress. */
+  #isAwaited = false;
 
   constructor(options: SnapshotSaverOptions) {
     this.#options = options;
@@ -63,18 +68,14 @@ export class SnapshotSaver {
 
   applied(entries: readonly Entry[]): void {
     this.#bytes.applied(entries);
-    const isLong = this.#bytes.sinceSnapshot >= this.#options.options.logBytes();
-    if (isLong || this.#isPostponed) this.#saveIfAllowed();
+    if (this.#isTime() || this.#isPostponed) this.#saveIfAllowed();
     this.#saveIfStoreAsks();
   }
 
   tick(now: MonotonicMs): void {
     this.#now = now;
     this.#doneAt ??= now;
-    const { logBytes, intervalMs } = this.#options.options;
-    const { sinceSnapshot } = this.#bytes;
-    const byTime = intervalMs !== null && now - this.#doneAt >= intervalMs && sinceSnapshot > 0;
-    if (byTime || sinceSnapshot >= logBytes()) this.#saveIfAllowed();
+    if (this.#isTime()) this.#saveIfAllowed();
     this.#saveIfStoreAsks();
   }
 
@@ -90,7 +91,7 @@ export class SnapshotSaver {
     // A command may request a snapshot during `apply`, when the state machine is ahead of `meta`.
     // Entries of one call are applied together, so continue after all of them.
     if (this.#options.isApplying()) await Promise.resolve();
-    while (this.#current !== null) await this.#current.catch(() => undefined);
+    while (this.#current !== null) await this.#hurry();
     if (this.#ended !== null) throw this.#ended;
     if (this.#options.isApplying()) return this.#options.gate.pass(() => this.save(evenIfCurrent));
     if (this.#held) {
@@ -111,7 +112,7 @@ export class SnapshotSaver {
     if (meta === null || meta.index < this.#newestIndex) return this.#newestIndex;
     const isCurrent = meta.index === this.#newestIndex;
     if (isCurrent && (!evenIfCurrent || this.#newest === null)) return meta.index;
-    return this.#begin(meta);
+    return this.#begin(meta, true);
   }
 
   /**
@@ -125,7 +126,7 @@ export class SnapshotSaver {
   /** Starts no more snapshots. Resolves when none is in progress. */
   async hold(): Promise<void> {
     this.#held = true;
-    while (this.#current !== null) await this.#current.catch(() => undefined);
+    while (this.#current !== null) await this.#hurry();
   }
 
   /** The state machine is unchanged. */
@@ -145,6 +146,21 @@ export class SnapshotSaver {
     return this.#newest?.index ?? 0;
   }
 
+  /** Whether size or time make a snapshot due, and it need not wait any longer. */
+  #isTime(): boolean {
+    const { logBytes, intervalMs, mayBegin } = this.#options.options;
+    const { sinceSnapshot } = this.#bytes;
+    const passedMs = sinceSnapshot > 0 ? this.#now - (this.#doneAt ?? this.#now) : 0;
+    const periods = Math.max(sinceSnapshot / logBytes(), passedMs / (intervalMs ?? Infinity));
+    this.#dueAt = periods >= 1 ? (this.#dueAt ?? this.#now) : null;
+    return this.#dueAt !== null && (periods >= 1 + slackShare || mayBegin(this.#now - this.#dueAt));
+  }
+
+  #hurry(): Promise<unknown> | undefined {
+    this.#isAwaited = true;
+    return this.#current?.catch(() => undefined);
+  }
+
   #saveIfStoreAsks(): void {
     if (this.#options.options.isDue()) this.#saveIfAllowed(this.#newest !== null);
   }
@@ -157,15 +173,19 @@ export class SnapshotSaver {
     const meta = this.#options.meta();
     if (meta === null || meta.index < this.#newestIndex) return;
     if (meta.index === this.#newestIndex && !evenIfCurrent) return;
-    this.#begin(meta).catch(() => undefined);
+    this.#begin(meta, false).catch(() => undefined);
   }
 
-  #begin(meta: SnapshotMeta): Promise<LogIndex> {
+  #begin(meta: SnapshotMeta, isAwaited: boolean): Promise<LogIndex> {
     const { options, saved, failed } = this.#options;
     const totalBytes = this.#bytes.total;
+    const slackBytes = options.logBytes() * slackShare;
+    this.#isAwaited = isAwaited;
+    const urgency = (): number =>
+      this.#isAwaited ? 1 : Math.min(1, (this.#bytes.total - totalBytes) / slackBytes);
     let writing: Promise<void>;
     try {
-      writing = options.store.save(meta);
+      writing = options.store.save(meta, urgency);
     } catch (error) {
       writing = Promise.reject(error);
     }

@@ -191,6 +191,7 @@ export class KiwiServer {
     old.redis.handOver(components.redis);
     components.shard?.use(components);
     this.#ports.serve(components);
+    old.preference.stop();
     await this.#stopServices(0);
     await this.#stopConsensus();
     // What the two share may still refer to the old data. FLUSHALL would read the closed files.
@@ -226,6 +227,7 @@ export class KiwiServer {
   async #stop(reason: string): Promise<void> {
     const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#components;
     this.#logger.info('stopping', { reason });
+    this.#components.preference.stop();
     const closed = this.#ports.close();
     const hasFailed = this.#components.raft.status.failed !== null;
     const drainMs = hasFailed ? failedDrainTimeoutMs : drainTimeoutMs;
@@ -302,6 +304,7 @@ export class KiwiServer {
     const { peerWatch, persistence, certificates, secrets } = this.#components;
     const { joiner, returning, fullSyncs, backup } = this.#components;
     backup?.abandon();
+    this.#components.preference.stop();
     joiner.stop();
     returning.stop();
     fullSyncs.stop();
@@ -349,6 +352,7 @@ export class KiwiServer {
     this.#startWatchdog();
     await raft.start();
     this.#components.diskWatch.start();
+    this.#components.preference.start();
     backup?.start();
     this.loaded = persistence.started();
     if (this.#configuration.cluster.enabled) returning.start();

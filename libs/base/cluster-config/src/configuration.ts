@@ -33,7 +33,7 @@ export interface TlsConfiguration extends Omit<Values['tls'], 'protocols'> {
 /** With more than one shard, `nodeId`, `members` and `joinsAs` describe machines. */
 export interface ClusterConfiguration extends Omit<
   Values['cluster'],
-  'members' | 'pinnedDatabases' | 'zones'
+  'members' | 'pinnedDatabases' | 'preferredLeaders' | 'zones'
 > {
   /**
    * The initial members, ascending by id. Empty when standalone, and when the node joins a running
@@ -44,6 +44,8 @@ export interface ClusterConfiguration extends Omit<
   readonly joinsAs: MemberAddress | null;
   /** The databases whose keys are all in shard 0, in ascending order. */
   readonly pinnedDatabases: readonly number[];
+  /** The ids of the nodes that should lead. Empty when standalone. */
+  readonly preferredLeaders: readonly number[];
   /** The machines that have a zone. */
   readonly zones: readonly { readonly id: number; readonly zone: string }[];
 }

@@ -69,6 +69,7 @@ describe('An empty configuration', () => {
       secretRequired: true,
       shards: 1,
       pinnedDatabases: [],
+      preferredLeaders: [],
       replicas: 3,
       zones: [],
     });

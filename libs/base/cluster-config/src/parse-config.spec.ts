@@ -147,6 +147,7 @@ describe('The file of a three-node cluster', () => {
       secretRequired: true,
       shards: 1,
       pinnedDatabases: [],
+      preferredLeaders: [],
       replicas: 3,
       zones: [],
     });

@@ -26,6 +26,7 @@ import { checkJoin, checkMembers, checkOwnMember } from './validation/members.ts
 import { faultsError, Findings, formatFault } from './sources/findings.ts';
 import { checkExtraPorts, checkListeners, extraPortsOf } from './validation/ports.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
+import { checkPreferredLeaders } from './validation/preferred-leaders.ts';
 import { checkShards, pinnedOf, zonesOf } from './validation/shards.ts';
 import { checkTls, protocolsOf } from './validation/tls.ts';
 
@@ -75,6 +76,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
   if (own !== null) checkOwnPort(merged, own);
   checkShards(merged, members);
+  checkPreferredLeaders(merged);
   checkExtraPorts(merged);
   if (announcesNobody(merged)) {
     const text = 'clients cannot connect to that, so the node announces the address it knows';
@@ -138,6 +140,7 @@ function configurationOf(
       join: joinsAs === null ? [] : cluster.join,
       joinsAs,
       pinnedDatabases: pinnedOf(merged),
+      preferredLeaders: enabled ? cluster.preferredLeaders.map(Number) : [],
       zones: zonesOf(merged),
       announceHost: announcesNobody(merged) ? '' : cluster.announceHost,
     },

@@ -62,8 +62,15 @@ export interface HandOver {
 /**
  * The next hand-over that spreads the leaders more evenly, or null. Leadership only moves towards a
  * machine that leads at least two shards fewer, so it does not flap.
+ *
+ * @param preferred the machines that should lead. They share their leaderships only with each
+ *   other, and so do the rest, because moves between the two groups follow stricter rules.
  */
-export function nextHandOver({ shards }: ClusterMap): HandOver | null {
+export function nextHandOver(
+  { shards }: ClusterMap,
+  preferred: readonly number[] = [],
+): HandOver | null {
+  const isPreferred = (member: number): boolean => preferred.includes(machineOf(member));
   const loads = new Map<number, number>();
   const choices = new Map<number, HandOver[]>();
   for (const [shard, { leader, members }] of shards.entries()) {
@@ -72,7 +79,9 @@ export function nextHandOver({ shards }: ClusterMap): HandOver | null {
     loads.set(machine, (loads.get(machine) ?? 0) + 1);
     // A shard with a learner is being moved, and chooses its leader for that.
     if (members.some(({ isVoter }) => !isVoter)) continue;
-    const able = members.filter(({ health }) => health === 'steady');
+    const able = members.filter(
+      ({ id, health }) => health === 'steady' && isPreferred(id) === isPreferred(leader),
+    );
     const known = choices.get(machine) ?? [];
     choices.set(machine, [...known, ...able.map(({ id }) => ({ shard, to: id }))]);
   }

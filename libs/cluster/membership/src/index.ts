@@ -3,6 +3,7 @@ export { ClusterView } from './cluster-view.ts';
 export { adminDefinition, remoteNodes, assertNoDataLost } from './joining/remote-nodes.ts';
 export { ClusterJoiner } from './joining/cluster-joiner.ts';
 export { ReturningMember } from './joining/returning-member.ts';
+export { LeaderPreference } from './leadership/leader-preference.ts';
 export { Announcements } from './peers/announcements.ts';
 export type { Announced } from './peers/announcements.ts';
 export { CheckpointTurns } from './peers/checkpoint-turns.ts';

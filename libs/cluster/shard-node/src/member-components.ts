@@ -13,6 +13,7 @@ export interface MemberComponents {
   /** The id of the member's group, which survives a restart. It is empty until it is known. */
   readonly transport: { readonly clusterId: string };
   readonly peerWatch: PeerWatch;
+  readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;
   readonly adminView: { ready(): Promise<Condition> };
   readonly console: { answer(question: unknown): unknown };

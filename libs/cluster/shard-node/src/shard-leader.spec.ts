@@ -37,6 +37,7 @@ beforeEach(() => {
   peers = machines.start(1);
   const components = {
     raft,
+    preference: { preferred: [] },
     peerWatch: {
       monitor: {
         health: (id: string) => ({ state: failed.includes(id) ? 'failed' : 'healthy', sinceMs: 0 }),

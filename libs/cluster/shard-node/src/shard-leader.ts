@@ -14,7 +14,10 @@ const stableMs = 1_000;
 /** Writes pause during a hand-over, so one that failed is not repeated soon. */
 export const handOverRetryMs = 30_000;
 
-export type LeaderComponents = Pick<MemberComponents, 'raft' | 'peerWatch' | 'coordinator'>;
+export type LeaderComponents = Pick<
+  MemberComponents,
+  'raft' | 'peerWatch' | 'coordinator' | 'preference'
+>;
 
 /** What a member does for the cluster while it leads its shard. */
 export class ShardLeader {
@@ -168,7 +171,7 @@ export class ShardLeader {
     if (leaders !== this.#leaders)
       [this.#leaders, this.#stableFromMs] = [leaders, nowMs + stableMs];
     if (nowMs < this.#stableFromMs) return;
-    const handOver = nextHandOver(map);
+    const handOver = nextHandOver(map, this.#components.preference.preferred);
     const isOwn = handOver?.shard === this.#shard;
     this.#stableFromMs = nowMs + (isOwn ? handOverRetryMs : stableMs);
     if (!isOwn) return;

@@ -123,6 +123,11 @@ export class ShardNode implements ShardNetwork {
     return this.#components.coordinator.node < this.dueMemberId;
   }
 
+  /** Whether this machine is being removed from its cluster. */
+  get isLeaving(): boolean {
+    return this.map.machines.some(({ id, isLeaving }) => id === this.machine && isLeaving);
+  }
+
   /** Whether no client depends on the present member. */
   get isIdle(): boolean {
     return !this.isServing && this.routing.isIdle;

@@ -84,6 +84,12 @@ export interface NodeStatus {
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;
+  /** Undefined without `cluster.preferred_leaders`. */
+  readonly leaderPreference?: {
+    readonly preferred: readonly number[];
+    /** Why this node leads although it is not preferred. It is null on all other nodes. */
+    readonly obstacle: string | null;
+  };
   /** The names whose look-ups are slow or fail at this node. Undefined without any. */
   readonly lookups?: readonly NameTrouble[];
 }

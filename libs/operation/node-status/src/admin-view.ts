@@ -9,7 +9,7 @@ import type { NameResolver } from '@kiwi/kernel/names';
 import { KiwiError, release, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
-import type { ClusterView } from '@kiwi/membership';
+import type { ClusterView, LeaderPreference } from '@kiwi/membership';
 import type { KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { Clocks, Difference } from '@kiwi/coordinator';
@@ -30,6 +30,7 @@ interface AdminViewOptions {
   readonly health: PeerHealthMonitor;
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
+  readonly preference: Pick<LeaderPreference, 'status'>;
   readonly names: Pick<NameResolver, 'troubles'>;
   /** Null without a backup. */
   readonly backup: Backup | null;
@@ -93,6 +94,7 @@ export class AdminView implements AdminPort {
       uptimeMs: clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),
       ...diskWatch?.status,
+      ...this.#options.preference.status,
       ...(lookups.length > 0 && { lookups }),
     };
   }

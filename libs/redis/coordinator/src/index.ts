@@ -1,6 +1,6 @@
 export type { Clocks } from './clock/clocks.ts';
 export { clockToleranceMs } from './clock/member-clocks.ts';
-export { noPeers, peerMessageKind } from './cluster/peer-channel.ts';
+export { noPeers, decodeNumbers, encodeNumbers, peerMessageKind } from './cluster/peer-channel.ts';
 export type { PeerChannel } from './cluster/peer-channel.ts';
 export type { Difference } from './comparison/differences.ts';
 export { resendAfterMs } from './lanes/write-lane.ts';

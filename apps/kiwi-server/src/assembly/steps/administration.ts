@@ -117,6 +117,7 @@ function createAdminView(
     health: peerWatch.monitor,
     persistence,
     diskWatch: components.diskWatch,
+    preference: components.preference,
     names: world.network.names,
     backup,
     metrics: new KiwiMetrics({

@@ -7,9 +7,11 @@ import {
   adminDefinition,
   ClusterJoiner,
   ClusterView,
+  LeaderPreference,
   remoteNodes,
   ReturningMember,
 } from '@kiwi/membership';
+import { machineOf } from '@kiwi/sharding';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusComponents } from './consensus.ts';
 import { assembleDiskCare } from './disk-care.ts';
@@ -24,6 +26,7 @@ export interface MembershipComponents extends DiskCareComponents {
   readonly view: ClusterView;
   readonly joiner: ClusterJoiner;
   readonly returning: ReturningMember;
+  readonly preference: LeaderPreference;
 }
 
 /** Creates what joins a cluster, returns to it, and changes its members. */
@@ -43,6 +46,7 @@ export async function assembleMembership(
     consensus: raft,
     remote,
     found: () => founding.found(raft),
+    onTransferred: () => preference.transferred(),
     enabledFeatures: () => coordinator.stateMachine.features.list(),
     clusterId: () => transport.clusterId,
     firstMembers: consensus.firstMembers,
@@ -75,5 +79,29 @@ export async function assembleMembership(
     clock: world.clock,
   });
   const diskCare = assembleDiskCare(node, peers, consensus, { view, remote });
-  return { adminMethods, clusterAdmin, control, view, joiner, returning, ...diskCare };
+  const preference = createPreference(node, peers, consensus, diskCare);
+  return { adminMethods, clusterAdmin, control, view, joiner, returning, preference, ...diskCare };
+}
+
+function createPreference(
+  { configuration, world, logger, shard, nodeId }: NodeContext,
+  { transport, peerWatch }: TransportComponents,
+  { raft, coordinator, persistence }: ConsensusComponents,
+  { diskWatch }: DiskCareComponents,
+): LeaderPreference {
+  return new LeaderPreference({
+    preferred: configuration.cluster.preferredLeaders,
+    nameOf: shard === null ? (member) => member : machineOf,
+    raft,
+    transport,
+    health: peerWatch.monitor,
+    isImpaired: () =>
+      persistence.loading !== null ||
+      diskWatch.lacksSpace ||
+      diskWatch.repair.damage !== null ||
+      coordinator.comparison.differences.some(({ member }) => member === nodeId) ||
+      shard?.isLeaving === true,
+    clock: world.clock,
+    logger: logger.child({ component: 'raft' }),
+  });
 }

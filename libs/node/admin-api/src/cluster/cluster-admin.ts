@@ -21,6 +21,8 @@ export interface ClusterAdminOptions {
   readonly remote: RemoteNodes;
   /** Makes this node, which is not a member of any cluster, the first member of a new one. */
   readonly found: () => Promise<void>;
+  /** Called when this node has given up the leadership for a request to transfer it. */
+  readonly onTransferred?: () => void;
   /** The log features that a new member must support. Default: none. */
   readonly enabledFeatures?: () => readonly string[];
   /** Returns the id of the cluster, or an empty text. Default: none. */
@@ -177,15 +179,14 @@ export class ClusterAdmin {
 
   async #transfer(target: number | null): Promise<void> {
     const { id, membership } = this.#consensus.status;
-    if (target === null) return this.#consensus.transferLeadership();
-    const { role } = findMember(membership.members, target);
-    if (role === 'learner') {
+    if (target !== null && findMember(membership.members, target).role === 'learner') {
       throw new ClusterError('invalid_request', `node ${target} is a learner and cannot lead`);
     }
     if (String(target) === id) return;
-    await this.#consensus.transferLeadership(String(target));
+    await this.#consensus.transferLeadership(target?.toString());
+    this.#options.onTransferred?.();
     // The target may still lose its election. The next attempt finds out who leads.
-    if (this.#consensus.status.leader !== String(target)) {
+    if (target !== null && this.#consensus.status.leader !== String(target)) {
       throw new ClusterError('indeterminate', `node ${target} has not won its election yet`);
     }
   }

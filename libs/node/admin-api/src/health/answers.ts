@@ -29,6 +29,10 @@ export interface NodeStatus {
   readonly differences?: readonly Difference[];
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   readonly disk_shortage?: string;
+  readonly leader_preference?: {
+    readonly preferred: readonly number[];
+    readonly obstacle: string | null;
+  };
   readonly lookups?: readonly NameTrouble[];
 }
 

@@ -70,6 +70,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     info: {
       role: 'This node has a new role in this term.',
       election: 'This node has started an election, or with `pre` the trial vote before one.',
+      leader_returning:
+        'The leader hands over to a [preferred member](../members.md#say-where-the-leader-should-be).',
       hand_over_failed:
         'The leader could not hand over leadership. If it stops, the others hold an election.',
       message_ignored:

@@ -73,7 +73,21 @@ function headline({ status, members }: ClusterView): string {
 }
 
 function memberTables(view: ClusterView): string {
-  return [table(rowsOf(view)), storageTable(view) ?? []].flat().join('\n\n');
+  return [table(rowsOf(view)), preferenceText(view) ?? [], storageTable(view) ?? []]
+    .flat()
+    .join('\n\n');
+}
+
+/** The setting of the leader counts, and only the leader knows why it does not hand over. */
+function preferenceOf(view: ClusterView): ClusterView['status']['leader_preference'] {
+  return (view.members.find((one) => isLeader(view, one))?.status ?? view.status).leader_preference;
+}
+
+function preferenceText(view: ClusterView): string | null {
+  const preference = preferenceOf(view);
+  if (preference === undefined) return null;
+  const { preferred, obstacle } = preference;
+  return `Preferred leaders: ${preferred.join(', ')}${obstacle === null ? '' : `; ${obstacle}`}`;
 }
 
 function rowsOf(view: ClusterView): string[][] {
@@ -136,6 +150,7 @@ function statusJson(view: ClusterView, backup: BackupState): object {
     mode: view.status.mode,
     term: view.status.term,
     leader_id: view.status.leader_id,
+    leader_preference: preferenceOf(view),
     members: view.members.map((one) => ({
       node_id: one.member.node_id,
       address: one.member.address,

@@ -61,6 +61,13 @@ export const peerMessageKind = {
   countsReceipt: 62,
   /** One byte: 1 while the sender writes a checkpoint, and then 0. The coordinator ignores it. */
   checkpointing: 70,
+  /**
+   * A preferred member offers to lead. Two float64: the term, and for how many ms it has been fit.
+   * The coordinator ignores this and the next one.
+   */
+  fitToLead: 71,
+  /** The leader of a term was chosen on request. One float64: the term. */
+  leaderChosen: 72,
 } as const;
 
 /**

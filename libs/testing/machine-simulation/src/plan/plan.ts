@@ -128,7 +128,11 @@ export function drawPlan(random: SeededRandom): Plan {
   // Draws from a fork leave the rest of each seed's run as it is.
   const further = random.fork();
   const disk = drawDiskPlan(further);
-  return { ...shape, settings: { ...settings, 'raft-direct-streams': further.chance(0.25) }, disk };
+  const rare = {
+    'raft-direct-streams': further.chance(0.25),
+    ...(further.chance(0.25) && { 'preferred-leaders': further.pick(['1', '2,3']) }),
+  };
+  return { ...shape, settings: { ...settings, ...rare }, disk };
 }
 
 function settingsOf(shape: Shape): Settings {

@@ -66,6 +66,14 @@ export const cluster = {
       'For a cluster with shards: which machines may fail together. Each entry is "id:zone", ' +
       'such as "1:rack-a". A shard has at most one voter in a zone.',
   }),
+  preferredLeaders: list({
+    hasNumbers: true,
+    shortFlag: 'preferred-leaders',
+    doc:
+      'The ids of the nodes that should lead, such as [1, 2] for those near the application, the ' +
+      'same on every node. Another node leads only until one of them has been fit for ten seconds. ' +
+      'With an empty list, all nodes are equal.',
+  }),
   secret: text({
     form: {
       pattern: /^\s*(\S{16,}(\s+\S{16,}){0,3}\s*)?$/,

@@ -1,4 +1,6 @@
+import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
 import * as members from '../../scenarios/stories/members.ts';
+import * as preference from '../../scenarios/stories/preference.ts';
 import * as zones from '../../scenarios/stories/zones.ts';
 import type { Mutant } from '../mutant.ts';
 
@@ -135,5 +137,45 @@ export const memberMutants: readonly Mutant[] = [
     file: 'libs/base/sharding/src/placement.ts',
     find: "zone === '' ||",
     replace: 'true ||',
+  },
+  {
+    name: 'preferred-leader-flaps',
+    mistake: 'A preferred member that keeps failing leads again as soon as the first time.',
+    scenario: preference.leaderReturns,
+    file: 'libs/cluster/membership/src/leadership/probation.ts',
+    find: 'firstMs * 2 ** (last.count - 1)',
+    replace: 'firstMs',
+  },
+  {
+    name: 'preferred-leader-undoes-transfer',
+    mistake: 'The leader that an operator has chosen hands back at once.',
+    scenario: preference.transferHolds,
+    file: 'libs/cluster/membership/src/leadership/leader-preference.ts',
+    find: ' && this.#chosenForMs <= 0',
+    replace: '',
+  },
+  {
+    name: 'preferred-leader-balanced-away',
+    mistake: 'The balancing of shards takes leaderships from a preferred machine.',
+    scenario: preference.preferenceBeforeBalance,
+    file: 'libs/base/sharding/src/rebalancing.ts',
+    find: 'isPreferred(id) === isPreferred(leader)',
+    replace: 'true',
+  },
+  {
+    name: 'checkpoint-turn-ignored',
+    mistake: 'A member begins its checkpoint during that of another.',
+    scenario: checkpoints.membersTakeTurns,
+    file: 'libs/cluster/membership/src/peers/checkpoint-turns.ts',
+    find: 'Math.min(dueForMs, freeForMs)',
+    replace: 'dueForMs',
+  },
+  {
+    name: 'checkpoint-turn-outlives-member',
+    mistake: 'The members wait for the checkpoint of a dead one.',
+    scenario: checkpoints.membersTakeTurns,
+    file: 'libs/cluster/membership/src/peers/checkpoint-turns.ts',
+    find: '3 * repeatMs',
+    replace: 'Infinity',
   },
 ];

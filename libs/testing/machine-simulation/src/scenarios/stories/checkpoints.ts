@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { abandonUpload, outliveCheckpoints } from '../../faults/storage/abandoned-upload.ts';
 import { checkMembersAgree } from '../../run/members-agree.ts';
-import { untilServing } from '../../stage/waiting.ts';
-import { checkpoint, clientAt, expectReply, restartFromCheckpoint } from '../cast.ts';
+import { eventually, untilServing } from '../../stage/waiting.ts';
+import { checkpoint, clientAt, delaySyncs, expectReply, restartFromCheckpoint } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** An abandoned upload ends while its page waits to be rewritten. The next checkpoint lacks it. */
@@ -50,5 +50,29 @@ export const valuesInCheckpoint: Scenario = {
     await expectReply(client, 'JSON.GET document $.count', '[2]');
     await expectReply(client, 'BF.EXISTS filter item', 1);
     await expectReply(client, add, id);
+  },
+};
+
+/** Checkpoints that are due at the same index follow each other, even if a member dies in its turn. */
+export const membersTakeTurns: Scenario = {
+  settings: { 'checkpoint-log-bytes': '100kb' },
+  async story(stage, { leader }) {
+    const { cluster, scheduler } = stage;
+    const saving = () =>
+      cluster.processes.filter(
+        ({ server }) => server?.components.persistence.savingSinceMs != null,
+      );
+    delaySyncs(stage, 200);
+    await (await clientAt(stage, leader)).demand(['SET', 'key', 'x'.repeat(105_000)]);
+    await eventually(stage, () => (saving().length > 0 ? null : 'no checkpoint begins'));
+    await scheduler.sleep(100);
+    saving()[0]?.machine.kill();
+    await eventually(stage, () => {
+      const alive = cluster.processes.filter(({ machine }) => machine.isUp);
+      const busy = saving().filter((one) => alive.includes(one));
+      assert.ok(busy.length <= 1, 'two members write a checkpoint at the same time');
+      const areDone = alive.every(({ server }) => server?.components.persistence.saves === 1);
+      return areDone ? null : 'a member still waits for its turn';
+    });
   },
 };

@@ -55,7 +55,9 @@ async function checkHistory(stage: Stage, shard: number, slot: number, work: Pro
 async function underFaults(stage: Stage, rebalance: Promise<unknown>, loads: readonly number[]) {
   const plan = { ...stage.plan, troubleMs: 10_000 };
   await Promise.all([runNemesis({ ...stage, plan }, [kill, partition]), rebalance]);
-  await eventually(stage, () => (mapsOf(stage).some(nextHandOver) ? 'leaders move' : null));
+  await eventually(stage, () =>
+    mapsOf(stage).some((map) => nextHandOver(map)) ? 'leaders move' : null,
+  );
   const voters = mapsOf(stage)[0]?.shards.flatMap(votersOf) ?? [];
   const found = ids.map((id) => voters.filter((one) => one === id).length);
   assert.deepEqual(found, loads, 'the loads are uneven');

@@ -59,7 +59,7 @@ export interface CheckpointStoreOptions {
   readonly onDamaged?: () => void;
   /** With this, a checkpoint that is not urgent takes only a small share of the time. */
   readonly pacing?: Pacing;
-  /** Receives each checkpoint as it begins. The promise resolves at its end, also after a failure. */
+  /** Receives each checkpoint as it begins. The promise resolves when it ends or fails. */
   readonly onSaving?: (ended: Promise<unknown>) => void;
   readonly logger?: Logger;
 }

@@ -18,7 +18,7 @@ function node(further: Partial<SnapshotOptions> = {}) {
     ...{ saving: () => undefined, isApplying: () => false, isPaused: () => false },
   } as unknown as SnapshotSaverOptions);
   saver.tick(0);
-  /** Applies entries at this time. Returns the urgency of the snapshot, or null before it begins. */
+  /** Applies entries at this time. Returns the urgency of the snapshot, or null without one. */
   const after = (entries: number, nowMs = 0): number | null => {
     for (let i = 0; i < entries; i++) {
       saver.applied([{ index: ++index, data: new Uint8Array() } as Entry]);

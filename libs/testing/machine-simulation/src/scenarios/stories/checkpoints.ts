@@ -53,7 +53,7 @@ export const valuesInCheckpoint: Scenario = {
   },
 };
 
-/** Checkpoints that are due at the same index follow each other, even if a member dies in its turn. */
+/** Checkpoints that are due together follow each other, even if a member dies in its turn. */
 export const membersTakeTurns: Scenario = {
   settings: { 'checkpoint-log-bytes': '100kb' },
   async story(stage, { leader }) {

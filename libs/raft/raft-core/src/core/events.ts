@@ -33,7 +33,8 @@ export type RaftEvent =
   | { readonly type: 'propose'; readonly id: RequestId; readonly data: readonly Uint8Array[] }
   /**
    * Requests a linearizable read point, also on followers. `now` is the ticks' clock, read after
-   * the request was made and just before this step. Without it, no lease is used.
+   * the request was made and just before this step. Without it, no lease is used, and reads are
+   * batched as if all peers were near.
    */
   | { readonly type: 'readIndex'; readonly id: RequestId; readonly now?: MonotonicMs }
   /** The write of the `persist` effect with this ticket, and all writes before it, are durable. */

@@ -1,5 +1,6 @@
 import type { CoreState } from './core-state.ts';
 import type { ReadIndexResponse } from './messages.ts';
+import { ReadWindow } from './read-window.ts';
 import type { MonotonicMs, NodeId, RequestId } from './types.ts';
 
 interface Read {
@@ -7,11 +8,13 @@ interface Read {
   readonly askedAt: MonotonicMs;
 }
 
-/** The `readIndex` message in flight, with its reads. */
+/** A `readIndex` message in flight, with its reads. */
 interface Question {
   readonly leader: NodeId;
   readonly id: number;
   readonly sentAt: MonotonicMs;
+  /** The driver's time, which is finer than that of the ticks. */
+  readonly clockAtSend: MonotonicMs | null;
   readonly reads: readonly Read[];
 }
 
@@ -21,9 +24,13 @@ interface Question {
  */
 export class ForwardedReads {
   readonly #state: CoreState;
+  readonly #window = new ReadWindow(1);
   #lastId: number;
   #waiting: Read[] = [];
-  #question: Question | null = null;
+  /** In the order in which they were sent. */
+  #questions: Question[] = [];
+  /** The `clockAtSend` of the question that this step has answered. */
+  #answeredClock: MonotonicMs | null = null;
 
   constructor(state: CoreState) {
     this.#state = state;
@@ -43,64 +50,79 @@ export class ForwardedReads {
     }
   }
 
+  /** An answer also serves the reads of earlier questions, which had arrived before its own. */
   handleResponse(from: NodeId, response: ReadIndexResponse): void {
-    const question = this.#question;
-    if (question === null || question.leader !== from || question.id !== response.id) return;
-    this.#question = null;
+    const last = this.#questions.findLastIndex(
+      ({ leader, id }) => leader === from && id === response.id,
+    );
     const { index, stamp } = response;
-    for (const { id } of question.reads) {
-      if (index === null) this.#state.respond(id, { type: 'notLeader', leader: null });
-      else this.#state.respond(id, { type: 'readReady', index, stamp });
+    for (const { reads, clockAtSend } of this.#questions.splice(0, last + 1)) {
+      this.#answeredClock = clockAtSend;
+      for (const { id } of reads) {
+        if (index === null) this.#state.respond(id, { type: 'notLeader', leader: null });
+        else this.#state.respond(id, { type: 'readReady', index, stamp });
+      }
     }
   }
 
   /**
    * Sends a request for the waiting reads. Fails those that the current leader cannot answer any
-   * more. Called after every step of a non-leader.
+   * more. Called after every step of a non-leader, with the start time of the step if it is known.
    */
-  advance(): void {
+  advance(now: MonotonicMs | null): void {
     const { leader } = this.#state;
-    if (this.#question !== null && this.#question.leader !== leader) this.fail();
-    if (leader === null && this.#waiting.length > 0) this.fail();
-    if (this.#question === null && this.#waiting.length > 0) this.#ask([]);
+    this.#window.answered(this.#answeredClock, now);
+    this.#answeredClock = null;
+    if (!this.isIdle && this.#questions[0]?.leader !== leader) this.fail();
+    if (this.#waiting.length === 0) return;
+    if (leader === null) this.fail();
+    else if (this.#window.hasRoom(this.#questions.length, now)) this.#ask(now);
   }
 
   get isIdle(): boolean {
-    return this.#question === null;
+    return this.#questions.length === 0;
   }
 
   tick(): void {
-    const { now, config } = this.#state;
-    const question = this.#question;
-    if (question === null || now - question.sentAt < config.heartbeatIntervalMs * 2) return;
-    const since = now - config.electionTimeoutMinMs;
-    const alive = question.reads.filter((read) => read.askedAt > since);
-    for (const read of question.reads) {
-      if (read.askedAt <= since) {
-        this.#state.respond(read.id, { type: 'notLeader', leader: this.#state.leader });
-      }
+    if (this.isIdle) return;
+    const { now, config, clockAtTick } = this.#state;
+    this.#failOverdue();
+    const last = this.#questions.at(-1);
+    // The question or its answer may be lost. It stays valid, because the way may only be long.
+    if (last !== undefined && now - last.sentAt >= config.heartbeatIntervalMs * 2) {
+      this.#ask(clockAtTick);
     }
-    this.#question = null;
-    // The request or its answer may be lost. Ask again for the reads that have not timed out.
-    if (alive.length > 0 || this.#waiting.length > 0) this.#ask(alive);
   }
 
   fail(): void {
-    const { leader } = this.#state;
-    for (const { id } of [...(this.#question?.reads ?? []), ...this.#waiting]) {
-      this.#state.respond(id, { type: 'notLeader', leader });
-    }
-    this.#question = null;
+    this.#refuse([...this.#questions.flatMap(({ reads }) => reads), ...this.#waiting]);
+    this.#questions = [];
     this.#waiting = [];
   }
 
-  #ask(again: readonly Read[]): void {
+  /** Drops the oldest questions until one has a read that is younger than an election time-out. */
+  #failOverdue(): void {
+    const { now, config } = this.#state;
+    const isAlive = ({ askedAt }: Read) => now - askedAt < config.electionTimeoutMinMs;
+    const first = this.#questions.findIndex(({ reads }) => reads.some(isAlive));
+    for (const { reads } of this.#questions.splice(0, first < 0 ? Infinity : first)) {
+      this.#refuse(reads);
+    }
+  }
+
+  #refuse(reads: readonly Read[]): void {
+    const { leader } = this.#state;
+    for (const { id } of reads) this.#state.respond(id, { type: 'notLeader', leader });
+  }
+
+  #ask(clockAtSend: MonotonicMs | null): void {
     const { leader, term, now, termWrite } = this.#state;
     if (leader === null) return;
     this.#lastId++;
-    const reads = again.length === 0 ? this.#waiting : [...again, ...this.#waiting];
+    const id = this.#lastId;
+    this.#questions.push({ leader, id, sentAt: now, clockAtSend, reads: this.#waiting });
     this.#waiting = [];
-    this.#question = { leader, id: this.#lastId, sentAt: now, reads };
-    this.#state.send(leader, { type: 'readIndex', term, id: this.#lastId }, termWrite);
+    this.#window.sent(clockAtSend);
+    this.#state.send(leader, { type: 'readIndex', term, id }, termWrite);
   }
 }

@@ -26,7 +26,10 @@ export class Heartbeats {
    */
   #round = 0;
   #nextAt: MonotonicMs = 0;
-  /** The last round that was sent to all peers. */
+  /**
+   * The round to all peers whose answers show the quickest ones. It stays until its first answer,
+   * because rounds may follow each other faster than answers return.
+   */
   #fullRound = 0;
   /**
    * The peers that answered `#orderRound`, the last answered round to all, with the quickest first.
@@ -70,7 +73,7 @@ export class Heartbeats {
   begin(): void {
     const { now, config } = this.#state;
     this.#nextRound();
-    this.#fullRound = this.#round;
+    if (this.#orderRound === this.#fullRound) this.#fullRound = this.#round;
     this.#smallRound = null;
     this.#nextAt = now + config.heartbeatIntervalMs;
     for (const progress of this.#replication.peers()) this.#send(progress);

@@ -1,11 +1,12 @@
 import type { CoreState } from './core-state.ts';
 import type { Heartbeats } from './heartbeats.ts';
 import type { LeaderLease } from './leader-lease.ts';
+import { ReadWindow } from './read-window.ts';
 import type { LogIndex, MonotonicMs, NodeId, RequestId } from './types.ts';
 
 /**
- * Maximum number of concurrent rounds. With only one, a read that arrives just after its start
- * would wait for nearly two. With more than a few, each would confirm hardly any reads.
+ * Maximum number of concurrent rounds among near nodes. With only one, a read that arrives just
+ * after its start would wait for nearly two. With more, each would confirm hardly any reads.
  */
 const roundsMax = 4;
 
@@ -17,13 +18,14 @@ interface RemoteRead {
 /** Reads confirmed by the same round of heartbeats. */
 interface Batch {
   readonly round: number;
+  readonly sentAt: MonotonicMs | null;
   readonly index: LogIndex;
   readonly local: readonly RequestId[];
   readonly remote: readonly RemoteRead[];
 }
 
 /**
- * ReadIndex on the leader (Raft thesis, section 6.4), batched: there are at most a few concurrent
+ * ReadIndex on the leader (Raft thesis, section 6.4), batched: a window limits the concurrent
  * rounds of heartbeats, and all reads that arrive in the meantime share the next round, which
  * starts after their arrival. No read is served before an entry of the leader's own term is
  * committed, because until then the leader does not know how far the log is committed.
@@ -37,6 +39,7 @@ export class LeaderReads {
   readonly #state: CoreState;
   readonly #heartbeats: Heartbeats;
   readonly #lease: LeaderLease;
+  readonly #window = new ReadWindow(roundsMax);
   #local: RequestId[] = [];
   #remote: RemoteRead[] = [];
   /** The batches are in the order of their rounds. */
@@ -71,20 +74,22 @@ export class LeaderReads {
    */
   advance(now: MonotonicMs | null): void {
     const { log, term, quorum, id } = this.#state;
-    this.#answerConfirmedRounds();
+    this.#answerConfirmedRounds(now);
     if (this.#local.length === 0 && this.#remote.length === 0) return;
     if (log.termAt(log.commitIndex) !== term) return;
     this.#answerConfirmed();
     if (this.#local.length === 0 && this.#remote.length === 0) return;
     const isLeased = now !== null && this.#lease.isHeldAt(now);
     const isSure = isLeased || quorum.isOnly(id);
-    if (this.#underWay.length >= roundsMax && !isSure) return;
+    if (!isSure && !this.#window.hasRoom(this.#underWay.length, now)) return;
     const round = isSure ? 0 : this.#heartbeats.beginSmall();
-    const batch = { round, index: log.commitIndex, local: this.#local, remote: this.#remote };
+    const index = log.commitIndex;
+    const batch = { round, sentAt: now, index, local: this.#local, remote: this.#remote };
     this.#local = [];
     this.#remote = [];
-    if (isSure) this.#answer(batch, isLeased);
-    else this.#underWay.push(batch);
+    if (isSure) return this.#answer(batch, isLeased);
+    this.#underWay.push(batch);
+    this.#window.sent(now);
   }
 
   /** The node no longer leads, so no read can be confirmed any more. */
@@ -101,11 +106,12 @@ export class LeaderReads {
     this.#remote = [];
   }
 
-  #answerConfirmedRounds(): void {
+  #answerConfirmedRounds(now: MonotonicMs | null): void {
     for (;;) {
       const [first] = this.#underWay;
       if (first === undefined || !this.#heartbeats.isConfirmed(first.round)) return;
       this.#underWay.shift();
+      this.#window.answered(first.sentAt, now);
       this.#answer(first);
     }
   }

@@ -298,7 +298,7 @@ export class RaftCore {
       if (this.#reconfiguration.advance()) this.#leave();
       else this.#transfer.advance();
     } else {
-      this.#forwardedReads.advance();
+      this.#forwardedReads.advance(now);
     }
   }
 

@@ -185,13 +185,31 @@ describe('a read on a follower', () => {
     expect(responses(test.receive('b', reply(second, 6)))).toHaveLength(2);
   });
 
-  it('is requested again with a new id if the answer is late, and the late answer is ignored', () => {
+  it('is requested again with a new id if the answer is late', () => {
     const test = follower();
     const first = idOf(test.step(read(1)));
     const second = idOf(test.elapse(200));
     expect(second).not.toBe(first);
-    expect(test.receive('b', reply(first, 5))).toEqual([]);
     expect(responses(test.receive('b', reply(second, 6)))).toMatchObject([{ index: 6 }]);
+    expect(test.receive('b', reply(first, 5))).toEqual([]);
+  });
+
+  it('is served by a late answer only if it had arrived before that question', () => {
+    const test = follower();
+    const first = idOf(test.step(read(1)));
+    test.step(read(2));
+    const second = idOf(test.elapse(200));
+    expect(test.receive('b', reply(first, 5))).toMatchObject([{ id: 1, result: { index: 5 } }]);
+    expect(test.receive('b', reply(second, 6))).toMatchObject([{ id: 2, result: { index: 6 } }]);
+  });
+
+  it('gets its own question to a far leader, and no answer to an earlier one', () => {
+    const test = follower();
+    const ask = (id: number, now: number) => idOf(test.step({ ...read(id), now }));
+    test.step({ type: 'message', from: 'b', message: reply(ask(1, 0), 5), now: 60 });
+    const [, third, fourth] = [ask(2, 61), ask(3, 62), ask(4, 63)];
+    expect(test.receive('b', reply(third, 6))).toMatchObject([{ id: 2 }, { id: 3 }]);
+    expect(test.receive('b', reply(fourth, 7))).toMatchObject([{ id: 4, result: { index: 7 } }]);
   });
 
   it('ignores an answer to an earlier run of the node', () => {
@@ -294,6 +312,14 @@ describe('a read on the leader asks', () => {
     const round = roundOf(test.elapse(100)) ?? 0;
     test.receive('e', answer(round));
     expect(asked(test.step(read(7)))).toEqual(['b', 'c', 'd', 'e']);
+  });
+
+  it('the quickest peer also if rounds follow each other faster than it answers', () => {
+    const test = leader();
+    const round = roundOf(test.elapse(100)) ?? 0;
+    test.elapse(100);
+    test.receive('c', answer(round));
+    expect(asked(test.step(read(7)))).toEqual(['c']);
   });
 
   it('no learners', () => {

@@ -18,8 +18,7 @@ const noAnswer = 'the node did not answer';
 export interface RequestHost {
   /** Sends the core an event. Answers arrive in `ClientRequests.answer`. */
   step(event: RaftEvent): readonly RaftEffect[];
-  /** The time for an event that a lease may answer. */
-  now(): { readonly now?: number };
+  now(): number;
   appliedIndex(): LogIndex;
   readStamp(): number;
   /** Whether this node leads and currently holds a lease. */
@@ -78,7 +77,7 @@ export class ClientRequests {
         else this.#reads.add(index, { ready, fail: reject });
       };
       const id = this.#requests.add({ answer, abandon: reject });
-      host.step({ type: 'readIndex', id, ...host.now() });
+      host.step({ type: 'readIndex', id, now: host.now() });
     });
   }
 

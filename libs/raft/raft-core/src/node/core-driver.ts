@@ -17,8 +17,6 @@ import { readsLiveState } from '../ports/snapshot-pieces.ts';
 import type { FoundState } from './found-state.ts';
 import type { StateGate } from './state-gate.ts';
 
-const noTime = {};
-
 /** Receives the reports of a driver. */
 export interface DriverHost {
   readonly gate: StateGate;
@@ -76,7 +74,7 @@ export class CoreDriver {
     this.requests = new ClientRequests(
       {
         step: (event) => this.step(event),
-        now: () => this.#now(),
+        now: () => settings.clock.now(),
         appliedIndex: () => this.stateIndex,
         readStamp: () => this.#readStamp(),
         holdsLease: () => this.core.holdsLeaseAt(settings.clock.now()),
@@ -145,7 +143,7 @@ export class CoreDriver {
       });
       return;
     }
-    this.step({ type: 'message', from, message, ...this.#now() });
+    this.step({ type: 'message', from, message, now: this.#settings.clock.now() });
   }
 
   /** Stops all activity and fails all pending requests. */
@@ -368,11 +366,6 @@ export class CoreDriver {
     this.step({ type: 'applied', index: last.index });
     this.requests.applied(entries, results);
     this.snapshots?.applied(entries);
-  }
-
-  #now(): { readonly now?: number } {
-    const { config, clock } = this.#settings;
-    return config.leaseReads === null ? noTime : { now: clock.now() };
   }
 
   /**

@@ -6,6 +6,7 @@ import { BatchWindow } from './batching/batch-window.ts';
 import { OpenBatches } from './batching/open-batches.ts';
 import { Clocks } from './clock/clocks.ts';
 import { Consensus } from './cluster/consensus.ts';
+import { Distance } from './cluster/distance.ts';
 import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
 import { StateComparison } from './comparison/state-comparison.ts';
@@ -119,7 +120,7 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
     clocks,
     cutPressure: () => cutPressure(keyspace.disk),
   });
-  return { ...shared, applier, progress, clocks, flow };
+  return { ...shared, applier, progress, clocks, flow, distance: new Distance(shared) };
 }
 
 /** The timers of the components end when the coordinator stops. */

@@ -64,7 +64,7 @@ export interface CoordinatorLimits {
    * `requestTimeoutMs`.
    */
   readonly waitGraceMs: number;
-  /** The maximum number of this node's batches in flight. */
+  /** The maximum number of this node's batches in flight. Small ones to far members count less. */
   readonly batchesInFlightMax: number;
   /** A batch of this size accepts no more operations. */
   readonly batchBytesMax: number;

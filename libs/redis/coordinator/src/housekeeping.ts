@@ -37,6 +37,7 @@ export class Housekeeping {
     // The leader, or the queue to it, may have room again for rejected batches.
     if (!writes.idle) turn.schedule();
     clocks.refresh();
+    this.#host.distance.refresh(!writes.idle);
     this.#tickWhenDue();
     // Only `apply` may complete the changes of an entry, because that can meet a damaged disk.
     if (!this.#host.stateMachine.isPaused) this.#host.keyspace.tidy();

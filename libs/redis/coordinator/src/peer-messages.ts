@@ -24,13 +24,15 @@ export function receivePeerMessage(
     if (room !== undefined) parts.roomLogging.told(from, room);
     if (from === consensus.leader) memory.reported(pressure, fullDisk);
     else memory.memberTold(from, capacity, fullDisk !== null);
+  } else if (kind === peerMessageKind.clockAnswer) {
+    clocks.members.answered(from, payload);
+    parts.distance.answered(from, payload);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();
   else if (kind === peerMessageKind.presenceQuestion) rollCall.questioned(from, payload);
   else if (kind === peerMessageKind.presenceAnswer) rollCall.answered(payload);
   else if (kind === peerMessageKind.progressQuestion) progress.questioned(from, payload);
   else if (kind === peerMessageKind.progressAnswer) progress.answered(payload);
   else if (kind === peerMessageKind.clockQuestion) clocks.members.questioned(from, payload);
-  else if (kind === peerMessageKind.clockAnswer) clocks.members.answered(from, payload);
   else if (kind === peerMessageKind.killScript) longScripts.killAsked(payload);
   else if (kind === peerMessageKind.onDisk) enabling.limitsAsked(from);
   else if (kind === peerMessageKind.applyLag) flow.told(from, payload);

@@ -28,6 +28,7 @@ function windowOf(members: number): BatchWindow {
     ),
     limits: defaultLimits,
     consensus: { isAlone: members === 1 },
+    distance: { isFar: false },
   });
 }
 
@@ -35,7 +36,7 @@ function windowOf(members: number): BatchWindow {
 function decide(window: BatchWindow, traffic: Partial<Traffic>, atMs = 0): string {
   nowMs = atMs;
   const nothing = { logged: 0, unlogged: 0, hasRoom: true, inFlight: 0, isBusy: false };
-  return window.decide({ ...nothing, ...traffic });
+  return window.decide({ ...nothing, batchesInFlight: 0, ...traffic });
 }
 
 describe('a batch in a cluster', () => {

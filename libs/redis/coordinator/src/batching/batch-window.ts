@@ -1,5 +1,6 @@
 import type { Clock } from '@kiwi/raft-core';
 import type { Consensus } from '../cluster/consensus.ts';
+import type { Distance } from '../cluster/distance.ts';
 import type { WriteBatch } from '../operations/batch.ts';
 import type { CoordinatorLimits } from '../coordinator-options.ts';
 import type { Turn } from '../turn.ts';
@@ -24,6 +25,11 @@ const forgetting = 0.98;
 /** After waiting in vain for clients, up to this many batches do not wait for them. */
 const skipsMax = 31;
 
+/** Between far members, a small batch leaves at least this long after the one before, in ms… */
+const smallGapMs = 1.25;
+/** …and any batch this long for each one in flight. */
+const gapPerBatchMs = 1 / 16;
+
 /** What is collected and what is in flight at the end of a turn. */
 export interface Traffic {
   /** The number of collected operations that need a log entry. */
@@ -34,6 +40,7 @@ export interface Traffic {
   readonly hasRoom: boolean;
   /** The number of operations in batches that were sent and are not yet applied. */
   readonly inFlight: number;
+  readonly batchesInFlight: number;
   /** Whether earlier operations of this node are not answered yet. */
   readonly isBusy: boolean;
 }
@@ -52,6 +59,7 @@ export interface BatchWindowHost {
   readonly turn: Turn;
   readonly limits: Pick<CoordinatorLimits, 'batchBytesMax' | 'batchOperationsMax'>;
   readonly consensus: Pick<Consensus, 'isAlone'>;
+  readonly distance: Pick<Distance, 'isFar'>;
 }
 
 /**
@@ -64,6 +72,8 @@ export interface BatchWindowHost {
  * - **Group commit with a delay** (PostgreSQL: `commit_delay`, `commit_siblings`). A small batch
  *   waits for the one before it, and then for the clients that this one answered and that are about
  *   to send their next command. If they do not, the next batches do not wait for them.
+ * - **Pacing** replaces that delay between far members, where the batch before is only on the wire.
+ *   Batches keep a short gap, so that a burst does not use up the room for a whole round trip.
  */
 export class BatchWindow {
   readonly #host: BatchWindowHost;
@@ -86,6 +96,8 @@ export class BatchWindow {
   /** The number of batches that will still not wait, and the number after the last vain wait. */
   #skips = 0;
   #skipsLast = 0;
+  /** When the last batch left for the log. */
+  #leftMs = -Infinity;
   /** Whether a timer for another decision is set. */
   #isTimed = false;
 
@@ -108,14 +120,14 @@ export class BatchWindow {
     const { hasRoom, unlogged } = traffic;
     const nowMs = unlogged + traffic.logged > 0 ? this.#host.clock.now() : 0;
     const logged = hasRoom ? traffic.logged : 0;
-    const isDelayed = logged > 0 && this.#isDelayed(logged, traffic.inFlight, nowMs);
+    const isDelayed = logged > 0 && this.#isDelayed(traffic, nowMs);
     if (isDelayed) this.#askAgainSoon();
     if (this.#isGrowing(unlogged + (isDelayed ? 0 : logged), traffic.isBusy, nowMs)) {
       this.#host.turn.schedule();
       return 'growing';
     }
     if (isDelayed) return 'delayed';
-    if (logged > 0) this.#batchLeaves();
+    if (logged > 0) this.#batchLeaves(nowMs);
     return hasRoom ? 'closes' : 'noRoom';
   }
 
@@ -132,7 +144,9 @@ export class BatchWindow {
     return isGrowing;
   }
 
-  #isDelayed(logged: number, inFlight: number, nowMs: number): boolean {
+  #isDelayed(traffic: Traffic, nowMs: number): boolean {
+    if (this.#host.distance.isFar) return nowMs - this.#leftMs < gapMsOf(traffic);
+    const { logged, inFlight } = traffic;
     this.#usual = Math.max(this.#usual, logged + inFlight);
     if (logged >= enoughOperations || this.#usual < manyOperations) return false;
     const readySinceMs = (this.#readySinceMs ??= nowMs);
@@ -156,7 +170,8 @@ export class BatchWindow {
     return false;
   }
 
-  #batchLeaves(): void {
+  #batchLeaves(nowMs: number): void {
+    this.#leftMs = nowMs;
     if (this.#forClientsSinceMs !== null) this.#skipsLast = 0;
     this.#readySinceMs = this.#forClientsSinceMs = null;
     this.#isSkipped = false;
@@ -171,4 +186,9 @@ export class BatchWindow {
       this.#host.turn.schedule();
     });
   }
+}
+
+function gapMsOf({ logged, inFlight, batchesInFlight }: Traffic): number {
+  if (logged + inFlight < manyOperations) return 0;
+  return Math.max(logged < enoughOperations ? smallGapMs : 0, batchesInFlight * gapPerBatchMs);
 }

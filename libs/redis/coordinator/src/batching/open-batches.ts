@@ -105,6 +105,7 @@ export class OpenBatches {
       unlogged: this.#readOperations.length + (isLogged ? 0 : operations),
       hasRoom: !isLogged || this.#writes.open,
       inFlight: this.#writes.operationsInFlight,
+      batchesInFlight: this.#writes.sent.length,
       isBusy: !this.#writes.idle || !this.#reads.idle,
     });
     if (decision === 'growing') return;

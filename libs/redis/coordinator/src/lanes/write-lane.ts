@@ -1,5 +1,6 @@
 import type { Clock } from '@kiwi/raft-core';
 import type { Incarnation } from '@kiwi/state-machine';
+import type { Distance } from '../cluster/distance.ts';
 import type { WriteBatch } from '../operations/batch.ts';
 import type { CoordinatorLimits } from '../coordinator-options.ts';
 import type { Turn } from '../turn.ts';
@@ -13,6 +14,9 @@ import type { RollCall } from './roll-call.ts';
  */
 export const resendAfterMs = 2_000;
 
+/** Between far members, up to this many small batches take the place of a full one in flight. */
+const smallPerFull = 16;
+
 export interface WriteLaneHost {
   /** The current run of this node. */
   readonly run: Incarnation;
@@ -20,7 +24,8 @@ export interface WriteLaneHost {
   readonly turn: Turn;
   readonly link: LeaderLink;
   readonly rollCall: RollCall;
-  readonly limits: Pick<CoordinatorLimits, 'batchesInFlightMax'>;
+  readonly distance: Pick<Distance, 'isFar'>;
+  readonly limits: Pick<CoordinatorLimits, 'batchesInFlightMax' | 'batchBytesMax'>;
 }
 
 /**
@@ -39,6 +44,8 @@ export class WriteLane {
   #unsentBytes = 0;
   /** The batches in flight are sent again at this time, in monotonic ms. */
   #resendAtMs = Infinity;
+  /** When the leader last refused a batch, in monotonic ms. */
+  #refusedMs = -Infinity;
   /** Removes the writes of fenced clients before a batch is sent. Null before the first fence. */
   #removeFenced: ((batch: WriteBatch) => void) | null = null;
 
@@ -53,7 +60,7 @@ export class WriteLane {
 
   /** Whether another batch may be sent now. */
   get open(): boolean {
-    return this.#unsent.length === 0 && this.#sent.length < this.#inFlightMax;
+    return this.#unsent.length === 0 && this.#hasRoom;
   }
 
   /** Closed batches that were never sent, in order. */
@@ -95,7 +102,7 @@ export class WriteLane {
 
   /** Sends as many batches as the window allows. */
   send(): void {
-    while (this.#unsent.length > 0 && this.#sent.length < this.#inFlightMax) {
+    while (this.#unsent.length > 0 && this.#hasRoom) {
       const batch = this.#unsent[0] as WriteBatch;
       if (batch.isHeld) return;
       const { run, link } = this.#host;
@@ -142,6 +149,7 @@ export class WriteLane {
   /** The leader did not append a batch. */
   retryAsked(): void {
     const { clock } = this.#host;
+    this.#refusedMs = clock.now();
     this.#resendAtMs = Math.min(this.#resendAtMs, clock.now() + retryMs);
     clock.schedule(retryMs, () => this.#resendIfDue());
   }
@@ -190,6 +198,17 @@ export class WriteLane {
     for (const batch of empty) batch.done = true;
     this.#unsent = this.#unsent.filter(({ done }) => !done);
     this.#countUnsentBytes();
+  }
+
+  get #hasRoom(): boolean {
+    const { length } = this.#sent;
+    if (length < this.#inFlightMax) return true;
+    const { distance, clock, limits } = this.#host;
+    if (!distance.isFar || length >= this.#inFlightMax * smallPerFull) return false;
+    // A leader that slows its writers down takes few batches, so these should be large.
+    if (clock.now() - this.#refusedMs < resendAfterMs) return false;
+    const bytes = this.#sent.reduce((sum, { entry }) => sum + (entry?.length ?? 0), 0);
+    return bytes <= (this.#inFlightMax - 1) * limits.batchBytesMax;
   }
 
   #resendIfDue(): void {

@@ -1,7 +1,7 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { Keyspace } from '@kiwi/keyspace';
 import { MemoryLogStorage, MemoryNetwork, RaftNode } from '@kiwi/raft-core';
-import type { Clock, LogWrite, NodeId } from '@kiwi/raft-core';
+import type { Clock, LogWrite, NodeId, Transport } from '@kiwi/raft-core';
 import { logFeatures } from '@kiwi/state-machine';
 import type { PeerChannel } from '../cluster/peer-channel.ts';
 import type { CoordinatorLimits } from '../coordinator-options.ts';
@@ -10,19 +10,24 @@ import { TestClient, table } from './test-client.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 const seed = Number(process.env['TEST_SEED'] ?? 1);
+const shortTimes = {
+  heartbeatIntervalMs: 20,
+  electionTimeoutMinMs: 150,
+  electionTimeoutMaxMs: 300,
+};
 
 type MessageHandler = (from: NodeId, kind: number, payload: Uint8Array) => void;
 
 /** Delivers messages between replicas in one process. `drop` decides which ones are lost. */
 class MemoryPeers {
-  readonly #clock: Clock;
+  readonly #travel: (arrive: () => void) => void;
   readonly #handlers = new Map<NodeId, MessageHandler>();
   drop: (from: NodeId, to: NodeId, kind: number) => boolean = () => false;
   /** Whether the queue to a peer is full. */
   full: (from: NodeId, to: NodeId) => boolean = () => false;
 
-  constructor(clock: Clock) {
-    this.#clock = clock;
+  constructor(travel: (arrive: () => void) => void) {
+    this.#travel = travel;
   }
 
   channel(id: NodeId): PeerChannel {
@@ -31,7 +36,7 @@ class MemoryPeers {
         if (this.full(id, to)) return false;
         if (this.drop(id, to, kind)) return true;
         const copy = Uint8Array.from(payload);
-        this.#clock.schedule(0, () => this.#handlers.get(to)?.(id, kind, copy));
+        this.#travel(() => this.#handlers.get(to)?.(id, kind, copy));
         return true;
       },
       onMessage: (handler) => void this.#handlers.set(id, handler),
@@ -82,6 +87,8 @@ export interface MemoryNode {
 
 interface MemoryClusterOptions {
   readonly diskWriteMs?: number;
+  /** With a delay between the nodes, Raft has its default time-outs instead of short ones. */
+  readonly roundTripMs?: number;
   readonly digestIntervalMs?: number;
   /** Specs that talk to other processes need the system's clock. Default: virtual time. */
   readonly clock?: Clock;
@@ -104,10 +111,11 @@ export class MemoryCluster {
   readonly earlierReleases = new Set<NodeId>();
   /** Nodes whose announcement the others do not have. */
   readonly unheard = new Set<NodeId>();
+  roundTripMs = 0;
 
   private constructor(clock: Clock) {
     this.clock = clock;
-    this.peers = new MemoryPeers(clock);
+    this.peers = new MemoryPeers((arrive) => clock.schedule(this.roundTripMs / 2, arrive));
     this.#network = new MemoryNetwork(clock);
   }
 
@@ -116,6 +124,7 @@ export class MemoryCluster {
     limits: Partial<CoordinatorLimits> = {},
     {
       diskWriteMs = 0,
+      roundTripMs = 0,
       digestIntervalMs = 0,
       clock = new VirtualClock(),
       earlierReleases = [],
@@ -126,7 +135,7 @@ export class MemoryCluster {
     const random = new SeededRandom(seed);
     const startedMs = clock.now();
     const elapsedMs = (): number => (count === 1 ? 0 : clock.now() - startedMs);
-    const network = cluster.#network;
+    cluster.roundTripMs = roundTripMs;
     const ids = Array.from({ length: count }, (_, i) => String(i + 1));
     const members = ids.map((id) => ({ id, address: id, role: 'voter' as const }));
     for (const [i, id] of ids.entries()) {
@@ -156,11 +165,9 @@ export class MemoryCluster {
         random,
         storage: disk,
         storageRetryMs: 50,
-        transport: network.transport(id),
+        transport: cluster.#transportOf(id),
         stateMachine: coordinator.applier,
-        heartbeatIntervalMs: 20,
-        electionTimeoutMinMs: 150,
-        electionTimeoutMaxMs: 300,
+        ...(roundTripMs === 0 && shortTimes),
         trailingPeers: true,
         readStamp: () => coordinator.readStamp(),
         isFitToLead: (member) => coordinator.flow.hasCaughtUp(member),
@@ -232,5 +239,15 @@ export class MemoryCluster {
 
   async stop(): Promise<void> {
     for (const node of [...this.nodes]) await this.crash(node);
+  }
+
+  #transportOf(id: NodeId): Transport {
+    const transport = this.#network.transport(id);
+    const send = transport.send.bind(transport);
+    transport.send = (to, message) => {
+      if (this.roundTripMs === 0) send(to, message);
+      else this.clock.schedule(this.roundTripMs / 2, () => send(to, message));
+    };
+    return transport;
   }
 }

@@ -1,0 +1,69 @@
+import type { NodeId } from '@kiwi/raft-core';
+import type { Host } from './host.ts';
+import { decodeNumbers, encodeNumbers, peerMessageKind } from './peer-channel.ts';
+
+/** A round trip of this length is longer than the work of the nodes for a small batch. */
+const farMs = 2;
+/** Load delays answers too, so a member is near for this long after one quick answer… */
+const nearForMs = 60_000;
+/** …and after that until it has given this many slow ones. */
+const slowAnswersMin = 20;
+/** A member that has not answered for this long helps no batch. */
+const silentAfterMs = 3_000;
+
+interface Answers {
+  lastMs: number;
+  lastQuickMs: number;
+  slow: number;
+}
+
+/**
+ * Finds out whether this node's batches spend most of their time on the network. Their own times
+ * cannot tell that from a slow disk, so it times the questions by which members compare clocks.
+ */
+export class Distance {
+  /** Whether the leader is far, or a majority needs a far member. */
+  isFar = false;
+  readonly #host: Host<'clock' | 'consensus' | 'peers'>;
+  readonly #answers = new Map<NodeId, Answers>();
+
+  constructor(host: Host<'clock' | 'consensus' | 'peers'>) {
+    this.#host = host;
+  }
+
+  /** Takes a `clockAnswer`, whose number is the time of its question. */
+  answered(from: NodeId, payload: Uint8Array): void {
+    const [askedMs = NaN] = decodeNumbers(payload, 2) ?? [];
+    const nowMs = this.#host.clock.now();
+    if (!(askedMs <= nowMs)) return;
+    const answers = this.#answers.get(from) ?? { lastMs: 0, lastQuickMs: -Infinity, slow: 0 };
+    this.#answers.set(from, answers);
+    answers.lastMs = nowMs;
+    if (nowMs - askedMs < farMs) answers.lastQuickMs = nowMs;
+    answers.slow = nowMs - answers.lastQuickMs < nearForMs ? 0 : answers.slow + 1;
+  }
+
+  /** Call it ten times a second. A node that writes asks the members that are not surely near. */
+  refresh(isWriting: boolean): void {
+    const { clock, consensus, peers } = this.#host;
+    const nowMs = clock.now();
+    const { members } = consensus.raft.membership;
+    for (const id of this.#answers.keys()) {
+      if (!members.some((member) => member.id === id)) this.#answers.delete(id);
+    }
+    const voters = members.filter(({ role }) => role === 'voter');
+    const far: (NodeId | null)[] = [];
+    let near = 0;
+    for (const { id } of voters) {
+      if (id === consensus.node) near++;
+      const answers = this.#answers.get(id);
+      if (answers === undefined || nowMs - answers.lastMs >= silentAfterMs) continue;
+      if (answers.slow >= slowAnswersMin) far.push(id);
+      else near++;
+      if (isWriting && answers.slow > 0) {
+        peers.send(id, peerMessageKind.clockQuestion, encodeNumbers(nowMs));
+      }
+    }
+    this.isFar = far.includes(consensus.leader) || (far.length > 0 && 2 * near <= voters.length);
+  }
+}

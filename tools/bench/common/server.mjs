@@ -57,9 +57,9 @@ export class Server {
   }
 
   /** Creates the newest redis-server, which like Kiwi has every write on disk before it replies. */
-  static durableRedis(port, directory) {
-    const flags = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
-    return Server.program(newestRedis().program, port, directory, flags);
+  static durableRedis(port, directory, flags = []) {
+    const durable = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
+    return Server.program(newestRedis().program, port, directory, [...durable, ...flags]);
   }
 
   /** Creates a Kvrocks that also has every write on disk before it replies. */

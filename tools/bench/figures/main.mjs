@@ -9,8 +9,8 @@ const page = 'docs/performance.md';
 const definition = {
   command: 'bench -- figures',
   summary:
-    `Runs the benchmarks behind ${page}, and rewrites its tables and docs/speed.svg.\n` +
-    'It needs a quiet machine for half an hour, and redis-server and kvrocks on the PATH.',
+    `Runs the benchmarks behind ${page}, and rewrites its tables and charts.\n` +
+    'It needs a quiet machine for half an hour, and redis-server, kvrocks and etcd on the PATH.',
   numbers: {},
   lists: { only: [Object.keys(sections), 'tables to print, without changing the page'] },
 };

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 
 /** What a benchmark has printed. */
 export class Output {
@@ -38,6 +39,11 @@ export class Output {
       .split('|')
       .slice(2, -1)
       .map((cell) => cell.trim());
+  }
+
+  /** What the benchmark has written to its file. */
+  runs() {
+    return JSON.parse(readFileSync(this.find(/Every run is in (\S+\.json)/), 'utf8'));
   }
 
   /** The first group of a pattern. */

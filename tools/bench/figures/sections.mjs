@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { grouped } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
-import { renderChart } from './chart.mjs';
+import { colours, renderChart } from './chart.mjs';
+import { renderNetwork } from './network.mjs';
 import { Output } from './output.mjs';
 
 /** By the load of `bench -- sustained`: its label, and the phase that counts. */
@@ -18,7 +18,7 @@ const loads = {
 };
 
 /** Each measures one block of the page, and returns its `text` and further `files` by path. */
-export const sections = { speed, memory, disk, latency, feeds, shards };
+export const sections = { speed, network, memory, disk, latency, feeds, shards };
 
 function table(head, rows) {
   return { text: renderTable([head, ...rows]) };
@@ -26,7 +26,7 @@ function table(head, rows) {
 
 async function speed() {
   const output = await Output.of(`sustained --with-kvrocks --loads ${Object.keys(loads).join()}`);
-  const { results } = JSON.parse(readFileSync(output.find(/Every run is in (\S+\.json)/), 'utf8'));
+  const { results } = output.runs();
   const groups = Object.values(loads).map(([label, phase], i) => {
     const [[one, redis, kvrocks], [three]] = results
       .slice(2 * i, 2 * i + 2)
@@ -40,7 +40,25 @@ async function speed() {
     ...[redis.ratios.rate, redis.ratios.p99Ms].map((ratio) => ratio.toFixed(2)),
   ]);
   const head = ['Per second', 'One node', 'Three', 'Redis', 'Kvrocks', 'Rate', 'p99'];
-  return { ...table(head, rows), files: { 'docs/speed.svg': renderChart(groups) } };
+  const chart = renderChart({
+    title: 'The speed of Kiwi beside Redis and Kvrocks',
+    caption: 'Requests per second, with every write synced to disk before its reply',
+    series: [
+      ['Kiwi', colours.green],
+      ['Kiwi, three nodes', colours.lightGreen],
+      ['Redis', colours.red],
+      ['Kvrocks', colours.blue],
+    ],
+    groups: groups.map(({ label, one, three, redis, kvrocks }) => ({
+      label,
+      rates: [one, three, redis, kvrocks].map((row) => row?.medians.rate ?? 0),
+    })),
+  });
+  return { ...table(head, rows), files: { 'docs/speed.svg': chart } };
+}
+
+async function network() {
+  return renderNetwork((await Output.of('network')).runs());
 }
 
 async function memory() {

@@ -60,6 +60,11 @@ export class Heartbeats {
     return true;
   }
 
+  /** The last round that has begun. */
+  get round(): number {
+    return this.#round;
+  }
+
   /** @param aheadMs above 0 if the driver idles after this tick */
   tick(aheadMs: number): void {
     const { now, config } = this.#state;

@@ -44,6 +44,9 @@ export class LeaderReads {
   #remote: RemoteRead[] = [];
   /** The batches are in the order of their rounds. */
   #underWay: Batch[] = [];
+  #seenRound = 0;
+  /** A round without reads whose answers are being timed. */
+  #timed: Pick<Batch, 'round' | 'sentAt'> | null = null;
 
   constructor(state: CoreState, heartbeats: Heartbeats, lease: LeaderLease) {
     this.#state = state;
@@ -74,6 +77,7 @@ export class LeaderReads {
    */
   advance(now: MonotonicMs | null): void {
     const { log, term, quorum, id } = this.#state;
+    this.#timeHeartbeats(now);
     this.#answerConfirmedRounds(now);
     if (this.#local.length === 0 && this.#remote.length === 0) return;
     if (log.termAt(log.commitIndex) !== term) return;
@@ -89,6 +93,7 @@ export class LeaderReads {
     this.#remote = [];
     if (isSure) return this.#answer(batch, isLeased);
     this.#underWay.push(batch);
+    this.#seenRound = round;
     this.#window.sent(now);
   }
 
@@ -101,9 +106,21 @@ export class LeaderReads {
     for (const read of [...this.#underWay.flatMap(({ remote }) => remote), ...this.#remote]) {
       this.#answerRemote(read, null);
     }
+    this.#timed = null;
     this.#underWay = [];
     this.#local = [];
     this.#remote = [];
+  }
+
+  /** Ordinary heartbeats show the round trip before a load of reads prolongs it. */
+  #timeHeartbeats(now: MonotonicMs | null): void {
+    if (this.#timed !== null && this.#heartbeats.isConfirmed(this.#timed.round)) {
+      this.#window.answered(this.#timed.sentAt, now);
+      this.#timed = null;
+    }
+    const { round } = this.#heartbeats;
+    if (round > this.#seenRound) this.#timed ??= { round, sentAt: now };
+    this.#seenRound = round;
   }
 
   #answerConfirmedRounds(now: MonotonicMs | null): void {

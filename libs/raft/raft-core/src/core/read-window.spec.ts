@@ -6,7 +6,8 @@ function sizeAfter(roundTripsMs: readonly number[], gapMs = 0): number {
   const window = new ReadWindow(1);
   roundTripsMs.forEach((ms, i) => window.answered(100 * i - ms, 100 * i));
   let inFlight = 0;
-  for (let now = 1e4; window.hasRoom(inFlight, now); now += gapMs, inFlight++) window.sent(now);
+  for (let now = 100 * roundTripsMs.length; window.hasRoom(inFlight, now); now += gapMs, inFlight++)
+    window.sent(now);
   return inFlight;
 }
 
@@ -23,7 +24,8 @@ describe('the window for reads', () => {
     expect(sizeAfter([60], 1)).toBe(128);
   });
 
-  it('forgets a short round trip', () => {
-    expect(sizeAfter([0.5, ...Array.from({ length: 20 }, () => 60)])).toBe(60);
+  it('forgets a short round trip after a minute', () => {
+    const after = (length: number) => sizeAfter([0.5, ...Array.from({ length }, () => 60)]);
+    expect([after(590), after(610)]).toEqual([1, 60]);
   });
 });

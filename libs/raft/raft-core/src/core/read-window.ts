@@ -2,7 +2,9 @@ import type { MonotonicMs } from './types.ts';
 
 /** A shorter round trip is mostly work of the two nodes, which more messages would only prolong. */
 const farMs = 2;
-/** Over a longer one, a request may leave for each millisecond, up to this many per round trip. */
+/** Load delays answers too, so the nodes count as near for this long after one quick answer. */
+const nearForMs = 60_000;
+/** Between far nodes, a request may leave each millisecond, up to this many per round trip. */
 const perRoundTripMax = 64;
 /** The shortest round trip is remembered for one to two periods of this length. */
 const periodMs = 1_000;
@@ -17,6 +19,7 @@ export class ReadWindow {
   #shortestMs = Infinity;
   #shortestBeforeMs = Infinity;
   #periodEnd: MonotonicMs = -Infinity;
+  #nearUntil: MonotonicMs = -Infinity;
   #lastSentAt: MonotonicMs = -Infinity;
 
   /** @param nearMax the limit between near nodes, and with a driver that tells no times */
@@ -27,7 +30,8 @@ export class ReadWindow {
   hasRoom(inFlight: number, now: MonotonicMs | null): boolean {
     if (inFlight < this.#nearMax) return true;
     const roundTripMs = Math.min(this.#shortestMs, this.#shortestBeforeMs);
-    if (now === null || roundTripMs < farMs || roundTripMs === Infinity) return false;
+    if (now === null || now < this.#nearUntil || roundTripMs === Infinity) return false;
+    if (roundTripMs < farMs) return false;
     const perRoundTrip = Math.min(roundTripMs, perRoundTripMax);
     if (inFlight < perRoundTrip) return true;
     // A burst may fill the window. The reads after it go on at an even pace.
@@ -40,6 +44,7 @@ export class ReadWindow {
 
   answered(sentAt: MonotonicMs | null, now: MonotonicMs | null): void {
     if (sentAt === null || now === null) return;
+    if (now - sentAt < farMs) this.#nearUntil = now + nearForMs;
     if (now >= this.#periodEnd) {
       this.#periodEnd = now + periodMs;
       this.#shortestBeforeMs = this.#shortestMs;

@@ -55,6 +55,19 @@ describe('a read on the leader', () => {
     expect(responses(test.receive('c', answer(fifth)))).toHaveLength(1);
   });
 
+  it.each([
+    [1, 4],
+    [8, 8],
+  ])('after a heartbeat that took %d ms has up to %d rounds under way', (ms, rounds) => {
+    const test = leader();
+    test.receive('b', answer(1));
+    const message = answer(roundOf(test.elapse(100)) ?? 0);
+    const now = test.now + ms;
+    test.step({ type: 'message', from: 'b', message, now });
+    const effects = Array.from({ length: 20 }, (_, id) => test.step({ ...read(id), now }));
+    expect(only(effects.flat(), 'heartbeat', 'b')).toHaveLength(rounds);
+  });
+
   // Simulation seed 2002092: the restarted node had sent rounds 1..171 in term 1 and led term 2
   // from round 1 on.
   it('is not confirmed by an answer of this term to a heartbeat of an earlier one', () => {

@@ -12,13 +12,13 @@ const { mutants, only, isTracing, seeds } = options;
 const switched = withSwitches(mutants);
 const script = await bundle(switched.sources);
 const threads = Array.from({ length: options.workers }, () => new TrialThread(script));
-let survivors = 0;
+const survivors: string[] = [];
 
 const brief = (violation: string): string => violation.replace(/\s+/g, ' ').slice(0, 200);
 
 /** @param finding null if the mutant has not been caught */
 function report({ name }: Mutant, finding: string | null, otherwise = 'SURVIVED'): void {
-  if (finding === null) survivors++;
+  if (finding === null) survivors.push(name);
   console.log(`${name}: ${finding === null ? otherwise : brief(finding)}`);
 }
 
@@ -74,5 +74,5 @@ function searchSeeds(candidates: readonly number[]): Promise<void> {
 
 await (seeds === null ? playScenarios() : searchSeeds(seeds));
 await Promise.all(threads.map((thread) => thread.close()));
-console.log(`mutants=${mutants.length} survivors=${survivors}`);
-process.exitCode = survivors === 0 ? 0 : 1;
+console.log(`mutants=${mutants.length} survivors=${survivors.length}`, ...survivors);
+process.exitCode = survivors.length === 0 ? 0 : 1;

@@ -44,9 +44,10 @@ export const workerReturns: Scenario = {
     heal();
     await expectReply(producer, 'LPUSH jobs job', 1);
     // The node finds no leader before its worker is back, so that pop is in its first batch.
-    const mend = delay(stage, all, follower, 150);
+    // That batch must come well before the leader passes the reservation on by itself.
+    const mend = delay(stage, all, follower, 30);
     follower.machine.start();
-    await stage.scheduler.sleep(200);
+    await stage.scheduler.sleep(70);
     const returned = await clientAt(stage, follower);
     mend();
     await expectReply(returned, 'BRPOP jobs 2', null);

@@ -7,7 +7,6 @@ import {
   catchUpBySnapshot,
   clientAt,
   cut,
-  delay,
   delaySyncs,
   expectReply,
   isolate,
@@ -140,12 +139,13 @@ export const readAfterWrite: Scenario = {
 
 /** A read does not see the write that its connection sends after it. */
 export const readBeforeWrite: Scenario = {
-  async story(stage, { leader, follower }) {
-    const [other, client] = [await clientAt(stage, follower), await clientAt(stage, follower)];
-    delay(stage, leader, follower, 200);
-    // The read then has to wait for the next read point.
-    void other.send(['GET', 'key']);
-    await stage.scheduler.sleep(20);
+  async story(stage, { follower }) {
+    const client = await clientAt(stage, follower);
+    // The read point comes after the write, as it does when its first request is lost.
+    const raft = follower.server?.components.raft;
+    assert.ok(raft);
+    const readIndex = raft.readIndex.bind(raft);
+    raft.readIndex = () => stage.scheduler.sleep(300).then(() => readIndex());
     const read = expectReply(client, 'GET key', null);
     await stage.scheduler.sleep(20);
     await Promise.all([read, expectReply(client, 'SET key value', 'OK')]);

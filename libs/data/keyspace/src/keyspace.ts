@@ -172,14 +172,15 @@ export class Keyspace {
     if (this.#disk?.isMoving) this.#moveKeys(1);
     const { changes } = this;
     // A node with a budget must keep to it under any load.
-    const isBusy = changes - this.#tidiedChanges > busyChanges && this.#disk === null;
+    const recent = this.#disk === null ? changes - this.#tidiedChanges : 0;
+    const load = recent > busyChanges ? 'heavy' : recent > 0 ? 'light' : 'none';
     this.#tidiedChanges = changes;
     for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
       if (this.#tracker.isCompact) contents.open.packLoose();
-      contents.compaction.step(this.#tracker.dropped, isBusy);
+      contents.compaction.step(this.#tracker.dropped, load);
     }
-    this.#tracker.dropped.collect(isBusy ? this.memoryBytes : 0);
+    this.#tracker.dropped.collect(load === 'heavy' ? this.memoryBytes : 0);
   }
 
   /**
@@ -216,7 +217,9 @@ export class Keyspace {
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
     let bytes = this.#disk?.heapBytes ?? 0;
-    for (const { contents } of this.allDatabases) bytes += contents.memory.heapBytes;
+    for (const { contents } of this.allDatabases) {
+      if (contents.hasSlots) bytes += contents.memory.heapBytes;
+    }
     return bytes;
   }
 

@@ -45,6 +45,20 @@ describe('compaction', () => {
     ]);
   });
 
+  it('takes small steps beside light writes, and still closes the gaps', () => {
+    const [keyspace, db] = filled(40_000);
+    for (let i = 0; i < 40_000; i += 10) db.delete(`{${i % 100}}${i}`);
+    keyspace.tidy();
+    const before = arenaBytes(db);
+    let steps = 0;
+    for (; arenaBytes(db) > before * 0.95 && steps < 1000; steps++) {
+      db.put('counter', steps);
+      keyspace.tidy();
+    }
+    expect(steps).toBeGreaterThan(30);
+    expect(steps).toBeLessThan(200);
+  });
+
   it.each([revision.second, revision.third])(
     'changes neither the data nor what a cut in progress writes, at revision %d',
     (rules) => {

@@ -23,8 +23,13 @@ const idleShare = 0.02;
 const busyTablesShare = 0.5;
 /** A sweep passes this many bytes for each released one, so it frees them faster than they come. */
 const workPerReleasedByte = 2 / busyShare;
-/** These take about two milliseconds. */
+/** These take a few milliseconds. */
 const stepWorkBytes = 2 * 1024 * 1024;
+/** Even light writes open new gaps all the time, so sweeps beside them would never end. */
+const lightStepWorkBytes = stepWorkBytes / 32;
+
+/** How many changes the data have had since the last step. */
+export type WriteLoad = 'none' | 'light' | 'heavy';
 
 /** Closes the gaps in the arenas of a table, so that their memory goes back to the system. */
 export class Compaction {
@@ -60,12 +65,14 @@ export class Compaction {
   }
 
   /** Does a small, fixed amount of work. */
-  step(dropped: DroppedMemory, isBusy: boolean): void {
+  step(dropped: DroppedMemory, load: WriteLoad): void {
+    const isBusy = load === 'heavy';
     // In a full cache, the hand of its clock empties one slab after the other anyway.
     this.#isIdle = !isBusy && this.#table.stored?.isUnloading !== true;
     for (const [arena, sweep, share] of this.#arenas) {
       const choice = emptiestSlab(this.#isIdle ? idleShare : share);
-      if (!sweep.run(stepWorkBytes, choice) && !isBusy) arena.trim();
+      const isHarmless = load === 'light' && !isWasteful(arena, share);
+      if (!sweep.run(isHarmless ? lightStepWorkBytes : stepWorkBytes, choice) && !isBusy) arena.trim();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;
     }

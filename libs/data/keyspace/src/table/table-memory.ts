@@ -64,7 +64,8 @@ export class TableMemory {
   }
 
   get total(): number {
-    return this.contentBytes + this.fixedBytes;
+    // Most databases are never used, and every batch asks them all.
+    return (this.slots === 0 ? 0 : this.contentBytes) + this.fixedBytes;
   }
 
   /** What the keys take at present, with the gaps between them. */

@@ -68,6 +68,10 @@ describe('a leader that is not preferred', () => {
     expect(transfers).toEqual([]);
   });
 
+  it('says so if the preferred id is mistyped', () => {
+    expect(pair({ ofLeader: [7] }).obstacle()).toBe('no member has a preferred id');
+  });
+
   it('counts again after it has lost contact', async () => {
     const { clock, transfers, leader } = pair();
     await clock.advance(8_000);

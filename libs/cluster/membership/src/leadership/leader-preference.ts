@@ -103,7 +103,9 @@ export class LeaderPreference {
   }
 
   get #obstacle(): string {
-    const { clock, nameOf } = this.#options;
+    const { clock, nameOf, raft } = this.#options;
+    const { members } = raft.status.membership;
+    if (!members.some(({ id }) => this.#isPreferred(id))) return 'no member has a preferred id';
     const { from, atMs, remainingMs } = this.#offer;
     const more = (ms: number): string => `for another ${Math.max(1, Math.ceil(ms / 1000))} s`;
     if (this.#chosenForMs > 0) return `a requested transfer holds ${more(this.#chosenForMs)}`;

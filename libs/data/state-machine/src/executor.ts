@@ -72,7 +72,7 @@ export class Executor {
   #context: CommandContext;
   readonly #entryRandom = new EntryRandom();
   readonly #readRandom = new EntryRandom();
-  #random = this.#entryRandom;
+  #random = this.#readRandom;
   readonly #onFault: CommandFaultListener;
   #observer: ExecutionObserver | null = null;
   #effects: EffectRecorder | null = null;
@@ -132,7 +132,7 @@ export class Executor {
       blocking: null,
       effects: null,
       isRepeating: false,
-      room: this.room,
+      room: this.#ownRoom,
     };
   }
 
@@ -291,11 +291,9 @@ export class Executor {
     logged: boolean,
     reply: ReplySink = client ?? this.#nullReply,
   ): void {
-    this.#random = logged ? this.#entryRandom : this.#readRandom;
-    this.isLogged = logged;
+    if (logged !== this.isLogged) this.#turnTo(logged);
     this.isPaused = false;
     this.#keyspace.lookups.weight = logged ? 0 : 1;
-    this.#context.room = logged ? this.room : this.#ownRoom;
     this.#clientReply = client;
     const mark = (this.#replyMark = client === null ? 0 : client.mark());
     const refusal = logged
@@ -333,6 +331,12 @@ export class Executor {
     reply.limit = null;
     if (this.isPaused) throw commandPaused;
     this.#keyspace.makeRoom();
+  }
+
+  #turnTo(logged: boolean): void {
+    this.isLogged = logged;
+    this.#random = logged ? this.#entryRandom : this.#readRandom;
+    this.#context.room = logged ? this.room : this.#ownRoom;
   }
 
   /** @param kept the reply if anybody keeps it. A handler that throws leaves nothing in it. */

@@ -87,7 +87,7 @@ export function runWithRoom(
     if (error !== noRoom) throw error;
     runAgain(command, context, args, reply, addsArguments);
   } finally {
-    context.room?.commandEnded();
+    context.room?.commandEnded?.();
   }
 }
 

@@ -25,5 +25,5 @@ export interface Room {
   /** Drops old records of feeds, if that helps a command that has found no room. */
   trimFeeds(): boolean;
   /** Call it after each command, when no value is in use. */
-  commandEnded(): void;
+  commandEnded?(): void;
 }

@@ -263,6 +263,14 @@ export class LuaMachine {
     this.#pushFrom(state, address, text.length);
   }
 
+  /** Pushes a part of a string of Lua. Old logs need it to cost the same work as `pushText`. */
+  pushSubstring(state: LuaStatePointer, address: number, length: number): void {
+    if (length >= longTextBytes) return this.pushText(state, this.textAt(address, length));
+    const { bytes } = this;
+    for (let i = 0; i < length; i++) bytes[this.#scratch + i] = bytes[address + i] as number;
+    this.#pushFrom(state, this.#scratch, length);
+  }
+
   /** Pushes one string with the bytes of all blocks. */
   pushBlocks(state: LuaStatePointer, blocks: readonly Uint8Array[]): void {
     const length = blocks.reduce((sum, block) => sum + block.length, 0);

@@ -2,7 +2,7 @@ import { hasFreedAddress } from '../wasm/allocator.ts';
 import { textBytesAt, textLengthAt } from './lua-layout.ts';
 import type { LuaMemory } from './lua-memory.ts';
 
-const slotCount = 256;
+const slotCount = 1024;
 /** Longer texts are not kept, because they would stay in memory. */
 const keptBytesMax = 1024;
 /** Below this length, a comparison is faster than a copy. */

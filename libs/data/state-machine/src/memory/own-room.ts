@@ -15,6 +15,5 @@ export function ownRoom(freeBytes: () => number, replies: ReplyRoom): Room {
     swap: nothing,
     reclaim: () => false,
     trimFeeds: () => false,
-    commandEnded: nothing,
   };
 }

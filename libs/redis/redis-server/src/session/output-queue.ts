@@ -18,6 +18,8 @@ export class OutputQueue {
   /** The output since each `hold` that has not been released. */
   #held: string[][] = [];
   #heldBytes = 0;
+  /** Every read asks for `bytes`, and a connection that was empty stays so until a write. */
+  #isConnectionEmpty = false;
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -25,7 +27,9 @@ export class OutputQueue {
 
   /** Everything that the client has not received. */
   get bytes(): number {
-    return this.#queuedBytes + this.#heldBytes + this.#connection.unsentBytes;
+    const unsentBytes = this.#isConnectionEmpty ? 0 : this.#connection.unsentBytes;
+    this.#isConnectionEmpty = unsentBytes === 0;
+    return this.#queuedBytes + this.#heldBytes + unsentBytes;
   }
 
   get isEmpty(): boolean {
@@ -57,7 +61,7 @@ export class OutputQueue {
   #append(output: string | readonly string[]): void {
     const isSmall = typeof output === 'string' && output.length <= windowBytes;
     if (isSmall && this.#queuedBytes === 0 && this.#connection.unsentBytes < windowBytes) {
-      this.#connection.write(output);
+      this.#send(output);
       return;
     }
     const parts = typeof output === 'string' ? [output] : output;
@@ -70,7 +74,7 @@ export class OutputQueue {
 
   /** Works like `write`, usually without a copy. */
   writeBytes(bytes: Buffer): void {
-    if (this.isEmpty) this.#connection.write(bytes);
+    if (this.isEmpty) this.#send(bytes);
     else this.write(bytes.toString('latin1'));
   }
 
@@ -79,13 +83,18 @@ export class OutputQueue {
     while (this.#queuedBytes > 0 && this.#connection.unsentBytes < windowBytes) {
       const part = this.#parts[0] as string;
       const end = Math.min(part.length, this.#offset + windowBytes);
-      this.#connection.write(part.slice(this.#offset, end));
+      this.#send(part.slice(this.#offset, end));
       this.#queuedBytes -= end - this.#offset;
       this.#offset = end;
       if (end < part.length) continue;
       this.#parts.shift();
       this.#offset = 0;
     }
+  }
+
+  #send(bytes: string | Buffer): void {
+    this.#connection.write(bytes);
+    this.#isConnectionEmpty = false;
   }
 
   /** Drops what was not passed on. */

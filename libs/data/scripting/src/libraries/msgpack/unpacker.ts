@@ -108,12 +108,13 @@ export class Unpacker {
   }
 
   #unsigned(size: number): number {
-    return this.#context.machine.bytes.readUIntBE(this.#take(size), size);
+    const { bytes } = this.#context.machine;
+    const at = this.#take(size);
+    return size === 1 ? (bytes[at] as number) : bytes.readUIntBE(at, size);
   }
 
   #pushText(length: number): void {
-    const { machine } = this.#context;
-    machine.pushText(this.#state, machine.textAt(this.#take(length), length));
+    this.#context.machine.pushSubstring(this.#state, this.#take(length), length);
   }
 
   #begin(isMap: boolean, length: number): void {

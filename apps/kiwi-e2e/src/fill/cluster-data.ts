@@ -30,9 +30,9 @@ export async function expectEqualData(nodes: readonly KiwiProcess[]): Promise<vo
 }
 
 /** Deletes every second key in the order of size, and so at least half of the data. */
-export function deleteHalf(node: KiwiProcess): Promise<number> {
+export function deleteHalf(node: KiwiProcess): Promise<{ deleted: number; keptBytes: number }> {
   return withClient(node, async (client) => {
-    let deleted = 0;
+    let [deleted, keptBytes] = [0, 0];
     for (let db = 0; db < 16; db++) {
       await answer(client, 'SELECT', `${db}`);
       let cursor = '0';
@@ -41,14 +41,15 @@ export function deleteHalf(node: KiwiProcess): Promise<number> {
         [cursor, keys] = await answer<[string, string[]]>(client, 'SCAN', cursor, 'COUNT', '2000');
         if (keys.length === 0) continue;
         const sizes = await client.pipeline(keys.map((key) => ['MEMORY', 'USAGE', key]));
-        const half = sizes
+        const sorted = sizes
           .map((size, i) => ({ key: keys[i] as string, bytes: Number(plainReply(size)) }))
-          .sort((a, b) => b.bytes - a.bytes)
-          .flatMap(({ key }, i) => (i % 2 === 0 ? key : []));
+          .sort((a, b) => b.bytes - a.bytes);
+        for (const [i, { bytes }] of sorted.entries()) keptBytes += i % 2 === 0 ? 0 : bytes;
+        const half = sorted.flatMap(({ key }, i) => (i % 2 === 0 ? key : []));
         deleted += await answer<number>(client, 'DEL', ...half);
       } while (cursor !== '0');
     }
-    return deleted;
+    return { deleted, keptBytes };
   });
 }
 

@@ -87,12 +87,20 @@ class FillTest {
     await this.#kill(order.slice(together));
     await this.#start(order.slice(together));
 
-    this.counts.deleted = await deleteHalf(this.#anyNode());
+    await this.#deleteHalf(this.#anyNode());
     for (const node of this.#nodes) {
       await waitUntil('writes work again', async () => (await probe(node)).startsWith('+OK'));
     }
     await this.#strain(load);
     await expectEqualData(this.#nodes);
+  }
+
+  /** As in Redis, one script can take the data so far past `maxmemory` that half is too much. */
+  async #deleteHalf(node: KiwiProcess): Promise<void> {
+    const { deleted, keptBytes } = await deleteHalf(node);
+    this.counts.deleted += deleted;
+    const maxmemory = (await figuresOf(node))('maxmemory');
+    if (maxmemory > 0 && keptBytes > maxmemory) await this.#deleteHalf(node);
   }
 
   async #roomBytes(): Promise<number> {

@@ -30,6 +30,8 @@ export const databaseCount = 16;
 
 /** With more changes between two calls of `tidy`, time counts for more than memory. */
 const busyChanges = 1000;
+/** A small document takes up to 60 times its packed size while it is open. */
+const openBytesMax = 2 * 1024 * 1024;
 /** Moving this many keys to disk takes 10 to 20 ms. */
 const movedPerStep = 16_384;
 
@@ -113,11 +115,7 @@ export class Keyspace {
    * Call it after each log entry. Nobody may hold a collection for writing across this call.
    */
   settle(): void {
-    for (const { contents } of this.allDatabases) {
-      if (!contents.hasSlots) continue;
-      contents.open.close();
-      contents.compaction.keepUp();
-    }
+    this.#pack();
     if (this.#disk === null && this.#diskSettings.memoryBytes !== null) this.#moveToDisk();
     if (this.#disk === null) return;
     for (const database of this.allDatabases) database.releaseChanged();
@@ -128,11 +126,22 @@ export class Keyspace {
 
   /**
    * Works like {@link settle} if much has come from disk or has been added since. A changed key
-   * cannot leave memory before that, so call it between any two steps of an entry that change keys.
-   * It changes nothing that commands see.
+   * is neither packed nor leaves memory before that, so call it between any two steps of an entry
+   * that change keys. It changes nothing that commands see.
    */
   makeRoom(): void {
-    if (this.#disk !== null && this.#disk.isWriteDue) this.settle();
+    if (this.#disk !== null) {
+      if (this.#disk.isWriteDue) this.settle();
+    } else if (this.#tracker.grownBytes > openBytesMax) this.#pack();
+  }
+
+  #pack(): void {
+    for (const { contents } of this.allDatabases) {
+      if (!contents.hasSlots) continue;
+      contents.open.close();
+      contents.compaction.keepUp();
+    }
+    this.#tracker.grownBytes = 0;
   }
 
   #moveToDisk(): void {

@@ -1,6 +1,7 @@
 import { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
 import { replaceProcess } from './replace-process.ts';
 import { isNodeJs } from './runtime.ts';
+import { dataLimitBytes } from './system-limits.ts';
 
 const mebibyte = 1024 * 1024;
 /** The rest of the memory is for small keys and values, which are stored outside the heap. */
@@ -29,6 +30,15 @@ export function engineFlags(
 export const engineEnvironment = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
 
 /**
+ * `ulimit -d` counts the whole stack of each thread, and the buffers that the C library keeps after
+ * their collection. V8 ends the process if those leave no room for its young generation.
+ */
+const underDataLimit = {
+  flags: ['--v8-pool-size=1'],
+  env: { GLIBC_TUNABLES: `glibc.malloc.mmap_threshold=${mebibyte / 4}` },
+};
+
+/**
  * Starts Node.js again with {@link engineFlags} in the same process, because the flags only take
  * effect at the start. A heap size from `NODE_OPTIONS` stays. It does nothing if the command line
  * of Node.js has a heap size, as it has the second time.
@@ -37,11 +47,14 @@ export function replaceEngineFlags(): void {
   if (process.platform === 'win32' || !isNodeJs) return;
   // With a parent process, the channel to it would be lost.
   if (configuredHeapBytes(process.execArgv, '') !== null || process.channel) return;
+  const tuning =
+    dataLimitBytes() < Infinity ? underDataLimit : { flags: [], env: engineEnvironment };
   const flags = [
+    ...tuning.flags,
     ...process.execArgv,
     ...engineFlags(availableMemoryBytes(), configuredHeapBytes()),
   ];
-  const env = { ...engineEnvironment, ...process.env };
+  const env = { ...tuning.env, ...process.env };
   try {
     replaceProcess(process.execPath, [process.execPath, ...flags, ...process.argv.slice(1)], env);
   } catch {

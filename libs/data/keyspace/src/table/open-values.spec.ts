@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { HashValue } from '@kiwi/datatypes';
+import { HashValue, JsonValue, parseJson } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
 import { Keyspace } from '../keyspace.ts';
@@ -31,6 +31,25 @@ describe('small values', () => {
     keyspace.settle();
     expect(db.heapMemoryOf('hash')).toBe(0);
     expect((db.lookup('hash') as ReadonlyHashValue).size).toBe(10);
+  });
+
+  it('leave the heap within an entry that makes, opens or extends many of them', () => {
+    const keyspace = new Keyspace();
+    const db = keyspace.databases[0] as Database;
+    const deep = () => parseJson(`${'['.repeat(120)}${']'.repeat(120)}`, Infinity);
+    for (const change of [
+      (key: string) => db.put(key, new JsonValue(deep())),
+      (key: string) => (db.lookupForWrite(key) as JsonValue).setRoot(null),
+      (key: string) => (db.lookupForWrite(key) as JsonValue).setRoot(deep()),
+      (key: string) => db.lookupForWrite(key),
+    ]) {
+      for (let i = 0; i < 1000; i++) {
+        change(`{k}${i}`);
+        keyspace.makeRoom();
+      }
+      expect(keyspace.heapBytes).toBeLessThan(3 * 2 ** 20);
+      keyspace.settle();
+    }
   });
 
   it('change in place if a field gets a value of the same length, but not for a cut', () => {

@@ -152,7 +152,8 @@ export class TableMemory {
   willChange(collection: Collection): void {
     const { changed } = this;
     if (changed.length > 0 && changed[changed.length - 1] === collection) return;
-    if (changed.length >= changedMax) this.recount();
+    // A short command can add much to a document, which must not stay uncounted for long.
+    if (changed.length >= changedMax || collection.type === 'ReJSON-RL') this.recount();
     changed.push(collection);
   }
 
@@ -176,7 +177,9 @@ export class TableMemory {
 
   private grow(bytes: number): void {
     this.countedBytes += bytes;
-    if (bytes > 0) this.table.stored?.disk.admitted(bytes);
+    if (bytes <= 0) return;
+    this.table.tracker.grownBytes += bytes;
+    this.table.stored?.disk.admitted(bytes);
   }
 
   private get fixedBytes(): number {

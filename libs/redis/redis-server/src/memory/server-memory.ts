@@ -8,6 +8,8 @@ import type { ClientStateMemory } from './client-state-memory.ts';
 
 /** Memory of a connection besides its buffers: the session, the socket and its handle. */
 const connectionBytes = 6 * 1024;
+/** More is garbage from opening the log, which would leave a restarted node less room for good. */
+const startupBytesMax = 36 * 1024 * 1024;
 /** About this much of a connection's output is in parts that are too short to leave the heap. */
 const outputHeapBytesMax = 2 * 1024 * 1024;
 
@@ -39,7 +41,8 @@ export class ServerMemory {
     this.clientState = clientState;
     this.#sources = sources;
     const { heapUsed, external } = sources.process.memoryUsage();
-    this.startupBytes = Math.max(0, heapUsed + external - sources.keyspace.memoryBytes);
+    const measuredBytes = Math.max(0, heapUsed + external - sources.keyspace.memoryBytes);
+    this.startupBytes = Math.min(measuredBytes, startupBytesMax);
     sources.coordinator.stateMachine.executor.replyRoom.measure = () => this.#unsentReplies();
   }
 

@@ -72,7 +72,8 @@ export class Compaction {
     for (const [arena, sweep, share] of this.#arenas) {
       const choice = emptiestSlab(this.#isIdle ? idleShare : share);
       const isHarmless = load === 'light' && !isWasteful(arena, share);
-      if (!sweep.run(isHarmless ? lightStepWorkBytes : stepWorkBytes, choice) && !isBusy) arena.trim();
+      if (!sweep.run(isHarmless ? lightStepWorkBytes : stepWorkBytes, choice) && !isBusy)
+        arena.trim();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;
     }

@@ -31,6 +31,9 @@ export const typeAt = 8;
 export const textLengthAt = 12;
 export const textBytesAt = 16;
 
+/** A table's hash part: the logarithm of its size, and its nodes, which begin with a value. */
+export const tableOffsets = { sizeBits: 7, nodes: 16 } as const;
+
 /** The byte of a table or another object in which the garbage collector marks it. */
 export const markedAt = 5;
 

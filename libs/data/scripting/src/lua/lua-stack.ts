@@ -1,7 +1,7 @@
 import { formatDouble } from '@kiwi/datatypes';
 import { luaType } from './lua-api.ts';
 import type { LuaStatePointer } from './lua-api.ts';
-import { stateOffsets, textLengthAt, typeAt, valueBytes } from './lua-layout.ts';
+import { stateOffsets, tableOffsets, textLengthAt, typeAt, valueBytes } from './lua-layout.ts';
 import type { LuaMemory } from './lua-memory.ts';
 import { TextCache } from './text-cache.ts';
 
@@ -56,6 +56,16 @@ export class LuaStack {
   /** The length of the last value, which must be a string. */
   lastLength(state: LuaStatePointer): number {
     return lengthAt(this.#memory.words, this.#last(state));
+  }
+
+  /** Whether the last value, which must be a table, may have anything beside its array part. */
+  lastMayHaveFields(state: LuaStatePointer): boolean {
+    const { words, bytes } = this.#memory;
+    const table = words[this.#last(state) >> 2] as number;
+    const node = words[(table + tableOffsets.nodes) >> 2] as number;
+    return (
+      bytes[table + tableOffsets.sizeBits] !== 0 || words[(node + typeAt) >> 2] !== luaType.nil
+    );
   }
 
   /** The type of the last value. */

@@ -9,7 +9,7 @@ const newVm = (): ScriptVm => new ScriptVm({ module: lua, redisVersion: '7.2.4' 
 const shared = newVm();
 const spent = 'used up its budget of work';
 
-function run(source: string, revision: 1 | 2 | 3, budget = 10_000_000, vm = shared): string {
+function run(source: string, revision: 1 | 2 | 3 | 4, budget = 10_000_000, vm = shared): string {
   const reply = new ReplyEncoder();
   vm.run(vm.compile(source), { ...plainCall, budget, revision }, reply);
   return reply.take().toString();
@@ -164,4 +164,14 @@ describe('the fourth revision answers as Redis, and the third keeps its result',
     shared.run(script, { ...plainCall, revision }, reply);
     expect(reply.take().toString()).toBe(encoded);
   });
+});
+
+it.each([
+  `return {1, {}, {'a', {ok = 'inner'}}}`,
+  `return {1, 2, err = 'one field'}`,
+  `return {1, a = 1, b = 2, ok = 'among others'}`,
+  `local t = {1, ok = 'gone'} t.ok = nil return t`,
+  `return {[1] = 'in the hash part'}`,
+])('the fourth revision tells arrays from other tables as the third does: %s', (source) => {
+  expect(run(source, 4)).toBe(run(source, 3));
 });

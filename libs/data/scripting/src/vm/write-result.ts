@@ -53,7 +53,11 @@ export function writeResult(
       writeBoolean(context, api.lua_toboolean(state, -1) === 1, reply);
       break;
     case luaType.table:
-      writeTable(context, state, reply, depth);
+      context.surcharge(unitsPerTable);
+      // Earlier revisions pay for the search of each special field, so they must not skip it.
+      if (context.followsFourthRevision && !stack.lastMayHaveFields(state))
+        writeArray(context, state, reply, depth);
+      else writeTable(context, state, reply, depth);
       break;
     default:
       reply.null();
@@ -76,7 +80,6 @@ function writeTable(
 ): void {
   const { machine } = context;
   const { api } = machine;
-  context.surcharge(unitsPerTable);
   /** Pushes a field and tells whether it has the type; else it is popped. */
   const has = (name: string, type: number): boolean => {
     machine.getField(state, -1, name);

@@ -1,4 +1,5 @@
 import { machineOf } from './member-id.ts';
+import type { Ownership } from './ownership.ts';
 
 /** A machine. Its process for shard `i` listens on each port plus `i`. */
 export interface Machine {
@@ -37,6 +38,8 @@ export interface ShardRecord {
   readonly members: readonly ShardMember[];
   /** The last removed member of each machine. */
   readonly removed: readonly number[];
+  /** It is missing while the shard owns what it was founded with. */
+  readonly ownership?: Ownership | undefined;
 }
 
 /**
@@ -51,6 +54,13 @@ export interface ClusterMap {
   /** By id. Empty on a machine that has not been added to a cluster yet. */
   readonly machines: readonly Machine[];
   readonly shards: readonly ShardRecord[];
+  /** See {@link foundingCountOf}. It is missing while the cluster has just those shards. */
+  readonly foundingCount?: number | undefined;
+}
+
+/** The number of shards with which the cluster was founded. It is 1 if it began without any. */
+export function foundingCountOf({ foundingCount, shards }: ClusterMap): number {
+  return foundingCount ?? shards.length;
 }
 
 /** The newer of each record. Returns `own` if `other` has no news or is another cluster's. */

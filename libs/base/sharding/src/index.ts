@@ -1,4 +1,5 @@
 export {
+  foundingCountOf,
   hasClusterPorts,
   isGone,
   machinesOf,
@@ -11,10 +12,26 @@ export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-ma
 export { hotShards } from './hot-shards.ts';
 export { nextHandOver, nextStep, obstacleOf } from './rebalancing.ts';
 export { machineIdMax, machineOf, memberIdOn, newestPerMachine } from './member-id.ts';
+export { foundingOwnership } from './ownership.ts';
+export type { Ownership } from './ownership.ts';
 export { isSamePinned, parsePinned, pinnedText } from './pinned-databases.ts';
 export type { PinnedList } from './pinned-databases.ts';
 export { foundingMap, plannedMoves, strandedShards } from './placement.ts';
 export type { RebalancingStep } from './rebalancing.ts';
 export type { ShardStream, StreamListener } from './shard-stream.ts';
+export {
+  allSlots,
+  areSlotRanges,
+  differenceOf,
+  hasSlot,
+  intersectionOf,
+  isInRange,
+  parseSlots,
+  slotCountOf,
+  slotsText,
+  unionOf,
+} from './slot-ranges.ts';
+export type { SlotRanges } from './slot-ranges.ts';
+export { SlotTable, tableOf } from './slot-table.ts';
 export { allShards, shardOfSlot, shardsMax, slotsOf } from './slots.ts';
 export type { Shard, SlotRange } from './slots.ts';

@@ -1,5 +1,5 @@
 /** As in Redis Cluster. */
-const slotCount = 16384;
+export const slotCount = 16384;
 
 export const shardsMax = 256;
 
@@ -15,12 +15,13 @@ export interface SlotRange {
   readonly last: number;
 }
 
+/** The slots of a shard when its cluster is founded. */
 export function slotsOf({ index, count }: Shard): SlotRange {
   const firstOf = (shard: number) => Math.floor((shard * slotCount) / count);
   return { first: firstOf(index), last: firstOf(index + 1) - 1 };
 }
 
-/** The index of the shard that owns a slot. */
+/** The index of the shard that owns a slot when its cluster is founded. */
 export function shardOfSlot(slot: number, count: number): number {
   return Math.floor(((slot + 1) * count - 1) / slotCount);
 }

@@ -6,14 +6,31 @@ import { adoptUsers, setParameters } from '@kiwi/redis-server';
 import { answerQuestion, ShardSessions } from '@kiwi/redis-shards';
 import type { Answer, ProcessName, Question, ShardNetwork } from '@kiwi/redis-shards';
 import { ShardTransport } from '@kiwi/shard-transport';
-import { allShards, isGone, machineOf, machinesOf, memberIdOn, votersOf } from '@kiwi/sharding';
-import type { ClusterMap, Machine, PinnedList, ShardStream } from '@kiwi/sharding';
+import {
+  allShards,
+  foundingCountOf,
+  isGone,
+  machineOf,
+  machinesOf,
+  memberIdOn,
+  tableOf,
+  votersOf,
+} from '@kiwi/sharding';
+import type {
+  ClusterMap,
+  Machine,
+  PinnedList,
+  Shard,
+  ShardStream,
+  SlotTable,
+} from '@kiwi/sharding';
 import { logFeatures } from '@kiwi/state-machine';
 import { handleCall } from './control/shard-calls.ts';
 import type { ShardCalls } from './control/shard-calls.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import type { MemberComponents } from './member-components.ts';
+import { KnownSlots } from './moving/known-slots.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
@@ -26,8 +43,9 @@ import { readUsers, UsersCopy } from './users-copy.ts';
  */
 export class ShardNode implements ShardNetwork {
   readonly index: number;
-  readonly count: number;
-  readonly pinnedDatabases: PinnedList;
+  /** How many processes each machine runs. */
+  readonly processCount: number;
+  readonly slots: KnownSlots;
   readonly machine: number;
   readonly requestTimeoutMs: number;
   readonly routing: ShardSessions = new ShardSessions(this);
@@ -64,8 +82,8 @@ export class ShardNode implements ShardNetwork {
   ) {
     const { shard, configuration, file } = start;
     this.index = shard;
-    this.count = configuration.cluster.shards;
-    this.pinnedDatabases = configuration.cluster.pinnedDatabases;
+    this.processCount = configuration.cluster.shards;
+    this.slots = new KnownSlots(tableOf(file.map, configuration.cluster.pinnedDatabases));
     this.failed = new Promise((resolve) => (this.#fail = resolve));
     this.machine = file.machine;
     this.askedMachines = file.map.machines;
@@ -80,7 +98,7 @@ export class ShardNode implements ShardNetwork {
       connect: network.connect,
       identity: () => ({
         clusterId: this.map.clusterId,
-        shardCount: this.count,
+        shardCount: this.processCount,
         pinnedDatabases: this.pinnedDatabases,
         shard,
         secrets: this.#components.secrets.current.accepted,
@@ -99,8 +117,26 @@ export class ShardNode implements ShardNetwork {
     this.users = new UsersCopy(this.peers, clock);
     this.admin = new MachineAdmin(shard, this.peers);
     this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
+    this.peers.onMapChanged(() => this.slots.take(this.table.withMap(this.map)));
     this.peers.onMapChanged(() => this.#countLocalShards());
     this.#countLocalShards();
+  }
+
+  get table(): SlotTable {
+    return this.slots.table;
+  }
+
+  get count(): number {
+    return this.slots.table.count;
+  }
+
+  get pinnedDatabases(): PinnedList {
+    return this.slots.table.pinned;
+  }
+
+  /** Decides what the shard of this process owns until its log says otherwise. */
+  get foundingShape(): Shard {
+    return { index: this.index, count: foundingCountOf(this.map) };
   }
 
   get map(): ClusterMap {
@@ -194,7 +230,7 @@ export class ShardNode implements ShardNetwork {
   get otherProcesses(): ProcessName[] {
     const machines = new Set([this.machine, ...machinesOf(this.map).map(({ id }) => id)]);
     return [...machines]
-      .flatMap((machine) => allShards(this.count).map((shard) => ({ machine, shard })))
+      .flatMap((machine) => allShards(this.processCount).map((shard) => ({ machine, shard })))
       .filter(({ machine, shard }) => machine !== this.machine || shard !== this.index);
   }
 

@@ -61,7 +61,7 @@ describe('the capacity of a node', () => {
 
   it('is not divided among shards if each process has its own limit', () => {
     const facts = { heapLimitBytes: gibibyte, memoryBytes: 2 * gibibyte };
-    const shard = { count: 4, localShards: 4 };
+    const shard = { processCount: 4, localShards: 4 };
     const { totalBytes } = memoryCapacity(facts);
     expect(shardCapacity(facts, shard).totalBytes).toBeLessThan(totalBytes / 4);
     const limited = { ...facts, sharedMemoryBytes: 64 * gibibyte };

@@ -52,12 +52,12 @@ export function memoryCapacity(facts: MemoryFacts): NodeCapacity {
 /** The capacity of a shard. The shards on a machine share its memory, and their number changes. */
 export function shardCapacity(
   facts: MemoryFacts,
-  shard: { readonly count: number; readonly localShards: number },
+  shard: { readonly processCount: number; readonly localShards: number },
 ): NodeCapacity {
   const own = memoryCapacity(facts);
   const machine = memoryCapacity({
     ...facts,
-    memoryBytes: (facts.sharedMemoryBytes ?? facts.memoryBytes) - shard.count * processBytes,
+    memoryBytes: (facts.sharedMemoryBytes ?? facts.memoryBytes) - shard.processCount * processBytes,
   });
   return {
     ...machine,

@@ -124,7 +124,7 @@ function createReplica(
   const scriptLog = logger.child({ component: 'script' });
   const scripts = new ScriptEngine({
     lua: loadLua,
-    shard,
+    shard: shard?.foundingShape ?? null,
     commands,
     onLog: (level, text) => scriptLog[scriptLogLevels[level] ?? 'info'](text),
   });

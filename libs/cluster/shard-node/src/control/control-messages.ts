@@ -4,9 +4,11 @@ import type { Answer, Question } from '@kiwi/redis-shards';
 import type {
   ClusterMap,
   Machine,
+  Ownership,
   RebalancingStep,
   ShardMember,
   ShardRecord,
+  SlotRange,
 } from '@kiwi/sharding';
 import {
   flag,
@@ -64,12 +66,23 @@ const shardMember = message<ShardMember>({
   health: oneOf('steady', 'up', 'down'),
 });
 
+const slotRange = message<SlotRange>({ first: integer, last: integer });
+
+export const ownership = message<Ownership>({
+  epoch: integer,
+  slots: repeated(slotRange),
+  frozen: repeated(slotRange),
+  count: integer,
+  pinned: repeated(integer),
+});
+
 const shardRecord = message<ShardRecord>({
   term: integer,
   version: integer,
   leader: orNull(integer),
   members: repeated(shardMember),
   removed: repeated(integer),
+  ownership: orMissing(ownership),
 });
 
 export const clusterMap = message<ClusterMap>({
@@ -77,6 +90,7 @@ export const clusterMap = message<ClusterMap>({
   replicas: integer,
   machines: repeated(machine),
   shards: repeated(shardRecord),
+  foundingCount: orMissing(integer),
 });
 
 export const description = message<Description>({

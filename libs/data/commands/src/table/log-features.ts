@@ -21,6 +21,7 @@
  * - `pinnedDatabases`: the databases that stay in shard 0 (`shards/pinned-databases.ts`).
  * - `fourthRevision`: the rules of `revision.fourth`.
  * - `fifthRevision`: the rules of `revision.fifth`.
+ * - `movingSlots`: the frames that change the number of shards and move slots (`moves/`).
  */
 export const logFeatures = [
   'clock',
@@ -38,6 +39,7 @@ export const logFeatures = [
   'pinnedDatabases',
   'fourthRevision',
   'fifthRevision',
+  'movingSlots',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

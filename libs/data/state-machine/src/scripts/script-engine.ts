@@ -37,7 +37,7 @@ export interface ScriptEngineOptions {
   readonly lua: () => WasmModule;
   /** All commands of the server, for `redis.call`. */
   readonly commands: () => CommandTable;
-  /** Scripts may use only the keys of this shard. Default: all keys. */
+  /** The shard, with the number of shards at the founding of its cluster. Default: no shards. */
   readonly shard?: Shard | null;
   /** Called for messages of `redis.log`, on every node that runs the script. */
   readonly onLog?: (level: number, text: string) => void;

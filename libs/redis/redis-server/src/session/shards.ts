@@ -1,5 +1,5 @@
 /** What sessions need in a cluster with several shards. `@kiwi/redis-shards` implements it. */
-import type { ClusterMap, PinnedList, Shard } from '@kiwi/sharding';
+import type { ClusterMap, PinnedList, Shard, SlotTable } from '@kiwi/sharding';
 import type { ClusterUsers } from '../access/configured-users.ts';
 import type { Destination } from './destination.ts';
 import type { Session } from './session.ts';
@@ -7,6 +7,8 @@ import type { Session } from './session.ts';
 /** The shard of this process, and what it knows of the others. */
 export interface Shards extends Shard {
   readonly machine: number;
+  /** The newest table that this process knows. `count` is the number of shards in use there. */
+  readonly table: SlotTable;
   /** The process serves no client unless the logs of the shards have the same list. */
   readonly pinnedDatabases: PinnedList;
   readonly map: ClusterMap;

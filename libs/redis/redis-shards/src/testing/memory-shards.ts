@@ -3,7 +3,7 @@ import { keySlot } from '@kiwi/keyspace';
 import type { SharedUsers } from '@kiwi/redis-server';
 import { MemoryServer } from '@kiwi/redis-server/testing';
 import type { MemoryServerOptions } from '@kiwi/redis-server/testing';
-import { allShards, shardOfSlot } from '@kiwi/sharding';
+import { allShards, shardOfSlot, SlotTable } from '@kiwi/sharding';
 import { isSame } from '../process-name.ts';
 import type { ProcessName } from '../process-name.ts';
 import type { ShardNetwork } from '../shard-network.ts';
@@ -85,6 +85,7 @@ export class MemoryShards {
     const network: ShardNetwork = {
       ...{ index, count: this.count, machine, isServing: machine === 1, users },
       pinnedDatabases: this.#pinned,
+      table: SlotTable.founding(this.count, this.#pinned),
       get otherProcesses() {
         return names.filter((one) => one !== name);
       },

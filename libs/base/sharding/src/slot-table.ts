@@ -1,0 +1,105 @@
+import { foundingCountOf } from './cluster-map.ts';
+import type { ClusterMap } from './cluster-map.ts';
+import { foundingOwnership } from './ownership.ts';
+import type { Ownership } from './ownership.ts';
+import type { PinnedList } from './pinned-databases.ts';
+import type { SlotRanges } from './slot-ranges.ts';
+import { allShards, shardsMax, slotCount } from './slots.ts';
+import type { SlotRange } from './slots.ts';
+
+/** The entry of a slot is the index of its owner, and perhaps one of these marks. */
+const frozenMark = shardsMax;
+const unclaimedMark = 2 * shardsMax;
+
+/**
+ * Which shard owns each slot, as far as a process knows. It never changes. It is only a hint,
+ * because a shard turns back what is not for it.
+ */
+export class SlotTable {
+  /** The number of shards in use: those that have slots, may get some, or are not retired yet. */
+  readonly count: number;
+  readonly pinned: PinnedList;
+  /** By index. It has holes for the shards of which nothing is known. */
+  readonly #shards: readonly (Ownership | undefined)[];
+  readonly #entries: Uint16Array;
+
+  private constructor(shards: readonly (Ownership | undefined)[], former: Uint16Array | null) {
+    ({ count: this.count, pinned: this.pinned } = shards[0] as Ownership);
+    this.#shards = shards;
+    const entries = former?.slice() ?? new Uint16Array(slotCount);
+    for (let slot = 0; slot < slotCount; slot++) (entries[slot] as number) |= unclaimedMark;
+    const byEpoch = allShards(shards.length).sort((a, b) => this.epochOf(a) - this.epochOf(b));
+    for (const index of byEpoch) {
+      const { slots = [], frozen = [] } = shards[index] ?? {};
+      for (const { first, last } of slots) entries.fill(index, first, last + 1);
+      for (const { first, last } of frozen) entries.fill(index + frozenMark, first, last + 1);
+    }
+    this.#entries = entries;
+  }
+
+  /** The table of a cluster that has never moved a slot. */
+  static founding(count: number, pinned: PinnedList = []): SlotTable {
+    const shards = allShards(count).map((index) => foundingOwnership({ index, count }, pinned));
+    return new SlotTable(shards, null);
+  }
+
+  /** Returns this very table unless the ownership is news. */
+  with(shard: number, ownership: Ownership): SlotTable {
+    if (ownership.epoch <= this.epochOf(shard)) return this;
+    const shards = [...this.#shards];
+    shards[shard] = ownership;
+    return new SlotTable(shards, this.#entries);
+  }
+
+  /** Returns this very table unless the map has news. */
+  withMap({ shards }: ClusterMap): SlotTable {
+    return shards.reduce<SlotTable>(
+      (table, { ownership }, shard) => (ownership ? table.with(shard, ownership) : table),
+      this,
+    );
+  }
+
+  epochOf(shard: number): number {
+    return this.#shards[shard]?.epoch ?? 0;
+  }
+
+  get highestEpoch(): number {
+    return Math.max(...this.#shards.map((ownership) => ownership?.epoch ?? 0));
+  }
+
+  /** The owner of a slot. If no shard claims it, that is the last one that has. */
+  ownerOf(slot: number): number {
+    return (this.#entries[slot] as number) % shardsMax;
+  }
+
+  /** Whether the owner of a slot takes such a command. */
+  isOpen(slot: number, isWrite: boolean): boolean {
+    return (this.#entries[slot] as number) < (isWrite ? frozenMark : unclaimedMark);
+  }
+
+  /** Whether every slot has an owner that takes writes. */
+  get isSettled(): boolean {
+    return this.#entries.every((entry) => entry < frozenMark);
+  }
+
+  /** Whether a shard has said that it owns slots. */
+  hasSlots(shard: number): boolean {
+    return (this.#shards[shard]?.slots.length ?? 0) > 0;
+  }
+
+  /** The slots for which {@link ownerOf} names this shard. So every slot is in one such set. */
+  slotsOf(shard: number): SlotRanges {
+    const ranges: SlotRange[] = [];
+    for (let first = 0, last = 0; first < slotCount; first = ++last) {
+      const owner = this.ownerOf(first);
+      while (last + 1 < slotCount && this.ownerOf(last + 1) === owner) last++;
+      if (owner === shard) ranges.push({ first, last });
+    }
+    return ranges;
+  }
+}
+
+/** @param pinned the list with which the cluster was founded */
+export function tableOf(map: ClusterMap, pinned: PinnedList = []): SlotTable {
+  return SlotTable.founding(foundingCountOf(map), pinned).withMap(map);
+}

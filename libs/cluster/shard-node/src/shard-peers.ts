@@ -110,4 +110,16 @@ export class ShardPeers {
   ): Promise<ResponseOf<M>> {
     return checkedResponse(method, await this.#transport.call(address, method, request, timeoutMs));
   }
+
+  /** Calls the process that leads a shard according to the map, once. It may no longer lead. */
+  async callLeader<M extends Method>(
+    shard: number,
+    method: M,
+    request: RequestOf<M>,
+    timeoutMs = callTimeoutMs,
+  ): Promise<ResponseOf<M>> {
+    const leader = this.#map.shards[shard]?.leader ?? null;
+    if (leader === null) throw new Error('it has no leader');
+    return this.call(this.addressOf(machineOf(leader), shard), method, request, timeoutMs);
+  }
 }

@@ -59,11 +59,8 @@ async function takeNextStep(peers: ShardPeers): Promise<unknown> {
   const step = nextStep(peers.map);
   if (step === null) return { state: 'balanced' };
   const { shard, type, member, replaced } = step;
-  const { leader } = peers.recordOf(shard);
   try {
-    if (leader === null) throw new Error('it has no leader');
-    const address = peers.addressOf(machineOf(leader), shard);
-    peers.merge(await peers.call(address, 'takeStep', step, stepTimeoutMs));
+    peers.merge(await peers.callLeader(shard, 'takeStep', step, stepTimeoutMs));
     const from = replaced === null ? null : machineOf(replaced);
     return { state: 'progressed', shard, step: type, machine: machineOf(member), from };
   } catch (error) {

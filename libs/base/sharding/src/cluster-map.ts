@@ -1,5 +1,6 @@
 import { machineOf } from './member-id.ts';
 import type { Ownership } from './ownership.ts';
+import type { ReshardSummary } from './resharding-json.ts';
 
 /** A machine. Its process for shard `i` listens on each port plus `i`. */
 export interface Machine {
@@ -40,6 +41,8 @@ export interface ShardRecord {
   readonly removed: readonly number[];
   /** It is missing while the shard owns what it was founded with. */
   readonly ownership?: Ownership | undefined;
+  /** Only shard 0 has it, while the number of shards changes. */
+  readonly resharding?: ReshardSummary | undefined;
 }
 
 /**

@@ -18,6 +18,22 @@ export { isSamePinned, parsePinned, pinnedText } from './pinned-databases.ts';
 export type { PinnedList } from './pinned-databases.ts';
 export { foundingMap, plannedMoves, strandedShards } from './placement.ts';
 export type { RebalancingStep } from './rebalancing.ts';
+export type {
+  HeavySlot,
+  ReshardAmount,
+  ReshardAnswer,
+  ReshardChange,
+  ReshardMixedCall,
+  ReshardPhase,
+  ReshardProgress,
+  ReshardRefusal,
+  ReshardRequest,
+  ReshardSummary,
+  ReshardTransfer,
+  ShardShare,
+} from './resharding-json.ts';
+export { parallelTransfers, plannedTransfers } from './resharding-plan.ts';
+export type { Transfer } from './resharding-plan.ts';
 export type { ShardStream, StreamListener } from './shard-stream.ts';
 export {
   allSlots,

@@ -6,6 +6,7 @@ import type {
   Machine,
   Ownership,
   RebalancingStep,
+  ReshardSummary,
   ShardMember,
   ShardRecord,
   SlotRange,
@@ -76,6 +77,15 @@ export const ownership = message<Ownership>({
   pinned: repeated(integer),
 });
 
+const reshardSummary = message<ReshardSummary>({
+  phase: oneOf('preparing', 'moving', 'retiring', 'stopping'),
+  from: integer,
+  to: integer,
+  slotsMoved: integer,
+  slotsLeft: integer,
+  waiting: orNull(text),
+});
+
 const shardRecord = message<ShardRecord>({
   term: integer,
   version: integer,
@@ -83,6 +93,7 @@ const shardRecord = message<ShardRecord>({
   members: repeated(shardMember),
   removed: repeated(integer),
   ownership: orMissing(ownership),
+  resharding: orMissing(reshardSummary),
 });
 
 export const clusterMap = message<ClusterMap>({

@@ -26,7 +26,10 @@ export class KeyHistories {
     this.#stage = stage;
     this.#prefix = prefix;
     this.#usesMax = usesMax;
-    const count = stage.random.integer(1, 2 * stage.plan.shards);
+    const count = stage.random.integer(
+      1,
+      2 * (stage.plan.resharding?.shardsMax ?? stage.plan.shards),
+    );
     this.#inUse = Array.from({ length: count }, () => this.#fresh());
   }
 

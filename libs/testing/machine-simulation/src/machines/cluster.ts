@@ -5,10 +5,14 @@ import { shardOfSlot } from '@kiwi/sharding';
 import type { Settings } from '../plan/plan.ts';
 import { Machine } from './machine.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
+import { SlotHistory } from './slot-history.ts';
 import type { LogRecord, Surroundings } from './surroundings.ts';
 
 /** The machines of a run. */
 export class Cluster {
+  readonly slots: SlotHistory;
+  /** The settings that a new machine gets. */
+  readonly settings: Settings;
   readonly #surroundings: Surroundings;
   readonly #random: SeededRandom;
   readonly #logListeners = new Set<(record: LogRecord) => void>();
@@ -22,7 +26,9 @@ export class Cluster {
     };
     this.#surroundings = { ...surroundings, log };
     this.#random = random;
-    const { machines, isStandalone, hasForwarder } = surroundings.plan;
+    const { machines, shards, isStandalone, hasForwarder, settings } = surroundings.plan;
+    this.slots = new SlotHistory(surroundings.scheduler, shards);
+    this.settings = { ...settings };
     const ids = Array.from({ length: machines }, (_, i) => i + 1);
     const members = ids.map((id) => `${id}:${hostOf(id)}:7379`).join();
     while (this.#lastId < machines) this.add(isStandalone ? {} : { 'cluster-members': members });
@@ -32,6 +38,17 @@ export class Cluster {
   /** The machines that have not been retired, whether they are up or not. */
   get machines(): readonly Machine[] {
     return this.#machines;
+  }
+
+  /** Whether some machine runs under a supervisor, even if only one shard is in use. */
+  get hasShards(): boolean {
+    return this.#machines.some(({ hasSupervisor }) => hasSupervisor);
+  }
+
+  /** The number of Raft groups. Those of a resharding may be without slots. */
+  get groups(): number {
+    const map = this.leaderOf(0)?.server?.components.shard?.map;
+    return Math.max(this.slots.table.count, map?.shards.length ?? 0);
   }
 
   /** The addresses of all their processes. Each of them serves every key. */
@@ -45,14 +62,14 @@ export class Cluster {
   }
 
   /**
-   * Creates a machine with a new id and the settings of the plan, without starting it. By default,
-   * it asks the present machines to add it.
+   * Creates a machine with a new id and the common settings, without starting it. By default, it
+   * asks the present machines to add it.
    */
   add(
     settings: Settings = { 'cluster-join': this.#machines.map(({ address }) => address).join() },
   ): Machine {
     const id = ++this.#lastId;
-    const all = { ...this.#surroundings.plan.settings, ...settings };
+    const all = { ...this.settings, ...settings };
     const machine = new Machine(id, hostOf(id), all, this.#surroundings, this.#random.fork());
     this.#machines = [...this.#machines, machine];
     return machine;
@@ -90,6 +107,7 @@ export async function reserving(
   for (const machine of machines) machine.isReserved = false;
 }
 
+/** The shard of a key until slots move. */
 export function shardOfKey(key: string, shards: number): number {
   return shardOfSlot(keySlot(key), shards);
 }

@@ -3,6 +3,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { Cancel } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { parameterRules, runNode, Supervisor } from '@kiwi/kiwi-server/processes';
+import { allShards } from '@kiwi/sharding';
 import { SimulatedDisk } from '../disk/simulated-disk.ts';
 import type { Settings } from '../plan/plan.ts';
 import { MachineClock } from '../time/machine-clock.ts';
@@ -36,6 +37,7 @@ export class Machine {
   readonly #tolerated = new Set<(error: unknown) => boolean>();
   #main: SimulatedProcess | null = null;
   #isWanted = false;
+  #processCount: number;
   #parsed: { readonly line: string; readonly configuration: Configuration } | null = null;
 
   constructor(
@@ -49,6 +51,7 @@ export class Machine {
     this.name = `m${id}`;
     this.host = host;
     this.settings = settings;
+    this.#processCount = Number(settings['cluster-shards']);
     this.#surroundings = surroundings;
     this.#random = random;
     this.#budgetRandom = new SeededRandom((surroundings.plan.disk?.seed ?? 0) + id);
@@ -63,8 +66,16 @@ export class Machine {
 
   /** The addresses of its processes, by shard. */
   get addresses(): string[] {
-    const { shards } = this.#surroundings.plan;
-    return Array.from({ length: shards }, (_, shard) => `${this.host}:${this.port + shard}`);
+    return allShards(this.#processCount).map((shard) => `${this.host}:${this.port + shard}`);
+  }
+
+  /** How many processes serve clients, as of its last start. */
+  get processCount(): number {
+    return this.#processCount;
+  }
+
+  get hasSupervisor(): boolean {
+    return this.#processCount > 1;
   }
 
   /** Whether it has been started and not stopped. It may be starting, paused or cut off. */
@@ -101,11 +112,12 @@ export class Machine {
     if (budget !== null) this.settings['storage-memory-bytes'] = budget;
     this.#note(budget === null ? 'starts' : `starts with a budget of ${budget}`);
     const { configuration } = this;
-    const hasShards = configuration.cluster.shards > 1;
-    const main = this.#spawn(hasShards ? null : 0);
+    this.#processCount = configuration.cluster.shards;
+    const { hasSupervisor } = this;
+    const main = this.#spawn(hasSupervisor ? null : 0);
     this.#main = main;
     main.run(this.#startUpMs(), () =>
-      hasShards
+      hasSupervisor
         ? this.#supervise(main, configuration)
         : runNode(configuration, main.logger, this.#worldOf(main)),
     );

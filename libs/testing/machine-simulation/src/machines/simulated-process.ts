@@ -24,7 +24,7 @@ export class SimulatedProcess {
   constructor(machine: Machine, shard: number | null, surroundings: Surroundings) {
     this.machine = machine;
     this.shard = shard;
-    const isOneOfMany = shard !== null && surroundings.plan.shards > 1;
+    const isOneOfMany = shard !== null && machine.hasSupervisor;
     this.name = isOneOfMany ? `${machine.name}.${shard}` : machine.name;
     this.loop = new EventLoop(surroundings.scheduler);
     this.#surroundings = surroundings;

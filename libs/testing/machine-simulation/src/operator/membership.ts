@@ -4,9 +4,9 @@ import type { Machine } from '../machines/machine.ts';
 import type { Stage } from '../stage/stage.ts';
 
 /** Whether the leader of some shard has a member on the machine. Null while one has no leader. */
-export function isMember({ cluster, plan }: Stage, { id }: Machine): boolean | null {
+export function isMember({ cluster }: Stage, { id }: Machine): boolean | null {
   let isFound = false;
-  for (let shard = 0; shard < plan.shards; shard++) {
+  for (let shard = 0; shard < cluster.groups; shard++) {
     const members = cluster.leaderOf(shard)?.server?.components.raft.membership.members;
     if (members === undefined) return null;
     isFound ||= members.some((member) => machineOf(Number(member.id)) === id);
@@ -19,7 +19,7 @@ export function isMember({ cluster, plan }: Stage, { id }: Machine): boolean | n
  * voters at their present addresses, and every process knows that.
  */
 export function unsettled(stage: Stage, machines: readonly Machine[]): string | null {
-  for (let shard = 0; shard < stage.plan.shards; shard++) {
+  for (let shard = 0; shard < stage.cluster.groups; shard++) {
     const obstacle = unsettledShard(stage, machines, shard);
     if (obstacle !== null) return obstacle;
   }

@@ -88,12 +88,12 @@ export class Operator {
 
   /** Rebalances if there are shards, and waits until the cluster consists of these machines. */
   settle(machines = this.#stage.cluster.machines): Promise<void> {
-    const { plan, random } = this.#stage;
+    const { cluster, random } = this.#stage;
     let last = '';
     return this.#pursue(
       () => unsettled(this.#stage, machines)?.concat(last) ?? null,
       async () => {
-        if (plan.shards === 1) return;
+        if (!cluster.hasShards) return;
         const { text } = await this.#client.rebalance(random.pick(machines).address);
         last = `; the last answer was ${text}`;
       },
@@ -133,7 +133,7 @@ export class Operator {
   /** Whether the cluster has taken the machine in and wants to keep it. Null when that is open. */
   #isKnown(machine: Machine): boolean | null {
     const stage = this.#stage;
-    if (stage.plan.shards === 1) return hasCommittedAll(stage) ? isMember(stage, machine) : null;
+    if (!stage.cluster.hasShards) return hasCommittedAll(stage) ? isMember(stage, machine) : null;
     const map = stage.cluster.leaderOf(0)?.server?.components.shard?.map;
     return map?.machines.some(({ id, isLeaving }) => id === machine.id && !isLeaving) ?? null;
   }

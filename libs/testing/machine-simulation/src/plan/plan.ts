@@ -30,6 +30,26 @@ function drawDiskPlan(random: SeededRandom): DiskPlan | null {
   return { budgets: random.pick(budgetSets), seed: random.below(2 ** 30), limits };
 }
 
+/** How a run changes its number of shards. */
+interface ReshardingPlan {
+  /** The most processes that a machine gets. */
+  readonly shardsMax: number;
+}
+
+/** Null for a run that keeps its shards. */
+function drawReshardingPlan(
+  random: SeededRandom,
+  { machines, shards }: Shape,
+  isWanted = random.chance(0.35),
+): ReshardingPlan | null {
+  if (!isWanted) return null;
+  // Each further process makes a run slower.
+  const shardsMax = random.pick(
+    machines === 1 ? [3, 4, 5] : machines === 3 ? [2, 3, 3] : [2, 2, 3],
+  );
+  return { shardsMax: Math.max(shardsMax, shards) };
+}
+
 /** Settings by their flags without the dashes, such as `{ 'node-id': 1 }`. */
 export type Settings = Record<string, string | number | boolean>;
 
@@ -39,6 +59,7 @@ export interface Plan {
   readonly machines: number;
   /** Whether the only machine runs without cluster mode. No other one can join it. */
   readonly isStandalone: boolean;
+  /** The number of shards with which they found it. */
   readonly shards: number;
   /** With shards: on how many machines each of them is. */
   readonly replicas: number;
@@ -65,11 +86,17 @@ export interface Plan {
   readonly thinkMs: number;
   /** Null if no machine has a budget for its memory. */
   readonly disk: DiskPlan | null;
-  /** The settings that all machines have. */
+  /** Null if the number of shards stays as it is. */
+  readonly resharding: ReshardingPlan | null;
+  /** The settings with which all machines begin. */
   readonly settings: Readonly<Settings>;
 }
 
-type Shape = Omit<Plan, 'settings' | 'disk'>;
+type Shape = Omit<Plan, 'settings' | 'disk' | 'resharding'>;
+
+export function mayHaveShards({ shards, resharding }: Plan): boolean {
+  return shards > 1 || resharding !== null;
+}
 
 /** Most runs are short. A few outlast the retention periods, with slow heartbeats to save work. */
 const lengths = [
@@ -91,7 +118,8 @@ const layouts = [
   { weight: 2, machines: 5, shards: 3, replicas: 3 },
 ];
 
-export function drawPlan(random: SeededRandom): Plan {
+/** @param reshards by default, the seed decides */
+export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
   const { quietMs = 0, troubleMs, longestMs, heartbeats } = random.weighted(lengths);
   // Most of what grows old belongs to forwarding between machines.
   const forwarding = layouts.filter((layout) => layout.machines > 1 && layout.shards > 1);
@@ -132,7 +160,10 @@ export function drawPlan(random: SeededRandom): Plan {
     'raft-direct-streams': further.chance(0.25),
     ...(further.chance(0.25) && { 'preferred-leaders': further.pick(['1', '2,3']) }),
   };
-  return { ...shape, settings: { ...settings, ...rare }, disk };
+  const resharding = drawReshardingPlan(further, shape, reshards);
+  const needsSecret = shards > 1 || resharding !== null || shape.password !== '';
+  const secret = needsSecret && { 'cluster-secret': 'secret-of-the-members' };
+  return { ...shape, settings: { ...settings, ...secret, ...rare }, disk, resharding };
 }
 
 function settingsOf(shape: Shape): Settings {
@@ -151,9 +182,6 @@ function settingsOf(shape: Shape): Settings {
     'server-enable-debug-command': 'yes',
     'server-grpc-reflection': false,
     'backup-target': shape.backupTarget,
-    ...((shape.shards > 1 || shape.password !== '') && {
-      'cluster-secret': 'secret-of-the-members',
-    }),
   };
 }
 

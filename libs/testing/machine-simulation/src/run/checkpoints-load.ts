@@ -18,12 +18,12 @@ const commits = new Set(['checkpoint_committed', 'checkpoint_installed']);
  * so it ends before the next event and leaves the run as it is.
  */
 export function checkCheckpointsLoad(
-  { scheduler, plan, reached }: Pick<Stage, 'scheduler' | 'plan' | 'reached'>,
+  { scheduler, reached }: Pick<Stage, 'scheduler' | 'reached'>,
   { event, process }: LogRecord,
 ): void {
   if (!commits.has(event)) return;
-  const { disk, configuration } = process.machine;
-  load(disk.view, configuration.dataDirectory, plan.shards > 1 ? process.shard : null).then(
+  const { disk, configuration, hasSupervisor } = process.machine;
+  load(disk.view, configuration.dataDirectory, hasSupervisor ? process.shard : null).then(
     () => reached('a checkpoint loads'),
     (error: unknown) => {
       const isDamage = error instanceof KiwiError && error.code === 'KIWI_CHECKPOINT_CORRUPT';

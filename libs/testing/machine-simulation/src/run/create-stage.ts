@@ -81,7 +81,7 @@ export function createStage(
     const path = pathOf(record);
     if (path !== null) reached(path);
     if (onLine !== undefined) shared.note(record.process.name, describeRecord(record));
-    checkCheckpointsLoad({ scheduler, plan, reached }, record);
+    checkCheckpointsLoad({ scheduler, reached }, record);
     if (!isAlarm(record)) return;
     scheduler.abort(new Violation('no alarm', `${record.process.name}: ${describeRecord(record)}`));
   });

@@ -29,8 +29,8 @@ export async function checkKeyListing(stage: Stage): Promise<void> {
   await expectAllKeys('a plain client', [address]);
 
   const slots = (await ask(address, ['CLUSTER', 'SLOTS'])) as unknown as readonly SlotRange[];
-  const masters = slots.map(([, , [host, port]]) => `${host}:${port}`);
-  await expectAllKeys('a cluster client', masters);
+  const masters = new Set(slots.map(([, , [host, port]]) => `${host}:${port}`));
+  await expectAllKeys('a cluster client', [...masters]);
 
   for (const fields of (await ask(address, ['SENTINEL', 'REPLICAS', 'kiwi'])) as string[][]) {
     const field = (name: string) => fields[fields.indexOf(name) + 1] ?? '';

@@ -7,7 +7,7 @@ import { Violation } from '../violation.ts';
 
 /** Checks that all members of every shard catch up, and then have the same replicated state. */
 export async function checkMembersAgree(stage: Stage): Promise<void> {
-  for (let shard = 0; shard < stage.plan.shards; shard++)
+  for (let shard = 0; shard < stage.cluster.groups; shard++)
     await eventually(stage, () => compareMembers(stage, shard));
 }
 

@@ -74,7 +74,14 @@ function stageFor({
   };
   const layout = { machines, shards, replicas: 3, isStandalone: false, hasForwarder: false };
   const backupTarget = String(further['backup-target'] ?? '');
-  const plan = { ...drawPlan(random), ...layout, password: '', backupTarget, settings, disk: null };
+  const plan = {
+    ...drawPlan(random, false),
+    ...layout,
+    password: '',
+    backupTarget,
+    settings,
+    disk: null,
+  };
   return createStage(plan, random, { onLine });
 }
 

@@ -32,15 +32,15 @@ export function within<T>(
 
 /** Waits until every shard has a leader, and every process of a machine that is up listens. */
 export function untilServing(stage: Stage): Promise<void> {
-  const { cluster, plan } = stage;
+  const { cluster } = stage;
   return eventually(stage, () => {
-    for (const { name, processes } of cluster.machines.filter(({ isUp }) => isUp)) {
+    for (const { name, processes, processCount } of cluster.machines.filter(({ isUp }) => isUp)) {
       const servers = processes.flatMap(({ server }) => server ?? []);
-      if (servers.length < plan.shards) return `${name} does not listen`;
+      if (servers.length < processCount) return `${name} does not listen`;
       if (servers.some(({ components }) => components.shard?.readiness()?.ok === false))
         return `${name} is not ready`;
     }
-    for (let shard = 0; shard < plan.shards; shard++)
+    for (let shard = 0; shard < cluster.groups; shard++)
       if (cluster.leaderOf(shard) === null) return `shard ${shard} has no leader`;
     return null;
   });

@@ -1,5 +1,3 @@
-import { keySlot } from '@kiwi/keyspace';
-import { shardOfSlot } from '@kiwi/sharding';
 import type { ClientGroup } from '../clients/client-group.ts';
 import { withClient } from '../clients/simulated-client.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
@@ -49,18 +47,11 @@ export function running(stage: Stage, group: ClientGroup, checks: Checks): Runni
       const name = `${group.name}-probe-${++probes}`;
       const patienceMs = stage.plan.requestTimeoutMs + probePatienceMs;
       return withClient(stage, name, { address, patienceMs }, async (client) => {
-        for (const key of keyPerShard(name, stage.plan.shards)) await checks.probe(client, key);
+        for (const key of stage.cluster.slots.keyPerShard(name).values())
+          await checks.probe(client, key);
       });
     },
     stop: () => group.stop(),
     check: checks.check,
   };
-}
-
-function keyPerShard(prefix: string, shards: number): string[] {
-  const keys = new Map<number, string>();
-  for (let i = 0; keys.size < shards; i++) {
-    keys.set(shardOfSlot(keySlot(`${prefix}:${i}`), shards), `${prefix}:${i}`);
-  }
-  return [...keys.values()];
 }

@@ -22,14 +22,15 @@ export const lostDisk: Fault = {
   suits: hasSpareCopies,
   inflict: (stage) =>
     withVictim(stage, async (operator, machine) => {
-      const { cluster, plan } = stage;
+      const { cluster } = stage;
+      const { hasShards } = cluster;
       machine.losePower();
       machine.disk.wipe();
       cluster.retire(machine);
       // The shards of a machine can only leave it when there is a place for them.
-      if (plan.shards > 1) await operator.add();
+      if (hasShards) await operator.add();
       await operator.remove(machine);
-      if (plan.shards === 1) await operator.add();
+      if (!hasShards) await operator.add();
       await operator.settle();
     }),
 };
@@ -48,8 +49,9 @@ export const damagedMember: Fault = {
       if (members.length === 0) return;
       const { shard, id } = stage.random.pick(members);
       const { dataDirectory } = machine.configuration;
-      const directory =
-        stage.plan.shards === 1 ? dataDirectory : memberDirectory(dataDirectory, shard ?? 0, id);
+      const directory = machine.hasSupervisor
+        ? memberDirectory(dataDirectory, shard ?? 0, id)
+        : dataDirectory;
       await reserving([machine], async () => {
         machine.kill();
         await damageLog(stage, machine, join(directory, dataFiles.log));

@@ -37,7 +37,7 @@ export const leaving: Fault = {
     operate(stage, async (operator) => {
       const { cluster, plan, random } = stage;
       const machine = random.pick(cluster.machines);
-      const fewest = plan.shards === 1 ? 1 : plan.replicas;
+      const fewest = cluster.hasShards ? plan.replicas : 1;
       if (cluster.machines.length <= fewest || random.chance(0.3)) {
         await operator.add();
         await operator.settle();
@@ -55,8 +55,8 @@ export const leaderTransfer: Fault = {
   suits: ({ machines, replicas }) => machines > 1 && replicas > 1,
   inflict: (stage) =>
     operate(stage, async (operator) => {
-      const { cluster, plan, random } = stage;
-      const shard = random.below(plan.shards);
+      const { cluster, random } = stage;
+      const shard = random.below(cluster.slots.table.count);
       const members = cluster.leaderOf(shard)?.server?.components.raft.membership.members ?? [];
       const voters = cluster.machines.filter(({ id }) =>
         members.some((member) => machineOf(Number(member.id)) === id),

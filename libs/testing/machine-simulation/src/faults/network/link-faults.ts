@@ -75,7 +75,7 @@ export const leaderIsolation: Fault = {
   suits: hasPeers,
   async inflict(stage) {
     const { cluster, random, plan, scheduler } = stage;
-    const shard = random.below(plan.shards);
+    const shard = random.below(cluster.groups);
     for (let left = random.pick([1, 1, 2, 3]); left > 0; left--) {
       const leader = cluster.leaderOf(shard)?.machine;
       if (leader === undefined) return;

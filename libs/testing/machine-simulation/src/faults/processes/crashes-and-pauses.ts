@@ -1,6 +1,7 @@
 import { reserving } from '../../machines/cluster.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
+import { mayHaveShards } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { PauseKind } from '../../time/event-loop.ts';
 import { Violation } from '../../violation.ts';
@@ -36,7 +37,7 @@ export const blackout: Fault = {
 export const shardKill: Fault = {
   name: 'shard-kill',
   weight: 4,
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   async inflict(stage) {
     const process = drawProcess(stage);
     if (process === null) return;
@@ -102,7 +103,7 @@ export const processPause: Fault = {
 export const longPause: Fault = {
   name: 'long-pause',
   weight: 12,
-  suits: ({ shards, longestMs }) => shards > 1 && longestMs >= longPauseMs.max,
+  suits: (plan) => mayHaveShards(plan) && plan.longestMs >= longPauseMs.max,
   async inflict(stage) {
     const process = drawProcess(stage);
     const pauseMs = stage.random.between(longPauseMs.min, longPauseMs.max);
@@ -114,7 +115,7 @@ export const longPause: Fault = {
 export const processHang: Fault = {
   name: 'process-hang',
   weight: 2,
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   async inflict(stage) {
     const process = drawProcess(stage);
     const supervisor = process?.machine.processes.find(({ shard }) => shard === null);
@@ -131,7 +132,7 @@ export const processHang: Fault = {
 /** All processes of a machine stand still, as when a virtual machine moves. */
 export const machinePause: Fault = {
   name: 'machine-pause',
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   async inflict(stage) {
     const processes = drawProcess(stage)?.machine.processes ?? [];
     await hold(stage, processes, stage.drawDuration());

@@ -10,18 +10,18 @@ export function freeMachines({ cluster }: Stage): Machine[] {
 
 /** A running process of a free machine, or null. It is often a leader, which matters most. */
 export function drawProcess(stage: Stage): SimulatedProcess | null {
-  const { cluster, random, plan } = stage;
+  const { cluster, random } = stage;
   const running = freeMachines(stage)
     .flatMap(({ processes }) => processes)
     .filter(({ loop }) => loop.state === 'running');
-  const leader = cluster.leaderOf(random.below(plan.shards));
+  const leader = cluster.leaderOf(random.below(cluster.groups));
   if (leader !== null && running.includes(leader) && random.chance(0.4)) return leader;
   return running.length === 0 ? null : random.pick(running);
 }
 
 /** As many free machines as can die while every shard keeps a majority of its voters. */
 export function drawMinority(stage: Stage): Machine[] {
-  const shards = Array.from({ length: stage.plan.shards }, (_, shard) => votersOf(stage, shard));
+  const shards = Array.from({ length: stage.cluster.groups }, (_, shard) => votersOf(stage, shard));
   const dead: Machine[] = [];
   for (const machine of stage.random.shuffled(freeMachines(stage))) {
     const lost = [...dead, machine].map(({ id }) => id);

@@ -60,7 +60,7 @@ function damaging(
     if (!members.every(({ keyspace }) => keyspace.disk?.hasPages === true)) return;
     const endTolerance = machine.tolerateExits(isOfStorage);
     await harm(machine, operator);
-    await operator.until(() => unsound(stage, machine));
+    await operator.until(() => unsound(machine));
     await operator.settle();
     endTolerance();
   });
@@ -70,9 +70,9 @@ function membersOf({ processes }: Machine) {
   return processes.flatMap(({ server }) => server?.components ?? []);
 }
 
-function unsound({ plan }: Stage, machine: Machine): string | null {
+function unsound(machine: Machine): string | null {
   const members = membersOf(machine);
-  if (members.length < plan.shards) return `${machine.name} does not listen`;
+  if (members.length < machine.processCount) return `${machine.name} does not listen`;
   for (const { keyspace, diskWatch, raft } of members) {
     if (raft.status.failed !== null) return `${machine.name} is about to exit`;
     if (keyspace.disk?.hasPages !== true) continue;

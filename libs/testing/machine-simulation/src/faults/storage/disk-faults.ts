@@ -26,7 +26,7 @@ export const diskStall = diskFault('disk-stall', (stage, { name, disk }, duratio
 export const fullDisk = diskFault('full-disk', (stage, machine) => {
   const freeBytes = stage.random.pick([0, 0, 100, 3_000, 40_000]);
   stage.note(machine.name, `has ${freeBytes} bytes left on its disk`);
-  tolerateDiskErrors(stage, machine);
+  tolerateDiskErrors(machine);
   return machine.disk.fill(freeBytes);
 });
 
@@ -36,7 +36,7 @@ export const diskErrors = diskFault('disk-errors', (stage, machine) => {
   const kinds = random.pick([changes, ['sync'], [random.pick(changes)]]);
   const share = random.pick([0.05, 0.3, 1]);
   stage.note(machine.name, `has a disk that fails ${100 * share} % of: ${kinds.join(', ')}`);
-  tolerateDiskErrors(stage, machine);
+  tolerateDiskErrors(machine);
   return machine.disk.intercept(({ kind, path }) => {
     if (!kinds.includes(kind) || !random.chance(share)) return false;
     stage.note(machine.name, `gets EIO for the ${kind} of ${path}`);
@@ -109,10 +109,10 @@ function diskFault(
  * A process may fail to start or to stop on such a disk, and to begin a new member when its shard
  * moves. A member that serves must only suspend.
  */
-function tolerateDiskErrors({ plan }: Stage, machine: Machine): void {
+function tolerateDiskErrors(machine: Machine): void {
   const isServing = (): boolean =>
     machine.isUp &&
-    machine.processes.filter(({ server }) => server !== null).length === plan.shards;
+    machine.processes.filter(({ server }) => server !== null).length === machine.processCount;
   const isOfNewMember = (error: unknown): boolean => {
     const [, shard, member] = /shard-(\d+)\/member-(\d+)/.exec(String(error)) ?? [];
     const process = machine.processes.find((one) => String(one.shard) === shard);

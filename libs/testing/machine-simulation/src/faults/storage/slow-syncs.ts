@@ -1,6 +1,5 @@
 import type { Cancel } from '@kiwi/kernel';
 import { withClient } from '../../clients/simulated-client.ts';
-import { shardOfKey } from '../../machines/cluster.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
@@ -21,8 +20,8 @@ export const slowLeader: Fault = {
   suits: ({ machines, replicas, heartbeatMs }) =>
     machines >= 3 && replicas >= 3 && heartbeatMs <= 200,
   async inflict(stage) {
-    const { cluster, random, plan, scheduler } = stage;
-    const leader = cluster.leaderOf(random.below(plan.shards));
+    const { cluster, random, scheduler } = stage;
+    const leader = cluster.leaderOf(random.below(cluster.groups));
     if (leader === null) return;
     const delayMs = random.pick([2_000, 2_000, lastsMs]);
     stage.note(leader.machine.name, `needs ${delayMs} ms for each sync`);
@@ -62,7 +61,7 @@ async function watchHandOver(stage: Stage, slow: SimulatedProcess): Promise<void
   const startedMs = scheduler.now;
   const broken = (what: string) => new Violation('slow is dead', `${slow.name} ${what}`);
   await withClient(stage, 'slow-leader', { address: slow.address }, async (client) => {
-    const key = absentKeyOf(slow.shard ?? 0, stage.plan.shards);
+    const key = cluster.slots.keyPerShard('absent').get(slow.shard ?? 0) ?? 'absent';
     while (scheduler.now - startedMs < lastsMs) {
       const sentMs = scheduler.now;
       // This goes through the log, and changes nothing that a workload sees.
@@ -77,22 +76,17 @@ async function watchHandOver(stage: Stage, slow: SimulatedProcess): Promise<void
   });
 }
 
-function absentKeyOf(shard: number, shards: number): string {
-  let key = 'absent';
-  while (shardOfKey(key, shards) !== shard) key += '!';
-  return key;
-}
-
 /**
  * Returns whether this fault has been the only trouble so far. Earlier faults count too, as long as
- * a member is missing or takes its disk for slow.
+ * a member is missing, takes its disk for slow, or moves slots.
  */
-function watchOtherFaults({ cluster, plan, faults }: Stage): () => boolean {
+function watchOtherFaults({ cluster, faults }: Stage): () => boolean {
   const isSound = ({ processes }: Machine): boolean =>
     processes.filter(({ server }) => server?.components.raft.leader != null).length ===
-      plan.shards &&
+      cluster.groups &&
     processes.every(({ server }) => server?.components.raft.status.isDiskSlow !== true);
   const { begun } = faults;
+  const { table } = cluster.slots;
   const wasAlone = faults.underWay <= 1 && cluster.machines.every(isSound);
-  return () => wasAlone && faults.begun === begun;
+  return () => wasAlone && faults.begun === begun && cluster.slots.table === table;
 }

@@ -5,6 +5,7 @@ import type { Call, Command } from '../../clients/call.ts';
 import type { Outcome } from '../../clients/outcome.ts';
 import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import { mayHaveShards } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { startOfRun } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
@@ -52,7 +53,7 @@ const series: readonly Form[] = [
  */
 export const dividedTransactions: Workload = {
   name: 'divided-transactions',
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   start: (stage) => workloadFor(stage).start(stage),
 };
 

@@ -5,6 +5,7 @@ import { keyPairModel } from '../../checks/models.ts';
 import type { Call } from '../../clients/call.ts';
 import type { Outcome } from '../../clients/outcome.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import { mayHaveShards } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { Workload } from '../workload.ts';
 import { dataWorkload } from './data-workload.ts';
@@ -18,7 +19,7 @@ const names = ['MSET', 'MSET', 'MSET', 'MGET', 'MGET', 'MGET', 'DEL', 'UNLINK', 
  */
 export const keyPairs: Workload = {
   name: 'key-pairs',
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   start: (stage) => workloadFor(stage).start(stage),
 };
 
@@ -76,8 +77,9 @@ function outcomeForPair({ outcome }: Call, position: number, pairs: number): Out
   return { kind: 'unknown', reason: `${value} keys of ${pairs} pairs`, before: 'its reply' };
 }
 
-/** A key in another slot of the same shard. */
-export function twinOf(key: string, { plan: { shards } }: Stage): string {
+/** A key in another slot of the same shard. If slots move, only its own slot stays with it. */
+export function twinOf(key: string, { plan: { shards, resharding } }: Stage): string {
+  if (resharding !== null) return `{${key}}+`;
   const slot = keySlot(key);
   for (let n = 0; ; n++) {
     const other = keySlot(`${key}+${n}`);

@@ -6,6 +6,7 @@ import { describeCall, replyOf } from '../../clients/call.ts';
 import type { Call } from '../../clients/call.ts';
 import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import { mayHaveShards } from '../../plan/plan.ts';
 import { Violation } from '../../violation.ts';
 import type { Workload } from '../workload.ts';
 import { dataWorkload } from './data-workload.ts';
@@ -120,7 +121,7 @@ export const pinnedDatabase: Workload = {
       await definition.probe(client, key);
     },
   }),
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   settings: { 'cluster-pinned-databases': database },
 };
 

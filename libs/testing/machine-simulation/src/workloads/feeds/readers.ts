@@ -2,6 +2,7 @@ import { violationBy } from '../../clients/call.ts';
 import type { Call } from '../../clients/call.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import { mayHaveShards } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { drawWait, earliestTimeOutMs } from '../waiting/waits.ts';
 import {
@@ -133,7 +134,7 @@ export class Readers {
     if (old.length > 0) throw violationBy('feeds', 'a read got an old record', call, ...old);
     if (got.length === count && !isCutOff) return;
     // With shards, a wait may end without a last look, and that is as linearizable.
-    const isWoken = got.length === 0 && this.#stage.plan.shards === 1;
+    const isWoken = got.length === 0 && !mayHaveShards(this.#stage.plan);
     const dueMs = (isWoken ? timesOutAtMs : undefined) ?? call.sentMs;
     const [missed] = due.slice(got.length).flatMap((record) => causeBefore(record, dueMs));
     if (missed !== undefined) throw violationBy('feeds', 'a read missed a write', missed, call);

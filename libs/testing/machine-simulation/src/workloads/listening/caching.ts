@@ -90,7 +90,7 @@ class Cache {
     };
     if (!(await isStaleAfter(['PING']))) return;
     // A PING does not pass through the key's shard, so it may overtake a broadcast from there.
-    if (this.#stage.plan.shards > 1 && !(await isStaleAfter(['EXISTS', key]))) return;
+    if (this.#stage.cluster.hasShards && !(await isStaleAfter(['EXISTS', key]))) return;
     throw violationBy('caching', 'a cached value was not invalidated', entry.read, call);
   }
 }

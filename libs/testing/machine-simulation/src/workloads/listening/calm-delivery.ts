@@ -81,7 +81,11 @@ async function publishAll({ random }: Stage, publishing: Publishing, client: Sim
 async function checkClusterClients(connect: Connect, seed: string, expected: number) {
   const slots = await connect(seed, { protocol: 2 }).demand(['CLUSTER', 'SLOTS']);
   let [ofMasters, ofAll] = [0, 0];
-  for (const [, , ...nodes] of slots as unknown as readonly SlotRange[]) {
+  // A shard may have several ranges.
+  const shards = new Map(
+    (slots as unknown as readonly SlotRange[]).map(([, , ...nodes]) => [String(nodes[0]), nodes]),
+  );
+  for (const nodes of shards.values()) {
     for (const [place, [host, port]] of nodes.entries()) {
       const commands: Command[] = place === 0 ? [] : [['READONLY']];
       commands.push(['PUBSUB', 'NUMSUB', channel]);

@@ -3,6 +3,7 @@ import { replyOf, violationBy } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
+import { mayHaveShards } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
@@ -16,7 +17,7 @@ const onlyOneClient = /connected_clients:1\r[^]*kiwi_missing_processes:0/;
  */
 export const allClients: Workload = {
   name: 'all-clients',
-  suits: ({ shards }) => shards > 1,
+  suits: mayHaveShards,
   start(stage) {
     const group = new ClientGroup(stage, 'all-clients');
     let witnesses = 0;

@@ -1,7 +1,7 @@
 import { describeCall, isAcknowledged, replyOf } from '../../clients/call.ts';
 import type { Call } from '../../clients/call.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
-import { shardOfKey } from '../../machines/cluster.ts';
+import type { SlotHistory } from '../../machines/slot-history.ts';
 
 /** The lists that the clients append to. With two or three shards, each shard has one at least. */
 export const journalKeys = ['{a}journal', '{b}journal', '{c}journal'];
@@ -36,12 +36,12 @@ export async function readLists(client: SimulatedClient): Promise<Lists> {
 export class Journal {
   readonly appends: readonly Append[];
   readonly #final: Lists;
-  readonly #shards: number;
+  readonly #slots: SlotHistory;
 
-  constructor(appends: readonly Append[], final: Lists, shards: number) {
+  constructor(appends: readonly Append[], final: Lists, slots: SlotHistory) {
     this.appends = appends;
     this.#final = final;
-    this.#shards = shards;
+    this.#slots = slots;
   }
 
   /** How many elements precede the append in its list, or -1 if it never took effect. */
@@ -74,15 +74,21 @@ export class Journal {
 
   /** Whatever the clocks show, a shard that has a write has all that ended before it began. */
   #holeBetween(present: readonly Append[], absent: readonly Append[]): string | null {
-    const shardOf = ({ key }: Append): number => shardOfKey(key, this.#shards);
+    const shareLog = (first: Append, second: Append): boolean =>
+      this.#slots.ownersOf([first.key, second.key], first.call.sentMs, lastEffectMs(second))
+        .size === 1;
     for (const missing of absent) {
       const later = present.find(
-        (one) => one.call.sentMs > missing.call.endedMs && shardOf(one) === shardOf(missing),
+        (one) => one.call.sentMs > missing.call.endedMs && shareLog(missing, one),
       );
       if (later !== undefined) return `it has ${describe(later)}, but lacks ${describe(missing)}`;
     }
     return null;
   }
+}
+
+export function lastEffectMs({ call }: Append): number {
+  return isAcknowledged(call) ? call.endedMs : Infinity;
 }
 
 function describe({ key, elements, call }: Append): string {

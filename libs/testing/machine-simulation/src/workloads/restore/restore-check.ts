@@ -3,13 +3,13 @@ import { KiwiError } from '@kiwi/kernel';
 import type { RestoreResult } from '@kiwi/restore';
 import { allShards } from '@kiwi/sharding';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
-import { shardOfKey } from '../../machines/cluster.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
 import { startOfRun } from '../../time/machine-clock.ts';
 import type { ClockError } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
 import type { CompleteBackup } from './caught-up.ts';
+import { lastEffectMs } from './journal.ts';
 import type { Append, Bounds, Journal, Lists } from './journal.ts';
 import { restoreAndRead } from './restored-node.ts';
 import type { Wish } from './restored-node.ts';
@@ -117,7 +117,7 @@ export class RestoreCheck {
   }
 
   async beforeSomeCommand({ store, gaplessFromMs }: CompleteBackup): Promise<void> {
-    const { random, plan } = this.#stage;
+    const { random, cluster } = this.#stage;
     const journal = this.#journal;
     const isStored = ({ call }: Append) => startOfRun + call.sentMs > gaplessFromMs + roundingMs;
     const repeated = await repeatedElements(this.#stage, store);
@@ -134,7 +134,7 @@ export class RestoreCheck {
     const hasRightClocks = this.#clockErrors.length === 0;
     // The other shards go by the time of the command.
     const isTimed = (other: string): boolean =>
-      hasRightClocks || shardOfKey(other, plan.shards) === shardOfKey(key, plan.shards);
+      hasRightClocks || cluster.slots.ownersOf([key, other], 0, lastEffectMs(undone)).size === 1;
     const isAnswered = hasRightClocks && call.outcome.kind === 'reply';
     const wish: Wish = { point: { type: 'command', words } };
     const lists = await this.#restore(

@@ -37,7 +37,7 @@ class RunningRestore implements RunningWorkload {
     this.#clients = new ClientGroup(stage, 'restore');
     for (let i = 0; i < 3; i++) this.#clients.add((client) => this.#append(client));
     stage.onStir(() => this.#noteClocks());
-    for (let i = 0; i < plan.shards; i++) {
+    for (let i = 0; i < (plan.resharding?.shardsMax ?? plan.shards); i++) {
       scheduler.after(random.between(0.4, 1) * plan.troubleMs, () => {
         this.#earlier.push({ store: backupStore.copy(random.fork()), takenMs: scheduler.now });
       });
@@ -61,7 +61,7 @@ class RunningRestore implements RunningWorkload {
     const stage = this.#stage;
     const backup = await untilBackupCatchesUp(stage);
     const final = await withClient(stage, 'restore-reader', {}, readLists);
-    const journal = new Journal(this.#appends, final, stage.plan.shards);
+    const journal = new Journal(this.#appends, final, stage.cluster.slots);
     const clockErrors = [...this.#clocks].flatMap(({ errors }) => errors);
     const check = new RestoreCheck(stage, journal, clockErrors);
     await check.latest(backup);

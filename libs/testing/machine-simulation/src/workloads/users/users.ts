@@ -99,10 +99,10 @@ class Accounts {
 
   /** A node without shards that is no member, as before it has joined, cannot ask for the users. */
   #isOutsider({ address }: Connection): boolean {
-    const { cluster, plan } = this.#stage;
+    const { cluster } = this.#stage;
     const machine = cluster.machines.find(({ addresses }) => addresses.includes(address));
     const node = machine?.processes[0]?.server?.components.redis.context.node;
-    return plan.shards === 1 && node?.isMember === false;
+    return machine?.hasSupervisor === false && node?.isMember === false;
   }
 
   /** Whether docs/security.md promises that the process of this connection knows the change. */
@@ -110,13 +110,13 @@ class Accounts {
     connection: Connection,
     { witnesses }: NonNullable<Account['revocation']>,
   ): Promise<boolean> {
-    const { cluster, plan } = this.#stage;
+    const { cluster } = this.#stage;
     const machine = cluster.machines.find(({ addresses }) =>
       addresses.includes(connection.address),
     );
     const processes = machine?.processes ?? [];
     if (processes.length > 0 && processes.every((one) => !witnesses.includes(one))) return true;
-    if (plan.shards > 1) return !this.#hasSeenFaults;
+    if (cluster.hasShards) return !this.#hasSeenFaults;
     return isAcknowledged(await connection.send(['GET', 'users-read']));
   }
 }

@@ -17,14 +17,14 @@ interface Death {
  */
 export class LostReplies {
   readonly #stage: Stage;
-  readonly #shard: number;
+  readonly #key: string;
   readonly #deaths: Death[] = [];
   readonly #watched = new WeakSet<SimulatedProcess>();
 
-  /** @param shard the shard of the queue */
-  constructor(stage: Stage, shard: number) {
+  /** @param key that of the queue */
+  constructor(stage: Stage, key: string) {
     this.#stage = stage;
-    this.#shard = shard;
+    this.#key = key;
     for (const process of stage.cluster.processes) this.#watch(process);
     stage.cluster.onLog(({ event, process }) => {
       this.#watch(process);
@@ -44,14 +44,16 @@ export class LostReplies {
     const isIntact = connection.isOpen || connection.hasDroppedWait;
     const brokenUntilMs = isIntact ? () => -Infinity : this.#whenNodeKnows(connection);
     // The member that runs a forwarded pop puts back by itself while the forwarder reaches it.
-    const isLeftToMember = this.#stage.plan.shards > 1 && !/of shard \d+/.test(outcome.reason);
+    const { hasShards, slots } = this.#stage.cluster;
+    const isLeftToMember = hasShards && !/of shard \d+/.test(outcome.reason);
     return () => {
       const deaths = this.#deaths.filter(({ atMs }) => atMs >= sentMs);
       const own = deaths.find(({ process }) => process.address === address);
       // A pop that is still on its way to the log is its own take.
       if (own !== undefined) return own.waiting.has(localAddress) ? own.atMs : Infinity;
+      const shards = slots.ownersOf([this.#key], sentMs, call.endedMs);
       const isMemberDead =
-        isLeftToMember && deaths.some(({ process }) => process.shard === this.#shard);
+        isLeftToMember && deaths.some(({ process }) => shards.has(process.shard ?? 0));
       return isMemberDead ? Infinity : brokenUntilMs();
     };
   }

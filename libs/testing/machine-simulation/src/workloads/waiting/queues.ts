@@ -1,6 +1,4 @@
-import { keySlot } from '@kiwi/keyspace';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { shardOfSlot } from '@kiwi/sharding';
 import { describeCall, isAcknowledged, replyOf, violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
@@ -168,7 +166,7 @@ class Queue {
     this.#group = group;
     this.#kind = stage.random.pick([list, list, sortedSet]);
     this.#key = `{queue-${stage.random.integer(1, 99)}}`;
-    this.#lostReplies = new LostReplies(stage, shardOfSlot(keySlot(this.#key), stage.plan.shards));
+    this.#lostReplies = new LostReplies(stage, this.#key);
   }
 
   async produce(client: SimulatedClient): Promise<void> {

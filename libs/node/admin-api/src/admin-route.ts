@@ -25,7 +25,7 @@ export interface AdminResponse {
 
 /** A route that another library adds to the admin API, with the same access rules and limits. */
 export interface AdminRoute {
-  readonly method: 'GET' | 'POST';
+  readonly method: 'DELETE' | 'GET' | 'POST';
   readonly path: string;
   /** Without it, `GET /` does not list the route. */
   readonly summary?: string;

@@ -6,7 +6,7 @@ import { readJoin, readLeave, readTransfer } from './cluster/request-checks.ts';
 import { memberJson, statusJson } from './status-json.ts';
 
 interface Route {
-  readonly method: 'GET' | 'OPTIONS' | 'POST';
+  readonly method: 'DELETE' | 'GET' | 'OPTIONS' | 'POST';
   readonly path: string;
   readonly summary: string;
   readonly purpose: AccessPurpose;

@@ -7,6 +7,7 @@ import { anyDeadlineFlag, packedKind } from './entries/entry.ts';
 import type { KeyWarmer } from './entries/key-warmer.ts';
 import type { KeyEventClass, KeyEventListener } from './key-observer.ts';
 import { slotCount } from './key-slot.ts';
+import type { SlotFilter } from './key-slot.ts';
 import type { KeyspaceClock } from './keyspace-clock.ts';
 import type { LookupCounter } from './lookup-counter.ts';
 import { newestRevision } from './revision.ts';
@@ -50,6 +51,8 @@ export class DatabaseReader {
   protected readonly expected: KeyWarmer;
   protected table: Table;
   protected listener: KeyEventListener | null = null;
+  /** The slots that listings cover; see `Keyspace.shownSlots`. */
+  shownSlots: SlotFilter | null = null;
 
   constructor(
     index: number,
@@ -68,6 +71,11 @@ export class DatabaseReader {
   /** Number of keys, including expired ones that are not deleted yet (as in Redis's DBSIZE). */
   get size(): number {
     return this.table.counts.keys;
+  }
+
+  /** Works like {@link size}, for the slots that are shown. */
+  get shownSize(): number {
+    return this.table.counts.shownKeys(this.shownSlots);
   }
 
   /** Number of keys with a deadline, including expired ones that are not deleted yet. */
@@ -368,12 +376,12 @@ export class DatabaseReader {
     }
   }
 
-  /** All visible keys, slot by slot. */
+  /** All visible keys of the slots that are shown, slot by slot. */
   *keys(): Generator<string, void, undefined> {
     const { counts } = this.table;
-    for (let slot = counts.nextFilledSlot(0); slot < slotCount;) {
+    for (let slot = counts.nextShownSlot(0, this.shownSlots); slot < slotCount;) {
       yield* this.keysOfSlot(slot);
-      slot = counts.nextFilledSlot(slot + 1);
+      slot = counts.nextShownSlot(slot + 1, this.shownSlots);
     }
   }
 
@@ -383,7 +391,7 @@ export class DatabaseReader {
    */
   scan(cursor: number, count: number): ScanPage {
     const keys: string[] = [];
-    const next = scanTable(this.table, cursor, count, ({ key, deadlineMs }) => {
+    const next = scanTable(this.table, cursor, count, this.shownSlots, ({ key, deadlineMs }) => {
       if (!this.hides(deadlineMs)) keys.push(key);
     });
     return { next, keys };
@@ -396,8 +404,9 @@ export class DatabaseReader {
    * @param random uniform in [0, 1)
    */
   randomKey(random: () => number): string | undefined {
-    for (let tries = 0; tries < randomKeyTries && this.size > 0; tries++) {
-      const drawn = drawKey(this.table, random);
+    if (this.shownSize === 0) return undefined;
+    for (let tries = 0; tries < randomKeyTries; tries++) {
+      const drawn = drawKey(this.table, random, this.shownSlots);
       if (drawn !== undefined && !this.hides(drawn.deadlineMs)) return drawn.key;
     }
     return this.keys().next().value ?? undefined;

@@ -112,6 +112,7 @@ export class EvictionCandidates {
   }
 
   private mayGo({ db, key }: EvictionCandidate): boolean {
+    if (this.keyspace.isResting(db, key)) return false;
     const database = this.keyspace.databases[db] as Database;
     return isVolatile(this.policy) ? database.deadline(key) !== null : database.has(key);
   }

@@ -1,6 +1,15 @@
 /** Number of hash slots, as in Redis Cluster. */
 export const slotCount = 16384;
 
+/** Neighbouring slots, with both ends. */
+export interface SlotRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Says which slots a listing of keys covers. */
+export type SlotFilter = (slot: number) => boolean;
+
 const openBrace = '{';
 const closeBrace = '}';
 

@@ -18,6 +18,8 @@ import { partSeed } from './entries/key-hash.ts';
 import { KeyWarmer } from './entries/key-warmer.ts';
 import { Feeds } from './feeds/feeds.ts';
 import type { KeyEventListener, KeyObserver } from './key-observer.ts';
+import { keySlot } from './key-slot.ts';
+import type { SlotFilter, SlotRange } from './key-slot.ts';
 import { KeyspaceClock } from './keyspace-clock.ts';
 import { LookupCounter } from './lookup-counter.ts';
 import { newestRevision, revision } from './revision.ts';
@@ -46,6 +48,11 @@ export class Keyspace {
   lazyFreedObjects = 0;
   /** Whether commands obey the limits of size for data on disk. It is replicated state. */
   hasSizeLimits = false;
+  /**
+   * The keys of these slots neither expire nor are evicted, because they are moving. It is
+   * replicated state, which the state machine sets.
+   */
+  resting: SlotRange | null = null;
   readonly #expected: KeyWarmer;
   readonly databases: readonly Database[];
   readonly feeds: Feeds;
@@ -66,6 +73,9 @@ export class Keyspace {
   #changesAtCut = 0;
   #tidiedChanges = 0;
   #movedChanges = 0;
+  #shownSlots: SlotFilter | null = null;
+  #unmovedDatabases: readonly number[] = [];
+  #movedDatabases: readonly Database[];
 
   /**
    * @param hashSeed 32 random bits that clients do not know, so that they cannot choose colliding
@@ -80,6 +90,7 @@ export class Keyspace {
       return new Database(i, this.clock, this.lookups, this.#expected, table);
     });
     this.databases = this.allDatabases.slice(0, databaseCount);
+    this.#movedDatabases = this.databases;
     this.feeds = new Feeds(this.allDatabases.at(-1) as Database, this.databases, this.clock);
   }
 
@@ -93,6 +104,41 @@ export class Keyspace {
     this.#revision = rules;
     this.#tracker.isCompact = rules >= revision.third;
     this.#tracker.revision = rules;
+  }
+
+  /** The numbers of the databases that stay in their shard, whichever slots it owns. */
+  get unmovedDatabases(): readonly number[] {
+    return this.#unmovedDatabases;
+  }
+
+  set unmovedDatabases(numbers: readonly number[]) {
+    this.#unmovedDatabases = numbers;
+    this.#movedDatabases = this.databases.filter(({ index }) => !numbers.includes(index));
+    for (const database of this.databases) database.shownSlots = null;
+    this.shownSlots = this.#shownSlots;
+  }
+
+  /** The databases whose keys move with their slots. */
+  get movedDatabases(): readonly Database[] {
+    return this.#movedDatabases;
+  }
+
+  /** The slots that listings and counts of these databases cover; null for all. */
+  get shownSlots(): SlotFilter | null {
+    return this.#shownSlots;
+  }
+
+  set shownSlots(filter: SlotFilter | null) {
+    this.#shownSlots = filter;
+    for (const database of this.#movedDatabases) database.shownSlots = filter;
+  }
+
+  /** Whether a key is in one of the {@link resting} slots. */
+  isResting(db: number, key: string): boolean {
+    const { resting } = this;
+    if (resting === null || this.#unmovedDatabases.includes(db)) return false;
+    const slot = keySlot(key);
+    return slot >= resting.first && slot <= resting.last;
   }
 
   /** The records on disk. It is null while all keys are in memory. */
@@ -314,18 +360,31 @@ export class Keyspace {
    * with equal data delete the same keys regardless of history.
    *
    * @param mayOpen is asked before a field expires. With false, its whole hash goes, unread.
+   * @param includesResting without it, expiry stops at the first key that {@link isResting}
    */
-  expireDue(limit: number, mayOpen?: (key: string) => boolean): number {
+  expireDue(limit: number, mayOpen?: (key: string) => boolean, includesResting = false): number {
     let keys = 0;
     let deleted = 0;
     for (; deleted < limit; deleted++) {
       const database = this.#earliest();
       if (database === null || database.firstDeadline() > this.clock.appliedMs) break;
+      if (!includesResting && this.#isFirstResting(database)) break;
       if (database.deleteFirstExpiring(mayOpen)) keys++;
       this.makeRoom();
     }
     if (deleted > 0) for (const database of this.databases) database.reportExpiredFields();
     return keys;
+  }
+
+  /** Whether {@link expireDue} can delete nothing until the resting slots change. */
+  get isExpiryStopped(): boolean {
+    const database = this.resting === null ? null : this.#earliest();
+    if (database === null || database.firstDeadline() > this.clock.appliedMs) return false;
+    return this.#isFirstResting(database);
+  }
+
+  #isFirstResting({ index, contents }: Database): boolean {
+    return this.resting !== null && this.isResting(index, contents.entries.expiries.keyAt(0));
   }
 
   /**

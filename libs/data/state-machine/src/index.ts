@@ -88,6 +88,7 @@ export {
   startOf,
   digestStep,
 } from './digest/digest-step.ts';
+export { digestOfSlots } from './digest/digest-of-slots.ts';
 export type { DigestCursor, DigestedState, DigestStep } from './digest/digest-step.ts';
 export { prefetchCommand } from './disk/entry-prefetcher.ts';
 export type { RoomMeasurement } from './entry/control-entries.ts';

@@ -52,7 +52,7 @@ export const dbsize: DataCommand = {
   work: 'constant',
   wholeDatabases: 'selected',
   isAddedUp: true,
-  handler: ({ db }, _args, reply) => reply.integer(db.size),
+  handler: ({ db }, _args, reply) => reply.integer(db.shownSize),
 };
 
 const invalidFirst = new CommandError('ERR invalid first DB index');

@@ -163,6 +163,19 @@ export class HashValue extends PartitionedMap<string> {
     return this.partAt(index) ?? [];
   }
 
+  /**
+   * Gives a copy that is built part by part at least this many parts, so that it gets the order of
+   * its original. Throws a RangeError if it would need more than one further part.
+   */
+  extendTo(parts: number): void {
+    if (!needsPart(this.partCount, parts)) return;
+    if (this.packed !== null) {
+      this.willChange(this.packed);
+      this.unpack();
+    }
+    this.split();
+  }
+
   /** Inserts or replaces a value. Returns true if the field is new. Keeps the field's deadline. */
   override set(field: string, value: string): boolean {
     const before = this.replace(field, value);
@@ -391,6 +404,12 @@ export function hashUsageBytes(
 ): number {
   const textBytes = textBytesOf(size <= usageModel.packedElementsMax);
   return usageBytes(usageModel, size, textBytes) + expiring * deadlineBytes;
+}
+
+/** The check of `HashValue.extendTo`. */
+export function needsPart(count: number, wanted: number): boolean {
+  if (wanted > count + 1) throw new RangeError('a part is missing');
+  return wanted > count;
 }
 
 function memoryOf({ length }: string): number {

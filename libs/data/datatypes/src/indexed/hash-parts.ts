@@ -150,7 +150,7 @@ export class HashParts {
     this.sizes.replace(part, '', this.sizes.at(part)[1] + by);
   }
 
-  private split(): void {
+  split(): void {
     const { count } = this;
     const moved = this.names.count(rangeStart(count), rangeEnd(count, count + 1));
     this.resize(count - powerOfTwoUpTo(count), -moved);

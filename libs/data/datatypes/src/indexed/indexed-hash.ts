@@ -1,6 +1,6 @@
 import { SizePeaks } from '../encoding/size-peaks.ts';
 import { DueCounts } from '../hash/due-counts.ts';
-import { HashValue, hashUsageBytes } from '../hash/hash-value.ts';
+import { HashValue, hashUsageBytes, needsPart } from '../hash/hash-value.ts';
 import type { ReadonlyHashValue } from '../hash/hash-value.ts';
 import { MapPart } from '../map/map-part.ts';
 import type { EntriesPart } from '../map/map-part.ts';
@@ -67,6 +67,10 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
       this.moveDeadline(name, undefined, deadlineMs);
     });
     this.order.append(part.size);
+  }
+
+  extendTo(parts: number): void {
+    if (needsPart(this.order.count, parts)) this.order.split();
   }
 
   get(field: string): string | undefined {

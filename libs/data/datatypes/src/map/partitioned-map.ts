@@ -270,7 +270,7 @@ export class PartitionedMap<V> implements PartedValue {
     return parts[partIndex(hash32(key), parts.length)] as EntriesPart<V>;
   }
 
-  private split(): void {
+  protected split(): void {
     const parts = this.several ?? [this.first];
     const count = parts.length;
     const half = powerOfTwoUpTo(count);

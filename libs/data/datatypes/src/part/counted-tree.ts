@@ -165,6 +165,21 @@ export class CountedTree<L extends Leaf> {
     this.total += leaf.size;
   }
 
+  /** Works like {@link append}, but the single leaf of an empty tree takes the elements instead. */
+  extend(leaf: L): void {
+    if (leaf.size === 0) return;
+    if (this.total > 0) return this.append(leaf);
+    const { size } = leaf;
+    this.parts.willChange(this.head);
+    this.head.absorb(leaf);
+    this.total = size;
+  }
+
+  /** The leaves in order. */
+  *leaves(): Generator<L, void, undefined> {
+    for (let leaf: Leaf | null = this.head; leaf !== null; leaf = leaf.next) yield leaf as L;
+  }
+
   /** Removes a leaf with all its elements. */
   removeLeaf(leaf: L): void {
     if (leaf.parent === null) throw new RangeError('the last leaf stays');

@@ -11,6 +11,7 @@ import { CountedTree } from '../part/counted-tree.ts';
 import type { LeafPlace } from '../part/counted-tree.ts';
 import { leavesInOrder } from '../part/leaf.ts';
 import type { PartList } from '../part/part-list.ts';
+import type { Part } from '../part/part.ts';
 import { Consumer, ConsumerLeaf } from './consumer.ts';
 import type { GroupPart } from './group-part.ts';
 import { idsPerLeafMax } from './id-leaf.ts';
@@ -302,15 +303,38 @@ export class ConsumerGroup {
           throw new RangeError('pending ids do not ascend');
         }
         former = id;
-        const number = leaf.consumers[offset] as number;
-        const consumer = number === noConsumer ? null : this.byNumber.get(number);
-        if (consumer === undefined) throw new RangeError('a pending entry has no consumer');
-        this.giveTo(consumer, id);
+        this.restorePending(leaf, offset);
       }
     }
     yield* this.pending.restore(pending);
     this.parts.contentBytes += this.pendingCount * pendingBytes;
     this.countSpare(pending.length - 1);
+  }
+
+  /** Its parts, in the order in which {@link appendLeaf} builds a copy. */
+  partsInOrder(): Part[] {
+    return [this.part, ...this.consumerTree.leaves(), ...this.pending.leaves()];
+  }
+
+  /** Appends the next leaf of the group's original. Throws a RangeError unless it fits. */
+  appendLeaf(leaf: ConsumerLeaf | PendingLeaf): void {
+    if (leaf.group !== this.part.number) throw new RangeError('a group is missing');
+    if (leaf instanceof ConsumerLeaf) {
+      for (const consumer of leaf.items) this.restoreConsumer(consumer);
+      return this.consumerTree.extend(leaf);
+    }
+    for (let offset = 0; offset < leaf.size; offset++) this.restorePending(leaf, offset);
+    const { count: partsBefore } = this.parts;
+    this.parts.contentBytes += leaf.size * pendingBytes;
+    this.pending.extend(leaf);
+    this.countSpare(this.parts.count - partsBefore);
+  }
+
+  private restorePending(leaf: PendingLeaf, offset: number): void {
+    const number = leaf.consumers[offset] as number;
+    const consumer = number === noConsumer ? null : this.byNumber.get(number);
+    if (consumer === undefined) throw new RangeError('a pending entry has no consumer');
+    this.giveTo(consumer, leaf.idAt(offset));
   }
 
   private restoreConsumer(consumer: Consumer): void {

@@ -75,10 +75,21 @@ export class EntryLog {
   }
 
   /** The nodes in order. */
-  *nodes(): Generator<StreamNode, void, undefined> {
-    for (let node: StreamNode | null = this.tree.first; node; node = this.tree.next(node)) {
-      yield node;
+  nodes(): Iterable<StreamNode> {
+    return this.tree.leaves();
+  }
+
+  /** Appends a whole node. Throws a RangeError unless it comes after the others. */
+  appendNode(node: StreamNode): void {
+    const { last } = this.tree;
+    if (last.slots > 0 && compareStreamIds(last.masterId, node.masterId) >= 0) {
+      throw new RangeError('nodes do not ascend');
     }
+    if (this.total === 0) this.first = node.firstLiveId ?? streamIdMin;
+    this.total += node.live;
+    this.nameBytes += node.nameBytes;
+    this.grew(node.textBytes);
+    this.tree.extend(node);
   }
 
   /**

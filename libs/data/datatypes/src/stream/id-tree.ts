@@ -3,7 +3,7 @@ import type { LeafPlace } from '../part/counted-tree.ts';
 import type { PartList } from '../part/part-list.ts';
 import { idsPerLeafMax } from './id-leaf.ts';
 import type { IdLeaf } from './id-leaf.ts';
-import { streamIdMin } from './stream-id.ts';
+import { compareStreamIds, streamIdMin } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
 
 /** Ids in ascending order, each with the data of its leaf. */
@@ -85,6 +85,21 @@ export class IdTree<L extends IdLeaf> {
     this.tree.willChange(leaf);
     leaf.remove(offset);
     this.tree.resized(leaf, -1);
+  }
+
+  /** Appends the ids of a leaf. Throws a RangeError unless they ascend from the last one on. */
+  extend(leaf: L): void {
+    for (let offset = 0, former = this.lastId; offset < leaf.size; former = leaf.idAt(offset++)) {
+      if (former !== null && compareStreamIds(former, leaf.idAt(offset)) >= 0) {
+        throw new RangeError('ids do not ascend');
+      }
+    }
+    this.tree.extend(leaf);
+  }
+
+  /** The leaves in order. */
+  leaves(): Iterable<L> {
+    return this.tree.leaves();
   }
 
   /** Removes all leaves from the list of parts. */

@@ -107,8 +107,11 @@ export class StreamNode extends PagedLeaf implements StreamPart {
     return false;
   }
 
-  absorb(): void {
-    throw new RangeError('nodes of a stream are not put together');
+  /** Only an empty node takes the content of another. */
+  absorb(next: StreamNode): void {
+    if (this.slots > 0) throw new RangeError('nodes of a stream are not put together');
+    this.loadForChange();
+    this.takeContent(next);
   }
 
   /** The length of the text with all entries. */
@@ -319,16 +322,21 @@ export class StreamNode extends PagedLeaf implements StreamPart {
   /** A separate node with the same content and number, to be restored. */
   copy(): StreamNode {
     this.load();
-    const node = new StreamNode(this);
+    const node = new StreamNode();
     node.index = this.index;
     node.storedNext = this.nextNumber;
-    node.masterId = this.masterId;
-    node.lastId = this.lastId;
-    node.live = this.live;
-    node.slots = this.slots;
-    node.listpackBytes = this.listpackBytes;
-    node.text = this.text;
+    node.takeContent(this);
     return node;
+  }
+
+  private takeContent(other: StreamNode): void {
+    this.masterId = other.masterId;
+    this.masterFields = other.masterFields;
+    this.lastId = other.lastId;
+    this.live = other.live;
+    this.slots = other.slots;
+    this.listpackBytes = other.listpackBytes;
+    this.text = other.text;
   }
 
   private begin(id: StreamId, args: readonly string[], from: number): void {

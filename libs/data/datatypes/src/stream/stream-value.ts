@@ -314,10 +314,7 @@ export class StreamValue implements PageableValue {
   *restore(parts: readonly StreamPart[]): Generator<undefined, void, undefined> {
     const header = parts[0]?.header ?? null;
     if (header === null) throw new RangeError('the header is missing');
-    this.last = header.lastId;
-    this.maxDeleted = header.maxDeletedId;
-    this.added = header.entriesAdded;
-    this.nextGroup = header.nextGroup;
+    this.takeHeader(header);
     const { nodes, groups, consumers, pending, producers, records } = yield* sorted(parts);
     const inOrder = yield* leavesInOrder(nodes);
     yield* this.log.restore(inOrder);
@@ -326,9 +323,7 @@ export class StreamValue implements PageableValue {
     }
     for (const part of groups) {
       yield;
-      if (this.groupsByName.has(part.name) || part.number >= this.nextGroup) {
-        throw new RangeError('a group has the wrong name or number');
-      }
+      this.checkGroup(part);
       const group = new ConsumerGroup(this.list, part);
       yield* group.restore(consumers.get(part.number) ?? [], pending.get(part.number) ?? []);
       consumers.delete(part.number);
@@ -345,6 +340,52 @@ export class StreamValue implements PageableValue {
     }
     yield* this.list.restore(parts);
     (parts[0] as StreamPart).header = null;
+  }
+
+  /** The numbers of all parts, in the order in which {@link appendPart} builds a copy. */
+  partOrder(): number[] {
+    const others = [...this.groupList, this.knownProducers].flatMap(
+      (one) => one?.partsInOrder() ?? [],
+    );
+    return [...this.log.nodes(), ...others].map(({ index }) => index);
+  }
+
+  /**
+   * Appends the next stored part of an original; the first one has the header. The copy is a valid
+   * stream after each, so it may be stored or paged meanwhile. Throws a RangeError unless it fits.
+   */
+  appendPart(part: StreamPart): void {
+    if (part.header !== null) {
+      this.headerWillChange();
+      this.takeHeader(part.header);
+      part.header = null;
+    }
+    const [group, producers] = [this.groupList.at(-1), this.knownProducers];
+    if (part instanceof StreamNode) this.log.appendNode(part);
+    else if (part instanceof GroupPart) {
+      this.checkGroup(part);
+      this.list.add(part);
+      this.insertGroup(new ConsumerGroup(this.list, part));
+    } else if (part instanceof ProducersPart && producers === null) {
+      this.list.add(part);
+      this.knownProducers = new Producers(this.list, part);
+    } else if (part instanceof RecordLeaf && producers !== null) producers.appendLeaf(part);
+    else if ((part instanceof ConsumerLeaf || part instanceof PendingLeaf) && group !== undefined) {
+      group.appendLeaf(part);
+    } else throw new RangeError('a part of a stream is out of turn');
+  }
+
+  private takeHeader(header: StreamHeader): void {
+    this.last = header.lastId;
+    this.maxDeleted = header.maxDeletedId;
+    this.added = header.entriesAdded;
+    this.nextGroup = header.nextGroup;
+  }
+
+  private checkGroup({ name, number }: GroupPart): void {
+    if (this.groupsByName.has(name) || number >= this.nextGroup) {
+      throw new RangeError('a group has the wrong name or number');
+    }
   }
 
   private get header(): StreamHeader {

@@ -1,4 +1,5 @@
 import { writeText } from '@kiwi/datatypes';
+import { copyBytes, viewOf } from '../arena/bytes.ts';
 import type { Latin1Buffer } from '../arena/bytes.ts';
 
 /** The version of the page format. It is the first byte of each page. */
@@ -29,7 +30,13 @@ const slackBytes = 64 * 1024;
  */
 export class PageWriter {
   readonly #buffer = Buffer.allocUnsafeSlow(chunkBytes + slackBytes) as Latin1Buffer;
+  readonly #view = viewOf(this.#buffer);
   #length = pageHeaderBytes;
+
+  /** The bytes of the page so far, with its header. */
+  get length(): number {
+    return this.#length;
+  }
 
   get isFull(): boolean {
     return this.#length >= chunkBytes;
@@ -55,10 +62,20 @@ export class PageWriter {
 
   /** Writes the length and bytes of a string that {@link isShort}. */
   string(value: string): void {
-    const length = value.length;
-    this.integer(length);
+    this.integer(value.length);
+    this.text(value);
+  }
+
+  /** Works like {@link string}, without the length. */
+  text(value: string): void {
     writeText(this.#buffer, this.#length, value);
-    this.#length += length;
+    this.#length += value.length;
+  }
+
+  /** Works like {@link raw}, and is faster for a few bytes. */
+  copy(source: DataView, from: number, to: number): void {
+    copyBytes(source, from, this.#view, this.#length, to - from);
+    this.#length += to - from;
   }
 
   /** Writes bytes unchanged, at most 16 KiB. */

@@ -1,4 +1,5 @@
 import { slotCount } from '../key-slot.ts';
+import type { SlotFilter } from '../key-slot.ts';
 
 /**
  * log2 of the slots per group. Keys are also counted per group, so that iteration skips empty parts
@@ -48,9 +49,35 @@ export class KeyCounts {
     return slotCount;
   }
 
-  /** Finds the key at a position below `keys`, in the order of slots. */
-  locate(position: number): KeyNumber {
+  /** Works like {@link nextFilledSlot}, among the slots that a filter shows. */
+  nextShownSlot(from: number, isShown: SlotFilter | null): number {
+    let slot = this.nextFilledSlot(from);
+    while (slot < slotCount && isShown?.(slot) === false) slot = this.nextFilledSlot(slot + 1);
+    return slot;
+  }
+
+  /** The number of keys in the slots that a filter shows. */
+  shownKeys(isShown: SlotFilter | null): number {
+    if (isShown === null) return this.keys;
+    let keys = 0;
+    for (let slot = this.nextShownSlot(0, isShown); slot < slotCount;) {
+      keys += this.inSlot(slot);
+      slot = this.nextShownSlot(slot + 1, isShown);
+    }
+    return keys;
+  }
+
+  /** Finds the key at a position below {@link shownKeys}, in the order of slots. */
+  locate(position: number, isShown: SlotFilter | null = null): KeyNumber {
     let number = position;
+    if (isShown !== null) {
+      let slot = this.nextShownSlot(0, isShown);
+      while (slot < slotCount && number >= this.inSlot(slot)) {
+        number -= this.inSlot(slot);
+        slot = this.nextShownSlot(slot + 1, isShown);
+      }
+      return { slot, number };
+    }
     let group = 0;
     while (group < groupCount && number >= (this.groups[group] as number)) {
       number -= this.groups[group++] as number;

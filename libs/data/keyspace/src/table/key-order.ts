@@ -1,5 +1,6 @@
 import { cursorEnd, cursorOf, partAtCursor, rangeEnd } from '@kiwi/datatypes';
 import { slotCount } from '../key-slot.ts';
+import type { SlotFilter } from '../key-slot.ts';
 import type { SlotPart } from './slot-part.ts';
 import type { Table } from './table.ts';
 
@@ -79,6 +80,7 @@ export function scanTable(
   table: Table,
   cursor: number,
   count: number,
+  isShown: SlotFilter | null,
   visit: (listed: ListedKey) => void,
 ): number {
   const { counts } = table;
@@ -86,8 +88,8 @@ export function scanTable(
   const first = (isCompact ? slotOfScanCursor(cursor) : cursor) ?? slotCount;
   const limit = isCompact ? Math.max(count, slotPageKeysMin) : Infinity;
   let seen = 0;
-  let slot = counts.nextFilledSlot(first);
-  for (; slot < slotCount && seen < count; slot = counts.nextFilledSlot(slot + 1)) {
+  let slot = counts.nextShownSlot(first, isShown);
+  for (; slot < slotCount && seen < count; slot = counts.nextShownSlot(slot + 1, isShown)) {
     const from = slot === first ? Math.floor(cursor / slotCount) : 0;
     let place = -1;
     for (const listed of from > 0 ? keysByPlace(table, slot, from) : keysOfSlot(table, slot)) {

@@ -1,5 +1,6 @@
 import { cursorEnd } from '@kiwi/datatypes';
 import { slotCount } from '../key-slot.ts';
+import type { SlotFilter } from '../key-slot.ts';
 import { keysByPlace, keysByRank } from './key-order.ts';
 import type { ListedKey } from './key-order.ts';
 import type { Table } from './table.ts';
@@ -15,13 +16,17 @@ const neighbours = 64;
 const expiringDraws = 32;
 
 /**
- * A key of a table that has some. All members draw the same one from the same numbers.
+ * A key of a table that shows some. All members draw the same one from the same numbers.
  *
  * @param random uniform in [0, 1)
  */
-export function drawKey(table: Table, random: () => number): ListedKey | undefined {
+export function drawKey(
+  table: Table,
+  random: () => number,
+  isShown: SlotFilter | null,
+): ListedKey | undefined {
   const { counts } = table;
-  const { slot, number } = counts.locate(Math.floor(random() * counts.keys));
+  const { slot, number } = counts.locate(Math.floor(random() * counts.shownKeys(isShown)), isShown);
   if (!table.tracker.isCompact) return rankedKey(table, slot, number);
   if (counts.inSlot(slot) <= countedKeysMax) return keyBehind(table, slot, 0, number);
   return keyBehind(table, slot, Math.floor(random() * cursorEnd), number % neighbours);

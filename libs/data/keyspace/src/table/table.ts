@@ -49,6 +49,14 @@ export interface Backing {
   keysByPlace(slotIndex: number, from: number): Generator<ListedKey, void, undefined>;
 }
 
+/** The bytes of a value of a kind that `isInline`. */
+interface InlineValue {
+  readonly kind: number;
+  readonly view: DataView;
+  readonly from: number;
+  readonly room: number;
+}
+
 /** Shared slots and access times of tables without keys. Never written to. */
 const noTimes = new Float64Array(slotCount);
 const emptySlots: readonly (Slot | undefined)[] = new Array<undefined>(slotCount).fill(undefined);
@@ -147,6 +155,24 @@ export class Table {
     this.counts.add(slotIndex, 1, deadlineMs);
     this.memory.keyAdded(key);
     if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
+    this.stored?.added(slotIndex, key, hash);
+    slot.grow();
+  }
+
+  /** Works like {@link add}, for a value as an entry holds it. */
+  addCopy(
+    slotIndex: number,
+    key: string,
+    hash: number,
+    value: InlineValue,
+    deadlineMs: number,
+  ): void {
+    const { kind, view, from, room } = value;
+    const slot = this.slotForWrite(slotIndex);
+    slot.add(key, hash, room, deadlineMs, deadlineMs);
+    this.cursor.copy(kind, view, from, room);
+    this.counts.add(slotIndex, 1, deadlineMs);
+    this.memory.keyAdded(key);
     this.stored?.added(slotIndex, key, hash);
     slot.grow();
   }

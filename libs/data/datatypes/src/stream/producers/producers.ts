@@ -8,6 +8,7 @@ import {
 } from '../../memory/heap-bytes.ts';
 import { leavesInOrder } from '../../part/leaf.ts';
 import type { PartList } from '../../part/part-list.ts';
+import type { Part } from '../../part/part.ts';
 import { IdTree } from '../id-tree.ts';
 import { compareStreamIds, streamIdMin } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
@@ -166,13 +167,31 @@ export class Producers {
     }
     for (const [i, record] of records.sort((a, b) => a.number - b.number).entries()) {
       if (i % 256 === 255) yield;
-      const isRepeated = this.byProducer.get(record.producer)?.has(record.message) === true;
-      if (isRepeated || record.number >= this.part.nextRecord) {
-        throw new RangeError('a record has the wrong message or number');
-      }
-      this.index(record);
+      this.restoreRecord(record);
     }
     yield* this.tree.restore(leaves);
+  }
+
+  /** Its parts, in the order in which {@link appendLeaf} builds a copy. */
+  partsInOrder(): Part[] {
+    return [this.part, ...this.tree.leaves()];
+  }
+
+  /** Appends the next leaf of the original. Throws a RangeError unless it fits. */
+  appendLeaf(leaf: RecordLeaf): void {
+    const isLast = leaf.storedNext === 0;
+    for (const record of leaf.records) this.restoreRecord(record);
+    this.tree.extend(leaf);
+    // After XSETID, a newer record may have an earlier time, and so an earlier leaf.
+    if (isLast) for (const records of this.byProducer.values()) sortByNumber(records);
+  }
+
+  private restoreRecord(record: MessageRecord): void {
+    const isRepeated = this.byProducer.get(record.producer)?.has(record.message) === true;
+    if (isRepeated || record.number >= this.part.nextRecord) {
+      throw new RangeError('a record has the wrong message or number');
+    }
+    this.index(record);
   }
 
   private firstExpired(nowMs: number): MessageRecord | null {
@@ -219,6 +238,13 @@ export type ReadonlyProducers = Pick<
   | 'find'
   | 'hasExpired'
 >;
+
+function sortByNumber(records: NameMap<MessageRecord>): void {
+  const all = [...records.values()];
+  if (all.every(({ number }, i) => number >= (all[i - 1]?.number ?? 0))) return;
+  records.clear();
+  for (const record of all.sort((a, b) => a.number - b.number)) records.set(record.message, record);
+}
 
 function bytesOf({ producer, message }: MessageRecord): number {
   return recordBytes + stringBytes(producer.length) + stringBytes(message.length);

@@ -4,7 +4,7 @@ import { StorageError } from '@kiwi/kernel';
 import { databaseCount, feedEvents } from '@kiwi/keyspace';
 import type { StoredFeeds } from '@kiwi/keyspace';
 import type { SnapshotMeta } from '@kiwi/raft-core';
-import { isLogFeature, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
+import { isLogFeature, isStoredResharding, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
 import type {
   BatchOrigin,
   LogFeature,
@@ -12,6 +12,7 @@ import type {
   StoredEffectStream,
   StoredFollowing,
   StoredReceipts,
+  StoredResharding,
   StoredRoom,
   StoredScript,
   StoredState,
@@ -91,6 +92,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     room: meta.room,
     effects: meta.effects,
     following: meta.following,
+    resharding: meta.resharding,
     receipts: meta.receipts,
     feeds: meta.feeds,
     features: unlessEmpty(meta.features),
@@ -159,6 +161,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     room: decodeRoom(value['room']),
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
+    resharding: decodeResharding(value['resharding']),
     receipts: decodeReceipts(value['receipts']),
     feeds: decodeFeeds(value['feeds']),
     features: format < formatVersionWithFeatures ? [] : decodeFeatures(value['features'], release),
@@ -199,6 +202,12 @@ function decodeRoom(value: unknown): StoredRoom | null {
   const hasFigures = [sharedBytes, commandBytes, totalBytes, unnamedBytes].every(isIndex);
   if (hasFigures && Array.isArray(keys) && keys.every(isKey)) return value as StoredRoom;
   throw corrupt('has no valid reservations of memory');
+}
+
+function decodeResharding(value: unknown): StoredResharding | null {
+  if (value === undefined) return null;
+  if (isStoredResharding(value)) return value;
+  throw corrupt('has no valid change of shards');
 }
 
 function decodeReceipts(value: unknown): StoredReceipts | null {

@@ -81,6 +81,8 @@ export class Executor {
    * run.
    */
   refusalOf: ((command: DataCommand, args: readonly string[]) => string | null) | null = null;
+  /** The same for logged commands, while the number of shards changes. */
+  exclusionOf: Executor['refusalOf'] = null;
   /** Null while there is no feed. */
   feeds: FeedRecorder | null = null;
   #isInTransaction = false;
@@ -406,7 +408,9 @@ export class Executor {
     this.#isContinued = isContinued;
     position.commandBegins(command.name, isContinued);
     const isSkipped = skips !== null && skips.skips(position.id ?? '', position.command, args);
-    const refusal = isSkipped ? skippedError : this.#refusal(command, args);
+    const refusal = isSkipped
+      ? skippedError
+      : (this.#refusal(command, args) ?? this.exclusionOf?.(command, args) ?? null);
     if (refusal !== null) position.commandEnds();
     return refusal;
   }

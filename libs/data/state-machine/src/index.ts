@@ -42,6 +42,8 @@ export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts'
 export type { Publication } from './sessions/publication.ts';
 export type { Applier, Reader, StateView, UsersView, KeyspaceView } from './state-view.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
+export { isStoredResharding } from './resharding/plan.ts';
+export type { Plan, PlanPhase, StoredResharding } from './resharding/plan.ts';
 export type { StoredUpload } from './sessions/uploads.ts';
 export { killErrorOf } from './scripts/script-control.ts';
 export type { KillOutcome, RunningScript } from './scripts/script-control.ts';

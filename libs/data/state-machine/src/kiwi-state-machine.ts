@@ -43,6 +43,7 @@ import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import type { FrameSource } from './frames/frame-source.ts';
 import { AppliedSequences } from './applied-sequences.ts';
+import { Resharding } from './resharding/resharding.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
 import { TakenElements } from './sessions/taken-elements.ts';
@@ -123,6 +124,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly effects = new EffectStream();
   /** The Redis that the cluster follows. */
   readonly followed: FollowedData;
+  readonly resharding: Resharding;
   /** The logged command REPLICAOF. */
   readonly replicaOf: DataCommand;
   /** The receipts of the writes that other machines have forwarded to this shard. */
@@ -191,6 +193,7 @@ export class KiwiStateMachine implements StateMachine {
       ownStream: () => this.effects.id,
       endOwnStream: () => this.#restoreEffects(null),
     });
+    this.resharding = new Resharding({ ...sources, followed: this.followed, shardCount: () => 1 });
     this.replicaOf = replicaOf(this.followed);
     const system = new CommandTable([
       this.replicaOf,
@@ -234,6 +237,7 @@ export class KiwiStateMachine implements StateMachine {
       pinnedDatabases: this.pinned.list,
       following: this.followed.following.stored(),
       effects: this.effects.stored(),
+      resharding: this.resharding.stored(),
       receipts: this.receipts.stored(),
       room: this.executor.room.stored(),
       taken: this.taken.stored(),
@@ -265,6 +269,7 @@ export class KiwiStateMachine implements StateMachine {
       pinnedDatabases: () => this.pinned.replaceWith(state.pinnedDatabases),
       following: () => this.followed.following.replaceWith(state.following),
       effects: () => this.#restoreEffects(state.effects),
+      resharding: () => this.resharding.replaceWith(state.resharding),
       receipts: () => this.receipts.replaceWith(state.receipts),
       room: () => this.executor.room.replaceWith(state.room),
       taken: () => this.taken.replaceWith(state.taken),

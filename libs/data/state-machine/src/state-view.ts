@@ -84,6 +84,7 @@ export interface StateView
   readonly features: Figures<Machine['features'], 'has' | 'list', 'onEnabled'>;
   readonly pinned: Figures<Machine['pinned'], 'list'>;
   readonly effects: Figures<Machine['effects'], never, 'onBytes' | 'onMoved'>;
+  readonly resharding: Figures<Machine['resharding'], 'plan' | 'mayRetire'>;
   readonly skips: Figures<
     Machine['skips'],
     'list' | 'awaited' | 'request' | 'decided' | 'giveUp',

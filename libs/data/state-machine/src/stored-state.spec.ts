@@ -27,6 +27,7 @@ const state: StoredState = {
     ...{ replicationId: 'stream', offset: 7, database: 0, heardMs: 8 },
   },
   effects: { id: 'effects', offset: 9, endsMs: 10 },
+  resharding: { serial: 3, takesSlots: true, plan: null },
   receipts: { senders: [['sender', [1, 2, 3]]], dropped: [0, 0, 0] },
   room: {
     ...{ sharedBytes: 900, commandBytes: 800, totalBytes: 70, unnamedBytes: 6 },

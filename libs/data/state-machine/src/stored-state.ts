@@ -6,6 +6,7 @@ import type { StoredEffectStream } from './effects/effect-stream.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
 import type { StoredRoom } from './memory/logged-room.ts';
+import type { StoredResharding } from './resharding/plan.ts';
 import type { StoredScript } from './scripts/script-store.ts';
 import type { StoredTaken } from './sessions/taken-elements.ts';
 import type { StoredUpload } from './sessions/uploads.ts';
@@ -35,6 +36,8 @@ export interface StoredState {
   readonly following: StoredFollowing | null;
   /** Null when no Redis replica follows the cluster. */
   readonly effects: StoredEffectStream | null;
+  /** Null until the number of shards changes. */
+  readonly resharding: StoredResharding | null;
   /** Only shards have receipts. */
   readonly receipts: StoredReceipts | null;
   readonly taken: StoredTaken | null;
@@ -58,6 +61,7 @@ export const emptyState = {
   pinnedDatabases: [],
   following: null,
   effects: null,
+  resharding: null,
   receipts: null,
   taken: null,
   room: null,

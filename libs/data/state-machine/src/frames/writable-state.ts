@@ -3,6 +3,7 @@ import type { ClusterIdentity } from '../cluster-identity.ts';
 import type { EffectStream } from '../effects/effect-stream.ts';
 import type { Executor } from '../executor.ts';
 import type { FollowedData } from '../following/followed-data.ts';
+import type { Resharding } from '../resharding/resharding.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import type { Publication } from '../sessions/publication.ts';
 import type { TakenElements } from '../sessions/taken-elements.ts';
@@ -24,6 +25,7 @@ export interface WritableState {
   readonly uploads: Uploads;
   readonly cluster: ClusterIdentity;
   readonly pinned: PinnedDatabases;
+  readonly resharding: Resharding;
   readonly effects: EffectStream;
   readonly followed: FollowedData;
   prolongEffects(id: string, durationMs: number): void;

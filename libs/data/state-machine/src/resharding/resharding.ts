@@ -1,0 +1,112 @@
+import type { DataCommand } from '@kiwi/commands';
+import type { Keyspace } from '@kiwi/keyspace';
+import { unionOf } from '@kiwi/sharding';
+import type { SlotRanges } from '@kiwi/sharding';
+import type { Executor } from '../executor.ts';
+import type { Plan, PlanOrder, PlanPhase, StoredResharding } from './plan.ts';
+
+export interface ReshardingHost {
+  readonly keyspace: Keyspace;
+  readonly executor: Pick<Executor, 'nowMs' | 'exclusionOf'>;
+  readonly followed: { readonly isFollowing: boolean };
+  /** The number of shards in use. */
+  shardCount(): number;
+}
+
+/** These change what every shard has, so a shard that is being seeded could miss them. */
+const excluded = new Set([
+  ...['function|load', 'function|delete', 'function|flush', 'function|restore'],
+  ...['feed|create', 'feed|alter', 'feed|drop', 'replicaof'],
+]);
+
+const untouched: StoredResharding = { serial: 0, takesSlots: false, plan: null };
+
+/** The replicated state of a change of the number of shards. */
+export class Resharding {
+  readonly #host: ReshardingHost;
+  #state = untouched;
+
+  constructor(host: ReshardingHost) {
+    this.#host = host;
+  }
+
+  get serial(): number {
+    return this.#state.serial;
+  }
+
+  get plan(): Plan | null {
+    return this.#state.plan;
+  }
+
+  /** Only shard 0 knows it. */
+  get isRunning(): boolean {
+    const phase = this.plan?.phase ?? 'done';
+    return phase !== 'done' && phase !== 'stopped';
+  }
+
+  /** Whether a move to this shard may begin. Outside a plan, none may. */
+  get takesSlots(): boolean {
+    return this.#state.takesSlots;
+  }
+
+  /** Whether the groups from `count` on are neither in use nor about to be. */
+  mayRetire(count: number): boolean {
+    return count >= this.#host.shardCount() && this.plan?.phase !== 'founding';
+  }
+
+  /** Whether a frame belongs to the present phase of a running plan. */
+  isCurrent(serial: number): boolean {
+    return this.isRunning && serial === this.serial;
+  }
+
+  /** Begins a plan, which replaces a running one. */
+  begin(serial: number, order: PlanOrder): void {
+    const { followed, executor } = this.#host;
+    if (serial !== this.serial || followed.isFollowing) return;
+    const times = { startedMs: executor.nowMs, phaseMs: executor.nowMs, movingMs: 0 };
+    this.#advance({ ...order, ...times, id: serial + 1, phase: 'clearing', keys: 0, bytes: 0 });
+  }
+
+  enter(serial: number, phase: PlanPhase): void {
+    const { plan } = this;
+    if (plan === null || !this.isCurrent(serial)) return;
+    const phaseMs = this.#host.executor.nowMs;
+    const movingMs = plan.phase === 'moving' ? Math.max(0, phaseMs - plan.phaseMs) : plan.movingMs;
+    this.#advance({ ...plan, phase, phaseMs, movingMs });
+  }
+
+  /** Adds what has moved, and the heavy slots that the moves have met. */
+  count(serial: number, keys: number, bytes: number, heavy: SlotRanges): void {
+    const { plan } = this;
+    if (plan === null || !this.isCurrent(serial)) return;
+    const sums = { keys: plan.keys + keys, bytes: plan.bytes + bytes };
+    this.#state = { ...this.#state, plan: { ...plan, ...sums, heavy: unionOf(plan.heavy, heavy) } };
+  }
+
+  setIntake(serial: number, takesSlots: boolean): void {
+    if (serial >= this.serial) this.#state = { ...this.#state, serial, takesSlots };
+  }
+
+  stored(): StoredResharding | null {
+    return this.serial === 0 ? null : this.#state;
+  }
+
+  /** Restores the state of a checkpoint. */
+  replaceWith(stored: StoredResharding | null): void {
+    this.#state = stored ?? untouched;
+    this.#host.executor.exclusionOf = this.isRunning ? this.#exclusionOf : null;
+  }
+
+  #advance(plan: Plan): void {
+    this.replaceWith({ serial: this.serial + 1, takesSlots: false, plan });
+  }
+
+  readonly #exclusionOf = ({ name }: DataCommand, args: readonly string[]): string | null => {
+    if (!excluded.has(name)) return null;
+    if (name === 'replicaof' && (args[2] === 'ONE' || args[2] === 'FORCE')) return null;
+    // For a feed that exists, this command only renews its time to live.
+    if (name === 'feed|create' && this.#host.keyspace.feeds.find(args[2] ?? '')) return null;
+    const command = name.replace('|', ' ').toUpperCase();
+    return `ERR ${command} is not possible while the number of shards changes. Send it again when "kiwi status" no longer shows the change`;
+  };
+}

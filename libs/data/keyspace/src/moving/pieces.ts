@@ -17,17 +17,23 @@ interface Spool {
 
 const spoolNumberAt = 3;
 
-/** A piece ends between two items from this size on, so that few items need a spool. */
-const pieceBytes = 160 * 1024;
+/** A piece ends between two items from this share of its size on, so that few need a spool. */
+const endShare = 5 / 8;
 
 /** Cuts the items of one database into pieces. */
 export class PieceWriter {
-  readonly page = new PageWriter();
+  readonly pieceBytes: number;
+  readonly page: PageWriter;
   /** The pieces that are complete. The caller takes them. */
   readonly ready: string[] = [];
   database = 0;
   #cutBytes = 0;
   #spool: Spool | null = null;
+
+  constructor(pieceBytes: number) {
+    this.pieceBytes = pieceBytes;
+    this.page = new PageWriter(pieceBytes);
+  }
 
   /** All bytes so far. Only differences are meaningful. */
   get writtenBytes(): number {
@@ -36,7 +42,7 @@ export class PieceWriter {
 
   /** Must be called after each item. */
   itemEnded(): void {
-    if (this.#spool !== null || this.page.length >= pieceBytes) this.flush();
+    if (this.#spool !== null || this.page.length >= this.pieceBytes * endShare) this.flush();
   }
 
   /** Ends the piece between two items. */

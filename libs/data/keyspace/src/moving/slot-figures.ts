@@ -1,4 +1,6 @@
+import type { Database } from '../database.ts';
 import { entryEnd, isOnHeap, kindAt, longKey } from '../entries/entry.ts';
+import { slotCount } from '../key-slot.ts';
 import { bucketBytes, nominalValueBytes } from '../table/table-memory.ts';
 import type { Table } from '../table/table.ts';
 import type { Collection } from '../value.ts';
@@ -40,4 +42,16 @@ export function slotFigures(table: Table, slot: number): SlotFigures {
   while (keys < walkedKeysMax && walk.next().done !== true);
   const scale = counts.inSlot(slot) / Math.max(1, keys);
   return { bytes: Math.round(bytes * scale), expiring: Math.round(expiring * scale) };
+}
+
+/** Works like `Database.expiring`, for the slots that are shown. Few others have keys. */
+export function shownExpiring({ contents, expiring, shownSlots, shownSize }: Database): number {
+  if (shownSlots === null || expiring === 0) return expiring;
+  const isHidden = (slot: number) => !shownSlots(slot);
+  let shown = expiring;
+  for (let slot = contents.counts.nextShownSlot(0, isHidden); slot < slotCount;) {
+    shown -= slotFigures(contents, slot).expiring;
+    slot = contents.counts.nextShownSlot(slot + 1, isHidden);
+  }
+  return Math.max(0, Math.min(shown, shownSize));
 }

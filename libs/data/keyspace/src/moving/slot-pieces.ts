@@ -7,6 +7,7 @@ import { keyHash } from '../entries/key-hash.ts';
 import { keySlot } from '../key-slot.ts';
 import type { SlotRange } from '../key-slot.ts';
 import type { Keyspace } from '../keyspace.ts';
+import { chunkBytes } from '../pages/page-writer.ts';
 import type { Table } from '../table/table.ts';
 import { codecOf } from '../types/value-types.ts';
 import type { Collection, Value } from '../value.ts';
@@ -15,22 +16,26 @@ import { walkSlot } from './slot-walk.ts';
 import type { SlotVisitor } from './slot-walk.ts';
 import { runsOf } from './value-runs.ts';
 
-/** The runs of an item have about this many bytes, or as many as the key that each item repeats. */
-const itemBytes = 32 * 1024;
+/** The runs of an item fill this share of a piece, or as much as the key that each item repeats. */
+const itemShare = 1 / 8;
 
 type Pieces = Generator<string, void, undefined>;
 
 /**
- * The keys of some slots as byte strings of up to about 256 KiB, which `stagePiece` takes in this
+ * The keys of some slots as byte strings of up to about `pieceBytes`, which `stagePiece` takes in this
  * order. Overdue keys and fields are among them. Anything but these slots may change between two
  * pieces. If it notices that they have changed, it throws an Error.
  */
-export function* slotPieces(keyspace: Keyspace, { first, last }: SlotRange): Pieces {
+export function* slotPieces(
+  keyspace: Keyspace,
+  { first, last }: SlotRange,
+  pieceBytes = chunkBytes,
+): Pieces {
   let writer: PieceWriter | undefined;
   for (const database of keyspace.movedDatabases) {
     const { counts } = database.contents;
     for (let slot = counts.nextFilledSlot(first); slot <= last;) {
-      writer ??= new PieceWriter();
+      writer ??= new PieceWriter(pieceBytes);
       writer.database = database.index;
       yield* new SlotItems(database, slot, writer).pieces();
       slot = counts.nextFilledSlot(slot + 1);
@@ -55,6 +60,7 @@ class SlotItems implements SlotVisitor {
   readonly #separate: string[] = [];
   /** The value that is being written. It may leave memory during a pause. */
   #value: Value | null = null;
+  #spoolKey: string | null = null;
 
   constructor(database: Database, slot: number, writer: PieceWriter) {
     this.#database = database;
@@ -120,8 +126,9 @@ class SlotItems implements SlotVisitor {
     const writer = this.#writer;
     const { page } = writer;
     const { type, tag } = codecOf(current());
+    const itemBytes = writer.pieceBytes * itemShare;
     let [items, end] = [0, -Infinity];
-    for (const run of runsOf(type).split(current)) {
+    for (const run of runsOf(type).split(current, itemBytes)) {
       if (writer.writtenBytes >= end) {
         if (items > 0) {
           page.byte(0);
@@ -145,7 +152,7 @@ class SlotItems implements SlotVisitor {
   }
 
   #cut(): Pieces {
-    this.#writer.cutWithinItem(() => this.#freeKey());
+    this.#writer.cutWithinItem(() => (this.#spoolKey ??= this.#freeKey()));
     return this.#pause();
   }
 

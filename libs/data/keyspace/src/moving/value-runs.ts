@@ -26,15 +26,17 @@ type Of<Type extends ValueType> = Extract<Collection, { readonly type: Type }>;
 
 /** How a value travels in runs, and grows by them at the target, whatever its form on each side. */
 export interface ValueRuns<Value> {
-  /** @param current gives the value, which may be another object after each pause */
-  split(current: () => Value): Iterable<Run>;
+  /**
+   * @param current gives the value, which may be another object after each pause
+   * @param runBytes a run of elements ends with the one that reaches this length
+   */
+  split(current: () => Value, runBytes: number): Iterable<Run>;
   /** Adds a run. The first one creates the value. Throws a `MalformedPage` or a RangeError. */
   add(reader: PageReader, value: Value | undefined): Value;
 }
 
 type Item = string | number;
 
-const runBytes = 16 * 1024;
 const runElementsMax = 1024;
 
 /** A run of figures, and then of elements that have the same number of items each. */
@@ -59,6 +61,7 @@ function runOf(figures: readonly number[], elements: readonly (readonly Item[])[
  */
 function* byPosition<Value extends { readonly size: number }>(
   current: () => Value,
+  runBytes: number,
   figuresOf: (value: Value) => readonly number[],
   visit: (
     value: Value,
@@ -73,7 +76,7 @@ function* byPosition<Value extends { readonly size: number }>(
     let bytes = 0;
     visit(current(), from, Math.min(count, size - from), (text, score) => {
       if (bytes >= runBytes) return;
-      bytes += text.length;
+      bytes += text.length + 8;
       elements.push(score === undefined ? [text] : [text, score]);
     });
     from += elements.length;
@@ -87,9 +90,10 @@ function mustBeNew(isNew: boolean): void {
 }
 
 const listRuns: ValueRuns<Of<'list'>> = {
-  split: (current) =>
+  split: (current, runBytes) =>
     byPosition(
       current,
+      runBytes,
       () => [],
       (list, from, count, add) => list.forRange(from, count, (text) => add(text)),
     ),
@@ -102,9 +106,10 @@ const listRuns: ValueRuns<Of<'list'>> = {
 
 /** The peaks come first, because they decide whether a set sorts its members. */
 const setRuns: ValueRuns<Of<'set'>> = {
-  split: (current) =>
+  split: (current, runBytes) =>
     byPosition(
       current,
+      runBytes,
       ({ peaks }) => [peaks.integerEntries, peaks.entries, peaks.elementBytes],
       (set, from, count, add) => {
         for (let at = from; at < from + count; at++) add(set.at(at) as string);
@@ -124,9 +129,10 @@ const setRuns: ValueRuns<Of<'set'>> = {
 };
 
 const sortedSetRuns: ValueRuns<Of<'zset'>> = {
-  split: (current) =>
+  split: (current, runBytes) =>
     byPosition(
       current,
+      runBytes,
       ({ peaks }) => [peaks.entries, peaks.elementBytes],
       (set, from, count, add) => set.forRange(from, count, add),
     ),
@@ -148,12 +154,12 @@ const sortedSetRuns: ValueRuns<Of<'zset'>> = {
  * hashing, the fields of the last part belong there however many parts will follow.
  */
 const hashRuns: ValueRuns<Of<'hash'>> = {
-  *split(current) {
+  *split(current, runBytes) {
     const { entries, elementBytes } = current().peaks;
     for (const [part, size] of current().partSizes(-Infinity).entries()) {
       let from = 0;
       do {
-        const fields = fieldsOf(current(), part, from);
+        const fields = fieldsOf(current(), part, from, runBytes);
         from += fields.length;
         yield runOf([entries, elementBytes, part + 1], fields);
       } while (from < size);
@@ -174,15 +180,14 @@ const hashRuns: ValueRuns<Of<'hash'>> = {
   },
 };
 
-/** Each run lists its part anew, so it is longer than those of other types. */
-function fieldsOf(hash: Of<'hash'>, part: number, from: number): Item[][] {
+function fieldsOf(hash: Of<'hash'>, part: number, from: number, runBytes: number): Item[][] {
   const fields: Item[][] = [];
   let [position, bytes] = [0, 0];
   for (const entry of hash.entriesOfPart(part)) {
     if (position++ < from) continue;
     const [field, text] = entry;
     fields.push([field, text, hash.deadlineOf(field) ?? Infinity]);
-    if ((bytes += field.length + text.length) >= 4 * runBytes) break;
+    if ((bytes += field.length + text.length + 8) >= runBytes) break;
   }
   return fields;
 }

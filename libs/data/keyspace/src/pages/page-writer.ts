@@ -12,7 +12,7 @@ export const lastChunk = 1;
 export const pageHeaderBytes = 2;
 
 /** A page ends after the entry that makes it longer than this. */
-const chunkBytes = 256 * 1024;
+export const chunkBytes = 256 * 1024;
 
 /**
  * Longer strings are written in pieces. This is the most that one entry adds beyond `chunkBytes`.
@@ -29,9 +29,16 @@ const slackBytes = 64 * 1024;
  * entry and yield until the page has been taken. That is why writing functions are generators.
  */
 export class PageWriter {
-  readonly #buffer = Buffer.allocUnsafeSlow(chunkBytes + slackBytes) as Latin1Buffer;
-  readonly #view = viewOf(this.#buffer);
+  readonly #fullBytes: number;
+  readonly #buffer: Latin1Buffer;
+  readonly #view: DataView;
   #length = pageHeaderBytes;
+
+  constructor(fullBytes = chunkBytes) {
+    this.#fullBytes = fullBytes;
+    this.#buffer = Buffer.allocUnsafeSlow(fullBytes + slackBytes) as Latin1Buffer;
+    this.#view = viewOf(this.#buffer);
+  }
 
   /** The bytes of the page so far, with its header. */
   get length(): number {
@@ -39,7 +46,7 @@ export class PageWriter {
   }
 
   get isFull(): boolean {
-    return this.#length >= chunkBytes;
+    return this.#length >= this.#fullBytes;
   }
 
   byte(value: number): void {
@@ -98,7 +105,7 @@ export class PageWriter {
     let from = 0;
     while (from < value.length) {
       if (this.isFull) yield;
-      const to = Math.min(value.length, from + chunkBytes - this.#length + 1);
+      const to = Math.min(value.length, from + this.#fullBytes - this.#length + 1);
       this.#length += this.#buffer.latin1Write(value.slice(from, to), this.#length);
       from = to;
     }

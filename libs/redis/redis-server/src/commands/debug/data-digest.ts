@@ -33,7 +33,7 @@ const typeNumbers = {
 export function digestOf({ databases }: Pick<Keyspace, 'databases'>): string {
   const whole = new Digest();
   for (const database of databases) {
-    if (database.size === 0) continue;
+    if (database.shownSize === 0) continue;
     whole.mix(bigEndian(database.index));
     for (const key of database.keys()) {
       const digest = new Digest();

@@ -1,3 +1,4 @@
+import { shownExpiring } from '@kiwi/keyspace';
 import { NameSet } from '@kiwi/datatypes';
 import type { NodeView } from '../../node-view.ts';
 import type { Client } from '../../session/client.ts';
@@ -84,10 +85,10 @@ function cluster(context: ServerContext, { mode }: Client): InfoFields {
 
 function keyspace(context: ServerContext): InfoFields {
   return context.keyspace.databases
-    .filter((db) => db.size > 0)
+    .filter((db) => db.shownSize > 0)
     .map((db) => [
       `db${db.index}`,
-      `keys=${db.size},expires=${db.expiring},avg_ttl=${db.averageTimeToLive()}` +
+      `keys=${db.shownSize},expires=${shownExpiring(db)},avg_ttl=${db.averageTimeToLive()}` +
         (db.expiringHashes === null ? '' : `,subexpiry=${db.expiringHashes}`),
     ]);
 }

@@ -4,6 +4,7 @@ import { StorageError } from '@kiwi/kernel';
 import { databaseCount, feedEvents } from '@kiwi/keyspace';
 import type { StoredFeeds } from '@kiwi/keyspace';
 import type { SnapshotMeta } from '@kiwi/raft-core';
+import { areSlotRanges } from '@kiwi/sharding';
 import { isLogFeature, isStoredResharding, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
 import type {
   BatchOrigin,
@@ -15,6 +16,7 @@ import type {
   StoredResharding,
   StoredRoom,
   StoredScript,
+  StoredSlots,
   StoredState,
   StoredTaken,
   StoredWaiter,
@@ -89,6 +91,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     users: unlessEmpty(meta.users),
     clusterId: unlessEmpty(meta.clusterId),
     pinnedDatabases: unlessEmpty(meta.pinnedDatabases),
+    slots: meta.slots,
     room: meta.room,
     effects: meta.effects,
     following: meta.following,
@@ -157,6 +160,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     users: users.map(decodeUser),
     clusterId,
     pinnedDatabases: decodePinned(value['pinnedDatabases']),
+    slots: decodeSlots(value['slots']),
     skipped,
     room: decodeRoom(value['room']),
     effects: decodeEffects(value['effects']),
@@ -188,6 +192,21 @@ function decodePinned(value: unknown = []): readonly number[] {
   const isDatabase = (one: unknown): one is number => isIndex(one) && one < databaseCount;
   if (Array.isArray(value) && value.every(isDatabase)) return value;
   throw corrupt('has no valid pinned databases');
+}
+
+function decodeSlots(value: unknown): StoredSlots | null {
+  if (value === undefined) return null;
+  const { epoch, slots, count, floor, heldUntilMs, outgoing, incoming, ...lists } = isObject(value)
+    ? value
+    : {};
+  const isValid =
+    [epoch, count, floor].every(isIndex) &&
+    typeof heldUntilMs === 'number' &&
+    areSlotRanges(slots) &&
+    [outgoing, incoming].every((move) => move === null || areSlotRanges([move])) &&
+    ['changes', 'follows', 'strays', 'returned'].every((name) => Array.isArray(lists[name]));
+  if (isValid) return value as StoredSlots;
+  throw corrupt('does not say which slots the shard owns');
 }
 
 function decodeRoom(value: unknown): StoredRoom | null {

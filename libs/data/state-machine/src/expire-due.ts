@@ -11,16 +11,22 @@ const firstFieldNumber = 1_000_000_001;
  * value as a command does. Leaving the field alone would only stop the next entry, so a skipped
  * expiry deletes the hash. Earlier releases would not do that, so the ids need the fourth revision.
  */
-export function expireDue(keyspace: Keyspace, executor: Executor, limit: number): void {
+export function expireDue(
+  keyspace: Keyspace,
+  executor: Executor,
+  limit: number,
+  includesResting: boolean,
+): void {
   if (keyspace.revision < revision.fourth) {
     keyspace.expireDue(limit);
     return;
   }
   const { position, skips } = executor;
   let number = firstFieldNumber;
-  keyspace.expireDue(limit, (key) => {
+  const mayOpen = (key: string) => {
     position.workBegins(fieldExpiry, number++);
     return skips?.skips(position.id ?? '', position.command, [fieldExpiry, key]) !== true;
-  });
+  };
+  keyspace.expireDue(limit, mayOpen, includesResting);
   position.commandEnds();
 }

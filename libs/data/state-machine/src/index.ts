@@ -96,3 +96,5 @@ export { prefetchCommand } from './disk/entry-prefetcher.ts';
 export type { RoomMeasurement } from './entry/control-entries.ts';
 export { unlimitedBytes } from './memory/logged-room.ts';
 export type { StoredRoom } from './memory/logged-room.ts';
+export { narrowedRead } from './moves/narrowed-read.ts';
+export type { OutgoingMove, StoredSlots, Stray } from './moves/stored-slots.ts';

@@ -43,6 +43,10 @@ import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import type { FrameSource } from './frames/frame-source.ts';
 import { AppliedSequences } from './applied-sequences.ts';
+import { OwnedSlots } from './moves/owned-slots.ts';
+import { SlotGate } from './moves/slot-gate.ts';
+import { SlotMoves } from './moves/slot-moves.ts';
+import { Strays } from './moves/strays.ts';
 import { Resharding } from './resharding/resharding.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
@@ -119,6 +123,11 @@ export class KiwiStateMachine implements StateMachine {
   readonly cluster = new ClusterIdentity();
   readonly features: EnabledFeatures;
   readonly pinned: PinnedDatabases;
+  readonly slots: OwnedSlots;
+  /** Turns back the commands whose slots have left. */
+  readonly gate: SlotGate;
+  readonly moves: SlotMoves;
+  readonly strays = new Strays(this);
   readonly skips = new SkippedCommands();
   /** The stream of effects that Redis replicas receive. */
   readonly effects = new EffectStream();
@@ -165,13 +174,17 @@ export class KiwiStateMachine implements StateMachine {
     this.keyspace = options.keyspace;
     this.features = new EnabledFeatures(options.keyspace);
     this.pinned = new PinnedDatabases(options.keyspace, this.cluster, this.features);
+    this.slots = new OwnedSlots(this.keyspace, options.scripts?.shard ?? null, this.pinned, () => {
+      this.waits.endWaitsOf(() => true);
+      this.watches.breakThoseOf(() => true);
+    });
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args));
     this.scripts = options.scripts ?? null;
     if (options.scripts !== undefined) {
       options.scripts.onPublished = (publication) => this.onPublished(publication);
       options.scripts.users = this.users;
-      options.scripts.pinned = this.pinned;
+      options.scripts.slots = this.slots;
     }
     this.userCommands = new UserCommands(this.users, this.scripts);
     this.#local = options.local;
@@ -205,6 +218,8 @@ export class KiwiStateMachine implements StateMachine {
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
     const { waiters, taken, commands, features } = this;
     this.waits = new WaiterService({ ...options, waiters, taken, executor, commands, features });
+    this.gate = new SlotGate(this.slots, this.commands);
+    this.moves = new SlotMoves(this);
     this.diskGate = new DiskGate(options.keyspace, this.commands, this.#expiredPerEntryMax);
   }
 
@@ -235,6 +250,7 @@ export class KiwiStateMachine implements StateMachine {
       watches: this.watches.list(),
       clusterId: this.cluster.id,
       pinnedDatabases: this.pinned.list,
+      slots: this.slots.stored(),
       following: this.followed.following.stored(),
       effects: this.effects.stored(),
       resharding: this.resharding.stored(),
@@ -267,6 +283,7 @@ export class KiwiStateMachine implements StateMachine {
       watches: () => this.watches.replaceWith(state.watches),
       clusterId: () => this.cluster.replaceWith(state.clusterId),
       pinnedDatabases: () => this.pinned.replaceWith(state.pinnedDatabases),
+      slots: () => this.slots.replaceWith(state.slots),
       following: () => this.followed.following.replaceWith(state.following),
       effects: () => this.#restoreEffects(state.effects),
       resharding: () => this.resharding.replaceWith(state.resharding),
@@ -398,7 +415,9 @@ export class KiwiStateMachine implements StateMachine {
     this.executor.beginEntry(timestampMs, 0);
     this.#recording.beginEntry();
     const formerMs = this.executor.nowMs;
-    this.#expireDue(expiredPerClockEntryMax);
+    // A move cannot go on before the clock is set, so its keys must not hold that up.
+    if (timestampMs < formerMs) this.moves.clockGoesBack();
+    this.#expireDue(expiredPerClockEntryMax, timestampMs < formerMs);
     const isNothingDue =
       this.followed.isFollowing || (this.keyspace.nextDeadline() ?? Infinity) > formerMs;
     if (isNothingDue && timestampMs < formerMs) this.executor.setClock(timestampMs);
@@ -407,9 +426,9 @@ export class KiwiStateMachine implements StateMachine {
   }
 
   /** A Redis that the cluster follows deletes its expired keys itself. */
-  #expireDue(limit: number): void {
+  #expireDue(limit: number, includesResting = false): void {
     if (this.followed.isFollowing) return;
-    expireDue(this.keyspace, this.executor, limit);
+    expireDue(this.keyspace, this.executor, limit, includesResting);
     this.executor.feeds?.endExpiry();
   }
 
@@ -441,6 +460,14 @@ export class KiwiStateMachine implements StateMachine {
     // A read of this node may have moved the clock, and all members must see the same keys.
     this.executor.continueEntry();
     this.waits.serveDue(this.executor.nowMs);
+  }
+
+  /** Sets the number of shards in use. A repeated frame has no effect. */
+  useShards(count: number, after: number): void {
+    const { slots } = this;
+    if (count === slots.count && slots.epoch > after) return;
+    slots.count = count;
+    slots.changeAll(after);
   }
 
   /** Begins the stream of effects with this id, or prolongs it. */

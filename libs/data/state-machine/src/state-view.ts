@@ -83,6 +83,13 @@ export interface StateView
   readonly cluster: Figures<Machine['cluster'], never, 'onKnown'>;
   readonly features: Figures<Machine['features'], 'has' | 'list', 'onEnabled'>;
   readonly pinned: Figures<Machine['pinned'], 'list'>;
+  readonly slots: Figures<
+    Machine['slots'],
+    | ('ownership' | 'slots' | 'pinned' | 'outgoing' | 'incoming' | 'strays')
+    | ('isOpen' | 'isOpenIn' | 'onChanged'),
+    'onReleased'
+  >;
+  readonly gate: View<Machine['gate'], 'isOpenAt' | 'admitsReads'>;
   readonly effects: Figures<Machine['effects'], never, 'onBytes' | 'onMoved'>;
   readonly resharding: Figures<Machine['resharding'], 'plan' | 'mayRetire'>;
   readonly skips: Figures<

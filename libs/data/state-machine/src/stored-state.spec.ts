@@ -22,6 +22,13 @@ const state: StoredState = {
   watches: [{ ...run, watcher: 6, broken: false, keys: [[0, 'key', false]] }],
   clusterId: 'cluster',
   pinnedDatabases: [3],
+  slots: {
+    ...{ epoch: 9, slots: [{ first: 0, last: 99 }], count: 2, floor: 3, heldUntilMs: 4 },
+    ...{ changes: [{ first: 5, last: 6, epoch: 9 }], follows: [[1, 8]], returned: [[1, 7]] },
+    outgoing: { first: 5, last: 6, to: 1, number: 9, basis: 8, phase: 'frozen' },
+    incoming: null,
+    strays: [{ db: 0, args: ['LPUSH', 'a', 'b'], address: null }],
+  },
   following: {
     ...{ host: 'redis', port: 6379, link: 'link', isLinked: true, fault: '', data: 'complete' },
     ...{ replicationId: 'stream', offset: 7, database: 0, heardMs: 8 },

@@ -6,6 +6,7 @@ import type { StoredEffectStream } from './effects/effect-stream.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
 import type { StoredRoom } from './memory/logged-room.ts';
+import type { StoredSlots } from './moves/stored-slots.ts';
 import type { StoredResharding } from './resharding/plan.ts';
 import type { StoredScript } from './scripts/script-store.ts';
 import type { StoredTaken } from './sessions/taken-elements.ts';
@@ -32,6 +33,8 @@ export interface StoredState {
   /** Empty until the cluster has an id. */
   readonly clusterId: string;
   readonly pinnedDatabases: PinnedList;
+  /** Null while the shard is as it was founded. */
+  readonly slots: StoredSlots | null;
   /** Null when the cluster follows no Redis. */
   readonly following: StoredFollowing | null;
   /** Null when no Redis replica follows the cluster. */
@@ -59,6 +62,7 @@ export const emptyState = {
   watches: [],
   clusterId: '',
   pinnedDatabases: [],
+  slots: null,
   following: null,
   effects: null,
   resharding: null,

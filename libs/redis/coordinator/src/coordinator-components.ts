@@ -109,7 +109,7 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
   });
   const turn = new Turn(options.atEndOfTurn, endOfTurn);
   const answered = new AnsweredClients(turn);
-  const runner = new OperationRunner(answered, stateMachine.executor);
+  const runner = new OperationRunner(answered, stateMachine);
   const clock = ownClockOf(options);
   const base = { ...options, clock, logger, limits, run, statistics, stateMachine, consensus };
   const shared = { ...base, outerClock: options.clock, logFeatures, turn, answered, runner };

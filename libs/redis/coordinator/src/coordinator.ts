@@ -3,6 +3,7 @@ import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import { effectsFrame, fullFrame } from '@kiwi/state-machine';
 import type {
   Applier,
+  EncodedFrame,
   FrameSource,
   LocalBatches,
   RewindableReply,
@@ -345,6 +346,19 @@ export class Coordinator implements LocalBatches {
    */
   prolongEffects(id: string, durationMs: number): Promise<void> {
     return this.#components.log.commitOwn(effectsFrame.of({ id, durationMs }));
+  }
+
+  /**
+   * Logs frames of this node in one entry. Resolves when that is applied here, and rejects when it
+   * did not get into the log, or that is unknown. It waits for as long as there is no leader.
+   */
+  commit(...frames: readonly EncodedFrame[]): Promise<void> {
+    return this.#components.log.commitOwn(...frames);
+  }
+
+  /** Works like `commit` for a client, who gets the reply that `write` writes afterwards. */
+  commitFor(client: CoordinatorClient, frame: EncodedFrame, write: LocalAction): void {
+    this.#components.log.submit(client, [frame, { action: write }], { onlyReads: true });
   }
 
   framesOf(sequence: number): FrameSource {

@@ -93,7 +93,7 @@ export class Housekeeping {
 /** An entry for a deadline that cannot be read would stop the node. The disk reports its damage. */
 function nextDeadlineOf(keyspace: KeyspaceView): number {
   try {
-    return keyspace.nextDeadline() ?? Infinity;
+    return keyspace.isExpiryStopped ? Infinity : (keyspace.nextDeadline() ?? Infinity);
   } catch (error) {
     if (isUnreadable(error)) return Infinity;
     throw error;

@@ -13,3 +13,4 @@ export { Coordinator } from './coordinator.ts';
 export { busyErrorOf } from './scripts/long-scripts.ts';
 export { lostUploadMs } from './submitting/large-commands.ts';
 export { prolongedMsMax, standstillMs } from './waiting/timeout-policy.ts';
+export type { TurnBacks } from './operations/client.ts';

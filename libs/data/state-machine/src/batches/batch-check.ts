@@ -3,8 +3,9 @@ import { batchHeaderBytes, EntryFormatError, readBatchHeader } from '../entry/ba
 import type { BatchHeader } from '../entry/batch-header.ts';
 import { FrameScanner } from '../entry/frame-scanner.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
+import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
 import { chunkFrame, uploadedFrame } from '../frames/upload-frames.ts';
-import { checkLogFrame, isLogFrame, selectFrame } from '../frames/frame-table.ts';
+import { checkLogFrame, isLogFrame } from '../frames/frame-table.ts';
 import { UploadCheck } from './upload-check.ts';
 import type { UploadState } from './upload-check.ts';
 
@@ -54,7 +55,7 @@ export class BatchCheck {
       needsArguments: (name) => !commands.isNameEnough(name),
       command: (args, argumentCount, end) => {
         const [name = ''] = args;
-        if (name !== selectFrame) commandCount++;
+        if (!isPrefixFrame(name)) commandCount++;
         if (!isLogFrame(name)) {
           commands.commandOf(args, argumentCount);
           return 0;

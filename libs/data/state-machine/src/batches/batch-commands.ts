@@ -2,10 +2,11 @@ import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import { batchHeaderBytes, readBatchHeader, setCommandCount } from '../entry/batch-header.ts';
 import { isFeaturesEntry, isSkipEntry } from '../entry/control-entries.ts';
 import { FrameScanner, readArgumentsMax, readBytesMax } from '../entry/frame-scanner.ts';
+import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
 import { chunkFrame, uploadedFrame } from '../frames/upload-frames.ts';
 import { onceFrame, readOnce } from '../shards/once-frame.ts';
 import { calledAsUser } from '../users/user-commands.ts';
-import { findKind, isLogFrame, selectFrame } from '../frames/frame-table.ts';
+import { findKind, isLogFrame } from '../frames/frame-table.ts';
 
 /** A command in a log entry. */
 export interface BatchCommand {
@@ -82,10 +83,10 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
     command: (args, argumentCount, end) => {
       const [name = ''] = args;
       const rawBytes = name === chunkFrame.name ? chunkFrame.read(args).bytes : 0;
-      const isSelect = name === selectFrame;
+      const isPrefix = isPrefixFrame(name);
       const begin = groupPosition ?? position;
       const bound = findKind(name)?.binds(args) ?? 0;
-      if (isSelect) db = Number(args[1]);
+      if (isPrefix) db = name === selectFrame ? Number(args[1]) : db;
       else if (bound > 0) {
         groupPosition = begin;
         groupLeft = bound;
@@ -106,7 +107,7 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
         if (--groupLeft <= 0) groupPosition = null;
       }
       position = {
-        commandCount: position.commandCount + (isSelect ? 0 : 1),
+        commandCount: position.commandCount + (isPrefix ? 0 : 1),
         end: end + rawBytes,
       };
       return rawBytes;

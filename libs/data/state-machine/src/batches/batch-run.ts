@@ -27,11 +27,14 @@ export class BatchRun implements RunningBatch {
    */
   run(): Continuation {
     const { source } = this;
-    const { executor, scripts, waiters, waits } = this.#state;
+    const { executor, scripts, waiters, waits, gate } = this.#state;
     for (let frame = source.current(); frame !== null; frame = source.current()) {
       const { command, args, db } = frame;
+      const isOpen = gate.isOpenAt((gate.routedAt = source.epoch));
       if (command === null) kindOf(args[0] as string).apply(this.#state, frame, this);
-      else {
+      else if (!isOpen && this.#group?.isAdmitted !== true && !gate.admits([frame], false)) {
+        source.turnBack?.();
+      } else {
         if (this.#group?.run === undefined) this.write(command, args, db);
         else this.#group.run(command, args, db);
         if (executor.isPaused) return this.#pause();
@@ -51,6 +54,15 @@ export class BatchRun implements RunningBatch {
 
   write(command: DataCommand, args: readonly string[], db: number): void {
     this.#state.executor.runFor(command, args, db, this.source.reply, true);
+  }
+
+  admits(count: number): boolean {
+    const { source } = this;
+    const { gate } = this.#state;
+    if (gate.isOpenAt(source.epoch) || gate.admits(source.peek(count), true)) return true;
+    source.skip(count);
+    source.turnBack?.();
+    return false;
   }
 
   group(group: Group): void {

@@ -1,8 +1,9 @@
 import { EntryFormatError } from '../entry/batch-header.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
+import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
 import type { Executor } from '../executor.ts';
 import type { Frame, FrameSource } from '../frames/frame-source.ts';
-import { isLogFrame, selectFrame } from '../frames/frame-table.ts';
+import { isLogFrame } from '../frames/frame-table.ts';
 import { EntryCommands } from './entry-commands.ts';
 
 interface EntryFramesHost {
@@ -13,12 +14,15 @@ interface EntryFramesHost {
 /** The frames of a batch or an upload, read from their bytes. */
 export class EntryFrames implements FrameSource {
   readonly reply = null;
+  epoch = 0;
   readonly #host: EntryFramesHost;
   readonly #commands: EntryCommands;
   readonly #expectedCount: number | null;
   #count = 0;
   #db = 0;
   #current: Frame | null = null;
+  /** The frames that `peek` has read, the last one first. */
+  #ahead: Frame[] = [];
   #upload: EntryFrames | null = null;
 
   /** @param expectedCount null for an upload, which has no header */
@@ -29,14 +33,21 @@ export class EntryFrames implements FrameSource {
   }
 
   current(): Frame | null {
-    return (this.#current ??= this.#read());
+    return (this.#current ??= this.#ahead.pop() ?? this.#read());
   }
 
   advance(): void {
     this.#current = null;
   }
 
+  peek(count: number): readonly Frame[] {
+    const frames = Array.from({ length: count }, () => this.#read()).filter((one) => one !== null);
+    this.#ahead = frames.toReversed();
+    return frames;
+  }
+
   skip(count: number): void {
+    if (this.#ahead.length > 0) return void (this.#ahead = []);
     if (this.#upload !== null) return this.#upload.skip(count);
     for (let left = count; left > 0; left--) if (this.#nextArguments() === null) return;
   }
@@ -66,8 +77,9 @@ export class EntryFrames implements FrameSource {
 
   #nextArguments(): string[] | null {
     let args = this.#commands.next(this.#db);
-    while (args?.[0] === selectFrame) {
-      this.#db = Number(args[1]);
+    while (args !== null && isPrefixFrame(args[0])) {
+      if (args[0] === selectFrame) this.#db = Number(args[1]);
+      else this.epoch = Number(args[1]);
       args = this.#commands.next(this.#db);
     }
     if (args !== null) this.#count++;

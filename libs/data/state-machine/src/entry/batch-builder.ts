@@ -1,6 +1,7 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { batchHeaderBytes, writeBatchHeader } from './batch-header.ts';
 import type { BatchOrigin } from './batch-header.ts';
+import { epochFrame } from './prefix-frames.ts';
 
 const selectFrames = Array.from({ length: 16 }, (_, db) => encodeCommand(['SELECT', String(db)]));
 
@@ -13,6 +14,7 @@ export class BatchBuilder {
   /** Start and end of each range, alternating. */
   #ranges: number[] = [];
   #db = 0;
+  #epoch = 0;
   #commandCount = 0;
   #frameBytes = 0;
 
@@ -37,6 +39,14 @@ export class BatchBuilder {
     }
     this.#append(buffer, start, end);
     this.#commandCount++;
+  }
+
+  /** States the epoch at which the next commands were routed; see `SlotGate`. */
+  routeAt(epoch: number): void {
+    if (epoch === this.#epoch) return;
+    this.#epoch = epoch;
+    const frame = encodeCommand([epochFrame, String(epoch)]);
+    this.#append(frame, 0, frame.length);
   }
 
   /** Adds a frame before all others. It must not depend on the database. */

@@ -54,6 +54,7 @@ export const followedFrame = new FrameKind({
     if (!isRun) return batch.source.skip(count);
     batch.group({
       count,
+      isAdmitted: true,
       run(command, args, db) {
         const fault = followed.run(piece, command, args, db);
         if (fault !== null) tell(fault);

@@ -9,6 +9,8 @@ import type { WritableState } from './writable-state.ts';
 /** Frames that run as one step: no waiter is served between them. Groups do not nest. */
 export interface Group {
   readonly count: number;
+  /** Whether its commands need not ask the `SlotGate` one by one. */
+  readonly isAdmitted?: boolean;
   /** Runs each command of the group instead of `RunningBatch.write`. */
   readonly run?: (command: DataCommand, args: readonly string[], db: number) => void;
   readonly end?: () => void;
@@ -18,6 +20,8 @@ export interface Group {
 export interface RunningBatch {
   readonly origin: BatchOrigin;
   readonly source: Pick<FrameSource, 'reply' | 'skip' | 'insert'>;
+  /** Asks the `SlotGate` about the next frames as a transaction. With false, they are left out. */
+  admits(count: number): boolean;
   /** Makes the next frames a group. */
   group(group: Group): void;
   /** Runs a command in the ordinary way. */

@@ -24,12 +24,18 @@ export interface EncodedFrame extends Frame {
 export interface FrameSource {
   /** The place for the reply to the current frame. Null unless its client waits on this node. */
   readonly reply: RewindableReply | null;
+  /** The epoch at which the current frame was routed; see `SlotGate`. */
+  readonly epoch: number;
   /** Returns the same frame until `advance` is called, and null after the last one. */
   current(): Frame | null;
   /** The current frame has been applied. */
   advance(): void;
   /** Leaves out the frames behind the current one that belong to it. */
   skip(count: number): void;
+  /** The frames that `skip` would leave out. */
+  peek(count: number): readonly Frame[];
+  /** The gate has turned back the current frame, so its client must send it again. */
+  turnBack?(): void;
   /** The frames of this upload come next. Null: the upload was dropped. */
   insert(upload: Buffer | null): void;
   /** The batch pauses, and the node does other work meanwhile. */

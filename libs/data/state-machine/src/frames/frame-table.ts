@@ -1,10 +1,8 @@
 import { EntryFormatError } from '../entry/batch-header.ts';
+import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
 import * as allFrames from './all-frames.ts';
 import { wholeNumber } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';
-
-/** Names the database of the frames behind it. It is part of the format, and is not applied. */
-export const selectFrame = 'SELECT';
 
 type AnyKind = Omit<FrameKind<unknown>, 'of'>;
 
@@ -18,7 +16,7 @@ export function isLogFrame(name: string): boolean {
   return name === selectFrame || name.startsWith('KIWI.');
 }
 
-/** Returns undefined for a command, for SELECT, and for a frame of a later release. */
+/** Returns undefined for a command, for a prefix, and for a frame of a later release. */
 export function findKind(name: string): AnyKind | undefined {
   return kinds.get(name);
 }
@@ -35,9 +33,8 @@ export function kindOf(name: string): AnyKind {
 /** @throws EntryFormatError when this release does not know the frame, or it is malformed */
 export function checkLogFrame(args: readonly string[], argumentCount: number): void {
   const [name = '', first = ''] = args;
-  const isValid =
-    name === selectFrame
-      ? argumentCount === 2 && wholeNumber.accepts?.(first)
-      : kindOf(name).accepts(args, argumentCount);
+  const isValid = isPrefixFrame(name)
+    ? argumentCount === 2 && wholeNumber.accepts?.(first)
+    : kindOf(name).accepts(args, argumentCount);
   if (!isValid) throw new EntryFormatError(`log entry holds a malformed frame '${name}'`);
 }

@@ -33,6 +33,7 @@ export const evictFrame = new FrameKind({
     if (database === undefined || followed.isFollowing) return;
     let evicted = 0;
     for (const key of keys) {
+      if (keyspace.isResting(db, key)) continue;
       if ((isVolatile && database.deadline(key) === null) || !database.delete(key)) continue;
       database.notify('e', 'evicted', key);
       if (effects.isActive) effects.add(db, ['DEL', key]);

@@ -1,3 +1,4 @@
+import { isFeedKey, keySlot } from '@kiwi/keyspace';
 import { flag, listOf, text, wholeNumber } from './fields.ts';
 import type { Field } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';
@@ -7,8 +8,13 @@ export const watchFrame = new FrameKind({
   name: 'KIWI.WATCH',
   fields: { watcher: wholeNumber, keys: listOf(text, 0) },
   keys: ({ keys }) => keys,
-  apply: ({ watches }, { watcher, keys }, { batch, frame }) =>
-    watches.watch(batch.origin, watcher, frame.db, keys),
+  apply({ watches, slots }, { watcher, keys }, { batch, frame: { db } }) {
+    // This shard would not see the changes of a key that it does not own.
+    const isElsewhere = (key: string) =>
+      !isFeedKey(key) && !slots.isOpenIn(db, keySlot(key), false);
+    if (!slots.isAlone && keys.some(isElsewhere)) watches.watchInVain(batch.origin, watcher);
+    else watches.watch(batch.origin, watcher, db, keys);
+  },
 });
 
 export const unwatchFrame = new FrameKind({
@@ -29,9 +35,10 @@ export const execFrame = new FrameKind({
   binds: ({ count }) => count,
   apply({ watches, executor }, { watcher, count }, { batch, tell }: Place<boolean>) {
     const isRun = watcher === null || watches.release(batch.origin, watcher);
+    if (isRun && !batch.admits(count)) return;
     tell(isRun);
     if (!isRun) return batch.source.skip(count);
-    batch.group({ count, end: () => executor.endTransaction() });
+    batch.group({ count, isAdmitted: true, end: () => executor.endTransaction() });
     executor.beginTransaction();
   },
 });

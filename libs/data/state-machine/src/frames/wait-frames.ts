@@ -68,7 +68,11 @@ export const deliveredFrame = new FrameKind({
 export const putBackFrame = new FrameKind({
   name: 'KIWI.PUTBACK',
   fields: { name: text },
-  apply: ({ waits }, { name }) => waits.putBack(name),
+  apply({ taken, strays }, { name }) {
+    // The elements may be delivered, or back already.
+    const pop = taken.remove(name);
+    if (pop !== undefined) strays.putBack(pop.db, pop.putBack);
+  },
 });
 
 /** The clients of this incarnation of a node are gone. */

@@ -3,6 +3,10 @@ import type { ClusterIdentity } from '../cluster-identity.ts';
 import type { EffectStream } from '../effects/effect-stream.ts';
 import type { Executor } from '../executor.ts';
 import type { FollowedData } from '../following/followed-data.ts';
+import type { OwnedSlots } from '../moves/owned-slots.ts';
+import type { SlotGate } from '../moves/slot-gate.ts';
+import type { SlotMoves } from '../moves/slot-moves.ts';
+import type { Strays } from '../moves/strays.ts';
 import type { Resharding } from '../resharding/resharding.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import type { Publication } from '../sessions/publication.ts';
@@ -25,10 +29,15 @@ export interface WritableState {
   readonly uploads: Uploads;
   readonly cluster: ClusterIdentity;
   readonly pinned: PinnedDatabases;
+  readonly slots: OwnedSlots;
+  readonly gate: SlotGate;
+  readonly moves: SlotMoves;
+  readonly strays: Strays;
   readonly resharding: Resharding;
   readonly effects: EffectStream;
   readonly followed: FollowedData;
   prolongEffects(id: string, durationMs: number): void;
+  useShards(count: number, after: number): void;
   onPublished(publication: Publication): void;
   onEvicted(keys: number): void;
 }

@@ -13,13 +13,13 @@ import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
-import type { PinnedList, Shard } from '@kiwi/sharding';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { outOfMemory } from '../memory/logged-room.ts';
 import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
 import type { Publication } from '../sessions/publication.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
+import type { ScriptSlots } from '../shards/call-slot.ts';
 import { readOnlyReplica } from './callable-commands.ts';
 import type { CallableCommand, CallableCommands } from './callable-commands.ts';
 import { scriptInfo, waitAofArguments, waitArguments } from './script-info.ts';
@@ -42,9 +42,8 @@ export interface ScriptCallObserver {
 export interface ScriptCommandsOptions {
   readonly context: CommandContext;
   readonly commands: CallableCommands;
-  /** Null without shards. */
-  readonly shard: Shard | null;
-  readonly pinned: PinnedList;
+  /** Null while one shard has all keys. */
+  readonly slots: ScriptSlots | null;
   readonly isReadOnly: boolean;
   /**
    * Whether memory is full. Until its first write, the script may then only call commands that need
@@ -151,7 +150,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   /** The error line if a known command must not run, else null. */
   #refusalOf(command: CallableCommand, args: readonly string[]): string | null {
-    const { isReadOnly, isMemoryFull, isReplica, shard, pinned } = this.#options;
+    const { isReadOnly, isMemoryFull, isReplica, slots } = this.#options;
     const { info, data } = command;
     if (!checkArity(info, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
@@ -171,9 +170,7 @@ export class ScriptCommandsHost implements ScriptHost {
     // A script that has already written may continue, because half of its changes would be useless.
     if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
     const misplaced =
-      shard === null
-        ? null
-        : refusalInShard(shard, pinned, db.index, info, args, keyspace.revision);
+      slots === null ? null : refusalInShard(slots, db.index, info, args, keyspace.revision);
     if (misplaced !== null || data === null || !keyspace.hasSizeLimits) return misplaced;
     return refusalOfSize(this.#context, data, args);
   }

@@ -13,8 +13,8 @@ import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { commandPaused } from '../executor.ts';
 import { ScriptWork } from '../script-work.ts';
 import type { Publication } from '../sessions/publication.ts';
-import type { PinnedDatabases } from '../shards/pinned-databases.ts';
 import { outOfMemory } from '../memory/logged-room.ts';
+import type { ScriptSlots } from '../shards/call-slot.ts';
 import { CallableCommands } from './callable-commands.ts';
 import { CompiledScripts } from './compiled-scripts.ts';
 import { userDescribedBy } from './described-user.ts';
@@ -88,8 +88,8 @@ export class ScriptEngine {
   runningMs: () => number = () => 0;
   /** The users whose permissions apply. */
   users: Users | null = null;
-  /** Scripts may use all keys of these databases. */
-  pinned: Pick<PinnedDatabases, 'list'> = { list: [] };
+  /** The keys that scripts may use. Null: all. */
+  slots: ScriptSlots | null = null;
   /** The user whose permissions apply to the running script. Null: no restrictions. */
   #user: User | null = null;
   readonly #publish = (publication: Publication): void => this.onPublished(publication);
@@ -253,8 +253,7 @@ export class ScriptEngine {
     const host = new ScriptCommandsHost({
       context,
       commands: this.#callable,
-      shard: this.shard,
-      pinned: this.pinned.list,
+      slots: this.slots?.isAlone === false ? this.slots : null,
       isReadOnly: writesNothing,
       isMemoryFull,
       isReplica: this.isReplica,

@@ -104,6 +104,14 @@ export class ScriptStore {
     }
   }
 
+  /** Takes the scripts of another shard. */
+  adopt(sources: readonly string[], areLoaded: boolean): void {
+    for (const source of sources) {
+      if (areLoaded) this.load(sha1(source), source);
+      else this.used(sha1(source), source, true);
+    }
+  }
+
   clear(): void {
     this.#loaded.clear();
     this.#evaluated.clear();

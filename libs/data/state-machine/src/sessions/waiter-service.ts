@@ -8,7 +8,7 @@ import { Presence } from './presence.ts';
 import type { Home } from './presence.ts';
 import { Grants } from './reservations.ts';
 import type { Taken, TakenElements } from './taken-elements.ts';
-import type { ReadyKey, Waiter, Waiters } from './waiters.ts';
+import type { ReadyKey, StoredWaiter, Waiter, Waiters } from './waiters.ts';
 import type { Incarnation } from './watches.ts';
 
 /** The waiting commands of this node's clients, by number. Called inside `apply`. */
@@ -129,18 +129,18 @@ export class WaiterService {
    * of the clients submit the commands again, and they are refused.
    */
   endWritingWaits(): void {
-    for (const waiter of this.#waiters.list()) {
-      const isWrite = this.#host.commands.commandOf(waiter.args).flags.includes('write');
-      if (isWrite && this.unblock(waiter, waiter.id)) this.#localOf(waiter)?.lost(waiter.id);
-    }
+    this.#endWaits(({ args }) => this.#host.commands.commandOf(args).flags.includes('write'));
   }
 
-  /** Returns the elements of the pop with this name, unless they are delivered or back already. */
-  putBack(name: string): void {
-    const taken = this.#host.taken.remove(name);
-    if (taken === undefined) return;
-    const { executor, commands } = this.#host;
-    executor.runFor(commands.commandOf(taken.putBack), taken.putBack, taken.db, null, true);
+  /** Ends the waits for keys that pass this test. Their nodes submit them again. */
+  endWaitsOf(isConcerned: (db: number, key: string) => boolean): void {
+    this.#endWaits(({ db, keys }) => keys.some((key) => isConcerned(db, key)));
+  }
+
+  #endWaits(isConcerned: (waiter: StoredWaiter) => boolean): void {
+    for (const waiter of this.#waiters.list().filter(isConcerned)) {
+      if (this.unblock(waiter, waiter.id)) this.#localOf(waiter)?.lost(waiter.id);
+    }
   }
 
   /**

@@ -90,6 +90,18 @@ export class Watches implements KeyObserver {
     this.#observeWhileNeeded();
   }
 
+  /** Works like {@link watch}, but the keys count as changed at once. */
+  watchInVain(run: Incarnation, watcher: number): void {
+    this.#break(this.#setOf(run, watcher));
+  }
+
+  /** The keys that pass this test count as changed. */
+  breakThoseOf(isConcerned: (db: number, key: string) => boolean): void {
+    for (const [db, byKey] of this.#watchers.entries()) {
+      for (const key of [...byKey.keys()]) if (isConcerned(db, key)) this.keyChanged(db, key);
+    }
+  }
+
   has(run: Incarnation, watcher: number): boolean {
     return this.#setsOf(run)?.has(watcher) === true;
   }

@@ -53,6 +53,13 @@ export function isSlotOf({ index, count }: Shard, slot: number): boolean {
   return slot >= 0 && shardOfSlot(slot, count) === index;
 }
 
+/** What a script needs to know of its shard; see `OwnedSlots`. */
+export interface ScriptSlots {
+  readonly isAlone: boolean;
+  readonly pinned: PinnedList;
+  isOpen(slot: number, isWrite: boolean): boolean;
+}
+
 const nonLocalKey =
   'ERR Script attempted to access a non local key in a cluster node. Pass a key to the script, and give all its keys the same {hash tag}';
 
@@ -61,13 +68,13 @@ const nonLocalKey =
  * @param db the database that the script has selected
  */
 export function refusalInShard(
-  shard: Shard,
-  pinned: PinnedList,
+  slots: ScriptSlots,
   db: number,
   command: CommandInfo,
   args: readonly string[],
   rules: Revision,
 ): string | null {
+  const { pinned } = slots;
   if (pinned.length > 0) {
     const crossing = refusalOfCrossing(pinned, db, command, args);
     if (crossing !== null) return crossing;
@@ -78,7 +85,8 @@ export function refusalInShard(
     return `CROSSSLOT A script runs in one shard, and '${command.name}' needs all of them`;
   }
   if (command.group === 'pubsub') return null;
-  if (slotsOfCall(command, args).every((slot) => isSlotOf(shard, slot))) return null;
+  const isWrite = command.flags.includes('write');
+  if (slotsOfCall(command, args).every((slot) => slots.isOpen(slot, isWrite))) return null;
   // A script can catch the error and store its text.
   return rules < revision.fifth
     ? nonLocalKey

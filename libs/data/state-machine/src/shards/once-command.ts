@@ -8,7 +8,6 @@ import type { Executor } from '../executor.ts';
 import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
 import type { Watches } from '../sessions/watches.ts';
 import { readOnce } from './once-frame.ts';
-import type { OnceRequest } from './once-frame.ts';
 import type { Receipts } from './receipts.ts';
 
 /** What the command needs of the state machine. */
@@ -17,6 +16,17 @@ interface OnceHost {
   readonly watches: Watches;
   readonly commands: LoggedCommands;
   readonly executor: Executor;
+  readonly gate: {
+    readonly routedAt: number;
+    isOpenAt(epoch: number): boolean;
+    admits(calls: readonly Step[], isTransaction: boolean): boolean;
+  };
+}
+
+interface Step {
+  readonly command: DataCommand;
+  readonly args: readonly string[];
+  readonly db: number;
 }
 
 const replyLost = new CommandError(
@@ -77,7 +87,8 @@ class InnerReply extends ReplyEncoder {
 
 /**
  * The logged command `ONCE`. Every node keeps the reply of the calls in it, so that any of them can
- * answer a retry. Its own reply is a bulk string that contains theirs.
+ * answer a retry. Its own reply is a bulk string that contains theirs. That is empty if they were
+ * turned back, which is their outcome for good: their sender takes a new ticket.
  */
 export function onceCommand(machine: OnceHost): DataCommand {
   return {
@@ -94,7 +105,7 @@ export function onceCommand(machine: OnceHost): DataCommand {
     runsScript: true,
     work: 'constant',
     handler: (context, args, reply) => {
-      const { receipts, watches } = machine;
+      const { receipts, watches, commands, gate } = machine;
       const request = readOnce(args);
       const { ticket, serialSeen, transaction } = request;
       const isUnchanged =
@@ -108,8 +119,12 @@ export function onceCommand(machine: OnceHost): DataCommand {
       }
       const inner = new InnerReply(machine.executor);
       inner.protocol = request.protocol;
-      if (isUnchanged) run(machine, request, context, inner);
-      else inner.nullArray();
+      const db = context.db.index;
+      const steps = request.calls.map((args) => ({ command: commands.commandOf(args), args, db }));
+      if (!isUnchanged) inner.nullArray();
+      else if (gate.isOpenAt(gate.routedAt) || gate.admits(steps, transaction !== null)) {
+        run(machine.executor, steps, transaction !== null, context, inner);
+      }
       const output = inner.take();
       const text = typeof output === 'string' ? output : output.join('');
       receipts.add(ticket, text, context.nowMs);
@@ -119,19 +134,18 @@ export function onceCommand(machine: OnceHost): DataCommand {
 }
 
 function run(
-  { commands, executor }: OnceHost,
-  { calls, transaction }: OnceRequest,
+  executor: Executor,
+  steps: readonly Step[],
+  isTransaction: boolean,
   context: CommandContext,
   reply: ReplyEncoder,
 ): void {
-  const steps = calls.map((args) => ({ command: commands.commandOf(args), args }));
-  if (transaction !== null) {
+  if (isTransaction) {
     reply.array(steps.length);
     executor.beginTransaction();
   }
-  const db = context.db.index;
   const isLimited = obeysSizeLimits(context);
-  for (const { command, args } of steps) {
+  for (const { command, args, db } of steps) {
     if (isLimited && reply.length > wholeValueBytesMax) reply.error(tooLarge.message);
     else {
       const limit = new InnerLimit(context, reply, command);
@@ -139,5 +153,5 @@ function run(
       limit.end();
     }
   }
-  if (transaction !== null) executor.endTransaction();
+  if (isTransaction) executor.endTransaction();
 }

@@ -5,6 +5,7 @@ import { Keyspace } from '@kiwi/keyspace';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { WasmModule } from '@kiwi/scripting';
+import type { Shard } from '@kiwi/sharding';
 import { encodeScriptEntry } from '../entry/control-entries.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { ScriptEngine } from '../scripts/script-engine.ts';
@@ -20,8 +21,8 @@ export class FeedMember {
   nowMs = 1_800_000_000_000;
   #sequence = 0;
 
-  constructor(lua: () => WasmModule) {
-    const scripts = new ScriptEngine({ lua, commands: () => commands });
+  constructor(lua: () => WasmModule, shard: Shard | null = null) {
+    const scripts = new ScriptEngine({ lua, shard, commands: () => commands });
     const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands]);
     this.machine = new KiwiStateMachine({ keyspace: this.keyspace, commands, scripts });
     this.machine.features.enable(logFeatures);

@@ -3,3 +3,4 @@ export { batchEntry, randomCommands } from './random-commands.ts';
 export { stateMachineOf } from './state-machine-of.ts';
 export { transactionFrames } from './transaction-frames.ts';
 export type { FrameBytes } from './transaction-frames.ts';
+export { ShardMember } from './shard-member.ts';

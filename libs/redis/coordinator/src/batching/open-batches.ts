@@ -53,6 +53,7 @@ export class OpenBatches {
     const { client } = operation;
     const batch = this.#open();
     batch.operations.push(operation);
+    if (operation.epoch !== null) batch.frames.routeAt(operation.epoch);
     client.pending++;
     client.pendingInLog++;
     if (!this.#turn.isScheduled) this.#turn.schedule();

@@ -86,7 +86,9 @@ export class ReadLane {
    */
   answerNow(operation: Operation, maxAgeMs: number): boolean {
     if (this.#host.clock.now() - this.#freshAsOfMs > maxAgeMs) return false;
-    if (this.#host.stateMachine.isPaused) return false;
+    const { isPaused, slots } = this.#host.stateMachine;
+    // A member that lags behind its client's table would turn back what its shard takes.
+    if (isPaused || (operation.epoch ?? 0) > slots.epoch) return false;
     const executor = this.#executor;
     operation.client.pending++;
     if (this.postponed.postponeIfCold(operation)) return true;

@@ -118,8 +118,9 @@ export class WriteBatch {
 
 function framesOf(operations: readonly Operation[]): BatchBuilder {
   const frames = new BatchBuilder();
-  for (const { kind, command, args, db, frame, submission } of operations) {
+  for (const { kind, command, args, db, frame, submission, epoch } of operations) {
     if (kind !== 'write') continue;
+    if (epoch !== null) frames.routeAt(epoch);
     const own = command === null ? [] : [{ db, frame: frame ?? encodeCommand(args) }];
     for (const { db, frame } of submission?.frames ?? own) frames.add(db, frame, 0, frame.length);
   }

@@ -24,6 +24,16 @@ export interface Forwarder {
   dismiss(): void;
 }
 
+/** What a client does about its operations that were turned back. It is called inside `apply`. */
+export interface TurnBacks {
+  /** Whether one was turned back since the client took its table. Then its later reads are too. */
+  readonly hasAny: boolean;
+  /** The command has no effect and no reply. */
+  command(args: readonly string[]): void;
+  /** An operation without data comes after one that was turned back, and writes its reply so. */
+  action(action: () => void): void;
+}
+
 /**
  * A connection, as the coordinator sees it. Replies are written to `reply` in the order in which
  * operations were submitted. The coordinator updates the three counters. The client initialises
@@ -70,6 +80,13 @@ export interface CoordinatorClient {
    * frame. It is empty for a client that has never published, which needs no frame.
    */
   readonly publisher?: { readonly afterInLog: string };
+  /**
+   * The epoch of this shard in the table by which its commands are routed; see `SlotGate`. It does
+   * not change while any of them is unanswered. It is undefined without shards.
+   */
+  readonly epoch?: number;
+  /** Takes the operations that do not run here. It is null or undefined without shards. */
+  readonly turnBacks?: TurnBacks | null;
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
   /**

@@ -1,5 +1,5 @@
 import { expectedKeysMax } from '@kiwi/keyspace';
-import type { Reader, RewindableReply } from '@kiwi/state-machine';
+import type { Reader, RewindableReply, StateView } from '@kiwi/state-machine';
 import type { AnsweredClients } from './answered-clients.ts';
 import type { ReadTracker, CoordinatorClient } from './client.ts';
 import type { Operation, Step } from './operation.ts';
@@ -10,20 +10,26 @@ export class OperationRunner {
   running: CoordinatorClient | null = null;
   readonly #answered: AnsweredClients;
   readonly #executor: Reader;
+  readonly #gate: StateView['gate'];
 
-  constructor(answered: AnsweredClients, executor: Reader) {
+  constructor(answered: AnsweredClients, { executor, gate }: Pick<StateView, 'executor' | 'gate'>) {
     this.#answered = answered;
     this.#executor = executor;
+    this.#gate = gate;
   }
 
   /**
    * Returns false if the command has paused, so that it must run again in the log.
    * @param inLog whether it waited for the log. Then it cannot pause.
    */
-  run({ client, command, args, db, submission, action }: Operation, inLog: boolean): boolean {
+  run(operation: Operation, inLog: boolean): boolean {
+    const { client, command, args, db, submission, action, epoch } = operation;
     const executor = this.#executor;
     this.running = client;
-    if (command !== null) {
+    if (epoch !== null && !this.#mayRun(operation, epoch)) {
+      if (action === null) operation.turnBack();
+      else client.turnBacks?.action(action);
+    } else if (command !== null) {
       executor.read(command, args, db, client.reply);
       if (executor.isPaused) {
         this.running = null;
@@ -48,6 +54,15 @@ export class OperationRunner {
       this.#executor.read(step.command, step.args, step.db, reply);
       tracking?.remember(step.command, step.args);
     }
+  }
+
+  /** A read asks the gate when it runs, because its slot may have left since it arrived. */
+  #mayRun(operation: Operation, epoch: number): boolean {
+    const { client, submission, action } = operation;
+    if (client.turnBacks?.hasAny === true) return false;
+    if (action !== null || this.#gate.isOpenAt(epoch)) return true;
+    const calls = submission?.steps.filter((step) => 'args' in step) ?? [operation];
+    return this.#gate.admitsReads(calls, epoch);
   }
 
   #runTogether(steps: readonly Step[], { reply, tracking = null }: CoordinatorClient): void {

@@ -36,6 +36,8 @@ export interface Submission {
   readonly onlyReads?: boolean;
   /** Whether its client goes on waiting after the last step; see `BlockedOperations`. */
   readonly isWaiting?: (() => boolean) | undefined;
+  /** Replaces `TurnBacks.command` for steps that are more than one command. */
+  readonly turnedBack?: (() => void) | undefined;
   /** It is called inside `apply`, after the last step. */
   readonly applied?: (() => void) | undefined;
 }
@@ -49,6 +51,8 @@ export class Operation {
   readonly db: number;
   readonly action: LocalAction | null;
   readonly submission: Submission | null;
+  /** See `CoordinatorClient.epoch`. It is null for frames of the node itself. */
+  epoch: number | null;
   /** The frame of a command that is no part of a pipeline. It may differ from `args`. */
   frame: Buffer | null = null;
   /** Whether it has had its one wait for the disk. */
@@ -70,6 +74,16 @@ export class Operation {
     this.db = db;
     this.action = action;
     this.submission = submission;
+    this.epoch = client.epoch ?? null;
+  }
+
+  /** Tells its client that it has not run, and must be sent again. */
+  turnBack(): void {
+    const { client, submission } = this;
+    if (!client.turnBacks) return;
+    if (submission?.turnedBack !== undefined) return submission.turnedBack();
+    const last = submission?.steps.at(-1);
+    client.turnBacks.command(last !== undefined && 'args' in last ? last.args : this.args);
   }
 }
 

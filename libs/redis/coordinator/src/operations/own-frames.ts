@@ -20,6 +20,7 @@ interface OwnFramesHost extends Host<'stateMachine'> {
  */
 export class OwnFrames implements FrameSource {
   reply: RewindableReply | null = null;
+  epoch = 0;
   readonly #host: OwnFramesHost;
   readonly #operations: readonly Operation[];
   readonly #ended: () => void;
@@ -28,6 +29,7 @@ export class OwnFrames implements FrameSource {
   #step = 0;
   /** CLIENT TRACKING within a transaction takes effect after it. */
   #tracking: ReadTracker | null = null;
+  #isTurnedBack = false;
 
   constructor(host: OwnFramesHost, { operations, answers }: WriteBatch, ended: () => void) {
     this.#host = host;
@@ -56,6 +58,7 @@ export class OwnFrames implements FrameSource {
       }
       const { client, submission } = operation;
       runner.running = client;
+      this.epoch = operation.epoch ?? this.epoch;
       this.reply = submission === null || isAwaited(operation) ? client.reply : null;
       return submission === null ? operation : (submission.steps[this.#step] as EncodedFrame);
     }
@@ -64,9 +67,13 @@ export class OwnFrames implements FrameSource {
   }
 
   advance(): void {
-    const { client, command, args, submission } = this.#operations[this.#position] as Operation;
+    const operation = this.#operations[this.#position] as Operation;
+    const { client, command, args, submission } = operation;
     const { tracking = null } = client;
-    if (submission !== null) {
+    if (this.#isTurnedBack) {
+      [this.#isTurnedBack, this.#step] = [false, 0];
+      operation.turnBack();
+    } else if (submission !== null) {
       if (this.#step === 0) this.#tracking = tracking;
       if (this.#advanceIn(submission.steps)) return;
       this.#step = 0;
@@ -85,6 +92,16 @@ export class OwnFrames implements FrameSource {
   /** A transaction or an upload is always the end of its operation. */
   skip(): void {
     this.#step = this.#operations[this.#position]?.submission?.steps.length ?? 0;
+  }
+
+  peek(): readonly Frame[] {
+    const steps = this.#operations[this.#position]?.submission?.steps ?? [];
+    return steps.slice(this.#step + 1).filter(isLogged);
+  }
+
+  /** A command that can be turned back is always the end of its operation, too. */
+  turnBack(): void {
+    this.#isTurnedBack = true;
   }
 
   insert(upload: Buffer | null): void {

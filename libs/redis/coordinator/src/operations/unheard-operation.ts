@@ -73,7 +73,9 @@ export function isUnheard({ kind, client }: Operation): boolean {
  * Replaces an operation that was sent and whose client has already been answered. It makes its
  * changes, and its reply is dropped.
  */
-export function unheard({ kind, command, args, db, submission }: Operation): Operation {
+export function unheard({ kind, command, args, db, submission, epoch }: Operation): Operation {
   if (kind !== 'write') return noOperation;
-  return new Operation('write', nobody, command, args, db, null, submission);
+  const operation = new Operation('write', nobody, command, args, db, null, submission);
+  operation.epoch = epoch;
+  return operation;
 }

@@ -10,7 +10,7 @@ import type { EncodedFrame, Incarnation, StateView } from '@kiwi/state-machine';
 import type { LogFeatures } from '../cluster/log-features.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import { isLogged, tooSlow } from '../operations/operation.ts';
-import type { Step } from '../operations/operation.ts';
+import type { Step, Submission } from '../operations/operation.ts';
 import { LogRelease } from '../operations/unheard-operation.ts';
 import type { LogSubmitter } from './log-submitter.ts';
 
@@ -46,6 +46,7 @@ interface LargeCommand {
   readonly frame: Buffer;
   readonly steps: readonly Step[];
   readonly submitted: () => void;
+  readonly turnedBack: Submission['turnedBack'];
   submittedBytes: number;
   /** The last chunk was applied at this time, in monotonic ms. */
   progressMs: number;
@@ -84,19 +85,20 @@ export class LargeCommands {
     client: CoordinatorClient,
     steps: readonly Step[],
     submitted = (): void => undefined,
+    turnedBack?: Submission['turnedBack'],
   ): void {
     const { log, logFeatures } = this.#host;
     const frames = steps.filter(isLogged);
     const isLarge = frames.reduce((sum, { frame }) => sum + frame.length, 0) >= largeFrameBytesMin;
     if (!isLarge || client.isHeldBack !== false || !logFeatures.isSupported('uploads')) {
-      log.submit(client, steps, { frames });
+      log.submit(client, steps, { frames, turnedBack });
       return submitted();
     }
     const { db, frame } = frames.length === 1 ? (frames[0] as EncodedFrame) : joined(frames);
     client.pending++;
     client.isHeldBack = true;
     this.#waiting.push({
-      ...{ upload: ++this.#lastUpload, client, db, frame, steps, submitted },
+      ...{ upload: ++this.#lastUpload, client, db, frame, steps, submitted, turnedBack },
       ...{ submittedBytes: 0, progressMs: this.#host.clock.now(), isOver: false },
     });
     this.#submitChunks();
@@ -156,12 +158,12 @@ export class LargeCommands {
 
   /** All chunks are in the log. Now submit the command itself. */
   #complete(command: LargeCommand): void {
-    const { client, db, upload, steps } = command;
+    const { client, db, upload, steps, turnedBack } = command;
     this.#release(command);
     const uploaded = uploadedFrame.of({ upload }, db, (isComplete, reply) => {
       if (!isComplete) (client instanceof LogRelease ? client.reply : reply)?.error(tooSlow);
     });
-    this.#host.log.submit(client, [uploaded, ...steps], { frames: [uploaded] });
+    this.#host.log.submit(client, [uploaded, ...steps], { frames: [uploaded], turnedBack });
     // A time-out or a fence may still withdraw the command, and nothing would take its upload.
     this.#abort(upload);
     command.submitted();

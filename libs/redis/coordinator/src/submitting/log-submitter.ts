@@ -39,8 +39,8 @@ export class LogSubmitter {
       this.refuse(client, consensus.suspension.writeRefusal);
       return null;
     }
-    const { frames = steps.filter(isLogged), onlyReads = false, isWaiting, applied } = options;
-    const submission = { steps, frames, onlyReads, isWaiting, applied };
+    const { frames = steps.filter(isLogged), onlyReads = false, ...hooks } = options;
+    const submission = { ...hooks, steps, frames, onlyReads };
     const operation = new Operation('write', client, null, [], 0, null, submission);
     const builder = openBatches.addLogged(operation);
     for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);
@@ -60,10 +60,10 @@ export class LogSubmitter {
     this.submitOwn([frame], { lost: () => this.submitLater(() => this.insistOn(frame)) });
   }
 
-  /** Resolves when the frame is applied here, and rejects when it is lost. */
-  async commitOwn(frame: EncodedFrame): Promise<void> {
+  /** Resolves when the frames are applied here, in one entry, and rejects when they are lost. */
+  async commitOwn(...frames: readonly EncodedFrame[]): Promise<void> {
     await new Promise<void>((applied, reject) => {
-      this.submitOwn([frame], { applied, lost: (line) => reject(new Error(line)) });
+      this.submitOwn(frames, { applied, lost: (line) => reject(new Error(line)) });
     });
   }
 

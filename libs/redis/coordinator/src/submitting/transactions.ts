@@ -15,6 +15,8 @@ export interface Transaction {
   readonly watcher: number | null;
   /** Whether the client has sent its only step without MULTI, and gets just that reply. */
   readonly isImplicit?: boolean;
+  /** It is called inside `apply` if nothing of it has run; see `TurnBacks`. Its watch has ended. */
+  readonly turnedBack?: (() => void) | undefined;
 }
 
 export interface TransactionsHost extends Host<'logFeatures'> {
@@ -36,12 +38,13 @@ export class Transactions {
   }
 
   /** Submits a transaction. It is logged unless it only reads and has no watched keys. */
-  submit(client: CoordinatorClient, { steps, watcher, isImplicit = false }: Transaction): void {
+  submit(client: CoordinatorClient, transaction: Transaction): void {
+    const { steps, watcher, isImplicit = false, turnedBack } = transaction;
     const { largeCommands, log, openBatches } = this.#host;
     const logged = steps.filter(isLogged);
     const header = isImplicit ? [] : [{ action: () => client.reply.array(steps.length) }];
     if (logged.length === 0 && watcher === null && !steps.some((step) => 'action' in step)) {
-      const reads = { steps: [...header, ...steps], frames: [] };
+      const reads = { steps: [...header, ...steps], frames: [], turnedBack };
       openBatches.addUnlogged(new Operation('read', client, null, [], 0, null, reads));
       return;
     }
@@ -53,14 +56,15 @@ export class Transactions {
     });
     const mayPublish = logged.some(({ command }) => command === null || command.runsScript);
     const order = mayPublish ? this.orderOfMessages(client, db) : [];
-    largeCommands.submit(client, [...order, exec, ...header, ...steps], () => {
+    const submitted = () => {
       if (watcher === null) return;
       // If the transaction did not get into the log, the watch continues until it is released.
       const releaseIfLost = () => {
         if (!isOver) log.submitLater(() => this.unwatch(watcher));
       };
       openBatches.addUnlogged(new Operation('local', client, null, [], 0, releaseIfLost));
-    });
+    };
+    largeCommands.submit(client, [...order, exec, ...header, ...steps], submitted, turnedBack);
   }
 
   /** What the log must say about the order of the client's next messages, if anything. */

@@ -1,6 +1,6 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { deliveredFrame, putBackFrame } from '@kiwi/state-machine';
-import type { Incarnation, Taken } from '@kiwi/state-machine';
+import { deliveredFrame, putBackFrame, returnFrame } from '@kiwi/state-machine';
+import type { EncodedFrame, Incarnation, Taken } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
@@ -66,16 +66,20 @@ export class HandOvers {
   }
 
   #putBack(taken: Taken): void {
-    const { log, stateMachine } = this.#host;
-    const { name, db, putBack: args } = taken;
-    const frame =
-      name === ''
-        ? { command: stateMachine.commands.commandOf(args), args, db, frame: encodeCommand(args) }
-        : putBackFrame.of({ name }, db);
+    const { log } = this.#host;
+    const { name, db } = taken;
+    const frame = name === '' ? this.#returning(taken) : putBackFrame.of({ name }, db);
     const lost = (line: string) => {
       // Otherwise a snapshot contains the change.
       if (!line.startsWith('INDETERMINATE')) log.submitLater(() => this.#putBack(taken));
     };
     log.submitOwn([frame], { lost });
+  }
+
+  /** The command itself would be turned back if its key has moved, and nobody would repeat it. */
+  #returning({ db, putBack: args }: Taken): EncodedFrame {
+    const { stateMachine, logFeatures } = this.#host;
+    if (logFeatures.isSupported('movingSlots')) return returnFrame.of({ args }, db);
+    return { command: stateMachine.commands.commandOf(args), args, db, frame: encodeCommand(args) };
   }
 }

@@ -1,4 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
+import type { StateView } from '@kiwi/state-machine';
 import type { OpenBatches } from '../batching/open-batches.ts';
 import type { Consensus } from '../cluster/consensus.ts';
 import type { ReadLane } from '../lanes/read-lane.ts';
@@ -22,11 +23,16 @@ const outcomeUnknown =
 export const replyLost =
   'INDETERMINATE The command took effect, but this node was brought up to date by a snapshot and has no reply for it';
 
+/** Once slots have moved, the command may have been turned back instead. */
+const outcomeLost =
+  'INDETERMINATE This node was brought up to date by a snapshot; the command may or may not have taken effect';
+
 /** Minimum time between two log lines about time-outs. */
 const reportIntervalMs = 1_000;
 
 export interface TimeOutsHost extends TimeoutPolicyHost {
   readonly logger: Logger;
+  readonly stateMachine: StateView;
   readonly consensus: Consensus;
   readonly limits: Pick<CoordinatorLimits, 'requestTimeoutMs'>;
   readonly openBatches: OpenBatches;
@@ -95,8 +101,9 @@ export class TimeOuts {
 
   /** Answers operations that took effect through a snapshot. */
   failOperations(operations: readonly Operation[]): void {
+    const lost = this.#host.stateMachine.slots.epoch > 0 ? outcomeLost : replyLost;
     for (const operation of operations) {
-      const line = operation.kind === 'write' ? replyLost : tooSlow;
+      const line = operation.kind === 'write' ? lost : tooSlow;
       this.#host.answered.fail(operation, line, true);
     }
   }

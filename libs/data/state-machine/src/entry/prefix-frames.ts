@@ -1,0 +1,10 @@
+/** Names the database of the frames behind it. It is part of the format, and is not applied. */
+export const selectFrame = 'SELECT';
+
+/** Says the same about the epoch at which they were routed, which begins at 0; see `SlotGate`. */
+export const epochFrame = 'KIWI.EPOCH';
+
+/** Whether a frame only says something about those behind it. It does not count as a command. */
+export function isPrefixFrame(name: string | undefined): boolean {
+  return name === selectFrame || name === epochFrame;
+}

@@ -206,7 +206,11 @@ export class KiwiStateMachine implements StateMachine {
       ownStream: () => this.effects.id,
       endOwnStream: () => this.#restoreEffects(null),
     });
-    this.resharding = new Resharding({ ...sources, followed: this.followed, shardCount: () => 1 });
+    this.resharding = new Resharding({
+      ...sources,
+      followed: this.followed,
+      shardCount: () => this.slots.count,
+    });
     this.replicaOf = replicaOf(this.followed);
     const system = new CommandTable([
       this.replicaOf,

@@ -43,6 +43,15 @@ export const phaseFrame = new FrameKind({
   apply: ({ resharding }, { serial, phase }) => resharding.enter(serial, phase),
 });
 
+/** Works like `KIWI.SHARDS`, in shard 0, whose number counts. */
+export const inUseFrame = new FrameKind({
+  name: 'KIWI.INUSE',
+  fields: { serial: wholeNumber, count: wholeNumber, after: wholeNumber },
+  apply(state, { serial, count, after }) {
+    if (state.resharding.isCurrent(serial)) state.useShards(count, after);
+  },
+});
+
 /** Counts what has moved, so that a later leader shows it too. */
 export const progressFrame = new FrameKind({
   name: 'KIWI.PROGRESS',

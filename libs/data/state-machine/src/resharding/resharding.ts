@@ -13,12 +13,6 @@ export interface ReshardingHost {
   shardCount(): number;
 }
 
-/** These change what every shard has, so a shard that is being seeded could miss them. */
-const excluded = new Set([
-  ...['function|load', 'function|delete', 'function|flush', 'function|restore'],
-  ...['feed|create', 'feed|alter', 'feed|drop', 'replicaof'],
-]);
-
 const untouched: StoredResharding = { serial: 0, takesSlots: false, plan: null };
 
 /** The replicated state of a change of the number of shards. */
@@ -102,11 +96,31 @@ export class Resharding {
   }
 
   readonly #exclusionOf = ({ name }: DataCommand, args: readonly string[]): string | null => {
-    if (!excluded.has(name)) return null;
-    if (name === 'replicaof' && (args[2] === 'ONE' || args[2] === 'FORCE')) return null;
-    // For a feed that exists, this command only renews its time to live.
-    if (name === 'feed|create' && this.#host.keyspace.feeds.find(args[2] ?? '')) return null;
+    if (!this.#excludes(name, args, this.plan as Plan)) return null;
     const command = name.replace('|', ' ').toUpperCase();
-    return `ERR ${command} is not possible while the number of shards changes. Send it again when "kiwi status" no longer shows the change`;
+    return `ERR ${command} is not possible while the number of shards changes. "kiwi status" shows the progress; send it again afterwards`;
   };
+
+  #excludes(name: string, args: readonly string[], { phase, to }: Plan): boolean {
+    const isSeeding =
+      (phase === 'clearing' || phase === 'founding') && to > this.#host.shardCount();
+    switch (name) {
+      case 'replicaof':
+        return args[2] !== 'ONE' && args[2] !== 'FORCE';
+      case 'feed|create':
+        // For a feed that exists, this command only renews its time to live.
+        return isSeeding && this.#host.keyspace.feeds.find(args[2] ?? '') === undefined;
+      case 'feed|alter':
+      case 'feed|drop':
+        return isSeeding;
+      case 'function|load':
+      case 'function|delete':
+      case 'function|flush':
+      case 'function|restore':
+        // A shard copies the libraries with its first slots, and could undo a change.
+        return phase !== 'ending';
+      default:
+        return false;
+    }
+  }
 }

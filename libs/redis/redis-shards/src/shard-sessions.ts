@@ -1,6 +1,7 @@
 import type { Routing, ServerContext, Session } from '@kiwi/redis-server';
 import type { ShardStream } from '@kiwi/sharding';
 import { GuestSession } from './guest/guest.ts';
+import { Listeners } from './listeners.ts';
 import { clusterWideId, serialsMax } from './process-name.ts';
 import { SessionRouter } from './routing/session-router.ts';
 import type { ShardNetwork } from './shard-network.ts';
@@ -13,6 +14,7 @@ import { ClusterFigures } from './totals/cluster-figures.ts';
 export class ShardSessions implements Routing {
   readonly #network: ShardNetwork;
   readonly #guests = new Set<GuestSession>();
+  readonly #listeners = new Listeners();
   #server: ServerContext | null = null;
   #figures: ClusterFigures | null = null;
   #isClosed = false;
@@ -24,6 +26,7 @@ export class ShardSessions implements Routing {
   /** New guests run in this server. */
   serve(context: ServerContext): void {
     this.#server = context;
+    this.tableChanged();
     const { fences } = context.coordinator;
     fences.onFenced = () => {
       for (const guest of this.#guests) if (fences.covers(guest)) guest.abort();
@@ -65,6 +68,21 @@ export class ShardSessions implements Routing {
     for (const guest of this.#guests) guest.dismiss();
   }
 
+  /** Whether all subscribers, monitors and broadcast trackers hear every shard in use. */
+  get areListenersAttached(): boolean {
+    this.#listeners.tick();
+    return this.#listeners.areAttached;
+  }
+
+  /** Call it when `ShardNetwork.table` has changed. */
+  tableChanged(): void {
+    this.#listeners.follow(this.#network.count, () =>
+      Array.from(this.#server?.sessions ?? [], (session) => {
+        return { session, channels: routerOf(session).channels };
+      }),
+    );
+  }
+
   /** Call it when `ShardNetwork.isServing` has changed. */
   servingChanged(): void {
     for (const session of this.#context.sessions) {
@@ -79,6 +97,7 @@ export class ShardSessions implements Routing {
   /** Call it ten times a second. */
   tick(): void {
     const { isServing } = this.#network;
+    this.#listeners.tick();
     for (const guest of this.#guests) {
       guest.forwarder?.followReplies();
       if (!isServing || guest.isEnding) guest.dismiss();

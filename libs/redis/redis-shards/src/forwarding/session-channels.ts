@@ -182,6 +182,7 @@ export class SessionChannels implements ChannelOwner {
   }
 
   needsGuest(shard: number): boolean {
+    if (shard >= this.network.count) return false;
     return shard === this.watchingShard || (this.isListening && this.isDistant(shard));
   }
 

@@ -20,6 +20,7 @@ const leftOutLines = /^kiwi_left_out_keys:(\d+)\r\nkiwi_left_out:(.*)\r\n/m;
 export const info: SpanningCommand = async (call) => {
   const { session, args } = call;
   const { context } = session;
+  const { index, count } = call.router.network;
   const sections = sectionsNamed(args.slice(1));
   const own = sections.some(hasTotals) ? figuresOf(context) : null;
   let text = contentOf(runHere(call)).replace(/^txt:/, '');
@@ -29,13 +30,13 @@ export const info: SpanningCommand = async (call) => {
     own && (args.length === 1 ? call.router.figures.recent() : call.router.figures.fresh()),
     asksShards ? sectionsOfShards(call) : [],
   ]);
-  const missing = call.router.network.count - texts.length;
+  const missing = count - texts.length;
   text = text
     .replace(keyspaceSection, () => keyspaceOf(texts, missing))
     .replace(replicationSection, (section) =>
       withAllLeftOut(furthestBehind(texts, missing) ?? section, texts),
     );
-  if (own && others) text = withTotals(text, call.router.network.index, own, others);
+  if (own && others) text = withTotals(text, { index, count }, own, others);
   return encodedReply(session.reply.protocol, (reply) => reply.verbatim('txt', text));
 };
 

@@ -12,6 +12,7 @@ import {
   statsFields,
 } from '@kiwi/redis-server';
 import type { InfoFields, ServerContext } from '@kiwi/redis-server';
+import type { Shard } from '@kiwi/sharding';
 import { describeProcesses } from '../process-name.ts';
 import type { Figures, ProcessFigures } from './cluster-figures.ts';
 
@@ -79,7 +80,7 @@ export function figuresOf(context: ServerContext): Figures {
 /** Puts the totals into the text of a process's INFO, and appends what they cover. */
 export function withTotals(
   text: string,
-  ownShard: number,
+  { index: ownShard, count }: Shard,
   own: Figures,
   others: readonly ProcessFigures[],
 ): string {
@@ -87,8 +88,10 @@ export function withTotals(
   for (const { shard, figures } of [{ shard: ownShard, figures: own }, ...others]) {
     if (figures !== null) shards.set(shard, [...(shards.get(shard) ?? []), figures]);
   }
-  const totals = totalsOf([...shards.values()]);
   const all = [...shards.values()].flat();
+  // The other processes only forward, so their memory is not that of the data.
+  const inUse = [...shards].filter(([shard]) => shard < count).map(([, some]) => some);
+  const totals = totalsOf(all, inUse);
   const missing = others.filter(({ figures }) => figures === null);
   const coverage = sectionText('Totals', [
     ['kiwi_processes', others.length + 1],
@@ -106,12 +109,14 @@ export function withTotals(
   return `${replaced}\r\n${coverage}`;
 }
 
-/** @param shards the figures of each shard's processes */
-function totalsOf(shards: readonly (readonly Figures[])[]): Map<string, string | number> {
+/** @param shards the figures of the processes of each shard in use */
+function totalsOf(
+  all: readonly Figures[],
+  shards: readonly (readonly Figures[])[],
+): Map<string, string | number> {
   const valuesIn = (some: readonly Figures[], name: string) =>
     some.map((figures) => Number(figures.get(name) ?? 0));
   const largest = (some: readonly Figures[], name: string) => Math.max(...valuesIn(some, name));
-  const all = shards.flat();
   const copies = shards.flatMap((some) => {
     const ranks = valuesIn(some, rank);
     return some[ranks.indexOf(Math.max(...ranks))] ?? [];

@@ -1,5 +1,4 @@
 import { keySlot } from '@kiwi/keyspace';
-import { shardOfSlot } from '@kiwi/sharding';
 import type { CountedShare } from '../../session/client.ts';
 import type { Session } from '../../session/session.ts';
 
@@ -30,7 +29,7 @@ export function lacksMaster(session: Session): boolean {
 
 /** Returns the shard that reports a channel. */
 export function shardOfChannel({ context }: Session, channel: string): number {
-  return shardOfSlot(keySlot(channel), context.shards?.count ?? 1);
+  return context.shards?.table.ownerOf(keySlot(channel)) ?? 0;
 }
 
 /**

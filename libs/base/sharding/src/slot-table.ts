@@ -59,6 +59,11 @@ export class SlotTable {
     );
   }
 
+  /** The ownership of shard 0, which tells another process the count and the pinned databases. */
+  get first(): Ownership {
+    return this.#shards[0] as Ownership;
+  }
+
   epochOf(shard: number): number {
     return this.#shards[shard]?.epoch ?? 0;
   }

@@ -27,6 +27,8 @@ import type {
 import { logFeatures } from '@kiwi/state-machine';
 import { handleCall } from './control/shard-calls.ts';
 import type { ShardCalls } from './control/shard-calls.ts';
+import { feedCalls } from './feeds/feed-calls.ts';
+import { FeedMoves } from './feeds/feed-moves.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import type { MemberComponents } from './member-components.ts';
@@ -52,6 +54,7 @@ export class ShardNode implements ShardNetwork {
   readonly transport: ShardTransport;
   readonly peers: ShardPeers;
   readonly users: UsersCopy;
+  readonly feedMoves: FeedMoves;
   readonly admin: MachineAdmin;
   /** Only the process of shard 0 speaks for its machine. */
   readonly machineReadiness: MachineReadiness | null;
@@ -115,6 +118,8 @@ export class ShardNode implements ShardNetwork {
     this.peers = new ShardPeers(configuration, file.map, this.transport);
     this.#agreement = new PinnedAgreement(this.pinnedDatabases, shard, this.peers, logger);
     this.users = new UsersCopy(this.peers, clock);
+    this.feedMoves = new FeedMoves(this.peers, this.slots);
+    this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers);
     this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
     this.peers.onMapChanged(() => this.slots.take(this.table.withMap(this.map)));
@@ -300,6 +305,7 @@ export class ShardNode implements ShardNetwork {
       return adoptUsers(this.#components.coordinator, users, replaces);
     },
     refreshUsers: () => this.users.refresh(),
+    ...feedCalls(this, () => this.#components),
     checkReadiness: async () => {
       const { ok, reason } = await this.#components.adminView.ready();
       return ok ? null : (reason ?? '');

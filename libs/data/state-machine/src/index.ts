@@ -52,6 +52,8 @@ export type { ScriptCallObserver } from './scripts/script-commands-host.ts';
 export { scriptKinds } from './scripts/script-store.ts';
 export type { StoredScript } from './scripts/script-store.ts';
 export { calledAsUser } from './users/user-commands.ts';
+export { outlineFeeds } from './feeds/feed-outline.ts';
+export type { FeedOutline, FeedOutlines } from './feeds/feed-outline.ts';
 export { fedKeys } from './batches/fed-keys.ts';
 export { homeName, readHomeName } from './sessions/presence.ts';
 export type { Answers } from './sessions/presence.ts';

@@ -177,6 +177,7 @@ export class KiwiStateMachine implements StateMachine {
     this.slots = new OwnedSlots(this.keyspace, options.scripts?.shard ?? null, this.pinned, () => {
       this.waits.endWaitsOf(() => true);
       this.watches.breakThoseOf(() => true);
+      this.keyspace.feeds.renameParts();
     });
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args));
@@ -198,7 +199,7 @@ export class KiwiStateMachine implements StateMachine {
     }
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
-    this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.room);
+    this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.room, this.slots);
     this.#connectFeeds();
     this.followed = new FollowedData({
       ...sources,
@@ -438,10 +439,10 @@ export class KiwiStateMachine implements StateMachine {
 
   /** Nothing is recorded while there is no feed, because it slows down every write. */
   #connectFeeds(): void {
-    const { executor, scripts, pinned } = this;
+    const { executor, scripts, slots } = this;
     const { feeds } = this.keyspace;
-    const shard = scripts?.shard ?? null;
-    feeds.partOf = (db) => feedPartOf(shard, pinned.list, db);
+    feeds.partOf = (db) => feedPartOf(slots, slots.pinned, db);
+    feeds.partCount = () => slots.count;
     feeds.onChanged = () => {
       const recorder = feeds.list.length > 0 ? this.#feedRecorder : null;
       if (recorder === null) this.#feedRecorder.clear();

@@ -4,6 +4,7 @@ import {
   clusterMap,
   description,
   errorLine,
+  ownership,
   question,
   rebalancingStep,
   stringList,
@@ -11,6 +12,7 @@ import {
   usersAnswer,
   usersOffer,
 } from './control-messages.ts';
+import { feedId, feedOutlines, shardFeeds } from './feed-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
 
@@ -25,6 +27,11 @@ export const controlService = {
   refreshUsers: { request: empty, response: errorLine },
   observe: { request: anyValue, response: anyValue },
   ask: { request: question, response: answer },
+  readFeeds: { request: empty, response: shardFeeds },
+  seedFeeds: { request: shardFeeds, response: empty },
+  raiseFeedClock: { request: feedId, response: empty },
+  keepFloors: { request: feedOutlines, response: empty },
+  attachListeners: { request: ownership, response: errorLine },
   setParameters: { request: stringList, response: empty },
   checkReadiness: { request: empty, response: errorLine },
 };

@@ -101,7 +101,7 @@ const info: DataCommand = {
   handler: (context, args, reply) => {
     const feed = feedNamed(context, args[2] as string);
     const { position } = context.keyspace.feeds.clock;
-    writeFeedInfo(summarizeFeed(feed), { position, floor: feed.floor }, reply);
+    writeFeedInfo(summarizeFeed(feed), { position, floor: feed.wholeFloor }, reply);
   },
 };
 

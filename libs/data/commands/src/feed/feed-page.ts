@@ -38,6 +38,8 @@ export interface FeedPage {
   readonly floor: FeedId;
   /** See `markOf`. */
   readonly mark?: number;
+  /** How many parts the feed has, as of `position`. Only shard 0 knows, unless it is older. */
+  readonly parts?: number;
   /** Whether further records are in the range. */
   readonly hasMore: boolean;
   readonly summary?: FeedSummary;
@@ -124,7 +126,8 @@ function encodePage(feed: Feed, request: PageRequest, keyspace: Keyspace): strin
   }
   const summary = wantsSummary ? summarizeFeed(feed) : undefined;
   const [{ position }, mark] = [keyspace.feeds.clock, markOf(keyspace)];
-  const head = { position, floor: feed.floor, mark, hasMore, summary, indexBytes: at };
+  const parts = feed.part === null ? 1 : keyspace.feeds.partCount();
+  const head = { position, floor: feed.wholeFloor, mark, parts, hasMore, summary, indexBytes: at };
   return `${JSON.stringify(head)}\n${index.toString('latin1')}${textOf(records.take())}`;
 }
 

@@ -56,6 +56,11 @@ export function markOf(keyspace: Keyspace): number | undefined {
   return keyspace.revision < revision.fifth ? undefined : keyspace.feeds.clock.mark;
 }
 
+/** The floor for a reader of the feed's key. A group goes by its own position instead. */
+function floorOf(feed: Feed): StreamId {
+  return feed.part === null ? feed.wholeFloor : feed.floor;
+}
+
 /** Returns the id after which to read. It throws unless the feed has all records after it. */
 function checkedPosition(
   { keyspace, nowMs }: CommandContext,
@@ -63,7 +68,7 @@ function checkedPosition(
   id: StreamId,
   text: string,
 ): StreamId {
-  const { floor } = feed;
+  const floor = floorOf(feed);
   // `0` means the oldest record that is kept.
   if (compareStreamIds(id, streamIdMin) === 0) return floor;
   if (compareStreamIds(id, floor) < 0) throw trimmedError(floor);
@@ -80,8 +85,11 @@ function checkedPosition(
 export function rangeOnFeed(startAt: number) {
   return (context: CommandContext, args: readonly string[]): readonly string[] => {
     const text = args[startAt] as string;
-    checkedPosition(context, feedAt(context, args[1] as string), idBeforeRange(text), text);
-    return args;
+    const feed = feedAt(context, args[1] as string);
+    const after = checkedPosition(context, feed, idBeforeRange(text), text);
+    // The stream may keep records below the floor, between which those of other shards are gone.
+    const hidesRecords = after === feed.wholeFloor && compareStreamIds(after, feed.floor) > 0;
+    return hidesRecords ? args.with(startAt, `(${formatStreamId(after)}`) : args;
   };
 }
 
@@ -90,7 +98,7 @@ export function readOnFeeds(context: CommandContext, args: readonly string[]): r
   const { keys, ids } = readArguments(args, 'xread');
   const resolved = ids.map((text, i) => {
     const feed = feedAt(context, keys[i] as string);
-    if (text === '+') return feed.stream.length === 0 ? '$' : text;
+    if (text === '+') return feed.hasRecordsAfter(floorOf(feed)) ? text : '$';
     if (text === '$' || text === '>') return text;
     const id = checkedPosition(context, feed, idArgument(text), text);
     // A waiting call is checked again, so a time must become an id of this cluster.

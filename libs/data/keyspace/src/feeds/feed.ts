@@ -1,4 +1,4 @@
-import { compareStreamIds, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import { compareStreamIds, streamIdAfter, streamIdMax, streamIdMin } from '@kiwi/datatypes';
 import type { ReadonlyStreamValue, StreamId, StreamValue } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
 import type { FeedId } from './feed-clock.ts';
@@ -34,6 +34,8 @@ export interface StoredFeed {
   readonly segments: readonly FeedSegment[];
   /** When it was created or renewed, by the log's clock. */
   readonly renewedMs: number;
+  /** See {@link Feed.recordsLeft}. It is left out until that happens. */
+  readonly leftUpTo?: FeedId;
 }
 
 /** A segment ends at this share of the limits, or at this size, which takes about 1 ms to trim. */
@@ -59,9 +61,11 @@ export class Feed {
   renewedMs: number;
   readonly #database: Database;
   #segments: FeedSegment[];
+  #leftUpTo: FeedId | undefined;
 
-  constructor(database: Database, { definition, part, segments, renewedMs }: StoredFeed) {
+  constructor(database: Database, { definition, part, segments, renewedMs, leftUpTo }: StoredFeed) {
     this.#database = database;
+    this.#leftUpTo = leftUpTo;
     this.definition = definition;
     this.part = part;
     this.renewedMs = renewedMs;
@@ -77,6 +81,12 @@ export class Feed {
   /** The feed has every record after this id. It is that of the last trimmed one, or the first. */
   get floor(): StreamId {
     return this.stream.maxDeletedId;
+  }
+
+  /** The floor for a reader of the whole feed, who also needs the parts that are gone. */
+  get wholeFloor(): StreamId {
+    const [{ floor }, left] = [this, this.#leftUpTo];
+    return left !== undefined && compareStreamIds(left, floor) > 0 ? left : floor;
   }
 
   /** The time at which the oldest records must go, in Unix ms. */
@@ -146,9 +156,24 @@ export class Feed {
     );
   }
 
+  /**
+   * Another shard gives up its part, which has records up to this id. This part keeps its own for
+   * its groups. The clock must have reached the id.
+   * @param groups those that have not finished the other part. They get `-TRIMMED` here.
+   */
+  recordsLeft(upTo: FeedId, groups: readonly string[]): void {
+    const stream = this.#streamForWrite;
+    if (compareStreamIds(upTo, this.wholeFloor) > 0) this.#leftUpTo = upTo;
+    // `$` stands for the last id, which must not be below the floor.
+    if (compareStreamIds(upTo, stream.lastId) > 0) stream.setCounts(upTo, null, null);
+    for (const name of groups) stream.group(name)?.setPosition(streamIdMin, null);
+  }
+
   stored(): StoredFeed {
+    const { definition, part, renewedMs } = this;
     const segments = this.#segments.map((segment): FeedSegment => [...segment]);
-    return { definition: this.definition, part: this.part, segments, renewedMs: this.renewedMs };
+    const leftUpTo = this.#leftUpTo;
+    return { definition, part, segments, renewedMs, ...(leftUpTo && { leftUpTo }) };
   }
 
   get #streamForWrite(): StreamValue {

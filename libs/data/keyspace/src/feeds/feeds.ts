@@ -1,4 +1,5 @@
 import { streamIdMin, StreamValue } from '@kiwi/datatypes';
+import type { StreamId } from '@kiwi/datatypes';
 import type { Database } from '../database.ts';
 import { storedOf } from '../disk/stored-table.ts';
 import type { KeyspaceClock } from '../keyspace-clock.ts';
@@ -30,6 +31,8 @@ export class Feeds {
   roomBytes = Infinity;
   /** The part that this shard has of a feed in a database. Null if it has the whole feed. */
   partOf: (db: number) => number | null = () => null;
+  /** The number of parts of a feed that is not whole. That of shard 0 counts. */
+  partCount: () => number = () => 1;
   /** Called when the list has changed. */
   onChanged: () => void = () => undefined;
   readonly #log: KeyspaceClock;
@@ -83,16 +86,29 @@ export class Feeds {
    * @param groups the names of groups, which begin below the floor
    */
   create(definition: FeedDefinition, groups: readonly string[] = []): void {
-    const part = this.partOf(definition.db);
-    const renewedMs = this.#log.appliedMs;
-    const feed = new Feed(this.database, { definition, part, segments: [], renewedMs });
-    const stream = new StreamValue();
-    for (const name of groups) stream.createGroup(name, streamIdMin, null);
-    this.database.put(feed.key, stream);
     this.clock.catchUp();
-    feed.raiseFloor(this.clock.position);
-    this.#replaceList([...this.list, feed]);
-    this.#tell(definition.name);
+    this.#add(definition, this.clock.position, groups, streamIdMin);
+  }
+
+  /**
+   * Begins this shard's part of a feed that others have. Its floor is theirs, so that no reader is
+   * below it, and the groups begin there. The clock must have reached it.
+   */
+  join(definition: FeedDefinition, floor: StreamId, groups: readonly string[]): void {
+    this.#add(definition, floor, groups, floor);
+  }
+
+  /** Turns whole feeds into parts and back, as `partOf` asks, with their records and groups. */
+  renameParts(): void {
+    for (const former of this.list) {
+      const part = this.partOf(former.definition.db);
+      if (part === former.part) continue;
+      const feed = new Feed(this.database, { ...former.stored(), part });
+      this.database.put(feed.key, this.database.take(former.key) as StreamValue);
+      this.#replaceList(this.list.map((one) => (one === former ? feed : one)));
+      this.changed(former);
+      this.changed(feed);
+    }
   }
 
   drop(feed: Feed): void {
@@ -176,6 +192,23 @@ export class Feeds {
       largest.trimOldest();
       this.changed(largest);
     }
+  }
+
+  #add(
+    definition: FeedDefinition,
+    floor: StreamId,
+    groups: readonly string[],
+    read: StreamId,
+  ): void {
+    const part = this.partOf(definition.db);
+    const renewedMs = this.#log.appliedMs;
+    const feed = new Feed(this.database, { definition, part, segments: [], renewedMs });
+    const stream = new StreamValue();
+    for (const name of groups) stream.createGroup(name, read, null);
+    this.database.put(feed.key, stream);
+    feed.raiseFloor(floor);
+    this.#replaceList([...this.list, feed]);
+    this.#tell(definition.name);
   }
 
   #replaceList(list: readonly Feed[]): void {

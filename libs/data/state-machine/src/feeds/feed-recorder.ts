@@ -11,6 +11,7 @@ import type {
   KeyObserver,
   Keyspace,
 } from '@kiwi/keyspace';
+import type { OwnedSlots } from '../moves/owned-slots.ts';
 
 interface ChangedKey {
   readonly db: number;
@@ -45,6 +46,7 @@ const valueBytesPerWork = 16;
 export class FeedRecorder implements KeyObserver {
   readonly #keyspace: Keyspace;
   readonly #room: Room;
+  readonly #shard: Pick<OwnedSlots, 'index' | 'slots'>;
   #changed: ChangedKey[] = [];
   #bytesUntilSorting = bytesBeforeSorting;
   /** The feeds for which the step has changed more keys than fit into memory. */
@@ -55,7 +57,8 @@ export class FeedRecorder implements KeyObserver {
   #reset: number[] = [];
   #unpaidWork = 0;
 
-  constructor(keyspace: Keyspace, room: Room) {
+  constructor(keyspace: Keyspace, room: Room, shard: Pick<OwnedSlots, 'index' | 'slots'>) {
+    this.#shard = shard;
     this.#room = room;
     this.#keyspace = keyspace;
   }
@@ -85,6 +88,8 @@ export class FeedRecorder implements KeyObserver {
     if (db === null) return this.#keyspace.databases.forEach((_, one) => this.keysCleared(one));
     this.commandEnded(true);
     this.#changed = this.#changed.filter((one) => one.db !== db);
+    // A shard without slots has no keys to lose, and readers may not ask it yet, or any more.
+    if (this.#shard.index > 0 && this.#shard.slots.length === 0) return;
     if (!this.#reset.includes(db)) this.#reset.push(db);
   }
 

@@ -94,8 +94,8 @@ export function refusalInShard(
 }
 
 /** The part that a shard has of a feed in a database. Null if it has all keys of that database. */
-export function feedPartOf(shard: Shard | null, pinned: PinnedList, db: number): number | null {
-  return shard === null || shard.count === 1 || pinned.includes(db) ? null : shard.index;
+export function feedPartOf({ index, count }: Shard, pinned: PinnedList, db: number): number | null {
+  return (index === 0 && count === 1) || pinned.includes(db) ? null : index;
 }
 
 /** Only a hash tag before the `*` fixes the slot. */

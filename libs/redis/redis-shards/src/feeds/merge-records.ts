@@ -12,6 +12,7 @@
  * Invariants:
  *
  * - No shard can add a record below an id that a reader has got, or has read after.
+ * - That includes a shard that comes into use later; see `FeedParts`.
  * - A shard that has trimmed a record of the range makes the call fail.
  */
 import { beyondClockError, CommandError, trimmedError } from '@kiwi/commands';

@@ -54,14 +54,14 @@ async function beginReading(
   const reading = (id: StreamId) => ({ key, feed, range: { ...rest, after: id }, isFromFloor });
   if (after === '$') return reading((await feed.present()).position);
   if (after !== '+') return reading(isFromFloor ? await floorOf(feed) : after);
-  const pages = await feed.pages({ after: streamIdMin, count: 1, isReverse: true });
+  const pages = await feed.firstPages({ after: streamIdMin, count: 1, isReverse: true });
   const newest = highestOf(pages.flatMap(({ records }) => records.map(({ id }) => id)));
   const before = { ms: newest.ms, seq: Math.max(0, Number(newest.seq) - 1) };
   return reading(highestOf([before, ...pages.map(({ floor }) => floor)]));
 }
 
 async function floorOf(feed: FeedParts): Promise<StreamId> {
-  return highestOf((await feed.pages({})).map(({ floor }) => floor));
+  return highestOf((await feed.firstPages({})).map(({ floor }) => floor));
 }
 
 /** The floor may rise between two questions. A feed that is trimmed faster gives its error. */
@@ -72,7 +72,10 @@ async function recordsOf(
 ): Promise<PageRecord[]> {
   for (let left = reading.isFromFloor ? attempts : 1; ;) {
     try {
-      return await mergeRecords(reading.feed, reading.range, session.context.clock.wallClock());
+      const { feed, range } = reading;
+      return await feed.inAllParts(() =>
+        mergeRecords(feed, range, session.context.clock.wallClock()),
+      );
     } catch (error) {
       if (--left === 0 || !(error as Error).message.startsWith('TRIMMED')) throw error;
       reading.range = { ...reading.range, after: await floorOf(reading.feed) };
@@ -153,7 +156,8 @@ function news(call: SpanningCall, readings: readonly Reading[], waitMs: number):
       if (reached !== null) for (const one of readings) one.range = { ...one.range, reached };
       end(true);
     };
-    for (const shard of allShards(router.network.count)) channels.to(shard).tell(request);
+    const count = Math.max(...readings.map(({ feed }) => feed.shards.length));
+    for (const shard of allShards(count)) channels.to(shard).tell(request);
   });
 }
 

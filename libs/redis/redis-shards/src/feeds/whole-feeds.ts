@@ -13,7 +13,6 @@ import { feedAddress } from '@kiwi/keyspace';
 import { encodedReply, shuttingDown, unblockedError } from '@kiwi/redis-server';
 import { allShards } from '@kiwi/sharding';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
-import { isError } from '../replies.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 import { FeedParts, highestOf } from './feed-parts.ts';
 import { mergeRecords } from './merge-records.ts';
@@ -27,7 +26,7 @@ const firstAttempts = 8;
 const readBytes = 16 * 1024 * 1024;
 
 /** Turns the error of a shard or of an argument into the reply. */
-function replying(run: SpanningCommand): SpanningCommand {
+export function replying(run: SpanningCommand): SpanningCommand {
   return (call) =>
     run(call).catch((error: unknown) => {
       if (error instanceof CommandError)
@@ -181,29 +180,4 @@ export const feedInfo = replying(async (call) => {
   return encodedReply(call.session.reply.protocol, (reply) =>
     writeFeedInfo(summary, present, reply),
   );
-});
-
-/**
- * Shard 0 decides first, because it knows the feeds of pinned databases too. At the end, no shard
- * can give a record an id below the floor of another.
- */
-export const createFeed = replying(async (call) => {
-  const { router, args } = call;
-  const ask = (shard: number) => router.channels.ask(shard, 'write', args);
-  const isThere = (reply: string) => !isError(reply) || reply.endsWith('already exists\r\n');
-  const first = await ask(0);
-  if (!isThere(first)) return first;
-  const replies = [
-    first,
-    ...(await Promise.all(allShards(router.network.count).slice(1).map(ask))),
-  ];
-  const unfinished = (line: string) =>
-    `-INDETERMINATE The feed exists in some shards. Send the command again. The error was: ${line}`;
-  const failure = replies.find((reply) => !isThere(reply));
-  if (failure !== undefined) return unfinished(failure.slice(1));
-  const line = await new FeedParts(call, args[2] as string).present().then(
-    () => null,
-    (error: Error) => `${error.message}\r\n`,
-  );
-  return line === null ? (replies.find((reply) => !isError(reply)) ?? first) : unfinished(line);
 });

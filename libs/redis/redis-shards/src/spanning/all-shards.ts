@@ -65,8 +65,7 @@ export const scan: SpanningCommand = async ({ router, args }) => {
 };
 
 /** A shard has what the command asks for already, from another client or an earlier attempt. */
-const doneBefore =
-  /^-ERR (?:Library .*(?:already exists|not found)|Background .* in progress|There is no feed)/;
+const doneBefore = /^-ERR (?:Library .*(?:already exists|not found)|Background .* in progress)/;
 
 /** Each shard makes the change in its own log. So it is not atomic, and may succeed in part. */
 export const changeAll: SpanningCommand = async (call) => {

@@ -1,6 +1,7 @@
 import { feedKeysOf } from '@kiwi/commands';
 import type { RegisteredCommand, Session, UnblockReason } from '@kiwi/redis-server';
-import { createFeed, feedInfo, wholeFeedCommands } from '../feeds/whole-feeds.ts';
+import { changeFeed, createFeed } from '../feeds/feed-changes.ts';
+import { feedInfo, wholeFeedCommands } from '../feeds/whole-feeds.ts';
 import {
   changeAll,
   changeUsers,
@@ -28,9 +29,9 @@ const always = table({
   'acl|setuser': changeUsers,
   'client|tracking': listen,
   'config|set': configSet,
-  'feed|alter': changeAll,
+  'feed|alter': changeFeed,
   'feed|create': createFeed,
-  'feed|drop': changeAll,
+  'feed|drop': changeFeed,
   'feed|info': feedInfo,
   monitor: listen,
   psubscribe: subscribe('pattern'),

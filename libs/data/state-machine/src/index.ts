@@ -66,6 +66,7 @@ export type { StoredWaiter } from './sessions/waiters.ts';
 export type { Incarnation, StoredWatch, StoredWatchedKey } from './sessions/watches.ts';
 export {
   commonSlot,
+  databasesOf,
   isSlotOf,
   noSlot,
   pinnedSlot,

@@ -32,6 +32,7 @@ import { DownstreamReplicas } from './replication/downstream-replicas.ts';
 import { SentinelMaster } from './sentinel/sentinel-master.ts';
 import { ServerShutdown } from './server-shutdown.ts';
 import type { ShutdownOptions } from './server-shutdown.ts';
+import type { CallWatches } from './session/call-watches.ts';
 import type { PortKind } from './session/client.ts';
 import { CommandRegistry } from './session/command-registry.ts';
 import type { Audit, ServerContext } from './session/server-context.ts';
@@ -87,6 +88,7 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   /** Tells the next start whether the configured users have changed. */
   readonly usersRecord?: UserFile;
   readonly audit?: Audit;
+  readonly watches?: CallWatches | null;
   /** Without it, this node brings no data from a followed Redis. */
   readonly followerFor?: (context: ServerContext) => Follower;
   /**
@@ -112,6 +114,7 @@ const prefetchMs = 2_000;
 export class RedisServer {
   readonly context: ServerContext;
   readonly #follower: Follower | null;
+  readonly #watches: CallWatches | null;
   /** Unlike `context.clock`, it goes on after the server has stopped. */
   readonly #clock: Clock;
   #cancelSweep: Cancel | null = null;
@@ -137,11 +140,16 @@ export class RedisServer {
       [...dataCommands, ...(stateMachine.scripts?.commands ?? [])],
       sessionCommands,
     );
+    const watches = (this.#watches = options.watches ?? null);
+    for (const command of commands.all) {
+      for (const one of command.subcommands?.values() ?? [command])
+        one.watch = watches?.watchOf(one) ?? null;
+    }
     const { lookups } = keyspace;
     const observer = new CommandObserver({ commands, settings, statistics, lookups, now });
     stateMachine.executor.observe(observer);
     stateMachine.scripts?.observe(
-      new ScriptCalls({ coordinator, commands, settings, statistics, lookups, now }),
+      new ScriptCalls({ coordinator, commands, settings, statistics, lookups, watches, now }),
     );
     const member = memberOf(coordinator, options.pubSubPeers ?? noPubSubPeers, shards);
     predecessor?.pubsub.moveTo(member, logger);
@@ -230,6 +238,7 @@ export class RedisServer {
       this.context.process.shrinkWhenIdle();
       this.context.statistics.rates.sample();
       this.context.pubsub.tick();
+      this.#watches?.tick();
       this.context.sentinelMaster.lookAtMembers();
       this.context.access.catchUp.begin();
       this.#closeIdle();

@@ -1,5 +1,9 @@
 export { divide } from './division/division.ts';
 export { serialAgeMsMax } from './forwarding/shard-channel.ts';
+export { MixedCalls } from './mixing/mixed-calls.ts';
+export { addCount, areMixedCounts } from './mixing/mixed-counts.ts';
+export type { MixedCount, MixedCounts } from './mixing/mixed-counts.ts';
+export { breaksWith } from './mixing/mixing.ts';
 export type { ProcessName } from './process-name.ts';
 export type { Answer, Question, ShardNetwork } from './shard-network.ts';
 export { ShardSessions } from './shard-sessions.ts';

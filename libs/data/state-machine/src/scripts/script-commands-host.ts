@@ -32,6 +32,8 @@ const differsByMember = `${notAllowed}: every member of the cluster runs the scr
  * change replicated state.
  */
 export interface ScriptCallObserver {
+  /** @param name the SHA-1 of the script, or the name of the function */
+  scriptBegins?(name: string, keys: readonly string[], db: number): void;
   /** @returns whether the script runs for a client of this node */
   begin(command: CommandInfo, args: readonly string[]): boolean;
   end(command: CommandInfo, args: readonly string[], isFailed: boolean): void;

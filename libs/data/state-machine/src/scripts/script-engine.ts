@@ -270,6 +270,7 @@ export class ScriptEngine {
     const rules = context.keyspace.revision;
     const limits = this.work.limitsOf(this.isLogged(), () => this.mayMoveToLog(args), rules);
     if (limits === null) throw commandPaused;
+    this.#observer?.scriptBegins?.(name, keys, context.db.index);
     const { budget, pauseAfter } = limits;
     return {
       keys,

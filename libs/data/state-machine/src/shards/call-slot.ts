@@ -142,7 +142,7 @@ function isIn(pinned: PinnedList, wanted = true): (db: number) => boolean {
 const none: readonly number[] = [];
 
 /** The two databases of a call that has two. The command itself refuses one that does not exist. */
-function databasesOf(db: number, command: CommandInfo, args: readonly string[]): readonly number[] {
+export function databasesOf(db: number, command: CommandInfo, args: readonly string[]): readonly number[] {
   const named = command.databasesOf?.(args);
   if (named === undefined) return none;
   const texts = command.wholeDatabases === 'named' ? named : [String(db), named.at(-1)];

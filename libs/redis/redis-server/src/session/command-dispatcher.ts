@@ -43,6 +43,7 @@ export class CommandDispatcher {
       if (route === here && publisher.prefersLog) return transactions.runAlone(command, args);
       publisher.dispatched(route === here);
     }
+    if (command.watch !== null && route === here) command.watch(this.#session, args);
     if (transactions.isOpen && command.session?.runsInTransaction !== true) {
       transactions.queue(command, args, route === here);
     } else destination.execute(command, args, route);

@@ -3,6 +3,7 @@ import type { CommandInfo, DataCommand } from '@kiwi/commands';
 import { calledAsUser } from '@kiwi/state-machine';
 import { CountedCommand } from '../statistics/command-timing.ts';
 import type { CountedCommands } from '../statistics/command-timing.ts';
+import type { CallWatch } from './call-watches.ts';
 import type { SessionCommand } from './session-command.ts';
 
 /** A command, with what the dispatcher asks about each of its calls. */
@@ -27,6 +28,8 @@ export class RegisteredCommand extends CountedCommand {
   /** See `DataCommand`. This copy is quicker to reach, because definitions differ in shape. */
   readonly unpackedBytesOf: DataCommand['unpackedBytesOf'];
   readonly subcommands: ReadonlyMap<string, RegisteredCommand> | null;
+  /** It is null for most commands; see `CallWatches`. */
+  watch: CallWatch | null = null;
 
   constructor(info: DataCommand | SessionCommand) {
     super(info);

@@ -75,6 +75,13 @@ export class SessionTransactions {
     return this.#watched?.size ?? 0;
   }
 
+  get watched(): { readonly db: number; readonly key: string }[] {
+    return [...(this.#watched ?? [])].map((name) => {
+      const space = name.indexOf(' ');
+      return { db: Number(name.slice(0, space)), key: name.slice(space + 1) };
+    });
+  }
+
   /** Runs MULTI. */
   begin(): void {
     const session = this.#session;

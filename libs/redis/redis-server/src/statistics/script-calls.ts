@@ -5,6 +5,7 @@ import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { ScriptCallObserver } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { CountedCommand, CountedCommands } from './command-timing.ts';
+import type { ScriptWatch, ScriptWatches } from './script-watch.ts';
 import type { ServerStatistics } from './server-statistics.ts';
 import { isSlow, maybeSlow } from './slowness.ts';
 
@@ -46,6 +47,7 @@ export interface ScriptCallsOptions {
   readonly settings: Pick<ServerSettings, 'latencyTracking' | 'slowLogSlowerThanUs'>;
   readonly statistics: ServerStatistics;
   readonly lookups: Keyspace['lookups'];
+  readonly watches: ScriptWatches | null;
   /** Returns monotonic ms, with fractions. */
   readonly now: () => number;
 }
@@ -61,9 +63,15 @@ export class ScriptCalls implements ScriptCallObserver {
   #startedMs = NaN;
   /** Whether the script's client has not sent CLIENT NO-TOUCH, which TOUCH overrides. */
   #touches = true;
+  #watch: ScriptWatch | null = null;
 
   constructor(options: ScriptCallsOptions) {
     this.#options = options;
+  }
+
+  scriptBegins(name: string, keys: readonly string[], db: number): void {
+    const { coordinator, watches } = this.#options;
+    this.#watch = coordinator.running && watches && watches.watchOfScript(name, keys, db);
   }
 
   begin(info: CommandInfo, args: readonly string[]): boolean {
@@ -71,6 +79,7 @@ export class ScriptCalls implements ScriptCallObserver {
     const command = coordinator.running === null ? null : commands.of(info);
     this.#command = command;
     if (command === null) return false;
+    this.#watch?.(info, args);
     this.#touches = lookups.touches;
     lookups.touches ||= info.name === 'touch';
     command.calls++;

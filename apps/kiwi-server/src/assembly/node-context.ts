@@ -9,7 +9,7 @@ import { AuditLog } from '@kiwi/observability';
 import { memoryCapacity, shardCapacity } from '@kiwi/process-limits';
 import type { NodeCapacity } from '@kiwi/process-limits';
 import type { RedisServer } from '@kiwi/redis-server';
-import type { ShardNode } from '@kiwi/shard-node';
+import type { MixedCalls, ShardNode } from '@kiwi/shard-node';
 import type { World } from './world.ts';
 
 /** What a node is assembled from. */
@@ -28,6 +28,7 @@ export interface NodeInput {
 /** What a member keeps of the one that it replaces in the same process. */
 interface Predecessor {
   readonly redis: RedisServer;
+  readonly mixedCalls: MixedCalls | null;
   readonly certificates: Certificates | null;
   readonly announcements: Announcements;
 }

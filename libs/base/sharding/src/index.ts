@@ -48,6 +48,6 @@ export {
   unionOf,
 } from './slot-ranges.ts';
 export type { SlotRanges } from './slot-ranges.ts';
-export { SlotTable, tableOf } from './slot-table.ts';
+export { isPinnedBySetting, SlotTable, tableOf } from './slot-table.ts';
 export { allShards, shardOfSlot, shardsMax, slotsOf } from './slots.ts';
 export type { Shard, SlotRange } from './slots.ts';

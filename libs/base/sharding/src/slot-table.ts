@@ -108,3 +108,11 @@ export class SlotTable {
 export function tableOf(map: ClusterMap, pinned: PinnedList = []): SlotTable {
   return SlotTable.founding(foundingCountOf(map), pinned).withMap(map);
 }
+
+/**
+ * Whether processes route by `cluster.pinned_databases`, so that all must have the same. That ends
+ * when shard 0 raises its epoch, and never begins in a cluster that was founded with one shard.
+ */
+export function isPinnedBySetting(map: ClusterMap): boolean {
+  return foundingCountOf(map) > 1 && (map.shards[0]?.ownership?.epoch ?? 0) === 0;
+}

@@ -5,7 +5,7 @@ export { ClusterJoiner } from './joining/cluster-joiner.ts';
 export { ReturningMember } from './joining/returning-member.ts';
 export { LeaderPreference } from './leadership/leader-preference.ts';
 export { Announcements } from './peers/announcements.ts';
-export type { Announced } from './peers/announcements.ts';
+export type { Announced, PeerMessages } from './peers/announcements.ts';
 export { CheckpointTurns } from './peers/checkpoint-turns.ts';
 export { followMembership, silenceMs, watchPeers } from './peers/peer-health.ts';
 export type { PeerWatch } from './peers/peer-health.ts';

@@ -4,6 +4,7 @@ import type { PeerWatch } from '@kiwi/membership';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { Coordinator } from '@kiwi/coordinator';
+import type { ClusterPinning } from './pinning/cluster-pinning.ts';
 
 /** The components of the member of a shard that this process runs. */
 export interface MemberComponents {
@@ -12,6 +13,7 @@ export interface MemberComponents {
   readonly redis: RedisServer;
   /** The id of the member's group, which survives a restart. It is empty until it is known. */
   readonly transport: { readonly clusterId: string };
+  readonly pinning: ClusterPinning;
   readonly peerWatch: PeerWatch;
   readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;

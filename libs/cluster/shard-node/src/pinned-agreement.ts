@@ -2,7 +2,7 @@ import { ConfigError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { otherPinned } from '@kiwi/shard-transport';
 import type { LinkAddress } from '@kiwi/shard-transport';
-import { isSamePinned, pinnedText } from '@kiwi/sharding';
+import { foundingCountOf, isPinnedBySetting, isSamePinned, pinnedText } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
 import type { ShardPeers } from './shard-peers.ts';
 
@@ -10,10 +10,13 @@ import type { ShardPeers } from './shard-peers.ts';
 interface LoggedState {
   readonly cluster: { readonly id: string };
   readonly pinned: { readonly list: PinnedList };
+  readonly slots: { readonly epoch: number };
 }
 
 /**
- * Keeps a process from routing by other pinned databases than the logs of the shards have.
+ * Keeps a process from routing by other pinned databases than the logs of the shards have. It
+ * matters only while processes route by their setting (`isPinnedBySetting`). Afterwards they learn
+ * the list from shard 0, and the shards turn back what was routed by another.
  *
  * - A process routes by its configuration, and has links only to processes with the same list.
  * - A member serves only while its log has that list, and stops if its log has another.
@@ -24,7 +27,7 @@ interface LoggedState {
 export class PinnedAgreement {
   readonly #configured: PinnedList;
   readonly #shard: number;
-  readonly #peers: Pick<ShardPeers, 'call' | 'addressOf'>;
+  readonly #peers: Pick<ShardPeers, 'call' | 'addressOf' | 'map'>;
   readonly #logger: Logger;
   /** The machines that were asked, with whether they have answered. */
   readonly #asked = new Map<number, boolean>();
@@ -34,7 +37,7 @@ export class PinnedAgreement {
   constructor(
     configured: PinnedList,
     shard: number,
-    peers: Pick<ShardPeers, 'call' | 'addressOf'>,
+    peers: Pick<ShardPeers, 'call' | 'addressOf' | 'map'>,
     logger: Logger,
   ) {
     this.#configured = configured;
@@ -43,18 +46,20 @@ export class PinnedAgreement {
     this.#logger = logger;
   }
 
-  isInForce({ pinned }: LoggedState): boolean {
-    return isSamePinned(pinned.list, this.#configured);
+  isInForce({ pinned, slots }: LoggedState): boolean {
+    const { map } = this.#peers;
+    const isAsFounded = slots.epoch === 0 && this.#shard < foundingCountOf(map);
+    return !isAsFounded || !isPinnedBySetting(map) || isSamePinned(pinned.list, this.#configured);
   }
 
-  /** Why the member must stop, or null. The list of a shard is final once its group has an id. */
+  /** Why the member must stop, or null. A shard has its first list once its group has an id. */
   faultOf(state: LoggedState): Error | null {
     if (state.cluster.id === '' || this.isInForce(state)) return null;
     return new ConfigError(
       'KIWI_SHARDS_MISMATCH',
       `Shard ${this.#shard} was founded with cluster.pinned_databases = ` +
         `${pinnedText(state.pinned.list)}, and this machine has ${pinnedText(this.#configured)}. ` +
-        'Start it with the list of its cluster.',
+        'Start it with that list. "kiwi pin" and "kiwi unpin" change the list of a running cluster.',
     );
   }
 

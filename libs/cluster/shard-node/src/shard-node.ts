@@ -116,7 +116,7 @@ export class ShardNode implements ShardNetwork {
       },
     });
     this.peers = new ShardPeers(configuration, file.map, this.transport);
-    this.#agreement = new PinnedAgreement(this.pinnedDatabases, shard, this.peers, logger);
+    this.#agreement = new PinnedAgreement(configuration.cluster.pinnedDatabases, shard, this.peers, logger);
     this.users = new UsersCopy(this.peers, clock);
     this.feedMoves = new FeedMoves(this.peers, this.slots);
     this.slots.onChanged(() => this.routing.tableChanged());
@@ -208,6 +208,7 @@ export class ShardNode implements ShardNetwork {
     if (this.isServing !== wasServing) this.routing.servingChanged();
     this.routing.tick();
     this.#member?.leader.tick();
+    this.#components.pinning.changer.tick();
   }
 
   /**
@@ -304,6 +305,11 @@ export class ShardNode implements ShardNetwork {
       if (!this.isServing) throw new Error('this process does not serve shard 0');
       return adoptUsers(this.#components.coordinator, users, replaces);
     },
+    readPinned: () => this.#pinChanger.read(),
+    changePinned: (request) => this.#pinChanger.change(request),
+    adoptPinned: (offer) => this.#pinChanger.adopt(offer),
+    learnPinned: (ownership) => this.slots.learn(0, ownership),
+    reportMixing: () => this.#components.pinning.report(),
     refreshUsers: () => this.users.refresh(),
     ...feedCalls(this, () => this.#components),
     checkReadiness: async () => {
@@ -322,6 +328,11 @@ export class ShardNode implements ShardNetwork {
   get #components(): MemberComponents {
     if (this.#member === null) throw new Error('the node is not assembled yet');
     return this.#member.components;
+  }
+
+  get #pinChanger(): MemberComponents['pinning']['changer'] {
+    if (!this.isServing) throw new Error(`this process does not serve shard ${this.index}`);
+    return this.#components.pinning.changer;
   }
 
   #countLocalShards(): void {

@@ -91,6 +91,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     users: unlessEmpty(meta.users),
     clusterId: unlessEmpty(meta.clusterId),
     pinnedDatabases: unlessEmpty(meta.pinnedDatabases),
+    pinChange: meta.pinChange,
     slots: meta.slots,
     room: meta.room,
     effects: meta.effects,
@@ -160,6 +161,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     users: users.map(decodeUser),
     clusterId,
     pinnedDatabases: decodePinned(value['pinnedDatabases']),
+    pinChange: decodePinChange(value['pinChange']),
     slots: decodeSlots(value['slots']),
     skipped,
     room: decodeRoom(value['room']),
@@ -207,6 +209,13 @@ function decodeSlots(value: unknown): StoredSlots | null {
     ['changes', 'follows', 'strays', 'returned'].every((name) => Array.isArray(lists[name]));
   if (isValid) return value as StoredSlots;
   throw corrupt('does not say which slots the shard owns');
+}
+
+function decodePinChange(value: unknown): StoredState['pinChange'] {
+  if (value === undefined) return null;
+  const { serial, wanted = null } = isObject(value) ? value : {};
+  if (!isIndex(serial)) throw corrupt('has no valid change of the pinned databases');
+  return { serial, wanted: wanted === null ? null : decodePinned(wanted) };
 }
 
 function decodeRoom(value: unknown): StoredRoom | null {

@@ -205,14 +205,14 @@ export class KiwiStateMachine implements StateMachine {
       ...sources,
       endWritingWaits: () => this.waits.endWritingWaits(),
       ownStream: () => this.effects.id,
-      endOwnStream: () => this.#restoreEffects(null),
+      endOwnStream: () => this.endEffects(),
     });
     this.resharding = new Resharding({
       ...sources,
       followed: this.followed,
       shardCount: () => this.slots.count,
     });
-    this.replicaOf = replicaOf(this.followed);
+    this.replicaOf = replicaOf(this);
     const system = new CommandTable([
       this.replicaOf,
       this.once,
@@ -255,6 +255,7 @@ export class KiwiStateMachine implements StateMachine {
       watches: this.watches.list(),
       clusterId: this.cluster.id,
       pinnedDatabases: this.pinned.list,
+      pinChange: this.pinned.change,
       slots: this.slots.stored(),
       following: this.followed.following.stored(),
       effects: this.effects.stored(),
@@ -288,6 +289,7 @@ export class KiwiStateMachine implements StateMachine {
       watches: () => this.watches.replaceWith(state.watches),
       clusterId: () => this.cluster.replaceWith(state.clusterId),
       pinnedDatabases: () => this.pinned.replaceWith(state.pinnedDatabases),
+      pinChange: () => (this.pinned.change = state.pinChange),
       slots: () => this.slots.replaceWith(state.slots),
       following: () => this.followed.following.replaceWith(state.following),
       effects: () => this.#restoreEffects(state.effects),
@@ -403,6 +405,8 @@ export class KiwiStateMachine implements StateMachine {
   }
 
   #endEntry(): null {
+    // The keys of a move come and go without effects, so no stream outlasts an entry of it.
+    if (this.effects.isActive && this.slots.isMoving) this.endEffects();
     this.#expireDue(this.#expiredPerEntryMax);
     this.keyspace.feeds.trim(this.keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();
@@ -479,6 +483,11 @@ export class KiwiStateMachine implements StateMachine {
   prolongEffects(id: string, durationMs: number): void {
     this.effects.prolong(id, this.executor.nowMs + durationMs);
     this.#recording.refresh();
+  }
+
+  /** Redis replicas must copy all data again. */
+  endEffects(): void {
+    this.#restoreEffects(null);
   }
 
   /** Continues the stream of a checkpoint. Null: there is none. */

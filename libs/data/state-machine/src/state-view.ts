@@ -82,7 +82,7 @@ export interface StateView
   readonly users: UsersView;
   readonly cluster: Figures<Machine['cluster'], never, 'onKnown'>;
   readonly features: Figures<Machine['features'], 'has' | 'list', 'onEnabled'>;
-  readonly pinned: Figures<Machine['pinned'], 'list'>;
+  readonly pinned: Figures<Machine['pinned'], 'list' | 'change'>;
   readonly slots: Figures<
     Machine['slots'],
     | ('ownership' | 'slots' | 'pinned' | 'outgoing' | 'incoming' | 'strays')

@@ -22,6 +22,7 @@ const state: StoredState = {
   watches: [{ ...run, watcher: 6, broken: false, keys: [[0, 'key', false]] }],
   clusterId: 'cluster',
   pinnedDatabases: [3],
+  pinChange: { serial: 2, wanted: [3, 4] },
   slots: {
     ...{ epoch: 9, slots: [{ first: 0, last: 99 }], count: 2, floor: 3, heldUntilMs: 4 },
     ...{ changes: [{ first: 5, last: 6, epoch: 9 }], follows: [[1, 8]], returned: [[1, 7]] },

@@ -13,6 +13,7 @@ import type { StoredTaken } from './sessions/taken-elements.ts';
 import type { StoredUpload } from './sessions/uploads.ts';
 import type { StoredWaiter } from './sessions/waiters.ts';
 import type { StoredWatch } from './sessions/watches.ts';
+import type { PinChange } from './shards/pinned-databases.ts';
 import type { StoredReceipts } from './shards/receipts.ts';
 
 /**
@@ -33,6 +34,7 @@ export interface StoredState {
   /** Empty until the cluster has an id. */
   readonly clusterId: string;
   readonly pinnedDatabases: PinnedList;
+  readonly pinChange: PinChange | null;
   /** Null while the shard is as it was founded. */
   readonly slots: StoredSlots | null;
   /** Null when the cluster follows no Redis. */
@@ -62,6 +64,7 @@ export const emptyState = {
   watches: [],
   clusterId: '',
   pinnedDatabases: [],
+  pinChange: null,
   slots: null,
   following: null,
   effects: null,

@@ -27,6 +27,8 @@ export const dataFiles = {
   backlog: 'replication-backlog',
   /** The users that the configuration named at the last start. */
   configuredUsers: 'configured-users',
+  /** The counts of the calls that several shards would refuse. */
+  mixedCalls: 'mixed-calls',
   /** A folder with the RDB file that is being written for a Redis replica. */
   fullSync: 'full-sync',
   /** Changes that do not fit into memory. It loses its name as soon as it is open. */

@@ -33,7 +33,7 @@ export interface CoordinatorOptions {
   /** Creates the id of a new cluster. Default: the cluster gets none. */
   readonly newClusterId?: () => string;
   /** The configured pinned databases, which this node logs as the leader. Default: none. */
-  readonly pinning?: { readonly databases: readonly number[]; readonly hasShards: boolean };
+  readonly pinnedDatabases?: readonly number[];
   readonly clock: Clock;
   /** Returns the time in Unix ms. */
   readonly wallClock: () => number;

@@ -5,7 +5,7 @@ import { release } from '@kiwi/kernel';
 import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
 import { AdminView, ConsoleView } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
-import { shardRoutes, targetsRoute } from '@kiwi/shard-node';
+import { ClusterPinning, pinningRoutes, shardRoutes, targetsRoute } from '@kiwi/shard-node';
 import { logFeatures } from '@kiwi/state-machine';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusComponents } from './consensus.ts';
@@ -17,6 +17,7 @@ export interface AdministrationComponents {
   readonly admin: AttachedAdminApi;
   readonly adminView: AdminView;
   readonly console: Console;
+  readonly pinning: ClusterPinning;
 }
 
 type EarlierParts = TransportComponents &
@@ -66,12 +67,23 @@ export async function assembleAdministration(
     world.clock,
   );
   audit.onRecord = (name, fields) => console.happened(name, fields);
+  const pinning = new ClusterPinning({
+    ...components,
+    own: cluster.nodeId,
+    members: () => components.raft.membership.members,
+    configured: cluster.pinnedDatabases,
+    shard,
+    clock: world.clock,
+    logger,
+  });
+  void pinning.checkSetting();
   const admin = deferredAdminApi({
     logger: logger.child({ component: 'admin' }),
     clock: world.clock,
     port: adminView,
     routes: [
       ...console.routes,
+      ...pinningRoutes(pinning),
       ...(shard === null
         ? []
         : [...shardRoutes(shard.peers), targetsRoute(shard.peers, server.adminPort)]),
@@ -79,7 +91,7 @@ export async function assembleAdministration(
     access,
     hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
   });
-  return { admin, adminView, console };
+  return { admin, adminView, console, pinning };
 }
 
 function attachMetrics(

@@ -143,7 +143,7 @@ function createReplica(
     ...((cluster.enabled || configuration.backup.target !== '') && {
       newClusterId: () => randomUuid(world.random),
     }),
-    pinning: { databases: cluster.pinnedDatabases, hasShards: shard !== null },
+    pinnedDatabases: cluster.pinnedDatabases,
     clock: world.clock,
     wallClock: world.clock.wallClock,
     random: world.random.next,

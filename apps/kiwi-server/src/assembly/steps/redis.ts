@@ -10,6 +10,8 @@ import type { GrpcTransport } from '@kiwi/raft-transport';
 import { UpstreamLink } from '@kiwi/redis-following';
 import { RedisServer } from '@kiwi/redis-server';
 import type { PubSubPeers, ServerSettings } from '@kiwi/redis-server';
+import { openMixedCalls } from '@kiwi/shard-node';
+import type { MixedCalls } from '@kiwi/shard-node';
 import type { LogFeature } from '@kiwi/state-machine';
 import type { NodeContext } from '../node-context.ts';
 import { RewritableConfig } from '../rewritable-config.ts';
@@ -23,6 +25,7 @@ export interface RedisComponents {
   readonly shutdown: ShutdownRequest;
   readonly backlogFile: BacklogFile;
   readonly fullSyncs: FullSyncFiles;
+  readonly mixedCalls: MixedCalls | null;
 }
 
 /** Creates the server for Redis clients. */
@@ -48,7 +51,9 @@ export async function assembleRedis(
   });
   const backlogFile = new BacklogFile(configuration.dataDirectory, world.disk);
   const settings = await settingsOf(node);
+  const mixedCalls = predecessor?.mixedCalls ?? (await openMixedCalls(node));
   const redis = new RedisServer({
+    watches: mixedCalls,
     shards: shard,
     predecessor: predecessor?.redis.context ?? null,
     pubSubPeers: pubSubPeers(transport, peers.announcements),
@@ -98,7 +103,7 @@ export async function assembleRedis(
     },
   });
   coordinator.memory.watchHeap(world.process);
-  return { redis, shutdown, backlogFile, fullSyncs };
+  return { redis, shutdown, backlogFile, fullSyncs, mixedCalls };
 }
 
 async function settingsOf(node: NodeContext): Promise<ServerSettings> {

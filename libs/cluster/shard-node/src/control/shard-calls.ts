@@ -15,6 +15,7 @@ import {
 import { feedId, feedOutlines, shardFeeds } from './feed-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
+import { pinnedOffer, pinnedReceipt, pinnedState, pinOutcome, pinRequest } from './pin-messages.ts';
 
 /** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
 export const controlService = {
@@ -34,6 +35,11 @@ export const controlService = {
   attachListeners: { request: ownership, response: errorLine },
   setParameters: { request: stringList, response: empty },
   checkReadiness: { request: empty, response: errorLine },
+  readPinned: { request: empty, response: pinnedState },
+  changePinned: { request: pinRequest, response: pinOutcome },
+  adoptPinned: { request: pinnedOffer, response: pinnedReceipt },
+  learnPinned: { request: ownership, response: empty },
+  reportMixing: { request: empty, response: anyValue },
 };
 
 type ValueOf<S> = S extends Shape<infer T> ? T : never;

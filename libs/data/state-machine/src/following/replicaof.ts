@@ -3,6 +3,17 @@ import type { DataCommand } from '@kiwi/commands';
 import type { FollowedData } from './followed-data.ts';
 import type { StoredFollowing } from './followed-redis.ts';
 
+interface ReplicaOfState {
+  readonly followed: FollowedData;
+  readonly slots: { readonly isBusy: boolean };
+  readonly pinned: { readonly isChanging: boolean };
+  readonly resharding: { readonly isRunning: boolean };
+}
+
+/** Each shard takes its own keys from the Redis, so no key may change its shard meanwhile. */
+const keysMove =
+  'ERR The cluster is changing its shards or pinned databases. Repeat REPLICAOF when that has ended';
+
 /** Why REPLICAOF NO ONE is refused, as an error line, or null. */
 function takeoverRefusalOf(state: StoredFollowing | null): string | null {
   // Before the first copy begins, the cluster still has its own data.
@@ -20,7 +31,8 @@ function takeoverRefusalOf(state: StoredFollowing | null): string | null {
  *     REPLICAOF NO ONE
  *     REPLICAOF NONE FORCE     also when the cluster lacks data; needs the second revision
  */
-export function replicaOf(followed: FollowedData): DataCommand {
+export function replicaOf(state: ReplicaOfState): DataCommand {
+  const { followed } = state;
   return {
     name: 'replicaof',
     arity: 3,
@@ -40,7 +52,9 @@ export function replicaOf(followed: FollowedData): DataCommand {
         if (refusal !== null) throw new CommandError(refusal);
         followed.end();
       } else if (port === 'FORCE') followed.end();
-      else followed.begin(host, Number(port));
+      else if (state.slots.isBusy || state.pinned.isChanging || state.resharding.isRunning) {
+        throw new CommandError(keysMove);
+      } else followed.begin(host, Number(port));
       reply.ok();
     },
   };

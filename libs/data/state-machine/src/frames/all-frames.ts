@@ -4,6 +4,7 @@ export * from './feed-frames.ts';
 export * from './following-frames.ts';
 export * from './memory-frames.ts';
 export * from './move-frames.ts';
+export * from './pin-frames.ts';
 export * from './resharding-frames.ts';
 export * from './transaction-frames.ts';
 export * from './upload-frames.ts';

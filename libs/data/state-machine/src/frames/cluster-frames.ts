@@ -13,7 +13,8 @@ export const clusterFrame = new FrameKind({
 /**
  * Each of several shards logs its pinned databases with `founding`, before the id of its group.
  * That counts only in a group without an id and without keys, which could be in the wrong shard
- * afterwards. The only shard of a cluster has all keys anyway, and logs them with `always`.
+ * afterwards. The only shard of a cluster has all keys anyway, and logs them with `always`
+ * until all members know the frames of `pin-frames.ts`.
  */
 export const pinFrame = new FrameKind({
   name: 'KIWI.PIN',

@@ -38,6 +38,7 @@ export interface WritableState {
   readonly followed: FollowedData;
   prolongEffects(id: string, durationMs: number): void;
   useShards(count: number, after: number): void;
+  endEffects(): void;
   onPublished(publication: Publication): void;
   onEvicted(keys: number): void;
 }

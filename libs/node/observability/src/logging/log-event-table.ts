@@ -136,6 +136,12 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'Another machine has other pinned databases, so the two do not work together.',
     },
     warn: {
+      pinned_setting_differs:
+        '`cluster.pinned_databases` is not the list that the cluster has. `kiwi pin` and `kiwi unpin` change that list.',
+      pinning_failed:
+        'A change of the pinned databases is taken back, or waits for a shard. The cluster ends it by itself.',
+      mixed_calls_not_kept:
+        'The file `mixed-calls` could not be read or written. After a restart, `kiwi reshard` knows fewer of the calls that mix slots.',
       cluster_map_not_saved:
         '`shards.json` could not be written. The machine keeps the map in memory.',
     },

@@ -60,6 +60,16 @@ export function addClusterCommands(
       const print = printer(stdout, options);
       await rebalance(await target(options), options.dryRun === true, print, environment.stderr);
     });
+  const pinning = (change: 'pin' | 'unpin') => async (db: string | undefined, options: Options) => {
+    const { changePinned } = await import('../commands/pin.ts');
+    await changePinned(await target(options), change, db, printer(stdout, options));
+  };
+  command('pin', 'Keeps all keys of a database in shard 0, as job queues need.')
+    .argument('[database]', 'with several shards in use, an empty one; default: show the list')
+    .action(pinning('pin'));
+  command('unpin', 'Spreads the keys of a pinned database over all shards.')
+    .argument('<database>', 'with several shards in use, an empty one')
+    .action(pinning('unpin'));
   command('transfer', 'Hands leadership to another member.')
     .argument('[id]', 'the id of the new leader; default: the most up-to-date voter')
     .action(async (id: string | undefined, options: Options) => {

@@ -68,6 +68,13 @@ export const peerMessageKind = {
   fitToLead: 71,
   /** The leader of a term was chosen on request. One float64: the term. */
   leaderChosen: 72,
+  /**
+   * Asks for the calls that several shards would refuse. One float64: the question's number. The
+   * coordinator ignores this and the next one.
+   */
+  mixingQuestion: 80,
+  /** The number of the question, and then JSON. */
+  mixingReport: 81,
 } as const;
 
 /**

@@ -1,4 +1,4 @@
-import { clusterFrame, pinFrame } from '@kiwi/state-machine';
+import { clusterFrame, pinBeginFrame, pinFrame } from '@kiwi/state-machine';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { CoordinatorOptions } from '../coordinator-options.ts';
@@ -7,7 +7,7 @@ import type { LogSubmitter } from '../submitting/log-submitter.ts';
 export interface ClusterNamingHost
   extends
     Host<'stateMachine' | 'logFeatures'>,
-    Pick<CoordinatorOptions, 'newClusterId' | 'pinning'> {
+    Pick<CoordinatorOptions, 'newClusterId' | 'pinnedDatabases'> {
   readonly log: LogSubmitter;
 }
 
@@ -32,23 +32,33 @@ export class ClusterNaming {
    * keys.
    */
   #name(): void {
-    const { newClusterId, stateMachine, logFeatures, pinning } = this.#host;
+    const { newClusterId, stateMachine, logFeatures, pinnedDatabases = [] } = this.#host;
     if (newClusterId === undefined || stateMachine.cluster.id !== '') return;
     if (!logFeatures.isSupported('clusterId')) return;
     const id = newClusterId();
-    const databases = pinning?.hasShards === true ? pinning.databases : [];
+    // A shard that is added later has no slots yet, and gets its list from shard 0.
+    const { isAlone, slots } = stateMachine.slots;
+    const databases = !isAlone && slots.length > 0 ? pinnedDatabases : [];
     const pin = databases.length > 0 ? [pinFrame.of({ isFounding: true, databases })] : [];
     this.#submit([...pin, clusterFrame.of({ id })]);
   }
 
-  /** The list changes nothing here, but a restore into several shards needs it. */
+  /**
+   * The list changes nothing here until the cluster gets more shards. The setting only adds to it,
+   * so leaders with different values do not undo each other.
+   */
   #pinInOnlyShard(): void {
-    const { stateMachine, logFeatures, pinning } = this.#host;
-    if (pinning === undefined || pinning.hasShards || pinning.databases.length === 0) return;
-    const { databases } = pinning;
-    if (databases.join() === stateMachine.pinned.list.join()) return;
-    if (!logFeatures.isSupported('pinnedDatabases')) return;
-    this.#submit([pinFrame.of({ isFounding: false, databases })]);
+    const { stateMachine, logFeatures, pinnedDatabases = [] } = this.#host;
+    const { pinned, slots, resharding } = stateMachine;
+    if (!slots.isAlone || resharding.isRunning) return;
+    const missing = pinnedDatabases.filter((database) => !pinned.list.includes(database));
+    if (missing.length === 0) return;
+    if (logFeatures.isSupported('movingSlots')) {
+      const pin = (database: number) => ({ database, isPinned: true, isOfSetting: true });
+      this.#submit(missing.map((database) => pinBeginFrame.of(pin(database))));
+    } else if (logFeatures.isSupported('pinnedDatabases')) {
+      this.#submit([pinFrame.of({ isFounding: false, databases: [...pinned.list, ...missing] })]);
+    }
   }
 
   #submit(frames: readonly EncodedFrame[]): void {

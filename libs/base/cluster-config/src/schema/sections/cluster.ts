@@ -50,9 +50,10 @@ export const cluster = {
     hasNumbers: true,
     shortFlag: 'pinned-databases',
     doc:
-      'The databases whose keys all stay in shard 0, such as [1], the same on every machine. Any ' +
-      'of their keys can be used together, as job queues need. A cluster with several shards ' +
-      'keeps the list with which it was founded.',
+      'The databases whose keys all stay in shard 0, such as [1]. Any of their keys can be used ' +
+      'together, as job queues need. While a cluster has one shard in use, it pins these too. ' +
+      'One that is founded with several needs the same list on every machine, until kiwi pin, ' +
+      'unpin or reshard has changed it. Only kiwi unpin takes a database out.',
   }),
   replicas: integer({
     default: 3,

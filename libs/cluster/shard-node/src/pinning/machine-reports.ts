@@ -1,0 +1,91 @@
+import { decodeNumbers, encodeNumbers, peerMessageKind } from '@kiwi/coordinator';
+import { withTimeout } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
+import type { PeerMessages } from '@kiwi/membership';
+import { areMixedCounts } from '@kiwi/redis-shards';
+import type { MixedCounts } from '@kiwi/redis-shards';
+import { machinesOf } from '@kiwi/sharding';
+import type { PinnedList } from '@kiwi/sharding';
+import { callTimeoutMs } from '../shard-peers.ts';
+import type { ShardPeers } from '../shard-peers.ts';
+
+/** What a node without shards says about itself, or the process of shard 0 about its machine. */
+export interface MachineReport extends MixedCounts {
+  /** Its `cluster.pinned_databases`. */
+  readonly configured: PinnedList;
+}
+
+export interface Reports {
+  /** By the id of the machine or node. */
+  readonly answered: ReadonlyMap<number, MachineReport>;
+  readonly unanswered: readonly number[];
+}
+
+/** The ways to the other machines of a cluster. */
+export interface Reporters {
+  /** The ids of all, this one included. */
+  ids(): readonly number[];
+  ask(id: number): Promise<unknown>;
+}
+
+export async function gatherReports(reporters: Reporters): Promise<Reports> {
+  const ids = reporters.ids();
+  const answers = await Promise.all(ids.map((id) => reporters.ask(id).catch(() => null)));
+  const answered = new Map<number, MachineReport>();
+  for (const [i, answer] of answers.entries()) {
+    if (isReport(answer)) answered.set(ids[i] as number, answer);
+  }
+  return { answered, unanswered: ids.filter((id) => !answered.has(id)) };
+}
+
+function isReport(value: unknown): value is MachineReport {
+  if (!areMixedCounts(value) || !('configured' in value)) return false;
+  return Array.isArray(value.configured) && value.configured.every(Number.isInteger);
+}
+
+/** With one shard in use, all commands run in the processes of shard 0. */
+export function machinesAsReporters(peers: ShardPeers): Reporters {
+  return {
+    ids: () => [...new Set([peers.own.id, ...machinesOf(peers.map).map(({ id }) => id)])],
+    ask: async (id) => peers.call(peers.addressOf(id, 0), 'reportMixing', null),
+  };
+}
+
+export interface MemberLinks {
+  readonly own: number;
+  readonly members: () => readonly { readonly id: string }[];
+  readonly transport: Omit<PeerMessages, 'onPeerState'>;
+  readonly clock: Clock;
+}
+
+/**
+ * Answers the other members of this node's group, and returns the way to ask them. A member with
+ * shards answers too, because the members of a cluster get their shards one after the other.
+ */
+export function membersAsReporters(links: MemberLinks, report: () => MachineReport): Reporters {
+  const { own, members, transport, clock } = links;
+  const waiting = new Map<number, (answer: string) => void>();
+  let serial = 0;
+  transport.onPeerMessage((from, kind, payload) => {
+    if (kind === peerMessageKind.mixingQuestion && payload.length === 8) {
+      const answer = Buffer.concat([payload, Buffer.from(JSON.stringify(report()))]);
+      transport.sendPeer(from, peerMessageKind.mixingReport, answer);
+    } else if (kind === peerMessageKind.mixingReport) {
+      const [question = -1] = decodeNumbers(payload.subarray(0, 8), 1) ?? [];
+      waiting.get(question)?.(Buffer.from(payload.subarray(8)).toString());
+    }
+  });
+  return {
+    ids: () => [...new Set([own, ...members().map(({ id }) => Number(id))])],
+    async ask(id) {
+      if (id === own) return report();
+      const question = ++serial;
+      const answer = new Promise<string>((resolve) => waiting.set(question, resolve));
+      transport.sendPeer(String(id), peerMessageKind.mixingQuestion, encodeNumbers(question));
+      const text = await withTimeout(clock, callTimeoutMs, answer).finally(() =>
+        waiting.delete(question),
+      );
+      return JSON.parse(text) as unknown;
+    },
+  };
+}

@@ -34,6 +34,7 @@ export type {
 } from './resharding-json.ts';
 export { parallelTransfers, plannedTransfers } from './resharding-plan.ts';
 export type { Transfer } from './resharding-plan.ts';
+export { checkShardFiles, pinnedAux, slotsAux } from './shard-files.ts';
 export type { ShardStream, StreamListener } from './shard-stream.ts';
 export {
   allSlots,

@@ -116,7 +116,12 @@ export class ShardNode implements ShardNetwork {
       },
     });
     this.peers = new ShardPeers(configuration, file.map, this.transport);
-    this.#agreement = new PinnedAgreement(configuration.cluster.pinnedDatabases, shard, this.peers, logger);
+    this.#agreement = new PinnedAgreement(
+      configuration.cluster.pinnedDatabases,
+      shard,
+      this.peers,
+      logger,
+    );
     this.users = new UsersCopy(this.peers, clock);
     this.feedMoves = new FeedMoves(this.peers, this.slots);
     this.slots.onChanged(() => this.routing.tableChanged());

@@ -67,7 +67,6 @@ export type { Incarnation, StoredWatch, StoredWatchedKey } from './sessions/watc
 export {
   commonSlot,
   databasesOf,
-  isSlotOf,
   noSlot,
   pinnedSlot,
   severalSlots,

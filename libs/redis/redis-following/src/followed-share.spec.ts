@@ -1,17 +1,23 @@
 import { expect, it } from '@jest/globals';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { hasSlot, slotsOf } from '@kiwi/sharding';
+import type { SlotRanges } from '@kiwi/sharding';
 import { shareOf } from './source-commands.ts';
 
 const table = new CommandTable(dataCommands);
 
+const founded = [0, 1].map((index) => [slotsOf({ index, count: 2 })]);
+
 /** What each of two shards applies while database 1 is pinned. The slot of `a` is in shard 1. */
-function sharesOf(db: number, line: string): (string | null)[] {
+function sharesOf(db: number, line: string, shards: SlotRanges[] = founded): (string | null)[] {
   const args = line.split(' ');
   const command = table.resolve(args) as DataCommand;
-  return [0, 1].map(
-    (index) => shareOf({ index, count: 2 }, [1], db, command, args)?.join(' ') ?? null,
-  );
+  return shards.map((owned, index) => {
+    const isOpen = (slot: number) => hasSlot(owned, slot);
+    const slots = { index, isAlone: shards.length === 1, pinned: [1], isOpen };
+    return shareOf(slots, db, command, args)?.join(' ') ?? null;
+  });
 }
 
 it.each(['SET a 1', 'RENAME a b', 'MSET a 1 b 2', 'FLUSHDB'])(
@@ -34,3 +40,13 @@ it.each([
 ])('the link ends when database %i gets %s', (db, line) => {
   expect(() => sharesOf(db, line)).toThrow('between a pinned database and one that is not pinned');
 });
+
+it('a shard keeps the slots that it has got by moves', () => {
+  const swapped = founded.toReversed();
+  expect(sharesOf(0, 'SET a 1', swapped)).toEqual(['SET a 1', null]);
+  expect(sharesOf(0, 'DEL a b a', swapped)).toEqual(['DEL a a', 'DEL b']);
+});
+
+it.each(['RENAME a b', 'MOVE a 1', 'SWAPDB 0 1'])('the only shard in use applies %s', (line) =>
+  expect(sharesOf(0, line, [[]])).toEqual([line]),
+);

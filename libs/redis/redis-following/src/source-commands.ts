@@ -13,38 +13,29 @@ import {
 import type { DataCommand, LackingData } from '@kiwi/commands';
 import { databaseCount, keySlot } from '@kiwi/keyspace';
 import type { ServerSettings } from '@kiwi/redis-server';
-import { divide } from '@kiwi/redis-shards';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import type { PinnedList, Shard } from '@kiwi/sharding';
-import {
-  isPinnedCall,
-  isSlotOf,
-  publishFrame,
-  refusalOfCrossing,
-  slotsOfCall,
-} from '@kiwi/state-machine';
+import { isPinnedCall, publishFrame, refusalOfCrossing, slotsOfCall } from '@kiwi/state-machine';
 import type { EncodedFrame, StateView } from '@kiwi/state-machine';
 import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 
 /** Redis also replicates commands that have no effect on data. */
 const ignored = new Set(['ping', 'replconf', 'script']);
 
-/** Turns commands that a Redis replicates into steps for the log. */
+/**
+ * Turns commands that a Redis replicates into steps for the log, as far as they concern the slots of
+ * this shard. No slot moves while the shard follows a Redis.
+ */
 export class SourceCommands {
-  readonly #machine: Pick<StateView, 'commands' | 'followed' | 'pinned'>;
+  readonly #machine: Pick<StateView, 'commands' | 'followed' | 'slots'>;
   readonly #replicated = new CommandTable(replicatedCommands);
   readonly #settings: Pick<ServerSettings, 'skipUnsupported'>;
-  readonly #shard: Shard | null;
 
-  /** @param shard keeps only what concerns this shard */
   constructor(
-    machine: Pick<StateView, 'commands' | 'followed' | 'pinned'>,
+    machine: Pick<StateView, 'commands' | 'followed' | 'slots'>,
     settings: Pick<ServerSettings, 'skipUnsupported'>,
-    shard: Shard | null,
   ) {
     this.#machine = machine;
     this.#settings = settings;
-    this.#shard = shard;
   }
 
   /**
@@ -59,7 +50,7 @@ export class SourceCommands {
     checkDatabase(db);
     if (name === 'publish' || name === 'spublish') {
       // Subscribers listen to all shards, so one of them is enough.
-      return (this.#shard?.index ?? 0) === 0 ? publication(received, db) : null;
+      return this.#machine.slots.index === 0 ? publication(received, db) : null;
     }
     const written = clientCallOf(received);
     if (written === null) return null;
@@ -67,8 +58,7 @@ export class SourceCommands {
     if (lacking !== null) return this.stepWithout(lacking, db);
     const command = this.#find(written);
     if (!command.flags.includes('write') && command.isLogged !== true) return null;
-    const [shard, pinned] = [this.#shard, this.#machine.pinned.list];
-    const share = shard === null ? written : shareOf(shard, pinned, db, command, written);
+    const share = shareOf(this.#machine.slots, db, command, written);
     if (share === null) return null;
     this.#checkRevision(command, share);
     const args = command.portableArgs?.(share) ?? share;
@@ -83,20 +73,14 @@ export class SourceCommands {
         `it has ${describeLacking(lacking)}, which Kiwi lacks (see kiwi-skip-unsupported)`,
       );
     }
-    const keys = lacking.keys.filter((key) => this.#owns(db, key));
-    const isOwn = lacking.keys.length > 0 ? keys.length > 0 : (this.#shard?.index ?? 0) === 0;
+    const keys = lacking.keys.filter((key) =>
+      this.#machine.slots.isOpenIn(db, keySlot(key), false),
+    );
+    const isOwn = lacking.keys.length > 0 ? keys.length > 0 : this.#machine.slots.index === 0;
     if (!isOwn) return null;
     const args = leaveOutCall({ what: lacking.what, keys });
     this.#checkRevision(leaveOut, args, `it has ${describeLacking(lacking)}`);
     return { command: leaveOut, args, db, frame: encodeCommand(args) };
-  }
-
-  #owns(db: number, key: string): boolean {
-    const shard = this.#shard;
-    if (shard === null) return true;
-    return this.#machine.pinned.list.includes(db)
-      ? shard.index === 0
-      : isSlotOf(shard, keySlot(key));
   }
 
   #checkRevision(command: DataCommand, args: readonly string[], fact: string | null = null): void {
@@ -133,19 +117,20 @@ function publication(args: readonly string[], db: number): EncodedFrame {
  * @throws PermanentError when the write moves data between this shard and another
  */
 export function shareOf(
-  shard: Shard,
-  pinned: PinnedList,
+  slots: Pick<StateView['slots'], 'index' | 'isAlone' | 'pinned' | 'isOpen'>,
   db: number,
   command: DataCommand,
   args: readonly string[],
 ): readonly string[] | null {
+  if (slots.isAlone) return args;
+  const { pinned } = slots;
   if (refusalOfCrossing(pinned, db, command, args) !== null) {
     throw new PermanentError(
       `it sent ${command.name.toUpperCase()} between a pinned database and one that is not pinned`,
     );
   }
-  if (isPinnedCall(pinned, db, command, args)) return shard.index === 0 ? args : null;
-  const isOwn = slotsOfCall(command, args).map((slot) => isSlotOf(shard, slot));
+  if (isPinnedCall(pinned, db, command, args)) return slots.index === 0 ? args : null;
+  const isOwn = slotsOfCall(command, args).map((slot) => slots.isOpen(slot, false));
   if (!isOwn.includes(false)) return args;
   if (!isOwn.includes(true)) return null;
   const division = command.followedDivision ?? command.division;
@@ -154,6 +139,8 @@ export function shareOf(
       `it sent ${command.name.toUpperCase()} with keys of different shards; they need a {hash tag}`,
     );
   }
-  const { subcalls } = divide(division, args, shard.count);
-  return subcalls.find((subcall) => subcall.shard === shard.index)?.args ?? null;
+  const { width, trailing = 0 } = division;
+  const end = args.length - trailing;
+  const isKept = (at: number) => at === 0 || at >= end || isOwn[Math.floor((at - 1) / width)];
+  return args.filter((_, at) => isKept(at));
 }

@@ -53,8 +53,8 @@ export class UpstreamReader {
   /** @param id the link in the replicated state */
   constructor(options: UpstreamReaderOptions, id: string, signal: AbortSignal) {
     this.#options = options;
-    const { coordinator, shards, settings } = options;
-    this.#commands = new SourceCommands(coordinator.stateMachine, settings, shards);
+    const { coordinator, settings } = options;
+    this.#commands = new SourceCommands(coordinator.stateMachine, settings);
     this.#id = id;
     this.#signal = signal;
   }

@@ -1,4 +1,3 @@
-export { divide } from './division/division.ts';
 export { serialAgeMsMax } from './forwarding/shard-channel.ts';
 export { MixedCalls } from './mixing/mixed-calls.ts';
 export { addCount, areMixedCounts } from './mixing/mixed-counts.ts';

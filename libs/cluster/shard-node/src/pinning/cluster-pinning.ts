@@ -1,7 +1,7 @@
 import { ClusterError } from '@kiwi/admin-api';
 import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf, pause } from '@kiwi/kernel';
-import type { Clock, Logger } from '@kiwi/kernel';
+import type { Logger } from '@kiwi/kernel';
 import type { MixedCalls } from '@kiwi/redis-shards';
 import { isSamePinned } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
@@ -135,7 +135,9 @@ export class ClusterPinning {
   async #announce(): Promise<void> {
     const { shard, coordinator } = this.#options;
     const { ownership } = coordinator.stateMachine.slots;
-    const calls = shard?.peers.processes.map((one) => shard.peers.call(one, 'learnPinned', ownership));
+    const calls = shard?.peers.processes.map((one) =>
+      shard.peers.call(one, 'learnPinned', ownership),
+    );
     await Promise.allSettled(calls ?? []);
   }
 

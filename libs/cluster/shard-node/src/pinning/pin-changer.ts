@@ -91,7 +91,8 @@ export class PinChanger {
     const offer = this.#offer;
     if (offer.serial === 0 && offer.databases.length === 0) return;
     const { refusal } = await this.#host.offer(shard, offer);
-    if (refusal !== null) throw new Error(`shard ${shard} refuses the pinned databases: ${refusal}`);
+    if (refusal !== null)
+      throw new Error(`shard ${shard} refuses the pinned databases: ${refusal}`);
   }
 
   /** Call it ten times a second. A leader finishes what an earlier one has begun. */
@@ -110,7 +111,8 @@ export class PinChanger {
   /** Takes an open change as far as it goes now. Resolves with why it has not had its effect. */
   #finish(): Promise<PinFailure | null> {
     const { clock, coordinator, logger } = this.#host;
-    if (!coordinator.stateMachine.pinned.isChanging) return this.#finishing ?? Promise.resolve(null);
+    if (!coordinator.stateMachine.pinned.isChanging)
+      return this.#finishing ?? Promise.resolve(null);
     return (this.#finishing ??= this.#takeSteps()
       .catch((error: unknown) => inDoubt(messageOf(error)))
       .then(async (failure) => {

@@ -41,7 +41,9 @@ export const pinBeginFrame = new FrameKind({
     if (pinned.isChanging) return tell('changing');
     if (isSamePinned(wanted, pinned.list) || (isOfSetting && !slots.isAlone)) return tell(null);
     if (resharding.isRunning) return tell('resharding');
-    const refusal = slots.isAlone ? null : (refusalOfKeys(state, database) ?? refusalOf(state, wanted));
+    const refusal = slots.isAlone
+      ? null
+      : (refusalOfKeys(state, database) ?? refusalOf(state, wanted));
     if (refusal !== null) return tell(refusal);
     pinned.change = { serial: pinned.serial + 1, wanted: slots.isAlone ? null : wanted };
     if (slots.isAlone) {

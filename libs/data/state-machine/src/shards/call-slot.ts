@@ -2,7 +2,6 @@ import { keysOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { databaseCount, keySlot, revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
-import { shardOfSlot } from '@kiwi/sharding';
 import type { PinnedList, Shard } from '@kiwi/sharding';
 
 /** A call names no key. */
@@ -47,10 +46,6 @@ export function slotsOfCall(command: CommandInfo, args: readonly string[]): numb
 export function commonSlot(one: number, other: number): number {
   if (one === noSlot || one === other) return other;
   return other === noSlot ? one : severalSlots;
-}
-
-export function isSlotOf({ index, count }: Shard, slot: number): boolean {
-  return slot >= 0 && shardOfSlot(slot, count) === index;
 }
 
 /** What a script needs to know of its shard; see `OwnedSlots`. */
@@ -142,7 +137,11 @@ function isIn(pinned: PinnedList, wanted = true): (db: number) => boolean {
 const none: readonly number[] = [];
 
 /** The two databases of a call that has two. The command itself refuses one that does not exist. */
-export function databasesOf(db: number, command: CommandInfo, args: readonly string[]): readonly number[] {
+export function databasesOf(
+  db: number,
+  command: CommandInfo,
+  args: readonly string[],
+): readonly number[] {
   const named = command.databasesOf?.(args);
   if (named === undefined) return none;
   const texts = command.wholeDatabases === 'named' ? named : [String(db), named.at(-1)];

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { copyCheckpoint } from '@kiwi/data-directory';
 import { operationError } from '@kiwi/kernel';
 import { hostAndPort, RedisClient } from '@kiwi/redis-client';
@@ -26,6 +27,10 @@ export interface ExportResult extends Omit<WrittenFile, 'index'> {
   readonly index?: number;
 }
 
+const onlyOneShard =
+  'A cluster with shards exports streams only as Redis 7 holds them, except through the port of ' +
+  'shard 0 while no other is in use. Copy single streams with DUMP and RESTORE.';
+
 /** Writes all data of a running Kiwi to an RDB file. The file appears when it is complete. */
 export async function exportData(options: ExportOptions): Promise<ExportResult> {
   const { source, file, hasWholeStreams = false } = options;
@@ -37,16 +42,22 @@ export async function exportData(options: ExportOptions): Promise<ExportResult> 
     if (stoppedBy !== null) throw operationError(`Stopped by ${stoppedBy}. No file was written.`);
   };
   try {
-    const hasShards = (await client.info('raft')).includes('raft_num_shards:');
-    if (hasShards && hasWholeStreams) {
-      throw operationError(
-        'A cluster with shards exports streams only as Redis 7 holds them. ' +
-          'Copy single streams with DUMP and RESTORE.',
-      );
+    const raft = await client.info('raft');
+    const hasShards = raft.includes('raft_num_shards:');
+    if (hasShards && !hasWholeStreams) return await downloadRdb(source, file, onKeys);
+    if (hasShards && !(/^raft_num_shards:1\b/m.test(raft) && /^raft_shard:0\b/m.test(raft))) {
+      throw operationError(onlyOneShard);
     }
-    if (hasShards) return await downloadRdb(source, file, onKeys);
     const { checkpoint, remove } = await copyCheckpoint(await saveCheckpoint(client, options));
-    return await writeRdbFile(checkpoint, file, onKeys, undefined, hasWholeStreams).finally(remove);
+    try {
+      const { slots = null } = checkpoint.current
+        ? decodeCheckpointMeta(checkpoint.current.meta)
+        : {};
+      if (slots !== null && slots.count > 1) throw operationError(onlyOneShard);
+      return await writeRdbFile(checkpoint, file, onKeys, undefined, hasWholeStreams);
+    } finally {
+      await remove();
+    }
   } finally {
     client.close();
   }

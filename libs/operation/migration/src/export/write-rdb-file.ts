@@ -5,6 +5,7 @@ import { operationError } from '@kiwi/kernel';
 import { databaseCount, LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
 import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
+import { pinnedAux, slotsAux, slotsText } from '@kiwi/sharding';
 import { Pace } from './pace.ts';
 
 /** Bytes to collect before they are written. */
@@ -39,14 +40,22 @@ export async function writeRdbFile(
   const file = await open(unfinished, 'w');
   const pages = checkpoint.openPages();
   try {
-    const { snapshot, scripts, following } = decodeCheckpointMeta(current.meta);
+    const { snapshot, scripts, following, slots, pinnedDatabases } = decodeCheckpointMeta(
+      current.meta,
+    );
     if (following?.data === 'partial') {
       throw operationError(
         'The cluster is still copying its data from a Redis. Export them later.',
       );
     }
+    // It may have keys that belong to another shard, before or after their move.
+    if (slots !== null && (slots.incoming ?? slots.outgoing) !== null) {
+      throw operationError('Slots are moving between shards. Export the data when that has ended.');
+    }
     const writer = new RdbFileWriter({ hasWholeStreams });
     writer.aux('kiwi-log-index', String(snapshot.index));
+    if (slots !== null) writer.aux(slotsAux, slotsText(slots.slots));
+    if (pinnedDatabases.length > 0) writer.aux(pinnedAux, pinnedDatabases.join());
     for (const { kind, source } of scripts) if (kind === 'library') writer.function(source);
     const writePiece = async () => {
       await file.appendFile(writer.take());

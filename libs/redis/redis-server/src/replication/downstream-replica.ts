@@ -53,6 +53,8 @@ export class DownstreamReplica {
   knowsNewIds = false;
   /** Whether it wants the data but not the changes after them. */
   wantsOnlyData = false;
+  /** Whether it takes the keys of this shard for all keys, because no other seems to be in use. */
+  needsAllSlots = false;
   /** The offset that it has confirmed, and when. Null before. */
   acknowledged: { readonly offset: number; readonly timeMs: number } | null = null;
   /** The offset up to which it was sent the stream. Null before it follows. */

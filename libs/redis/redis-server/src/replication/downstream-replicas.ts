@@ -132,6 +132,11 @@ export class DownstreamReplicas {
     if (downstream.wantsOnlyData) return this.#sendAll(downstream, answer, namesPosition);
     // After this entry, this node has everything that other nodes may have sent.
     await this.#prolong();
+    // A move ends the stream, so the slots of this moment are those of all that follows.
+    const { slots } = coordinator.stateMachine;
+    if (slots.isMoving || (downstream.needsAllSlots && !slots.isAlone)) {
+      throw new Error('the number of shards has changed meanwhile');
+    }
     if (continuation !== null && continuation !== 'sync') {
       const { offset } = continuation;
       if (this.#canContinue(continuation)) {

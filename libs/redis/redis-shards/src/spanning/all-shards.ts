@@ -102,7 +102,14 @@ export const configSet: SpanningCommand = async (call) => {
 /** A shard that lacks data refuses a takeover. It is asked first, so that no other takes over. */
 export const replicaOf: SpanningCommand = async (call) => {
   const { router, args } = call;
-  if (!/^no one$/i.test(args.slice(1).join(' '))) return changeAll(call);
+  if (!/^no one$/i.test(args.slice(1).join(' '))) {
+    // Only shard 0 knows whether keys are about to change their shards.
+    const reply = await router.channels.ask(0, 'unrepeatable', args);
+    if (isError(reply)) return reply;
+    const ofAll = await changeAll(call);
+    if (!isError(ofAll)) return reply;
+    return ofAll.replace(/^-(?!INDETERMINATE)/, '-INDETERMINATE Only shard 0 has confirmed it: ');
+  }
   const sections = await askAll({ ...call, args: ['INFO', 'replication'] }, 'read');
   const lacking = sections.findIndex((section) => section.includes('kiwi_master_data_missing'));
   const reply = lacking < 0 ? '' : await router.channels.ask(lacking, 'unrepeatable', args);

@@ -18,13 +18,13 @@ export class ShardFeed {
   head: Buffer = Buffer.alloc(0);
   /** The size of the file's keys. */
   keyBytes = 0;
+  /** The auxiliary fields at its beginning. */
+  readonly fields = new Map<string, string>();
   readonly #shard: number;
-  readonly #pinned: PinnedList;
   readonly #connection: SourceConnection;
 
-  private constructor(shard: number, pinned: PinnedList, connection: SourceConnection) {
+  private constructor(shard: number, connection: SourceConnection) {
     this.#shard = shard;
-    this.#pinned = pinned;
     this.#connection = connection;
   }
 
@@ -43,8 +43,8 @@ export class ShardFeed {
       // The notice that accepts the guest has two lines.
       if ((await connection.line().catch(() => null)) === null) continue;
       await connection.line();
-      const feed = new ShardFeed(shard, network.pinnedDatabases, connection);
-      if (session.downstream?.wantsOnlyData) await feed.#prepareExport();
+      const feed = new ShardFeed(shard, connection);
+      if (session.downstream?.wantsOnlyData) await feed.#prepareExport(network.pinnedDatabases);
       await feed.#readHead(
         session.traffic.lastCommand === 'sync' ? ['SYNC'] : ['PSYNC', '?', '-1'],
       );
@@ -63,13 +63,16 @@ export class ShardFeed {
     }
   }
 
-  /** The writes, in pieces that can alternate with those of other shards. */
-  async *writes(): AsyncGenerator<Buffer> {
+  /**
+   * The writes, in pieces that can alternate with those of other shards. A move or a change of the
+   * pinned databases ends them with an error.
+   */
+  async *writes(pinned: PinnedList, isAlone: boolean): AsyncGenerator<Buffer> {
     const parser = new RequestParser(replayRequestLimits);
     let select = Buffer.from(encodeRequest('SELECT', '0'));
     let frames = [select];
     let isInTransaction = false;
-    let isPinned = this.#pinned.includes(0);
+    let isPinned = pinned.includes(0);
     for (;;) {
       parser.feed(await this.#connection.chunk());
       for (let args = parser.next(); args !== null; args = parser.next()) {
@@ -78,13 +81,13 @@ export class ShardFeed {
         const flushesPinned = isPinned && name === 'FLUSHDB';
         if (flushesPinned && this.#shard > 0) continue;
         // On the replica, these would also hit what other shards have written since.
-        if (!flushesPinned && /^(?:FLUSHALL|FLUSHDB|SWAPDB)$/.test(name))
+        if (!flushesPinned && !isAlone && /^(?:FLUSHALL|FLUSHDB|SWAPDB)$/.test(name))
           throw new Error(`${name} needs a new copy`);
         // Every shard has all functions.
         if (name === 'FUNCTION' && this.#shard > 0) continue;
         const frame = Buffer.from(parser.frame.subarray(parser.frameStart, parser.frameEnd));
         frames.push(frame);
-        if (name === 'SELECT') [select, isPinned] = [frame, this.#pinned.includes(Number(args[1]))];
+        if (name === 'SELECT') [select, isPinned] = [frame, pinned.includes(Number(args[1]))];
         if (name === 'MULTI' || name === 'EXEC') isInTransaction = name === 'MULTI';
       }
       if (isInTransaction || frames.length === 1) continue;
@@ -97,8 +100,8 @@ export class ShardFeed {
    * An export sends DBSIZE first, so that the members have applied all acknowledged writes. In a
    * pinned database, that has reached only shard 0.
    */
-  async #prepareExport(): Promise<void> {
-    const reply = this.#pinned.length > 0 ? await this.#connection.ask('DBSIZE') : '';
+  async #prepareExport(pinned: PinnedList): Promise<void> {
+    const reply = pinned.length > 0 ? await this.#connection.ask('DBSIZE') : '';
     // Other programs may ask for the data as a user who may not read.
     if (/^-(?!NOPERM)/.test(reply))
       throw new Error(`shard ${this.#shard} answered: ${reply.slice(1)}`);
@@ -117,8 +120,10 @@ export class ShardFeed {
       if (record === null) {
         chunks.push(await connection.chunk());
         parser.feed(chunks.at(-1) as Buffer);
-      } else if (record.kind === 'aux' || record.kind === 'function') headBytes = parser.offset;
-      else break;
+      } else if (record.kind === 'aux' || record.kind === 'function') {
+        if (record.kind === 'aux') this.fields.set(record.name, record.value);
+        headBytes = parser.offset;
+      } else break;
     }
     const received = Buffer.concat(chunks);
     connection.unread(received.subarray(headBytes));

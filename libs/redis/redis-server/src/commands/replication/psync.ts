@@ -12,11 +12,18 @@ const common = {
   logFeature: 'effects',
 } as const;
 
+/** With this error, replicas try again later. */
+const keysMove =
+  'NOMASTERLINK The cluster is changing its shards or pinned databases. Try again when that has ended';
+
 /** The answer comes later and is not a reply: everything after it belongs to the stream. */
 function begin(session: Session, continuation: Continuation | 'sync' | null): void {
   const { downstreamReplicas, coordinator } = session.context;
   if (downstreamReplicas.includes(session.downstream)) return;
-  if (coordinator.stateMachine.followed.state?.data === 'partial') {
+  const { followed, slots, resharding, pinned } = coordinator.stateMachine;
+  if (slots.isBusy || resharding.isRunning || pinned.isChanging) {
+    session.reply.error(keysMove);
+  } else if (followed.state?.data === 'partial') {
     session.reply.error("NOMASTERLINK Can't SYNC while not connected with my master");
   } else downstreamReplicas.add(session.asReplica(), continuation);
 }

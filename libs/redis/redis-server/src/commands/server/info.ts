@@ -66,12 +66,17 @@ function comparisonFields({ coordinator }: ServerContext): InfoFields {
   ];
 }
 
-function shardFields({ shards }: ServerContext): InfoFields {
+function shardFields({ shards, coordinator }: ServerContext): InfoFields {
   if (shards === null) return [];
+  // The only shard in use may change its list without telling the other processes.
+  const { isAlone, pinned } = coordinator.stateMachine.slots;
   return [
     ['raft_shard', shards.index],
     ['raft_num_shards', shards.count],
-    ['raft_pinned_databases', shards.pinnedDatabases.join()],
+    [
+      'raft_pinned_databases',
+      (isAlone && shards.isServing ? pinned : shards.pinnedDatabases).join(),
+    ],
   ];
 }
 

@@ -81,7 +81,7 @@ export interface ReshardProgress {
 export interface ReshardRequest {
   readonly shards: number;
   readonly dry_run?: boolean;
-  /** Overrides the refusal `mixed_calls`, and no other. */
+  /** Overrides the refusals `mixed_calls` and `feed_groups`, and no other. */
   readonly force?: boolean;
   /** Lets the heavy slots of shards that go away move. */
   readonly allow_pause?: boolean;
@@ -112,7 +112,8 @@ export interface ReshardRefusal {
     | 'mixed_calls'
     | 'heavy_slots'
     | 'following'
-    | 'replicas';
+    | 'replicas'
+    | 'feed_groups';
   /** It says what to do. */
   readonly message: string;
 }
@@ -133,6 +134,8 @@ export interface ReshardAnswer {
   readonly heavy_slots: readonly HeavySlot[];
   /** Empty unless the cluster leaves one shard. */
   readonly mixed_calls: readonly ReshardMixedCall[];
+  /** For how long those calls have been counted. Null if they do not matter. */
+  readonly counted_for_ms?: number | null;
   readonly refusals: readonly ReshardRefusal[];
   /** All refusals in one text, in the state `refused`. */
   readonly error?: { readonly code: 'refused'; readonly message: string };

@@ -1,8 +1,8 @@
 import type { AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { memberOn } from '@kiwi/cluster-config';
 import { messageOf } from '@kiwi/kernel';
-import { allShards, machineOf, machinesOf, nextStep, plannedMoves, slotsOf } from '@kiwi/sharding';
-import type { ClusterMap } from '@kiwi/sharding';
+import { allShards, machineOf, machinesOf, nextStep, plannedMoves, tableOf } from '@kiwi/sharding';
+import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import type { ShardPeers } from './shard-peers.ts';
 
 const stepTimeoutMs = 15_000;
@@ -31,7 +31,14 @@ function json(value: unknown): AdminResponse {
   return { headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
 }
 
+/** Earlier releases name one range, so `slots` is the largest. It is null without any. */
+function slotsJson(ranges: SlotRanges) {
+  const [slots = null] = ranges.toSorted((a, b) => b.last - b.first - (a.last - a.first));
+  return { slots, ranges };
+}
+
 function layoutOf(map: ClusterMap): unknown {
+  const table = tableOf(map);
   return {
     replicas: map.replicas,
     machines: machinesOf(map).map((machine) => ({
@@ -42,7 +49,7 @@ function layoutOf(map: ClusterMap): unknown {
     })),
     shards: map.shards.map(({ term, leader, members }, index) => ({
       shard: index,
-      slots: slotsOf({ index, count: map.shards.length }),
+      ...slotsJson(table.slotsOf(index)),
       term,
       leader: leader === null ? null : machineOf(leader),
       members: members.map(({ id, isVoter, health }) => ({

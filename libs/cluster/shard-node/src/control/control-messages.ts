@@ -67,7 +67,7 @@ const shardMember = message<ShardMember>({
   health: oneOf('steady', 'up', 'down'),
 });
 
-const slotRange = message<SlotRange>({ first: integer, last: integer });
+export const slotRange = message<SlotRange>({ first: integer, last: integer });
 
 export const ownership = message<Ownership>({
   epoch: integer,

@@ -1,6 +1,12 @@
 import type { Logger } from '@kiwi/kernel';
 import { auditEvents } from './log-event-table.ts';
 
+/** The number of shards before and after. */
+interface ShardChange {
+  readonly from: number;
+  readonly to: number;
+}
+
 /** The audited events and the fields recorded for each. */
 export interface AuditEvents {
   readonly node_started: {
@@ -49,6 +55,16 @@ export interface AuditEvents {
     readonly client: string;
     readonly setting: string;
     readonly value: string;
+  };
+  readonly resharding_started: ShardChange & {
+    readonly client: string;
+    readonly force: boolean;
+    readonly allowsPause: boolean;
+  };
+  readonly resharding_stopped: ShardChange & { readonly client: string };
+  readonly resharding_finished: ShardChange & {
+    readonly keys: number;
+    readonly durationMs: number;
   };
   readonly client_killed: { readonly client: string; readonly by: string };
 }

@@ -22,6 +22,10 @@ export const auditEvents = {
     checkpoint_installed: "This node replaced its state with the leader's checkpoint.",
     disk_recovered: 'The disk accepts writes again.',
     recovery_finished: 'The node has caught up, and votes again.',
+    resharding_started:
+      'A `client` has begun to change the number of shards `from` one `to` another. The leader of shard 0 records it.',
+    resharding_stopped: 'A `client` has stopped that change. The slots stay where they are.',
+    resharding_finished: 'That change is complete, and the emptied shards are retired.',
     client_killed: 'CLIENT KILL of the client `by` has closed a connection.',
     config_changed: 'A client set a parameter with CONFIG SET. Secrets appear as `***`.',
   },

@@ -66,6 +66,11 @@ export class DownstreamReplicas {
     return [...this.#replicas].filter(({ position }) => position !== null);
   }
 
+  /** Where the replicas and exports connect from, also those that still wait for the data. */
+  get addresses(): string[] {
+    return [...this.#replicas].map(({ session }) => session.address);
+  }
+
   /** What the next incarnation of this node should know. Null when there is no stream. */
   save(): SavedBacklog | null {
     const { id } = this.#options.coordinator.stateMachine.effects;

@@ -1,0 +1,181 @@
+import { plannedTransfers, unionOf } from '@kiwi/sharding';
+import type {
+  HeavySlot,
+  ReshardAnswer,
+  ReshardMixedCall,
+  ReshardRefusal,
+  ReshardRequest,
+  ReshardTransfer,
+  SlotRanges,
+  SlotTable,
+} from '@kiwi/sharding';
+import { heavySlotsOf, sizeTransfers } from './transfer-sizes.ts';
+import type { SizedTransfers, Surveyor } from './transfer-sizes.ts';
+
+export interface MixedCalls {
+  readonly calls: readonly ReshardMixedCall[];
+  /** The processes whose calls are unknown. */
+  readonly unanswered: readonly string[];
+  readonly countedForMs: number;
+  /** What `force` cannot override. */
+  readonly obstacles: readonly string[];
+}
+
+/** Who knows what speaks against a change. Each text says what to do. */
+export interface AssessmentHost {
+  readonly survey: Surveyor;
+  /** The address of the Redis that the cluster follows, or null. */
+  followed(): string | null;
+  machineObstacles(count: number): Promise<readonly string[]>;
+  roomObstacles(count: number, sized: SizedTransfers): Promise<readonly string[]>;
+  /** The addresses of the Redis replicas and exports that read from the cluster. */
+  replicas(): Promise<readonly string[]>;
+  mixedCalls(): Promise<MixedCalls>;
+  /** The feeds whose consumer groups a change concerns. */
+  feedsWithGroups(): Promise<readonly string[]>;
+}
+
+export type Assessment = Omit<ReshardAnswer, 'state' | 'id' | 'error'>;
+
+/** Other slots replace the heavy ones that stay, and may be heavy too. The moves find the rest. */
+const surveysMax = 2;
+
+/** Says what a request would move, and why it must be refused. It changes nothing. */
+export async function assess(
+  request: ReshardRequest,
+  table: SlotTable,
+  host: AssessmentHost,
+): Promise<Assessment> {
+  const { shards: to } = request;
+  const from = ownersOf(table);
+  if (table.count === to && plannedTransfers(table, to).length === 0) return nothingFor(from, to);
+  const [{ sized, heavy }, machines, replicas, mixed, feeds] = await Promise.all([
+    measure(host.survey, table, to),
+    host.machineObstacles(to),
+    host.replicas(),
+    table.count === 1 ? host.mixedCalls() : null,
+    // A shard that does not answer is refused below.
+    table.count === to ? [] : host.feedsWithGroups().catch(() => []),
+  ]);
+  const silent = sized.surveys.flatMap((answer, shard) =>
+    answer instanceof Error
+      ? [`Shard ${shard} does not answer: ${answer.message}. "kiwi doctor" says what to do.`]
+      : [],
+  );
+  const isReachable = machines.length === 0 && silent.length === 0;
+  const refusals = [
+    ...refusalsOf('machines', machines.length > 0 ? machines : silent),
+    ...refusalsOf('room', isReachable ? await host.roomObstacles(to, sized) : []),
+    ...refusalsOf('following', followingTexts(host.followed())),
+    ...refusalsOf('replicas', replicaTexts(replicas)),
+    ...refusalsOf('heavy_slots', request.allow_pause === true ? [] : heavyTexts(heavy)),
+    ...(mixed === null ? [] : mixedRefusals(mixed, request)),
+    ...refusalsOf('feed_groups', request.force === true ? [] : feedTexts(feeds)),
+  ];
+  const { transfers } = sized;
+  return { ...nothingFor(from, to, transfers), ...mixedPart(mixed), heavy_slots: heavy, refusals };
+}
+
+/** The number of shards that have slots. */
+export function ownersOf(table: SlotTable): number {
+  return Array.from({ length: table.count }).filter((_, shard) => table.hasSlots(shard)).length;
+}
+
+export function nothingFor(
+  from: number,
+  to: number,
+  transfers: readonly ReshardTransfer[] = [],
+): Assessment {
+  return { from, to, transfers, heavy_slots: [], ...mixedPart(null), refusals: [] };
+}
+
+export function mixedPart(mixed: MixedCalls | null) {
+  const calls = (mixed?.calls ?? []).map(({ database, command, refused, divided }) => {
+    return { database, command, refused, divided };
+  });
+  return { mixed_calls: calls, counted_for_ms: mixed?.countedForMs ?? null };
+}
+
+/** The answer to a request that has begun no change. */
+export function answerOf(assessment: Assessment, { dry_run }: ReshardRequest): ReshardAnswer {
+  if (dry_run === true) return { state: 'planned', id: null, ...assessment };
+  if (assessment.refusals.length === 0) return { state: 'unchanged', id: null, ...assessment };
+  const message = assessment.refusals.map((refusal) => refusal.message).join(' ');
+  return { state: 'refused', id: null, ...assessment, error: { code: 'refused', message } };
+}
+
+export function rangesOf(heavy: readonly HeavySlot[]): SlotRanges {
+  return unionOf(heavy.map(({ slot }) => ({ first: slot, last: slot })));
+}
+
+export function mixedRefusals(mixed: MixedCalls, { force }: ReshardRequest): ReshardRefusal[] {
+  const texts: string[] = [];
+  if (mixed.calls.length > 0) {
+    const commands = listed(mixed.calls.map(({ command }) => command.toUpperCase()));
+    const databases = listed(mixed.calls.map(({ database }) => database).sort((a, b) => a - b));
+    texts.push(
+      `Programs use keys of several slots together (${commands}; database ${databases}), and several shards would refuse or divide those calls. Pin such a database first, give the keys a hash tag, or pass --force.`,
+    );
+  }
+  if (mixed.unanswered.length > 0) {
+    texts.push(
+      `It is unknown whether the clients of ${listed(mixed.unanswered)} use keys of several slots together. Repeat the command when all processes answer, or pass --force.`,
+    );
+  }
+  return [
+    ...refusalsOf('machines', mixed.obstacles),
+    ...refusalsOf('mixed_calls', force === true ? [] : texts),
+  ];
+}
+
+async function measure(survey: Surveyor, table: SlotTable, to: number) {
+  let heavy: HeavySlot[] = [];
+  for (let surveys = 1; ; surveys++) {
+    const planned = plannedTransfers(table, to, rangesOf(heavy));
+    const sized = await sizeTransfers(survey, table.count, planned, true);
+    const found = heavySlotsOf(sized, to);
+    heavy = [...heavy.filter(({ shard }) => shard < to), ...found];
+    if (surveys === surveysMax || found.every(({ shard }) => shard >= to)) return { sized, heavy };
+  }
+}
+
+function refusalsOf(code: ReshardRefusal['code'], texts: readonly string[]): ReshardRefusal[] {
+  const sentence = (text: string) =>
+    `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
+  return texts.map((text) => ({ code, message: sentence(text) }));
+}
+
+function listed(items: readonly (string | number)[]): string {
+  const distinct = [...new Set(items)];
+  const more = distinct.length > 8 ? ` and ${distinct.length - 8} more` : '';
+  return `${distinct.slice(0, 8).join(', ')}${more}`;
+}
+
+function followingTexts(address: string | null): string[] {
+  if (address === null) return [];
+  return [`The cluster follows the Redis at ${address}. Take over first, with REPLICAOF NO ONE.`];
+}
+
+function replicaTexts(addresses: readonly string[]): string[] {
+  if (addresses.length === 0) return [];
+  return [
+    `Redis replicas or exports read from the cluster (${listed(addresses)}). Detach the replicas, and let the exports end.`,
+  ];
+}
+
+function heavyTexts(heavy: readonly HeavySlot[]): string[] {
+  const pauses = heavy.flatMap(({ slot, bytes, pause_ms: ms }) =>
+    ms === null ? [] : [`${slot} (${Math.round(bytes / 2 ** 20)} MiB, ${Math.ceil(ms / 1000)} s)`],
+  );
+  if (pauses.length === 0) return [];
+  return [
+    `These heavy slots must move, and their writes would pause for about that long: ${listed(pauses)}. Make them smaller, or pass --allow-pause.`,
+  ];
+}
+
+function feedTexts(feeds: readonly string[]): string[] {
+  if (feeds.length === 0) return [];
+  return [
+    `These feeds have consumer groups, which read one key for each shard: ${listed(feeds)}. Prepare their consumers for the new keys, and pass --force.`,
+  ];
+}

@@ -1,0 +1,119 @@
+import { describe, expect, it } from '@jest/globals';
+import { receiptsKeptMs } from '@kiwi/state-machine';
+import { ConductedCluster } from '../testing/conducted-cluster.ts';
+import { summaryOf } from './progress.ts';
+import { checkedRequest } from './resharding-routes.ts';
+
+/** The key `a` is in slot 15495, and `b` in slot 3300. */
+const heavyValue = 'x'.repeat(20_000);
+
+function filled(): ConductedCluster {
+  const cluster = new ConductedCluster(1);
+  cluster.groups[0]?.log(...Array.from({ length: 200 }, (_, i) => `SET key${i} ${i}`));
+  return cluster;
+}
+
+it('a dry run names the transfers with their sizes, and changes nothing', async () => {
+  const cluster = filled();
+  const answer = await cluster.request({ shards: 2, dry_run: true });
+  const transfer = { from: 0, to: 1, slots: 8192, ranges: [{ first: 8192, last: 16383 }] };
+  expect(answer).toMatchObject({ state: 'planned', from: 1, transfers: [transfer], refusals: [] });
+  expect(cluster.state.plan).toBeNull();
+  await cluster.request({ shards: 2 });
+  await cluster.conduct();
+  expect(cluster.state.plan?.keys).toBe(answer.transfers[0]?.keys);
+});
+
+it('the present number changes nothing, and a repeated request joins the running change', async () => {
+  const cluster = new ConductedCluster(3);
+  expect((await cluster.request({ shards: 3 })).state).toBe('unchanged');
+  const { id } = await cluster.request({ shards: 4 });
+  cluster.findings.machines = ['machine 2 does not answer'];
+  expect(await cluster.request({ shards: 4 })).toMatchObject({ state: 'started', id });
+});
+
+it('of two requests at the same time, one is told that the other has come first', async () => {
+  const cluster = new ConductedCluster(2);
+  const requests = [3, 4].map((shards) => cluster.newLeader().desk.start({ shards }, ''));
+  const results = await cluster.result(Promise.allSettled(requests));
+  expect(results).toEqual(
+    expect.arrayContaining([
+      expect.objectContaining({ value: expect.objectContaining({ to: cluster.state.plan?.to }) }),
+      expect.objectContaining({
+        reason: expect.objectContaining({ reason: 'change_in_progress' }),
+      }),
+    ]),
+  );
+});
+
+describe('a refusal', () => {
+  const codesOf = async (cluster: ConductedCluster, request: object) => {
+    const { refusals } = await cluster.request({ shards: 2, dry_run: true, ...request });
+    return refusals.map(({ code }) => code);
+  };
+
+  it('says what to do, and force overrides only that for calls that mix slots', async () => {
+    const cluster = filled();
+    const calls = [{ database: 3, command: 'rename', refused: 5, divided: 0 }];
+    cluster.findings.mixed = { ...cluster.findings.mixed, calls };
+    cluster.findings.machines = ['machine 2 runs an earlier release; upgrade it'];
+    const answer = await cluster.request({ shards: 2 });
+    expect(answer).toMatchObject({ state: 'refused', mixed_calls: calls });
+    expect(answer.error?.message).toMatch(/^Machine 2 .*it\. .*\(RENAME; database 3\).*Pin/);
+    expect(cluster.state.plan).toBeNull();
+    expect(await codesOf(cluster, { force: true })).toEqual(['machines']);
+  });
+
+  it('names a shard that does not answer, and a followed Redis', async () => {
+    const cluster = new ConductedCluster(3);
+    cluster.down.add(2);
+    cluster.groups[0]?.log('REPLICAOF redis 6379');
+    expect(await codesOf(cluster, {})).toEqual(['machines', 'following']);
+  });
+
+  it('concerns only the heavy slots that must move', async () => {
+    const cluster = new ConductedCluster(3);
+    cluster.groups[2]?.log(`SET a ${heavyValue}`);
+    expect(await codesOf(cluster, { force: true })).toEqual(['heavy_slots']);
+    expect(await codesOf(cluster, { allow_pause: true })).toEqual([]);
+    const growing = await cluster.request({ shards: 4 });
+    expect(growing.heavy_slots).toMatchObject([{ slot: 15495, shard: 2, pause_ms: null }]);
+    expect(growing.transfers.map(({ keys }) => keys)).toEqual([0, 0, 0]);
+  });
+});
+
+it('the progress shows what has moved and what is left, also at a new leader', async () => {
+  const cluster = filled();
+  const { transfers } = await cluster.request({ shards: 2 });
+  const former = cluster.newLeader();
+  expect(summaryOf(former.desk.view)).toMatchObject({ phase: 'preparing', slotsLeft: 8192 });
+  await cluster.conduct(former, () => (cluster.state.plan?.keys ?? 0) > 0);
+  former.callsLeft = 0;
+  const { change, shards } = await cluster.result(cluster.newLeader().desk.progress());
+  expect(change).toMatchObject({ phase: 'moving', moved: { slots: 3000 }, left: { slots: 5192 } });
+  expect((change?.moved.keys ?? 0) + (change?.left.keys ?? 0)).toBe(transfers[0]?.keys);
+  expect(change?.left_ms).toBeGreaterThan(0);
+  expect(shards.map(({ slots }) => slots)).toEqual([13384, 3000]);
+});
+
+it('the retirement is a phase of its own, which a stop does not end', async () => {
+  const cluster = new ConductedCluster(2);
+  await cluster.request({ shards: 1 });
+  const leader = cluster.newLeader();
+  await cluster.conduct(leader, () => cluster.state.plan?.phase === 'ending');
+  const { change } = await cluster.result(leader.desk.stop(''));
+  expect(change).toMatchObject({ phase: 'retiring', left: { slots: 0 }, waiting: null });
+  expect(change?.left_ms).toBeCloseTo(receiptsKeptMs, -3);
+  await cluster.conduct(leader);
+  expect(summaryOf(leader.desk.view)).toBeUndefined();
+});
+
+it.each([
+  [undefined, '"shards" must be a whole number from 1 to 256'],
+  [{ shards: 0 }, '"shards" must be'],
+  [{ shards: '4' }, '"shards" must be'],
+  [{ shards: 4, dryRun: true }, '"dryRun" is unknown'],
+  [{ shards: 4, force: 'yes' }, '"force" must be true or false'],
+])('refuses the request %j', (body, reason) => {
+  expect(() => checkedRequest(body)).toThrow(reason);
+});

@@ -1,0 +1,67 @@
+import { pause } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
+import { measureSlots, prefetchSlots } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
+import type { SlotRange } from '@kiwi/sharding';
+import type { SlotsSize, Survey, SurveyRequest } from '../control/resharding-messages.ts';
+
+/** Clients wait for one step. */
+const stepKeysMax = 8_192;
+/** The slots that an exact survey has not reached by then count with the average size. */
+export const exactSurveyMs = 5_000;
+
+/** Measures slots in the keyspace of this member, between the work for its clients. */
+export async function surveySlots(
+  keyspace: Keyspace,
+  { sets, isExact }: SurveyRequest,
+  heavyBytes: number,
+  clock: Clock,
+): Promise<Survey> {
+  const total = sizeOf(keyspace);
+  const endMs = clock.now() + (isExact ? exactSurveyMs : 0);
+  const sizes: SlotsSize[] = [];
+  const heavy: { slot: number; bytes: number }[] = [];
+  for (const { ranges } of sets) {
+    let [keys, bytes] = [0, 0];
+    for (const { first, last } of ranges) {
+      let slot = first;
+      while (slot <= last && clock.now() < endMs) {
+        const step = await measureStep(keyspace, { first: slot, last }, heavyBytes);
+        // Only a step of one slot exceeds its limit.
+        if (step.bytes > heavyBytes) heavy.push({ slot, bytes: step.bytes });
+        [keys, bytes, slot] = [keys + step.keys, bytes + step.bytes, step.last + 1];
+        await pause(clock, 0);
+      }
+      const unseen = keysIn(keyspace, { first: slot, last });
+      keys += unseen;
+      bytes += Math.round((unseen * total.bytes) / Math.max(1, total.keys));
+    }
+    sizes.push({ keys, bytes });
+  }
+  return { total, sizes, heavy };
+}
+
+/** The size of all databases of the clients. */
+export function sizeOf(keyspace: Keyspace): SlotsSize {
+  const keys = keyspace.databases.reduce((sum, { contents }) => sum + contents.counts.keys, 0);
+  return { keys, bytes: Math.max(0, Math.round(keyspace.contentBytes)) };
+}
+
+async function measureStep(keyspace: Keyspace, { first, last }: SlotRange, bytesMax: number) {
+  let end = first;
+  for (let keys = 0; end < last; end++) {
+    keys += keysIn(keyspace, { first: end, last: end });
+    if (keys >= stepKeysMax) break;
+  }
+  await prefetchSlots(keyspace, { first, last: end });
+  return measureSlots(keyspace, first, end, { keysMax: Infinity, bytesMax });
+}
+
+function keysIn(keyspace: Keyspace, { first, last }: SlotRange): number {
+  let keys = 0;
+  for (const { contents } of keyspace.movedDatabases) {
+    if (contents.counts.keys === 0) continue;
+    for (let slot = first; slot <= last; slot++) keys += contents.counts.inSlot(slot);
+  }
+  return keys;
+}

@@ -8,7 +8,7 @@ import type { Stage } from '../stage/stage.ts';
 import { Violation } from '../violation.ts';
 import { describeCommand, describeOutcome, describeReply } from './call.ts';
 import type { Call, Command } from './call.ts';
-import { lost, outcomeOf } from './outcome.ts';
+import { isExcluded, lost, outcomeOf } from './outcome.ts';
 import type { Outcome } from './outcome.ts';
 
 export interface SendOptions {
@@ -27,11 +27,14 @@ export interface ConnectionListener {
   /** Gets the pushes of RESP3, and the messages of a subscriber in RESP2. */
   readonly onPush?: (items: readonly PlainReply[], connection: Connection) => void;
   readonly onClose?: (connection: Connection) => void;
+  /** Whether its workload makes a node close the connection, as with CLIENT KILL. */
+  readonly isDoomed?: boolean;
 }
 
 interface Pending {
   readonly options: SendOptions;
   readonly command: Command;
+  readonly sentMs: number;
   readonly end: (outcome: Outcome) => void;
 }
 
@@ -154,7 +157,7 @@ export class Connection {
         }
         resolve({ ...sent, endedMs: scheduler.now, outcome });
       };
-      if (this.isOpen) this.#pending.push({ command, options, end });
+      if (this.isOpen) this.#pending.push({ command, options, sentMs: sent.sentMs, end });
       else end({ kind: 'refused', reason: 'the connection had ended' });
     });
   }
@@ -194,6 +197,9 @@ export class Connection {
     }
     if (outcome.kind !== 'reply') {
       this.#stage.reached(`reply ${outcome.reason.replace(/\d+/g, 'N').slice(0, 60)}`);
+      const isRedirect = outcome.reason.startsWith('MOVED ') && this.#isAtClusterPort;
+      if (!isRedirect && !isExcluded(outcome))
+        this.#disturb(pending.sentMs, `${describeCommand(pending.command)} got ${outcome.reason}`);
     }
     pending.end(outcome);
   }
@@ -217,7 +223,19 @@ export class Connection {
       this.hasDroppedWait = true;
       this.#take(new ErrorReply(this.#droppedError), false);
     }
+    if (this.isOpen && this.#listener.isDoomed !== true)
+      this.#disturb(this.#stage.scheduler.now, 'the node closed the connection');
     this.close('the node closed the connection');
+  }
+
+  get #isAtClusterPort(): boolean {
+    return !this.#stage.cluster.addresses.includes(this.address);
+  }
+
+  /** Ends the run if no fault can explain what has happened to something from this time. */
+  #disturb(sinceMs: number, evidence: string): void {
+    if (sinceMs < this.#stage.faults.calmFromMs) return;
+    this.#stage.scheduler.abort(this.#violation('unnoticed resharding', evidence));
   }
 
   #end(reason: string): void {

@@ -14,6 +14,13 @@ export type Outcome =
  */
 type Bound = 'its reply' | 'later commands' | 'later writes';
 
+/** A change of shards refuses what a new shard could miss, such as FUNCTION LOAD. */
+const exclusion = /^ERR .* is not possible while the number of shards changes/;
+
+export function isExcluded(outcome: Outcome): boolean {
+  return outcome.kind === 'refused' && exclusion.test(outcome.reason);
+}
+
 /** The errors that a fault may cause at any command, and that mean "not executed". */
 const refusals = [
   /^CLUSTERDOWN /,
@@ -25,6 +32,7 @@ const refusals = [
   /^IOERR This node cannot read the data from its disk/,
   /^BUSY Redis is busy running a script/,
   /^MOVED \d+ /,
+  exclusion,
   /^ERR This command needs every member of the cluster/,
   // If another shard refuses a command of a transaction, the client does not see that error.
   /^EXECABORT Transaction discarded because of previous errors/,

@@ -27,6 +27,8 @@ import {
   shardKill,
 } from './processes/crashes-and-pauses.ts';
 import { clockDrift, clockStep } from './processes/wrong-clocks.ts';
+import { resharding } from './resharding/resharding.ts';
+import { troubleAtAStep } from './resharding/trouble-at-a-step.ts';
 import { abandonedUpload } from './storage/abandoned-upload.ts';
 import { failingBackupStore, slowBackupStore } from './storage/backup-store-faults.ts';
 import { flippedBits, readErrors } from './storage/damaged-runs.ts';
@@ -82,4 +84,6 @@ export const allFaults: readonly Fault[] = [
   lostDisk,
   damagedMember,
   leaderTransfer,
+  resharding,
+  troubleAtAStep,
 ];

@@ -1,13 +1,29 @@
+import type { Cancel } from '@kiwi/kernel';
 import { keySlot } from '@kiwi/keyspace';
 import { SlotTable } from '@kiwi/sharding';
-import type { Ownership } from '@kiwi/sharding';
+import type { Ownership, SlotRange } from '@kiwi/sharding';
 import type { Scheduler } from '../time/scheduler.ts';
+
+/** The steps that raise an epoch. `PIECE` is the last piece, and `SHARDS` a new number in use. */
+export const moveSteps = ['FREEZE', 'PIECE', 'RELEASE', 'ACTIVATE', 'CANCEL', 'SHARDS'] as const;
+export type MoveStep = (typeof moveSteps)[number];
+
+interface AppliedStep {
+  readonly name: MoveStep;
+  readonly shard: number;
+  readonly move: SlotRange | null;
+}
+
+/** Moves whose steps are less than this apart belong together. */
+const restMs = 100;
 
 /** Which shard has owned each slot at each time. A change counts once any member has applied it. */
 export class SlotHistory {
   readonly #scheduler: Scheduler;
   readonly #periods: { readonly table: SlotTable; readonly untilMs: number }[] = [];
+  readonly #listeners = new Set<(step: AppliedStep) => void>();
   #table: SlotTable;
+  #retiringFromMs = Infinity;
 
   /** @param shards the number with which the cluster is founded */
   constructor(scheduler: Scheduler, shards: number) {
@@ -23,8 +39,31 @@ export class SlotHistory {
   learn(shard: number, ownership: Ownership): void {
     const table = this.#table.with(shard, ownership);
     if (table === this.#table) return;
+    // The clock of the log may jump, so the wait for the retirement may take no time.
+    if (this.#table.hasSlots(shard) && !table.hasSlots(shard))
+      this.#retiringFromMs = Math.min(this.#retiringFromMs, this.#scheduler.now);
     this.#periods.push({ table: this.#table, untilMs: this.#scheduler.now });
     this.#table = table;
+  }
+
+  /** Whether no step of a move has just happened. */
+  get isAtRest(): boolean {
+    return this.#scheduler.now - (this.#periods.at(-1)?.untilMs ?? -Infinity) > restMs;
+  }
+
+  /** The earliest time at which a shard may have been given up. It may be infinite. */
+  get retiringFromMs(): number {
+    return this.#retiringFromMs;
+  }
+
+  announce(step: AppliedStep): void {
+    for (const listener of this.#listeners) listener(step);
+  }
+
+  /** The listener is called inside the apply of a member, so it must not touch any process. */
+  onStep(listener: (step: AppliedStep) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   ownerOf(key: string): number {

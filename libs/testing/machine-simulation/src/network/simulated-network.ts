@@ -27,6 +27,7 @@ export class SimulatedNetwork {
   readonly links: Links;
   /** The addresses of names. Any other name fails after ten seconds. */
   readonly records = new Map<string, readonly string[]>();
+  readonly traffic = { messages: 0, bytes: 0 };
   readonly #medium: Medium;
   /** The key is `host:port`. */
   readonly #listeners = new Map<string, Listener>();
@@ -36,7 +37,7 @@ export class SimulatedNetwork {
 
   constructor(scheduler: Scheduler, random: SeededRandom) {
     this.links = new Links(random);
-    this.#medium = { scheduler, random, links: this.links, ends: new Set() };
+    this.#medium = { scheduler, random, links: this.links, ends: new Set(), traffic: this.traffic };
     this.#isOneSubnet = random.chance(0.5);
   }
 

@@ -12,6 +12,8 @@ export interface Medium {
   readonly links: Links;
   /** The ends that a process holds, or whose last segments are on their way. */
   readonly ends: Set<TcpEnd>;
+  /** What all processes and clients have written so far. */
+  readonly traffic: { messages: number; bytes: number };
 }
 
 export interface Place {
@@ -90,6 +92,10 @@ export class TcpEnd {
   /** Calls `accepted` when the buffers have room for the payload, which may be at once. */
   write(payload: Payload, size: number, accepted?: () => void, laterMs = 0): void {
     if (!this.#isOpen) return;
+    const { traffic } = this.#medium;
+    traffic.bytes += size;
+    // A socket may split what it writes, and then waits only for the last piece.
+    if (!Buffer.isBuffer(payload) || accepted !== undefined) traffic.messages++;
     this.#blocked.push({ payload, size, laterMs, ...(accepted && { accepted }) });
     if (this.#blocked.length === 1) this.#sendBlocked();
   }

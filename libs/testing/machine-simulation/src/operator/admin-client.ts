@@ -38,7 +38,7 @@ export class AdminClient {
 
   async change(address: string, change: Change): Promise<Answer> {
     const [form, send] = this.#stage.random.pick<[string, () => Promise<Answer>]>([
-      ['HTTP', () => this.#post(address, ...routeOf(change))],
+      ['HTTP', () => this.#http(address, 'POST', ...routeOf(change))],
       ['gRPC', () => this.#call(address, change)],
       ['RESP', () => this.#command(address, commandOf(change))],
     ]);
@@ -47,8 +47,13 @@ export class AdminClient {
 
   /** Takes the next step of rebalancing. The text of `done` is the body of the response. */
   rebalance(address: string): Promise<Answer> {
-    return this.#noted(`to rebalance at ${address}`, () =>
-      this.#post(address, '/cluster/rebalance', {}),
+    return this.request(address, 'POST', '/cluster/rebalance', {});
+  }
+
+  /** Calls a route that only HTTP has. The text of the answer is the body of the response. */
+  request(address: string, method: string, path: string, fields?: object): Promise<Answer> {
+    return this.#noted(`${method} ${path} ${JSON.stringify(fields ?? {})} at ${address}`, () =>
+      this.#http(address, method, path, fields),
     );
   }
 
@@ -59,12 +64,12 @@ export class AdminClient {
     return answer;
   }
 
-  async #post(address: string, path: string, fields: object): Promise<Answer> {
+  async #http(address: string, method: string, path: string, fields?: object): Promise<Answer> {
     const [host = '', port] = address.split(':');
-    const body = JSON.stringify(fields);
+    const body = fields === undefined ? '' : JSON.stringify(fields);
     const authorization = basicAuthorization(this.#stage.plan.password);
     const head = [
-      `POST ${path} HTTP/1.1`,
+      `${method} ${path} HTTP/1.1`,
       `Host: ${address}`,
       'Connection: close',
       'Content-Type: application/json',
@@ -80,7 +85,7 @@ export class AdminClient {
     const [, status, text = ''] = /^HTTP\/1.1 (\d+).*?\r\n\r\n(.*\})\s*$/s.exec(response) ?? [];
     if (status === undefined) return { kind: isSent ? 'unknown' : 'refused', text: 'no response' };
     if (['400', '401', '403', '500'].includes(status))
-      throw new Violation('known errors', `POST ${path} at ${address} got ${status} ${text}`);
+      throw new Violation('known errors', `${method} ${path} at ${address} got ${status} ${text}`);
     return { kind: status === '200' ? 'done' : status === '504' ? 'unknown' : 'refused', text };
   }
 

@@ -48,8 +48,7 @@ export class Operator {
       promote: true,
     } as const;
     if (isWaiting) await this.#changeUntil(change, machine, true);
-    else
-      await this.#pursue(() => (this.#isKnown(machine) ? null : `${machine.name} has not joined`));
+    else await this.until(() => (this.#isKnown(machine) ? null : `${machine.name} has not joined`));
     return machine;
   }
 
@@ -62,21 +61,34 @@ export class Operator {
 
   /** Waits until no other fault has reserved the machines. */
   untilFree(machines: readonly Machine[]): Promise<void> {
-    return this.#pursue(
+    return this.until(
       () => machines.find((one) => one.isReserved)?.name.concat(' is reserved') ?? null,
     );
   }
 
-  /** Waits until `obstacle` returns null, which other faults may delay. */
-  until(obstacle: () => string | null): Promise<void> {
-    return this.#pursue(obstacle);
+  /**
+   * Repeats the step until `obstacle` returns null, which other faults may delay.
+   * @param dueMs the time that it takes by design
+   * @throws Violation when that takes too long after the end of all other faults
+   */
+  async until(obstacle: () => string | null, step?: () => Promise<void>, dueMs = 0): Promise<void> {
+    const { scheduler, faults } = this.#stage;
+    const boundMs = dueMs + 2 * recoveryMsOf(this.#stage);
+    let calmSince = scheduler.now;
+    for (let text = obstacle(); text !== null; text = obstacle()) {
+      if (faults.underWay > 1) calmSince = scheduler.now;
+      if (scheduler.now - calmSince > boundMs)
+        throw new Violation('liveness', `after ${boundMs} ms without another fault, ${text}`);
+      await step?.();
+      await scheduler.sleep(retryMs);
+    }
   }
 
   /** Makes a voter the leader of a shard. With null, the cluster chooses one. */
   async transfer(shard: number, target: Machine | null): Promise<void> {
     const { cluster, random } = this.#stage;
     let answer: Answer = { kind: 'refused', text: '' };
-    await this.#pursue(
+    await this.until(
       () => (answer.kind === 'done' ? null : `the transfer fails: ${answer.text}`),
       async () => {
         const address = random.pick(cluster.machines).addresses[shard] as string;
@@ -90,7 +102,7 @@ export class Operator {
   settle(machines = this.#stage.cluster.machines): Promise<void> {
     const { cluster, random } = this.#stage;
     let last = '';
-    return this.#pursue(
+    return this.until(
       () => unsettled(this.#stage, machines)?.concat(last) ?? null,
       async () => {
         if (!cluster.hasShards) return;
@@ -118,7 +130,7 @@ export class Operator {
     const others = stage.cluster.machines.filter((one) => one !== machine);
     const answers: Answer[] = [];
     const isDone = () => answers.at(-1)?.kind === 'done' || this.#isKnown(machine) === isWanted;
-    await this.#pursue(
+    await this.until(
       () => (isDone() ? null : `${JSON.stringify(change)} fails: ${answers.at(-1)?.text}`),
       async () => {
         const asked = stage.random.pick(isWanted ? others : stage.cluster.machines);
@@ -136,23 +148,6 @@ export class Operator {
     if (!stage.cluster.hasShards) return hasCommittedAll(stage) ? isMember(stage, machine) : null;
     const map = stage.cluster.leaderOf(0)?.server?.components.shard?.map;
     return map?.machines.some(({ id, isLeaving }) => id === machine.id && !isLeaving) ?? null;
-  }
-
-  /**
-   * Repeats the step until there is no obstacle.
-   * @throws Violation when that takes too long after the end of all other faults
-   */
-  async #pursue(obstacle: () => string | null, step?: () => Promise<void>): Promise<void> {
-    const { scheduler, faults } = this.#stage;
-    const boundMs = 2 * recoveryMsOf(this.#stage);
-    let calmSince = scheduler.now;
-    for (let text = obstacle(); text !== null; text = obstacle()) {
-      if (faults.underWay > 1) calmSince = scheduler.now;
-      if (scheduler.now - calmSince > boundMs)
-        throw new Violation('liveness', `after ${boundMs} ms without another fault, ${text}`);
-      await step?.();
-      await scheduler.sleep(retryMs);
-    }
   }
 }
 

@@ -12,6 +12,7 @@ import { Scheduler } from '../time/scheduler.ts';
 import { Violation } from '../violation.ts';
 import { checkCheckpointsLoad } from './checkpoints-load.ts';
 import { Lockstep } from './members-agree.ts';
+import { MoveWatch } from './moves-are-sound.ts';
 import { pathOf, watchDecisions } from './rare-paths.ts';
 
 /** Longer values are cut, so that a line stays readable. */
@@ -75,8 +76,10 @@ export function createStage(
   const serving = (server: KiwiServer): void => {
     watchDecisions(server, reached);
     lockstep.watch(server);
+    moves.watch(server);
   };
   const cluster = new Cluster({ ...shared, serving }, random.fork());
+  const moves = new MoveWatch({ ...shared, cluster, reached });
   cluster.onLog((record) => {
     const path = pathOf(record);
     if (path !== null) reached(path);
@@ -90,7 +93,7 @@ export function createStage(
     ...shared,
     cluster,
     random,
-    faults: { underWay: 0, begun: 0 },
+    faults: { underWay: 0, begun: 0, calmFromMs: Infinity },
     isTracing: onLine !== undefined,
     reached,
     stir: () => stirred.forEach((listener) => listener()),

@@ -1,5 +1,6 @@
 import type { KiwiServer, NodeComponents } from '@kiwi/kiwi-server/processes';
 import { dataDigestOf } from '@kiwi/redis-server';
+import type { KiwiStateMachine } from '@kiwi/state-machine';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually } from '../stage/waiting.ts';
@@ -41,6 +42,7 @@ function compareMembers({ cluster }: Stage, shard: number): string | null {
 
 function stateOf({ keyspace, coordinator }: NodeComponents): Map<string, string> {
   const { origins, receipts, features, pinned } = coordinator.stateMachine;
+  const { slots, resharding } = coordinator.applier as KiwiStateMachine;
   // The last read has left its own time, which would hide keys that the log has not expired yet.
   keyspace.clock.nowMs = keyspace.clock.appliedMs;
   const deadlines = keyspace.databases.flatMap((database) =>
@@ -53,6 +55,8 @@ function stateOf({ keyspace, coordinator }: NodeComponents): Map<string, string>
     receipts: receipts.stored(),
     features: features.list(),
     'pinned databases': pinned.list,
+    slots: slots.stored(),
+    resharding: resharding.stored(),
     feeds: keyspace.feeds.stored(),
     'records of feeds': dataDigestOf({ databases: [keyspace.feeds.database] }),
   };
@@ -96,7 +100,7 @@ export class Lockstep {
 }
 
 function countsOf({ keyspace, coordinator }: NodeComponents): string {
-  const { waiters, taken, watches, uploads, receipts } = coordinator.stateMachine;
+  const { waiters, taken, watches, uploads, receipts, slots } = coordinator.stateMachine;
   const keys = keyspace.databases.reduce((sum, { size }) => sum + size, 0);
   const { feeds } = keyspace;
   const feedBytes = feeds.list.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -104,6 +108,7 @@ function countsOf({ keyspace, coordinator }: NodeComponents): string {
     `${keys} keys, ${waiters.size} waits, ${taken.size} pops on their way, ` +
     `${watches.list().length} watches, ${uploads.totalBytes} bytes of uploads, receipt ${receipts.serial} ` +
     `${feedBytes} bytes of feeds at ${feeds.clock.stored().join('-')} ` +
+    `epoch ${slots.epoch} with ${slots.strays.length} strays, ` +
     `and the time ${keyspace.clock.appliedMs}`
   );
 }

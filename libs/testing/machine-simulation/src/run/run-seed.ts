@@ -1,6 +1,7 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { allFaults } from '../faults/all-faults.ts';
 import type { Fault } from '../faults/fault.ts';
+import { resharding } from '../faults/resharding/resharding.ts';
 import { choose, named } from '../plan/choice.ts';
 import type { Choice } from '../plan/choice.ts';
 import { drawPlan } from '../plan/plan.ts';
@@ -8,10 +9,12 @@ import type { Stage } from '../stage/stage.ts';
 import { recoveryMsOf, untilServing, within } from '../stage/waiting.ts';
 import { allWorkloads } from '../workloads/all-workloads.ts';
 import type { RunningWorkload, Workload } from '../workloads/workload.ts';
+import { beginCalm } from './calm.ts';
 import { createStage, forkStage } from './create-stage.ts';
 import { checkKeyListing } from './key-listing.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkMembersAgree } from './members-agree.ts';
+import { checkMovesHaveEnded } from './moves-are-sound.ts';
 import { violationIn } from './violation-in.ts';
 
 export interface SeedOptions {
@@ -35,7 +38,7 @@ export interface SeedReport {
 /** Runs one seed. A thread can run only one at a time, because it claims all uncaught errors. */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedReport> {
   const random = new SeededRandom(seed);
-  const drawnPlan = drawPlan(random.fork(), options.faults?.includes('resharding') ?? false);
+  const drawnPlan = drawPlan(random.fork(), options.faults?.includes(resharding.name) ?? false);
   const some = <T extends Choice>(
     all: readonly T[],
     sizes: number[],
@@ -73,9 +76,13 @@ async function perform(
   for (const machine of stage.cluster.machines) machine.start();
   await untilServing(stage);
   for (const workload of workloads) running.set(workload.name, workload.start(forkStage(stage)));
-  await stage.scheduler.sleep(stage.plan.quietMs);
+  await Promise.all([stage.scheduler.sleep(stage.plan.quietMs), prepare(stage, faults)]);
+  const isCalm = faults.length > 0 && faults.every(({ isUnnoticed }) => isUnnoticed);
+  const endCalm = isCalm ? await beginCalm(stage) : null;
   await runNemesis(forkStage(stage), faults);
   stage.note('run', 'the faults are over');
+  for (const fault of faults) await fault.subside?.(forkStage(stage));
+  endCalm?.();
   await checkLiveness(forkStage(stage), running);
   // A client whose machine has lost power sits out its command's time-out, and then its own.
   const boundMs = 2 * stage.plan.longestMs + 5 * recoveryMsOf(stage);
@@ -87,9 +94,26 @@ async function perform(
         within(stage, boundMs, `the ${step} of ${name}`, one[step]()),
       ),
     );
+    if (step === 'stop') for (const fault of faults) await fault.end?.(forkStage(stage));
   }
   await checkMembersAgree(stage);
+  await checkMovesHaveEnded(stage);
   await checkKeyListing(forkStage(stage));
+}
+
+/** In some runs, a round of the other faults overlaps with the preparations. */
+async function prepare(stage: Stage, faults: readonly Fault[]): Promise<void> {
+  const others = faults.filter((fault) => fault.prepare === undefined);
+  if (others.length === faults.length) return;
+  const isTroubled = others.length > 0 && stage.random.chance(0.25);
+  stage.faults.underWay++;
+  stage.faults.begun++;
+  stage.stir();
+  const preparing = Promise.all(faults.map(async (fault) => fault.prepare?.(forkStage(stage))));
+  await Promise.all([
+    preparing.then(() => stage.faults.underWay--),
+    isTroubled && runNemesis(forkStage(stage), others),
+  ]);
 }
 
 /**

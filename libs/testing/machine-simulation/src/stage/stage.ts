@@ -12,8 +12,13 @@ export interface Stage {
   readonly cluster: Cluster;
   readonly network: SimulatedNetwork;
   readonly backupStore: SimulatedBackupStore;
-  /** How many faults are being inflicted now, and how many have begun. */
-  readonly faults: { underWay: number; begun: number };
+  readonly faults: {
+    /** How many are being inflicted now, and how many have begun. */
+    underWay: number;
+    begun: number;
+    /** From this time on, no client may get an error or lose its connection. It may be infinite. */
+    calmFromMs: number;
+  };
   /** A generator of its own, so that a change to one workload does not change the others. */
   readonly random: SeededRandom;
   /** Whether `note` keeps anything. Ask before you build a text that is expensive. */

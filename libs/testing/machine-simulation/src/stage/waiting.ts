@@ -1,3 +1,6 @@
+import { keySlot } from '@kiwi/keyspace';
+import { hasSlot } from '@kiwi/sharding';
+import type { MoveStep } from '../machines/slot-history.ts';
 import { Violation } from '../violation.ts';
 import type { Stage } from './stage.ts';
 
@@ -28,6 +31,29 @@ export function within<T>(
 ): Promise<T> {
   const overdue = () => new Violation('liveness', `${what} has not ended after ${boundMs} ms`);
   return work.finally(scheduler.after(boundMs, () => scheduler.abort(overdue())));
+}
+
+/**
+ * Resolves with the shard that applies this step next, or with null if none does in time.
+ * @param key only the move of its slot counts
+ */
+export function nextStep(
+  { cluster, scheduler }: Stage,
+  step: MoveStep,
+  withinMs: number,
+  key?: string,
+): Promise<number | null> {
+  return new Promise((resolve) => {
+    const end = (shard: number | null): void => {
+      stop();
+      resolve(shard);
+    };
+    scheduler.after(withinMs, () => end(null));
+    const stop = cluster.slots.onStep(({ name, shard, move }) => {
+      if (name === step && (key === undefined || hasSlot(move ? [move] : [], keySlot(key))))
+        end(shard);
+    });
+  });
 }
 
 /** Waits until every shard has a leader, and every process of a machine that is up listens. */

@@ -17,6 +17,9 @@ import { massExpiry } from './deadlines/mass-expiry.ts';
 import { feeds } from './feeds/feeds.ts';
 import { caching } from './listening/caching.ts';
 import { messages } from './listening/messages.ts';
+import { census } from './moving/census.ts';
+import { clusterClients } from './moving/cluster-clients.ts';
+import { deepPipelines } from './moving/deep-pipelines.ts';
 import { allClients } from './operators/all-clients.ts';
 import { users } from './users/users.ts';
 import { queues } from './waiting/queues.ts';
@@ -57,4 +60,7 @@ export const allWorkloads: readonly Workload[] = [
   streamGroups,
   streams,
   feeds,
+  census,
+  clusterClients,
+  deepPipelines,
 ];

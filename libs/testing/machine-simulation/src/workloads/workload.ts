@@ -31,6 +31,8 @@ export interface RunningWorkload {
 export interface Checks {
   /** Runs each kind of command on a key that has no history. It is called for each shard. */
   readonly probe: (client: SimulatedClient, key: string) => Promise<void>;
+  /** By default, it stops the group. */
+  readonly stop?: () => Promise<void>;
   readonly check: () => Promise<void>;
 }
 
@@ -51,7 +53,7 @@ export function running(stage: Stage, group: ClientGroup, checks: Checks): Runni
           await checks.probe(client, key);
       });
     },
-    stop: () => group.stop(),
+    stop: checks.stop ?? (() => group.stop()),
     check: checks.check,
   };
 }

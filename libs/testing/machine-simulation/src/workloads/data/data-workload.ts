@@ -32,7 +32,7 @@ export interface DataWorkload<State> {
   /** Without it, a run has two to four. */
   readonly clients?: number;
   /** The options of the clients that take turns, and of the one that reads the final state. */
-  readonly clientOptions?: Pick<ClientOptions, 'database'>;
+  readonly clientOptions?: Pick<ClientOptions, 'database' | 'protocol'>;
   /** Returns what all clients of a run do again and again. It adds their calls to the keys. */
   turn(shared: Shared): Turn;
   /** Runs each kind of command on a key that has no history. */

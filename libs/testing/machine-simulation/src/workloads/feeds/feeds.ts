@@ -3,6 +3,7 @@ import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
 import { demanded, withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
+import { phaseOf } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { Violation } from '../../violation.ts';
 import { running } from '../workload.ts';
@@ -42,6 +43,15 @@ export const feeds: Workload = {
     add(1, 2, () => (client) => readers.tryFloor(client));
     add(2, 1, () => (client) => groups.consume(client));
     add(1, 4, () => (client) => copies.take(client));
+    const mayShrink = stage.plan.resharding !== null;
+    if (mayShrink) add(1, 2, () => (client) => twins.archive((...args) => client.send(...args)));
+    const stop = async (): Promise<void> => {
+      await clients.stop();
+      if (!mayShrink) return;
+      await withClient(stage, 'feeds-archivist', {}, (client) =>
+        twins.archive((...args) => client.insist(...args)),
+      );
+    };
 
     const check = () =>
       withClient(stage, 'feeds-reader', {}, async (client) => {
@@ -51,7 +61,11 @@ export const feeds: Workload = {
         copies.check(history);
         await groups.check(client, twins);
       });
-    return running(stage, clients, { probe: (client, key) => probe(client, key, twins), check });
+    return running(stage, clients, {
+      probe: (client, key) => probe(stage, client, key, twins),
+      stop,
+      check,
+    });
   },
 };
 
@@ -75,8 +89,16 @@ async function finalHistory(
   }
 }
 
-async function probe(client: SimulatedClient, key: string, twins: TwinFeeds): Promise<void> {
-  if (!(await twins.ensure(client))) throw new Violation('liveness', 'FEED CREATE has failed');
+async function probe(
+  stage: Stage,
+  client: SimulatedClient,
+  key: string,
+  twins: TwinFeeds,
+): Promise<void> {
+  if (!(await twins.ensure(client))) {
+    if (phaseOf(stage) === 'retiring') return;
+    throw new Violation('liveness', 'FEED CREATE has failed');
+  }
   const info = await client.send(['FEED', 'INFO', everything]);
   demanded(info);
   await client.demand(['SET', key, 'value']);

@@ -1,11 +1,12 @@
+import { ErrorReply } from '@kiwi/resp-protocol/testing';
 import { isAcknowledged, replyOf, violationBy } from '../../clients/call.ts';
-import type { Call } from '../../clients/call.ts';
+import type { Call, Command } from '../../clients/call.ts';
+import type { SendOptions } from '../../clients/connection.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
-import { shardOfKey } from '../../machines/cluster.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { Violation } from '../../violation.ts';
 import { drawWait } from '../waiting/waits.ts';
-import { idIn, mayBeTrimmed, recordsAfter, recordsOf, trimmedAt } from './records.ts';
+import { idIn, recordsAfter, recordsOf, shardOf, trimmedAt } from './records.ts';
 import { twins } from './twin-feeds.ts';
 import type { Twin, TwinFeeds } from './twin-feeds.ts';
 
@@ -25,18 +26,20 @@ export class Groups {
   readonly #stage: Stage;
   readonly #feed: Twin;
   readonly #shard: number;
-  readonly #key: string;
   readonly #groups: Group[] = [];
   #current: Group | null = null;
   #names = 0;
 
   /** @param key a key whose changes the part has */
   constructor(stage: Stage, key: string) {
-    const { shards } = stage.plan;
     this.#stage = stage;
     this.#feed = stage.random.pick(twins);
-    this.#shard = shardOfKey(key, shards);
-    this.#key = `__feed__:${this.#feed}${shards > 1 ? `:${this.#shard}` : ''}`;
+    // Any other part may go away with its groups.
+    this.#shard = stage.plan.resharding === null ? stage.cluster.slots.ownerOf(key) : 0;
+  }
+
+  get #key(): string {
+    return `__feed__:${this.#feed}${this.#stage.cluster.slots.table.count > 1 ? `:${this.#shard}` : ''}`;
   }
 
   async consume(client: SimulatedClient): Promise<void> {
@@ -45,23 +48,26 @@ export class Groups {
     const { timeoutMs, sending } = drawWait(this.#stage);
     const consumer = `consumer-${++this.#names}`;
     const options = ['COUNT', '3', 'BLOCK', String(timeoutMs), 'STREAMS', this.#key, '>'];
-    const command = ['XREADGROUP', 'GROUP', group.name, consumer, ...options];
-    const call = await client.send(command, { ...sending, ...mayBeTrimmed });
+    const call = await this.#send(
+      client,
+      ['XREADGROUP', 'GROUP', group.name, consumer, ...options],
+      sending,
+    );
     group.reads.set(consumer, call);
     if (trimmedAt(call) === null) return;
-    if (this.#feed === 'complete') throw violationBy('feeds', 'nothing was trimmed', call);
+    if (this.#feed === 'complete' && call.endedMs < this.#stage.cluster.slots.retiringFromMs)
+      throw violationBy('feeds', 'nothing was trimmed', call);
     this.#stage.reached('a group of a feed gets TRIMMED');
     if (this.#current === group) this.#current = null;
   }
 
   async check(client: SimulatedClient, feeds: TwinFeeds): Promise<void> {
-    const { shards } = this.#stage.plan;
     const lists: Call[] = [];
     for (const { name } of this.#groups)
       lists.push(await client.insist(['XPENDING', this.#key, name, '-', '+', '1000000']));
     // The records come last, because the wait of a vanished client may still take a new one.
     const history = await feeds.history(client);
-    const part = history[this.#feed].filter(({ key }) => shardOfKey(key, shards) === this.#shard);
+    const part = history[this.#feed].filter((record) => shardOf(record) === this.#shard);
     for (const [place, { name, start, reads }] of this.#groups.entries()) {
       const pending = replyOf(lists[place] as Call) as [id: string, consumer: string][];
       const due = recordsAfter(part, start);
@@ -80,11 +86,29 @@ export class Groups {
     }
   }
 
+  /** The part has another key when the cluster leaves one shard, or returns to it. */
+  async #send(client: SimulatedClient, command: Command, options: SendOptions = {}): Promise<Call> {
+    const { slots } = this.#stage.cluster;
+    let isRenamed = false;
+    const stop = slots.onStep(
+      ({ name, shard }) => (isRenamed ||= name === 'SHARDS' && shard === 0),
+    );
+    const call = await client.send(command, {
+      ...options,
+      expected: /^(TRIMMED|NOGROUP|UNBLOCKED|ERR) /,
+    });
+    stop();
+    const reply = replyOf(call);
+    if (!(reply instanceof ErrorReply) || trimmedAt(call) !== null) return call;
+    if (!isRenamed) throw violationBy('errors', 'the part has this key', call);
+    return { ...call, outcome: { kind: 'refused', reason: reply.line } };
+  }
+
   async #create(client: SimulatedClient): Promise<void> {
     const start = idIn(await client.send(['FEED', 'INFO', this.#feed]), 'floor');
     if (start === null) return;
     const name = `group-${++this.#names}`;
-    const call = await client.send(['XGROUP', 'CREATE', this.#key, name, start], mayBeTrimmed);
+    const call = await this.#send(client, ['XGROUP', 'CREATE', this.#key, name, start]);
     if (!isAcknowledged(call) || trimmedAt(call) !== null) return;
     this.#current = { name, start, reads: new Map() };
     this.#groups.push(this.#current);

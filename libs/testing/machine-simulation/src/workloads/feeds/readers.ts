@@ -101,13 +101,17 @@ export class Readers {
     return call;
   }
 
+  #mayLackOldest(feed: Twin, { endedMs }: Call): boolean {
+    return feed === 'tiny' || endedMs >= this.#stage.cluster.slots.retiringFromMs;
+  }
+
   #checkFloor({ feed, after, call }: Read, floor: string, all: readonly FeedRecord[]): void {
     this.#stage.reached('a reader of a feed gets TRIMMED');
     if (after !== '$' && rankOf(after) >= rankOf(floor))
       throw violationBy('feeds', 'a read at or above the floor got an error', call);
     const isFirst =
       recordsAfter(all, floor).length === all.length && after !== '0' && after !== '$';
-    if (isFirst || (feed === 'tiny' && all.some(({ id }) => id === floor))) return;
+    if (isFirst || (this.#mayLackOldest(feed, call) && all.some(({ id }) => id === floor))) return;
     throw violationBy('feeds', 'no record was trimmed at this floor', call);
   }
 
@@ -116,7 +120,7 @@ export class Readers {
     const got = isReverse(call) ? recordsOf(call).reverse() : recordsOf(call);
     if (got.length === 0 && call.endedMs < (timesOutAtMs ?? 0))
       throw violationBy('time-outs', 'a wait ended early', call);
-    const isKnownStart = after !== '$' && (after !== '0' || feed === 'complete');
+    const isKnownStart = after !== '$' && (after !== '0' || !this.#mayLackOldest(feed, call));
     const isCutOff = isReverse(call) && got.length === count;
     const firstId = got[0]?.id;
     let due = isKnownStart && !isCutOff ? recordsAfter(all, after) : [];

@@ -47,6 +47,11 @@ export function rankOf(id: string): bigint {
   return BigInt(ms) * sequences + BigInt(sequence);
 }
 
+/** The shard that has made a record. */
+export function shardOf({ id }: FeedRecord): number {
+  return Number(((rankOf(id) % sequences) / 1_000_000n) % 1_000n);
+}
+
 export function shifted(id: string, by: number): string {
   const rank = rankOf(id) + BigInt(by);
   return `${rank / sequences}-${rank % sequences}`;

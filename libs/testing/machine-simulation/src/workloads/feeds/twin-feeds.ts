@@ -1,8 +1,10 @@
 import { isAcknowledged } from '../../clients/call.ts';
-import type { Command } from '../../clients/call.ts';
+import type { Call, Command } from '../../clients/call.ts';
+import type { SendOptions } from '../../clients/connection.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { recordsOf, shifted } from './records.ts';
+import { Violation } from '../../violation.ts';
+import { idIn, mayBeTrimmed, rankOf, recordsAfter, recordsOf, shifted } from './records.ts';
 import type { FeedRecord } from './records.ts';
 
 /** `complete` keeps all records, and `tiny` only the last few of the same. */
@@ -24,6 +26,8 @@ const mayExist = { expected: /^ERR The feed '\w+' already exists$/ };
 export class TwinFeeds {
   readonly #creations: readonly Command[];
   #created = 0;
+  /** The first records of `complete`. A retired shard takes its own with it. */
+  readonly #archive: FeedRecord[] = [];
 
   constructor({ random }: Stage) {
     const limits = ['MAXBYTES', random.pick(['100', '600', '600', '5000'])];
@@ -45,9 +49,25 @@ export class TwinFeeds {
     return true;
   }
 
+  /** Reads on from the last record. A reader that does so every few seconds misses none. */
+  async archive(send: (command: Command, options: SendOptions) => Promise<Call>): Promise<void> {
+    if (this.#created === 0) return;
+    const last = this.#archive.at(-1)?.id;
+    const call = await send(
+      ['XRANGE', '__feed__:complete', last ? `(${last}` : '-', '+'],
+      mayBeTrimmed,
+    );
+    if (this.#archive.at(-1)?.id === last) this.#archive.push(...recordsOf(call));
+  }
+
   async history(client: SimulatedClient): Promise<FeedHistory> {
     for (const command of this.#creations) await client.insist(command, mayExist);
-    const complete = recordsOf(await client.insist(['XRANGE', '__feed__:complete', '-', '+']));
+    const kept = recordsOf(await client.insist(['XRANGE', '__feed__:complete', '-', '+']));
+    const floor = idIn(await client.insist(['FEED', 'INFO', 'complete']), 'floor') ?? '0';
+    const archived = recordsAfter(this.#archive, floor);
+    if (JSON.stringify(archived) !== JSON.stringify(kept.slice(0, archived.length)))
+      throw new Violation('feeds', `a reader has got ${JSON.stringify(archived)} after ${floor}`);
+    const complete = [...this.#archive.filter(({ id }) => rankOf(id) <= rankOf(floor)), ...kept];
     return { complete, tiny: complete.map((one) => ({ ...one, id: shifted(one.id, step) })) };
   }
 }

@@ -22,7 +22,7 @@ export const allClients: Workload = {
     const group = new ClientGroup(stage, 'all-clients');
     let witnesses = 0;
     const turn: Turn = (operator) =>
-      withClient(stage, `witness-${++witnesses}`, {}, async (client) => {
+      withClient(stage, `witness-${++witnesses}`, { isDoomed: true }, async (client) => {
         const witness = await client.connect();
         const id = replyOf(await witness.send(['CLIENT', 'ID']));
         if (typeof id !== 'number' || !isKnownEverywhere(stage, witness.address)) return;

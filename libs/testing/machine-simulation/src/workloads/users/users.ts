@@ -36,7 +36,8 @@ export const users: Workload = {
     const group = new ClientGroup(stage, 'users');
     const accounts = new Accounts(stage);
     group.add((client) => accounts.change(client), { slowness: 2 });
-    for (let left = 2; left > 0; left--) group.add((client) => accounts.visit(client));
+    for (let left = 2; left > 0; left--)
+      group.add((client) => accounts.visit(client), { isDoomed: true });
     const probe = (client: SimulatedClient, key: string) => accounts.probe(client, key);
     // The visitors check each reply at once.
     return running(stage, group, { probe, check: () => Promise.resolve() });

@@ -1,0 +1,106 @@
+import { allShards } from '@kiwi/sharding';
+import { receiptsKeptMs } from '@kiwi/state-machine';
+import type { Cluster } from '../../machines/cluster.ts';
+import { operate } from '../../operator/operator.ts';
+import { phaseOf, Resharder } from '../../operator/resharding.ts';
+import type { Stage } from '../../stage/stage.ts';
+import type { Fault } from '../fault.ts';
+import { addBallast } from './ballast.ts';
+
+const attended = new WeakSet<Cluster>();
+
+/** An operator changes the number of shards, and sometimes stops or replaces the change. */
+export const resharding: Fault = {
+  name: 'resharding',
+  suits: ({ resharding }) => resharding !== null,
+  isMandatory: true,
+  isUnnoticed: true,
+
+  async prepare(stage) {
+    const { plan, random, scheduler } = stage;
+    const troubleFromMs = scheduler.now + plan.quietMs;
+    // Clients have commands in flight when the next move begins.
+    const share = random.pick([0.05, 0.2]);
+    stage.cluster.slots.onStep(() => random.chance(share) && scheduler.after(0, stage.stir));
+    await addBallast(stage);
+    if (plan.shards < shardsMaxOf(stage)) await setProcesses(stage, () => shardsMaxOf(stage));
+    if (plan.quietMs < receiptsKeptMs) return;
+    // Only such a long run lets the other faults meet the retirement of shards.
+    const resharder = new Resharder(stage);
+    if (plan.shards === 1) await change(resharder, shardsMaxOf(stage));
+    await resharder.untilMoved();
+    const startMs = troubleFromMs + random.between(0, plan.troubleMs / 2) - receiptsKeptMs;
+    await scheduler.sleep(Math.max(0, startMs - scheduler.now));
+    await change(resharder, random.integer(1, stage.cluster.slots.table.count - 1));
+  },
+
+  async inflict(stage) {
+    if (attended.has(stage.cluster)) return;
+    attended.add(stage.cluster);
+    await reshard(stage);
+    attended.delete(stage.cluster);
+  },
+
+  subside: (stage) => new Resharder(stage).untilMoved(),
+
+  async end(stage) {
+    await new Resharder(stage).untilOver();
+    if (stage.random.chance(0.5)) await lowerProcesses(stage);
+  },
+};
+
+async function reshard(stage: Stage): Promise<void> {
+  const { cluster, plan, random, scheduler, faults } = stage;
+  const resharder = new Resharder(stage);
+  if (phaseOf(stage) === 'retiring' && plan.quietMs > 0) return;
+  if (faults.calmFromMs === Infinity && random.chance(0.2)) return lowerProcesses(stage);
+  const drawCount = (): number => {
+    const present = allShards(cluster.groups).filter((one) => cluster.slots.table.hasSlots(one));
+    const counts = allShards(shardsMaxOf(stage)).map((shard) => shard + 1);
+    const larger = counts.filter((count) => count > present.length);
+    const other = counts.filter((count) => count !== present.length);
+    return random.pick(random.pick([larger.length > 0 ? larger : other, other, other, counts]));
+  };
+  do {
+    const count = drawCount();
+    if (count > processCountOf(stage)) await setProcesses(stage, () => count);
+    if (count > processCountOf(stage)) return;
+    if (random.chance(0.2)) await resharder.look(count);
+    await change(resharder, count);
+    await scheduler.sleep(random.exponential(random.pick([20, 200, 1_000])));
+  } while (random.chance(0.2));
+  if (random.chance(0.2)) await resharder.stop();
+  else if (random.chance(0.7)) await resharder.untilMoved();
+}
+
+function change(resharder: Resharder, shards: number): Promise<void> {
+  // The workloads divide commands, and a slot may become heavy at any time.
+  return resharder.start({ shards, force: true, allow_pause: true });
+}
+
+/** Gives up the processes that no shard needs. */
+async function lowerProcesses(stage: Stage): Promise<void> {
+  const { cluster, reached } = stage;
+  await setProcesses(stage, () => {
+    if (phaseOf(stage) !== 'none' || cluster.groups === processCountOf(stage)) return null;
+    reached(`the setting falls to ${cluster.groups === 1 ? 'one' : 'several'}`);
+    return cluster.groups;
+  });
+}
+
+/** No machine joins or leaves meanwhile. It does nothing while another procedure is under way. */
+function setProcesses(stage: Stage, countOf: () => number | null): Promise<void> {
+  return operate(stage, async (operator) => {
+    await operator.settle();
+    const count = countOf();
+    if (count !== null) await new Resharder(stage).setProcesses(count);
+  });
+}
+
+function processCountOf({ cluster }: Stage): number {
+  return Number(cluster.settings['cluster-shards']);
+}
+
+function shardsMaxOf({ plan }: Stage): number {
+  return plan.resharding?.shardsMax ?? plan.shards;
+}
